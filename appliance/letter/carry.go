@@ -14,7 +14,7 @@ const (
 	textMark = "TXL1."
 	codeMark = "TXQ"
 
-	maxCarried = 16    // letters at once
+	maxCarried = 1024  // letters at once
 	maxPart    = 900   // bytes in a QR code; a phone reads it from another's screen
 	maxParts   = 9     // QR codes
 	markSize   = 3 + 8 // with part, parts and six digits of the sum

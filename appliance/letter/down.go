@@ -19,6 +19,8 @@ type Down struct {
 	Key   Bytes  `json:"key,omitempty"`   // which letters to the phone are signed with
 	Proof Bytes  `json:"proof,omitempty"` // that it is the station's
 	Slips []Fate `json:"slips"`
+	// From this month on, the station has no slip of hers but those named.
+	From population.Period `json:"from,omitempty"`
 
 	*Book
 }
@@ -93,12 +95,13 @@ const (
 
 // Fate is what became of a slip.
 type Fate struct {
-	Area  population.ID     `json:"area"`
-	Month population.Period `json:"month"`
-	State State             `json:"state"`
-	Note  string            `json:"note,omitempty"`
-	Last  uint64            `json:"last,omitempty"` // newest change of this phone in the slip that the station has
-	Rows  []RowFate         `json:"rows,omitempty"` // rows of which there is more to say than of the slip
+	Area   population.ID     `json:"area"`
+	Month  population.Period `json:"month"`
+	State  State             `json:"state"`
+	Note   string            `json:"note,omitempty"`
+	Last   uint64            `json:"last,omitempty"`   // newest change of this phone in the slip that the station has
+	Letter uint64            `json:"letter,omitempty"` // newest letter about the slip that the station has
+	Rows   []RowFate         `json:"rows,omitempty"`   // rows of which there is more to say than of the slip
 }
 
 // RowFate is what became of a row, by its Ref.

@@ -50,6 +50,7 @@ type Slip struct {
 	Area   population.ID     `json:"area"`
 	Month  population.Period `json:"month"`
 	Letter uint64            `json:"letter"`          // the newest that was about it
+	Came   time.Time         `json:"came,omitzero"`   // and when
 	Last   uint64            `json:"last"`            // newest change that came
 	Known  uint64            `json:"known,omitempty"` // newest change on the phone, as another letter tells
 	Done   bool              `json:"done,omitempty"`  // handed in
@@ -78,6 +79,7 @@ const (
 	TooOld     Why = "old"     // nobody looks at the slip of that month any more
 	TooSoon    Why = "soon"    // the month is still to come
 	NoArea     Why = "area"    // the book has no such area
+	NotHers    Why = "others"  // the area is another collaborator's
 	NoRoom     Why = "room"    // the slip cannot hold it
 )
 
@@ -106,8 +108,8 @@ func (p Phone) Slip(k slip.Key) Slip {
 	return Slip{Area: k.Area, Month: k.Month}
 }
 
-// maxSlips bounds how many slips are remembered: two areas for over a year.
-const maxSlips = 30
+// maxSlips bounds how many slips are remembered: five areas for two years.
+const maxSlips = 120
 
 // SetSlip keeps what came of a slip.
 func (p *Phone) SetSlip(s Slip) {

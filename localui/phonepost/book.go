@@ -111,7 +111,7 @@ func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &Outgoing{Down: letter.Down{Kind: letter.KindSlips, Slips: fates}, told: sumOf(fates)}
+	out := &Outgoing{Down: fates, told: sumOf(fates.Slips)}
 	since := p.o.Now().Sub(one.Book.At)
 	if month := population.PeriodOf(p.o.Today()); one.Wants || month != one.Book.Month || !p.o.Metered() && (since > bookEvery || since < -bookEvery) {
 		b, err := p.book(ctx, one)
@@ -128,7 +128,7 @@ func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 			return nil, err
 		}
 	}
-	if out.told == one.Told || len(fates) == 0 && one.Told == "" {
+	if out.told == one.Told || len(fates.Slips) == 0 && one.Told == "" {
 		return nil, nil
 	}
 	return out, nil
@@ -153,8 +153,8 @@ func (p *Post) gone(ctx context.Context, user uint32) (gone bool, err error) {
 // write seals a letter that is due, under the next number. Numbers follow the clock, so
 // that a station restored from a copy does not give one twice.
 func (p *Post) write(ctx context.Context, one phones.Phone, out *Outgoing, above uint64) (sealed []byte, number uint64, err error) {
-	keys, closed, err := p.keys(ctx, one)
-	if err != nil || closed {
+	f, keys, err := p.paired(ctx, one.ID())
+	if err != nil || f.Number == 0 || f.Closed {
 		return nil, 0, err
 	}
 	if out.Book != nil && p.o.Given != nil {

@@ -173,7 +173,7 @@ func (p *Post) carry(ctx context.Context, id letter.BoxID, book bool) ([]byte, e
 	if err != nil {
 		return nil, err
 	}
-	out := &Outgoing{Down: letter.Down{Kind: letter.KindSlips, Slips: fates}}
+	out := &Outgoing{Down: fates}
 	if book {
 		out.Kind = letter.KindBook
 		if out.Book, err = p.book(ctx, one); err != nil {

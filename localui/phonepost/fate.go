@@ -3,6 +3,7 @@ package phonepost
 import (
 	"context"
 	"slices"
+	"time"
 
 	"tramxa/appliance/letter"
 	"tramxa/appliance/phones"
@@ -12,37 +13,41 @@ import (
 	"tramxa/localui/p0"
 )
 
-// fates says what became of what a collaborator handed in, by this phone or another of
-// hers, in the months that the office still looks at.
-func (p *Post) fates(ctx context.Context, one phones.Phone) (list []letter.Fate, err error) {
-	var areas []population.ID
-	err = p.view(ctx, func(v *register.View) error {
+// answerFor is how long a phone is told of a slip outside the months that the office looks at.
+const answerFor = 90 * 24 * time.Hour
+
+// fates is a letter of what became of what a collaborator handed in, by this phone or
+// another of hers: in the months that the office still looks at, and whatever came lately.
+func (p *Post) fates(ctx context.Context, one phones.Phone) (letter.Down, error) {
+	this := population.PeriodOf(p.o.Today())
+	out := letter.Down{Kind: letter.KindSlips, From: this - monthsBack}
+	var keys []slip.Key
+	err := p.view(ctx, func(v *register.View) error {
 		for _, a := range Areas(v, one.User) {
-			areas = append(areas, a.ID)
+			for month := out.From; month <= this; month++ {
+				keys = append(keys, slip.Key{Area: a.ID, Month: month})
+			}
 		}
 		return nil
 	})
 	if err != nil {
-		return nil, err
+		return out, err
 	}
 	for _, s := range one.Slips {
-		if !slices.Contains(areas, s.Area) {
-			areas = append(areas, s.Area) // it was hers
+		if (s.Month >= out.From || p.o.Now().Sub(s.Came) < answerFor) && !slices.Contains(keys, s.Key()) {
+			keys = append(keys, s.Key())
 		}
 	}
-	this := population.PeriodOf(p.o.Today())
-	for month := this - monthsBack; month <= this; month++ {
-		for _, area := range areas {
-			f, any, err := p.fate(one, slip.Key{Area: area, Month: month})
-			if err != nil {
-				return nil, err
-			}
-			if any {
-				list = append(list, f)
-			}
+	for _, k := range keys {
+		f, any, err := p.fate(one, k)
+		if err != nil {
+			return out, err
+		}
+		if any {
+			out.Slips = append(out.Slips, f)
 		}
 	}
-	return list, nil
+	return out, nil
 }
 
 // fate of one slip; false: she has nothing in it.
@@ -52,8 +57,9 @@ func (p *Post) fate(one phones.Phone, k slip.Key) (f letter.Fate, any bool, err 
 	if err != nil {
 		return f, false, err
 	}
-	f = letter.Fate{Area: k.Area, Month: k.Month, State: stateOf(now), Last: sent.Last}
-	if f.State == letter.Returned {
+	hers := func(r slip.Row) bool { user, _, ok := p0.FromPhone(r); return ok && user == one.User }
+	f = letter.Fate{Area: k.Area, Month: k.Month, State: stateOf(now), Last: sent.Last, Letter: sent.Letter}
+	if f.State == letter.Returned && (len(now.Rows) == 0 || slices.ContainsFunc(now.Rows, hers)) {
 		f.Note = now.Steps[len(now.Steps)-1].Note
 	}
 	seen := make(map[string]bool)

@@ -55,6 +55,7 @@ func (p *Post) fill(ctx context.Context, t Taken, one phones.Phone, u letter.Up,
 	if err := f.handIn(k, u); err != nil {
 		return t, err
 	}
+	f.now.Came = p.o.Now().UTC().Truncate(time.Second)
 	f.now.Letter, f.now.Done, f.now.Note, f.now.Refs = number, u.Done, u.Note, nil
 	for _, r := range u.Rows {
 		f.now.Refs, f.now.Last = append(f.now.Refs, r.Ref), max(f.now.Last, r.N)
@@ -99,6 +100,8 @@ func (f *filling) place(k slip.Key) error {
 			f.why = phones.TooSoon
 		case k.Month < this-monthsBack:
 			f.why = phones.TooOld
+		case !slices.ContainsFunc(Areas(v, f.one.User), func(a *population.Area) bool { return a.ID == k.Area }):
+			f.why = phones.NotHers
 		}
 		return nil
 	})
@@ -123,17 +126,18 @@ func (f *filling) wait(k slip.Key, r letter.Row, why phones.Why) {
 // have taken it out since.
 func (f *filling) row(k slip.Key, r letter.Row) error {
 	at, ref := f.home(k, r.Ref), p0.PhoneRef(f.one.User, r.Ref)
-	if f.why != "" && at == k {
-		if r.N > f.was.Last {
-			f.wait(k, r, f.why)
-		}
-		return nil
-	}
 	now, err := f.o.Slips.Get(at)
 	if err != nil {
 		return err
 	}
 	old, there := now.Row(ref)
+	placed := at != k || now.Taken[ref] || there && f.why == phones.NotHers // moved to this month, it would stand twice
+	if f.why != "" && !placed {
+		if r.N > f.was.Last {
+			f.wait(k, r, f.why)
+		}
+		return nil
+	}
 	if r.N <= p0.Change(old) || !there && r.N <= f.was.Last {
 		return nil
 	}

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"tramxa/appliance/letter"
@@ -107,24 +106,14 @@ func (p *Post) Close(ctx context.Context, by uint32, id letter.BoxID, reason pop
 	if one.Closed {
 		return nil
 	}
-	if one.Number != 0 {
-		var open bool
-		err := p.view(ctx, func(v *register.View) error {
-			i := slices.IndexFunc(v.Phones(), func(f population.Phone) bool { return f.Number == one.Number })
-			open = i >= 0 && !v.Phones()[i].Closed
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		if open {
-			today := p.o.Today()
-			if err := p.record(ctx, by, population.PhoneClosed{Number: one.Number, Reason: reason, Date: today}); err != nil {
-				return err
-			}
-		}
+	f, _, err := p.paired(ctx, id)
+	if err == nil && f.Number != 0 && !f.Closed {
+		err = p.record(ctx, by, population.PhoneClosed{Number: f.Number, Reason: reason, Date: p.o.Today()})
 	}
-	_, err := p.o.Phones.Change(id, func(f *phones.Phone) error { f.Closed, f.Code = true, ""; return nil })
+	if err != nil {
+		return err
+	}
+	_, err = p.o.Phones.Change(id, func(f *phones.Phone) error { f.Closed, f.Code = true, ""; return nil })
 	return err
 }
 

@@ -18,7 +18,7 @@ var ErrDecided = errors.New("the row does not wait any more")
 
 // Movable reports whether a row that came late can go into the slip of this month.
 func Movable(l phones.Late) bool {
-	return l.Why == phones.SlipClosed || l.Why == phones.TooOld || l.Why == phones.TooSoon
+	return l.Why == phones.SlipClosed || l.Why == phones.TooOld || l.Why == phones.TooSoon || l.Why == phones.NotHers
 }
 
 // Settled is a row that came late as its slip would have it: with its days in full.

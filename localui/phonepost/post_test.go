@@ -120,8 +120,8 @@ func (o *office) must(actor uint32, es ...population.Entry) []population.ID {
 	return a.IDs
 }
 
-// phone invites a collaborator; her phone has introduced itself.
-func (o *office) phone(user uint32, health bool) *lettertest.Phone {
+// invited is a phone that has read an invitation.
+func (o *office) invited(user uint32, health bool) *lettertest.Phone {
 	o.t.Helper()
 	one, err := o.post.Invite(context.Background(), officer, user, health)
 	if err != nil {
@@ -135,6 +135,13 @@ func (o *office) phone(user uint32, health bool) *lettertest.Phone {
 	if err != nil {
 		o.t.Fatal(err)
 	}
+	return p
+}
+
+// phone invites a collaborator; her phone has introduced itself.
+func (o *office) phone(user uint32, health bool) *lettertest.Phone {
+	o.t.Helper()
+	p := o.invited(user, health)
 	if t := o.take(p.Hello("Nokia")); t.Outcome != phonepost.Met {
 		o.t.Fatalf("%+v", t)
 	}
@@ -378,6 +385,9 @@ func TestWhatComesTooLateWaits(t *testing.T) {
 	if f := fateOf(t, p, o.slip, "b"); f.State != letter.Received || !strings.Contains(f.Note, "sẽ xem") {
 		t.Errorf("%+v", f)
 	}
+	if f := fateOf(t, p, slip.Key{Area: o.area, Month: old.Month}, "x"); !strings.Contains(f.Note, "sẽ xem") {
+		t.Errorf("of a slip a year old she hears %+v", f)
+	}
 }
 
 // TestForeignLettersAreHarmless, and said.
@@ -438,5 +448,41 @@ func TestANewPhoneGoesOn(t *testing.T) {
 	next.Put(s, "b", 6, values("ho", "12", "nguoi", "3", "what", "name", "value", "Nguyễn Thị Chí", "date", "10"))
 	if got := o.take(next.Send(s)); got.New != 1 || len(o.now1().Rows) != 2 {
 		t.Errorf("%+v, %d rows", got, len(o.now1().Rows))
+	}
+}
+
+// TestAPhoneWritesOnlyHerAreas: rows for another's area wait for the officer.
+func TestAPhoneWritesOnlyHerAreas(t *testing.T) {
+	o := newOffice(t)
+	o.must(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
+	p := o.phone(hnhan, false)
+	s := p.Slip(o.area, o.slip.Month)
+	p.Put(s, "a", 6, values("ho", "12", "nguoi", "1", "what", "name", "value", "Nguyễn Văn Ân", "date", "10"))
+	s.Done = true
+	if got, now := o.take(p.Send(s)), o.now1(); got.Late != 1 || len(now.Rows) != 0 || now.State() != slip.Draft {
+		t.Fatalf("%+v, and the slip is %+v", got, now)
+	}
+	if _, err := o.post.Move(t.Context(), p.Invitation.Token.Box, "a"); err != nil || len(o.now1().Rows) != 1 {
+		t.Errorf("the officer cannot take the row: %v", err)
+	}
+}
+
+// TestNoLetterHoldsUpTheMailbox: a letter that fails is taken again for ever, so what
+// cannot get better is no failure.
+func TestNoLetterHoldsUpTheMailbox(t *testing.T) {
+	o := newOffice(t)
+	lost, gone := o.invited(blin, false), o.invited(blin, false)
+	o.phone(blin, false)
+	// As after a restore: the file says paired, and the book has another phone under that number.
+	if _, err := o.phones.Change(lost.Invitation.Token.Box, func(f *phones.Phone) error { f.Number = 1; return nil }); err != nil {
+		t.Fatal(err)
+	}
+	if got := o.take(lost.Hello("Nokia")); got.Outcome != phonepost.Met {
+		t.Errorf("a phone that the book has lost: %+v", got)
+	}
+	o.tell(lost)
+	o.must(head, population.UserChanged{Number: blin, Name: "Siu H'Blin", Role: population.RoleCollaborator, Disabled: true})
+	if got := o.take(gone.Hello("Nokia")); got.Outcome != phonepost.Over {
+		t.Errorf("the phone of somebody who has left: %+v", got)
 	}
 }

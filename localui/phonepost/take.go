@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/letter"
 	"tramxa/appliance/phones"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/slip"
 )
@@ -74,16 +75,16 @@ func (p *Post) Take(ctx context.Context, sealed []byte) (Taken, error) {
 	case one.Closed:
 		t.Outcome = Closed
 		return t, nil
-	case one.Number == 0:
-		return p.meet(ctx, t, one, sealed)
 	}
-	keys, closed, err := p.keys(ctx, one)
-	if err != nil {
+	paired, keys, err := p.paired(ctx, h.Box)
+	switch {
+	case err != nil:
 		return t, err
-	}
-	if closed {
+	case paired.Closed:
 		t.Outcome = Closed
 		return t, nil
+	case one.Number == 0 || paired.Number == 0: // the second: a restored book has lost the pairing
+		return p.meet(ctx, t, one, sealed)
 	}
 	u, err := p.o.Keys.Open(sealed, keys)
 	if err != nil {
@@ -107,6 +108,9 @@ func (p *Post) Take(ctx context.Context, sealed []byte) (Taken, error) {
 	}
 	_, err = p.o.Phones.Change(h.Box, func(f *phones.Phone) error {
 		f.Wants = f.Wants || t.Outcome == Asked && u.Want == letter.WantBook
+		if u.Kind == letter.KindHello && h.Number > f.Up && f.Got == 0 { // she says it again: no book has come
+			f.Wants = true
+		}
 		p.heard(f, u, h.Number)
 		return nil
 	})
@@ -136,6 +140,10 @@ func (p *Post) meet(ctx context.Context, t Taken, one phones.Phone, sealed []byt
 		return t, nil
 	}
 	number, err := p.pair(ctx, one, keys, u.Device)
+	if errors.Is(err, errRefused) { // she is no collaborator any more; the letters behind this one must go on
+		t.Outcome = Over
+		return t, nil
+	}
 	if err != nil {
 		return t, err
 	}
@@ -148,33 +156,25 @@ func (p *Post) meet(ctx context.Context, t Taken, one phones.Phone, sealed []byt
 	return t, err
 }
 
-// keys are a phone's, as the register has them.
-func (p *Post) keys(ctx context.Context, one phones.Phone) (keys letter.Phone, closed bool, err error) {
-	err = p.view(ctx, func(v *register.View) error {
-		for _, f := range v.Phones() {
-			if f.Number == one.Number {
-				closed = f.Closed
-				keys, err = letter.ParsePhone(f.Keys)
-				return err
-			}
-		}
-		return errors.New("the register has no such phone; was the station put back to an older copy?")
-	})
-	return keys, closed, err
-}
-
-// remember begins the file of a phone anew that the register knows.
-func (p *Post) remember(ctx context.Context, id letter.BoxID) (one phones.Phone, ok bool, err error) {
+// paired is the phone with a mailbox as the register has it; Number 0: it has none.
+func (p *Post) paired(ctx context.Context, id letter.BoxID) (found population.Phone, keys letter.Phone, err error) {
 	err = p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
 			if k, err := letter.ParsePhone(f.Keys); err == nil && k.Box == id {
-				one, ok = phones.Phone{Box: id[:], Number: f.Number, User: f.User, Health: f.Health, Closed: f.Closed, Invited: p.o.Now().UTC().Truncate(time.Second)}, true
+				found, keys = f, k
 			}
 		}
 		return nil
 	})
-	if err == nil && ok {
-		err = p.o.Phones.Add(one)
+	return found, keys, err
+}
+
+// remember begins the file of a phone anew that the register knows.
+func (p *Post) remember(ctx context.Context, id letter.BoxID) (one phones.Phone, ok bool, err error) {
+	f, _, err := p.paired(ctx, id)
+	if err != nil || f.Number == 0 {
+		return one, false, err
 	}
-	return one, ok, err
+	one = phones.Phone{Box: id[:], Number: f.Number, User: f.User, Health: f.Health, Closed: f.Closed, Invited: p.o.Now().UTC().Truncate(time.Second)}
+	return one, true, p.o.Phones.Add(one)
 }
