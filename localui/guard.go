@@ -97,7 +97,7 @@ func FromHere(r *http.Request) bool {
 // takes the file, /nhap/cot what is corrected, /nhap/bo takes the list away.
 
 // uploads are the paths that take a file. Only they read more than a form has.
-var uploads = []string{"/nhap/tep", "/so-danh-sach/tep", PaperAt, LettersAt, AnswerAt, CarriedAt}
+var uploads = []string{"/nhap/tep", "/so-danh-sach/tep", PaperAt, LettersAt, PictureAt, AnswerAt, CarriedAt}
 
 // Files that are carried because no line is there: letters of phones; the province's answer
 // to a station's records; at the hub, such records.
@@ -106,6 +106,9 @@ const (
 	AnswerAt  = "/mang-di/tra-loi"
 	CarriedAt = "/mang-den"
 )
+
+// PictureAt takes a picture of a camera and answers the text of the QR code in it.
+const PictureAt = "/doc-ma"
 
 // PaperAt takes a report that was signed as a file, of MaxPaper at most.
 const (

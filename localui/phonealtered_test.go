@@ -11,7 +11,10 @@ import (
 // TestAnAlteredAppIsTold: the first page warns before the next phone is invited.
 func TestAnAlteredAppIsTold(t *testing.T) {
 	altered := false
-	w := newWorld(t, withPhones, func(_ *world, o *stationpages.Options) { o.Phones.Altered = func() bool { return altered } }).withUsers()
+	w := newWorld(t, withPhones, func(_ *world, o *stationpages.Options) {
+		o.Phones.Altered = func() bool { return altered }
+		o.Phones.Unknown = o.Phones.Altered
+	}).withUsers()
 	b := w.as("nam")
 	const warning = "khác bản đã ký"
 	if strings.Contains(b.get("/").is(http.StatusOK).text(), warning) {
@@ -19,4 +22,5 @@ func TestAnAlteredAppIsTold(t *testing.T) {
 	}
 	altered = true
 	b.get("/").is(http.StatusOK).has(warning)
+	b.get("/dien-thoai").is(http.StatusOK).has("trạm chưa kiểm tra được")
 }

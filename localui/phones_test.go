@@ -176,8 +176,8 @@ func TestTheOfficerDecides(t *testing.T) {
 	b.post(home, url.Values{"viec": {"chuyen"}, "ten": {"k2"}}).is(200) // the page was sent twice
 }
 
-// TestPhoneShots takes pictures of the phones' pages for people to look at.
-func TestPhoneShots(t *testing.T) {
+// TestScreenshotsOfPhones takes pictures of the phones' pages for people to look at.
+func TestScreenshotsOfPhones(t *testing.T) {
 	dir := os.Getenv("TRAMXA_SHOTS")
 	if dir == "" {
 		t.Skip("TRAMXA_SHOTS names no folder")
@@ -226,6 +226,7 @@ func TestPhoneShots(t *testing.T) {
 			h.Go(srv.URL + path)
 			h.Loaded()
 			h.Shot(filepath.Join(dir, name+size+".png"))
+			h.Accessible(name + size)
 		}
 	}
 }

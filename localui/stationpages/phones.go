@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
@@ -21,6 +22,9 @@ import (
 
 const phonesAt = "/dien-thoai"
 
+// invitePatience is how long a new invitation waits for the province.
+const invitePatience = 8 * time.Second
+
 // Phones are the collaborators' phones behind the pages.
 type Phones struct {
 	Post *phonepost.Post
@@ -31,6 +35,8 @@ type Phones struct {
 	Fetch func(ctx context.Context) error
 	// Altered: the province serves phones another app than was released; nil: nobody looks.
 	Altered func() bool
+	// Unknown: it serves the app of another release, which cannot be compared here.
+	Unknown func() bool
 }
 
 func (s *station) phoneRoutes() {
@@ -42,6 +48,7 @@ func (s *station) phoneRoutes() {
 	})
 	s.Handle("POST "+phonesAt, rolesWrite, s.phoneInvite)
 	s.Handle("POST "+localui.LettersAt, rolesWrite, s.phoneLetters)
+	s.Handle("POST "+localui.PictureAt, rolesWrite, readPicture)
 	s.Handle("GET "+phonesAt+"/{id}", rolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.phoneShow(w, r, v, "")
 	})
@@ -59,6 +66,7 @@ type phonesBody struct {
 	Alone   int // areas without a collaborator
 	Health  bool
 	Fetches bool
+	Unknown bool // the served app cannot be compared
 	Site    string
 	Wrong   string
 	Said    []string // what letters brought that were handed in just now
@@ -96,6 +104,7 @@ type phoneLate struct {
 func phoneHref(one phones.Phone) string { return phonesAt + "/" + hex.EncodeToString(one.Box) }
 
 func (s *station) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b phonesBody) error {
+	b.Unknown = s.o.Phones.Unknown != nil && s.o.Phones.Unknown()
 	b.Health, b.Fetches, b.Site = s.keepsHealth(), s.o.Phones.Fetch != nil, s.o.Phones.Site()
 	if err := s.looked(r.Context(), v, LookList, 0); err != nil {
 		return err
@@ -214,6 +223,11 @@ func (s *station) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui
 		return localui.ErrBadInput
 	case err != nil:
 		return err
+	}
+	if s.o.Phones.Fetch != nil { // the paper wants the site's address, and the province the code to be typed
+		ctx, cancel := context.WithTimeout(r.Context(), invitePatience)
+		defer cancel()
+		_ = s.o.Phones.Fetch(ctx) // the invitation's page says what is still missing
 	}
 	http.Redirect(w, r, phoneHref(one), http.StatusSeeOther)
 	return nil

@@ -28,7 +28,7 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 	}
 	// What comes is compared byte by byte, so it does not matter who sends it; and this
 	// station need not know the authority of the site's certificate.
-	client := &http.Client{Timeout: appPatience, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+	client := &http.Client{Timeout: appPatience, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	for wait := appFirst; ; wait = appEvery {
 		select {
 		case <-ctx.Done():
@@ -40,19 +40,22 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 			continue
 		}
 		m.judgeApp(own.Compare(ctx, client, site))
+		client.CloseIdleConnections()
 	}
 }
 
-// judgeApp keeps what a comparison found. A site that cannot be reached, or has another
-// release, changes nothing.
+// judgeApp keeps what a comparison found. A site that cannot be reached changes nothing.
 func (m *phoneMail) judgeApp(err error) {
 	var altered *phonesite.AlteredError
 	switch {
 	case errors.As(err, &altered):
 		m.altered.Store(true)
 		m.log.Error("the province serves phones another app than was released; invite nobody until it is mended", "file", altered.File)
+	case errors.Is(err, phonesite.ErrOtherRelease):
+		m.unknown.Store(true)
 	case err == nil:
 		m.altered.Store(false)
+		m.unknown.Store(false)
 	default:
 		m.log.Info("the phones' app was not compared", "error", err)
 	}

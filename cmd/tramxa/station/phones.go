@@ -33,6 +33,7 @@ type phoneMail struct {
 	told   chan struct{} // holds one when the province was heard of
 
 	altered atomic.Bool // the province serves phones another app than was released
+	unknown atomic.Bool // or one of a release that this station does not run
 
 	mu    sync.Mutex // held while letters are exchanged
 	asked time.Time  // for the address of the phones' site
@@ -229,7 +230,7 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 
 // pages are what the station's pages get.
 func (m *phoneMail) pages() *stationpages.Phones {
-	p := &stationpages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Post().Site }, Altered: m.altered.Load}
+	p := &stationpages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Post().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
 	if len(m.n.Config.Hub) > 0 {
 		p.Fetch = m.now
 	}

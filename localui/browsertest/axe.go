@@ -1,0 +1,33 @@
+package browsertest
+
+import (
+	"fmt"
+	"os"
+	"strings"
+)
+
+// Accessible has axe-core look at the page for WCAG 2.2 AA and any more of its tags, and
+// fails the test on a finding. TRAMXA_AXE names the file axe.min.js; without it nobody looks.
+func (h *Hand) Accessible(name string, tags ...string) {
+	h.t.Helper()
+	file := os.Getenv("TRAMXA_AXE")
+	if file == "" {
+		return
+	}
+	if h.Eval(`typeof axe`) == "undefined" {
+		script, err := os.ReadFile(file)
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		h.Eval(string(script) + `; ""`)
+	}
+	tags = append([]string{"wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"}, tags...)
+	look := fmt.Sprintf(`axe.run({runOnly: %q.split(" "), preload: false}).then((r) => r.violations
+		.map((v) => v.impact + " " + v.id + ": " + v.nodes[0].html.slice(0, 150) + " " + v.nodes[0].failureSummary).join("\n") || "none").catch(String)`, strings.Join(tags, " "))
+	if h.Eval(look) == "none" {
+		return
+	}
+	if found := h.Eval(look); found != "none" { // a live page may have drawn itself anew under the first look
+		h.t.Errorf("%s: axe finds\n%s", name, found)
+	}
+}
