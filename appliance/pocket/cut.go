@@ -57,7 +57,7 @@ func Cut(v *register.View, a Areas) ([]byte, error) {
 	if len(a.IDs) > 0 {
 		mint = cmp.Or(a.IDs[0].Mint(), mint)
 	}
-	return write(mint, a.Today, list)
+	return Write(mint, a.Today, list)
 }
 
 // cutter gathers what is hers.

@@ -25,7 +25,9 @@ var ErrNewer = errors.New("the book is written for a newer app")
 
 var errDamaged = errors.New("not a collaborator's book")
 
-func write(mint population.Mint, made population.Date, entries []population.Located) ([]byte, error) {
+// Write makes a book of entries, given in the order of their sequences. It leaves nothing
+// out: Cut decides what a collaborator may have.
+func Write(mint population.Mint, made population.Date, entries []population.Located) ([]byte, error) {
 	out := binary.AppendUvarint([]byte{version}, uint64(mint))
 	out = append(binary.BigEndian.AppendUint16(out, made.Year), made.Month, made.Day)
 	last := uint64(0)
@@ -69,7 +71,7 @@ func (r *reader) bytes(n uint64) []byte {
 	return b
 }
 
-// Read makes the book that Cut wrote.
+// Read makes the book that Write wrote.
 func Read(b []byte) (*Book, error) {
 	r := reader{b: b}
 	if v := r.bytes(1)[0]; v != version {

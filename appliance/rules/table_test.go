@@ -16,13 +16,31 @@ import (
 
 // TestTables runs the situations of testdata/*.txt against a real register.
 func TestTables(t *testing.T) {
+	met := make(map[string]bool)
+	runTables(t, func(b *book, now rules.Now, e population.Entry, s step) {
+		var got []string
+		for _, f := range b.write(now, e, func([]rules.Finding) bool { return false }) {
+			got, met[f.Rule] = append(got, show(f)), true
+		}
+		compare(b.t, s, got)
+	})
+	for _, r := range rules.PackOn(population.Date{Year: 2026, Month: 6, Day: 1}).Rules {
+		if !met[r.ID] && !unreachable[r.ID] {
+			t.Errorf("no table expects rule %s", r.ID)
+		}
+	}
+}
+
+// question is called for a line "?", with the book as the lines before have left it.
+type question func(b *book, now rules.Now, e population.Entry, s step)
+
+func runTables(t *testing.T, ask question) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no tables", err)
 	}
 	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	db := newDB(t)
-	met := make(map[string]bool)
 	for _, f := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(f), ".txt"), func(t *testing.T) {
 			b, err := os.ReadFile(f)
@@ -30,14 +48,9 @@ func TestTables(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, c := range cases(string(b)) {
-				t.Run(c.title, func(t *testing.T) { c.run(t, db, met) })
+				t.Run(c.title, func(t *testing.T) { c.run(t, db, ask) })
 			}
 		})
-	}
-	for _, r := range rules.PackOn(population.Date{Year: 2026, Month: 6, Day: 1}).Rules {
-		if !met[r.ID] && !unreachable[r.ID] {
-			t.Errorf("no table expects rule %s", r.ID)
-		}
 	}
 }
 
@@ -77,7 +90,7 @@ func cases(text string) []situation {
 	return out
 }
 
-func (c situation) run(t *testing.T, db *badger.DB, met map[string]bool) {
+func (c situation) run(t *testing.T, db *badger.DB, ask question) {
 	b := newBook(t, db)
 	n := &names{ids: make(map[string]population.ID), labels: make(map[string]uint64)}
 	now := rules.Now{Day: population.Date{Year: 2026, Month: 3, Day: 20}, Trusted: true}
@@ -88,11 +101,11 @@ func (c situation) run(t *testing.T, db *badger.DB, met map[string]bool) {
 			now.Trusted = !slices.Contains(w, "untrusted")
 			continue
 		}
-		c.step(t, b, n, now, s, met)
+		c.step(t, b, n, now, s, ask)
 	}
 }
 
-func (c situation) step(t *testing.T, b *book, n *names, now rules.Now, s step, met map[string]bool) {
+func (c situation) step(t *testing.T, b *book, n *names, now rules.Now, s step, ask question) {
 	t.Helper()
 	mode, text := byte(' '), s.text
 	if text[0] == '?' || text[0] == '!' {
@@ -106,19 +119,14 @@ func (c situation) step(t *testing.T, b *book, n *names, now rules.Now, s step, 
 	if err != nil {
 		t.Fatalf("line %d: %v", s.no, err)
 	}
-	fs := b.write(now, e, func(fs []rules.Finding) bool { return mode == '!' || mode == ' ' && !rules.Hard(fs) })
-	var got []string
-	for _, f := range fs {
-		got = append(got, show(f))
-		if mode == '?' {
-			met[f.Rule] = true
-		}
+	if mode == '?' {
+		ask(b, now, e, s)
+		return
 	}
+	fs := b.write(now, e, func(fs []rules.Finding) bool { return mode == '!' || !rules.Hard(fs) })
 	switch {
-	case mode == '?':
-		compare(t, s, got)
 	case mode == ' ' && rules.Hard(fs):
-		t.Fatalf("line %d: %s: refused: %v", s.no, s.text, got)
+		t.Fatalf("line %d: %s: refused: %v", s.no, s.text, fs)
 	case label != "":
 		n.labels[label] = uint64(b.seq)
 	}

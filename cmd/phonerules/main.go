@@ -1,11 +1,12 @@
 //go:build js && wasm
 
 // Command phonerules is what the app on a collaborator's phone runs to read and judge her
-// slip as the station does (package onphone). The page finds one function, tramxaRules:
+// slip as the station does (package onphone). Command mkrules builds it. The app finds one
+// function, tramxaRules:
 //
 //	tramxaRules("load", entries, forms)   Uint8Array, Uint8Array → ""
 //	tramxaRules("judge", slip)            JSON → JSON
-//	tramxaRules("propose", slip)          JSON → JSON
+//	tramxaRules("examine", entry)         JSON → JSON
 //
 // An Error is answered where something goes wrong.
 package main
@@ -13,9 +14,7 @@ package main
 import (
 	"errors"
 	"syscall/js"
-	"time"
 
-	"tramxa/appliance/population"
 	"tramxa/localui/onphone"
 )
 
@@ -24,14 +23,16 @@ func main() {
 	answer := func(what string, args []js.Value) (out []byte, err error) {
 		switch {
 		case what == "load" && len(args) == 2:
-			phone, err = onphone.Open(bytesOf(args[0]), bytesOf(args[1]), today)
+			phone, err = onphone.Open(bytesOf(args[0]), bytesOf(args[1]))
 			return nil, err
-		case phone == nil || len(args) != 1:
+		case phone == nil:
 			return nil, errors.New("no book is loaded")
-		case what == "judge":
+		case what == "judge" && len(args) == 1:
 			return phone.Judge([]byte(args[0].String()))
+		case what == "examine" && len(args) == 1:
+			return phone.Examine([]byte(args[0].String()))
 		}
-		return phone.Propose([]byte(args[0].String()))
+		return nil, errors.New("not understood: " + what)
 	}
 	js.Global().Set("tramxaRules", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		out, err := answer(args[0].String(), args[1:])
@@ -42,9 +43,6 @@ func main() {
 	}))
 	select {}
 }
-
-// today is the day in Vietnam.
-func today() population.Date { return population.DateOf(time.Now().UTC().Add(7 * time.Hour)) }
 
 func bytesOf(v js.Value) []byte {
 	b := make([]byte, v.Get("length").Int())

@@ -1,3 +1,5 @@
+//go:build !js
+
 package forms
 
 import (
@@ -6,7 +8,6 @@ import (
 
 	"tramxa/appliance/handover"
 	"tramxa/appliance/population"
-	"tramxa/appliance/registrar"
 )
 
 // SlipField is the hidden input with the text of the moving slip that a family brought.
@@ -38,7 +39,7 @@ func (rd *Reading) brought() {
 	arrive := rd.finish
 	rd.finish = func(e population.Entry) ([]population.Entry, []map[string]string) {
 		list, names := arrive(e)
-		taken := population.HandoverTaken{Handover: s.ID, Household: registrar.NewID(1), FromUnit: s.Unit, Digest: handover.Digest(signed), Date: e.When()}
+		taken := population.HandoverTaken{Handover: s.ID, Household: population.StandIn(1), FromUnit: s.Unit, Digest: handover.Digest(signed), Date: e.When()}
 		var later []population.Entry // kin who come further down the list
 		for i := range list {
 			a, ok := list[i].(population.Arrival)
@@ -63,7 +64,7 @@ func (rd *Reading) brought() {
 				list = append(list, m)
 			}
 		}
-		list = append(list, later[:min(len(later), max(registrar.MaxEntries-len(list), 0))]...)
+		list = append(list, later[:min(len(later), max(population.MaxTogether-len(list), 0))]...)
 		return list, append(names, make([]map[string]string, len(list)-len(names))...)
 	}
 }

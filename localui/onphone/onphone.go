@@ -1,6 +1,6 @@
-// Package onphone answers what the app on a collaborator's phone asks about her slip: what
-// the book proposes for a row, and what is wrong with the rows. It is the station's own
-// reading and the station's own rules, beside the part of the book that she has with her.
+// Package onphone answers what the app on a collaborator's phone asks about her slip: what is
+// wrong with its rows. It is the station's own reading and the station's own rules, beside
+// the part of the book that she has with her.
 //
 // It refuses to keep the slip, which is the app's, and to decide: at the station the rows
 // are judged again beside the whole book.
@@ -15,23 +15,22 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/rules"
 	"tramxa/appliance/slip"
-	"tramxa/localui/forms"
 	"tramxa/localui/p0"
 )
 
 // Phone is one phone with its book. One goroutine uses it.
 type Phone struct {
-	today  func() population.Date
 	book   *pocket.Book
 	says   map[string]string
 	found  p0.Found // of the slip last judged
 	key    slip.Key
+	day    population.Date
 	drafts int
 }
 
 // Open takes the entries that came with her book (pocket.Cut), and the app's forms.json,
-// which has the words. today is what the phone's clock says.
-func Open(entries, formsFile []byte, today func() population.Date) (*Phone, error) {
+// which has the words.
+func Open(entries, formsFile []byte) (*Phone, error) {
 	var f struct {
 		Says map[string]string `json:"says"`
 	}
@@ -42,16 +41,16 @@ func Open(entries, formsFile []byte, today func() population.Date) (*Phone, erro
 	if err != nil {
 		return nil, err
 	}
-	return &Phone{today: today, book: book, says: f.Says}, nil
+	return &Phone{book: book, says: f.Says}, nil
 }
 
 // asked is a slip as the app has it.
 type asked struct {
+	Today population.Date   `json:"today"` // by the clock of the phone
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
 	Rows  []askedRow        `json:"rows"`
 	Taken []string          `json:"taken"` // rows in the book, by ref: they are not judged
-	Row   askedRow          `json:"row"`   // for Propose
 }
 
 type askedRow struct {
@@ -69,7 +68,7 @@ func (p *Phone) read(in []byte) (a asked, now slip.Slip, b p0.Book, err error) {
 	for _, ref := range a.Taken {
 		now.Taken[ref] = true
 	}
-	b = p0.Book{V: p.book, Today: p.today()}
+	b = p0.Book{V: p.book, Today: a.Today}
 	if b.Today.Before(p.book.Made()) == population.Yes {
 		b.Today = p.book.Made()
 	}
@@ -99,16 +98,16 @@ type said struct {
 // Judge takes a slip as JSON and answers what is to be said of each row, by ref; a row of
 // which there is nothing to say has an empty list.
 func (p *Phone) Judge(in []byte) ([]byte, error) {
-	_, now, b, err := p.read(in)
+	a, now, b, err := p.read(in)
 	if err != nil {
 		return nil, err
 	}
-	if now.Key != p.key {
-		p.key, p.found = now.Key, p0.Found{}
+	if now.Key != p.key || a.Today != p.day {
+		p.key, p.day, p.found = now.Key, a.Today, p0.Found{}
 	}
 	rows, is := b.ReadAll(now)
 	p0.Judge(now, rows, is, p.found, func(es []population.Entry) ([]rules.Finding, error) {
-		return p.book.Check(p.today(), es), nil
+		return p.book.Check(a.Today, es), nil
 	})
 	p.found = is
 	out := make(map[string][]said)
@@ -151,35 +150,19 @@ func called(p *population.Person) string {
 	return p.Name + " · " + strconv.Itoa(int(p.Born.Year))
 }
 
-// Propose takes a slip with the row that is being filled in, which has its household and
-// perhaps more, and answers the values that the book proposes for its other columns, and
-// whom of the household such a row can be about.
-func (p *Phone) Propose(in []byte) ([]byte, error) {
-	a, now, b, err := p.read(in)
+// Examine takes {today, entry} as JSON and answers the findings of the rules, without form
+// and words. The tables of the rules ask a phone this way.
+func (p *Phone) Examine(in []byte) ([]byte, error) {
+	var a struct {
+		Today population.Date `json:"today"`
+		Entry json.RawMessage `json:"entry"`
+	}
+	if err := json.Unmarshal(in, &a); err != nil {
+		return nil, err
+	}
+	e, err := population.UnmarshalEntry(a.Entry)
 	if err != nil {
 		return nil, err
 	}
-	var out struct {
-		Values map[string][]string `json:"values"`
-		Fits   []population.ID     `json:"fits"`
-	}
-	home, fill := b.Propose(now.Key, slip.Row{Table: a.Row.Table, Values: a.Row.Values})
-	proposed := slip.Row{Table: a.Row.Table, Values: map[string][]string{p0.ColHome: a.Row.Values[p0.ColHome]}}
-	for name, value := range fill {
-		proposed.Values[name] = []string{value}
-	}
-	out.Values = b.Settle(now.Key, proposed).Values
-	for name := range a.Row.Values {
-		delete(out.Values, name)
-	}
-	t, known := p0.ByNo(a.Row.Table)
-	if home == nil || !known {
-		return json.Marshal(out)
-	}
-	for _, id := range p.book.Members(home.ID) {
-		if one := p.book.Person(id); !t.Health() || forms.BySlug()[t.Form].Fits(one, b.Today) {
-			out.Fits = append(out.Fits, id)
-		}
-	}
-	return json.Marshal(out)
+	return json.Marshal(p.book.Check(a.Today, []population.Entry{e}))
 }

@@ -1,6 +1,7 @@
 package phonesite_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -17,11 +18,13 @@ import (
 // thumb works the app as somebody does who holds a phone.
 type thumb struct {
 	*browsertest.Hand
-	t *testing.T
+	browser *browsertest.Browser
+	t       *testing.T
 }
 
 // start starts a browser; TRAMXA_PATIENCE shortens the wait for what does not come.
 func start(t *testing.T, profile string) *browsertest.Browser {
+	t.Setenv("TZ", "Asia/Ho_Chi_Minh") // phone and station have the same day
 	patience, _ := time.ParseDuration(os.Getenv("TRAMXA_PATIENCE"))
 	return browsertest.Start(t, browsertest.Options{Profile: profile, Patience: patience, Flags: []string{"--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream"}})
 }
@@ -29,7 +32,13 @@ func start(t *testing.T, profile string) *browsertest.Browser {
 func newThumb(t *testing.T, b *browsertest.Browser) *thumb {
 	h := b.Open("")
 	h.Size(360, 740)
-	return &thumb{Hand: h, t: t}
+	h.Before(eye)
+	return &thumb{Hand: h, browser: b, t: t}
+}
+
+func quote(s string) string {
+	b, _ := json.Marshal(s) // a text always can be
+	return string(b)
 }
 
 // small lists what a thumb would miss, and a page that is wider than the phone.
@@ -37,7 +46,7 @@ const small = `["looked", ...[...document.querySelectorAll("a, button, summary, 
 	.map((e) => e.outerHTML.slice(0, 120))].concat(document.documentElement.scrollWidth > innerWidth ? ["wider than the phone: " + document.documentElement.scrollWidth] : []).join("\n")`
 
 // looked checks a page as it stands at both sizes. TRAMXA_SHOTS names a folder for
-// pictures of it, TRAMXA_AXE the file axe.min.js of npm's axe-core, which then looks too.
+// pictures of it.
 func (h *thumb) looked(name string) {
 	h.t.Helper()
 	for _, size := range [][2]int{{320, 568}, {360, 740}} {
@@ -49,18 +58,7 @@ func (h *thumb) looked(name string) {
 			h.Shot(filepath.Join(dir, fmt.Sprintf("%s-%d.png", name, size[0])))
 		}
 	}
-	file := os.Getenv("TRAMXA_AXE")
-	if file == "" {
-		return
-	}
-	script, err := os.ReadFile(file)
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	h.Eval(string(script) + `; ""`)
-	if found := h.Eval(`axe.run({runOnly: ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa", "wcag2aaa", "best-practice"]}).then((r) => r.violations.map((v) => v.impact + " " + v.id + ": " + v.nodes.map((n) => n.html.slice(0, 150) + " " + n.failureSummary).slice(0, 3).join(" | ")).join("\n") || r.passes.length + " rules pass").catch(String)`); !strings.Contains(found, "rules pass") {
-		h.t.Errorf("%s: axe finds\n%s", name, found)
-	}
+	h.Accessible(name, "wcag2aaa", "best-practice")
 }
 
 // tap touches the link, button or choice with this text: best alone, else among other text.

@@ -2,9 +2,7 @@ package phonesite_test
 
 import (
 	"context"
-	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +10,7 @@ import (
 
 	"tramxa/appliance/letter"
 	"tramxa/localui/browsertest"
+	"tramxa/localui/paper"
 	"tramxa/localui/phonepost"
 )
 
@@ -28,6 +27,64 @@ func (w *world) receive(letters [][]byte, err error) {
 	}
 }
 
+// nothingToCarry is what the app says when the station has answered every letter.
+const nothingToCarry = "Trạm đã nhận hết"
+
+// byFile carries the phone's letters to the station as a file, and the book back.
+func (w *world) byFile(h *thumb) {
+	files := w.t.TempDir()
+	h.browser.Downloads(files)
+	h.tap("Gửi")
+	h.title("Gửi cho trạm")
+	h.tap("Đưa tệp")
+	h.Until(`document.querySelector(".say") ? "said" : ""`, "said")
+	if !strings.Contains(h.text(), nothingToCarry) {
+		file := h.browser.Downloaded(files)
+		w.t.Logf("a file of %d bytes", len(file))
+		w.receive(letter.ParseText(file))
+	}
+	w.giveFile(h)
+}
+
+func (w *world) giveFile(h *thumb) {
+	sealed, err := w.post.File(context.Background(), w.post.Phones().List()[0].ID())
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	book := filepath.Join(w.t.TempDir(), "so.txt")
+	if err := os.WriteFile(book, []byte(letter.Text("Sổ của trạm", sealed)), 0o600); err != nil {
+		w.t.Fatal(err)
+	}
+	h.Choose("#letterfile", book)
+	h.shows("Đã nhận sổ từ tệp")
+}
+
+// byCodes carries letters both ways as QR codes.
+func (w *world) byCodes(h *thumb) {
+	h.tap("Gửi")
+	h.tap("Hiện mã QR")
+	h.Until(`document.querySelector("canvas, .empty") ? "shown" : ""`, "shown")
+	if !strings.Contains(h.text(), nothingToCarry) {
+		h.looked("22-codes")
+		w.receive(h.scan())
+	}
+	sealed, err := w.post.Note(context.Background(), w.post.Phones().List()[0].ID())
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	codes, err := letter.Codes(sealed)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	h.tap("Về")
+	h.tap("Quét mã QR của trạm")
+	slices.Reverse(codes)
+	for _, code := range append([]string{"https://example.vn"}, codes...) {
+		h.Eval(`codes.push(` + quote(code) + `), ""`)
+	}
+	h.shows("Đã nhận thư của trạm")
+}
+
 // TestWithoutTheHub: with a typed code, then only by files and QR codes; the phone fills
 // up, and in the end the PIN is forgotten. The station has everything that was saved.
 func TestWithoutTheHub(t *testing.T) {
@@ -39,7 +96,9 @@ func TestWithoutTheHub(t *testing.T) {
 	h := newThumb(t, b)
 	h.Go(w.url)
 	h.fill("Mã 16 chữ", strings.ToLower(i.Code.String()))
-	h.tap("Mở thư mời")
+	w.both(h, func() bool { // the phones' node may hear of it a moment later
+		return h.Eval(`document.getElementById("code")?.form.querySelector("button").click(), document.title`) == "Xã Ia Grai"
+	})
 	h.title("Xã Ia Grai")
 	h.installed()
 	w.network(false)
@@ -49,22 +108,13 @@ func TestWithoutTheHub(t *testing.T) {
 	h.shows("Chưa có mạng")
 	h.tap("Đưa tệp")
 	w.receive(letter.ParseText(b.Downloaded(files)))
-	sealed, err := w.post.File(context.Background(), i.Token.Box)
-	if err != nil {
-		t.Fatal(err)
-	}
-	book := filepath.Join(t.TempDir(), "so.txt")
-	if err := os.WriteFile(book, []byte(letter.Text("Sổ của trạm", sealed)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	h.Choose("#letterfile", book)
+	w.giveFile(h)
 	h.title("Hộ dân")
 
 	b.Kill()
 	b = start(t, profile) // a browser asks only now and then how much room there is
 	b.Downloads(files)
 	h = newThumb(t, b)
-	h.Before(eye)
 	h.Go(w.url)
 	h.Room(w.url, 1000)
 	h.open(w)
@@ -80,30 +130,10 @@ func TestWithoutTheHub(t *testing.T) {
 	h.shows("Đã lưu trên máy")
 	h.tap("Gửi")
 	h.shows("1 thay đổi")
-	h.tap("Hiện mã QR")
-	h.shows("Mã 1 / ")
-	h.looked("22-codes")
-	w.receive(h.scan())
+	w.byCodes(h)
 	if rows := w.slip().Rows; len(rows) != 1 || rows[0].Table != 5 {
 		t.Fatalf("the station has %+v", rows)
 	}
-	sealed, err = w.post.Note(context.Background(), i.Token.Box)
-	if err != nil {
-		t.Fatal(err)
-	}
-	codes, err := letter.Codes(sealed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	h.tap("Về")
-	h.tap("Quét mã QR của trạm")
-	slices.Reverse(codes)
-	shown, err := json.Marshal(append([]string{"https://example.vn"}, codes...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	h.Eval(`codes.push(...` + string(shown) + `), ""`)
-	h.shows("Đã nhận thư của trạm")
 	h.tap("Phiếu")
 	h.shows("trạm đã nhận")
 
@@ -130,20 +160,24 @@ const eye = `globalThis.codes = []; globalThis.BarcodeDetector = class { async d
 // scan reads the QR codes on the screen, one after the other, as the station's camera does.
 func (h *thumb) scan() ([][]byte, error) {
 	h.t.Helper()
-	if _, err := exec.LookPath("zbarimg"); err != nil {
-		h.t.Skip("skipped: no zbarimg here")
-	}
+	h.Size(720, 1000) // a phone has two dots for each of a page's
+	defer h.Size(360, 740)
 	var texts []string
 	for {
-		picture := filepath.Join(h.t.TempDir(), "code.png")
-		h.Shot(picture)
-		out, err := exec.Command("zbarimg", "-q", "--raw", picture).Output()
+		file := filepath.Join(h.t.TempDir(), "code.png")
+		h.Shot(file)
+		picture, err := os.ReadFile(file)
 		if err != nil {
 			return nil, err
 		}
-		texts = append(texts, strings.TrimRight(string(out), "\n"))
+		text, err := paper.ReadQR(picture)
+		if err != nil {
+			return nil, err
+		}
+		texts = append(texts, text)
 		letters, missing, err := letter.Scan(texts...)
 		if err != nil || missing == nil {
+			h.t.Logf("%d QR codes", len(texts))
 			return letters, err
 		}
 		h.tap("Mã sau")

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 	var is struct {
 		Release string `json:"release"`
 	}
-	b, err := ask(ctx, client, address+"/hop/app", "identity", 4<<10)
+	b, err := ask(ctx, client, address+"/hop/app", 4<<10)
 	if err == nil {
 		err = json.Unmarshal(b, &is)
 	}
@@ -38,19 +39,12 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 	if is.Release != s.release {
 		return ErrOtherRelease
 	}
-	names := make([]string, 0, len(s.files))
-	for name := range s.files {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		want, encoding := s.files[name].plain, "identity"
-		for _, e := range []string{"br", "gzip"} {
-			if want == nil {
-				want, encoding = s.files[name].packed[e], e
-			}
+	for _, name := range slices.Sorted(maps.Keys(s.files)) {
+		if name == rulesFile { // rules_exec.js names its hash, and a browser runs no other
+			continue
 		}
-		got, err := ask(ctx, client, address+name, encoding, int64(len(want))+1)
+		want := s.files[name].plain
+		got, err := ask(ctx, client, address+name, int64(len(want))+1)
 		if err != nil {
 			return err
 		}
@@ -61,12 +55,12 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 	return nil
 }
 
-func ask(ctx context.Context, client *http.Client, address, encoding string, most int64) ([]byte, error) {
+// ask fetches a file packed, as a phone does, and returns it unpacked.
+func ask(ctx context.Context, client *http.Client, address string, most int64) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, err
 	}
-	req.Header.Set("Accept-Encoding", encoding)
 	resp, err := client.Do(req)
 	if err != nil {
 		return nil, err

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"tramxa/localui/phonesite"
@@ -15,7 +17,7 @@ import (
 func TestAnAlteredAppIsFound(t *testing.T) {
 	site := newSite(t)
 	altered, release := "", site.Release()
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/hop/app":
 			_, _ = w.Write([]byte(`{"release":"` + release + `"}`))
@@ -25,11 +27,18 @@ func TestAnAlteredAppIsFound(t *testing.T) {
 			site.ServeHTTP(w, r)
 		}
 	}))
+	var wire atomic.Int64
+	srv.Listener = counted{srv.Listener, &wire}
+	srv.EnableHTTP2 = true
+	srv.StartTLS()
 	defer srv.Close()
 	if err := site.Compare(t.Context(), srv.Client(), srv.URL+"/"); err != nil {
 		t.Fatal(err)
 	}
-	for _, altered = range []string{"/letter.js", "/sw.js", "/"} {
+	if t.Logf("a comparison costs %d bytes", wire.Load()); wire.Load() > 100_000 {
+		t.Error("an idle day has no room for that")
+	}
+	for _, altered = range []string{"/letter.js", "/rules_exec.js", "/sw.js", "/"} {
 		var found *phonesite.AlteredError
 		if err := site.Compare(t.Context(), srv.Client(), srv.URL); !errors.As(err, &found) || found.File != altered {
 			t.Errorf("another %s: %v", altered, err)
@@ -38,5 +47,30 @@ func TestAnAlteredAppIsFound(t *testing.T) {
 	release = strings.Repeat("0", 64)
 	if err := site.Compare(t.Context(), srv.Client(), srv.URL); !errors.Is(err, phonesite.ErrOtherRelease) {
 		t.Errorf("another release: %v", err)
+	}
+}
+
+// TestAPhoneRunsNoOtherRules: stations do not compare the rules, the browser does.
+func TestAPhoneRunsNoOtherRules(t *testing.T) {
+	site := newSite(t)
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/sw.js":
+			http.NotFound(w, r)
+		case "/rules.wasm":
+			w.Header().Set("Content-Type", "application/wasm")
+			_, _ = w.Write([]byte("\x00asm\x01\x00\x00\x00"))
+		default:
+			site.ServeHTTP(w, r)
+		}
+	}))
+	defer srv.Close()
+	start(t, "").Open(srv.URL).Until(`import("/judge.js").then((m) => new m.Rules().ask("judge", "{}")).catch(String)`, "Failed to fetch")
+}
+
+func TestTheRulesKeepTheirBudget(t *testing.T) {
+	b, err := os.ReadFile("app/rules.wasm.br")
+	if err != nil || len(b) > 1_000_000 {
+		t.Errorf("the rules have %d bytes: %v", len(b), err)
 	}
 }

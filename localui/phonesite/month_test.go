@@ -3,6 +3,7 @@ package phonesite_test
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -114,7 +115,7 @@ func month(w *world) (list []entry) {
 	return list
 }
 
-// open goes to the form of an entry by the search, and types it.
+// write goes to the form of an entry by the search, and types it.
 func (h *thumb) write(e entry) {
 	h.t.Helper()
 	if e.no == "" {
@@ -144,100 +145,125 @@ func (h *thumb) write(e entry) {
 	}
 }
 
+// save saves, whatever the rules ask.
 func (h *thumb) save() {
 	h.t.Helper()
 	h.tap("Lưu")
+	h.Until(`/Vẫn lưu|✓ Đã lưu trên máy/.test(document.body.innerText) ? "answered" : ""`, "answered")
+	if strings.Contains(h.text(), "Vẫn lưu") {
+		h.tap("Vẫn lưu")
+	}
 	h.shows("✓ Đã lưu trên máy")
 }
 
 // TestAMonthOnThePhone: from the invitation to the approved slip, through killed browsers,
 // a wrong clock, a new release in a form half filled, and one row returned. Nothing is
-// lost, nothing doubled.
+// lost, nothing doubled, whichever way the letters go.
 func TestAMonthOnThePhone(t *testing.T) {
-	w, profile := newWholeWorld(t), browsertest.Profile(t)
-	again := func() (*browsertest.Browser, *thumb) {
-		b := start(t, profile)
-		return b, newThumb(t, b)
+	for name, carry := range map[string]func(*world, *thumb){"hub": (*world).byHub, "file": (*world).byFile, "codes": (*world).byCodes} {
+		if name != "hub" && os.Getenv("TRAMXA_LONG") == "" {
+			continue // TestWithoutTheHub goes these ways with fewer rows
+		}
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			list := month(w)
+			h, installed := w.offline(list)
+			w.appraise(h, len(list), carry)
+			t.Logf("%d bytes for app, rules and book; %d more in the month, a new release among them", installed, w.wire.Load()-installed)
+			if n := w.rules.Load(); n != 1 {
+				t.Errorf("the rules were fetched %d times", n)
+			}
+		})
 	}
-	b, h := again()
+}
+
+// offline installs the app and writes a month without a network. It returns the phone, and
+// what the installation cost.
+func (w *world) offline(list []entry) (h *thumb, installed int64) {
+	profile := browsertest.Profile(w.t)
+	h = newThumb(w.t, start(w.t, profile))
 	h.pair(w, w.invite())
-	h.installed()
+	h.hasRules()
+	installed = w.wire.Load()
 	w.network(false)
-	list := month(w)
 	for i, e := range list {
-		t.Logf("%d: %v", i+1, e)
 		h.write(e)
-		switch i {
-		case 9:
-			h.save()
-			b.Kill() // the moment it was said
-			b, h = again()
-			h.open(w)
-			continue
-		case 19:
+		if i == 19 {
 			h.shows("Bản nháp giữ lúc")
-			w.serve(nextRelease(t))
-			w.network(true)
-			h.Eval(`navigator.serviceWorker.getRegistration().then((r) => r.update()).then(() => "")`)
-			h.Until(`navigator.serviceWorker.ready.then((r) => r.waiting ? "fetched" : "")`, "fetched")
-			h.Until(`getComputedStyle(document.querySelector("h1"), "::after").content`, "none") // not while she writes
-			w.network(false)
-			b.Kill() // in the middle of a form
-			b, h = again()
-			h.Before(yearBack)
+			w.release(h)
+			h.browser.Kill() // in the middle of a form
+			h = newThumb(w.t, start(w.t, profile))
+			h.Before(clockOff(-400))
 			h.open(w)
 			h.shows("Ngày giờ của máy bị sai")
-			h.Until(`getComputedStyle(document.querySelector("h1"), "::after").content`, "·") // the new release
+			h.Until(releaseMark, "·")
 			h.tap("Ghi tiếp")
 			h.shows("Đã lấy lại phần đang ghi dở")
 		}
 		h.save()
+		if i == 9 {
+			h.browser.Kill() // the moment it was said
+			h = newThumb(w.t, start(w.t, profile))
+			h.open(w)
+		}
 	}
 	h.tap("Phiếu")
+	h.title("Phiếu")
+	h.Until(`document.querySelector(".unchecked") ? "" : "all checked"`, "all checked")
+	if strings.Contains(h.text(), "Đang ghi dở") {
+		w.t.Error("all is saved, and there is still a draft")
+	}
 	h.looked("30-month")
 	h.tap("Xong phiếu")
 	h.tap("Đúng, nộp phiếu")
+	h.shows("Đã báo xong")
+	return h, installed
+}
+
+// releaseMark is "·" in the next release.
+const releaseMark = `getComputedStyle(document.querySelector("h1"), "::after").content`
+
+// release lets the phone fetch the next release, and nothing else.
+func (w *world) release(h *thumb) {
+	w.lock.Lock()
+	w.site = nextRelease(w.t) // without mailboxes
+	w.lock.Unlock()
 	w.network(true)
-	h.tap("Gửi")
-	h.tap("Gửi ngay")
-	h.shows("Vừa gửi và nhận xong")
-	now := w.waits(len(list))
-	if now.State() != slip.HandedIn {
-		t.Errorf("the slip is %s", now.State())
+	h.Eval(`navigator.serviceWorker.getRegistration().then((r) => r.update()).then(() => "")`)
+	h.Until(`navigator.serviceWorker.ready.then((r) => r.waiting ? "fetched" : "")`, "fetched")
+	h.Until(releaseMark, "none") // not while she writes
+	w.network(false)
+	w.serve(nextRelease(w.t))
+}
+
+// appraise takes the slip to the station, returns one row, and approves all in the end.
+func (w *world) appraise(h *thumb, rows int, carry func(*world, *thumb)) {
+	carry(w, h)
+	now := w.slip()
+	if now.State() != slip.HandedIn || len(now.Rows) != rows {
+		w.t.Fatalf("the slip is %s, with %d rows", now.State(), len(now.Rows))
 	}
 	w.readable(now)
-	h.shows("Đã lưu trên máy này")
-	if drafts := h.Eval(`new Promise((ok) => { const r = indexedDB.open("tramxa"); r.onsuccess = () => { const all = r.result.transaction("draft").objectStore("draft").getAllKeys(); all.onsuccess = () => ok(all.result.join()); }; })`); drafts != "" {
-		t.Errorf("saved, and still drafts: %s", drafts)
-	}
-
-	row := now.Rows[0]
-	if _, err := w.desk.Slips.Put(now.Key, officer, p0.Return(row, "Bé trai hay bé gái?")); err != nil {
-		t.Fatal(err)
+	if _, err := w.desk.Slips.Put(now.Key, officer, p0.Return(now.Rows[0], "Bé trai hay bé gái?")); err != nil {
+		w.t.Fatal(err)
 	}
 	w.approve(now.Key)
-	w.exchange()
-	h.tap("Gửi ngay")
+	carry(w, h)
 	h.tap("Phiếu")
 	h.tap("Bé trai hay bé gái?")
 	h.shows("Cán bộ trả lại: Bé trai hay bé gái?")
+	h.Until(`document.querySelector("input:checked") ? "filled" : ""`, "filled")
 	h.tap("Nam")
 	h.save()
-	w.until(func() bool { return p0.Back(w.slip().Rows[0]) == "" })
-	if now = w.approve(now.Key); now.State() != slip.Approved || len(now.Taken) != len(list) || len(now.Rows) != len(list) {
-		t.Errorf("the slip is %s, %d of %d rows in the book", now.State(), len(now.Taken), len(now.Rows))
+	carry(w, h)
+	if now = w.approve(now.Key); now.State() != slip.Approved || len(now.Taken) != rows || len(now.Rows) != rows {
+		w.t.Errorf("the slip is %s, %d of %d rows in the book", now.State(), len(now.Taken), len(now.Rows))
 	}
-	w.exchange()
-	h.tap("Gửi")
-	h.tap("Gửi ngay")
+	carry(w, h)
 	h.tap("Phiếu")
 	h.shows("đã duyệt và vào sổ")
 	h.looked("31-approved")
-	t.Logf("%d bytes over the line in the month", w.wire.Load())
 }
-
-// yearBack puts the clock of a page back by more than a year.
-const yearBack = `{ const D = Date, off = 400 * 864e5; globalThis.Date = class extends D { constructor(...a) { if (a.length) super(...a); else super(D.now() - off); } static now() { return D.now() - off; } }; }`
 
 func (w *world) approve(k slip.Key) slip.Slip {
 	w.t.Helper()

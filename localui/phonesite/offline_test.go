@@ -46,3 +46,16 @@ func nextRelease(t *testing.T) *phonesite.Site {
 	}
 	return site
 }
+
+func (h *thumb) text() string { return h.Eval(`document.body.innerText`) }
+
+// kept is one of the numbers that the app keeps.
+func (h *thumb) kept(record, field string) string {
+	return h.Eval(`import("/store.js").then(async (s) => String((await s.read(await s.openDB(), "meta", "` + record + `")).` + field + `))`)
+}
+
+// hasRules waits until the rules lie on the phone.
+func (h *thumb) hasRules() {
+	h.t.Helper()
+	h.Until(`caches.match("/rules.wasm").then((res) => res ? "there" : "")`, "there")
+}

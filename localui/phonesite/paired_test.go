@@ -1,9 +1,16 @@
 package phonesite_test
 
 import (
+	"context"
 	"fmt"
+	"os"
+	"strconv"
+	"strings"
 	"testing"
+	"time"
 
+	"tramxa/appliance/population"
+	"tramxa/appliance/slip"
 	"tramxa/localui/phonepost"
 )
 
@@ -20,13 +27,11 @@ func (h *thumb) pair(w *world, i phonepost.Invitation) {
 	h.tap("Mở sổ")
 	h.shows("Máy đã ghép với trạm")
 	h.looked("11-waiting")
-	h.shows("Vừa gửi và nhận xong")
-	w.exchange()
-	h.tap("Hỏi lại ngay")
+	w.both(h, func() bool { return strings.Contains(h.text(), "Hộ dân") })
 	h.title("Hộ dân")
 }
 
-// home opens the n-th household, from 1, and returns the names in it.
+// home opens the n-th household, from 1, and begins an entry.
 func (h *thumb) home(n int) {
 	h.t.Helper()
 	h.tap("Hộ dân")
@@ -40,6 +45,7 @@ func (h *thumb) home(n int) {
 // slip of the month.
 func TestFromInvitationToTheStation(t *testing.T) {
 	w := newWorld(t)
+	w.noRules.Store(true)
 	h := newThumb(t, start(t, ""))
 	h.pair(w, w.invite())
 	h.looked("12-homes")
@@ -59,7 +65,8 @@ func TestFromInvitationToTheStation(t *testing.T) {
 	h.tap("Hôm qua")
 	h.tap("Lưu")
 	h.shows("Đã lưu trên máy")
-	r := w.waits(1).Rows[0]
+	w.byHub(h)
+	r := w.slip().Rows[0]
 	if n := w.wire.Load(); n > 400_000 {
 		t.Errorf("%d bytes until the first entry is at the station", n)
 	} else {
@@ -68,21 +75,133 @@ func TestFromInvitationToTheStation(t *testing.T) {
 	if r.Table != 1 || r.Values["child.name"][0] != "Phạm Thị Na" {
 		t.Errorf("the station has %+v", r)
 	}
-	h.tap("Gửi")
-	h.tap("Gửi ngay")
-	h.shows("Vừa gửi và nhận xong")
 	h.looked("16-post")
 	h.tap("Phiếu")
 	h.shows("trạm đã nhận")
+	h.shows("chưa kiểm tra")
 	h.looked("17-slip")
 	h.tap("Gửi")
 	h.tap("Máy này")
 	h.looked("19-device")
 	h.installed()
-	h.Slow(6)
 	h.Reload()
-	t.Logf("on a phone six times slower it can be used after %s ms", h.Eval(`new Promise((ok) => { const look = () => document.getElementById("pin") ? ok(String(Math.round(performance.now()))) : setTimeout(look, 5); look(); })`))
-	h.Slow(1)
+	h.shows("Quên mã PIN?")
 	h.looked("20-lock")
-	h.calm()
+}
+
+// TestASlowPhone times the openings with the processor slowed six times. Other tests share
+// the machine, so only a campaign holds the times to their bound.
+func TestASlowPhone(t *testing.T) {
+	w := newWorld(t)
+	h := newThumb(t, start(t, ""))
+	timed := func(what, selector string, do func()) {
+		h.Slow(6)
+		began := time.Now()
+		do()
+		h.Until(`document.querySelector(`+quote(selector)+`) ? "there" : ""`, "there")
+		took := time.Since(began)
+		h.Slow(1)
+		if t.Logf("%s: %d ms", what, took.Milliseconds()); took > 3*time.Second && os.Getenv("TRAMXA_LONG") != "" {
+			t.Error("that is over 3 s")
+		}
+	}
+	timed("the very first screen", "#code", func() { h.Go(w.url) })
+	h.Go("about:blank")
+	h.pair(w, w.invite())
+	h.hasRules()
+	w.network(false)
+	timed("opening offline", "#pin", h.Reload)
+	timed("from the PIN to the households", "a.home", func() { h.fill("Mã PIN 6 số", pin) })
+}
+
+// TestTheRulesSpeakOnThePhone: they come once, read what was saved before they came, and
+// ask before a save, offline.
+func TestTheRulesSpeakOnThePhone(t *testing.T) {
+	w := newWorld(t)
+	w.noRules.Store(true)
+	h := newThumb(t, start(t, ""))
+	h.pair(w, w.invite())
+	f := &told{w: w, seen: make(map[population.ID]bool)}
+	beforeBirth := func() {
+		no, name := f.who(f.old)
+		h.write(entry{no, "Người chết", []string{name, "Ngày=1/1/1900", "Tại nhà"}})
+	}
+	beforeBirth()
+	h.save()
+	h.tap("Phiếu")
+	h.shows("chưa kiểm tra")
+
+	w.noRules.Store(false)
+	before := w.wire.Load()
+	h.open(w)
+	h.hasRules()
+	t.Logf("the rules cost %d bytes", w.wire.Load()-before)
+	w.network(false)
+	h.open(w)
+	h.tap("Phiếu")
+	h.Until(`document.querySelector(".finding")?.textContent || ""`, "✕")
+	h.looked("23-found")
+	beforeBirth()
+	h.tap("Lưu")
+	h.shows("Xem lại trước khi lưu")
+	h.looked("24-asked")
+}
+
+// TestLettersThatWereLostGoAgain: the slips of two months were written out of their order,
+// and the province loses them. After a week without an answer the phone sends them anew.
+func TestLettersThatWereLostGoAgain(t *testing.T) {
+	w := newWorld(t)
+	w.noRules.Store(true)
+	h := newThumb(t, start(t, ""))
+	h.pair(w, w.invite())
+	h.installed()
+	w.network(false)
+	h.tap("Phiếu")
+	h.tap("Xong phiếu")
+	h.tap("Đúng, nộp phiếu")
+	h.shows("Đã báo xong")
+	list := month(w)
+	h.write(list[0]) // into the slip of next month
+	h.save()
+	h.tap("Phiếu")
+	h.tap("Ghi thêm vào phiếu này")
+	h.shows("Xong phiếu")
+	h.write(list[2])
+	h.save()
+
+	letters, mail := h.kept("numbers", "letter"), w.mail
+	w.mail = losing{mail, w.post.Phones().Passed}
+	w.network(true)
+	h.tap("Gửi")
+	w.both(h, func() bool { return strings.Contains(h.text(), "không có\n") })
+	if now := h.kept("numbers", "letter"); now != letters {
+		t.Errorf("the mailbox refused letters: the newest was number %s and is %s", letters, now)
+	}
+	w.exchange()
+	w.mail = mail
+	h.Before(clockOff(8))
+	h.open(w)
+	h.tap("Gửi")
+	w.both(h, func() bool { return h.kept("numbers", "letter") != letters })
+	w.byHub(h)
+	if now, late := w.slip(), w.post.Phones().List()[0].Late; len(now.Rows) != 1 || len(late) != 1 || now.State() != slip.Draft {
+		t.Errorf("the station has %+v, and of next month %+v", now, late)
+	}
+	h.Until(`document.querySelector(".places li:last-child b").textContent`, "2 dòng")
+}
+
+// losing is a mailbox whose letters never reach the station.
+type losing struct {
+	phonepost.Mail
+	passed func(uint64) error
+}
+
+func (l losing) Take(ctx context.Context, after uint64, _ func(uint64, []byte) error) error {
+	return l.Mail.Take(ctx, after, func(number uint64, _ []byte) error { return l.passed(number) })
+}
+
+// clockOff sets the clock of a page so many days ahead.
+func clockOff(days int) string {
+	return `{ const D = Date, off = ` + strconv.Itoa(days) + ` * 864e5; globalThis.Date = class extends D {
+		constructor(...a) { if (a.length) super(...a); else super(D.now() + off); } static now() { return D.now() + off; } }; }`
 }

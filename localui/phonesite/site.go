@@ -31,6 +31,9 @@ const (
 // rulesPrefix is how the files begin that a phone needs only after its first screen.
 const rulesPrefix = "rules"
 
+// rulesFile is the largest of them by far.
+const rulesFile = "/rules.wasm"
+
 // policy lets a page load what is here, and nothing else; rules are compiled code.
 const policy = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src 'self' blob: data:; connect-src 'self'; " +
 	"manifest-src 'self'; worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"

@@ -3,6 +3,7 @@ package phonesite_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -16,8 +17,10 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/letter"
 	"tramxa/appliance/phones"
+	"tramxa/appliance/pocket"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/slip"
 	"tramxa/appliance/store"
@@ -31,33 +34,28 @@ import (
 
 // world is a real station with an invented area, mailboxes, and the phones' site.
 type world struct {
-	t      *testing.T
-	url    string
-	hub    phonesite.Post  // the phones' side of the mailboxes
-	mail   phonepost.Mail  // the station's
-	keys   *letter.Station // that the hub knows; nil: the station's own
-	desk   p0.Desk
-	post   *phonepost.Post
-	number uint32 // of the station at the hub
-	user   uint32 // the collaborator
-	area   population.ID
-	wire   atomic.Int64 // bytes both ways, as the phone pays them
-	lock   sync.Mutex
-	site   http.Handler
-	empty  bool // no network
+	t       *testing.T
+	url     string
+	hub     phonesite.Post  // the phones' side of the mailboxes
+	mail    phonepost.Mail  // the station's
+	keys    *letter.Station // that the hub knows
+	desk    p0.Desk
+	post    *phonepost.Post
+	number  uint32 // of the station at the hub
+	user    uint32 // the collaborator
+	area    population.ID
+	wire    atomic.Int64 // bytes both ways, as the phone pays them
+	noRules atomic.Bool  // the rules do not come through
+	rules   atomic.Int32 // how often they were sent
+	lock    sync.Mutex
+	site    http.Handler
+	empty   bool // no network
 }
 
 const officer = 2
 
-// newWorld has its mailboxes in memory.
+// newWorld has the mailboxes at a hub of three nodes.
 func newWorld(t *testing.T) *world {
-	t.Helper()
-	in := &boxes{of: make(map[letter.BoxID]*box)}
-	return (&world{t: t, hub: in, mail: in, number: 7}).begin()
-}
-
-// newWholeWorld has them at a hub of three nodes, and the station's link to it.
-func newWholeWorld(t *testing.T) *world {
 	t.Helper()
 	p := newProvince(t)
 	return (&world{t: t, hub: p.Follower().Hub(), mail: linked{p.Mail(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
@@ -110,7 +108,7 @@ func (w *world) open() {
 		w.t.Fatal(err)
 	}
 	w.t.Cleanup(func() { _ = s.Close() })
-	start := population.Date{Year: uint16(now.Year() - 1), Month: uint8(now.Month()), Day: 1}
+	start := population.Date{Year: uint16(now.Year() - 1), Month: 1, Day: 1}
 	c := populationtest.New(populationtest.Options{Seed: 4, Persons: 500, Mint: 12, Start: start, Unit: 23764})
 	record := func(actor uint32, es ...population.Entry) {
 		a, err := s.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
@@ -140,20 +138,17 @@ func (w *world) open() {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	seal := w.keys
-	if seal == nil {
-		if seal, err = letter.NewStation(keys.Signer); err != nil {
-			w.t.Fatal(err)
-		}
-	}
 	locales, err := localui.LoadLocales()
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	w.user, w.area = c.Areas[0].Collaborator, population.NewID(12, 1)
 	w.desk = p0.Desk{View: s.View, Registrar: s.Registrar(), Slips: slips, Today: func() population.Date { return s.Status().Today }}
-	w.post, err = phonepost.New(phonepost.Options{Desk: w.desk, Phones: known, Keys: seal, Station: w.number, Epoch: 1, Commune: "Xã Ia Grai", Now: time.Now,
-		Words: localui.Words{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true }})
+	w.post, err = phonepost.New(phonepost.Options{Desk: w.desk, Phones: known, Keys: w.keys, Station: w.number, Epoch: 1, Commune: "Xã Ia Grai", Now: time.Now,
+		Words: localui.Words{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true },
+		Entries: func(v *register.View, areas []population.ID, health bool) ([]byte, error) {
+			return pocket.Cut(v, pocket.Areas{IDs: areas, Health: health, Today: w.desk.Today()})
+		}})
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -181,8 +176,12 @@ func (w *world) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	w.lock.Lock()
 	site, empty := w.site, w.empty
 	w.lock.Unlock()
-	if empty {
+	isRules := r.URL.Path == "/rules.wasm"
+	if empty || isRules && w.noRules.Load() {
 		panic(http.ErrAbortHandler)
+	}
+	if isRules {
+		w.rules.Add(1)
 	}
 	site.ServeHTTP(rw, r)
 }
@@ -204,8 +203,14 @@ func (w *world) invite() phonepost.Invitation {
 // exchange has the station look into its mailbox and write.
 func (w *world) exchange() {
 	w.t.Helper()
-	if _, err := w.post.Exchange(context.Background(), w.mail); err != nil {
-		w.t.Fatal(err)
+	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) { // a busy machine has elections
+		_, err := w.post.Exchange(context.Background(), w.mail)
+		if err == nil {
+			return
+		}
+		if time.Now().After(end) {
+			w.t.Fatal(err)
+		}
 	}
 }
 
@@ -219,22 +224,30 @@ func (w *world) slip() slip.Slip {
 	return s
 }
 
-// until exchanges letters until something is so.
-func (w *world) until(so func() bool) {
+// both has phone and station use the mailboxes until something is so. The phone shows a
+// page with the button that sends.
+func (w *world) both(h *thumb, so func() bool) {
 	w.t.Helper()
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Second) {
 		if w.exchange(); so() {
 			return
 		}
+		h.Eval(`[...document.querySelectorAll("button")].find((b) => /^(Gửi|Hỏi lại) ngay$/.test(b.textContent))?.click(), ""`)
 	}
-	w.t.Fatalf("it does not come to that: %+v", w.slip())
+	w.t.Fatalf("it does not come to that: %+v\n%s", w.slip(), h.text())
 }
 
-// waits waits until the station has so many rows.
-func (w *world) waits(rows int) slip.Slip {
+// byHub goes on until the station has answered every letter of the phone, and the phone has
+// the station's newest.
+func (w *world) byHub(h *thumb) {
 	w.t.Helper()
-	w.until(func() bool { return len(w.slip().Rows) == rows })
-	return w.slip()
+	w.network(true)
+	h.tap("Gửi")
+	h.title("Gửi cho trạm")
+	w.both(h, func() bool {
+		one := w.post.Phones().List()[0]
+		return h.kept("numbers", "letter") == fmt.Sprint(one.Up) && h.kept("after", "got") == fmt.Sprint(one.Down)
+	})
 }
 
 // counted counts the bytes of a listener's connections.

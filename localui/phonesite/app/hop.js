@@ -5,12 +5,15 @@ import {openCode, readInvitation} from './letter.js';
 
 // Refused is an answer that waiting does not change, or not soon.
 class Refused extends Error {
-  constructor(status, wait) { super(`status ${status}`); this.status = status; this.wait = wait; }
+  constructor({status, headers}) {
+    super(`status ${status}`);
+    Object.assign(this, {status, wait: Number(headers.get('Retry-After')) || 0, highest: Number(headers.get('Tx-Number')) || 0});
+  }
 }
 
 // used counts what was sent and received, as the browser tells it: she pays for it.
 let used = 0;
-export const takeUsed = () => { const n = used; used = 0; return n; };
+const takeUsed = () => { const n = used; used = 0; return n; };
 
 async function ask(path, {ok, ...options}) {
   const timeout = new AbortController(), late = setTimeout(() => timeout.abort(), 120000);
@@ -18,7 +21,7 @@ async function ask(path, {ok, ...options}) {
     const res = await fetch('/hop/' + path, {cache: 'no-store', credentials: 'omit', signal: timeout.signal, ...options});
     const body = new Uint8Array(await res.arrayBuffer());
     used += 400 + body.length + (options.body ? options.body.length : 0); // heads of both: about 400
-    if (!ok.includes(res.status)) throw new Refused(res.status, Number(res.headers.get('Retry-After')) || 0);
+    if (!ok.includes(res.status)) throw new Refused(res);
     return {status: res.status, body};
   } finally { clearTimeout(late); }
 }
@@ -59,11 +62,11 @@ export class Hop {
     if (navigator.onLine === false) return this.say({is: 'offline'});
     this.say({is: 'busy'});
     try {
-      await this.join();
-      const news = await this.exchange();
+      if (this.phone.overdue()) await this.phone.reseal();
+      await this.exchange().catch((e) => this.mend(e));
       this.last = Date.now();
       localStorage.setItem('hop', this.last);
-      this.say({is: 'done', news});
+      this.say({is: 'done'});
     } catch (e) {
       if (e instanceof Refused) this.say({is: {403: 'over', 409: 'taken', 410: 'closed', 429: 'full'}[e.status] || 'later', wait: e.wait});
       else if (e.name === 'TypeError' || e.name === 'AbortError') this.say({is: 'offline'}); // no way, or it died
@@ -84,28 +87,26 @@ export class Hop {
     localStorage.setItem('joined', this.phone.id.box);
   }
 
+  // exchange ends when nothing waits in either direction; she may save while it runs.
   async exchange() {
+    await this.join();
     const p = this.phone, headers = bearer(p.id.box, p.id.access);
-    const first = (a, b) => (b[0] === 'hello') - (a[0] === 'hello');
-    for (const [id, out] of Object.entries(p.outbox).sort(first)) {
-      if (out.sent) continue;
-      try {
+    for (let more = true; more || p.unsent().length;) {
+      for (const [id, out] of p.unsent()) {
         await ask('letter', {ok: [200, 201], method: 'POST', headers: {...headers, 'Tx-Number': out.number, 'Content-Type': 'application/octet-stream'}, body: out.letter});
-      } catch (e) {
-        if (e.status === 404) localStorage.removeItem('joined'); // the hub came back from a copy: introduce ourselves again
-        if (e.status !== 409) throw e;
-        await p.renumber();
-        throw new Refused(503, 0);
+        await p.sent(id, out.number, out.last);
       }
-      await p.sent(id, out.number, out.last);
+      const {body} = await ask('letters?after=' + (await p.after()), {ok: [200, 204], headers});
+      more = body.length > 0;
+      for (const l of letters(body)) await p.take(l.letter, l.number);
     }
-    const news = [];
-    for (let more = true; more;) {
-      const {status, body} = await ask('letters?after=' + (await p.after()), {ok: [200, 204], headers});
-      more = status === 200 && body.length > 0;
-      for (const l of letters(body)) news.push(await p.take(l.letter, l.number));
-    }
-    return news.filter(Boolean);
+  }
+  // mend tries once more when the hub has lost the mailbox, or wants higher numbers.
+  async mend(e) {
+    if (e.status === 404) localStorage.removeItem('joined');
+    else if (!e.highest) throw e;
+    await this.phone.reseal(e.highest);
+    await this.exchange();
   }
 }
 
@@ -116,7 +117,7 @@ export function keepGoing(hop) {
     if (document.visibilityState !== 'visible') return;
     const wait = hop.state.wait ? hop.state.wait * 1000 : 0, since = performance.now() - (hop.state.at || 0);
     if (since < wait || ['closed', 'taken', 'over'].includes(hop.state.is)) return;
-    if (hop.phone.waiting() || hop.phone.unsent() || !hop.phone.book || Math.abs(Date.now() - hop.last) > 15 * 60000) hop.now();
+    if (hop.phone.unsent().length || !hop.phone.book || Math.abs(Date.now() - hop.last) > 15 * 60000) hop.now();
   };
   addEventListener('online', go);
   document.addEventListener('visibilitychange', go);

@@ -1,4 +1,5 @@
 // The frame of the app: which page is shown, what is said on it, what runs beside.
+import {b64} from './bytes.js';
 import {h, icon} from './dom.js';
 import {choose, homes, sheet, visits} from './home.js';
 import {Hop, keepGoing} from './hop.js';
@@ -46,12 +47,13 @@ const app = {
     this.forms = await forms;
     this.vault = await store.read(this.db, 'meta', 'vault');
     this.invitation = await store.read(this.db, 'meta', 'invitation');
+    navigator.serviceWorker?.addEventListener('controllerchange', () => this.check());
     addEventListener('hashchange', () => this.show());
     for (const [kind, down] of [['pointerdown', true], ['pointerup', false], ['pointercancel', false]]) addEventListener(kind, () => { this.touched = down; }, {passive: true});
     addEventListener('pagehide', () => this.page && this.page.leave && this.page.leave());
     document.addEventListener('visibilitychange', () => this.looked());
     addEventListener('beforeinstallprompt', (e) => { e.preventDefault(); this.install = e; this.refresh(); });
-    addEventListener('appinstalled', () => { this.install = null; this.refresh(); });
+    addEventListener('appinstalled', () => { this.install = null; navigator.storage?.persist?.(); this.refresh(); });
     await this.show();
     this.worker = await install().catch(() => null);
     return undefined;
@@ -65,26 +67,31 @@ const app = {
     const key = await store.unlock(this.vault, pin);
     if (!key) return false;
     this.phone = await Phone.open(this.db, key, this.forms);
-    this.phone.changed = (what) => { this.refresh(what); this.check(); };
+    this.phone.changed = (what) => { this.refresh(); if (what !== 'hop') this.check(); };
     this.hop = new Hop(this.phone);
+    if (this.invitation) await this.invitedAgain();
     await this.show();
     keepGoing(this.hop);
-    setTimeout(() => this.check(), 1500);
+    setTimeout(() => { // the rules come when the first screen stands
+      this.judging = new Judge(this.phone);
+      addEventListener('online', () => this.check());
+      this.check();
+    }, 1500);
     return true;
   },
-  // check has the rules read what they have not read: they come when all else is done.
+  // invitedAgain explains why an invitation does nothing on a phone that has a book.
+  async invitedAgain() {
+    if (b64(this.invitation.box) !== this.phone.id.box) this.tell('Máy này đang có sổ. Muốn dùng thư mời mới: gửi hết việc đã lưu, xóa sổ ở trang Máy này, rồi quét lại.');
+    await this.keep(undefined).catch(() => {}); // a full phone says it once more
+  },
+  // check has the rules read what they have not read. Only the service worker keeps them,
+  // so they wait for it: else she would pay for them twice.
   async check() {
-    if (!this.phone.book || !this.phone.book.entries || this.checking) return;
-    this.checking = true;
-    this.judging = this.judging || new Judge(this.phone);
-    if (await this.judging.start()) { await this.judging.all(); this.refresh(); }
-    this.checking = false;
+    if (!this.judging || !navigator.serviceWorker?.controller) return;
+    await this.judging.all();
+    this.refresh();
   },
-  async judge(change) {
-    if (this.practice || !this.judging) return [];
-    const rows = await this.judging.slip(this.phone.slip(change.area, change.month), change).catch(() => null);
-    return (rows && rows[change.ref]) || [];
-  },
+  judge(change) { return this.practice || !this.judging ? [] : this.judging.change(change); },
   saved() { if (!this.practice) this.send(); },
   send() { return this.practice ? undefined : this.hop.now(); },
   practise() { this.practice = new Practice(this.forms); this.go('#/'); },
@@ -124,7 +131,7 @@ const app = {
 
   find() {
     if (!this.work) return this.vault ? lock(this) : this.invitation ? pair(this, this.invitation) : location.hash === '#/quet' ? scan(this) : welcome(this);
-    if (!this.work.book) return location.hash === '#/quet' ? scan(this) : this.waiting();
+    if (!this.work.book) return {'#/quet': scan, '#/ma': codes, '#/may': device}[location.hash]?.(this) || this.waiting();
     const [path, query] = location.hash.replace(/^#\/?/, '').split('?'), [name, id] = path.split('/');
     if (this.practice && ['gui', 'ma', 'may', 'quet'].includes(name)) return {tab: 'gui', title: 'Gửi cho trạm', body: [h('p.empty', {}, 'Đang tập: không gửi gì đi đâu cả.')]};
     return (pages[name] || homes)(this, Object.fromEntries(new URLSearchParams(query)), id);
@@ -137,8 +144,10 @@ const app = {
         this.install && h('button.button.main.wide', {type: 'button', onclick: () => this.install.prompt()}, 'Cài vào màn hình chính'),
         h('button.button.wide', {type: 'button', onclick: () => this.send()}, 'Hỏi lại ngay'),
         h('h2', {}, 'Không có mạng?'), h('p', {}, 'Đưa tệp cho trạm, rồi mở tệp sổ mà trạm đưa lại.'),
-        h('div.acts', {}, h('button.button', {type: 'button', onclick: () => hand(this)}, 'Đưa tệp'), fileButton(this, 'Mở tệp sổ từ trạm'), canScan() && h('a.button', {href: '#/quet'}, 'Quét mã QR của trạm')),
-        h('h2', {}, 'Trong lúc chờ'), h('button.button.wide', {type: 'button', onclick: () => this.practise()}, 'Tập ghi với hộ mẫu')],
+        h('div.acts', {}, h('button.button', {type: 'button', onclick: () => hand(this)}, 'Đưa tệp'), h('a.button', {href: '#/ma'}, 'Hiện mã QR'),
+          fileButton(this, 'Mở tệp sổ từ trạm'), canScan() && h('a.button', {href: '#/quet'}, 'Quét mã QR của trạm')),
+        h('h2', {}, 'Trong lúc chờ'), h('button.button.wide', {type: 'button', onclick: () => this.practise()}, 'Tập ghi với hộ mẫu'),
+        h('a.button.wide', {href: '#/may'}, 'Máy này và mã PIN')],
     };
   },
 

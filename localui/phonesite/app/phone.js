@@ -10,6 +10,8 @@ import * as store from './store.js';
 // alone runs one change at a time, over all tabs.
 const alone = (fn) => (navigator.locks ? navigator.locks.request('tramxa', fn) : fn());
 const others = 'BroadcastChannel' in self ? new BroadcastChannel('tramxa') : null;
+// SILENCE is how long a letter may stay without an answer before it counts as lost.
+const SILENCE = 7 * 864e5;
 
 export class Phone extends Work {
   // pair makes the phone's own keys behind a PIN, for an invitation.
@@ -20,20 +22,18 @@ export class Phone extends Work {
       commune: invitation.commune, health: invitation.health, ...await newKeys(),
     };
     const pen = await Pen.of(id);
-    const hello = await pen.write(1, {kind: 'hello', secret: id.secret, sign: id.sign.own, seal: id.seal.own, device: device(), ...clock()});
     await store.write(db, [
       ['meta', 'vault', vault], ['meta', 'numbers', {n: 0, letter: 1}], ['meta', 'after', {hub: 0, got: 0}], ['meta', 'invitation', undefined],
-      ['book', 'id', await store.lockUp(key, id)], ['outbox', 'hello', {number: 1, letter: hello, sent: false}],
+      ['book', 'id', await store.lockUp(key, id)], ['outbox', 'hello', {number: 1, letter: await pen.write(1, hello(id)), sent: false}],
     ]);
   }
 
   static async open(db, key, forms) {
     const p = new Phone(forms);
     Object.assign(p, {db, key});
-    p.id = await p.bring('id');
-    p.pen = await Pen.of(p.id);
     await p.load();
-    if (others) others.onmessage = () => p.load().then(() => p.changed && p.changed());
+    p.pen = await Pen.of(p.id);
+    if (others) others.onmessage = () => alone(() => p.load()).then(() => p.changed && p.changed());
     return p;
   }
 
@@ -42,6 +42,7 @@ export class Phone extends Work {
     return box && store.bring(this.key, box);
   }
   async load() {
+    this.id = await this.bring('id');
     const [book, fates, marks, changes, outbox, numbers] = await Promise.all([this.bring('book'), this.bring('fates'), this.bring('marks'),
       store.readAll(this.db, 'changes'), store.readAll(this.db, 'outbox'), store.read(this.db, 'meta', 'numbers')]);
     const opened = await Promise.all(changes.map(async ([key, box]) => { const c = await store.bring(this.key, box); return [c.n || key, c]; }));
@@ -90,16 +91,16 @@ export class Phone extends Work {
   // mark changes what she ticked off; a slip that is handed in goes anew.
   mark(change, slip) {
     return alone(async () => {
+      await this.load(); // another tab may have written
       const numbers = await store.read(this.db, 'meta', 'numbers'), marks = structuredClone(this.marks);
       change(marks);
       const puts = [['book', 'marks', await store.lockUp(this.key, marks)]];
       if (slip) {
-        const [id, out] = await this.letter(slip, numbers.letter + 1, marks);
+        const [id, out] = await this.letter(this.slip(slip.area, slip.month), numbers.letter + 1, marks);
         puts.push(['outbox', id, out], ['meta', 'numbers', {...numbers, letter: out.number}]);
-        this.outbox = {...this.outbox, [id]: out};
       }
       await store.write(this.db, puts);
-      this.marks = marks;
+      await this.load();
       this.tell();
     });
   }
@@ -108,7 +109,7 @@ export class Phone extends Work {
   ask() {
     return alone(async () => {
       const numbers = await store.read(this.db, 'meta', 'numbers'), number = numbers.letter + 1;
-      const out = {number, letter: await this.pen.write(number, {kind: 'asks', want: 'book', ...clock()}), sent: false};
+      const out = {number, letter: await this.pen.write(number, asks()), sent: false};
       await store.write(this.db, [['outbox', 'asks', out], ['meta', 'numbers', {...numbers, letter: number}]]);
       this.outbox.asks = out;
       this.tell();
@@ -119,24 +120,34 @@ export class Phone extends Work {
   sent(id, number, last) {
     return alone(async () => {
       const out = await store.read(this.db, 'outbox', id);
-      if (!out) return;
-      const now = {...out, sent: out.sent || out.number === number, posted: Math.max(out.posted || 0, last || 0)};
+      if (!out) { delete this.outbox[id]; return; } // another tab has the answer
+      const now = {...out, sent: out.sent || out.number === number, at: Date.now(), posted: Math.max(out.posted || 0, last || 0)};
       await store.write(this.db, [['outbox', id, now]]);
       this.outbox[id] = now;
       this.tell();
     });
   }
   async after() { return (await store.read(this.db, 'meta', 'after')).hub; }
-  unsent() { return Object.values(this.outbox).some((out) => !out.sent); }
-  // renumber seals what waits anew: the mailbox has other letters under these numbers.
-  renumber() {
+
+  // unanswered are the letters that the station has not said it has, as [id, letter], in
+  // the order in which a mailbox takes them. The book answers hello.
+  unanswered() {
+    const answered = (id, out) => (id === 'hello' ? this.book && (out.sent || out.number === 1) : this.fates[id]?.letter >= out.number);
+    return Object.entries(this.outbox).filter(([id, out]) => !answered(id, out)).sort((a, b) => a[1].number - b[1].number);
+  }
+  unsent() { return this.unanswered().filter(([, out]) => !out.sent); }
+  overdue() { return this.unanswered().some(([, out]) => out.sent && Math.abs(Date.now() - out.at) > SILENCE); }
+  // reseal writes hello and every unanswered letter anew, under numbers beyond above. A hub
+  // or a station that came back from a copy may have lost any of them.
+  reseal(above = 0) {
     return alone(async () => {
-      const numbers = await store.read(this.db, 'meta', 'numbers');
-      let number = numbers.letter + 1000;
-      const puts = [];
-      for (const slip of this.slips.values()) {
-        if (this.outbox[slipID(slip.area, slip.month)].sent) continue;
-        const [id, out] = await this.letter(slip, ++number);
+      await this.load();
+      const numbers = await store.read(this.db, 'meta', 'numbers'), puts = [];
+      let number = Math.max(numbers.letter, above);
+      for (const id of new Set(['hello', ...this.unanswered().map(([name]) => name)])) {
+        const say = {hello, asks}[id];
+        number++;
+        const out = say ? {number, letter: await this.pen.write(number, say(this.id)), sent: false} : (await this.letter(this.slip(...id.split(' ')), number))[1];
         puts.push(['outbox', id, out]);
       }
       await store.write(this.db, [...puts, ['meta', 'numbers', {...numbers, letter: number}]]);
@@ -145,43 +156,32 @@ export class Phone extends Work {
   }
 
   // take reads a letter of the station and keeps what it says. at is its number in the
-  // mailbox, 0 when it was carried. It returns the kind, '' for what the phone had.
+  // mailbox, 0 when it was carried. It returns whether anything in it was new.
   take(letter, at) {
     return alone(async () => {
-      const now = await store.read(this.db, 'meta', 'after'), puts = [];
-      let kind = 'unread';
-      try {
-        const {said, key, number} = await this.pen.read(letter, this.id.stationSign);
-        kind = number > now.got ? said.kind : '';
-        if (!this.id.stationSign) {
-          this.id.stationSign = key;
-          puts.push(['book', 'id', await store.lockUp(this.key, this.id)]);
-        }
-        if (kind) {
-          puts.push(...await this.learn(said), ...await this.takeOver(said.slips || []));
-          now.got = number;
-        }
-      } catch (e) { // a letter that cannot be read must not hold up those behind it
-        if (!at) throw e;
+      const was = await store.read(this.db, 'meta', 'after'), now = {...was, hub: Math.max(was.hub, at)}, puts = [];
+      // In the mailbox, a letter that cannot be read must not hold up those behind it.
+      const {said, key, number} = await this.pen.read(letter, this.id.stationSign).catch((e) => { if (at) return {}; throw e; });
+      if (said?.kind === 'book' && number > (was.book || 0)) { // QR codes may have overtaken it
+        const {v, kind, key: _, proof, slips, from, ...book} = said;
+        puts.push(['book', 'book', await store.lockUp(this.key, book)], ['outbox', 'asks', undefined]);
+        now.book = number;
       }
-      await store.write(this.db, [...puts, ['meta', 'after', {...now, hub: Math.max(now.hub, at)}]]);
-      if (kind) await this.load();
+      if (number > was.got) {
+        puts.push(['book', 'id', await store.lockUp(this.key, {...this.id, stationSign: key})],
+          ['book', 'fates', await store.lockUp(this.key, this.fatesAfter(said))], ...await this.takeOver(said.slips || []));
+        now.got = number;
+      }
+      await store.write(this.db, [...puts, ['meta', 'after', now]]);
+      if (puts.length) await this.load();
       this.tell();
-      return kind;
+      return puts.length > 0;
     });
   }
-  async learn(said) {
-    const puts = [], fates = {...this.fates};
-    if (said.kind === 'book') {
-      const {v, kind, key, proof, slips, ...book} = said;
-      puts.push(['book', 'book', await store.lockUp(this.key, book)]);
-    }
-    for (const fate of said.slips || []) {
-      const id = slipID(fate.area, fate.month), posted = (this.outbox[id] || {}).posted || 0;
-      fates[id] = {...fate, seen: fate.last || posted, last: fate.last || posted};
-    }
-    puts.push(['book', 'fates', await store.lockUp(this.key, fates)]);
-    return puts;
+  // fatesAfter a letter: from its first month on, the station has only the slips it names.
+  fatesAfter({from, slips}) {
+    const older = Object.values(this.fates).filter((f) => !from || f.month < from);
+    return Object.fromEntries([...older, ...slips || []].map((f) => [slipID(f.area, f.month), f]));
   }
   // takeOver keeps rows that another phone of hers wrote, which this one takes the place of.
   async takeOver(fates) {
@@ -211,6 +211,8 @@ export class Phone extends Work {
 
 export const release = (document.querySelector('meta[name=release]') || {content: ''}).content;
 const clock = () => ({app: release, clock: new Date().toISOString()});
+const hello = (id) => ({kind: 'hello', secret: id.secret, sign: id.sign.own, seal: id.seal.own, device: device(), ...clock()});
+const asks = () => ({kind: 'asks', want: 'book', ...clock()});
 function device() {
   const m = /\(([^)]*)\)/.exec(navigator.userAgent);
   return (m ? m[1] : 'điện thoại').slice(0, 60) + ', ' + showDate(asDate(new Date()));

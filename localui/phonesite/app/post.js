@@ -9,8 +9,8 @@ const says = {
   idle: () => '', busy: () => '↻ Đang gửi …', done: () => '✓ Vừa gửi và nhận xong.',
   offline: () => 'Chưa có mạng. Cứ ghi tiếp: có mạng và mở ứng dụng là tự gửi.',
   later: () => 'Tỉnh đang bận. Ứng dụng tự gửi lại sau ít phút.', full: () => 'Hòm thư của trạm đang đầy. Ứng dụng tự gửi lại sau; cần gấp thì đưa tệp.',
-  closed: () => 'Trạm đã đóng máy này. Muốn dùng tiếp thì xin thư mời mới; việc chưa gửi thì đưa tệp ở dưới.',
-  taken: () => 'Thư mời này đã dùng cho máy khác. Xin cán bộ thư mời mới.', over: () => 'Thư mời đã hết hạn. Xin cán bộ thư mời mới.',
+  closed: () => 'Trạm đã đóng máy này. Muốn dùng tiếp thì xin thư mời mới; việc chưa gửi thì mở Phiếu, đọc cho cán bộ ghi.',
+  taken: () => 'Thư mời này đã dùng cho máy khác. Xin cán bộ thư mời mới.', over: () => 'Thư mời đã hết hạn. Đưa tệp việc đã lưu cho cán bộ và xin thư mời mới.',
   fault: () => 'Gửi bị lỗi. Bấm lại; nếu vẫn vậy thì đưa tệp ở dưới.',
 };
 export const sayOf = (hop) => says[hop.state.is]();
@@ -39,16 +39,14 @@ export function postPage(app) {
 }
 
 // carried are the letters that the station may not have yet: those without an answer.
-const answered = (phone, id, out) => (out.last === undefined ? out.sent && phone.book : phone.fates[id] && phone.fates[id].seen >= out.last);
-const carried = (phone) => Object.entries(phone.outbox).filter(([id, out]) => !answered(phone, id, out)).map(([, out]) => out)
-  .sort((a, b) => a.number - b.number).slice(-16).map((out) => out.letter);
+const carried = (phone) => phone.unanswered().map(([, out]) => out.letter);
 
 // hand gives the letters out as a file: to who takes it on this phone, else to its folder.
 // It is also the second copy: should the phone die, the station reads it.
 export async function hand(app, letters = carried(app.phone)) {
   if (!letters.length) return app.say('Trạm đã nhận hết, không còn gì để đưa.');
   const day = new Date().toISOString().slice(0, 10), name = `phieu-thu-tin-${day}.txt`;
-  const file = new File([asText('Phiếu thu tin từ điện thoại của cộng tác viên. Chỉ trạm mở được: ở trang Phiếu thu tin, chọn tệp này.', letters)], name, {type: 'text/plain'});
+  const file = new File([asText('Phiếu thu tin từ điện thoại của cộng tác viên. Chỉ trạm mở được: ở trang Điện thoại, chọn tệp này.', letters)], name, {type: 'text/plain'});
   if (navigator.canShare && navigator.canShare({files: [file]})) {
     try { await navigator.share({files: [file], title: name}); return undefined; } catch (e) { if (e.name === 'AbortError') return undefined; }
   }
@@ -63,9 +61,9 @@ export function fileButton(app, words) {
   input.addEventListener('change', async () => {
     try {
       let n = 0;
-      for (const letter of fromText(await input.files[0].text())) n += Boolean(await app.phone.take(letter, 0));
+      for (const letter of fromText(await input.files[0].text())) n += await app.phone.take(letter, 0);
       app.tell(n ? '✓ Đã nhận sổ từ tệp.' : 'Máy đã có những gì trong tệp này.');
-    } catch { app.tell('Không mở được tệp này. Có phải tệp trạm đưa cho đúng máy này không?'); }
+    } catch (e) { app.tell(e.name === 'QuotaExceededError' ? 'Máy hết chỗ. Xóa bớt ảnh hoặc video rồi mở lại tệp.' : 'Không mở được tệp này. Có phải tệp trạm đưa cho đúng máy này không?'); }
     app.show();
   });
   return h('span.file', {}, input, h('label.button', {htmlFor: 'letterfile'}, words));
@@ -90,8 +88,8 @@ export function codes(app) {
     let size = Math.ceil(all.length / n);
     size += size % 2;
     parts = Array.from({length: n}, (_, i) => `TXQ${i + 1}${n}${sum}${base45(all.subarray(i * size, (i + 1) * size))}`);
-    body.append(h('p', {}, 'Đưa màn hình trước máy ảnh của trạm, quét lần lượt từng mã.'), canvas, count,
-      n > 1 && h('div.acts.two', {}, h('button.button', {type: 'button', onclick: () => turn(-1)}, 'Mã trước'), h('button.button.main', {type: 'button', onclick: () => turn(1)}, 'Mã sau')));
+    body.append(h('p', {}, 'Đưa màn hình trước máy ảnh của trạm, quét lần lượt từng mã.'), canvas, count);
+    if (n > 1) body.append(h('div.acts.two', {}, h('button.button', {type: 'button', onclick: () => turn(-1)}, 'Mã trước'), h('button.button.main', {type: 'button', onclick: () => turn(1)}, 'Mã sau')));
     turn(0);
     if (navigator.wakeLock) navigator.wakeLock.request('screen').catch(() => {});
     return undefined;

@@ -39,9 +39,9 @@ export class Practice extends Work {
   has(no) { return this.rows().some((r) => r.table === no); }
   giveBack() {
     const row = this.rows().find((r) => r.table === 1), slip = this.row(row.ref).slip;
-    this.fates[`${slip.area} ${slip.month}`] = {state: 'returned', seen: this.n, last: this.n, rows: [{ref: row.ref, state: 'returned', note: 'mẹ nói là bé trai'}]};
+    this.fates[`${slip.area} ${slip.month}`] = {state: 'returned', last: this.n, rows: [{ref: row.ref, state: 'returned', note: 'mẹ nói là bé trai'}]};
   }
-  fixed() { return this.rows().some((r) => r.table === 1 && r.values['child.sex'][0] === 'male'); }
+  fixed() { return this.rows().some((r) => r.table === 1 && r.values['child.sex']?.[0] === 'male'); }
   waiting() { return 0; }
   stand(slip, row) { const stand = super.stand(slip, row); return stand.is === 'returned' ? stand : {is: 'kept'}; }
   async save(c) {

@@ -1,22 +1,23 @@
 // The worker in which the station's rules run (cmd/phonerules), so that no page waits for
-// them. It answers {id, load}, {id, judge}.
+// them. It takes {id, verb, what} and answers {id, answer} or {id, fault}.
 importScripts('/rules_exec.js');
 
 const ready = (async () => {
-  const go = new Go(), [program, forms] = await Promise.all([WebAssembly.instantiateStreaming(fetch('/rules.wasm'), go.importObject), fetch('/forms.json').then((res) => res.arrayBuffer())]);
+  const go = new Go();
+  const [program, forms] = await Promise.all([
+    WebAssembly.instantiateStreaming(fetch('/rules.wasm', {integrity: RULES_SUM}), go.importObject),
+    fetch('/forms.json').then((res) => res.arrayBuffer()),
+  ]);
   go.run(program.instance);
   return new Uint8Array(forms);
 })();
+ready.catch(() => {}); // who asks is told
 
-const say = (...args) => {
-  const answer = self.tramxaRules(...args);
-  if (answer instanceof Error) throw answer;
-  return answer;
-};
-
-self.onmessage = async ({data: {id, load, judge}}) => {
+self.onmessage = async ({data: {id, verb, what}}) => {
   try {
     const forms = await ready;
-    self.postMessage({id, answer: load ? say('load', load, forms) : say('judge', judge)});
+    const answer = verb === 'load' ? self.tramxaRules(verb, what, forms) : self.tramxaRules(verb, what);
+    if (typeof answer !== 'string') throw answer;
+    self.postMessage({id, answer});
   } catch (e) { self.postMessage({id, fault: String(e)}); }
 };

@@ -9,7 +9,7 @@ export function slipPage(app, q) {
   const link = (slip, row, more) => h('a.row', {href: `#/ghi/${row.table}?ref=${row.ref}`}, h('span', {}, h('b', {}, rowTitle(work, row)), more), stateTag(work.stand(slip, row)));
   const back = work.returned(), findings = (row) => work.found.get(told(row));
   const facts = (slip, row) => {
-    const home = work.homes.get((row.values.ho || [])[0]), found = findings(row);
+    const home = work.homes.get((row.values.ho || [])[0]), found = work.stand(slip, row).is === 'booked' ? [] : findings(row);
     return [h('small', {}, [`hộ ${home ? home.no : (row.values.ho || ['?'])[0]}`, rowFacts(work, row)].filter(Boolean).join(' · ')),
       found === undefined ? h('small.unchecked', {}, 'chưa kiểm tra') : found.map((f) => h(f.waits ? 'small' : 'small.finding', {}, (f.waits ? '' : f.hard ? '✕ ' : '⚠ ') + f.text + (f.about ? ` (${f.about.join(', ')})` : '')))];
   };

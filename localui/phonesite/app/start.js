@@ -1,8 +1,9 @@
 // The way in: invitation, PIN, a place on the home screen; later the PIN alone.
-import {h} from './dom.js';
+import {fold, h} from './dom.js';
 import {fetchInvitation} from './hop.js';
 import {readCode, readInvitation} from './letter.js';
 import {Phone, release} from './phone.js';
+import {hand} from './post.js';
 import {canScan} from './scan.js';
 import * as store from './store.js';
 
@@ -76,21 +77,24 @@ export function pair(app, invitation) {
   };
 }
 
-// lock asks for the PIN. Wrong ones cost time, more each.
+// lock asks for the PIN. Wrong ones cost time, more each, also after a reload.
 export function lock(app) {
   const pin = pinInput('pin', 'Mã PIN'), why = h('div', {role: 'alert'});
-  let wrong = 0, busy = false;
+  let busy = false;
   const go = async () => {
     if (busy || digits(pin).length !== 6) return;
     busy = true;
-    const good = await app.unlock(digits(pin));
-    if (!good) {
-      pin.value = '';
-      failed(why, ++wrong > 3 ? `Mã chưa đúng. Đợi ${wrong * 2} giây rồi thử lại.` : 'Mã chưa đúng. Thử lại.');
-      if (wrong > 3) await new Promise((ok) => setTimeout(ok, wrong * 2000));
-      busy = false;
-      pin.focus();
+    const wrong = Number(localStorage.getItem('wrong')) || 0;
+    if (wrong > 3) {
+      failed(why, `Đã gõ sai ${wrong} lần. Đợi ${wrong * 2} giây …`);
+      await new Promise((ok) => setTimeout(ok, wrong * 2000));
     }
+    if (await app.unlock(digits(pin))) { localStorage.removeItem('wrong'); return; }
+    pin.value = '';
+    failed(why, 'Mã chưa đúng. Thử lại.');
+    busy = false;
+    pin.focus();
+    localStorage.setItem('wrong', wrong + 1);
   };
   pin.addEventListener('input', go);
   return {
@@ -102,15 +106,14 @@ export function lock(app) {
   };
 }
 async function rescue(app) {
-  const letters = (await store.readAll(app.db, 'outbox')).map(([, out]) => out).sort((a, b) => a.number - b.number).slice(-16).map((out) => out.letter);
-  const {hand} = await import('./post.js');
+  const letters = (await store.readAll(app.db, 'outbox')).map(([, out]) => out).sort((a, b) => a.number - b.number).map((out) => out.letter);
   await hand(app, letters);
 }
 
 // erase needs a word typed: nothing else in the app deletes what was saved.
 export function erase(app) {
   const word = h('input', {id: 'word', type: 'text', autocomplete: 'off'}), button = h('button.button.danger.wide', {type: 'button', disabled: true}, 'Xóa sổ trên máy này');
-  word.addEventListener('input', () => { button.disabled = word.value.trim().toLowerCase().normalize('NFC') !== 'xóa'; });
+  word.addEventListener('input', () => { button.disabled = fold(word.value) !== 'xoa'; });
   button.addEventListener('click', async () => {
     await store.wipe(app.db);
     localStorage.clear();

@@ -106,10 +106,10 @@ export class Work {
   stand(slip, row) {
     const fate = this.fate(slip.area, slip.month);
     const said = (fate.rows || []).find((r) => r.ref === row.ref);
-    if (said && said.state === 'in_book' || !said && fate.state === 'approved' && row.n <= fate.seen) return {is: 'booked'};
-    if (row.n > this.away(slip)) return {is: 'waits', fixes: Boolean(said)};
-    if (said && said.state === 'returned' && row.n <= fate.seen) return {is: 'returned', note: said.note || fate.note};
-    return {is: row.n <= (fate.last || 0) ? 'got' : 'sent'};
+    const there = row.n <= Math.max(fate.last || 0, said?.n || 0); // said.n: another phone of hers sent it
+    if (!there) return {is: row.n > this.away(slip) ? 'waits' : 'sent'};
+    if (said ? said.state === 'in_book' : fate.state === 'approved') return {is: 'booked'};
+    return said?.state === 'returned' ? {is: 'returned', note: said.note || fate.note} : {is: 'got'};
   }
   // away is the newest change of a slip that is not only here: at the province's mailbox,
   // or at the station, for letters can be carried.
@@ -119,7 +119,7 @@ export class Work {
     let n = 0;
     for (const s of this.slips.values()) {
       const away = this.away(s);
-      for (const r of s.rows.values()) n += r.n > away;
+      for (const r of s.rows.values()) n += this.stand(s, r).is === 'waits';
       for (const g of s.gone.values()) n += g > away;
     }
     return n;
