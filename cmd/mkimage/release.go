@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tramxa/images/pack"
+	"tramxa/localui/phonesite"
 	"tramxa/service/update"
 )
 
@@ -124,7 +125,7 @@ func makeRelease(ctx context.Context, o releaseOptions, src source) error {
 	}
 	defer os.RemoveAll(dir)
 	r := release{releaseOptions: o, source: src, dir: dir, signers: s}
-	for _, step := range []func(context.Context) error{r.programs, r.linux, r.windows, r.image, r.bundle, r.sums} {
+	for _, step := range []func(context.Context) error{r.programs, r.phoneApp, r.linux, r.windows, r.image, r.bundle, r.sums} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -187,6 +188,16 @@ func (r *release) programs(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// phoneApp writes the hash of the collaborators' app, so that the signed sums cover it. A
+// hub names the hash of what it serves at /hop/app.
+func (r *release) phoneApp(context.Context) error {
+	app, err := phonesite.NewSite(os.DirFS(filepath.Join(r.root, "localui", "phonesite", "app")))
+	if err != nil {
+		return err
+	}
+	return r.write("phone-app.txt", func(w io.Writer) error { _, err := fmt.Fprintln(w, app.Release()); return err })
 }
 
 func (r *release) authenticode() *pack.Authenticode {

@@ -30,28 +30,32 @@ func sameReport(a, b *report.Report) (bool, error) {
 }
 
 // hubPages serves the pages of the first node, with an account to log in by.
-func (d *demo) hubPages(ctx context.Context) (string, error) {
+func (d *demo) hubPages(ctx context.Context) (*hubnode.Pages, error) {
 	n := d.nodes[0]
 	dir := filepath.Join(d.options.dir, "hub", n.Config.ID)
 	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if err := a.Add(ctx, 1, demoLogin, demoPassword); err != nil {
-		return "", err
+		return nil, err
 	}
 	pages, err := hubnode.ServePages(dir, n, true, nil, d.log)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	d.hubPagesStop = pages.Close
-	return pages.Addr, nil
+	return pages, nil
 }
 
 // play shows the month while people watch, then stays until they have seen
 // enough.
 func (d *demo) play(ctx context.Context) error {
-	addr, err := d.hubPages(ctx)
+	pages, err := d.hubPages(ctx)
+	if err != nil {
+		return err
+	}
+	phones, err := pages.ServePhonesHere()
 	if err != nil {
 		return err
 	}
@@ -67,8 +71,10 @@ func (d *demo) play(ctx context.Context) error {
 			return err
 		}
 	}
-	fmt.Fprintf(d.say, "\n  station  http://%s   (login %s, password %s)\n  hub      http://%s   (login %s, password %s)\n\nthe second half of the month %s happens within a minute; Ctrl-C ends\n",
-		d.station.PageAddr, demoLogin, demoPassword, addr, demoLogin, demoPassword, d.month)
+	fmt.Fprintf(d.say, "\n  station  http://%s   (login %s, password %s)\n  hub      http://%s   (login %s, password %s)\n",
+		d.station.PageAddr, demoLogin, demoPassword, pages.Addr, demoLogin, demoPassword)
+	fmt.Fprintf(d.say, "  phone    %s   (type the code of an invitation from the station's page Điện thoại CTV)\n", phones)
+	fmt.Fprintf(d.say, "\nthe second half of the month %s happens within a minute; Ctrl-C ends\n", d.month)
 	pause := d.options.pace / time.Duration(max(len(list)-over, 1))
 	last := time.Now()
 	for i := over; i < len(list); i++ {

@@ -109,6 +109,23 @@ func (p *Pages) Open(c config.Hub) error {
 	return nil
 }
 
+// ServePhonesHere serves the phones' app to this machine alone, where a browser wants no
+// certificate, and returns its address. It is for the demo.
+func (p *Pages) ServePhonesHere() (string, error) {
+	h, err := phonesite.New(phonesite.Options{Post: p.post, Log: p.log.For("phones", "local")})
+	if err != nil {
+		return "", err
+	}
+	addr, err := p.local.Serve("127.0.0.1:0", nil, h)
+	if err != nil {
+		return "", err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.phones = "http://" + addr
+	return p.phones, nil
+}
+
 // PhoneSite is the address that stations print in invitations; "": there is none.
 func (p *Pages) PhoneSite() string {
 	if p == nil {
