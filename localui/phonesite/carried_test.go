@@ -143,8 +143,7 @@ func TestWithoutTheHub(t *testing.T) {
 	h.tap("Học vấn")
 	h.tap("Đại học")
 	h.tap("Hôm nay")
-	h.tap("Lưu")
-	h.shows("Đã lưu trên máy")
+	h.save()
 	h.Reload()
 	h.tap("Quên mã PIN?")
 	h.tap("Đưa tệp việc đã lưu")
@@ -160,21 +159,9 @@ const eye = `globalThis.codes = []; globalThis.BarcodeDetector = class { async d
 // scan reads the QR codes on the screen, one after the other, as the station's camera does.
 func (h *thumb) scan() ([][]byte, error) {
 	h.t.Helper()
-	h.Size(720, 1000) // a phone has two dots for each of a page's
-	defer h.Size(360, 740)
 	var texts []string
 	for {
-		file := filepath.Join(h.t.TempDir(), "code.png")
-		h.Shot(file)
-		picture, err := os.ReadFile(file)
-		if err != nil {
-			return nil, err
-		}
-		text, err := paper.ReadQR(picture)
-		if err != nil {
-			return nil, err
-		}
-		texts = append(texts, text)
+		texts = append(texts, h.code())
 		letters, missing, err := letter.Scan(texts...)
 		if err != nil || missing == nil {
 			h.t.Logf("%d QR codes", len(texts))
@@ -182,4 +169,25 @@ func (h *thumb) scan() ([][]byte, error) {
 		}
 		h.tap("Mã sau")
 	}
+}
+
+// code reads the code on the screen. As before a camera, it may take another distance.
+func (h *thumb) code() string {
+	h.t.Helper()
+	defer h.Size(360, 740)
+	file := filepath.Join(h.t.TempDir(), "code.png")
+	for width := 500; width < 800; width += 23 {
+		h.Size(width, 1200)
+		h.Eval(`document.querySelector("canvas").style.width = "100%", ""`)
+		h.Shot(file)
+		picture, err := os.ReadFile(file)
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		if text, err := paper.ReadQR(picture); err == nil {
+			return text
+		}
+	}
+	h.t.Fatal("the code cannot be read")
+	return ""
 }

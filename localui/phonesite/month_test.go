@@ -169,7 +169,8 @@ func TestAMonthOnThePhone(t *testing.T) {
 			list := month(w)
 			h, installed := w.offline(list)
 			w.appraise(h, len(list), carry)
-			t.Logf("%d bytes for app, rules and book; %d more in the month, a new release among them", installed, w.wire.Load()-installed)
+			w.network(false)
+			t.Logf("%d bytes for app, rules and book; %d more in the month, a new release among them", installed, w.paid-installed)
 			if n := w.rules.Load(); n != 1 {
 				t.Errorf("the rules were fetched %d times", n)
 			}
@@ -282,6 +283,9 @@ func (w *world) readable(now slip.Slip) {
 		w.t.Fatal(err)
 	}
 	for _, r := range now.Rows {
+		if r.Table == 1 && len(r.Values[p0.ColPerson]) == 0 {
+			w.t.Errorf("the mother she touched is not in %v", r.Values)
+		}
 		j := judged[r.Seen]
 		for _, f := range j.Faults {
 			if !f.Waits {

@@ -63,8 +63,7 @@ func TestFromInvitationToTheStation(t *testing.T) {
 	h.fill("Họ và tên con", "Phạm Thị Na")
 	h.tap("Nữ")
 	h.tap("Hôm qua")
-	h.tap("Lưu")
-	h.shows("Đã lưu trên máy")
+	h.save()
 	w.byHub(h)
 	r := w.slip().Rows[0]
 	if n := w.wire.Load(); n > 400_000 {
@@ -89,8 +88,8 @@ func TestFromInvitationToTheStation(t *testing.T) {
 	h.looked("20-lock")
 }
 
-// TestASlowPhone times the openings with the processor slowed six times. Other tests share
-// the machine, so only a campaign holds the times to their bound.
+// TestASlowPhone times the openings with the processor slowed six times. The times are held to
+// their bound when TRAMXA_QUIET says that nothing else runs.
 func TestASlowPhone(t *testing.T) {
 	w := newWorld(t)
 	h := newThumb(t, start(t, ""))
@@ -101,7 +100,7 @@ func TestASlowPhone(t *testing.T) {
 		h.Until(`document.querySelector(`+quote(selector)+`) ? "there" : ""`, "there")
 		took := time.Since(began)
 		h.Slow(1)
-		if t.Logf("%s: %d ms", what, took.Milliseconds()); took > 3*time.Second && os.Getenv("TRAMXA_LONG") != "" {
+		if t.Logf("%s: %d ms", what, took.Milliseconds()); took > 3*time.Second && os.Getenv("TRAMXA_QUIET") != "" {
 			t.Error("that is over 3 s")
 		}
 	}

@@ -49,7 +49,8 @@ type world struct {
 	rules   atomic.Int32 // how often they were sent
 	lock    sync.Mutex
 	site    http.Handler
-	empty   bool // no network
+	empty   bool  // no network
+	paid    int64 // wire, when the network went
 }
 
 const officer = 2
@@ -169,7 +170,10 @@ func (w *world) serve(app *phonesite.Site) {
 func (w *world) network(on bool) {
 	w.lock.Lock()
 	defer w.lock.Unlock()
-	w.empty = !on
+	if w.empty { // what knocked meanwhile would not have left a phone
+		w.wire.Store(w.paid)
+	}
+	w.empty, w.paid = !on, w.wire.Load()
 }
 
 func (w *world) ServeHTTP(rw http.ResponseWriter, r *http.Request) {

@@ -3,7 +3,7 @@
 import {h, monthText, parseDate, when} from './dom.js';
 import {field} from './fields.js';
 import {headOf} from './home.js';
-import {rowTitle} from './rows.js';
+import {findingText, rowTitle} from './rows.js';
 import {newRef} from './work.js';
 
 const draftName = (no, q) => [no, q.ref || q.ho || 'mới'].join(' ');
@@ -148,10 +148,10 @@ class Entry {
     for (const [name, f] of this.fields) {
       if (f.el.hidden) continue;
       const why = f.wants() || (f.col.must && !values[name] ? `Chưa ghi: ${f.col.label}` : '');
-      if (why) out.push([f, why]);
+      if (why) out.push([f, '✕ ' + why]);
     }
     if (out.length) return out;
-    for (const f of await this.app.judge(this.slipWith(values))) if (!f.waits) out.push([this.fields.get(f.column), f.text + (f.about ? ` (${f.about.join(', ')})` : '')]);
+    for (const f of await this.app.judge(this.slipWith(values))) if (!f.waits) out.push([this.fields.get(f.column), findingText(f)]);
     return out;
   }
   change(values) { return {ref: this.ref, area: this.area, month: this.month(), table: this.table.no, values, at: new Date().toISOString()}; }
@@ -188,7 +188,7 @@ class Entry {
     this.warned = true;
     this.button.textContent = 'Vẫn lưu, bổ sung sau';
     for (const f of this.fields.values()) f.why.textContent = '';
-    for (const [f, why] of wants) if (f) f.why.textContent = '✕ ' + why;
+    for (const [f, why] of wants) if (f && !f.why.textContent) f.why.textContent = why;
     this.errors.replaceChildren(h('div.note.warn', {}, h('b', {}, 'Xem lại trước khi lưu:'), h('ul', {}, wants.map(([, why]) => h('li', {}, why)))));
     const first = wants.find(([f]) => f);
     if (first) first[0].el.scrollIntoView({block: 'center'});

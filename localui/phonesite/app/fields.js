@@ -57,7 +57,7 @@ function tiles(col, choices, {many, less = [], aside} = {}) {
   if (aside) box.append(aside);
   const all = () => [...box.querySelectorAll(`input[name=${name}]`)];
   const el = h('fieldset.field', {}, h('legend', {}, label(col)), box);
-  el.addEventListener('click', (e) => { // a radio button touched again is let go: what is not known stays empty
+  el.addEventListener('click', (e) => { // a radio button that she touches twice is let go; one touch confirms a proposed one
     const radio = e.target.closest('input[type=radio]');
     if (!radio || col.must) return;
     if (radio.dataset.on) { radio.checked = false; delete radio.dataset.on; radio.dispatchEvent(new Event('input', {bubbles: true})); return; }
@@ -69,7 +69,8 @@ function tiles(col, choices, {many, less = [], aside} = {}) {
     set: (v) => {
       const list = many ? v.split(' ') : [v];
       for (const i of all()) {
-        if ((i.checked = list.includes(i.value))) { i.dataset.on = '1'; if (i.closest('details')) i.closest('details').open = true; }
+        i.checked = list.includes(i.value);
+        if (i.checked && i.closest('details')) i.closest('details').open = true;
       }
     },
   };

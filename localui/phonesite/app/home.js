@@ -36,6 +36,7 @@ export function homes(app, q) {
     tab: 'ho', title: table ? table.label : 'Hộ dân', back: table && '#/phieu',
     body: [
       table && h('p', {}, 'Việc này ở hộ nào?'), fresh,
+      !table && !app.practice && app.installButton(),
       h('div.find', {}, h('label.sr', {htmlFor: 'find'}, 'Tìm hộ theo tên hoặc số hộ'), icon('find'), box), list,
     ],
   };

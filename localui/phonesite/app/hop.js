@@ -122,5 +122,6 @@ export function keepGoing(hop) {
   addEventListener('online', go);
   document.addEventListener('visibilitychange', go);
   setInterval(go, 60000);
+  if (!hop.phone.book) for (const s of [4, 10, 25]) setTimeout(go, s * 1000); // a station on the line answers within seconds
   hop.now();
 }

@@ -42,7 +42,7 @@ const app = {
     const part = location.hash.slice(1);
     if (part.length > 200) {
       history.replaceState(null, '', '/'); // an invitation does not stay in the history
-      try { await this.keep(readInvitation(part)); } catch { this.next = ['Thư mời này đọc không hết. Quét lại mã QR, hoặc gõ mã.']; }
+      try { await this.keep(readInvitation(part)); } catch { this.next = ['Giấy mời này đọc không hết. Quét lại mã QR, hoặc gõ mã.']; }
     }
     this.forms = await forms;
     this.vault = await store.read(this.db, 'meta', 'vault');
@@ -81,7 +81,7 @@ const app = {
   },
   // invitedAgain explains why an invitation does nothing on a phone that has a book.
   async invitedAgain() {
-    if (b64(this.invitation.box) !== this.phone.id.box) this.tell('Máy này đang có sổ. Muốn dùng thư mời mới: gửi hết việc đã lưu, xóa sổ ở trang Máy này, rồi quét lại.');
+    if (b64(this.invitation.box) !== this.phone.id.box) this.tell('Máy này đang có sổ. Muốn dùng giấy mời mới: gửi hết việc đã lưu, xóa sổ ở trang Máy này, rồi quét lại.');
     await this.keep(undefined).catch(() => {}); // a full phone says it once more
   },
   // check has the rules read what they have not read. Only the service worker keeps them,
@@ -141,7 +141,7 @@ const app = {
     return {
       title: this.phone.id.commune || 'Đang chờ sổ', live: true,
       body: [h('p', {}, 'Máy đã ghép với trạm. Trạm sẽ gửi sổ khi nhận được thư, thường trong ngày.'), h('p.note', {role: 'status'}, sayOf(this.hop) || 'Đang hỏi trạm …'),
-        this.install && h('button.button.main.wide', {type: 'button', onclick: () => this.install.prompt()}, 'Cài vào màn hình chính'),
+        this.installButton(),
         h('button.button.wide', {type: 'button', onclick: () => this.send()}, 'Hỏi lại ngay'),
         h('h2', {}, 'Không có mạng?'), h('p', {}, 'Đưa tệp cho trạm, rồi mở tệp sổ mà trạm đưa lại.'),
         h('div.acts', {}, h('button.button', {type: 'button', onclick: () => hand(this)}, 'Đưa tệp'), h('a.button', {href: '#/ma'}, 'Hiện mã QR'),
@@ -149,6 +149,12 @@ const app = {
         h('h2', {}, 'Trong lúc chờ'), h('button.button.wide', {type: 'button', onclick: () => this.practise()}, 'Tập ghi với hộ mẫu'),
         h('a.button.wide', {href: '#/may'}, 'Máy này và mã PIN')],
     };
+  },
+
+  // installButton is there while the browser offers a place on the home screen. An offer is good once.
+  installButton() {
+    const take = (e) => { this.install?.prompt(); this.install = null; e.target.remove(); };
+    return this.install && h('p', {}, h('button.button.main.wide', {type: 'button', onclick: take}, 'Cài vào màn hình chính'));
   },
 
   tabs() {

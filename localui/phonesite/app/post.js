@@ -9,8 +9,8 @@ const says = {
   idle: () => '', busy: () => '↻ Đang gửi …', done: () => '✓ Vừa gửi và nhận xong.',
   offline: () => 'Chưa có mạng. Cứ ghi tiếp: có mạng và mở ứng dụng là tự gửi.',
   later: () => 'Tỉnh đang bận. Ứng dụng tự gửi lại sau ít phút.', full: () => 'Hòm thư của trạm đang đầy. Ứng dụng tự gửi lại sau; cần gấp thì đưa tệp.',
-  closed: () => 'Trạm đã đóng máy này. Muốn dùng tiếp thì xin thư mời mới; việc chưa gửi thì mở Phiếu, đọc cho cán bộ ghi.',
-  taken: () => 'Thư mời này đã dùng cho máy khác. Xin cán bộ thư mời mới.', over: () => 'Thư mời đã hết hạn. Đưa tệp việc đã lưu cho cán bộ và xin thư mời mới.',
+  closed: () => 'Trạm đã đóng máy này. Muốn dùng tiếp thì xin giấy mời mới; việc chưa gửi thì mở Phiếu, đọc cho cán bộ ghi.',
+  taken: () => 'Giấy mời này đã dùng cho máy khác. Xin cán bộ giấy mời mới.', over: () => 'Giấy mời đã hết hạn. Đưa tệp việc đã lưu cho cán bộ và xin giấy mời mới.',
   fault: () => 'Gửi bị lỗi. Bấm lại; nếu vẫn vậy thì đưa tệp ở dưới.',
 };
 export const sayOf = (hop) => says[hop.state.is]();

@@ -27,6 +27,9 @@ export function rowFacts(work, row) {
     .map((c) => valueText(work, c.by ? c.by[of(row, 'what')] || c : c, of(row, c.name))).filter(Boolean).join(' · ');
 }
 
+// findingText is what the rules say of a row, with its sign and whom it is about.
+export const findingText = (f) => (f.waits ? '' : f.hard ? '✕ ' : '⚠ ') + f.text + (f.about ? ` (${f.about.join(', ')})` : '');
+
 const tags = {
   kept: ['good', '✓ đã lưu'],
   waits: ['wait', '● chờ gửi'], sent: ['sent', '✓ đã gửi'], got: ['sent', '✓✓ trạm đã nhận'], booked: ['good', '✓✓ đã vào sổ'], returned: ['bad', '✕ cần sửa'],

@@ -31,7 +31,7 @@ export function scan(app) {
     const invitation = /#([0-9A-Za-z_-]{200,})$/.exec(text);
     if (invitation && !app.phone) { stop(); await app.invited(readInvitation(invitation[1])); return; }
     const letters = app.phone && await parts.add(text);
-    if (!letters) says.textContent = app.phone ? 'Mã này không phải thư của trạm' : 'Mã này không phải thư mời';
+    if (!letters) says.textContent = app.phone ? 'Mã này không phải thư của trạm' : 'Mã này không phải giấy mời';
     else if (!Array.isArray(letters)) says.textContent = `Còn ${letters} mã nữa`;
     else {
       stop();

@@ -1,6 +1,6 @@
 // The slip of the month: what she wrote, what the officer returned, handing it in.
 import {h, monthOf, monthText, when} from './dom.js';
-import {rowFacts, rowTitle, stateTag} from './rows.js';
+import {findingText, rowFacts, rowTitle, stateTag} from './rows.js';
 import {told} from './work.js';
 
 export function slipPage(app, q) {
@@ -11,7 +11,7 @@ export function slipPage(app, q) {
   const facts = (slip, row) => {
     const home = work.homes.get((row.values.ho || [])[0]), found = work.stand(slip, row).is === 'booked' ? [] : findings(row);
     return [h('small', {}, [`hộ ${home ? home.no : (row.values.ho || ['?'])[0]}`, rowFacts(work, row)].filter(Boolean).join(' · ')),
-      found === undefined ? h('small.unchecked', {}, 'chưa kiểm tra') : found.map((f) => h(f.waits ? 'small' : 'small.finding', {}, (f.waits ? '' : f.hard ? '✕ ' : '⚠ ') + f.text + (f.about ? ` (${f.about.join(', ')})` : '')))];
+      found === undefined ? h('small.unchecked', {}, 'chưa kiểm tra') : found.map((f) => h(f.waits ? 'small' : 'small.finding', {}, findingText(f)))];
   };
   const slipOf = (area) => {
     const slip = work.slip(area.id, month), fate = work.fate(area.id, month), rows = [...slip.rows.values()].sort((a, b) => a.table - b.table || a.n - b.n);

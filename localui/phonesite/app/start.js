@@ -15,34 +15,34 @@ const failed = (box, words) => box.replaceChildren(h('p.note.bad', {}, words));
 const limits = (open) => h('details', {open}, h('summary.plain', {}, 'Mã PIN giữ được gì?'),
   h('p', {}, 'Giữ được: người nhặt hay mượn máy không mở được sổ.'),
   h('p', {}, 'Không giữ được: khi người khác biết mã; khi sổ đang mở mà rời tay; khi máy bị cài phần mềm lạ; khi thợ chuyên nghiệp lấy cả bộ nhớ máy.'),
-  h('p', {}, 'Mất máy thì báo trạm ngay để đóng máy. Quên mã thì xin thư mời mới; việc đã lưu vẫn đưa được cho trạm.'));
+  h('p', {}, 'Mất máy thì báo trạm ngay để đóng máy. Quên mã thì xin giấy mời mới; việc đã lưu vẫn đưa được cho trạm.'));
 
 // welcome is for who has no invitation yet.
 export function welcome(app) {
   const code = h('input', {id: 'code', type: 'text', autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, placeholder: 'ABCD-EFGH-JKMN-PQRS'}), why = h('div', {role: 'alert'});
-  const button = h('button.button.main.wide', {type: 'submit'}, 'Mở thư mời');
-  const form = h('form', {noValidate: true}, h('label', {htmlFor: 'code'}, 'Mã 16 chữ và số trên thư mời'), code, why, button);
+  const button = h('button.button.main.wide', {type: 'submit'}, 'Mở giấy mời');
+  const form = h('form', {noValidate: true}, h('label', {htmlFor: 'code'}, 'Mã 16 chữ và số trên giấy mời'), code, why, button);
   form.addEventListener('submit', async (e) => {
     e.preventDefault();
     button.disabled = true;
-    button.textContent = 'Đang lấy thư mời …';
+    button.textContent = 'Đang lấy giấy mời …';
     try {
       const link = /#([0-9A-Za-z_-]{200,})$/.exec(code.value.trim()), read = !link && await readCode(code.value);
       if (!link && !read) failed(why, 'Mã có 16 chữ và số. Xem lại từng nhóm bốn.');
       else {
         const invitation = link ? readInvitation(link[1]) : await fetchInvitation(read);
         if (invitation) return await app.invited(invitation);
-        failed(why, 'Không có thư mời với mã này. Xem lại mã, hoặc xin mã mới.');
+        failed(why, 'Không có giấy mời với mã này. Xem lại mã, hoặc xin mã mới.');
       }
-    } catch (err) { failed(why, err.name === 'TypeError' ? 'Chưa có mạng. Lần đầu cần mạng một lần.' : 'Không mở được thư mời này. Xem lại mã, hoặc xin cán bộ mã mới.'); }
+    } catch (err) { failed(why, err.name === 'TypeError' ? 'Chưa có mạng. Lần đầu cần mạng một lần.' : 'Không mở được giấy mời này. Xem lại mã, hoặc xin cán bộ mã mới.'); }
     button.disabled = false;
-    button.textContent = 'Mở thư mời';
+    button.textContent = 'Mở giấy mời';
     return undefined;
   });
   return {
     title: 'Sổ dân số của cộng tác viên',
-    body: [h('p', {}, 'Có tờ thư mời của trạm? Mở máy ảnh, đưa vào mã QR trên tờ giấy. Hoặc gõ mã ở đây:'), form, canScan() && h('a.button.wide', {href: '#/quet'}, 'Quét mã QR'),
-      h('hr', {}), h('p', {}, 'Chưa có thư mời thì tập trước với hộ mẫu.'), h('button.button.wide', {type: 'button', onclick: () => app.practise()}, 'Tập ghi')],
+    body: [h('p', {}, 'Có tờ giấy mời của trạm? Mở máy ảnh, đưa vào mã QR trên tờ giấy. Hoặc gõ mã ở đây:'), form, canScan() && h('a.button.wide', {href: '#/quet'}, 'Quét mã QR'),
+      h('hr', {}), h('p', {}, 'Chưa có giấy mời thì tập trước với hộ mẫu.'), h('button.button.wide', {type: 'button', onclick: () => app.practise()}, 'Tập ghi')],
   };
 }
 
@@ -71,9 +71,9 @@ export function pair(app, invitation) {
     }
   });
   return {
-    title: invitation.commune || 'Thư mời của trạm',
+    title: invitation.commune || 'Giấy mời của trạm',
     body: [h('p', {}, `Trạm mời ghi sổ dân số trên điện thoại này, địa bàn ${invitation.areas.join(', ')}.`),
-      invitation.until * 864e5 < Date.now() && h('p.note.warn', {}, 'Thư mời có vẻ đã hết hạn. Nếu ngày giờ của máy đúng thì xin thư mời mới.'), form, limits(true)],
+      invitation.until * 864e5 < Date.now() && h('p.note.warn', {}, 'Giấy mời có vẻ đã hết hạn. Nếu ngày giờ của máy đúng thì xin giấy mời mới.'), form, limits(true)],
   };
 }
 
@@ -102,7 +102,7 @@ export function lock(app) {
     body: [h('form', {noValidate: true, onsubmit: (e) => { e.preventDefault(); go(); }}, h('label', {htmlFor: 'pin'}, 'Mã PIN 6 số'), pin), why,
       h('details', {}, h('summary.plain', {}, 'Quên mã PIN?'), h('p', {}, 'Không ai mở lại được sổ trên máy này, nhưng việc đã lưu không mất: nó nằm sẵn trong thư niêm phong cho trạm.'),
         h('p', {}, '1. Đưa tệp này cho cán bộ.'), h('button.button.wide', {type: 'button', onclick: () => rescue(app)}, 'Đưa tệp việc đã lưu'),
-        h('p', {}, '2. Xin thư mời mới, rồi xóa sổ cũ trên máy.'), erase(app))],
+        h('p', {}, '2. Xin giấy mời mới, rồi xóa sổ cũ trên máy.'), erase(app))],
   };
 }
 async function rescue(app) {
@@ -143,7 +143,7 @@ export function device(app) {
   };
   return {
     tab: 'gui', title: 'Máy này', back: '#/gui', ready,
-    body: [app.install && h('button.button.main.wide', {type: 'button', onclick: () => app.install.prompt()}, 'Cài vào màn hình chính'), room, h('h2', {}, 'Mã PIN'), form, limits(),
+    body: [app.installButton(), room, h('h2', {}, 'Mã PIN'), form, limits(),
       h('h2', {}, 'Ngừng dùng máy này'), h('p', {}, 'Chỉ xóa khi trạm đã nhận hết, hoặc đã đưa tệp.'), erase(app), h('p.soft', {}, `Bản ứng dụng ${release.slice(0, 8)}`)],
   };
 }

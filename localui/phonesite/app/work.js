@@ -98,7 +98,7 @@ export class Work {
   months() { // that have a slip, and the present one; newest first
     const all = new Set([...this.slips.values()].filter((s) => s.rows.size).map((s) => s.month));
     for (const a of this.book.areas) all.add(this.month(a.id));
-    for (const id of Object.keys(this.fates)) all.add(id.split(' ')[1]);
+    for (const id of Object.keys({...this.fates, ...this.marks.done})) all.add(id.split(' ')[1]);
     return [...all].sort().reverse();
   }
 
