@@ -24,7 +24,7 @@ type Carried struct {
 // Courier takes the files of stations without a line.
 type Courier interface {
 	// Take returns a *Elsewhere when another server leads, and an error that wraps
-	// localui.ErrBadInput when the file cannot be taken.
+	// localui.ErrBadInput, or a localui.Refusal that says why, when the file cannot be taken.
 	Take(ctx context.Context, file []byte) (Carried, error)
 }
 
@@ -60,7 +60,10 @@ func (h *hubPages) carriedPost(w http.ResponseWriter, r *http.Request, v *localu
 	}
 	c, err := h.o.Courier.Take(r.Context(), file)
 	var elsewhere *Elsewhere
+	var no localui.Refusal
 	switch {
+	case errors.As(err, &no):
+		return h.carriedShow(w, v, http.StatusUnprocessableEntity, carriedBody{Wrong: v.Text("carried.wrong") + " " + no.In(v.Lang)})
 	case errors.As(err, &elsewhere):
 		return h.carriedShow(w, v, http.StatusConflict, carriedBody{Wrong: v.Text("carried.elsewhere", "node", elsewhere.Node)})
 	case errors.Is(err, localui.ErrBadInput):

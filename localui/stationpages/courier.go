@@ -89,7 +89,7 @@ func courierProblem(err error) string {
 	}{
 		{spoke.ErrNoAnswer, "courier.own"}, {courier.ErrNotCourier, "courier.other"}, {courier.ErrNewer, "courier.newer"},
 		{courier.ErrCut, "courier.cut"}, {courier.ErrAltered, "courier.altered"},
-		{spoke.ErrFenced, "courier.stopped"}, {spoke.ErrForked, "courier.stopped"}, {spoke.ErrRewound, "courier.stopped"}, {spoke.ErrUnregistered, "courier.unknown"},
+		{spoke.ErrFenced, "courier.stopped"}, {spoke.ErrForked, "courier.behind"}, {spoke.ErrRewound, "courier.behind"}, {spoke.ErrUnregistered, "courier.unknown"},
 	} {
 		if errors.Is(err, known.err) {
 			return known.key

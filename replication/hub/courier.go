@@ -29,6 +29,9 @@ type Carried struct {
 // ErrNotForHub: the file is an answer of a hub.
 var ErrNotForHub = fmt.Errorf("%w: this file is the province's answer; it belongs to the station", ErrRefused)
 
+// ErrOtherRecords: the file is of another history than the hub's.
+var ErrOtherRecords = fmt.Errorf("%w: the records do not fit those that are here; a restored station needs the line once", ErrRefused)
+
 // Courier takes the file that a station wrote for carrying, and writes the answer that goes
 // back. The same file again changes nothing. ErrNotLeader: another node takes it.
 func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carried, error) {
@@ -70,6 +73,9 @@ func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carri
 	c.Records = w.Mark(journal.LaneRegister).Seq
 	if w.Status != link.StatusWelcome {
 		c.Refused = w.Status.String()
+	}
+	if name, asks := hello.Copy(); asks && w.Mint() != 0 { // a file may be read by another copy
+		w.Capabilities = append(w.Capabilities, link.MintWanted(name))
 	}
 	return c, writeCarried(answer, head, epoch.Secret, w, c.Again)
 }
@@ -138,7 +144,7 @@ func (h *Hub) takeCarried(ctx context.Context, b []byte) (link.Verdict, error) {
 		case v.Kind == link.VerdictAccepted, v.Kind == link.VerdictDuplicate, v.Kind == link.VerdictGap:
 			return v, nil
 		}
-		return v, fmt.Errorf("%w: the records do not fit those that are here (%s)", ErrRefused, v.Kind)
+		return v, fmt.Errorf("%w (%s)", ErrOtherRecords, v.Kind)
 	}
 }
 

@@ -90,3 +90,34 @@ func TestAStationWithoutALine(t *testing.T) {
 		t.Errorf("another station reads the answer: %v", err)
 	}
 }
+
+// TestAnOldAnswerGrantsNoOtherCopy: the stick outlives the PC. The number in its answer was
+// the lost copy's, who may have given out ids under it.
+func TestAnOldAnswerGrantsNoOtherCopy(t *testing.T) {
+	t.Parallel()
+	w := world(t, 1)
+	s := w.Stations[0]
+	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		_, err := h.GrantStation(ctx) // from then on the hub grants numbers
+		return err
+	})
+	name, granted := [16]byte{1}, map[[16]byte]uint32{}
+	carrier, err := spoke.NewCarrier(spoke.Options{Outbox: w.Outbox(s), Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1},
+		Copy: func() ([16]byte, bool) { return name, true }, Granted: func(name [16]byte, mint uint32) { granted[name] = mint }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file bytes.Buffer
+	if _, err := carrier.Write(t.Context(), &file); err != nil {
+		t.Fatal(err)
+	}
+	_, answer, refused := carry(w, file.Bytes())
+	for _, name = range [][16]byte{{1}, {2}} {
+		if _, err := carrier.Read(t.Context(), answer); err != nil {
+			t.Fatal(refused, err)
+		}
+	}
+	if len(granted) != 1 || granted[[16]byte{1}] == 0 {
+		t.Errorf("granted: %v", granted)
+	}
+}

@@ -96,7 +96,7 @@ func (c *Carrier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	if c.s.o.Folds != nil {
 		c.s.o.Folds(w.Level())
 	}
-	if name, waits := c.copy(); waits && w.Mint() != 0 {
+	if name, waits := c.copy(); waits && w.Mint() != 0 && slices.Contains(w.Capabilities, link.MintWanted(name)) {
 		c.s.o.Granted(name, w.Mint())
 	}
 	return w, nil

@@ -125,7 +125,7 @@ func (s *Spoke) cut(ctx context.Context, l *lane) error {
 	}
 	src := batch.Source{Origin: l.origin, Secret: s.o.Secret, PreHash: pre, Records: recs}
 	limits := s.o.Limits
-	if s.o.Dialer.Slow() && (limits.Records == 0 || limits.Records > slowRecords) {
+	if s.o.Dialer != nil && s.o.Dialer.Slow() && (limits.Records == 0 || limits.Records > slowRecords) { // a courier has no line
 		limits.Records = slowRecords
 	}
 	b, n, err := batch.Cut(src, s.o.Signer, limits)

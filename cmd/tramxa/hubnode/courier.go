@@ -33,9 +33,30 @@ func (c Courier) Take(ctx context.Context, file []byte) (hubpages.Carried, error
 		p, _ := c.H.Leader()
 		err = &hubpages.Elsewhere{Node: p.ID}
 	case errors.Is(err, hub.ErrRefused), errors.Is(err, hub.ErrUnknownStation):
-		err = fmt.Errorf("%w: %w", localui.ErrBadInput, err)
+		err = whyNot(err)
 	}
 	return hubpages.Carried{Station: uint32(got.Station), Records: uint64(got.Records), Refused: got.Refused, Again: got.Again, Answer: b.Bytes()}, err
+}
+
+// whyNot says to the office what is wrong with a file.
+func whyNot(err error) error {
+	for _, known := range []struct {
+		err error
+		vi  string
+	}{
+		{courier.ErrNotCourier, "Đây không phải tệp mà trạm lưu để gửi tỉnh."},
+		{courier.ErrNewer, "Tệp do bản tramxa mới hơn ghi. Hãy cập nhật máy chủ trước."},
+		{courier.ErrCut, "Tệp thiếu một phần: hãy chép lại."},
+		{courier.ErrAltered, "Tệp bị hỏng trên đường, hoặc là của tỉnh khác. Hãy xin trạm gửi lại."},
+		{hub.ErrNotForHub, "Đây là tệp tỉnh trả lời: hãy đưa lại cho trạm."},
+		{hub.ErrUnknownStation, "Tỉnh chưa đăng ký trạm này."},
+		{hub.ErrOtherRecords, "Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục thì phải nối mạng một lần."},
+	} {
+		if errors.Is(err, known.err) {
+			return localui.Refusal{Text: localui.Text{Vi: known.vi, En: "The reason: " + known.err.Error() + "."}}
+		}
+	}
+	return fmt.Errorf("%w: %w", localui.ErrBadInput, err)
 }
 
 func takeCarried(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {

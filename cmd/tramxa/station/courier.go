@@ -41,7 +41,11 @@ func (c carrier) Import(ctx context.Context, file []byte) error {
 	if err != nil {
 		return err
 	}
+	before := c.n.Outbox().Acked()
 	_, err = s.Read(ctx, file)
+	if c.n.Outbox().Acked() != before { // else the line goes on with the cursor that it knew
+		c.n.line.turn()
+	}
 	return err
 }
 

@@ -22,7 +22,7 @@ import (
 type line struct {
 	mu       sync.Mutex
 	metered  bool
-	turned   chan struct{} // closed when metered changes; nil: nobody looks
+	turned   chan struct{} // closed by turn; nil: nobody looks
 	dialer   *link.Dialer  // for the line as it is now; nil: not made yet
 	sessions identity.Sessions
 	news     news
@@ -46,7 +46,7 @@ func (n *Node) Exchange(ctx context.Context) error {
 	return nil
 }
 
-// exchange keeps the line until ctx ends or it is said to cost otherwise.
+// exchange keeps the line until ctx ends or it is to begin anew.
 func (n *Node) exchange(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -85,13 +85,20 @@ func (n *Node) SetMetered(metered bool) error {
 		return err
 	}
 	n.line.mu.Lock()
-	defer n.line.mu.Unlock()
 	n.line.metered, n.line.dialer = metered, nil
-	if n.line.turned != nil {
-		close(n.line.turned)
-		n.line.turned = nil
-	}
+	n.line.mu.Unlock()
+	n.line.turn()
 	return nil
+}
+
+// turn lets the line begin anew, with what it costs and where the cursor stands now.
+func (l *line) turn() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.turned != nil {
+		close(l.turned)
+		l.turned = nil
+	}
 }
 
 // setMetered is SetMetered for the pages.
@@ -156,7 +163,7 @@ func (n *Node) post() (spoke.Options, error) {
 		}
 	}
 	n.askForMint(&o)
-	if !n.Config.Metered { // a copy waits until the operator lets it in
+	if !n.Metered() { // a copy waits until the operator lets it in
 		o.StoppedRetry = 10 * time.Minute
 	}
 	id, err := os.ReadFile(filepath.Join(n.Dir, config.InstallFile))
