@@ -79,6 +79,17 @@ func (h *Hub) TakeLetters(ctx context.Context, p link.Peer, after uint64, first 
 	return h.take(b, after, letterBytes, first)
 }
 
+// Newest is the number of the newest letter that came for a station; 0 none, or this node
+// cannot say.
+func (h *Hub) Newest(s journal.Station) (number uint64) {
+	_ = h.fsm.View(func(v *fsm.View) error { // it is asked again soon
+		b, _, err := v.Box(fsm.StationBox(s))
+		number = b.Last
+		return err
+	})
+	return number
+}
+
 // Site is the address of the phones' site.
 func (h *Hub) Site() string {
 	if h.o.Site == nil {

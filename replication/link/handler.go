@@ -67,11 +67,12 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		log.Info("upgrade failed", "error", err)
 		return
 	}
-	if slices.Contains(hello.Capabilities, CapMail) {
+	if h.o.Post != nil && slices.Contains(hello.Capabilities, CapMail) {
 		h.sessions.listen(session)
 	}
 	h.sessions.put(session, ws)
 	l := &hubLink{hub: h, hello: hello, session: session}
+	l.told, _ = welcome.Mail()
 	step := NewServer(hello.Station, kept)
 	err = l.run(r.Context(), func(b []byte) error { return l.do(r.Context(), step, step.Step(ServerEvent{Message: b})) })
 	log.Debug("link ended", "error", err)
@@ -136,6 +137,7 @@ type hubLink struct {
 	hub     *Hub
 	hello   Hello
 	session *session
+	told    uint64 // the newest letter that the station has heard of
 }
 
 // run gives each message to on until the link or on fails.
@@ -244,16 +246,29 @@ func (l *hubLink) ping() {
 	}
 }
 
+// newsEvery is how often a node looks for letters that it was not told of: those that came
+// while the link was opened, or since another node leads. Looking costs the line nothing.
+const newsEvery = 10 * time.Second
+
 // news tells the station of letters as they come.
 func (l *hubLink) news() {
+	look := time.NewTicker(newsEvery)
+	defer look.Stop()
 	for {
+		var number uint64
 		select {
 		case <-l.session.done:
 			return
-		case number := <-l.session.news:
-			if l.write(Message{Type: TypeMail, Letter: number}.Marshal()) != nil {
-				return // the reader will find out; the next welcome says it again
-			}
+		case number = <-l.session.news:
+		case <-look.C:
+			number = l.hub.o.Post.Newest(l.hello.Station)
+		}
+		if number <= l.told {
+			continue
+		}
+		l.told = number
+		if l.write(Message{Type: TypeMail, Letter: number}.Marshal()) != nil {
+			return // the reader will find out; the next welcome says it again
 		}
 	}
 }

@@ -103,6 +103,9 @@ type Post interface {
 	// some at a time; nil when there is none. From the first call for an answer on, the
 	// station is known to have those up to after.
 	TakeLetters(ctx context.Context, p Peer, after uint64, first bool) ([]Letter, error)
+	// Newest is the number of the newest letter in a station's own mailbox, as far as this
+	// node knows; 0 none.
+	Newest(s journal.Station) uint64
 	// Site is the address of the phones' site, "" when there is none.
 	Site() string
 	// Watch has tell called with each letter that comes for a station to this node, soon

@@ -53,3 +53,15 @@ func alone(n *Node) bool {
 	_, led := h.Leader()
 	return !led
 }
+
+// Depose cuts a node off from the others until one of them leads. Its links stay open.
+func (w *World) Depose(n *Node) {
+	w.T.Helper()
+	w.net.split(map[string]bool{n.ID: true})
+	defer w.net.heal()
+	for end := time.Now().Add(Patience); !w.leadsBeside(n); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			w.T.Fatalf("nobody leads beside %s", n.ID)
+		}
+	}
+}
