@@ -3,6 +3,7 @@ package link
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -48,6 +49,7 @@ func NewOutgoing(b []byte) (Outgoing, error) {
 type Client struct {
 	have   *Partial
 	limit  int // of the window, by the welcome
+	least  int // of the window
 	window int
 	out    *Outgoing
 	sent   int // bytes of out sent, or known to be there
@@ -67,7 +69,11 @@ func NewClient(w Welcome) *Client {
 	if limit == 0 || limit > maxWindow {
 		limit = FirstSlice
 	}
-	return &Client{have: w.Have, limit: limit, window: min(leastWindow, limit)}
+	least := min(leastWindow, limit)
+	if !slices.Contains(w.Capabilities, CapBeat) { // such a hub says half as often what it has
+		least = min(FirstSlice, limit)
+	}
+	return &Client{have: w.Have, limit: limit, least: least, window: least}
 }
 
 // ClientEvent is either a batch offered or a message received. At is the time
@@ -160,7 +166,7 @@ func (c *Client) more(have int, at time.Duration) []ClientEffect {
 		case took <= quick:
 			c.window = min(c.window*2, c.limit)
 		case took > slow:
-			c.window = max(c.window/2, min(leastWindow, c.limit))
+			c.window = max(c.window/2, c.least)
 		}
 		c.marks = c.marks[1:]
 	}

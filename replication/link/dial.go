@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -68,6 +69,19 @@ func (d *Dialer) patience() time.Duration {
 	return d.answers.patience(3*time.Second, 90*time.Second)
 }
 
+// readPatience is that of a reading link, whose pieces take longer than the answers that
+// the line is known by.
+func (d *Dialer) readPatience() time.Duration { return cmp.Or(d.Patience, 90*time.Second) }
+
+// opened takes in how long a link took to open: three round trips. That is all there is to
+// know of the line when the first batch leaves.
+func (d *Dialer) opened(took time.Duration) {
+	d.opening.learn(took)
+	if d.answers.usual() == 0 {
+		d.answers.learn(took * 2 / 3) // one, and the time for some slices
+	}
+}
+
 // Slow reports whether the line takes its time: then it is better given little at once.
 func (d *Dialer) Slow() bool { return d.opening.usual() > 1500*time.Millisecond }
 
@@ -78,7 +92,8 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	if d.TLS == nil {
 		return nil, errors.New("link: TLS settings are missing")
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.timeout())
+	began, limit := time.Now(), d.timeout()
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	ws := websocket.Dialer{
 		NetDialTLSContext: d.DialTLS, ReadBufferSize: maxMessage, WriteBufferSize: maxMessage + 256,
@@ -90,15 +105,14 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	// Each header left out is paid on no contact: the name of the host says
 	// nothing, the certificate says who it is.
 	headers := http.Header{"Host": {"h"}, "User-Agent": {""}, helloHeader: {header(h.Marshal())}}
-	began := time.Now()
 	conn, resp, err := ws.DialContext(ctx, "wss://"+addr+path, headers)
 	if err != nil && resp == nil {
-		if !errors.Is(err, ErrNobody) && ctx.Err() != nil {
+		if !errors.Is(err, ErrNobody) && time.Since(began) >= limit {
 			d.opening.miss()
 		}
 		return nil, HandshakeError(err)
 	}
-	d.opening.learn(time.Since(began))
+	d.opened(time.Since(began))
 	raw, herr := fromHeader(resp.Header.Get(headerAnswer), maxWelcome)
 	var w Welcome
 	if herr == nil {

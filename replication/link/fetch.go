@@ -211,7 +211,7 @@ func (c *Conn) Fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
 }
 
 func (c *Conn) fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
-	stalled := time.NewTimer(c.line.patience())
+	stalled := time.NewTimer(c.line.readPatience())
 	defer stalled.Stop()
 	stop := context.AfterFunc(ctx, func() { c.ws.Close() })
 	defer stop()
@@ -231,7 +231,7 @@ func (c *Conn) fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
 		}
 		select {
 		case b := <-c.in:
-			stalled.Reset(c.line.patience())
+			stalled.Reset(c.line.readPatience())
 			effects = c.reader.Step(ReadEvent{At: time.Since(c.start), Message: b})
 		case <-c.done:
 			return c.reader.Got(), cause(ctx, c.err)

@@ -21,7 +21,7 @@ func (h *habit) learn(took time.Duration) {
 	defer h.mu.Unlock()
 	h.missed = 0
 	if h.mean == 0 {
-		h.mean, h.dev = took, took/2
+		h.mean, h.dev = took, took/4
 		return
 	}
 	h.dev += ((took - h.mean).Abs() - h.dev) / 4
@@ -44,12 +44,12 @@ func (h *habit) usual() time.Duration {
 }
 
 // patience is how long to wait for the next: what is usual at worst, at least least and at
-// most most, which is also the answer while nothing is known.
+// most most. While nothing is known it is a third of that.
 func (h *habit) patience(least, most time.Duration) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.mean == 0 {
-		return most
+		return min(most/3<<h.missed, most)
 	}
 	return min(max(h.mean+3*h.dev, least)<<(h.missed/2), most)
 }

@@ -10,7 +10,7 @@ import (
 func TestPatienceFollowsTheLine(t *testing.T) {
 	const least, most = 3 * time.Second, 90 * time.Second
 	var h habit
-	if p := h.patience(least, most); p != most {
+	if p := h.patience(least, most); p != most/3 {
 		t.Errorf("a line that nothing is known of gets %v", p)
 	}
 	for name, x := range map[string]struct {
@@ -34,5 +34,15 @@ func TestPatienceFollowsTheLine(t *testing.T) {
 		if p := h.patience(least, most); p < 40*time.Second {
 			t.Errorf("%s: after many misses still %v", name, p)
 		}
+	}
+}
+
+// TestTheFirstBatchHasAPatienceToo: a PC that was just switched on knows its line by the
+// handshake.
+func TestTheFirstBatchHasAPatienceToo(t *testing.T) {
+	var d Dialer
+	d.opened(2 * time.Second)
+	if p := d.patience(); p < 3*time.Second || p > 10*time.Second {
+		t.Errorf("a line of 2G gets %v", p)
 	}
 }

@@ -127,8 +127,10 @@ func (s *Spoke) due(ctx context.Context, now time.Time, open bool) (at time.Time
 	case open:
 	case s.last.IsZero() || s.last.After(now): // never, or by a clock that was wrong
 		at = now
-	case !some && s.o.Pace.Look != nil:
-		at = s.o.Pace.Look(s.last)
+	case s.o.Pace.Look != nil: // what waits puts off no look: its age may be forgotten at each start
+		if look := s.o.Pace.Look(s.last); !some || look.Before(at) {
+			at = look
+		}
 	}
 	return at, some
 }

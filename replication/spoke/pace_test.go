@@ -121,3 +121,22 @@ func TestLookingIn(t *testing.T) {
 		})
 	}
 }
+
+// TestWhatWaitsPutsOffNoLook: records without a trusted time seem new at each start. On a
+// PC that is never on for long they go with the look.
+func TestWhatWaitsPutsOffNoLook(t *testing.T) {
+	node := newNode(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, node)
+		defer w.stop()
+		out := newOutbox(t, filepath.Join(t.TempDir(), "j"))
+		defer out.Close()
+		out.write(t, 5, "yesterday")
+		o := w.options(t, out, 1, 1)
+		o.Metered, o.Known.At = true, time.Now().Add(-25*time.Hour)
+		o.Pace = Pace{Leave: waitsFor(4 * time.Hour), Look: waitsFor(24 * time.Hour)}
+		_, stop := start(t, o)
+		defer stop()
+		until(t, time.Minute, "the records", func() bool { return out.Acked() == 5 })
+	})
+}

@@ -3,7 +3,6 @@ package spoke
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"time"
 
 	"tramxa/replication/link"
@@ -15,29 +14,28 @@ const maxRedirects = 3
 // Run sends until ctx ends; it returns nil then. Failures are retried with
 // growing, jittered delays and shown in Status.
 func (s *Spoke) Run(ctx context.Context) error {
-	failures := 0
+	var failed failures
 	for s.rest(ctx, nil) == nil {
 		progress, err := s.attempt(ctx)
 		if ctx.Err() != nil {
 			break
 		}
 		if progress {
-			failures = 0
+			failed = failures{}
 		}
 		if err == nil || errors.Is(err, errIdleCut) { // nobody waits for another link
 			s.set(func(st *Status) { st.Stage, st.LastError = StageIdle, nil })
 			continue
 		}
-		failures++
-		delay, stage := backoff(failures, s.o.MinBackoff, s.longest(err)), StageWaiting
+		delay, stage := backoff(failed.count(err), s.o.MinBackoff, s.longest(err)), StageWaiting
+		if failed.line+failed.other <= fewFailures && timedOut(err) {
+			delay = 0 // it has waited already, and others have died at other moments
+		}
 		if stopped(err) {
 			delay, stage, s.wanted = s.o.StoppedRetry, StageStopped, true
 			s.o.Log.Error("sending has stopped", "station", uint32(s.o.Origin.Station), "epoch", uint32(s.o.Origin.Epoch), "error", err)
 		} else {
 			s.o.Log.Info("link failed", "station", uint32(s.o.Origin.Station), "error", err, "retry_in", delay)
-		}
-		if progress && errors.Is(err, link.ErrStalled) {
-			delay = 0 // it has waited already, and others have died at other moments
 		}
 		var busy *busyError
 		if errors.As(err, &busy) {
@@ -58,37 +56,6 @@ func (s *Spoke) Run(ctx context.Context) error {
 // stopped tells what only people can put right.
 func stopped(err error) bool {
 	return errors.Is(err, ErrRewound) || errors.Is(err, ErrForked) || errors.Is(err, ErrFenced) || errors.Is(err, ErrRejected)
-}
-
-// backoff doubles with each failure and spreads by half, so that the stations of
-// a province do not come back in step after an outage.
-func backoff(failures int, least, most time.Duration) time.Duration {
-	d := most
-	if failures < 20 {
-		d = min(d, least<<(failures-1))
-	}
-	return d/2 + rand.N(d/2+1)
-}
-
-// Longest waits while nobody answers, which costs nothing as long as the line is down:
-// sending resumes within half a minute of its return. If it is the hub that is gone, each
-// call is paid on a metered line; then they become few after a while.
-const (
-	nobodyWait  = 20 * time.Second
-	nobodySoon  = 2 * time.Hour
-	costlyWaits = 10 // times MaxBackoff, when a hub on a metered line answers and says no
-)
-
-// longest is how long to wait at most after an error.
-func (s *Spoke) longest(err error) time.Duration {
-	nobody := errors.Is(err, link.ErrNobody)
-	switch down := s.Status().Down; {
-	case nobody && (!s.o.Metered || down.IsZero() || time.Since(down) < nobodySoon):
-		return min(nobodyWait, s.o.MaxBackoff)
-	case !nobody && s.o.Metered:
-		return costlyWaits * s.o.MaxBackoff
-	}
-	return s.o.MaxBackoff
 }
 
 func (s *Spoke) sleep(ctx context.Context, d time.Duration) {
@@ -158,7 +125,7 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 			if errors.Is(err, link.ErrNotKnown) {
 				return nil, joined(ErrUnregistered, err)
 			}
-			return nil, err
+			return nil, unanswered(err)
 		}
 		if err := refusal(refused.Welcome); err != nil {
 			return nil, err
