@@ -155,6 +155,11 @@ func (h *healer) heal(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if h.open && h.lane == journal.LaneRegister { // ids may have been given out behind this end
+		if err := BeginCopy(h.o.FS, h.o.Dir); err != nil {
+			return err
+		}
+	}
 	h.did.Head, h.did.Hash = head, hash
 	h.did.Aside, err = swapFolder(h.o.FS, h.dir, asideExt, h.o.Now())
 	return err

@@ -203,8 +203,12 @@ func TestDamagedEndNobodyKnows(t *testing.T) {
 	if err != nil || len(healed) != 1 || healed[0].Head == 0 {
 		t.Fatalf("%+v, %v", healed, err)
 	}
-	if r, err := open(t, o).Verify(context.Background(), nil); err != nil {
+	s := open(t, o)
+	if r, err := s.Verify(context.Background(), nil); err != nil {
 		t.Fatalf("%+v, %v", r, err)
+	}
+	if _, another := s.Copy(); !another {
+		t.Error("the ids of the records that are lost will be given out again")
 	}
 }
 
