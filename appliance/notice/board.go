@@ -67,17 +67,18 @@ func Open(dir string) (*Board, error) {
 }
 
 // Take puts a letter of the hub on the board. One that is there already, or that this
-// program does not understand, changes nothing.
+// program does not understand, changes nothing. What was read and is said again later is
+// shown again.
 func (b *Board) Take(at time.Time, letter []byte) error {
 	n, err := Parse(letter)
 	if err != nil {
 		return nil
 	}
-	sum := sha256.Sum256(letter)
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %s", at.Unix(), letter))
 	id := hex.EncodeToString(sum[:8])
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if slices.ContainsFunc(b.list, func(k Kept) bool { return k.ID == id }) {
+	if slices.ContainsFunc(b.list, func(k Kept) bool { return k.ID == id || k.Notice == n && !k.Read }) {
 		return nil
 	}
 	list := append(slices.Clone(b.list), Kept{ID: id, At: at.UTC().Truncate(time.Second), Notice: n})

@@ -72,6 +72,29 @@ func TestTheBoard(t *testing.T) {
 	shown("2026-12-21")
 }
 
+// TestAReminderComesEachMonth: the same words are news again once they were read; the same
+// letter is not.
+func TestAReminderComesEachMonth(t *testing.T) {
+	b, err := notice.Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	words := letter(t, notice.Notice{Title: "Nộp báo cáo", Text: "Trước ngày 6."})
+	for _, x := range []struct {
+		month time.Month
+		shown int
+	}{{1, 1}, {1, 0}, {2, 1}} {
+		err := b.Take(time.Date(2027, x.month, 1, 0, 0, 0, 0, time.UTC), words)
+		list := b.Shown("2027-02-01")
+		for _, k := range list {
+			err = errors.Join(err, b.Read(k.ID))
+		}
+		if err != nil || len(list) != x.shown {
+			t.Errorf("%+v: %v, %v", x, list, err)
+		}
+	}
+}
+
 // TestWhatIsNoNotice: too long, empty, or with a day that is none.
 func TestWhatIsNoNotice(t *testing.T) {
 	for _, n := range []notice.Notice{{Text: "x"}, {Title: "x"}, {Title: " ", Text: "x"}, {Title: strings.Repeat("ộ", 121), Text: "x"}, {Title: "x", Text: strings.Repeat("ộ", 4001)},
