@@ -1,6 +1,8 @@
 package registrar
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -32,31 +34,31 @@ type Again struct {
 	common uint64                          // records up to it are in both histories
 	seqs   map[uint64]uint64               // where an entry of the old journal stands now
 	ids    map[population.ID]population.ID // what had to get another id
+	gone   map[population.ID]bool          // what a command made that is left to people; here the id may be another's
+	logins map[uint32]string               // of the users that only the old journal has
 }
 
 // NewAgain begins; the two histories have the records up to common in common.
 func (r *Registrar) NewAgain(common journal.Seq) *Again {
-	return &Again{r: r, common: uint64(common), seqs: map[uint64]uint64{}, ids: map[population.ID]population.ID{}}
+	return &Again{r: r, common: uint64(common), seqs: map[uint64]uint64{}, ids: map[population.ID]population.ID{},
+		gone: map[population.ID]bool{}, logins: map[uint32]string{}}
 }
 
 // Record writes the entries of one command again. An answer that is not recorded, and
 // the errors ErrBadCommand and ErrForbidden, leave it to people.
 func (a *Again) Record(ctx context.Context, old []Old) (Answer, error) {
+	answer, err := a.record(ctx, old)
+	if err == nil && answer.Status == StatusRecorded {
+		return answer, nil
+	}
+	return answer, cmp.Or(a.leave(ctx, old), err)
+}
+
+func (a *Again) record(ctx context.Context, old []Old) (Answer, error) {
 	env := old[0].Envelope
 	key := Key{Device: env.Device, Seq: env.DeviceSeq}
 	if key == (Key{}) || env.Op != 0 {
 		return Answer{}, ErrByHand
-	}
-	var had []uint64
-	err := a.r.store.View(ctx, func(v *register.View) error {
-		had, _ = v.Repeat(key.Device, key.Seq)
-		return nil
-	})
-	if err != nil {
-		return Answer{}, err
-	}
-	if len(had) > 0 {
-		return Answer{Status: StatusRecorded, Seqs: had, Repeat: true}, a.learn(ctx, old, had)
 	}
 	cmd := Command{Key: key, again: &env}
 	for _, o := range old {
@@ -71,11 +73,77 @@ func (a *Again) Record(ctx context.Context, old []Old) (Answer, error) {
 			}
 		}
 	}
+	var had []uint64
+	err := a.r.store.View(ctx, func(v *register.View) error {
+		had, _ = v.Repeat(key.Device, key.Seq)
+		if len(had) > 0 && !sameCommand(v, cmd.Entries, had) || !a.sameUser(v, env.Actor) {
+			return ErrByHand
+		}
+		return nil
+	})
+	if err != nil {
+		return Answer{}, err
+	}
+	if len(had) > 0 {
+		return Answer{Status: StatusRecorded, Seqs: had, Repeat: true}, a.learn(ctx, old, had)
+	}
 	answer, err := a.r.decide(ctx, env.Actor, cmd, false)
 	if err == nil && answer.Status == StatusRecorded {
 		err = a.learn(ctx, old, answer.Seqs)
 	}
 	return answer, err
+}
+
+// sameCommand reports whether the records under a command's key say what it says, but for
+// new ids. The lost copy may have used the key for something else: scripts count on from
+// where they were.
+func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
+	if len(seqs) < len(es) {
+		return false
+	}
+	ids := map[population.ID]population.ID{}
+	for i, e := range es {
+		there := v.Written(seqs[i])
+		if there == nil {
+			return false
+		}
+		was, is := newIDs(e), newIDs(there)
+		for j := range min(len(was), len(is)) {
+			ids[was[j]] = is[j]
+		}
+		e = population.Rename(e, func(id population.ID) population.ID { return or(ids[id], id) })
+		mine, err1 := population.MarshalEntry(population.Stamp(e, there.Extra(), there.Counted()))
+		theirs, err2 := population.MarshalEntry(population.Stamp(there, there.Extra(), there.Counted()))
+		if err1 != nil || err2 != nil || !bytes.Equal(mine, theirs) {
+			return false
+		}
+	}
+	return true
+}
+
+// sameUser reports whether a user's number means here whom it meant in the old journal.
+func (a *Again) sameUser(v *register.View, number uint32) bool {
+	login, made := a.logins[number]
+	return !made || v.UserByLogin(login) == number
+}
+
+// leave notes what a command made that is not written again, so that no later one is taken
+// to speak of somebody else with the same number.
+func (a *Again) leave(ctx context.Context, old []Old) error {
+	return a.r.store.View(ctx, func(v *register.View) error {
+		for _, o := range old {
+			if u, is := o.Entry.(population.UserCreated); is {
+				a.logins[u.Number] = u.Login
+			}
+			for _, n := range population.Names(o.Entry) {
+				if !n.New || n.ID == 0 {
+					continue
+				}
+				a.gone[n.ID] = !slices.ContainsFunc(v.Live(n.Ref), func(l population.Located) bool { return l.Seq <= a.common })
+			}
+		}
+		return nil
+	})
 }
 
 // doubleRules begins the names of the rules about who may be in the book already. Whom
@@ -93,7 +161,14 @@ func (a *Again) place(e population.Entry, together int) (population.Entry, error
 		now, ok := a.seqs[seq]
 		return now, ok
 	}
-	e = population.Rename(e, func(id population.ID) population.ID { return or(a.ids[id], id) })
+	lacks := false
+	here := func(id population.ID) population.ID {
+		lacks = lacks || a.gone[id]
+		return or(a.ids[id], id)
+	}
+	if e = population.Rename(e, here); lacks {
+		return nil, ErrByHand
+	}
 	switch e := e.(type) {
 	case population.Amendment:
 		target, ok := moved(e.Target)
@@ -101,8 +176,14 @@ func (a *Again) place(e population.Entry, together int) (population.Entry, error
 			return nil, ErrByHand
 		}
 		e.Target = target
-		e.By = population.Rename(e.By, func(id population.ID) population.ID { return or(a.ids[id], id) })
+		if e.By = population.Rename(e.By, here); lacks {
+			return nil, ErrByHand
+		}
 		return e, nil
+	case population.HouseholdVerified:
+		if e.Round > a.common { // the review is not in this book
+			return nil, ErrByHand
+		}
 	case population.Annulment:
 		first, ok1 := moved(e.First)
 		last, ok2 := moved(e.Last)

@@ -160,3 +160,38 @@ func TestWrittenAgainUnderOtherIDs(t *testing.T) {
 		}
 	})
 }
+
+// TestNothingIsTakenForAnother: two disks used the same key, the same ids and the same
+// user number for different things. None passes for the other's; all is left to people.
+func TestNothingIsTakenForAnother(t *testing.T) {
+	s := newStation(t).withOfficer()
+	area := s.areaOne()
+	common, _ := s.store.Head()
+	c := s.copied()
+	if err := errors.Join(os.Remove(filepath.Join(c.o.Dir, "mint.json")), c.store.Close()); err != nil {
+		t.Fatal(err)
+	}
+	c = openStation(t, c.o)
+	keyed := func(at *station, actor uint32, n uint64, e population.Entry) registrar.Answer {
+		t.Helper()
+		a := at.record(actor, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: []population.Entry{e}, ConfirmAll: "asked"})
+		if a.Status != registrar.StatusRecorded {
+			t.Fatalf("%v: %+v", e.Kind(), a)
+		}
+		return a
+	}
+	keyed(s, 2, 1, family(area, 2))
+	s.must(1, population.UserCreated{Login: "mai", Name: "Lê Thị Mai", Role: population.RoleOfficer})
+
+	house := keyed(c, 2, 1, family(area, 3))
+	keyed(c, 2, 2, population.Death{Person: house.IDs[3], Date: day(2026, 3, 2)})
+	c.must(1, population.UserCreated{Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer})
+	keyed(c, 3, 3, family(area, 4))
+
+	again := s.NewAgain(common)
+	for i, cmd := range c.commands(common) {
+		if a, err := again.Record(t.Context(), cmd); !errors.Is(err, registrar.ErrByHand) {
+			t.Errorf("command %d: %+v, %v", i, a, err)
+		}
+	}
+}

@@ -363,3 +363,15 @@ func (s *Slips) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error)
 		return nil, ErrState
 	})
 }
+
+// Reopen says that an operation is not in the book any more. A slip that it wrote, whole or
+// in part, stands as taken back; any other stays as it is.
+func (s *Slips) Reopen(k Key, by uint32, op uint64) error {
+	_, err := s.change(k, by, func(now Slip) (*line, error) {
+		if op == 0 || now.Op() != op {
+			return nil, nil
+		}
+		return &line{Step: &Step{State: Undone}}, nil
+	})
+	return err
+}

@@ -19,6 +19,7 @@ type Left struct {
 	Actor  uint32
 	Entry  population.Entry // the first that it wrote
 	Why    []rules.Finding  // none: only people can decide it
+	Slip   bool             // a row of a slip, which can be approved again
 }
 
 // Leftovers are kept by the station until somebody has seen to all of them.
@@ -56,7 +57,9 @@ func (s *station) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			line := leftLine{Entry: lineOfEntry(v.Words, book, 0, l.Entry, 0), Why: findingsText(l.Why, v.Lang)}
 			line.Entry.CanAmend, line.Entry.Unsure = false, l.Unsure
 			line.Entry.Actor, line.Entry.At = actor(v.Words, book, l.Actor), l.At.In(clock.Country).Format("15:04 02/01/2006")
-			if line.Why == "" {
+			if l.Slip {
+				line.Why = v.Text("left.slip")
+			} else if line.Why == "" {
 				line.Why = v.Text("left.hand")
 			}
 			lines = append(lines, line)

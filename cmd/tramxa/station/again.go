@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/store"
 	"tramxa/cmd/tramxa/config"
+	"tramxa/localui/p0"
 	"tramxa/localui/stationpages"
 )
 
@@ -164,6 +165,7 @@ func (l *leftovers) branch(ctx context.Context, o store.Options, b store.Branch)
 	again := l.n.Registrar().NewAgain(b.From - 1)
 	var cmd []registrar.Old
 	written := 0
+	slips := map[uint64]bool{} // the operations that approved one
 	record := func() error {
 		if len(cmd) == 0 {
 			return nil
@@ -179,7 +181,16 @@ func (l *leftovers) branch(ctx context.Context, o store.Options, b store.Branch)
 			return nil
 		}
 		env := cmd[0].Envelope
-		left = append(left, stationpages.Left{At: time.Unix(env.At, 0), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings})
+		begun, begins := cmd[0].Entry.(population.OperationBegun)
+		switch {
+		case begins && begun.What == p0.Operation:
+			slips[cmd[0].Seq] = true
+			if err := l.n.reopenSlip(ctx, cmd[0].Seq, begun, env.Actor); err != nil {
+				return err
+			}
+		case cmd[0].Entry.Kind() != population.KindOperationEnded:
+			left = append(left, stationpages.Left{At: time.Unix(env.At, 0), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]})
+		}
 		cmd = nil
 		return nil
 	}
