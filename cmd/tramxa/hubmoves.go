@@ -35,6 +35,8 @@ func showMoves(w io.Writer, list []hub.Move) error {
 		switch {
 		case m.Altered:
 			state = "not what was signed"
+		case m.Also != 0:
+			state = fmt.Sprintf("station %d took them in too", m.Also)
 		case m.To == 0:
 			state = "awaited"
 		case m.From == 0:

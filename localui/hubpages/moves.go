@@ -40,6 +40,8 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		switch {
 		case m.Altered:
 			l.Check = localui.Check{Class: "bad", Sign: "⚠", Text: v.Text("moves.altered")}
+		case m.Also != 0:
+			l.Check = localui.Check{Class: "bad", Sign: "⚠", Text: v.Text("moves.twice", "name", name(m.Also))}
 		case m.To == 0:
 			l.Check = localui.Check{Class: "info", Sign: "●", Text: v.Text("moves.waiting")}
 		case m.From == 0:

@@ -42,7 +42,8 @@ type Move struct {
 	From, To         uint32 // stations; 0 none of this province, or nobody yet
 	Given, Taken     population.Date
 	Persons, Arrived int
-	Altered          bool // what was taken in is not what was signed
+	Altered          bool   // what was taken in is not what was signed
+	Also             uint32 // another station that took them in
 }
 
 // StationLine is a line of the board.

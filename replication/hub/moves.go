@@ -3,6 +3,7 @@ package hub
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"slices"
 
 	"tramxa/appliance/journal"
@@ -21,8 +22,12 @@ type Move struct {
 	Arrived int             `json:"arrived,omitempty"` // of the persons
 	// Altered: what was taken in is not what was signed.
 	Altered bool `json:"altered,omitempty"`
+	// Also is another station that took the household in by the same slip.
+	Also journal.Station `json:"also,omitempty"`
 
 	given, taken []byte // digests
+	who          string // the departure that it is for
+	seq          uint64 // of the entry that gave it
 }
 
 // Moves pairs the moving slips that stations gave with those that stations took in. What
@@ -33,13 +38,20 @@ func (h *Hub) Moves() ([]Move, error) {
 		return v.Stations(func(s fsm.StationRow) error {
 			book := v.Register(s.Station)
 			for _, l := range book.Handovers() {
-				note(found, s.Station, l.Entry)
+				note(found, s.Station, l)
 			}
 			return book.Err()
 		})
 	})
 	list := make([]Move, 0, len(found))
+	newest, arrived := map[string]uint64{}, map[string]bool{}
 	for _, m := range found {
+		newest[m.who], arrived[m.who] = max(newest[m.who], m.seq), arrived[m.who] || m.To != 0
+	}
+	for _, m := range found {
+		if m.To == 0 && (arrived[m.who] || m.seq < newest[m.who]) {
+			continue // the family got another slip: nobody waits for this one
+		}
 		m.Altered = m.From != 0 && len(m.taken) > 0 && !bytes.Equal(m.given, m.taken)
 		list = append(list, *m)
 	}
@@ -49,19 +61,21 @@ func (h *Hub) Moves() ([]Move, error) {
 	return list, err
 }
 
-func note(found map[population.ID]*Move, station journal.Station, e population.Entry) {
+func note(found map[population.ID]*Move, station journal.Station, l population.Located) {
 	at := func(id population.ID) *Move {
 		if found[id] == nil {
 			found[id] = &Move{Slip: id}
 		}
 		return found[id]
 	}
-	switch e := e.(type) {
+	switch e := l.Entry.(type) {
 	case population.HandoverGiven:
 		m := at(e.ID)
 		m.From, m.Given, m.Persons, m.given = station, e.Date, len(e.Persons), e.Digest
+		m.who, m.seq = fmt.Sprint(station, e.Household, e.Persons, e.Date), l.Seq
 	case population.HandoverTaken:
 		m := at(e.Handover)
+		m.Also = m.To
 		m.To, m.Taken, m.Arrived, m.taken = station, e.Date, len(e.Persons), e.Digest
 	}
 }

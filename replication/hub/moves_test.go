@@ -3,6 +3,8 @@ package hub_test
 import (
 	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"testing"
 
 	"tramxa/appliance/population"
@@ -11,17 +13,20 @@ import (
 )
 
 // TestBothSidesOfAMove: a slip that was given waits until another commune took the
-// household in; one that was altered on the way shows.
+// household in; one that was altered on the way shows, and one that two communes took. A
+// slip in whose place another was printed is not awaited.
 func TestBothSidesOfAMove(t *testing.T) {
 	t.Parallel()
-	w := world(t, 2)
-	from, to := w.Stations[0], w.Stations[1]
+	w := world(t, 3)
+	from, also, to := w.Stations[0], w.Stations[1], w.Stations[2]
 	id := func(n uint32) population.ID { return population.NewID(population.Mint(from.Origin.Mint), 1000+n) }
 	on := func(d uint8) population.Date { return population.Date{Year: 2026, Month: 3, Day: d} }
 	good, bad := bytes.Repeat([]byte{1}, 32), bytes.Repeat([]byte{2}, 32)
 	for n := range uint32(3) {
 		given := population.HandoverGiven{ID: id(n), Household: id(10 + n), Persons: []population.ID{id(20 + n), id(30 + n)}, Digest: good, Date: on(uint8(5 - n))}
-		if err := from.Write(given); err != nil {
+		spoiled := given
+		spoiled.ID = id(40 + n)
+		if err := errors.Join(from.Write(spoiled), from.Write(given)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -32,6 +37,11 @@ func TestBothSidesOfAMove(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	twice := population.HandoverTaken{Handover: id(0), Household: population.NewID(population.Mint(also.Origin.Mint), 5), Persons: []population.ID{id(20)}, Digest: good, Date: on(8)}
+	if err := also.Write(twice); err != nil {
+		t.Fatal(err)
+	}
+	send(t, w, also)
 	send(t, w, from)
 	send(t, w, to)
 	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
@@ -40,9 +50,9 @@ func TestBothSidesOfAMove(t *testing.T) {
 			return err
 		}
 		if len(list) != 3 || list[0].Slip != id(2) || list[0].To != 0 || list[0].Persons != 2 {
-			t.Fatalf("%+v", list)
+			return fmt.Errorf("%+v", list) // a new hub may not fold them yet
 		}
-		if m := list[2]; m.Slip != id(0) || m.From != from.Origin.Station || m.To != to.Origin.Station || m.Arrived != 1 || m.Altered {
+		if m := list[2]; m.Slip != id(0) || m.From != from.Origin.Station || m.To != to.Origin.Station || m.Arrived != 1 || m.Altered || m.Also != also.Origin.Station {
 			t.Errorf("%+v", m)
 		}
 		if !list[1].Altered {

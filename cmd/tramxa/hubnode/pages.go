@@ -199,7 +199,7 @@ func (b Board) Moves(context.Context) ([]hubpages.Move, error) {
 	list, err := b.N.Moves()
 	lines := make([]hubpages.Move, len(list))
 	for i, m := range list {
-		lines[i] = hubpages.Move{Slip: m.Slip.String(), From: uint32(m.From), To: uint32(m.To), Given: m.Given, Taken: m.Taken, Persons: m.Persons, Arrived: m.Arrived, Altered: m.Altered}
+		lines[i] = hubpages.Move{Slip: m.Slip.String(), From: uint32(m.From), To: uint32(m.To), Also: uint32(m.Also), Given: m.Given, Taken: m.Taken, Persons: m.Persons, Arrived: m.Arrived, Altered: m.Altered}
 	}
 	return lines, err
 }
