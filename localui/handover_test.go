@@ -64,6 +64,16 @@ func TestAFamilyMovesByPaper(t *testing.T) {
 	officer := next.as("nam")
 	officer.get("/ghi").has("Nhận hộ bằng giấy chuyển đi")
 	officer.post("/nhan-ho", url.Values{"giay": {slip[:300]}}).is(http.StatusUnprocessableEntity).has("Chưa đọc được")
+	var lines []string
+	for _, m := range regexp.MustCompile(`<div>(\d\d\. [\d ]+)</div>`).FindAllStringSubmatch(page.body, -1) {
+		lines = append(lines, m[1])
+	}
+	typed := func(lines ...string) answer {
+		return officer.post("/nhan-ho", url.Values{"dong": {strings.Join(lines, "\r\n")}})
+	}
+	typed(lines[0], lines[2]).is(http.StatusUnprocessableEntity).has("Dòng 2 gõ sai", lines[0])
+	typed(lines[:9]...).is(http.StatusUnprocessableEntity).has("Hãy gõ tiếp")
+	typed(lines...).is(http.StatusOK).has("Lấy từ giấy chuyển đi số 12-", "Trần Thị Bình")
 	arriving := officer.post("/nhan-ho", url.Values{"giay": {slip + "\r\n"}}).is(http.StatusOK).has("Lấy từ giấy chuyển đi số 12-", "Trần Thị Bình", "052184000123", "Xã Ia Grai")
 	got := arriving.filled()
 	got.Set("date", "15/03/2027")

@@ -118,7 +118,7 @@ func (s Slip) Sign(key ed25519.PrivateKey) ([]byte, error) {
 	w.Uint(uint64(mint))
 	w.Uint(uint64(s.ID.Serial()))
 	w.Uint(uint64(s.Unit))
-	w.String(s.Place)
+	w.String(strings.ToValidUTF8(s.Place[:min(len(s.Place), maxPlace)], ""))
 	w.Uint(uint64(s.To))
 	put := func(e population.Entry) error {
 		_, _, body, err := population.EncodeBody(mint, e)

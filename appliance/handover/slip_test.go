@@ -169,3 +169,16 @@ func FuzzSlip(f *testing.F) {
 		}
 	})
 }
+
+// TestALongNameOfThePlace is cut: the slip stays one that can be read.
+func TestALongNameOfThePlace(t *testing.T) {
+	s, _ := signed(t)
+	s.Place = strings.Repeat("ộ", 40)
+	b, err := s.Sign(ed25519.NewKeyFromSeed(make([]byte, 32)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _, err := Parse(Text(b)); err != nil || got.Place != strings.Repeat("ộ", 26) {
+		t.Errorf("%q, %v", got.Place, err)
+	}
+}

@@ -52,6 +52,7 @@ type giveBody struct {
 	To      string
 	People  []localui.PersonLine
 	Code    template.HTML
+	Lines   []string // the code for typing
 	Key     string
 	Changed bool // the book says something else now than the slip
 	TooMany int  // persons a slip has room for, when more leave
@@ -134,7 +135,7 @@ func (s *station) drawSlip(book *register.View, d population.Departure, given po
 	if b.Changed = string(handover.Digest(signed)) != string(given.Digest); b.Changed {
 		return nil
 	}
-	b.Number = given.ID.String()
+	b.Number, b.Lines = given.ID.String(), handover.Lines(handover.Text(signed))
 	b.Code, err = paper.QrSVG(handover.Text(signed))
 	return err
 }
@@ -188,6 +189,7 @@ func (s *station) give(ctx context.Context, user uint32, key registrar.Key, d po
 // takeBody asks for the slip that a family brought.
 type takeBody struct {
 	Message string
+	Typed   string        // the lines so far
 	There   *localui.Link // the household that came with this slip before
 }
 
@@ -197,10 +199,10 @@ func (s *station) takePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if !s.movesBySlip() || !s.offers(f) {
 		return localui.ErrNotFound
 	}
-	text := strings.TrimSpace(r.PostForm.Get(forms.SlipField))
-	of, _, err := handover.Parse(text)
+	typed := strings.TrimSpace(r.PostForm.Get("dong"))
+	of, text, err := readMoving(r.PostForm.Get(forms.SlipField), typed)
 	if err != nil {
-		return s.Show(w, v, http.StatusUnprocessableEntity, "take", v.Text("take.title"), takeBody{Message: v.Text(takeProblem(err))})
+		return s.Show(w, v, http.StatusUnprocessableEntity, "take", v.Text("take.title"), takeBody{Message: takeProblem(v.Words, err, typed != ""), Typed: typed})
 	}
 	return s.view(r.Context(), func(book *register.View) error {
 		if there := tookBefore(v.Words, book, of.ID); there != nil {
@@ -222,14 +224,31 @@ func (s *station) takePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	})
 }
 
-func takeProblem(err error) string {
-	switch {
-	case errors.Is(err, handover.ErrNewer):
-		return "take.newer"
-	case errors.Is(err, handover.ErrSignature):
-		return "take.changed"
+// readMoving reads a slip that was scanned, or typed, and returns its text too.
+func readMoving(scanned, typed string) (of handover.Slip, text string, err error) {
+	text = strings.TrimSpace(scanned)
+	if typed != "" {
+		if text, err = handover.Typed(typed); err != nil {
+			return of, "", err
+		}
 	}
-	return "take.unread"
+	of, _, err = handover.Parse(text)
+	return of, text, err
+}
+
+func takeProblem(w localui.Words, err error, typed bool) string {
+	var wrong *handover.LineError
+	switch {
+	case errors.As(err, &wrong):
+		return w.Text("take.line", "n", wrong.Line)
+	case errors.Is(err, handover.ErrNewer):
+		return w.Text("take.newer")
+	case typed:
+		return w.Text("take.more")
+	case errors.Is(err, handover.ErrSignature):
+		return w.Text("take.changed")
+	}
+	return w.Text("take.unread")
 }
 
 // tookBefore is the household that came with a slip, nil when none did.
