@@ -209,14 +209,15 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 	}
 	s.get(c, home+"/") // as before
 	put(10)
-	if out := s.verb(set...); !strings.Contains(out, "certificate until "+time.Now().AddDate(0, 0, 10).Format(time.DateOnly)) {
-		s.t.Errorf("'hub pages' says\n%s", out)
-	}
+	said := s.verb(set...)
 	ends := func() time.Time {
 		resp, _ := s.get(c, home+"/dang-nhap")
 		return resp.TLS.PeerCertificates[0].NotAfter
 	}
 	before := ends()
+	if !strings.Contains(said, "certificate until "+before.Local().Format(time.DateOnly)) {
+		s.t.Errorf("'hub pages' says\n%s", said)
+	}
 	put(90)
 	for end := time.Now().Add(patience); !ends().After(before); time.Sleep(200 * time.Millisecond) {
 		if time.Now().After(end) {
