@@ -30,9 +30,13 @@ const patience = 2 * time.Minute
 
 // TestScript executes the manual: testdata/script/*.txtar are what a technician
 // types, with the answers.
-func TestScript(t *testing.T) {
+func TestScript(t *testing.T) { runScripts(t, "testdata/script", nil) }
+
+// runScripts runs those of a folder; setup may be nil.
+func runScripts(t *testing.T, dir string, setup func(*testscript.Env) error) {
 	testscript.Run(t, testscript.Params{
-		Dir:                 "testdata/script",
+		Dir:                 dir,
+		Setup:               setup,
 		UpdateScripts:       *golden,
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,

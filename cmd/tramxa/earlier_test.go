@@ -1,0 +1,69 @@
+package main
+
+import (
+	"crypto/rand"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+// inTheField are the commits of programs that stations and hubs may still run.
+var inTheField = []string{"529ec1a", "5532ed7"}
+
+// TestEarlierProgramsStillTalk runs testdata/earlier with each of them as $OLD.
+func TestEarlierProgramsStillTalk(t *testing.T) {
+	if !long() {
+		t.Skip("skipped: builds earlier programs from the history; set TRAMXA_LONG=1")
+	}
+	for _, commit := range inTheField {
+		t.Run(commit, func(t *testing.T) {
+			old := buildEarlier(t, commit)
+			runScripts(t, "testdata/earlier", func(env *testscript.Env) error {
+				env.Setenv("OLD", old)
+				return writeAreas(env.WorkDir)
+			})
+		})
+	}
+}
+
+// buildEarlier builds the program of a commit.
+func buildEarlier(t *testing.T, commit string) string {
+	needsGo(t)
+	root, dir := moduleRoot(t), t.TempDir()
+	source, program := filepath.Join(dir, "source.tar"), filepath.Join(dir, "earlier.exe")
+	if out, err := exec.Command("git", "-C", root, "archive", "-o", source, commit).CombinedOutput(); err != nil {
+		t.Skipf("skipped: git has not commit %s here: %v %s", commit, err, out)
+	}
+	for _, words := range [][]string{{"tar", "-xf", source}, {"go", "build", "-buildvcs=false", "-o", program, "./cmd/tramxa"}} {
+		cmd := exec.Command(words[0], words[1:]...)
+		cmd.Dir = dir
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", cmd, err, out)
+		}
+	}
+	return program
+}
+
+// writeAreas writes 1.jsonl to 4.jsonl with 200 commands each. Their notes do not pack, so a
+// batch is larger than any program's first window.
+func writeAreas(dir string) error {
+	for file := range 4 {
+		var b strings.Builder
+		for n := file*200 + 1; n <= file*200+200; n++ {
+			note := ""
+			for range 7 {
+				note += rand.Text()
+			}
+			fmt.Fprintf(&b, `{"key":"1:%d","entry":{"kind":"area_defined","number":%[1]d,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01","note":%q}}`+"\n", n, note)
+		}
+		if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("%d.jsonl", file+1)), []byte(b.String()), 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}
