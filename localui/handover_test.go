@@ -77,14 +77,7 @@ func TestAFamilyMovesByPaper(t *testing.T) {
 	arriving := officer.post("/nhan-ho", url.Values{"giay": {slip + "\r\n"}}).is(http.StatusOK).has("Lấy từ giấy chuyển đi số 12-", "Trần Thị Bình", "052184000123", "Xã Ia Grai")
 	got := arriving.filled()
 	got.Set("date", "15/03/2027")
-	done := officer.post("/ghi/ho-den", got)
-	if done.status == http.StatusUnprocessableEntity {
-		for _, m := range regexp.MustCompile(`name="(reason\.\w+)"`).FindAllStringSubmatch(done.body, -1) {
-			got.Set(m[1], "theo giấy chuyển đi")
-		}
-		done = officer.post("/ghi/ho-den", got)
-	}
-	done.is(http.StatusOK).has("Đã lưu tại trạm")
+	officer.arrives(got)
 	next.view(func(v *register.View) {
 		a, p, c := v.Person(man), v.Person(wife), v.Person(child)
 		if a == nil || p == nil || c == nil || a.Spouse != wife || p.Spouse != man || c.Mother != wife || p.Number != "052184000123" {
@@ -186,4 +179,42 @@ func (w *world) movedAway() (at string) {
 	b := w.as("truongtram")
 	b.post(at, b.get(at).hidden()).is(http.StatusOK).has("Giấy số")
 	return at
+}
+
+// TestSomeLeaveAndComeBack: mother and child go without the head, and return by another slip
+// as the persons they were.
+func TestSomeLeaveAndComeBack(t *testing.T) {
+	var text string
+	home, away := newStation(t, 7, 12, signing(&text)).withUsers(), newStation(t, 8, 13, signing(&text)).withUsers()
+	two := home.family()[2:4]
+	move := func(from, to *world, on uint8) {
+		t.Helper()
+		leave := population.Departure{Persons: two, Whole: from == away, Date: population.Date{Year: 2027, Month: 3, Day: on}, To: "Xã Khác"}
+		from.view(func(v *register.View) { leave.Household = v.Person(two[0]).Household() })
+		at := "/giay-chuyen-di/" + strconv.FormatUint(from.must(2, leave).Seqs[0], 10)
+		giver, taker := from.as("nam"), to.as("nam")
+		giver.post(at, giver.get(at).hidden()).is(http.StatusOK)
+		form := taker.post("/nhan-ho", url.Values{"giay": {text}}).is(http.StatusOK).filled()
+		form.Set("date", strconv.Itoa(int(on)+1)+"/03/2027")
+		taker.arrives(form)
+		to.view(func(v *register.View) {
+			if p := v.Person(two[0]); p == nil || p.Relation != population.RelHead || len(v.Members(p.Household())) != 2 {
+				t.Fatalf("%+v", p)
+			}
+		})
+	}
+	move(home, away, 10)
+	move(away, home, 13)
+}
+
+// arrives saves the form of a household that came, and answers what the rules ask.
+func (b *browser) arrives(form url.Values) {
+	done := b.post("/ghi/ho-den", form)
+	if done.status == http.StatusUnprocessableEntity {
+		for _, m := range regexp.MustCompile(`name="(reason\.\w+)"`).FindAllStringSubmatch(done.body, -1) {
+			form.Set(m[1], "theo giấy chuyển đi")
+		}
+		done = b.post("/ghi/ho-den", form)
+	}
+	done.is(http.StatusOK).has("Đã lưu tại trạm")
 }

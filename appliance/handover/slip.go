@@ -105,6 +105,24 @@ func (s *Slip) lead() {
 	}
 	head := s.Members[at]
 	s.Members = slices.Insert(slices.Delete(s.Members, at, at+1), 0, head)
+	if head.Relation != population.RelHead {
+		for i, m := range s.Members {
+			s.Members[i].Relation = relation(m, head)
+		}
+	}
+}
+
+// relation is what somebody is to a new head; 0: the officer has to ask.
+func relation(m, head population.Member) population.Code {
+	switch {
+	case m.ID == head.ID:
+		return population.RelHead
+	case m.Spouse == head.ID || head.Spouse == m.ID:
+		return population.RelSpouse
+	case m.Mother == head.ID || m.Father == head.ID, head.Relation == population.RelSpouse && m.Relation == population.RelChild:
+		return population.RelChild
+	}
+	return 0
 }
 
 func (s Slip) household() population.HouseholdOpened {

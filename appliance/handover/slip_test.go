@@ -182,3 +182,18 @@ func TestALongNameOfThePlace(t *testing.T) {
 		t.Errorf("%q, %v", got.Place, err)
 	}
 }
+
+// TestChildrenLeaveAlone: the oldest leads, and what the others are to him is not guessed.
+func TestChildrenLeaveAlone(t *testing.T) {
+	s, err := New(Slip{ID: id(900), Kind: population.KindFamily}, family()[2:], health)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := s.Sign(ed25519.NewKeyFromSeed(make([]byte, 32)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _, err := Parse(Text(b)); err != nil || got.Members[0].Relation != population.RelHead || got.Members[1].Relation != 0 {
+		t.Errorf("%+v, %v", got.Members, err)
+	}
+}
