@@ -292,7 +292,9 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		if sp, err = n.newSpoke(); err != nil {
 			return err
 		}
-		go func() { _ = sp.Run(ctx) }()
+		ended := make(chan struct{})
+		go func() { defer close(ended); _ = sp.Run(ctx) }()
+		defer func() { stop(); <-ended }() // it keeps what it learned before the station is closed
 	}
 	sp.Now()
 	moved, since := n.Status().Acked.Seq, time.Now()
