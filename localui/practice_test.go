@@ -14,7 +14,7 @@ func TestEveryFormSaysItsBook(t *testing.T) {
 	form := regexp.MustCompile(`(?s)<form method="post" action="([^"]+)"[^>]*>(.{0,60})`)
 	free := map[string]bool{"/tap-lam": true, "/tap-lam/ra": true, "/dang-xuat": true, "/bat-dau": true, // write into no book
 		"{{.At}}/tep": true, "{{.At}}/cot": true, "{{.At}}/bo": true, "{{$b.At}}/xong": true, "{{$b.At}}/vao": true, "{{$b.At}}/lay-lai": true, // lists: there are none in the practice commune
-		"/mau-moi": true, "/mau-moi/ap-dung": true, // nor is there a province
+		"/mau-moi": true, "/mau-moi/ap-dung": true, "/mang-di/tra-loi": true, // nor is there a province
 		"/thang/ban-ky?ky={{$.Body.Ky}}&amp;key={{.}}": true} // nor are papers taken back
 	seen := 0
 	err := fs.WalkDir(os.DirFS("templates"), ".", func(name string, d fs.DirEntry, err error) error {
@@ -22,7 +22,7 @@ func TestEveryFormSaysItsBook(t *testing.T) {
 			return err
 		}
 		switch name {
-		case "login.html", "operators.html", "releases.html": // before a login; of the hub
+		case "login.html", "operators.html", "releases.html", "carried.html": // before a login; of the hub
 			return nil
 		}
 		b, err := os.ReadFile("templates/" + name)
