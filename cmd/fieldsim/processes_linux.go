@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -103,8 +104,8 @@ func entries(acts [][]population.Entry) (n int) {
 }
 
 // gathers is how long the station waits for company when a contact is measured
-// alone; it is no part of the contact.
-const gathers = "TRAMXA_GATHER=2s"
+// alone: time to save a month. It is no part of the contact.
+const gathers = "TRAMXA_GATHER=10s"
 
 // contacts are the rows of one work on one link.
 func (c *country) contacts(ctx context.Context, l condition, work string) []func() (row, error) {
@@ -113,22 +114,23 @@ func (c *country) contacts(ctx context.Context, l condition, work string) []func
 			return c.contact(ctx, l, before, row{Work: work, State: "fresh", Metered: true}, func(t *town) error { return t.switchOn(ctx) })
 		}}
 	}
-	acts, more := happen(c.acts, changes[work])
+	acts, _ := happen(c.acts, changes[work])
+	few, more := happen(c.acts, changes["b"]) // for the contact before the one that is measured
 	next, _ := happen(more, changes[work])
 	count := entries(next)
 	waiting := func(t *town) error { return t.write(ctx, acts) }
 	on := func(t *town) error {
-		return inTurn(func() error { return t.switchOn(ctx) }, func() error { return t.delivered(ctx) })
+		return inTurn(func() error { return t.write(ctx, few) }, func() error { return t.switchOn(ctx) }, func() error { return t.delivered(ctx) })
 	}
 	return []func() (row, error){
 		func() (row, error) {
 			return c.contact(ctx, l, after, row{Work: work, State: "fresh", Metered: true, Records: entries(acts)}, waiting, func(t *town) error { return t.switchOn(ctx) })
 		},
 		func() (row, error) {
-			return c.contact(ctx, l, after, row{Work: work, State: "resumed", Metered: true, Records: count}, waiting, on, func(t *town) error { return t.save(ctx, next...) })
+			return c.contact(ctx, l, after, row{Work: work, State: "resumed", Metered: true, Records: count}, on, func(t *town) error { return t.save(ctx, next...) })
 		},
 		func() (row, error) {
-			return c.contact(ctx, l, after, row{Work: work, State: "open", Records: count}, waiting, on, func(t *town) error { return t.save(ctx, next...) })
+			return c.contact(ctx, l, after, row{Work: work, State: "open", Records: count}, on, func(t *town) error { return t.save(ctx, next...) })
 		},
 	}
 }
@@ -172,7 +174,7 @@ func (c *country) contact(ctx context.Context, l condition, book int, r row, ste
 // write records acts while the station is switched off, as if it had been saved just
 // before.
 func (t *town) write(ctx context.Context, acts [][]population.Entry) error {
-	n, err := station.Open(ctx, t.base().Station(), answer.NewLogger(os.Stderr, 4), nil)
+	n, err := station.Open(ctx, t.base().Station(), answer.NewLogger(io.Discard, 0), nil) // it would warn of the clock, which is the true one
 	if err != nil {
 		return err
 	}
