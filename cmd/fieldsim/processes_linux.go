@@ -245,6 +245,8 @@ func (t *town) at(ctx context.Context, since time.Duration) error {
 	select {
 	case <-time.After(t.clock.Lasts(t.clock.Shown.Add(since).Sub(t.clock.Now()))):
 		return nil
+	case <-t.hub.ended: // the day would count calls to nobody
+		return t.hub.why()
 	case <-ctx.Done():
 		return ctx.Err()
 	}

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"tramxa/appliance/population"
@@ -38,7 +39,7 @@ type town struct {
 
 // open copies a book and starts its hub.
 func (c *country) open(ctx context.Context, book int, q badline.Quality, faster int, env ...string) (*town, error) {
-	dir, err := os.MkdirTemp(c.dir, "town")
+	dir, err := os.MkdirTemp(c.ground(faster), "fieldsim-town")
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +51,17 @@ func (c *country) open(ctx context.Context, book int, q badline.Quality, faster 
 		return nil, errors.Join(err, t.close())
 	}
 	return t, nil
+}
+
+// ground is where a town lies. By a quick clock a disk that is busy for half a second hangs,
+// and the hub stops; so such a town is in memory where there is room.
+func (c *country) ground(faster int) string {
+	const memory, room = "/dev/shm", 4 << 30
+	var st syscall.Statfs_t
+	if faster > 1 && syscall.Statfs(memory, &st) == nil && st.Bavail*uint64(st.Bsize) > room {
+		return memory
+	}
+	return c.dir
 }
 
 // join makes the line and starts the hub at its end.
@@ -233,8 +245,13 @@ func (p *process) until(ctx context.Context, pleases func(*control.Client) bool)
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-p.ended:
-			said, err := os.ReadFile(p.log)
-			return errors.Join(fmt.Errorf("%s ended:\n%s", p.cmd, said), err)
+			return p.why()
 		}
 	}
+}
+
+// why is the error of a process that has ended by itself.
+func (p *process) why() error {
+	said, err := os.ReadFile(p.log)
+	return errors.Join(fmt.Errorf("%s ended, %s:\n%s", p.cmd, p.cmd.ProcessState, said), err)
 }
