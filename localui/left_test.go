@@ -2,6 +2,7 @@ package localui_test
 
 import (
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,13 +13,16 @@ import (
 
 // left is what a station could not write again by itself.
 type left struct {
-	list []stationpages.Left
+	list atomic.Value // the pages also ask in the background
 }
 
-func (l *left) Left() []stationpages.Left { return l.list }
+func (l *left) Left() []stationpages.Left {
+	list, _ := l.list.Load().([]stationpages.Left)
+	return list
+}
 
 func (l *left) Done() error {
-	l.list = nil
+	l.list.Store([]stationpages.Left(nil))
 	return nil
 }
 
@@ -26,13 +30,13 @@ func (l *left) Done() error {
 // for, then what people have to look at, with the reason, to who may write.
 func TestWhatIsLeftIsShownUntilSeen(t *testing.T) {
 	l := &left{}
-	stopped := ""
+	var stopped atomic.Value
 	w := newWorld(t, func(w *world, o *stationpages.Options) {
 		o.Left = l
 		o.Status = func() stationpages.Status {
 			s := w.status()
-			s.Left = len(l.list)
-			if s.Stopped = stopped; stopped != "" {
+			s.Left = len(l.Left())
+			if s.Stopped, _ = stopped.Load().(string); s.Stopped != "" {
 				s.Line = stationpages.LineStopped
 			}
 			return s
@@ -41,16 +45,16 @@ func TestWhatIsLeftIsShownUntilSeen(t *testing.T) {
 	ids := w.family()
 	b := w.as("nam")
 
-	stopped = stationpages.StoppedCopy
+	stopped.Store(stationpages.StoppedCopy)
 	checkPage(t, b.get("/trang-thai").is(http.StatusOK).has("Cần xử lý", "cho trạm số 7 thay máy", "tỉnh đang nhận từ máy khác"), "vi")
-	stopped = stationpages.StoppedBehind
+	stopped.Store(stationpages.StoppedBehind)
 	b.get("/trang-thai").is(http.StatusOK).has("Trạm đang nhận lại những gì máy cũ đã gửi", "đang nhận lại từ tỉnh")
-	stopped = ""
+	stopped.Store("")
 
-	l.list = []stationpages.Left{
+	l.list.Store([]stationpages.Left{
 		{At: time.Date(2027, 3, 2, 3, 0, 0, 0, time.UTC), Actor: 2, Entry: population.Death{Person: ids[1], Date: day(2027, 3, 1)}, Why: []rules.Finding{{Rule: "P07", Hard: true}}},
 		{Actor: 1, Unsure: true, Entry: population.UserCreated{Number: 9, Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer}},
-	}
+	})
 	b.get("/trang-thai").is(http.StatusOK).has("Cần xử lý", "2 việc ghi trên máy này", `href="/ghi-lai"`)
 	page := b.get("/ghi-lai").is(http.StatusOK).has("Nguyễn Văn An", "10:00 02/03/2027", "chỉ người mới quyết định được", "Đã xem hết")
 	checkPage(t, page, "vi")

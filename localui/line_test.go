@@ -3,6 +3,7 @@ package localui_test
 import (
 	"net/http"
 	"net/url"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,21 +14,22 @@ import (
 // TestThePagesSayWhatTheLineDoes: when what waits will leave, how long sending takes, and
 // what the line costs, which people change there.
 func TestThePagesSayWhatTheLineDoes(t *testing.T) {
-	var st stationpages.Status
-	metered, fixed := false, false
+	var line atomic.Pointer[stationpages.Status] // the pages also ask in the background
+	var metered, fixed atomic.Bool
+	line.Store(new(stationpages.Status))
 	w := newWorld(t, func(w *world, o *stationpages.Options) {
 		o.SyncNow = func() {}
 		o.Status = func() stationpages.Status {
-			now := w.status()
+			now, st := w.status(), line.Load()
 			now.Head, now.Acked, now.AckedAt = 1045, 500, now.Now
-			now.Line, now.Takes, now.Leaves, now.Metered = st.Line, st.Takes, st.Leaves, metered
+			now.Line, now.Takes, now.Leaves, now.Metered = st.Line, st.Takes, st.Leaves, metered.Load()
 			return now
 		}
 		o.SetMetered = func(on bool) error {
-			if fixed {
+			if fixed.Load() {
 				return localui.Refusal{Text: localui.Text{Vi: "Hãy hỏi kỹ thuật viên."}}
 			}
-			metered = on
+			metered.Store(on)
 			return nil
 		}
 	}).withUsers()
@@ -41,15 +43,15 @@ func TestThePagesSayWhatTheLineDoes(t *testing.T) {
 		"ngoại tuyến, sẽ tự thử lại":       {Line: stationpages.LineWaiting},
 		`data-now="ask">Gửi ngay</button>`: {Line: stationpages.LineIdle},
 	} {
-		st = x
+		line.Store(&x)
 		b.get("/trang-thai").is(http.StatusOK).has(want, `data-now="waiting">545<`)
 	}
 	b.post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).is(http.StatusOK).has(`name="metered" value="1" checked`)
 	b.post("/trang-thai/duong-truyen", nil).is(http.StatusOK)
-	if metered {
+	if metered.Load() {
 		t.Error("the line still costs")
 	}
-	fixed = true
+	fixed.Store(true)
 	b.post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).is(http.StatusUnprocessableEntity).has("Hãy hỏi kỹ thuật viên.")
 	w.as("kiem").post("/trang-thai/duong-truyen", nil).is(http.StatusForbidden)
 }
