@@ -27,7 +27,10 @@ require (
 	google.golang.org/protobuf v1.36.12
 )
 
-require github.com/andybalholm/brotli v1.3.0
+require (
+	filippo.io/edwards25519 v1.2.0
+	github.com/andybalholm/brotli v1.3.0
+)
 
 require (
 	github.com/armon/go-metrics v0.4.1 // indirect

@@ -2,7 +2,7 @@
 // it. It owns the form in which it travels as a letter of the hub, and the board on which
 // a station keeps what came until somebody has read it.
 //
-// A notice speaks of no person: it lies at the hub in clear.
+// A notice speaks of no person: it travels sealed, but everybody at the station reads it.
 package notice
 
 import (

@@ -8,15 +8,16 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/fsm"
+	"tramxa/replication/identity"
 )
 
 // notifyTries is how often a letter is tried whose outcome is unknown, or whose number
 // another operator took meanwhile.
 const notifyTries = 5
 
-// Notify puts the same letter of the hub into the mailboxes of stations; none named: of
-// all that are not fenced. It returns whose mailboxes have it, also with an error: the rest
-// is to be done again.
+// Notify puts a letter of the hub into the mailboxes of stations, sealed for each; none named:
+// of all that are not fenced. It returns whose mailboxes have it, also with an error: the
+// rest is to be done again.
 func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) (done []journal.Station, err error) {
 	if !h.Leads() {
 		return nil, ErrNotLeader
@@ -25,13 +26,14 @@ func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) 
 		return nil, err
 	}
 	var all []journal.Station
+	epochs := make(map[journal.Station]journal.Epoch)
 	err = h.fsm.View(func(v *fsm.View) error {
 		if err := mailThere(v); err != nil {
 			return fmt.Errorf("%w: a node of the hub runs an older program; update all of them first", ErrRefused)
 		}
 		return v.Stations(func(s fsm.StationRow) error {
 			if !s.Fenced {
-				all = append(all, s.Station)
+				all, epochs[s.Station] = append(all, s.Station), s.Epoch
 			}
 			return nil
 		})
@@ -48,7 +50,7 @@ func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) 
 		all = to
 	}
 	for _, s := range all {
-		if err := h.notify(ctx, s, letter); err != nil {
+		if err := h.notify(ctx, s, epochs[s], letter); err != nil {
 			return done, fmt.Errorf("station %d: %w", s, err)
 		}
 		done = append(done, s)
@@ -57,8 +59,16 @@ func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) 
 }
 
 // notify brings a letter to one station.
-func (h *Hub) notify(ctx context.Context, s journal.Station, letter []byte) error {
-	c := fsm.PutLetter{At: h.now(), To: fsm.StationBox(s), Sent: uint64(max(h.o.Now().UnixMilli(), 1)), Sealed: letter}
+func (h *Hub) notify(ctx context.Context, s journal.Station, e journal.Epoch, letter []byte) error {
+	epoch, err := h.epoch(s, e)
+	if err != nil {
+		return err
+	}
+	sealed, err := identity.Seal(epoch.Key, letter)
+	if err != nil {
+		return err
+	}
+	c := fsm.PutLetter{At: h.now(), To: fsm.StationBox(s), Sent: uint64(max(h.o.Now().UnixMilli(), 1)), Sealed: sealed}
 	for try := 1; ; try++ {
 		v, _, err := h.decideMail(ctx, c)
 		switch {

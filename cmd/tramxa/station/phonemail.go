@@ -2,12 +2,14 @@ package station
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"time"
 
 	"tramxa/appliance/letter"
 	"tramxa/appliance/notice"
 	"tramxa/localui/phonepost"
+	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
@@ -15,6 +17,7 @@ import (
 // provinceMail is the province's mailboxes for phonepost.
 type provinceMail struct {
 	client  *spoke.Mail
+	key     ed25519.PrivateKey // of the station
 	notices *notice.Board
 	passed  func(number uint64) error // keeps that a letter was taken for good
 }
@@ -36,7 +39,11 @@ func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uin
 		if l.From != link.HubBox {
 			return fn(l.Number, l.Sealed)
 		}
-		if err := p.notices.Take(time.Unix(l.At, 0), l.Sealed); err != nil {
+		plain, err := identity.Unseal(p.key, l.Sealed)
+		if err != nil { // of a later program: the letters behind it must go on
+			return p.passed(l.Number)
+		}
+		if err := p.notices.Take(time.Unix(l.At, 0), plain); err != nil {
 			return err
 		}
 		return p.passed(l.Number)

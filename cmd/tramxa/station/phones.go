@@ -142,7 +142,8 @@ const (
 	mailAgain = time.Minute
 	// mailPatience bounds an exchange that somebody waits for.
 	mailPatience = 45 * time.Second
-	// siteEvery is how often the province is asked for the address of the phones' site.
+	// siteEvery is how often the province is asked for the address of the phones' site, on a
+	// free line. Each invitation asks too.
 	siteEvery = 24 * time.Hour
 )
 
@@ -195,17 +196,23 @@ func (n *Node) syncPhones(ctx context.Context) {
 	}
 }
 
+// errStoppedMail: a copy that may not send has an old book, and must not answer for the station.
+var errStoppedMail = errors.New("letters wait until the province takes the records of this station again")
+
 // exchange moves what there is in both directions; asked looks also where nothing is known
 // to be.
 func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if sp := m.n.Spoke.Load(); sp != nil && sp.Status().Stage == spoke.StageStopped {
+		return errStoppedMail
+	}
 	dialer, err := m.n.dialer()
 	if err != nil {
 		return err
 	}
 	client := &spoke.Mail{Dialer: dialer, Addresses: m.n.Config.Hub, Log: m.log}
-	if used := len(m.post.Phones().List()) > 0; asked || time.Since(m.asked) > siteEvery && (used || !m.n.Metered()) {
+	if asked || time.Since(m.asked) > siteEvery && !m.n.Metered() {
 		site, err := client.Site(ctx)
 		if err == nil && site != "" {
 			err = m.post.Phones().SetSite(site)
@@ -215,7 +222,7 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 		}
 		m.asked = time.Now()
 	}
-	mail := provinceMail{client: client, notices: m.n.Notices, passed: m.post.Phones().Passed}
+	mail := provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, passed: m.post.Phones().Passed}
 	var x phonepost.Exchanged
 	if asked || m.newest.Load() > m.post.Phones().Post().After {
 		x, err = m.post.Exchange(ctx, mail)
