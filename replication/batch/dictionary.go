@@ -36,6 +36,9 @@ func dictionary(id uint32) ([]journal.Record, error) {
 // never changed, and copied for each batch: training costs ten times as much.
 var trained = sync.OnceValues(func() (*model, error) { return train(newestDictionary) })
 
+// Prepare learns the dictionary now, so that the first batch does not wait for it.
+func Prepare() { _, _ = trained() } // the first batch gets the error
+
 func train(id uint32) (*model, error) {
 	recs, err := dictionary(id)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"tramxa/cmd/tramxa/answer"
 	"tramxa/cmd/tramxa/config"
+	"tramxa/replication/batch"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
@@ -88,6 +89,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log answer
 	for _, p := range c.Peers {
 		peers = append(peers, hub.Peer{ID: p.ID, Raft: p.Raft, Link: p.Link})
 	}
+	go batch.Prepare() // a station pays for each second that it waits on the line
 	pages := new(atomic.Pointer[Pages])
 	h, err := hub.Open(hub.Options{
 		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.OwnLevel(dir),
