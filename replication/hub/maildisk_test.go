@@ -5,9 +5,11 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"io/fs"
+	"maps"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -87,7 +89,11 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 		if err != nil || time.Now().After(end) {
 			t.Fatal("no snapshot", err)
 		}
-		if len(all) > 0 {
+		hasLetters := func(name string) bool {
+			b, _ := os.ReadFile(name) // a newer one may have taken its place
+			return bytes.Contains(unpack(t, b), sealed[0])
+		}
+		if slices.ContainsFunc(all, hasLetters) {
 			break
 		}
 	}
@@ -95,7 +101,7 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 
 	secrets := map[string][]byte{"a name": []byte(name), "an address": []byte(address), "the secret of the mailbox": phone.Access[:],
 		"the invitation's secret": invitation.Secret[:], "the commune": []byte("Xã Ia Grai"), "a word of the letter": []byte("child.name")}
-	for what, b := range secrets {
+	for what, b := range maps.Clone(secrets) {
 		secrets[what+", in hexadecimal"] = []byte(hex.EncodeToString(b))
 	}
 	texts := everythingIn(t, n.Dir)
