@@ -67,7 +67,7 @@ func TestScriptInABrowser(t *testing.T) {
 	h.Until(`document.querySelector("[name='members[2].name']").value`, "Lê Thị Ba")
 	h.Until(`document.querySelector("[name=key]").value`, key)
 	head := w.must(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: day(2027, 3, 1)}).Seqs[0]
-	h.Until(`document.querySelector("#pill").textContent`, "chờ "+num(head))
+	h.Until(`document.querySelector("#pill").textContent`, "Chờ gửi "+num(head))
 	h.Go(srv.URL + "/tim")
 	h.Until(`document.readyState + (document.querySelector("#hits") ? " hits" : "")`, "complete hits")
 	type1("q", "binh")

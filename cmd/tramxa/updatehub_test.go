@@ -187,7 +187,12 @@ func TestUpdateByTheProvince(t *testing.T) {
 	s.start()
 	s.write(s.runs(patience, "one").Client, 5)
 
-	p.do("release", "publish", r.bundle(t, 2, r.dir+"/two"))
+	bundle := r.bundle(t, 2, r.dir+"/two")
+	whole, err := os.Stat(bundle)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.do("release", "publish", bundle)
 	p.do("release", "ring", "2", "3")
 	before := p.carried.Load()
 	s.losesPower(p, 4<<20)
@@ -197,7 +202,7 @@ func TestUpdateByTheProvince(t *testing.T) {
 	c := s.runs(proofPatience, "two")
 	fetched := p.carried.Load() - before
 	t.Logf("whole: serving %v after the last button, %d bytes came over the line, cut %d times", time.Since(began).Round(10*time.Millisecond), fetched, p.cuts.Load())
-	if p.cuts.Load() != 2 || fetched > 12<<20 {
+	if p.cuts.Load() != 2 || fetched > whole.Size()+3<<20 { // beginning anew costs 4 MiB or more
 		t.Error("the line was not cut while it fetched, or it was all fetched again")
 	}
 	s.write(c.Client, 5)
