@@ -147,12 +147,17 @@ func (c *Commune) depart(d dice, h *house, party []*person, head *person, reason
 		Household: h.id, Whole: len(party) == len(h.members), ToUnit: unit, To: place, Reason: reason,
 		Date: population.DateOfDays(day), Period: c.period(),
 	}
-	for _, p := range slices.Clone(party) {
+	party = slices.Clone(party)
+	for _, p := range party {
 		e.Persons = append(e.Persons, p.id)
 		c.leave(p)
 	}
 	if e.Whole {
 		h.closed, h.head = true, nil
+	}
+	if c.border != nil {
+		c.border(e, party)
+		return
 	}
 	c.put(e)
 }

@@ -35,7 +35,7 @@ func (c *Commune) birth(d dice) {
 }
 
 func (c *Commune) bear(d dice, m *person, day int) {
-	boy := d.IntN(1000+ratesOf(c.opt.Flavour).srb) >= 1000
+	boy := d.IntN(1000+c.rates.srb) >= 1000
 	p := &person{born: day, since: day, mother: m}
 	p.Sex = population.Female
 	if boy {

@@ -23,6 +23,11 @@ type Commune struct {
 	areas  []*area
 	houses []*house
 	serial uint32
+	rates  rates
+
+	// border writes a departure in place of the commune, and may send the party to a
+	// neighbour. It is nil outside a Province.
+	border func(e population.Departure, party []*person)
 
 	numbers map[uint64]struct{} // identity numbers and insurance cores given out
 	seen    map[uint64]struct{} // name, birth, sex: no namesakes born on one day unless planted
@@ -41,9 +46,16 @@ type Commune struct {
 // New makes a commune. It needs about a second for 100,000 persons.
 func New(o Options) *Commune {
 	o = o.withDefaults()
+	c := draft(o, make(map[uint64]struct{}, 2*o.Persons))
+	c.emit()
+	return c
+}
+
+// draft makes a commune whose book is not written yet. It gives none of the numbers again.
+func draft(o Options, numbers map[uint64]struct{}) *Commune {
 	c := &Commune{
-		opt: o, start: o.Start.Days(), names: newNamebook(o.Flavour),
-		numbers: make(map[uint64]struct{}, 2*o.Persons), seen: make(map[uint64]struct{}, o.Persons),
+		opt: o, start: o.Start.Days(), names: newNamebook(o.Flavour), rates: ratesOf(o.Flavour),
+		numbers: numbers, seen: make(map[uint64]struct{}, o.Persons),
 	}
 	c.last = population.PeriodOf(o.Start) - 1
 	d := newDice(o.Seed, 1)
@@ -52,7 +64,6 @@ func New(o Options) *Commune {
 	c.layOut(d, sizes, byGroup)
 	c.describe(newDice(o.Seed, 2))
 	c.plant(newDice(o.Seed, 3))
-	c.emit()
 	return c
 }
 

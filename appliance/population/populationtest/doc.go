@@ -2,6 +2,8 @@
 // field simulator: a register of households as it stands on a day, and then
 // the entries of one month after another. Contraception, pregnancies and checks,
 // which came with level 2, are drawn when they are asked for (Methods, Health).
+// A Province is several communes with years of such months, people who move between
+// them or stand in two books, and the truth about these.
 //
 // It owns the shape: ages and sexes, households, names, ethnic mix, numbers
 // and rates of events follow published figures (tables.go, names_kinh.go and

@@ -46,7 +46,7 @@ func (c *Commune) Methods() []population.Entry {
 	d := newDice(c.opt.Seed, 5)
 	var out []population.Entry
 	for _, p := range slices.Clone(c.active) {
-		if !fertile(p, c.start) || d.IntN(100) >= using {
+		if !fertile(p, c.start) || d.IntN(100) >= c.rates.using {
 			continue
 		}
 		p.care.method = drawMethod(d)
@@ -95,10 +95,10 @@ func (c *Commune) Health(p population.Period) []Event {
 	for range d.poisson(changes * part) {
 		c.changeMethod(d, first)
 	}
-	for range d.poisson(pregnancies * part) {
+	for range d.poisson(pregnancies * part * (c.rates.births / ratesOf(c.opt.Flavour).births)) {
 		c.conceive(d, first)
 	}
-	for range d.poisson(ratesOf(c.opt.Flavour).marriages * part / 2) {
+	for range d.poisson(c.rates.marriages * part / 2) {
 		if q := c.find(d, func(q *person) bool {
 			a := q.age(c.today)
 			return a >= 20 && a < 32 && q.Marital == population.NeverMarried
@@ -135,13 +135,13 @@ func (c *Commune) follow(d dice, p *person, first int) {
 		k.noticed = 0
 	case k.noticed != 0 && k.screened < 2 && weeks >= 4+9*k.screened && c.today-k.tested > 60: // at about 12 and 21 weeks
 		k.screened++
-		if d.chance(screened) {
+		if d.chance(c.rates.screened) {
 			k.tested = c.dayOf(d, p, first)
 			c.check(d, p, k.tested, forPregnancy, population.Code(1+2*(k.screened-1)), population.Code(2+2*(k.screened-1)))
 		}
 	case p.born >= first && k.screened == 0:
 		k.screened = 1
-		if d.chance(screened) {
+		if d.chance(c.rates.screened) {
 			last := population.Code(9)
 			if d.chance(0.3) {
 				last = 7

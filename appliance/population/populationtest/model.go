@@ -24,6 +24,8 @@ type person struct {
 	pos                    int // place in Commune.active
 	extra                  bool
 	care                   care
+	card                   string   // the true number of a mover, which this book may lack
+	been                   []*Place // the communes that a mover has left
 }
 
 // house is a household.

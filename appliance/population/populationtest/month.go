@@ -44,7 +44,7 @@ type task struct {
 // schedule draws how much of each kind happens, and on which days.
 func (c *Commune) schedule(d dice, p population.Period) []task {
 	from, to := max(p.First().Days(), c.start), p.Last().Days()
-	r := ratesOf(c.opt.Flavour)
+	r := c.rates
 	part := float64(len(c.active)) / 1000 * float64(to-from+1) / 365.2425
 	var tasks []task
 	add := func(perYear float64, do func(dice)) {

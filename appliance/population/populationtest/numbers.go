@@ -25,6 +25,9 @@ func (c *Commune) number(d dice, p *person) string {
 }
 
 func (c *Commune) newNumber(d dice, p *person) string {
+	if p.card != "" {
+		return p.card
+	}
 	year := int(p.Born.Year)
 	if year < 1900 {
 		return ""

@@ -44,11 +44,13 @@ type rates struct {
 	births, deaths, marriages, divorces, arrivals, departures float64
 	moves, changes, splits, joins, houses                     float64
 	srb                                                       int
+	screened                                                  float64 // part of pregnant women and newborns
+	using                                                     int     // users of a method in 100 couples
 }
 
 func ratesOf(f Flavour) rates {
 	r := rates{births: 18.9, deaths: 6.6, marriages: 12, divorces: 0.7, arrivals: 11, departures: 13,
-		moves: 4, changes: 12, splits: 1.5, joins: 0.6, houses: 1.2, srb: 1130}
+		moves: 4, changes: 12, splits: 1.5, joins: 0.6, houses: 1.2, srb: 1130, screened: screened, using: using}
 	switch f {
 	case ThaiBinh:
 		r.births, r.deaths, r.arrivals, r.departures, r.srb = 13.1, 8.8, 9, 11, 1137

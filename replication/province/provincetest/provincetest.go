@@ -1,0 +1,173 @@
+// Package provincetest puts an invented province (populationtest.NewProvince) into a real hub
+// of one node, for tests. The stations keep their journals in memory and hand signed batches
+// to the hub without a wire. No rule looks at what they write.
+package provincetest
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/register"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/replicationtest"
+)
+
+// World is a province and its hub. It ends with the test.
+type World struct {
+	*populationtest.Province
+	Hub      *hub.Hub
+	Stations []*replicationtest.Station // as Places
+
+	Batch int    // records in a batch at most; 0: what a batch holds
+	Taken func() // is called after each batch; may be nil
+
+	t    testing.TB
+	now  atomic.Int64
+	next []int         // act, by place
+	sent []journal.Seq // by place
+}
+
+// New returns a hub that has all that the stations of a province wrote.
+func New(t testing.TB, o populationtest.ProvinceOptions) *World {
+	t.Helper()
+	w := Open(t, populationtest.NewProvince(o))
+	w.Play(w.Today)
+	return w
+}
+
+// Open returns a hub at the newest level that knows units and stations, and has no record.
+func Open(t testing.TB, p *populationtest.Province) *World {
+	t.Helper()
+	w := &World{Province: p, t: t, next: make([]int, len(p.Places)), sent: make([]journal.Seq, len(p.Places))}
+	w.SetDay(p.First.First())
+	w.openHub()
+	var units []fsm.UnitRow
+	for _, place := range p.Places {
+		s := replicationtest.NewStation(journal.Station(place.Station), 1)
+		s.Settle(place.Station, place.Code(), w.Now())
+		w.must(w.Hub.RegisterStation(t.Context(), s.Registration(), "Trạm y tế "+place.Name))
+		w.Stations = append(w.Stations, s)
+		units = append(units, fsm.UnitRow{Code: place.Code(), Kind: place.Kind, Name: place.Name, Province: populationtest.ProvinceCode, From: p.First.First().String()})
+	}
+	w.must(w.Hub.AddUnits(t.Context(), units))
+	return w
+}
+
+func (w *World) must(err error) {
+	w.t.Helper()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *World) openHub() {
+	dir := w.t.TempDir()
+	ca, err := identity.CreateCA(filepath.Join(dir, "ca.key"))
+	w.must(err)
+	node, err := ca.CreateNode(dir, "n1", time.Now())
+	w.must(err)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	w.must(err)
+	const quick = 50 * time.Millisecond // a node alone never loses its office
+	w.Hub, err = hub.Open(hub.Options{Dir: dir, Node: node, Listener: l, Peers: []hub.Peer{{ID: "n1", Raft: l.Addr().String(), Link: "127.0.0.1:1"}},
+		Bootstrap: true, Times: hub.Times{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond},
+		BlockCache: 16 << 20, IndexCache: 8 << 20, ValueLogFile: 32 << 20, LogSegment: 4 << 20, Reserve: 64 << 20, Ballast: 1 << 20,
+		NoNightly: true, WatchDisk: -1, ProposeTimeout: time.Minute, RolloutEvery: time.Second, Now: w.Now})
+	w.must(err)
+	w.t.Cleanup(func() { _ = w.Hub.Close() }) // a test may have closed it
+	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+	defer cancel()
+	for fold := uint32(0); fold < uint32(register.Newest()) || !w.Hub.Leads(); time.Sleep(5 * time.Millisecond) {
+		w.must(cmp.Or(ctx.Err(), w.Hub.View(func(v *fsm.View) (err error) {
+			fold, err = v.Fold()
+			return err
+		})))
+	}
+}
+
+// Now is the clock of hub and stations. It stands still.
+func (w *World) Now() time.Time { return time.Unix(w.now.Load(), 0) }
+
+// SetDay sets the clock to nine in the morning of a day in Vietnam.
+func (w *World) SetDay(d population.Date) { w.now.Store(int64(d.Days())*86400 + 2*3600) }
+
+// Play lets the stations write and send their acts up to a day, one station after the other.
+// On that day all but the silent ones say hello, and the clock stays there.
+func (w *World) Play(until population.Date) {
+	w.t.Helper()
+	for i, p := range w.Places {
+		station, first := journal.Station(p.Station), w.next[i]
+		for ; w.next[i] < len(p.Acts) && p.Acts[w.next[i]].Day.Days() <= until.Days(); w.next[i]++ {
+			a := p.Acts[w.next[i]]
+			w.SetDay(a.Day)
+			if a.Sign != 0 {
+				w.send(i)
+				w.must(w.Hub.Register(station, func(book *register.View) (err error) {
+					a.Entries, err = a.Signed(book)
+					return err
+				}))
+			}
+			w.write(i, a.Entries)
+		}
+		if w.next[i] > first {
+			w.send(i)
+			w.Hello(station)
+		}
+		if w.SetDay(until); p.Conduct != populationtest.Silent {
+			w.Hello(station)
+		}
+	}
+}
+
+// Write lets a station write one more act and send it.
+func (w *World) Write(station journal.Station, entries ...population.Entry) {
+	w.t.Helper()
+	w.write(int(station)-1, entries)
+	w.send(int(station) - 1)
+}
+
+// Hello lets a station be heard of.
+func (w *World) Hello(station journal.Station) {
+	w.t.Helper()
+	s := w.Stations[station-1]
+	seq, hash := s.Head(journal.LaneRegister)
+	_, err := w.Hub.Hello(w.t.Context(), link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: station, Epoch: 1, Install: [16]byte{1},
+		ClockTrusted: true, Clock: w.now.Load(), Heads: []link.Head{{Seq: seq, Hash: link.Prefix(hash)}}, PeerKey: s.Registration().PublicKey})
+	w.must(err)
+}
+
+func (w *World) write(i int, entries []population.Entry) {
+	s := w.Stations[i]
+	head, _ := s.Head(journal.LaneRegister)
+	for _, e := range entries {
+		kind, version, body, err := population.EncodeBody(population.Mint(s.Origin.Mint), e)
+		w.must(err)
+		s.Append(journal.LaneRegister, journal.Envelope{Class: journal.Class(population.ClassOf(e)), Trusted: true, At: w.now.Load(),
+			Kind: uint16(kind), Version: version, Actor: 1, Device: 1, DeviceSeq: uint64(head) + 1}, body)
+	}
+}
+
+func (w *World) send(i int) {
+	for head, _ := w.Stations[i].Head(journal.LaneRegister); w.sent[i] < head; {
+		b, last, err := w.Stations[i].Batch(journal.LaneRegister, w.sent[i]+1, w.Batch)
+		w.must(err)
+		v, err := w.Hub.Take(w.t.Context(), b)
+		if err != nil || v.Kind != link.VerdictAccepted {
+			w.t.Fatalf("station %d, records up to %d: %v, %v", i+1, last, v.Kind, err)
+		}
+		if w.sent[i] = last; w.Taken != nil {
+			w.Taken()
+		}
+	}
+}
