@@ -20,6 +20,7 @@ func TestALevelIsWhatIsWritten(t *testing.T) {
 		1: {entries: 1, fold: 1, kinds: 25},
 		2: {entries: 1, fold: 2, kinds: 42},
 		3: {entries: 1, fold: 3, kinds: 42}, // mailboxes at the hub; nothing new in a journal
+		4: {entries: 1, fold: 4, kinds: 42}, // the desk at the hub; nothing new in a journal
 	}
 	// The kinds of the next level that stand in the source before it is read. They may
 	// still change; no program writes, folds or shows them. The release that reads them

@@ -235,6 +235,8 @@ func (w *work) entry(l *raft.Log) (Verdict, error) {
 		return w.grant(c)
 	case SweepMail:
 		return w.sweepMail(c)
+	case EditDesk:
+		return w.editDesk(c)
 	}
 	return Verdict{}, fmt.Errorf("%w: %T", ErrNewer, c)
 }

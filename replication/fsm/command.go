@@ -66,8 +66,9 @@ const (
 	kindRead     commandKind = 18
 	kindSweep    commandKind = 19
 	kindGrant    commandKind = 20
+	kindDesk     commandKind = 21
 
-	lastKind = kindGrant
+	lastKind = kindDesk
 )
 
 // Command is one of the types below, as it stands in the raft log. At is the
@@ -297,6 +298,8 @@ func decodeTuple(kind commandKind, b []byte) (Command, error) {
 		c = readMail(kind, r)
 	case kindGrant:
 		c = readGrant(r)
+	case kindDesk:
+		c = readDesk(r)
 	default:
 		return nil, fmt.Errorf("%w: kind %d", ErrCommand, kind)
 	}

@@ -38,6 +38,8 @@ const (
 
 	tableCopy byte = 'g' // station u32 ‖ name of the copy 16
 
+	tableDesk byte = 'd' // name of the document
+
 	tableBox    byte = 'x' // mailbox 16
 	tableLetter byte = 'y' // mailbox 16 ‖ number u64 ‖ piece u8: 0 who sent it and when, from 1 on its bytes
 	tableSent   byte = 'j' // mailbox 16 ‖ sender 16 ‖ the sender's number u64, of letters that lie there

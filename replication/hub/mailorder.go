@@ -21,7 +21,7 @@ import (
 //	be32 length · command as in the raft log, whose At is given anew
 //
 // The answer is be32 length · JSON (mailAnswer). A command of no bytes only asks how far
-// the leader is.
+// the leader is. Operators' commands (Order) go the same way.
 const (
 	mailLines = 16              // to the leader at once
 	mailIdle  = time.Minute     // a line nobody used for so long is not used again
@@ -184,8 +184,10 @@ func (h *Hub) mailFor(b []byte) (a mailAnswer, err error) {
 	if err != nil {
 		return a, err
 	}
-	if c = fsm.MailAt(c, h.now()); c == nil {
-		return a, errors.New("an order that is not about mail")
+	if mail := fsm.MailAt(c, h.now()); mail != nil {
+		c = mail
+	} else if !operators(c) {
+		return a, errors.New("an order that is neither about mail nor an operator's")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), peerPatience/2)
 	defer cancel()

@@ -17,13 +17,14 @@ const notifyTries = 5
 
 // Notify puts a letter of the hub into the mailboxes of stations, sealed for each; none named:
 // of all that are not fenced. It returns whose mailboxes have it, also with an error: the
-// rest is to be done again.
+// rest is to be done again. Any node takes it.
 func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) (done []journal.Station, err error) {
-	if !h.Leads() {
+	if h.Leads() {
+		if err := h.raise(ctx); err != nil { // a new hub may not have come to that yet
+			return nil, err
+		}
+	} else if _, led := h.Leader(); !led {
 		return nil, ErrNotLeader
-	}
-	if err := h.raise(ctx); err != nil { // a new hub may not have come to that yet
-		return nil, err
 	}
 	var all []journal.Station
 	epochs := make(map[journal.Station]journal.Epoch)
@@ -70,7 +71,7 @@ func (h *Hub) notify(ctx context.Context, s journal.Station, e journal.Epoch, le
 	}
 	c := fsm.PutLetter{At: h.now(), To: fsm.StationBox(s), Sent: uint64(max(h.o.Now().UnixMilli(), 1)), Sealed: sealed}
 	for try := 1; ; try++ {
-		v, _, err := h.decideMail(ctx, c)
+		v, _, err := h.orderMail(ctx, c)
 		switch {
 		case errors.Is(err, ErrUnknownOutcome) && try < notifyTries && ctx.Err() == nil:
 			continue // the same again is harmless

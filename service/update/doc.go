@@ -20,8 +20,8 @@
 //   - a program is started only when its bytes have the hash that was signed;
 //   - the clock decides nothing: an expired manifest is a warning.
 //
-// There are three levels so far. Level 2 brought kinds of entries. Level 3 brought the
-// mailboxes of a hub: a station's data are the same as before. A release that changes
+// There are four levels so far. Level 2 brought kinds of entries. Level 3 brought the
+// mailboxes of a hub, level 4 its desk: a station's data stay the same. A release that changes
 // what stands in the journal for good (the layout of entries, a kind more, another
 // fold), or gives the hub's nodes commands that those before do not know, makes the
 // next level n, in three steps, each on all machines before the next:

@@ -1,0 +1,144 @@
+package fsm
+
+import (
+	"fmt"
+
+	"github.com/dgraph-io/badger/v4"
+
+	"tramxa/appliance/tuple"
+)
+
+// The desk holds what the province decides itself: operators, deadlines, outlines. Here
+// these are documents, bytes under a name. Package desk gives them their meaning.
+
+const (
+	// DeskFold is the fold version with which the desk came.
+	DeskFold = 4
+	// MaxDocument bounds the bytes of a document, and of all documents of one command.
+	MaxDocument = 240 << 10
+	// MaxDocumentName bounds the bytes of a name.
+	MaxDocumentName = 200
+	// MaxEdits bounds the edits of one command.
+	MaxEdits = 500
+)
+
+// EditDesk makes all of its edits or none. Its outcome is Differs when a document has
+// another version than an edit expects. A repetition is Done while one of its documents
+// still has its Version.
+type EditDesk struct {
+	Version uint64 // of the documents afterwards: random, above 0
+	Edits   []Edit
+}
+
+// Edit writes or removes one document.
+type Edit struct {
+	Name  string
+	Was   uint64 // the version that it must have; 0: it must be absent
+	Blind bool   // any version will do
+	Body  []byte // empty: the document is removed
+}
+
+// Document is a row of the desk.
+type Document struct {
+	Name    string
+	Version uint64 // 0: there is none of this name
+	Body    []byte
+}
+
+func (EditDesk) kind() commandKind { return kindDesk }
+
+func (c EditDesk) body(w *tuple.Writer) {
+	w.Uint(c.Version)
+	w.List(len(c.Edits))
+	for _, e := range c.Edits {
+		w.Begin()
+		w.String(e.Name)
+		w.Uint(e.Was)
+		w.Bool(e.Blind)
+		w.Bytes(e.Body)
+		w.End()
+	}
+}
+
+func readDesk(r *tuple.Reader) EditDesk {
+	c := EditDesk{Version: r.Uint(tuple.MaxInt)}
+	for range r.List(MaxEdits) {
+		r.Begin(4)
+		c.Edits = append(c.Edits, Edit{Name: r.String(MaxDocumentName), Was: r.Uint(tuple.MaxInt), Blind: r.Bool(), Body: clone(r.Bytes(MaxDocument))})
+		r.End()
+	}
+	r.End()
+	return c
+}
+
+func documentKey(name string) []byte { return append(stateKey(tableDesk), name...) }
+
+func (w *work) editDesk(c EditDesk) (Verdict, error) {
+	if c.Version == 0 {
+		return refuse("an edit of the desk has a version")
+	}
+	stale := false
+	for _, e := range c.Edits {
+		d, err := w.Document(e.Name)
+		if err != nil || d.Version == c.Version {
+			return done(err)
+		}
+		stale = stale || !e.Blind && d.Version != e.Was
+	}
+	if stale {
+		return Verdict{Outcome: Differs}, nil
+	}
+	for _, e := range c.Edits {
+		if err := w.edit(e, c.Version); err != nil {
+			return Verdict{}, err
+		}
+	}
+	return done(nil)
+}
+
+func (w *work) edit(e Edit, version uint64) error {
+	if len(e.Body) == 0 {
+		return w.drop(documentKey(e.Name))
+	}
+	var row tuple.Writer
+	row.Uint(version)
+	row.Bytes(e.Body)
+	return w.set(documentKey(e.Name), row.Tuple())
+}
+
+func decodeDocument(name string, b []byte) (Document, error) {
+	r := tuple.NewReader(b)
+	d := Document{Name: name, Version: r.Uint(tuple.MaxInt), Body: r.Bytes(MaxDocument)}
+	return d, r.Close()
+}
+
+// Document returns the document of a name.
+func (v *View) Document(name string) (Document, error) {
+	d, _, err := row(v, documentKey(name), func(b []byte) (Document, error) { return decodeDocument(name, b) })
+	return d, err
+}
+
+// Documents calls fn for the documents whose names begin with prefix, in order of name or
+// against it, until fn returns false. It begins at the name from; "": at the very first.
+func (v *View) Documents(prefix, from string, backward bool, fn func(Document) bool) error {
+	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: documentKey(prefix), Reverse: backward})
+	defer it.Close()
+	start := documentKey(max(prefix, from))
+	if backward && from == "" {
+		start = append(start, 0xff) // no text has this byte
+	}
+	for it.Seek(start); it.Valid(); it.Next() {
+		b, err := it.Item().ValueCopy(nil)
+		if err != nil {
+			return fmt.Errorf("%w: a row cannot be read: %w", ErrDamaged, err)
+		}
+		d, err := decodeDocument(string(it.Item().Key()[len(stateKey(tableDesk)):]), b)
+		if err != nil {
+			return fmt.Errorf("row of table %q: %w", tableDesk, err)
+		}
+		if !fn(d) {
+			break
+		}
+	}
+	return nil
+}
