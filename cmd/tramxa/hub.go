@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/circular"
@@ -13,7 +14,7 @@ import (
 )
 
 func hubVerb() verb {
-	return verb{name: "hub", sub: []verb{
+	return verb{name: "hub", sub: slices.Concat([]verb{
 		{name: "init", args: "--dir D --id n1 --ca FILE --peer n1=RAFT,LINK --peer … [--office :8443] [--json]", about: "make the directory of one node of the province's hub", run: runHubInit},
 		{name: "run", args: "--dir D", about: "serve stations and pages until stopped", run: runHubRun},
 		hubPagesVerb(),
@@ -28,7 +29,7 @@ func hubVerb() verb {
 		hubReleaseVerb(),
 		hubBackupVerb(),
 		hubRestoreVerb(),
-	}}
+	}, hubStaffVerbs(), hubStationsVerbs(), hubMonthsVerbs(), hubMoversVerbs(), hubFiguresVerbs(), hubSharingVerbs(), hubFeedVerbs())}
 }
 
 // peerList collects --peer ID=RAFT,LINK.

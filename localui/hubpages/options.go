@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/report"
 	"tramxa/localui"
+	"tramxa/replication/hub"
 )
 
 // Options are what a hub node's pages need; serve them as a station's.
@@ -24,6 +25,14 @@ type Options struct {
 	Practice  bool
 	Now       func() time.Time // nil: time.Now
 	Log       *slog.Logger
+
+	Hub      *hub.Hub // nil: no pages that work with the replicated state
+	Staff    Staff
+	Months   Months
+	Movers   Movers
+	Figures  Figures
+	Stations Stations
+	Sharing  Sharing
 }
 
 // Board is what the hub's pages show. *hub.Hub has it all; the command adapts.

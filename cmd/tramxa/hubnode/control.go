@@ -77,6 +77,9 @@ func Handler(n *Node) http.Handler {
 		}
 		return control.WriteReport(w, rep, r.URL.Query().Get("format"), r.URL.Query().Get("lang"))
 	})
+	for pattern, fn := range n.work.requests {
+		handle(pattern, fn)
+	}
 	releaseRoutes(mux, h)
 	return mux
 }

@@ -47,6 +47,7 @@ type Node struct {
 	Config config.Hub
 	Copies *hubCopies
 	Volume AtRest // of the data; "": not asked
+	work   *work
 	links  net.Listener
 	stop   context.CancelFunc
 	served chan error
@@ -118,6 +119,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log answer
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
 	copies := &hubCopies{dir: dir, Config: c, pin: node.Pin, hub: h, Peers: h.Peers, leader: h.Leader, Sick: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Diverged, s.Error) }, log: log}
 	n := &Node{Hub: h, Config: c, Copies: copies, links: ln, pages: pages, stop: stop, served: make(chan error, 1)}
+	n.startWork(serve, dir, log)
 	go func() { n.served <- lh.Serve(serve, ln) }()
 	return n, nil
 }
@@ -127,5 +129,6 @@ func (n *Node) Shut() error {
 	n.stop()
 	_ = n.links.Close()
 	<-n.served
+	n.work.running.Wait()
 	return n.Hub.Close()
 }

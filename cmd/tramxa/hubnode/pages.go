@@ -51,8 +51,11 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log answer.Lo
 	if err != nil {
 		return nil, err
 	}
-	p := &Pages{dir: dir, post: n.Hub, log: log, local: doors.NewServer(), options: hubpages.Options{Board: Board{n}, Releases: Shelf{n}, Courier: Courier{n.Hub}, Auth: a, Place: "Máy chủ tỉnh " + n.Config.ID,
-		SetupCode: code, Practice: practice, Log: log.For("pages", n.Config.ID)}}
+	o := n.work.pages
+	o.Board, o.Releases, o.Courier = Board{n}, Shelf{n}, Courier{n.Hub}
+	o.Auth, o.SetupCode, o.Practice = a, code, practice
+	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
+	p := &Pages{dir: dir, post: n.Hub, log: log, local: doors.NewServer(), options: o}
 	err = p.Open(n.Config)
 	if err == nil {
 		p.Addr, err = p.local.Serve(n.Config.Page, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { (*p.now.Load()).ServeHTTP(w, r) }))

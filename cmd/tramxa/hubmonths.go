@@ -1,0 +1,3 @@
+package main
+
+func hubMonthsVerbs() []verb { return nil }

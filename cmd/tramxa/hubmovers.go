@@ -1,0 +1,3 @@
+package main
+
+func hubMoversVerbs() []verb { return nil }

@@ -1,0 +1,3 @@
+package hubnode
+
+func (n *Node) openFigures(w *work) {}

@@ -1,0 +1,3 @@
+package hubnode
+
+func (n *Node) openStations(w *work) {}

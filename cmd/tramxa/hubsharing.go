@@ -1,0 +1,3 @@
+package main
+
+func hubSharingVerbs() []verb { return nil }

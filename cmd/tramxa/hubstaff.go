@@ -1,0 +1,3 @@
+package main
+
+func hubStaffVerbs() []verb { return nil }

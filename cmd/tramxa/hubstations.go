@@ -1,0 +1,3 @@
+package main
+
+func hubStationsVerbs() []verb { return nil }

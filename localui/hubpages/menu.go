@@ -1,0 +1,36 @@
+package hubpages
+
+import (
+	"cmp"
+	"slices"
+
+	"tramxa/localui"
+)
+
+// menuEntry is a page in the menu, for those who have its right.
+type menuEntry struct {
+	href, key string
+	right     right
+}
+
+// menuOrder is the order of the menu; other pages follow. A phone has tabs for the first.
+var menuOrder = []string{"/", "/so-lieu", "/tong-hop", "/trang-thai"}
+
+const menuTabs = 4
+
+// offer puts a page into the menu under the words of a key.
+func (h *hubPages) offer(href, key string, r right) {
+	place := func(e menuEntry) uint { return uint(slices.Index(menuOrder, e.href)) } // −1 comes last
+	h.menu = append(h.menu, menuEntry{href, key, r})
+	slices.SortStableFunc(h.menu, func(a, b menuEntry) int { return cmp.Compare(place(a), place(b)) })
+}
+
+func (h *hubPages) frameOf(v *localui.Visit) localui.Frame {
+	f := localui.Frame{Pill: hubPill(v.Words, h.o.Board.Status())}
+	for _, e := range h.menu {
+		if h.may(v, e.right) {
+			f.Menu = append(f.Menu, localui.MenuItem{Href: e.href, Label: v.Text(e.key), Tab: len(f.Menu) < menuTabs})
+		}
+	}
+	return f
+}

@@ -1,0 +1,105 @@
+package hubpages
+
+import (
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+)
+
+// rollBody is the roll-up, or the report of one station.
+type rollBody struct {
+	reports.View
+	Scope   string
+	Station string
+	Places  []localui.OptionView
+	Parts   []partLine
+	Empty   bool
+}
+
+type partLine struct {
+	Title, Href string
+	Unit        string
+	Homes       int
+	Start, End  int
+	Change      int
+}
+
+func (h *hubPages) options(q url.Values) (uint32, report.Options, error) {
+	o := report.Options{From: population.PeriodOf(population.DateOf(h.o.Now()))}
+	if ky := q.Get("ky"); ky != "" {
+		p, err := population.ParsePeriod(ky)
+		if err != nil {
+			return 0, o, localui.ErrNotFound
+		}
+		o.From = p
+	}
+	if q.Get("tram") == "" {
+		return 0, o, nil
+	}
+	n, err := strconv.ParseUint(q.Get("tram"), 10, 32)
+	if err != nil || n == 0 {
+		return 0, o, localui.ErrNotFound
+	}
+	return uint32(n), o, nil
+}
+
+func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	station, o, err := h.options(r.URL.Query())
+	if err != nil {
+		return err
+	}
+	list, err := h.o.Board.Stations(r.Context())
+	if err != nil {
+		return err
+	}
+	b := rollBody{Empty: len(list) == 0}
+	b.Ky, b.Period = o.From.String(), v.Period(o.From)
+	q := url.Values{}
+	if station != 0 {
+		b.Station = strconv.FormatUint(uint64(station), 10)
+		q.Set("tram", b.Station)
+	}
+	at := func(path string, p population.Period) string {
+		q.Set("ky", p.String())
+		return path + "?" + q.Encode()
+	}
+	b.Prev, b.Next, b.CSV = at("/tong-hop", o.From.Prev()), at("/tong-hop", o.From.Next()), at("/tong-hop.csv", o.From)
+	names := make(map[uint32]string)
+	for _, s := range list {
+		names[s.Station] = lineOfBoard(v.Words, s, h.o.Now()).Title
+		n := strconv.FormatUint(uint64(s.Station), 10)
+		b.Places = append(b.Places, localui.OptionView{Value: n, Label: names[s.Station], On: n == b.Station})
+	}
+	if !b.Empty {
+		rep, err := h.o.Board.Report(r.Context(), station, o)
+		if err != nil {
+			return err
+		}
+		b.Fill(v.Words, rep, "")
+		if station != 0 {
+			b.Scope = names[station]
+		}
+		for _, p := range rep.Parts {
+			b.Parts = append(b.Parts, partLine{Title: names[uint32(p.Station)], Href: "/tong-hop?ky=" + b.Ky + "&tram=" + strconv.FormatUint(uint64(p.Station), 10),
+				Unit: p.Unit, Homes: p.Households, Start: p.Start.Total, End: p.End.Total, Change: p.End.Total - p.Start.Total})
+		}
+	}
+	return h.Show(w, v, http.StatusOK, "rollup", v.Text("rollup.title", "period", b.Period), b)
+}
+
+func (h *hubPages) rollUpCSV(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	station, o, err := h.options(r.URL.Query())
+	if err != nil {
+		return err
+	}
+	rep, err := h.o.Board.Report(r.Context(), station, o)
+	if err != nil {
+		return err
+	}
+	return reports.SendCSV(w, rep, "01-DSX-"+o.From.String()+".csv")
+}

@@ -1,0 +1,8 @@
+package hubpages
+
+// Sharing is what the pages of this part need.
+type Sharing struct{}
+
+func (h *hubPages) addSharing() {
+
+}
