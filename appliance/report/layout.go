@@ -179,6 +179,12 @@ func layoutFor(v *register.View, form string, at population.Period) (Layout, err
 	return best, nil
 }
 
+// InForce returns the layout by which a book counts a form that ends with a month. An
+// error wraps ErrLayout.
+func InForce(v *register.View, form string, at population.Period) (Layout, error) {
+	return layoutFor(v, form, at)
+}
+
 // layoutNamed returns the layout with an id, in force or not.
 func layoutNamed(v *register.View, id string) (Layout, error) {
 	list, err := Known(v)

@@ -121,6 +121,7 @@ type Report struct {
 	Hamlets     []Hamlet          `json:"hamlets,omitempty"`
 	Parts       []Part            `json:"parts,omitempty"`  // of a roll-up
 	Signed      *Signature        `json:"signed,omitempty"` // nil: it was counted now
+	Cover       *Cover            `json:"cover,omitempty"`  // nil: nobody has said where it is of and how complete
 }
 
 // Line returns a line of the balance by its term; one that is left out is 0.
@@ -147,9 +148,19 @@ func Compute(v *register.View, o Options) (*Report, error) {
 
 // count is Compute by a given layout.
 func count(v *register.View, o Options, layout Layout) (*Report, error) {
+	return CountPiece(v, o, layout, Piece{})
+}
+
+// CountPiece counts some households of a book by a given layout; see Piece.
+func CountPiece(v *register.View, o Options, layout Layout, p Piece) (*Report, error) {
+	if err := o.check(); err != nil {
+		return nil, err
+	}
 	areas := v.Areas()
+	e := newExtent(areas, o.Scope)
+	e.piece = p
 	t := newTally(layout)
-	if err := pass(v, o.Scope, newExtent(areas, o.Scope), newSpan(o.From, o.To), t); err != nil {
+	if err := pass(v, o.Scope, e, newSpan(o.From, o.To), t); err != nil {
 		return nil, err
 	}
 	r := &Report{
@@ -157,6 +168,9 @@ func count(v *register.View, o Options, layout Layout) (*Report, error) {
 		Station: v.Station(), Unit: unitOf(areas), From: o.From, To: o.To, Scope: o.Scope, AsOf: v.Applied(),
 		Rows: rows(layout, t), Balance: balance(t), Ages: ages(t),
 		Households: len(t.homes), Families: t.families, Hamlets: hamlets(areas, o.Scope, t),
+	}
+	if p.Holds != nil {
+		r.Hamlets = nil
 	}
 	return r, v.Err()
 }

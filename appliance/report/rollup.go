@@ -22,7 +22,8 @@ type Part struct {
 }
 
 // RollUp adds up the reports of several stations for the same months by the
-// same layout, each of a whole station. Moves between communes stay arrivals
+// same layout, each of a whole station or of its Piece in one unit.
+// Moves between communes stay arrivals
 // and departures. The parts stand in order of the station numbers.
 func RollUp(list []*Report) (*Report, error) {
 	if len(list) == 0 {
@@ -32,7 +33,7 @@ func RollUp(list []*Report) (*Report, error) {
 	slices.SortStableFunc(list, func(a, b *Report) int { return int(int64(a.Station) - int64(b.Station)) })
 	sum := *list[0]
 	sum.Rows, sum.Balance, sum.Ages = slices.Clone(sum.Rows), slices.Clone(sum.Balance), slices.Clone(sum.Ages)
-	sum.Parts, sum.Hamlets, sum.Signed = nil, nil, nil
+	sum.Parts, sum.Hamlets, sum.Signed, sum.Cover = nil, nil, nil, nil
 	sum.Station, sum.AsOf = 0, 0
 	for i, r := range list {
 		if i > 0 {
@@ -61,7 +62,7 @@ func (sum *Report) add(r, before *Report) error {
 	if r.Layout != sum.Layout || r.From != sum.From || r.To != sum.To || len(r.Rows) != len(sum.Rows) {
 		return fmt.Errorf("%w: station %d reports other months or by another layout", ErrRollUp, r.Station)
 	}
-	if r.Station == before.Station {
+	if r.Station == before.Station && r.Unit == before.Unit {
 		return fmt.Errorf("%w: station %d stands twice", ErrRollUp, r.Station)
 	}
 	if r.Unit != sum.Unit {

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/sheet"
 )
 
-// WriteXLSX writes the lines of the form as a workbook, with the columns of the paper.
+// WriteXLSX writes the lines of the form as a workbook, with the columns of the paper, and its Notes below.
 func (r *Report) WriteXLSX(w io.Writer) error {
 	out, err := sheet.New("xlsx", w, r.Form+" "+Months{r.From, r.To}.String())
 	if err != nil {
@@ -24,6 +24,11 @@ func (r *Report) WriteXLSX(w io.Writer) error {
 			cells[number] = ""
 		}
 		if err := out.Row(cells...); err != nil {
+			return err
+		}
+	}
+	for _, n := range r.Notes() {
+		if err := out.Row("", n.Vi, "", "", ""); err != nil {
 			return err
 		}
 	}

@@ -99,12 +99,13 @@ func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
 	if err == nil {
 		err = t.findLater(v, s)
 	}
-	if err == nil && sc.Whole() {
+	if err == nil && sc.Whole() && e.piece.Holds == nil {
 		t.signed, err = signedBefore(v, s)
 	}
 	if err != nil {
 		return err
 	}
+	e.piece.divide(homes)
 	t.homes = make(map[population.ID]bool)
 	t.areas = make(map[population.ID]*areaCount)
 	var life []step
@@ -130,7 +131,9 @@ func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
 			t.persons(termFamilies, who)
 		}
 	}
-	t.figures(v, sc, s)
+	if e.piece.Holds == nil || e.piece.Main {
+		t.figures(v, sc, s)
+	}
 	return t.entriesOf(v, e, s, homes)
 }
 

@@ -51,6 +51,9 @@ func (r *Report) WriteCSV(w io.Writer) error {
 	for _, p := range r.Parts {
 		add("station", strconv.Itoa(int(p.Station)), "", "", "người", p.End)
 	}
+	for _, n := range r.Notes() {
+		rows = append(rows, []string{"about", n.Key, plainCell(n.Vi), plainCell(n.En), "", "", "", "", ""})
+	}
 	if err := c.WriteAll(rows); err != nil {
 		return err
 	}
@@ -111,6 +114,12 @@ func (r *Report) WriteText(w io.Writer) error {
 	r.textParts(&b)
 	if r.Provisional {
 		b.WriteString("\n* Mẫu tạm thời: chưa đối chiếu với phụ lục đã ký. / Provisional: the signed form is not in hand.\n")
+	}
+	if r.Cover != nil {
+		b.WriteString("\n")
+	}
+	for _, n := range r.Notes() {
+		b.WriteString(n.Vi + "\n")
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

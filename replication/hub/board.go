@@ -17,6 +17,9 @@ type contact struct {
 
 	other   [16]byte  // another installation that spoke for it and was refused
 	otherAt time.Time // when, last
+
+	word  Word   // how it said it is
+	shelf *shelf // what was counted of its book; see Keep
 }
 
 // otherFor is how long the board tells of another installation that is silent again.
@@ -32,16 +35,15 @@ func (h *Hub) refused(hello link.Hello) {
 }
 
 func (h *Hub) heard(hello link.Hello) {
-	c := contact{at: h.o.Now(), app: hello.App}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	c := h.contacts[hello.Station]
+	c.at, c.app, c.head = h.o.Now(), hello.App, [fsm.Lanes]journal.Seq{}
 	for _, m := range hello.Heads {
 		if int(m.Lane) < len(c.head) {
 			c.head[m.Lane] = m.Seq
 		}
 	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	was := h.contacts[hello.Station]
-	c.other, c.otherAt = was.other, was.otherAt
 	h.contacts[hello.Station] = c
 }
 

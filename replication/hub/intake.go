@@ -53,6 +53,9 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 		return w, nil
 	}
 	due, err := h.greet(&w, hello)
+	if err == nil {
+		h.noteWord(hello, w.Status)
+	}
 	if err != nil || w.Status != link.StatusWelcome {
 		return w, err
 	}

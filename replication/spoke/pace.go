@@ -39,6 +39,10 @@ func (s *Spoke) rest(ctx context.Context, conn *link.Conn) error {
 		cut = conn.Done()
 	}
 	for {
+		if conn != nil && s.stale() {
+			s.wanted = true
+			return errIdleCut
+		}
 		now := s.now()
 		at, some := s.due(ctx, now, conn != nil)
 		if s.wanted || !at.IsZero() && !at.After(now) {

@@ -59,6 +59,7 @@ type Options struct {
 	Limits    batch.Limits             // zero: the format's bounds
 	Log       *slog.Logger             // nil: discarded
 	Clock     func() (time.Time, bool) // the station's clock and whether it can be trusted; nil: time.Now, true
+	Ails      func() link.Ails         // what is wrong at the station, for the hub; nil: nothing
 	OnChange  func()                   // called after the status changed; must not block
 	Folds     func(level uint8)        // called at each welcome with the level that the hub folds; nil: nobody
 	// Copy names the copy of the station that waits for a mint number of its own, and
@@ -120,6 +121,9 @@ type Spoke struct {
 	from   journal.Seq
 	wanted bool     // Now was called, and no contact has come of it yet
 	asking [16]byte // the copy for which the last hello wants a mint number; zero none
+
+	said   link.Ails // in the last hello
+	saidAt time.Time
 
 	mu     sync.Mutex
 	status Status

@@ -162,6 +162,7 @@ func (n *Node) post() (spoke.Options, error) {
 			o.Log.Error("the level of entries stays", "err", err)
 		}
 	}
+	o.Ails = n.ails
 	n.askForMint(&o)
 	if !n.Metered() { // a copy waits until the operator lets it in
 		o.StoppedRetry = 10 * time.Minute

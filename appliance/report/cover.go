@@ -1,0 +1,71 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// Cover says of what place a report is and how complete. A commune is complete when all
+// its stations have closed the months: no event can be added to them.
+type Cover struct {
+	Place    string          `json:"place"`
+	Borders  population.Date `json:"borders,omitzero"` // the day whose borders the communes have
+	Communes int             `json:"communes"`
+	Complete int             `json:"complete"`
+	Missing  []Commune       `json:"missing"` // what they have sent so far is in the figures
+}
+
+// Commune names one: "23764", "Xã Ia Grai".
+type Commune struct {
+	Code string `json:"code"`
+	Name string `json:"name"`
+}
+
+// CoverOf is the cover of a report of one book; place is what the station is called.
+func CoverOf(v *register.View, r *Report, place string) *Cover {
+	c := &Cover{Place: place, Communes: 1, Complete: 1, Missing: []Commune{}}
+	if a := v.Area(r.Scope.Area); a != nil {
+		c.Place += fmt.Sprintf(", địa bàn %d", a.Number)
+	} else if !r.Scope.Whole() {
+		c.Place += ", " + strings.TrimPrefix(strings.TrimSpace(r.Scope.text()), "Thôn: ")
+	}
+	if !v.PeriodClosed(r.To) {
+		c.Complete, c.Missing = 0, []Commune{{r.Unit, place}}
+	}
+	return c
+}
+
+// Names lists the missing communes; "" when there are none.
+func (c Cover) Names() string {
+	names := make([]string, len(c.Missing))
+	for i, m := range c.Missing {
+		names[i] = m.Name
+	}
+	return strings.Join(names, ", ")
+}
+
+// Note is a sentence about a report that its files carry.
+type Note struct{ Key, Vi, En string }
+
+// Notes name form, period, place and completeness. A report without a Cover has none.
+func (r *Report) Notes() []Note {
+	c := r.Cover
+	if c == nil {
+		return nil
+	}
+	notes := []Note{
+		{"period", fmt.Sprintf("Biểu %s, từ %s đến %s", r.Form, r.From.First().Vi(), r.To.Last().Vi()), fmt.Sprintf("Form %s, %s", r.Form, Months{r.From, r.To})},
+		{"place", "Phạm vi: " + c.Place, "Place: " + c.Place},
+	}
+	if !c.Borders.IsZero() {
+		notes = append(notes, Note{"borders", "Theo địa giới ngày " + c.Borders.Vi(), "In the borders of " + c.Borders.String()})
+	}
+	notes = append(notes, Note{"complete", fmt.Sprintf("Đủ số liệu: %d/%d xã, phường", c.Complete, c.Communes), fmt.Sprintf("Complete: %d of %d communes", c.Complete, c.Communes)})
+	if len(c.Missing) > 0 {
+		notes = append(notes, Note{"missing", "Chưa đủ, số liệu tạm tính: " + c.Names(), "Not complete, counted as far as known: " + c.Names()})
+	}
+	return notes
+}

@@ -1,0 +1,102 @@
+package report
+
+import (
+	"maps"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// Differing is a person whom a signed report counted otherwise than the book does now, or
+// of whom an entry that counts in its months was changed since.
+type Differing struct {
+	Was, Now *population.Person // when it was signed, and today; nil: not in the book
+	Then     []Line             // the lines of the balance that had the person, without counts
+	Today    []Line             // those that have him now
+	Entries  []register.Past    // what counts in the months and came or changed since
+}
+
+// WhoDiffers lists such persons by id. Entries about health name nobody: health is their number.
+func WhoDiffers(v *register.View, k *population.KeptReport) (list []Differing, health int, err error) {
+	touched, health, err := touchedSince(v, k)
+	if err != nil {
+		return nil, 0, err
+	}
+	s := newSpan(k.From, k.To)
+	for _, id := range slices.Sorted(maps.Keys(touched)) {
+		d := Differing{Now: v.Person(id)}
+		if d.Was, err = v.PersonAsOf(id, population.Date{}, k.AsOf); err != nil {
+			return nil, 0, err
+		}
+		d.Then, d.Today = linesWith(d.Was, s), linesWith(d.Now, s)
+		for _, seq := range touched[id] {
+			p, err := v.Past(seq)
+			if err != nil {
+				return nil, 0, err
+			}
+			d.Entries = append(d.Entries, p)
+		}
+		if d.matters() {
+			list = append(list, d)
+		}
+	}
+	return list, health, v.Err()
+}
+
+func (d Differing) matters() bool {
+	if !slices.Equal(d.Then, d.Today) {
+		return true
+	}
+	return len(d.Then) > 0 && (len(d.Entries) > 0 || d.Was.Sex != d.Now.Sex || d.Was.Born != d.Now.Born)
+}
+
+// touchedSince finds everybody of whom something was written since a report was signed, each
+// with those entries about him that count in its months.
+func touchedSince(v *register.View, k *population.KeptReport) (touched map[population.ID][]uint64, health int, err error) {
+	touched = make(map[population.ID][]uint64)
+	seen := make(map[uint64]bool)
+	err = v.ChangesSince(k.AsOf, func(c register.Change) bool {
+		for _, r := range c.Refs {
+			if _, known := touched[r.ID]; r.Type == population.TypePerson && !known {
+				touched[r.ID] = nil
+			}
+		}
+		for _, seq := range c.Of {
+			e := v.Written(seq)
+			if e == nil || seen[seq] || e.Counted() < k.From || e.Counted() > k.To || population.GroupOf(e) == population.Office {
+				continue
+			}
+			if seen[seq] = true; population.GroupOf(e) == population.Health {
+				health++
+				continue
+			}
+			for _, id := range population.About(e) {
+				touched[id] = append(touched[id], seq)
+			}
+		}
+		return true
+	})
+	return touched, health, err
+}
+
+// linesWith lists the lines of the balance in which a person counts; nil is nobody.
+func linesWith(p *population.Person, s span) (list []Line) {
+	if p == nil {
+		return nil
+	}
+	add := func(what term, counts bool) {
+		if a := what.about(); counts {
+			list = append(list, Line{Term: a.name, Vi: a.vi, En: a.en, Sign: a.sign})
+		}
+	}
+	life := steps(nil, p, nil)
+	add(termStart, endOf(life, s.from.Prev()).present)
+	for _, st := range life {
+		if s.holds(st.per) {
+			add(st.crossing())
+		}
+	}
+	add(termEnd, endOf(life, s.to).present)
+	return list
+}

@@ -1,0 +1,84 @@
+package hub
+
+import (
+	"slices"
+	"sync"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/register"
+	"tramxa/replication/fsm"
+)
+
+// shelfSize is how many results are kept of one station. A report has 5 to 15 kB.
+const shelfSize = 64
+
+// shelf is what was counted of one station's book, the longest unused first.
+type shelf struct {
+	mu   sync.Mutex
+	kept []kept
+}
+
+type kept struct {
+	key   any
+	of    bookState
+	value any
+}
+
+// bookState decides all rows of a register.
+type bookState struct {
+	hash journal.Hash
+	fold uint32
+}
+
+// Keep returns what count makes of a station's book in v, and keeps it in memory until the
+// watermark moves or other results take its place. key must be comparable and name all that
+// the result depends on beside the book. The result is shared: nobody may change it.
+func Keep[T any](h *Hub, v *fsm.View, s fsm.StationRow, key any, count func(*register.View) (T, error)) (value T, err error) {
+	of := bookState{hash: s.Lane[journal.LaneRegister].Hash}
+	if of.fold, err = v.Fold(); err != nil {
+		return value, err
+	}
+	sh := h.shelfOf(s.Station)
+	if value, ok := sh.get(key, of).(T); ok {
+		return value, nil
+	}
+	book := v.Register(s.Station)
+	value, err = count(book)
+	if err = or(err, book.Err()); err == nil {
+		sh.put(kept{key, of, value})
+	}
+	return value, err
+}
+
+func (h *Hub) shelfOf(s journal.Station) *shelf {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	c := h.contacts[s]
+	if c.shelf == nil {
+		c.shelf = new(shelf)
+		h.contacts[s] = c
+	}
+	return c.shelf
+}
+
+func (s *shelf) get(key any, of bookState) any {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i, k := range s.kept {
+		if k.key == key && k.of == of {
+			s.kept = append(slices.Delete(s.kept, i, i+1), k)
+			return k.value
+		}
+	}
+	return nil
+}
+
+func (s *shelf) put(k kept) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.kept = slices.DeleteFunc(s.kept, func(o kept) bool { return o.key == k.key })
+	if len(s.kept) == shelfSize {
+		s.kept = slices.Delete(s.kept, 0, 1)
+	}
+	s.kept = append(s.kept, k)
+}
