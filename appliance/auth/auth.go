@@ -53,16 +53,17 @@ const fileVersion = 1
 // maxFile bounds the file: some thousand users.
 const maxFile = 4 << 20
 
-type account struct {
+// Account is a login of the file.
+type Account struct {
 	User   uint32 `json:"user"`
 	Login  string `json:"login"`
-	Secret secret `json:"secret"`
+	Secret Secret `json:"secret"`
 }
 
 type file struct {
 	Version    int       `json:"version"`
 	LastDevice uint32    `json:"last_device"`
-	Accounts   []account `json:"accounts"`
+	Accounts   []Account `json:"accounts"`
 }
 
 // Auth is the door. It is safe for concurrent use.
@@ -161,8 +162,8 @@ func (a *Auth) save(f file) error {
 	return nil
 }
 
-// normLogin makes logins comparable: NFC, lower case, no surrounding space.
-func normLogin(login string) string {
+// Plain makes logins comparable: NFC, lower case, no surrounding space.
+func Plain(login string) string {
 	return strings.ToLower(norm.NFC.String(strings.TrimSpace(login)))
 }
 
@@ -185,7 +186,7 @@ func (a *Auth) Empty() bool {
 
 // Add makes an account for a user of the book.
 func (a *Auth) Add(ctx context.Context, user uint32, login, password string) error {
-	login = normLogin(login)
+	login = Plain(login)
 	if user == 0 || login == "" || len(login) > 64 {
 		return errors.New("login must have 1 to 64 characters")
 	}
@@ -199,7 +200,7 @@ func (a *Auth) Add(ctx context.Context, user uint32, login, password string) err
 		return ErrTaken
 	}
 	f := a.file
-	f.Accounts = append(append([]account(nil), f.Accounts...), account{User: user, Login: login, Secret: s})
+	f.Accounts = append(append([]Account(nil), f.Accounts...), Account{User: user, Login: login, Secret: s})
 	return a.save(f)
 }
 
@@ -211,12 +212,12 @@ func (a *Auth) SetPassword(ctx context.Context, login, password string) error {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	i := a.file.find(normLogin(login))
+	i := a.file.find(Plain(login))
 	if i < 0 {
 		return ErrUnknown
 	}
 	f := a.file
-	f.Accounts = append([]account(nil), f.Accounts...)
+	f.Accounts = append([]Account(nil), f.Accounts...)
 	f.Accounts[i].Secret = s
 	if err := a.save(f); err != nil {
 		return err
@@ -239,12 +240,12 @@ func (a *Auth) Set(ctx context.Context, user uint32, login, password string) err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	i := a.file.find(normLogin(login))
+	i := a.file.find(Plain(login))
 	if i < 0 {
 		return ErrUnknown
 	}
 	f := a.file
-	f.Accounts = append([]account(nil), f.Accounts...)
+	f.Accounts = append([]Account(nil), f.Accounts...)
 	f.Accounts[i].User, f.Accounts[i].Secret = user, s
 	if err := a.save(f); err != nil {
 		return err

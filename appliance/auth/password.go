@@ -56,14 +56,14 @@ func hash(password string, salt []byte, c cost) []byte {
 	return argon2.IDKey([]byte(norm.NFC.String(password)), salt, c.Time, c.Memory, c.Threads, 32)
 }
 
-// secret is what is kept of a password.
-type secret struct {
+// Secret is what is kept of a password.
+type Secret struct {
 	Cost cost   `json:"cost"`
 	Salt []byte `json:"salt"`
 	Hash []byte `json:"hash"`
 }
 
-func (s secret) valid() bool {
+func (s Secret) valid() bool {
 	return len(s.Salt) == 16 && len(s.Hash) == 32 &&
 		s.Cost.Time >= 1 && s.Cost.Time <= 16 &&
 		s.Cost.Memory >= 8 && s.Cost.Memory <= 1<<20 &&
@@ -79,23 +79,23 @@ func CheckPassword(password string) error {
 	return nil
 }
 
-func (h hasher) seal(ctx context.Context, password string, c cost) (secret, error) {
+func (h hasher) seal(ctx context.Context, password string, c cost) (Secret, error) {
 	if err := CheckPassword(password); err != nil {
-		return secret{}, err
+		return Secret{}, err
 	}
 	salt := make([]byte, 16)
 	if _, err := rand.Read(salt); err != nil {
-		return secret{}, err
+		return Secret{}, err
 	}
 	done, err := h.take(ctx)
 	if err != nil {
-		return secret{}, err
+		return Secret{}, err
 	}
 	defer done()
-	return secret{Cost: c, Salt: salt, Hash: hash(password, salt, c)}, nil
+	return Secret{Cost: c, Salt: salt, Hash: hash(password, salt, c)}, nil
 }
 
 // opens reports whether password is the one of s; the caller has the turn.
-func (s secret) opens(password string) bool {
+func (s Secret) opens(password string) bool {
 	return utf8.RuneCountInString(password) <= 4*MaxPassword && subtle.ConstantTimeCompare(hash(password, s.Salt, s.Cost), s.Hash) == 1
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
+	"errors"
 	"time"
 )
 
@@ -33,6 +34,7 @@ type Session struct {
 	User   uint32
 	Login  string
 	Device uint32 // device number of the command keys made in this session
+	Grant         // of a login by Admit
 	began  time.Time
 	seen   time.Time
 	forms  uint64
@@ -47,7 +49,23 @@ type failure struct {
 // login and address, so that a stranger cannot lock the officer out of her own
 // PC. It returns the token for the cookie.
 func (a *Auth) Login(ctx context.Context, login, password, from string) (token string, s Session, err error) {
-	login = normLogin(login)
+	return a.Admit(ctx, login, from, func(opens Opens) (uint32, Grant, error) {
+		var secrets []Secret
+		acc, ok := a.Account(login)
+		if ok {
+			secrets = append(secrets, acc.Secret)
+		}
+		if !opens(password, secrets) {
+			return 0, Grant{}, ErrWrong
+		}
+		return acc.User, Grant{}, nil
+	})
+}
+
+// Admit is Login for accounts that are kept elsewhere: check says which user comes in.
+// Checks run one at a time. An ErrWrong of check counts towards the lockout.
+func (a *Auth) Admit(ctx context.Context, login, from string, check func(Opens) (uint32, Grant, error)) (token string, s Session, err error) {
+	login = Plain(login)
 	key := login + "\x00" + from
 	// The turn is held from the look at the failures to the counting of this one,
 	// so that guesses sent all at once are counted as one after the other.
@@ -56,17 +74,17 @@ func (a *Auth) Login(ctx context.Context, login, password, from string) (token s
 		return "", Session{}, err
 	}
 	defer done()
-	acc, err := a.admit(login, key)
-	if err != nil {
+	if err := a.locked(key); err != nil {
 		return "", Session{}, err
 	}
-	// An unknown login costs the same time as a known one.
-	right := acc.Secret.opens(password)
+	user, grant, err := check(a.opens)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !right || acc.User == 0 {
+	if errors.Is(err, ErrWrong) {
 		a.failed(key)
-		return "", Session{}, ErrWrong
+	}
+	if err != nil {
+		return "", Session{}, err
 	}
 	delete(a.failures, key)
 	dev, err := a.nextDevice()
@@ -78,26 +96,21 @@ func (a *Auth) Login(ctx context.Context, login, password, from string) (token s
 		return "", Session{}, err
 	}
 	now := a.now()
-	s = Session{User: acc.User, Login: acc.Login, Device: dev, began: now, seen: now}
+	s = Session{User: user, Login: login, Grant: grant, Device: dev, began: now, seen: now}
 	a.sweep(now)
 	kept := s
 	a.sessions[sha256.Sum256(raw)] = &kept
 	return base64.RawURLEncoding.EncodeToString(raw), s, nil
 }
 
-// admit returns the account, or one that no password opens.
-func (a *Auth) admit(login, key string) (account, error) {
+// locked returns a LockedError while a login has to wait.
+func (a *Auth) locked(key string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if f, ok := a.failures[key]; ok {
-		if wait := f.until.Sub(a.now()); wait > 0 {
-			return account{}, &LockedError{Wait: wait}
-		}
+	if wait := a.failures[key].until.Sub(a.now()); wait > 0 {
+		return &LockedError{Wait: wait}
 	}
-	if i := a.file.find(login); i >= 0 {
-		return a.file.Accounts[i], nil
-	}
-	return account{Secret: secret{Cost: a.cost, Salt: make([]byte, 16), Hash: make([]byte, 32)}}, nil
+	return nil
 }
 
 func (a *Auth) failed(key string) {

@@ -1,0 +1,47 @@
+package auth
+
+import (
+	"context"
+	"slices"
+)
+
+// Grant is what the keeper of an account notes on a session that Admit begins.
+type Grant struct {
+	Stamp  uint32 // of the account then; the keeper ends its sessions by changing it
+	Narrow bool   // the login could not be checked in full
+}
+
+// Opens reports whether a password is that of one of the secrets. None cost the time of
+// one, so an unknown login looks like a known one.
+type Opens func(password string, secrets []Secret) bool
+
+func (a *Auth) opens(password string, secrets []Secret) bool {
+	if len(secrets) == 0 {
+		Secret{Cost: a.cost, Salt: make([]byte, 16), Hash: make([]byte, 32)}.opens(password)
+	}
+	return slices.ContainsFunc(secrets, func(s Secret) bool { return s.valid() && s.opens(password) })
+}
+
+// Seal returns what is kept of a password, or ErrWeak.
+func (a *Auth) Seal(ctx context.Context, password string) (Secret, error) {
+	return a.hasher.seal(ctx, password, a.cost)
+}
+
+// Account returns the file's account of a login.
+func (a *Auth) Account(login string) (Account, bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if i := a.file.find(Plain(login)); i >= 0 {
+		return a.file.Accounts[i], true
+	}
+	return Account{}, false
+}
+
+// Forget takes an account out of the file, once it is kept elsewhere. Its sessions go on.
+func (a *Auth) Forget(login string) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	f := a.file
+	f.Accounts = slices.DeleteFunc(slices.Clone(f.Accounts), func(acc Account) bool { return acc.Login == login })
+	return a.save(f)
+}
