@@ -1,0 +1,164 @@
+package staff
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"tramxa/appliance/auth"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+)
+
+// Actor is who changes an account.
+type Actor struct {
+	Login string // or Console
+	From  string // her address
+	Why   string
+}
+
+// Add makes an account. While the hub has no desk it makes operators only, on this node alone.
+func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) error {
+	p.Login = auth.Plain(p.Login)
+	p.Name = cmp.Or(oneLine(p.Name), p.Login)
+	if !plainLogin(p.Login) {
+		return ErrLogin
+	}
+	if err := p.check(); err != nil {
+		return err
+	}
+	if _, err := o.Account(p.Login); err == nil {
+		return ErrTaken
+	}
+	if !o.Shared() && p.Role == Operator && !p.MustFactor {
+		return o.setOwn(ctx, p, password)
+	}
+	secret, err := o.auth.Seal(ctx, password)
+	if err != nil {
+		return err
+	}
+	return o.write(ctx, by, p.Login, func(a *Account) (string, error) {
+		if a.Login != "" {
+			return "", ErrTaken
+		}
+		*a = Account{Profile: p, Secrets: []auth.Secret{secret}, Stamp: 1}
+		return "operator.add", nil
+	})
+}
+
+// Change edits somebody else's profile, but for its login. Disabling her ends her sessions
+// on every node.
+func (o *Office) Change(ctx context.Context, by Actor, login string, edit func(*Profile)) error {
+	if auth.Plain(login) == by.Login {
+		return ErrSelf
+	}
+	return o.change(ctx, by, login, func(a *Account) (string, error) {
+		was := a.Profile
+		edit(&a.Profile)
+		a.Login, a.Name = was.Login, oneLine(a.Name)
+		what := "operator.change"
+		switch {
+		case a.Disabled && !was.Disabled:
+			what = "operator.disable"
+			a.Stamp++
+		case was.Disabled && !a.Disabled:
+			what = "operator.enable"
+		}
+		return what, a.check()
+	})
+}
+
+// SetPassword gives an account a new password and ends its sessions. Its second factor stays.
+func (o *Office) SetPassword(ctx context.Context, by Actor, login, password string) error {
+	return o.renew(ctx, by, login, password, false)
+}
+
+// Reset gives somebody else a new password, takes her second factor away and ends her sessions.
+func (o *Office) Reset(ctx context.Context, by Actor, login, password string) error {
+	if auth.Plain(login) == by.Login {
+		return ErrSelf
+	}
+	return o.renew(ctx, by, login, password, true)
+}
+
+func (o *Office) renew(ctx context.Context, by Actor, login, password string, factorToo bool) error {
+	if a, err := o.Account(login); err == nil && a.Local && !o.Shared() {
+		return o.setOwn(ctx, a.Profile, password)
+	}
+	secret, err := o.auth.Seal(ctx, password)
+	if err != nil {
+		return err
+	}
+	return o.change(ctx, by, login, func(a *Account) (string, error) {
+		a.Secrets = []auth.Secret{secret}
+		a.Stamp++
+		if !factorToo {
+			return "operator.password", nil
+		}
+		a.Factor = ""
+		return "operator.reset", nil
+	})
+}
+
+// decision changes an account and names the act for the trail.
+type decision func(*Account) (what string, err error)
+
+// change is write for an account that is there.
+func (o *Office) change(ctx context.Context, by Actor, login string, decide decision, more ...desk.Edit) error {
+	return o.write(ctx, by, auth.Plain(login), func(a *Account) (string, error) {
+		if a.Login == "" {
+			return "", ErrUnknown
+		}
+		return decide(a)
+	}, more...)
+}
+
+// write commits an account with its line of the trail, if the actor still may and an operator is left.
+func (o *Office) write(ctx context.Context, by Actor, login string, decide decision, more ...desk.Edit) error {
+	if o.hub == nil {
+		return hub.ErrOldNodes
+	}
+	if err := o.moveIn(ctx); err != nil {
+		return err
+	}
+	o.catchUp(ctx)
+	return desk.Change(ctx, o.hub, func(v *fsm.View) ([]desk.Edit, error) {
+		d, err := accounts.Get(v, login)
+		if err != nil {
+			return nil, err
+		}
+		what, err := decide(&d.Value)
+		if err != nil {
+			return nil, err
+		}
+		if err := allowed(v, by, d.Value); err != nil {
+			return nil, err
+		}
+		r, err := o.roster(v)
+		line := Entry{At: o.now(), Who: by.Login, What: what, About: login + " (" + string(d.Value.Role) + ")", Why: by.Why, From: by.From}
+		return append([]desk.Edit{rosters.Put(r), accounts.Put(d), line.Edit()}, more...), err
+	})
+}
+
+func allowed(v *fsm.View, by Actor, changed Account) error {
+	all, err := accounts.List(v, desk.Range{})
+	others := slices.DeleteFunc(all, func(d desk.Doc[Account]) bool { return d.Key == changed.Login || !d.Value.operates() })
+	switch {
+	case err != nil:
+		return err
+	case by.Login != Console && by.Login != changed.Login && !slices.ContainsFunc(others, func(d desk.Doc[Account]) bool { return d.Key == by.Login }):
+		return ErrRight
+	case len(others) == 0 && !changed.operates():
+		return ErrLast
+	}
+	return nil
+}
+
+// catchUp lets this node see what was just decided on another.
+func (o *Office) catchUp(ctx context.Context) {
+	_ = o.briefly(ctx, func(ctx context.Context) error { // without a leader the node goes by what it has
+		o.hub.CatchUp(ctx)
+		return nil
+	})
+}

@@ -1,0 +1,111 @@
+package staff
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base32"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/pquerna/otp/hotp"
+
+	"tramxa/appliance/auth"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+)
+
+// The second factor is RFC 6238 as every authenticator app has it: SHA-1, six digits, 30 s.
+const (
+	keySize     = 20
+	stepSeconds = 30
+)
+
+// ErrCodeUsed means that a code was right, and has opened a login before. It is an auth.ErrWrong.
+var ErrCodeUsed = fmt.Errorf("%w: the code was used before", auth.ErrWrong)
+
+// NewKey returns a key for a second factor.
+func NewKey() string {
+	key := make([]byte, keySize)
+	_, _ = rand.Read(key) // never fails
+	return base32.StdEncoding.EncodeToString(key)
+}
+
+// IsKey reports whether a text has the form that NewKey gives.
+func IsKey(key string) bool {
+	b, err := base32.StdEncoding.DecodeString(key)
+	return err == nil && len(b) == keySize && base32.StdEncoding.EncodeToString(b) == key
+}
+
+// KeyURL is the text of the QR code that gives a key to a phone.
+func KeyURL(login, key string) string {
+	return "otpauth://totp/tramxa:" + url.PathEscape(login) + "?secret=" + key + "&issuer=tramxa"
+}
+
+// stepOf returns the time step that a code belongs to. The phone's clock may be a step off.
+func stepOf(key, code string, now time.Time) (int64, bool) {
+	code = strings.Join(strings.Fields(code), "")
+	at := now.Unix() / stepSeconds
+	for step := at + 1; step >= at-1; step-- {
+		if hotp.Validate(code, uint64(step), key) {
+			return step, true
+		}
+	}
+	return 0, false
+}
+
+// Enrol gives the actor's own account its second factor, when the code shows that her phone
+// has the key. It ends her sessions and returns the token of a new one. Only Reset takes a
+// factor away, and she owes a new one then.
+func (o *Office) Enrol(ctx context.Context, by Actor, password, key, code string) (token string, err error) {
+	step, ok := stepOf(key, code, o.now())
+	if !ok || !IsKey(key) {
+		return "", ErrCode
+	}
+	return o.confirm(ctx, by, password, func(a *Account) (string, error) {
+		if a.Factor != "" {
+			return "", ErrSelf
+		}
+		a.Factor, a.MustFactor = key, true
+		return "operator.factor", nil
+	}, usedCodes.Set(by.Login, step))
+}
+
+// spend takes a code, once in the whole hub. narrow: the other nodes could not be told.
+func (o *Office) spend(ctx context.Context, a Account, code string) (narrow bool, err error) {
+	step, ok := stepOf(a.Factor, code, o.now())
+	if !ok {
+		return false, auth.ErrWrong
+	}
+	decide := func(v *fsm.View) ([]desk.Edit, error) {
+		d, err := usedCodes.Get(v, a.Login)
+		if err == nil && step <= d.Value {
+			err = ErrCodeUsed
+		}
+		d.Value = step
+		return []desk.Edit{usedCodes.Put(d)}, err
+	}
+	if err := o.hub.View(func(v *fsm.View) error { _, err := decide(v); return err }); err != nil {
+		return false, err
+	}
+	if !o.firstHere(a.Factor, step) {
+		return false, ErrCodeUsed
+	}
+	if !o.led() {
+		return true, nil
+	}
+	if err = desk.Change(ctx, o.hub, decide); errors.Is(err, ErrCodeUsed) {
+		return false, err
+	}
+	return err != nil, nil
+}
+
+func (o *Office) firstHere(key string, step int64) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	last := o.steps[key]
+	o.steps[key] = max(last, step)
+	return step > last
+}

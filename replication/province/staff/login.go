@@ -1,0 +1,92 @@
+package staff
+
+import (
+	"context"
+	"errors"
+	"hash/crc32"
+
+	"tramxa/appliance/auth"
+	"tramxa/replication/desk"
+)
+
+// numberOf is the user number of a login's sessions.
+func numberOf(login string) uint32 { return crc32.ChecksumIEEE([]byte(login)) | 1<<31 }
+
+// Login checks password and, where the account has a second factor, the code. It returns the
+// token of a session on this node. auth.ErrWrong does not tell which of them was wrong.
+func (o *Office) Login(ctx context.Context, login, password, code, from string) (string, auth.Session, error) {
+	o.catchUp(ctx)
+	a, err := o.Account(login)
+	if err != nil && !errors.Is(err, ErrUnknown) {
+		return "", auth.Session{}, err
+	}
+	token, s, err := o.auth.Admit(ctx, login, from, func(opens auth.Opens) (_ uint32, g auth.Grant, err error) {
+		if !opens(password, a.Secrets) || a.Disabled {
+			return 0, g, auth.ErrWrong
+		}
+		if g.Stamp = a.Stamp; a.Factor != "" {
+			g.Narrow, err = o.spend(ctx, a, code)
+		}
+		return numberOf(a.Login), g, err
+	})
+	switch {
+	case err == nil:
+		o.Note(ctx, Entry{Who: a.Login, What: "login", From: from})
+	case errors.Is(err, auth.ErrWrong) && a.Login != "": // an unknown login may be a password in the wrong field
+		o.later(Entry{At: o.now(), Who: a.Login, What: "login.failed", From: from}.Edit()) // the answer's time tells nothing
+	}
+	return token, s, err
+}
+
+// Of returns whose a session is. It is auth.ErrEnded when the account was disabled or got
+// another password or factor since, on whichever node.
+func (o *Office) Of(s auth.Session) (Account, error) {
+	a, err := o.Account(s.Login)
+	if errors.Is(err, ErrUnknown) || err == nil && (a.Disabled || a.Stamp != s.Stamp) {
+		return Account{}, auth.ErrEnded
+	}
+	return a, err
+}
+
+// OwnPassword changes the actor's own password. It ends her sessions and returns the token
+// of a new one.
+func (o *Office) OwnPassword(ctx context.Context, by Actor, old, password string) (token string, err error) {
+	secret, err := o.auth.Seal(ctx, password)
+	if err != nil {
+		return "", err
+	}
+	return o.confirm(ctx, by, old, func(a *Account) (string, error) {
+		a.Secrets = []auth.Secret{secret}
+		return "operator.password", nil
+	})
+}
+
+// confirm changes the actor's own account if she knows its password. Guesses count towards
+// the lockout, as at the login.
+func (o *Office) confirm(ctx context.Context, by Actor, password string, decide decision, more ...desk.Edit) (string, error) {
+	was, err := o.Account(by.Login)
+	if err != nil {
+		return "", err
+	}
+	token, _, err := o.auth.Admit(ctx, by.Login, by.From, func(opens auth.Opens) (uint32, auth.Grant, error) {
+		if !opens(password, was.Secrets) {
+			return 0, auth.Grant{}, auth.ErrWrong
+		}
+		return numberOf(by.Login), auth.Grant{Stamp: was.Stamp + 1}, nil
+	})
+	if err != nil {
+		return "", err
+	}
+	err = o.change(ctx, by, by.Login, func(a *Account) (string, error) {
+		if a.Stamp != was.Stamp || a.Disabled {
+			return "", ErrRight
+		}
+		a.Stamp++
+		return decide(a)
+	}, more...)
+	if err != nil {
+		o.auth.Logout(token)
+		return "", err
+	}
+	return token, nil
+}

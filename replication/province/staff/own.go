@@ -1,0 +1,106 @@
+package staff
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"tramxa/appliance/auth"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+)
+
+// roster returns the roster, or the one to write first.
+func (o *Office) roster(v *fsm.View) (desk.Doc[roster], error) {
+	r, err := rosters.Get(v, rosterKey)
+	if !r.Found() {
+		for _, p := range o.hub.Peers() {
+			r.Value.Nodes = append(r.Value.Nodes, p.ID)
+		}
+	}
+	return r, err
+}
+
+// read returns an account as it is when this node's own one of that login has moved in.
+func (o *Office) read(v *fsm.View, login string, own auth.Account) (desk.Doc[Account], error) {
+	d, err := accounts.Get(v, login)
+	if err != nil || own.Login == "" {
+		return d, err
+	}
+	r, err := o.roster(v)
+	if slices.Contains(r.Value.Nodes, o.node) {
+		d.Value = o.merge(d.Value, own)
+	}
+	return d, err
+}
+
+// merge adds a node's own account to that of the desk. An old password does not open an
+// account that was made, reset or disabled in the desk.
+func (o *Office) merge(a Account, own auth.Account) Account {
+	if own.Login == "" || a.Stamp != 0 {
+		return a
+	}
+	if a.Login == "" {
+		name, _ := o.names.LoadOrStore(own.Login, own.Login)
+		a = Account{Profile: Profile{Login: own.Login, Name: name.(string), Role: Operator}, Local: true}
+	}
+	if !slices.ContainsFunc(a.Secrets, func(s auth.Secret) bool { return bytes.Equal(s.Hash, own.Secret.Hash) }) {
+		a.Secrets = append(a.Secrets, own.Secret)
+	}
+	return a
+}
+
+// moveIn brings the node's own accounts into the desk. It may be cut off anywhere.
+func (o *Office) moveIn(ctx context.Context) error {
+	o.moving.Lock()
+	defer o.moving.Unlock()
+	for login := range o.auth.Logins() {
+		own, _ := o.auth.Account(login)
+		if err := desk.Change(ctx, o.hub, func(v *fsm.View) ([]desk.Edit, error) { return o.move(v, own) }); err != nil {
+			return err
+		}
+		if err := o.auth.Forget(login); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *Office) move(v *fsm.View, own auth.Account) ([]desk.Edit, error) {
+	r, err := o.roster(v)
+	if err != nil || !slices.Contains(r.Value.Nodes, o.node) {
+		o.auth.EndSessions(numberOf(own.Login))
+		return nil, err
+	}
+	d, err := o.read(v, own.Login, own)
+	line := Entry{At: o.now(), Who: Console, What: "operator.move", About: own.Login, From: o.node}
+	return []desk.Edit{rosters.Put(r), accounts.Put(d), line.Edit()}, err
+}
+
+// setOwn gives an account of this node alone a password, and makes it if need be.
+func (o *Office) setOwn(ctx context.Context, p Profile, password string) error {
+	o.moving.Lock()
+	defer o.moving.Unlock()
+	number := uint32(1)
+	for _, n := range o.auth.Logins() {
+		number = max(number, n+1)
+	}
+	o.names.Store(p.Login, p.Name)
+	return o.auth.Set(ctx, number, p.Login, password)
+}
+
+// Found makes the first operator. It needs no other node, so she can see why they are missing.
+func (o *Office) Found(ctx context.Context, login, name, password string) error {
+	p := Profile{Login: auth.Plain(login), Name: oneLine(name), Role: Operator}
+	if !plainLogin(p.Login) {
+		return ErrLogin
+	}
+	if err := p.check(); err != nil {
+		return err
+	}
+	if err := o.setOwn(ctx, p, password); err != nil {
+		return err
+	}
+	_ = o.briefly(ctx, o.moveIn) // else Tend does
+	return nil
+}
