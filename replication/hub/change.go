@@ -2,6 +2,7 @@ package hub
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,6 +22,9 @@ type MemberStatus struct {
 	Leader  bool   `json:"leader,omitempty"`
 	Applied uint64 `json:"applied"`
 	Problem string `json:"problem,omitempty"` // why it does not answer, or takes no part
+	Silent  bool   `json:"silent,omitempty"`  // it does not answer
+
+	About json.RawMessage `json:"-"` // see Describe; nil of an older program
 }
 
 // Members returns the nodes of the hub and how each is, asked just now.
@@ -28,17 +32,21 @@ func (h *Hub) Members(ctx context.Context) []MemberStatus {
 	answers, silent := h.survey(ctx, h.others())
 	answers[h.o.Node.ID] = h.asNeighbour(h.o.Node.ID)
 	leader, _ := h.Leader()
+	servers := h.configuration()
+	if len(servers) == 0 { // this node waits for the others
+		servers = h.o.servers().Servers
+	}
 	list := []MemberStatus{}
-	for _, s := range h.configuration() {
+	for _, s := range servers {
 		id := string(s.ID)
 		p, ok := h.members.peer(id)
 		if !ok {
 			p = Peer{ID: id, Raft: string(s.Address)}
 		}
 		n := answers[id]
-		m := MemberStatus{Peer: p, Voter: s.Suffrage == raft.Voter, Leader: id == leader.ID, Applied: n.Applied, Problem: n.Waits}
+		m := MemberStatus{Peer: p, Voter: s.Suffrage == raft.Voter, Leader: id == leader.ID, Applied: n.Applied, Problem: n.Waits, About: n.About}
 		if err := silent[id]; err != nil {
-			m.Problem = err.Error()
+			m.Problem, m.Silent = err.Error(), !errors.Is(err, errOldNode)
 		}
 		list = append(list, m)
 	}
@@ -62,12 +70,18 @@ func (h *Hub) AddMember(ctx context.Context, p Peer) error {
 // state while the old one still counts, so no moment is weaker than it has to be.
 func (h *Hub) ReplaceMember(ctx context.Context, old string, p Peer) error {
 	if old == p.ID {
-		return fmt.Errorf("%w: the new node needs another name than %s: it has forgotten what that one promised", ErrRefused, old)
+		return because(WhyNameUsed, "the new node needs another name than %s: it has forgotten what that one promised", old)
+	}
+	if s, err := h.server(old); err == nil && string(s.Address) == p.Raft {
+		return h.replaceInPlace(ctx, old, p)
 	}
 	if err := h.mayAdd(ctx, p); err != nil {
 		return err
 	}
 	if _, err := h.server(old); err == nil {
+		if s, err := h.server(p.ID); err == nil && s.Suffrage == raft.Voter {
+			return because(WhyTaken, "node %s at %s is a member already", s.ID, s.Address)
+		}
 		if err := h.mayRemove(ctx, old); err != nil {
 			return err
 		}
@@ -83,6 +97,18 @@ func (h *Hub) ReplaceMember(ctx context.Context, old string, p Peer) error {
 		}
 	}
 	return h.promote(ctx, p)
+}
+
+// replaceInPlace is for the same machine with a new disk. Two members cannot have one
+// address, so the old one goes first; it is dead, since the new one answers there.
+func (h *Hub) replaceInPlace(ctx context.Context, old string, p Peer) error {
+	if err := h.isNew(ctx, p); err != nil {
+		return err
+	}
+	if err := h.RemoveMember(ctx, old); err != nil {
+		return err
+	}
+	return h.AddMember(ctx, p)
 }
 
 // RemoveMember takes a node out of the hub for good. ErrNotLeader, ErrRefused,
@@ -101,7 +127,7 @@ func (h *Hub) server(id string) (raft.Server, error) {
 			return s, nil
 		}
 	}
-	return raft.Server{}, fmt.Errorf("%w: node %s is no member of this hub", ErrRefused, id)
+	return raft.Server{}, because(WhyNoMember, "node %s is no member of this hub", id)
 }
 
 func (h *Hub) mayAdd(ctx context.Context, p Peer) error {
@@ -116,23 +142,28 @@ func (h *Hub) mayAdd(ctx context.Context, p Peer) error {
 		case string(s.ID) == p.ID && string(s.Address) == p.Raft:
 			return nil // an earlier call was cut off
 		case string(s.ID) == p.ID || string(s.Address) == p.Raft:
-			return fmt.Errorf("%w: node %s at %s is a member already", ErrRefused, s.ID, s.Address)
+			return because(WhyTaken, "node %s at %s is a member already", s.ID, s.Address)
 		}
 	}
+	return h.isNew(ctx, p)
+}
+
+// isNew wants a node that runs, with an empty disk and a name that was never used.
+func (h *Hub) isNew(ctx context.Context, p Peer) error {
 	if h.notes.knows(p.ID) {
-		return fmt.Errorf("%w: there was a node %s in this hub, and no name is used twice; make the new node under another", ErrRefused, p.ID)
+		return because(WhyNameUsed, "there was a node %s in this hub, and no name is used twice; make the new node under another", p.ID)
 	}
 	for id, err := range second(h.survey(ctx, h.others())) {
 		if errors.Is(err, errOldNode) {
-			return fmt.Errorf("%w: node %s %w; update it first", ErrRefused, id, err)
+			return because(WhyOldProgram, "node %s %w; update it first", id, err)
 		}
 	}
 	n, err := h.askAbout(ctx, p)
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w: the new node %s does not answer at %s: start it first ('tramxa hub run'): %w", ErrRefused, p.ID, p.Raft, err)
+		return because(WhySilent, "the new node %s does not answer at %s: start it first ('tramxa hub run'): %w", p.ID, p.Raft, err)
 	case n.Begun:
-		return fmt.Errorf("%w: node %s has a state already; a new member starts with an empty disk", ErrRefused, p.ID)
+		return because(WhyNotEmpty, "node %s has a state already; a new member starts with an empty disk", p.ID)
 	}
 	return nil
 }
@@ -149,7 +180,7 @@ func (h *Hub) mayRemove(ctx context.Context, id string) error {
 	}
 	if id == h.o.Node.ID {
 		if err := h.await(ctx, h.raft.LeadershipTransfer()); err != nil {
-			return fmt.Errorf("%w: this node leads, and no other takes over: %w", ErrRefused, err)
+			return because(WhyLast, "this node leads, and no other takes over: %w", err)
 		}
 		return fmt.Errorf("%w: this node led and has handed that on: run it again on the one that leads now", ErrNotLeader)
 	}

@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
@@ -20,6 +22,8 @@ type members struct {
 	mu   sync.RWMutex
 	list []Peer
 	kept []Peer // as written down, by name
+
+	about atomic.Pointer[json.RawMessage] // see Describe
 }
 
 // changed notes members as written down and says whether they were others before.
@@ -64,6 +68,10 @@ func (m *members) at(address string) (Peer, bool) {
 
 // Peers returns the nodes of the hub as this node knows them.
 func (h *Hub) Peers() []Peer { return h.members.all() }
+
+// Describe sets what this node tells the others of its machine: valid JSON of some kB at
+// most. They find it in MemberStatus.About.
+func (h *Hub) Describe(about json.RawMessage) { h.members.about.Store(&about) }
 
 // others are all but this node.
 func (h *Hub) others() []Peer {

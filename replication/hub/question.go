@@ -21,11 +21,12 @@ import (
 //	version u8 (1) · question u8
 //
 // The answer is be32 length · JSON, at most maxAnswer. To askState the bytes of a
-// snapshot follow.
+// snapshot follow. After askChange the asking node sends a Change, framed like an answer.
 const (
 	questionVersion = 1
 	askNeighbour    = 1
 	askState        = 2
+	askChange       = 3
 	maxAnswer       = 64 << 10
 	maxMembers      = 64
 )
@@ -45,6 +46,8 @@ type neighbour struct {
 	Lineage Lineage  `json:"lineage"`
 	Members []Peer   `json:"members"` // with the addresses for stations
 	Voters  []string `json:"voters"`  // ids, by raft
+
+	About json.RawMessage `json:"about,omitempty"` // see Describe
 }
 
 // serveQuestion answers one question and hangs up.
@@ -75,6 +78,11 @@ func (h *Hub) answerQuestion(c net.Conn) error {
 			return fmt.Errorf("node %s is no member and asks for the state", id)
 		}
 		return h.lendState(c)
+	case [2]byte{questionVersion, askChange}:
+		if _, ok := h.members.peer(id); !ok {
+			return writeAnswer(c, answerOf(because(WhyNoMember, "node %s is no member of this hub", id)))
+		}
+		return h.answerChange(c)
 	}
 	return fmt.Errorf("question %d of version %d", q[1], q[0])
 }
@@ -83,6 +91,9 @@ func (h *Hub) answerQuestion(c net.Conn) error {
 func (h *Hub) asNeighbour(id string) neighbour {
 	n := neighbour{ID: h.o.Node.ID, Heard: h.notes.knows(id), Begun: h.begun(), Waits: h.Waits(), Applied: h.fsm.Applied().Index, Level: h.o.Level,
 		Lineage: h.stream.kin(), Members: h.members.all(), Voters: []string{}}
+	if about := h.members.about.Load(); about != nil {
+		n.About = *about
+	}
 	if p, ok := h.Leader(); ok {
 		n.Leader = p.ID
 	}
@@ -161,6 +172,7 @@ func (h *Hub) askAbout(ctx context.Context, p Peer) (neighbour, error) {
 		return neighbour{}, err
 	}
 	defer c.Close()
+	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 	return decodeNeighbour(c)
 }
 

@@ -1,0 +1,153 @@
+package servers
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"tramxa/replication/hub"
+)
+
+const (
+	every      = 5 * time.Second // the others are asked
+	patience   = 4 * time.Second // who has not answered then is down
+	stuckAfter = 5 * time.Minute
+)
+
+// Watch looks at the servers from one node. It is safe for concurrent use.
+type Watch struct {
+	hub     *hub.Hub
+	id      string
+	machine func() Machine
+	started time.Time
+	orders  chan order
+
+	mu    sync.Mutex
+	all   All
+	asked time.Time
+	job   Job
+}
+
+// word is what nodes tell each other.
+type word struct {
+	Started time.Time `json:"started"`
+	Machine Machine   `json:"machine"`
+	Down    All       `json:"down,omitempty"`
+}
+
+// New returns the watch of a node; machine says how that node's machine is now.
+func New(h *hub.Hub, machine func() Machine) *Watch {
+	return &Watch{hub: h, id: h.Status().Node, machine: machine, started: time.Now(), orders: make(chan order, 1)}
+}
+
+// Run keeps Last fresh and carries out changes, until ctx ends.
+func (w *Watch) Run(ctx context.Context) {
+	var changes sync.WaitGroup
+	defer changes.Wait()
+	for {
+		w.Look(ctx)
+		select {
+		case <-ctx.Done():
+			return
+		case o := <-w.orders:
+			changes.Go(func() { w.carryOut(ctx, o) })
+		case <-time.After(every):
+		}
+	}
+}
+
+// Last returns what the newest look found, at once. The caller does not change it.
+func (w *Watch) Last() All {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.all
+}
+
+// Look asks every server now. It takes some seconds when one of them hangs.
+func (w *Watch) Look(ctx context.Context) All {
+	w.describe()
+	now := time.Now()
+	short, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	members := w.hub.Members(short)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if ctx.Err() == nil && !now.Before(w.asked) { // who gave up has not seen anybody down
+		w.all, w.asked = judge(w.id, members, w.all, now), now
+	}
+	return w.all
+}
+
+func (w *Watch) describe() {
+	down := slices.DeleteFunc(slices.Clone(w.Last()), func(s Server) bool { return s.State != Down })
+	if b, err := json.Marshal(word{w.started, w.machine(), down}); err == nil {
+		w.hub.Describe(b)
+	}
+}
+
+// judge makes the picture from the answers of now and the picture before.
+func judge(here string, members []hub.MemberStatus, before All, now time.Time) All {
+	var foremost uint64
+	var told All
+	all := make(All, len(members))
+	for i, m := range members {
+		all[i] = Server{Peer: m.Peer, State: stateOf(m), Here: m.ID == here, Leader: m.Leader && !m.Silent, Voter: m.Voter,
+			Applied: m.Applied, Problem: m.Problem, asked: now, moved: now}
+		var said word
+		if json.Unmarshal(m.About, &said) == nil {
+			all[i].Since, all[i].Machine = said.Started, &said.Machine
+			told = append(told, said.Down...)
+		}
+		foremost = max(foremost, m.Applied)
+	}
+	for i := range all {
+		s := &all[i]
+		var was Server
+		if j := slices.IndexFunc(before, func(b Server) bool { return b.ID == s.ID }); j >= 0 {
+			was = before[j]
+		}
+		if s.State == Down {
+			s.recall(was, told)
+		}
+		s.Behind = foremost - min(foremost, s.Applied)
+		if s.State == Up && was.State != Down && was.Behind > 0 && s.Behind > 0 && s.Applied == was.Applied {
+			if s.moved = was.moved; now.Sub(s.moved) > stuckAfter {
+				s.State = Stuck
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b Server) int { return strings.Compare(a.ID, b.ID) })
+	return all
+}
+
+func stateOf(m hub.MemberStatus) State {
+	switch {
+	case m.Silent:
+		return Down
+	case m.Problem != "":
+		return Apart
+	case !m.Voter:
+		return Joining
+	}
+	return Up
+}
+
+// recall finds since when a server is down: by what this node saw, else by what others tell.
+func (s *Server) recall(was Server, told All) {
+	switch s.Applied = was.Applied; was.State {
+	case "":
+		s.Since, s.AtLeast = s.asked, true
+	case Down:
+		s.Since, s.AtLeast = was.Since, was.AtLeast
+	default:
+		s.Since = was.asked
+	}
+	for _, t := range told {
+		if t.ID == s.ID && s.AtLeast && t.Since.Before(s.Since) {
+			s.Since, s.AtLeast, s.Applied = t.Since, t.AtLeast, t.Applied
+		}
+	}
+}
