@@ -1,0 +1,144 @@
+package indicator
+
+import (
+	"math"
+
+	"tramxa/appliance/population"
+)
+
+// Figure is the value of an indicator for a place and a period.
+type Figure struct {
+	Known bool    `json:"known"` // false: nobody is in the book, or the denominator is 0
+	Value float64 `json:"value"`
+	Count int     `json:"count"`           // the numerator
+	Of    float64 `json:"of,omitempty"`    // the denominator; 0 for a plain count
+	Low   float64 `json:"low,omitempty"`   // chance alone gives values from Low to High in 95 of 100 periods;
+	High  float64 `json:"high,omitempty"`  // both are 0 for what is not left to chance
+	Small bool    `json:"small,omitempty"` // it rests on too few cases to be compared
+}
+
+// Wide reports whether the interval is worth showing beside the value.
+func (f Figure) Wide() bool {
+	return f.High > f.Low && (f.Small || f.High-f.Low > math.Abs(f.Value)/20)
+}
+
+const (
+	z = 1.96
+	// A share of fewer than fewCases, or a rate of fewer than fewEvents, is small.
+	fewCases  = 200
+	fewEvents = 20
+)
+
+func count(n int) Figure { return Figure{Known: true, Value: float64(n), Count: n} }
+
+// quotient is a figure of a full count, which has no interval.
+func quotient(n int, of, scale float64) Figure {
+	if of <= 0 {
+		return Figure{Count: n}
+	}
+	return Figure{Known: true, Value: float64(n) / of * scale, Count: n, Of: of, Small: of < fewCases}
+}
+
+// rate has the interval of a Poisson count, by Byar's approximation.
+func rate(n int, of, scale float64) Figure {
+	f := quotient(n, of, scale)
+	if !f.Known {
+		return f
+	}
+	byar := func(x, z float64) float64 { return x * math.Pow(1-1/(9*x)+z/(3*math.Sqrt(x)), 3) / of * scale }
+	if n > 0 {
+		f.Low = byar(float64(n), -z)
+	}
+	f.High, f.Small = byar(float64(n+1), z), f.Small || n < fewEvents
+	return f
+}
+
+// balance is the difference of two rates for each thousand.
+func balance(more, fewer int, years float64) Figure {
+	f := quotient(more-fewer, years, 1000)
+	if f.Known {
+		half := z * math.Sqrt(float64(more+fewer)) / years * 1000
+		f.Low, f.High, f.Small = f.Value-half, f.Value+half, more+fewer < fewEvents
+	}
+	return f
+}
+
+// wilson is Wilson's interval of a proportion.
+func wilson(n, of int) (low, high float64) {
+	x, all := float64(n), float64(of)
+	half := z * math.Sqrt(x*(all-x)/all+z*z/4)
+	return max(0, (x+z*z/2-half)/(all+z*z)), min(1, (x+z*z/2+half)/(all+z*z))
+}
+
+// share is in per cent. Checks may outnumber the births of their months; then it is a rate.
+func share(n, of int) Figure {
+	if n > of {
+		return rate(n, float64(of), 100)
+	}
+	f := quotient(n, float64(of), 100)
+	if f.Known {
+		low, high := wilson(n, of)
+		f.Low, f.High = low*100, high*100
+	}
+	return f
+}
+
+// odds are so many of one kind for each hundred of the other.
+func odds(n, others int) Figure {
+	f := quotient(n, float64(others), 100)
+	if f.Known {
+		low, high := wilson(n, n+others)
+		f.Low, f.High = low/(1-low)*100, high/(1-high)*100
+	}
+	return f
+}
+
+// The groups of mothers from 15 to 49.
+const firstMothers, lastMothers = 3, 9
+
+// BirthsByGroup spreads all births over the groups of 15 to 49 as those are spread whose
+// mothers are known to be that old. It is all 0 when there is no such birth.
+func (s *Sum) BirthsByGroup() (births [Groups]float64) {
+	known := total(s.Mothers[firstMothers : lastMothers+1])
+	for g := firstMothers; g <= lastMothers && known > 0; g++ {
+		births[g] = float64(s.Mothers[g]) * float64(s.Events[Births]) / float64(known)
+	}
+	return births
+}
+
+// fertility is the total fertility rate. Its interval is as wide as that of the births.
+func fertility(s *Sum) Figure {
+	f := rate(int(s.Events[Births]), s.YearsOf(population.Female, 15, 49), 35)
+	children := 0.0
+	for g, births := range s.BirthsByGroup() {
+		if years := s.YearsOf(population.Female, g*5, g*5+4); years > 0 {
+			children += 5 * births / years
+		}
+	}
+	if f.Count == 0 {
+		return f
+	}
+	if children == 0 {
+		return Figure{Count: f.Count}
+	}
+	f.Low, f.High, f.Value = f.Low/f.Value*children, f.High/f.Value*children, children
+	return f
+}
+
+// Rank returns the place of a figure among others, the highest first, and how many have a
+// value, itself included. Equal values share a place.
+func Rank(f Figure, others []Figure) (place, of int) {
+	if !f.Known {
+		return 0, 0
+	}
+	place, of = 1, 1
+	for _, o := range others {
+		if o.Known {
+			of++
+			if o.Value > f.Value {
+				place++
+			}
+		}
+	}
+	return place, of
+}

@@ -1,0 +1,74 @@
+package indicator
+
+import "tramxa/appliance/population"
+
+// Place is a province, a commune or a hamlet with its sums up to a day.
+type Place struct {
+	Code, Name string
+	Today      population.Date
+	Series
+}
+
+// Region is a place and its parts: a province and its communes, or a commune and its hamlets.
+type Region struct {
+	Place
+	Parts []Place
+}
+
+// Find returns the part with a code, or the whole for "".
+func (r *Region) Find(code string) (Place, bool) {
+	for _, p := range r.Parts {
+		if p.Code == code && code != "" {
+			return p, true
+		}
+	}
+	return r.Place, code == ""
+}
+
+// LastFull returns the newest month that is over, or the running one for a book begun in it.
+func (p Place) LastFull() population.Period { return max(population.PeriodOf(p.Today).Prev(), p.First) }
+
+// Sum is what a place counts for some months.
+type Sum struct {
+	Flows
+	End   Stock
+	Years [3][UnknownAge + 1]float64 // person-years by population.Sex and age
+}
+
+// Sum adds up the months from one to another. It ends today at the latest.
+func (p Place) Sum(from, to population.Period) *Sum {
+	s := new(Sum)
+	if to = min(to, population.PeriodOf(p.Today)); from > to || len(p.Months) == 0 {
+		return s
+	}
+	for per := max(from, p.First); per <= to; per++ {
+		m, before, half := p.At(per), p.At(per.Prev()), p.partOfYear(per)/2
+		s.Flows.Add(&m.Flows)
+		for sex := range s.Years {
+			for age := range s.Years[sex] {
+				s.Years[sex][age] += float64(m.Persons[sex][age]+before.Persons[sex][age]) * half
+			}
+		}
+	}
+	s.End = p.At(to).Stock
+	return s
+}
+
+func (p Place) partOfYear(per population.Period) float64 {
+	january := population.MonthPeriod(per.Year(), 1)
+	days := min(per.Last().Days(), p.Today.Days()) - per.First().Days() + 1
+	return float64(days) / float64((january+12).First().Days()-january.First().Days())
+}
+
+// YearsOf returns the person-years of one sex from one age to another.
+func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
+	for _, y := range s.Years[sex][from : to+1] {
+		years += y
+	}
+	return years
+}
+
+// PersonYears returns those of everybody from one age to another.
+func (s *Sum) PersonYears(from, to int) float64 {
+	return s.YearsOf(population.Male, from, to) + s.YearsOf(population.Female, from, to) + s.YearsOf(population.SexUnknown, from, to)
+}

@@ -1,0 +1,142 @@
+package report
+
+import (
+	"cmp"
+
+	"tramxa/appliance/indicator"
+	"tramxa/appliance/population"
+)
+
+// flow counts a step into the book or out of it.
+func (c *counter) flow(p *population.Person, s step) {
+	m := c.month(cmp.Or(s.to, s.from), s.per)
+	byAge := func(e indicator.Event, groups *indicator.ByGroup) {
+		m.Events[e]++
+		if age := ageOn(p.Born, s.per.Last()); age != indicator.UnknownAge {
+			groups[sexIndex(p.Sex)][indicator.GroupOf(age)]++
+		}
+	}
+	switch s.cause {
+	case population.CauseRegistered:
+		m.Events[indicator.Registered]++
+	case population.CauseBirth:
+		c.birth(m, p, s.seq)
+	case population.CauseDeath:
+		byAge(indicator.Deaths, &m.Died)
+	case population.CauseArrival:
+		byAge(indicator.Arrivals, &m.Came)
+	case population.CauseDeparture:
+		byAge(indicator.Departures, &m.Left)
+	}
+}
+
+func (c *counter) birth(m *indicator.Month, child *population.Person, seq uint64) {
+	m.Events[indicator.Births]++
+	switch child.Sex {
+	case population.Male:
+		m.Events[indicator.Boys]++
+	case population.Female:
+		m.Events[indicator.Girls]++
+	}
+	e, _ := c.v.Entry(seq)
+	b, _ := e.(population.Birth)
+	if b.Order >= 3 {
+		m.Events[indicator.ThirdBirths]++
+	}
+	mother := c.v.Person(b.Child.Mother)
+	if mother == nil {
+		return
+	}
+	if surelyUnder(20, mother.Born, b.Child.Born) {
+		m.Events[indicator.YoungMothers]++
+	}
+	if age := ageOn(mother.Born, b.Child.Born.First()); age != indicator.UnknownAge {
+		m.Mothers[indicator.GroupOf(age)]++
+	}
+}
+
+// seriesFormulas are the events that are counted as the forms' rows count them.
+var seriesFormulas = map[indicator.Event]string{
+	indicator.Married:           "persons(marriage)",
+	indicator.Divorced:          "persons(divorce)",
+	indicator.PrenatalComplete:  "persons(health_checked, what 1, tested 1-4, once)",
+	indicator.NewbornComplete:   "persons(health_checked, what 2, tested 5-9)",
+	indicator.PrenatalChecked:   "persons(health_checked, what 1, once)",
+	indicator.NewbornChecked:    "persons(health_checked, what 2, once)",
+	indicator.PremaritalChecked: "persons(health_checked, what 3, once)",
+	indicator.ElderlyChecked:    "persons(health_checked, what 4, once)",
+}
+
+// entries counts marriages and checks, and notes whose marriage changed when.
+func (c *counter) entries() error {
+	t := &tally{once: make(map[term]map[population.ID]bool)}
+	for event, text := range seriesFormulas {
+		f, _ := parseFormula(text)
+		f.what = term(event)
+		t.formulas = append(t.formulas, f)
+	}
+	for per := c.first; per <= c.last; per++ {
+		if per.Month() == 1 {
+			clear(t.once)
+		}
+		err := c.v.EntriesOfPeriod(per, func(l population.Located) bool {
+			c.noteChange(l)
+			c.entry(t, l, per)
+			return c.v.Err() == nil
+		}, population.KindMarriage, population.KindDivorce, population.KindHealthChecked, population.KindInformationChanged, population.KindArrival, population.KindScopeCorrection)
+		if err != nil {
+			return err
+		}
+	}
+	return c.v.EntriesAfter(c.last, c.noteChange)
+}
+
+func (c *counter) noteChange(l population.Located) bool {
+	for _, r := range l.Entry.Refs() {
+		if r.Type == population.TypePerson {
+			c.changes[r.ID] = append(c.changes[r.ID], population.PeriodIn(l.Entry))
+		}
+	}
+	return true
+}
+
+func (c *counter) entry(t *tally, l population.Located, per population.Period) {
+	codes := population.Codes(l.Entry)
+	for _, f := range t.formulas {
+		if f.kind != l.Entry.Kind() || !saysCodes(codes, f.conds) {
+			continue
+		}
+		for _, id := range population.About(l.Entry) {
+			p := c.v.Person(id)
+			if p == nil || !t.meets(c.v, f, l, p, newSpan(per, per)) {
+				continue
+			}
+			m := c.month(locate(steps(nil, p, c.homes), place{per, l.Seq}), per)
+			m.Events[f.what]++
+			if e, ok := l.Entry.(population.Marriage); ok && underMarriageAge(p, e.Date) {
+				m.Events[indicator.MarriedUnderAge]++
+			}
+		}
+	}
+}
+
+// firstCheckTarget is the figure of the target for indicator.Checks[0]; the others follow.
+const firstCheckTarget = 108
+
+// targets notes each year's targets for checks, and what counts toward them.
+func (c *counter) targets() error {
+	for year := YearOf(c.first); year.From <= c.last; year = year.Step(1) {
+		for _, f := range c.v.Month(year.To).Figures {
+			check := int(f.What) - firstCheckTarget
+			if !f.Target || f.Value == 0 || check < 0 || check >= len(indicator.Checks) || c.d.Hamlets != (f.Hamlet != "") {
+				continue
+			}
+			months := c.part(cmp.Or(f.Hamlet, c.d.Main)).Clip(year.From, year.To).Months
+			months[0].Targets[check] = int32(min(f.Value, 1<<22))
+			for i := range months {
+				months[i].WithTarget[check] = months[i].Events[indicator.Checks[check]]
+			}
+		}
+	}
+	return c.v.Err()
+}
