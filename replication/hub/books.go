@@ -1,13 +1,89 @@
 package hub
 
-import "tramxa/replication/fsm"
+import (
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+)
 
-// Books returns the stations whose registers count for the province, by number. One that
-// has sent nothing yet is among them.
-func Books(v *fsm.View) (list []fsm.StationRow, err error) {
-	err = v.Stations(func(s fsm.StationRow) error {
-		list = append(list, s)
+// Succession says that a new station takes the place of an old one. The new book begins
+// with an import, so the months before are counted from the old book.
+type Succession struct {
+	Old journal.Station `json:"old"`
+	New journal.Station `json:"new"`
+	// From is the first month of the new station. While it is 0 the new station fills its
+	// book and does not count.
+	From population.Period `json:"from,omitzero"`
+}
+
+// Successions is one document, so that a change is checked against all others.
+const Successions desk.Shelf[[]Succession] = "successions"
+
+// SuccessionsKey is the key of that document.
+const SuccessionsKey = "all"
+
+// Book is a station with the months in which its register counts; 0 is an open end.
+type Book struct {
+	fsm.StationRow
+	From, To population.Period
+}
+
+// Counts reports whether the book counts in a month.
+func (b Book) Counts(month population.Period) bool {
+	return b.From <= month && (b.To == 0 || month <= b.To)
+}
+
+// Clip returns the part of a range of months in which the book counts.
+func (b Book) Clip(from, to population.Period) (first, last population.Period, ok bool) {
+	first, last = max(from, b.From), to
+	if b.To != 0 {
+		last = min(to, b.To)
+	}
+	return first, last, first <= last
+}
+
+// AllBooks returns the stations that count or once did, by number.
+func AllBooks(v *fsm.View) (list []Book, err error) {
+	doc, err := Successions.Get(v, SuccessionsKey)
+	if err != nil {
+		return nil, err
+	}
+	err = v.Stations(func(row fsm.StationRow) error {
+		b := Book{StationRow: row}
+		for _, s := range doc.Value {
+			switch {
+			case s.New == row.Station && s.From == 0:
+				return nil
+			case s.New == row.Station:
+				b.From = s.From
+			case s.Old == row.Station && s.From != 0:
+				b.To = s.From.Prev()
+			}
+		}
+		list = append(list, b)
 		return nil
 	})
+	return list, err
+}
+
+// Books returns the stations whose registers count for the province now, by number. One
+// that has sent nothing yet is among them.
+func Books(v *fsm.View) ([]fsm.StationRow, error) {
+	return books(v, func(b Book) bool { return b.To == 0 })
+}
+
+// BooksIn returns those that count in a month.
+func BooksIn(v *fsm.View, month population.Period) ([]fsm.StationRow, error) {
+	return books(v, func(b Book) bool { return b.Counts(month) })
+}
+
+func books(v *fsm.View, counts func(Book) bool) (list []fsm.StationRow, err error) {
+	all, err := AllBooks(v)
+	for _, b := range all {
+		if counts(b) {
+			list = append(list, b.StationRow)
+		}
+	}
 	return list, err
 }

@@ -101,7 +101,7 @@ func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
 		case !ok || !known || !ep.Key.Equal(hello.PeerKey):
 			w.Status = link.StatusUnregistered
 		case hello.Epoch != st.Epoch || st.Fenced:
-			w.Status = link.StatusFenced
+			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapClosed}
 		case st.Install != none && hello.Install != none && hello.Install != st.Install:
 			w.Status = link.StatusFenced
 			h.refused(hello)

@@ -51,6 +51,8 @@ type Dialer struct {
 	// welcome of a hub that has mailboxes, and whenever one comes while a link is open.
 	// It must not block. Nil: nobody asks.
 	Mail func(newest uint64)
+	// Welcomed hears each welcome that lets the station send. It must not block. Nil: nobody.
+	Welcomed func(Welcome)
 
 	opening, answers habit
 }
@@ -122,6 +124,9 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	if herr == nil && err == nil && (w.Status == StatusWelcome || reading) {
 		if newest, ok := w.Mail(); ok && d.Mail != nil {
 			d.Mail(newest)
+		}
+		if d.Welcomed != nil && !reading {
+			d.Welcomed(w)
 		}
 		return newConn(conn, w, d), nil
 	}

@@ -23,6 +23,8 @@ type HubOptions struct {
 	Releases Releases
 	// Post gives stations their mailboxes. Nil: there are none.
 	Post Post
+	// Gate answers a PC that shows no key (package gate). Nil: none is let in.
+	Gate func(context.Context, *tls.Conn) error
 	Log  *slog.Logger // nil: discarded
 	// PartialBytes bounds what all stations' half batches may take in memory.
 	// 0: 64 MiB.
@@ -85,7 +87,9 @@ func (h *Hub) Serve(ctx context.Context, ln net.Listener) error {
 	}
 	stop := context.AfterFunc(ctx, func() { srv.Close() })
 	defer stop()
-	err := srv.Serve(tls.NewListener(quietListener{ln}, h.o.TLS))
+	settings, shut := h.openGate(ctx, srv)
+	defer shut()
+	err := srv.Serve(tls.NewListener(quietListener{ln}, settings))
 	srv.Close()
 	h.sessions.closeAll()
 	h.updates.closeAll()

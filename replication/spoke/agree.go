@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -30,6 +31,9 @@ func refusal(w link.Welcome) error {
 	case link.StatusBusy:
 		return &busyError{w.RetryAfter}
 	case link.StatusFenced:
+		if slices.Contains(w.Capabilities, link.CapClosed) {
+			return ErrClosed
+		}
 		return ErrFenced
 	case link.StatusRewound:
 		return ErrRewound

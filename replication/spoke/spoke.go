@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -41,6 +42,9 @@ var (
 	ErrUnregistered = errors.New("the hub does not know this station; has its registration been added there?")
 	ErrRejected     = errors.New("the hub rejects this station's records")
 )
+
+// ErrClosed is ErrFenced by an operator's word, which nobody takes back.
+var ErrClosed = fmt.Errorf("%w; the station is closed for good: ask the province for a successor", ErrFenced)
 
 // Options of a Spoke.
 type Options struct {
