@@ -12,11 +12,8 @@ import (
 	"time"
 
 	"tramxa/appliance"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/populationtest"
-	"tramxa/appliance/register"
-	"tramxa/appliance/report"
 	"tramxa/cmd/tramxa/answer"
 	"tramxa/cmd/tramxa/config"
 	"tramxa/cmd/tramxa/doors"
@@ -28,7 +25,7 @@ import (
 )
 
 func demoVerb() verb {
-	return verb{name: "demo", args: "[--persons N] [--once] [--dir D] [--json]", about: "a station with an invented commune and a three-node hub in one process, on loopback", run: runDemo}
+	return verb{name: "demo", args: "[--persons N] [--communes N] [--once] [--dir D] [--json]", about: "a station with an invented commune, or a province of them, and a three-node hub in one process, on loopback", run: runDemo}
 }
 
 // The demo's station. Ia Grai is a real commune; its people here are invented.
@@ -42,21 +39,25 @@ const (
 var demoUnitRow = fsm.UnitRow{Code: demoUnit, Kind: "xa", Name: "Ia Grai", Province: "52", From: "2025-07-01"}
 
 type demoOptions struct {
-	dir     string
-	persons int
-	seed    int64
-	unit    string // commune code of the station
-	once    bool
-	pace    time.Duration // how long the month takes
-	page    string
-	hubPage string
+	dir      string
+	persons  int
+	communes int // 0: one station and its month; else a province
+	months   int // of the province
+	seed     int64
+	unit     string // commune code of the station
+	once     bool
+	pace     time.Duration // how long the month takes
+	page     string
+	hubPage  string
 }
 
 func runDemo(ctx context.Context, args []string, std answer.Stdio) (err error) {
 	f := newFlags("demo", std)
 	o := demoOptions{pace: time.Minute, unit: demoUnit}
 	f.StringVar(&o.dir, "dir", "", "keep everything in this directory; empty: leave nothing behind")
-	f.IntVar(&o.persons, "persons", 3000, "persons in the invented commune, 50 to 300,000")
+	f.IntVar(&o.persons, "persons", 3000, "persons in the invented commune, 50 to 300,000; with --communes their average, by default 1,500")
+	f.IntVar(&o.communes, "communes", 0, "an invented province of so many communes, 2 to 40, each with its station")
+	f.IntVar(&o.months, "months", 36, "with --communes: months of events, 3 to 180")
 	f.Int64Var(&o.seed, "seed", 1, "which invented commune")
 	f.BoolVar(&o.once, "once", false, "let the month happen at once, compare both ends, and end")
 	f.StringVar(&o.page, "page", "127.0.0.1:0", "address of the station's pages")
@@ -68,11 +69,17 @@ func runDemo(ctx context.Context, args []string, std answer.Stdio) (err error) {
 	if o.persons < 50 || o.persons > 300_000 {
 		return answer.Usagef("--persons is 50 to 300,000")
 	}
+	if err := o.checkProvince(f.FlagSet); err != nil {
+		return err
+	}
 	if o.dir == "" {
 		if o.dir, err = os.MkdirTemp("", "tramxa-demo-"); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(o.dir)) }()
+	}
+	if o.communes > 0 {
+		return runProvince(ctx, o, std, *asJSON)
 	}
 	say := std.Err
 	d, err := startDemo(ctx, o, say)
@@ -122,6 +129,7 @@ type demo struct {
 	log     answer.Logger
 
 	hubPagesStop func()
+	hubNow       func() time.Time // nil: the machine's clock
 }
 
 // startDemo makes hub and station in a directory that holds none. After an error
@@ -133,21 +141,29 @@ func startDemo(ctx context.Context, o demoOptions, say io.Writer) (_ *demo, err 
 			err = errors.Join(err, d.close())
 		}
 	}()
-	log := answer.NewLogger(nil, 0)
-	if os.Getenv("TRAMXA_DEBUG") != "" {
-		log = answer.NewLogger(say, slog.LevelDebug)
-	}
-	d.log = log
-	if _, err := os.Stat(filepath.Join(o.dir, "station", config.Name)); err == nil {
-		return nil, answer.WithHint(fmt.Errorf("%s holds a demo already", o.dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
-	}
-	fmt.Fprintln(say, "making a hub of three nodes …")
-	pin, err := d.startHub(ctx, log)
+	pin, err := d.begin(ctx, demoUnitRow)
 	if err != nil {
 		return nil, err
 	}
 	fmt.Fprintln(say, "making a station …")
-	return d, d.startStation(ctx, pin, log)
+	return d, d.startStation(ctx, pin, d.log)
+}
+
+// begin makes a hub that knows the units.
+func (d *demo) begin(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, error) {
+	d.log = answer.NewLogger(nil, 0)
+	if os.Getenv("TRAMXA_DEBUG") != "" {
+		d.log = answer.NewLogger(d.say, slog.LevelDebug)
+	}
+	if _, err := os.Stat(filepath.Join(d.options.dir, "hub", "n1", config.Name)); err == nil {
+		return identity.Pin{}, answer.WithHint(fmt.Errorf("%s holds a demo already", d.options.dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
+	}
+	fmt.Fprintln(d.say, "making a hub of three nodes …")
+	pin, err := d.startHub(ctx, d.log)
+	if err != nil {
+		return pin, err
+	}
+	return pin, d.orders(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.AddUnits(ctx, units) })
 }
 
 // demoTuning keeps three nodes and a station small enough for one old PC.
@@ -185,16 +201,14 @@ func (d *demo) startHub(ctx context.Context, log answer.Logger) (identity.Pin, e
 			return pin, err
 		}
 		tune := demoTuning
-		tune.Raft, tune.Links = rafts[i], links[i]
+		tune.Raft, tune.Links, tune.Now = rafts[i], links[i], d.hubNow
 		n, err := hubnode.Open(ctx, dir, c, tune, log)
 		if err != nil {
 			return pin, err
 		}
 		d.nodes = append(d.nodes, n)
 	}
-	return pin, d.orders(ctx, func(ctx context.Context, lead *hubnode.Node) error {
-		return lead.AddUnits(ctx, []fsm.UnitRow{demoUnitRow})
-	})
+	return pin, nil
 }
 
 // leaderPatience bounds orders: two elections on a busy machine are over long before.
@@ -297,139 +311,4 @@ func acts(events []populationtest.Event) [][]population.Entry {
 		list = append(list, []population.Entry{ev.Entry})
 	}
 	return list
-}
-
-// demoResult is what --once prints.
-type demoResult struct {
-	Recorded     uint64   `json:"recorded"`     // records durable at the station
-	Acknowledged uint64   `json:"acknowledged"` // records the hub has committed, as the station knows
-	HubApplied   []uint64 `json:"hub_applied"`  // records in the state of each node
-	Reports      bool     `json:"reports_agree"`
-	States       bool     `json:"state_hash_agree"`
-	WireBytes    int64    `json:"wire_bytes"` // payload of TCP, both ways
-	Seconds      float64  `json:"seconds"`
-	RSS          int64    `json:"rss_mb"` // the most this process held, three hub nodes included
-	Persons      int      `json:"persons"`
-	Month        string   `json:"month"`
-	Acts         int      `json:"acts"`
-}
-
-func (r demoResult) good() bool { return r.Reports && r.States && r.Recorded == r.Acknowledged }
-
-func (r demoResult) show(w io.Writer) error {
-	_, err := fmt.Fprintf(w, "%d persons, %d acts in %s: %d records saved, %d acknowledged, in the hub's nodes %v\nreports agree: %t, states agree: %t\n%d bytes on the line, %.1f s, %d MB\n",
-		r.Persons, r.Acts, r.Month, r.Recorded, r.Acknowledged, r.HubApplied, r.Reports, r.States, r.WireBytes, r.Seconds, r.RSS)
-	return err
-}
-
-// once plays the month at once and compares both ends.
-func (d *demo) once(ctx context.Context) (demoResult, error) {
-	if err := d.settle(ctx); err != nil {
-		return demoResult{}, err
-	}
-	list := acts(d.commune.Month(d.month))
-	for _, act := range list {
-		if err := d.station.Invent(ctx, act...); err != nil {
-			return demoResult{}, err
-		}
-	}
-	fmt.Fprintln(d.say, "waiting for the hub …")
-	head, err := d.everywhere(ctx)
-	if err != nil {
-		return demoResult{}, err
-	}
-	res := demoResult{Recorded: uint64(head), Acknowledged: uint64(d.station.Status().Acked.Seq),
-		WireBytes: d.station.Wire.In() + d.station.Wire.Out(), Persons: d.commune.Persons(), Month: d.month.String(), Acts: len(list)}
-	if err := d.compare(ctx, &res); err != nil {
-		return res, err
-	}
-	res.Seconds = time.Since(d.began).Seconds()
-	res.RSS = station.PeakRSS() >> 20
-	return res, nil
-}
-
-// everywhere waits until the hub has acknowledged everything and each node has
-// applied it.
-func (d *demo) everywhere(ctx context.Context) (journal.Seq, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
-	defer cancel()
-	for {
-		st := d.station.Status()
-		done := st.Waiting == 0
-		for _, n := range d.nodes {
-			at, err := watermark(n)
-			if err != nil {
-				return 0, err
-			}
-			done = done && at == st.Head
-		}
-		if done {
-			return st.Head, nil
-		}
-		select {
-		case <-ctx.Done():
-			return 0, fmt.Errorf("%d records still wait: %w", st.Waiting, ctx.Err())
-		case err := <-d.served:
-			d.served <- err
-			return 0, fmt.Errorf("the station stopped: %w", err)
-		case <-time.After(20 * time.Millisecond):
-		}
-	}
-}
-
-func watermark(n *hubnode.Node) (seq journal.Seq, err error) {
-	err = n.View(func(v *fsm.View) error {
-		row, ok, err := v.Station(demoStation)
-		if ok {
-			seq = row.Lane[journal.LaneRegister].Seq
-		}
-		return err
-	})
-	return seq, err
-}
-
-// compare computes the month's report and the state's hash at the station and
-// at each node.
-func (d *demo) compare(ctx context.Context, res *demoResult) error {
-	o := report.Options{From: d.month}
-	var here *report.Report
-	var hash journal.Hash
-	err := d.station.View(ctx, func(v *register.View) error {
-		var err1, err2 error
-		here, err1 = report.Compute(v, o)
-		hash, err2 = v.Hash()
-		return errors.Join(err1, err2)
-	})
-	if err != nil {
-		return err
-	}
-	if err := here.Check(); err != nil {
-		return fmt.Errorf("the balance does not hold: %w", err)
-	}
-	res.Reports, res.States = true, true
-	for _, n := range d.nodes {
-		at, err := watermark(n)
-		if err != nil {
-			return err
-		}
-		res.HubApplied = append(res.HubApplied, uint64(at))
-		err = n.View(func(v *fsm.View) error {
-			there, err := report.Compute(v.Register(demoStation), o)
-			if err != nil {
-				return err
-			}
-			same, err := sameReport(here, there)
-			if err != nil {
-				return err
-			}
-			h, err := v.RegisterHash(demoStation)
-			res.Reports = res.Reports && same
-			res.States = res.States && h == hash
-			return err
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -64,6 +64,7 @@ type Tuning struct {
 	BlockCache, IndexCache  int64
 	LogSegment              int
 	WatchDisk, ContactEvery time.Duration
+	Now                     func() time.Time // nil: time.Now
 
 	// OpenBundle verifies releases; nil: by the keys in this program.
 	OpenBundle hub.Verifier
@@ -95,7 +96,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log answer
 	h, err := hub.Open(hub.Options{
 		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.OwnLevel(dir),
 		Times: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
-		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, OpenBundle: tune.openBundle(),
+		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, OpenBundle: tune.openBundle(), Now: tune.Now,
 		Site:      func() string { return pages.Load().PhoneSite() },
 		KeepPeers: func(peers []hub.Peer) error { return keepPeers(dir, peers) }, Log: log.For("hub", c.ID),
 	})

@@ -1,0 +1,158 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/register"
+	"tramxa/appliance/store"
+	"tramxa/cmd/tramxa/config"
+	"tramxa/cmd/tramxa/doors"
+	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/cmd/tramxa/station"
+)
+
+// communeDemo is one station of the demo's province.
+type communeDemo struct {
+	*populationtest.Place
+	of      *provinceDemo
+	node    *station.Node
+	page    string
+	stop    context.CancelFunc
+	served  chan error
+	records journal.Seq
+	differs bool // with --once: a node has another register than the station
+}
+
+func (c *communeDemo) silent() bool { return c.Conduct == populationtest.Silent }
+
+// run makes the station, writes its years through the rules, and waits until the hub has them.
+func (c *communeDemo) run(ctx context.Context) error {
+	for _, step := range []func(context.Context) error{c.open, c.write, c.serve, c.wait} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	if c.of.options.once {
+		if err := c.node.View(ctx, c.compare); err != nil {
+			return err
+		}
+	}
+	if c.silent() {
+		return c.close()
+	}
+	return nil
+}
+
+func (c *communeDemo) open(ctx context.Context) error {
+	d := c.of
+	dir := filepath.Join(d.options.dir, "station-"+c.Code())
+	conf := config.Station{Listen: "127.0.0.1:0", Name: "Trạm y tế " + c.Title(), HubPin: d.pin.String(), Key: dir + ".key", Reserve: 64, Gather: "1s"}
+	if c.Station == 1 {
+		conf.Listen = d.options.page
+	}
+	for _, n := range d.nodes {
+		conf.Hub = append(conf.Hub, n.Config.Link)
+	}
+	reg, err := config.InitStation(dir, conf, c.Station, c.Station, c.Code())
+	if err != nil {
+		return err
+	}
+	if err := d.orders(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.RegisterStation(ctx, reg, "") }); err != nil {
+		return fmt.Errorf("make the station known: %w", err)
+	}
+	c.node, err = station.Open(ctx, dir, d.log, func(o *appliance.Options) {
+		o.Ballast, o.Level, o.Now, o.View = -1, register.Newest(), d.hubNow, store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
+	})
+	return err
+}
+
+func (c *communeDemo) write(ctx context.Context) error {
+	for _, a := range c.Acts {
+		var err error
+		if a.Sign != 0 {
+			err = c.node.View(ctx, func(book *register.View) (err error) {
+				a.Entries, err = a.Signed(book)
+				return err
+			})
+		}
+		if err == nil && len(a.Entries) > 0 {
+			err = c.node.Invent(ctx, a.Entries...)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	c.Acts, c.records = nil, c.node.Status().Head
+	return c.node.Auth.Add(ctx, 1, demoLogin, demoPassword)
+}
+
+func (c *communeDemo) serve(ctx context.Context) error {
+	n := c.node
+	n.Practice = true
+	open, err := doors.Open(n.Config, n.Dir, n.Config.Name, c.of.log, io.Discard)
+	if err != nil {
+		return err
+	}
+	ctx, c.stop = context.WithCancel(context.WithoutCancel(ctx))
+	c.page, c.served = open.Page, make(chan error, 1)
+	go func() { c.served <- station.Serve(ctx, n, open, io.Discard) }()
+	return nil
+}
+
+func (c *communeDemo) wait(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
+	defer cancel()
+	for {
+		there := c.node.Status().Waiting == 0
+		for _, n := range c.of.nodes {
+			// A node that lags does not know the station yet.
+			there = there && n.Register(journal.Station(c.Station), func(book *register.View) error {
+				if book.Applied() < c.records {
+					return io.EOF
+				}
+				return nil
+			}) == nil
+		}
+		if there {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("%d records still wait: %w", c.node.Status().Waiting, ctx.Err())
+		case err := <-c.served:
+			c.served <- nil
+			return fmt.Errorf("the station stopped: %w", err)
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}
+
+func (c *communeDemo) compare(book *register.View) error {
+	here, err := book.Hash()
+	for _, n := range c.of.nodes {
+		there, _, failed := n.StateHash(journal.Station(c.Station))
+		c.differs, err = c.differs || here != there, errors.Join(err, failed)
+	}
+	return err
+}
+
+// close may be called again.
+func (c *communeDemo) close() (err error) {
+	if c.stop != nil {
+		c.stop()
+		err = <-c.served
+	}
+	if c.node != nil {
+		err = errors.Join(err, c.node.Close())
+	}
+	c.stop, c.node = nil, nil
+	return err
+}

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/register"
+	"tramxa/appliance/report"
+	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/cmd/tramxa/station"
+	"tramxa/replication/fsm"
+)
+
+// demoResult is what --once prints.
+type demoResult struct {
+	Recorded     uint64   `json:"recorded"`     // records durable at the station
+	Acknowledged uint64   `json:"acknowledged"` // records the hub has committed, as the station knows
+	HubApplied   []uint64 `json:"hub_applied"`  // records in the state of each node
+	Reports      bool     `json:"reports_agree"`
+	States       bool     `json:"state_hash_agree"`
+	WireBytes    int64    `json:"wire_bytes"` // payload of TCP, both ways
+	Seconds      float64  `json:"seconds"`
+	RSS          int64    `json:"rss_mb"` // the most this process held, three hub nodes included
+	Persons      int      `json:"persons"`
+	Month        string   `json:"month"`
+	Acts         int      `json:"acts"`
+}
+
+func (r demoResult) good() bool { return r.Reports && r.States && r.Recorded == r.Acknowledged }
+
+func (r demoResult) show(w io.Writer) error {
+	_, err := fmt.Fprintf(w, "%d persons, %d acts in %s: %d records saved, %d acknowledged, in the hub's nodes %v\nreports agree: %t, states agree: %t\n%d bytes on the line, %.1f s, %d MB\n",
+		r.Persons, r.Acts, r.Month, r.Recorded, r.Acknowledged, r.HubApplied, r.Reports, r.States, r.WireBytes, r.Seconds, r.RSS)
+	return err
+}
+
+// once plays the month at once and compares both ends.
+func (d *demo) once(ctx context.Context) (demoResult, error) {
+	if err := d.settle(ctx); err != nil {
+		return demoResult{}, err
+	}
+	list := acts(d.commune.Month(d.month))
+	for _, act := range list {
+		if err := d.station.Invent(ctx, act...); err != nil {
+			return demoResult{}, err
+		}
+	}
+	fmt.Fprintln(d.say, "waiting for the hub …")
+	head, err := d.everywhere(ctx)
+	if err != nil {
+		return demoResult{}, err
+	}
+	res := demoResult{Recorded: uint64(head), Acknowledged: uint64(d.station.Status().Acked.Seq),
+		WireBytes: d.station.Wire.In() + d.station.Wire.Out(), Persons: d.commune.Persons(), Month: d.month.String(), Acts: len(list)}
+	if err := d.compare(ctx, &res); err != nil {
+		return res, err
+	}
+	res.Seconds = time.Since(d.began).Seconds()
+	res.RSS = station.PeakRSS() >> 20
+	return res, nil
+}
+
+// everywhere waits until the hub has acknowledged everything and each node has
+// applied it.
+func (d *demo) everywhere(ctx context.Context) (journal.Seq, error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	defer cancel()
+	for {
+		st := d.station.Status()
+		done := st.Waiting == 0
+		for _, n := range d.nodes {
+			at, err := watermark(n)
+			if err != nil {
+				return 0, err
+			}
+			done = done && at == st.Head
+		}
+		if done {
+			return st.Head, nil
+		}
+		select {
+		case <-ctx.Done():
+			return 0, fmt.Errorf("%d records still wait: %w", st.Waiting, ctx.Err())
+		case err := <-d.served:
+			d.served <- err
+			return 0, fmt.Errorf("the station stopped: %w", err)
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+func watermark(n *hubnode.Node) (seq journal.Seq, err error) {
+	err = n.View(func(v *fsm.View) error {
+		row, ok, err := v.Station(demoStation)
+		if ok {
+			seq = row.Lane[journal.LaneRegister].Seq
+		}
+		return err
+	})
+	return seq, err
+}
+
+// compare computes the month's report and the state's hash at the station and
+// at each node.
+func (d *demo) compare(ctx context.Context, res *demoResult) error {
+	o := report.Options{From: d.month}
+	var here *report.Report
+	var hash journal.Hash
+	err := d.station.View(ctx, func(v *register.View) error {
+		var err1, err2 error
+		here, err1 = report.Compute(v, o)
+		hash, err2 = v.Hash()
+		return errors.Join(err1, err2)
+	})
+	if err != nil {
+		return err
+	}
+	if err := here.Check(); err != nil {
+		return fmt.Errorf("the balance does not hold: %w", err)
+	}
+	res.Reports, res.States = true, true
+	for _, n := range d.nodes {
+		at, err := watermark(n)
+		if err != nil {
+			return err
+		}
+		res.HubApplied = append(res.HubApplied, uint64(at))
+		err = n.View(func(v *fsm.View) error {
+			there, err := report.Compute(v.Register(demoStation), o)
+			if err != nil {
+				return err
+			}
+			same, err := sameReport(here, there)
+			if err != nil {
+				return err
+			}
+			h, err := v.RegisterHash(demoStation)
+			res.Reports = res.Reports && same
+			res.States = res.States && h == hash
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
