@@ -80,26 +80,30 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std answer.Stdio
 	})
 }
 
-// runNewCode seals the station's keys under a new recovery code. The code before
+// newCode seals the station's keys under a new recovery code. The code before
 // goes on opening the copies made until now, and no later ones.
-func runNewCode(dir string, asJSON bool, std answer.Stdio) error {
+func newCode(dir string) (code backups.RecoveryCode, err error) {
 	c, err := config.StationPart(dir)
 	if err != nil {
-		return err
+		return code, err
 	}
 	keys, err := store.ReadKeys(journal.OS, c.Key)
 	if err != nil {
-		return err
+		return code, err
 	}
-	code, err := backups.NewRecoveryCode(rand.Reader)
-	if err != nil {
-		return err
+	if code, err = backups.NewRecoveryCode(rand.Reader); err != nil {
+		return code, err
 	}
 	b, err := backups.SealKeys(keys, code, rand.Reader)
 	if err != nil {
-		return err
+		return code, err
 	}
-	if err := journal.WriteFileAtomic(journal.OS, filepath.Join(dir, backups.SealedName), b, 0o600); err != nil {
+	return code, journal.WriteFileAtomic(journal.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
+}
+
+func runNewCode(dir string, asJSON bool, std answer.Stdio) error {
+	code, err := newCode(dir)
+	if err != nil {
 		return err
 	}
 	if asJSON {

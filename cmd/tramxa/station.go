@@ -15,6 +15,8 @@ import (
 func stationVerb() verb {
 	return verb{name: "station", sub: []verb{
 		{name: "init", args: "--dir D --station N --unit CODE [--hub HOST:PORT,… --hub-pin PIN] [--json]", about: "make a new station and its registration file", run: runStationInit},
+		{name: "join", args: "CODE|- [--hub HOST:PORT] --dir D [--json]", about: "make a station by the province's invitation, or make the one in D known by it", run: runStationJoin},
+		{name: "return", args: "--station N --hub HOST:PORT --dir D [--set-aside] [--json] < CODE", about: "bring a lost station back from the province by its recovery sheet", run: runStationReturn},
 		{name: "run", args: "--dir D", about: "serve the pages and exchange with the hub until stopped", run: runStationRun},
 		{name: "status", args: "--dir D [--json]", about: "say what is saved, what waits and what the province has", run: runStationStatus},
 		{name: "record", args: "--dir D [--as LOGIN] < COMMANDS", about: "write commands given as JSON lines; an answer a line", run: runStationRecord},

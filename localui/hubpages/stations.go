@@ -1,8 +1,145 @@
 package hubpages
 
-// Stations is what the pages of this part need.
-type Stations struct{}
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"html/template"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/journal"
+	"tramxa/localui"
+	"tramxa/localui/paper"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/stations"
+)
+
+// Stations is what the pages of stations and invitations need.
+type Stations struct {
+	Office *stations.Office // nil: no such pages
+}
 
 func (h *hubPages) addStations() {
+	if h.o.Stations.Office == nil {
+		return
+	}
+	h.offer("/tram", "tram.menu", seeWork)
+	h.handle("GET /tram", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return h.stationsShow(w, r, v, nil)
+	})
+	h.handle("POST /tram/moi", manage, h.invitePost)
+	h.handle("POST /tram/thu-hoi", manage, h.withdrawPost)
+	h.handle("GET /tram/{n}", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return h.standingShow(w, r, v, nil)
+	})
+	h.handle("POST /tram/{n}", manage, h.standingPost)
+	h.handle("POST /tram/{n}/so.xlsx", seePersons, h.bookForSuccessor)
+}
 
+// invitingBody is the list of stations with the form that invites one.
+type invitingBody struct {
+	Lines               []standingView
+	Waiting             []invitedView
+	Units               []string
+	Unit, Name, Station string // as typed
+	Error               string
+	Manages             bool
+}
+
+type invitedView struct {
+	stations.Invited
+	Ends    string
+	Expired bool
+}
+
+func (h *hubPages) viewOfInvited(i stations.Invited) invitedView {
+	return invitedView{i, i.Until.In(clock.Country).Format("15:04 02/01/2006"), h.o.Stations.Office.Now().After(i.Until)}
+}
+
+// stationFault words what an operator has got wrong. Other errors are returned.
+func stationFault(v *localui.Visit, err error) (text string, status int, _ error) {
+	var fault stations.Fault
+	if errors.As(err, &fault) {
+		return localui.Text(fault).In(v.Lang), http.StatusUnprocessableEntity, nil
+	}
+	return "", http.StatusOK, err
+}
+
+func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
+	text, status, err := stationFault(v, failed)
+	b := invitingBody{Unit: r.Form.Get("unit"), Name: r.Form.Get("name"), Station: r.Form.Get("station"), Error: text, Manages: h.may(v, manage)}
+	list, err1 := h.o.Stations.Office.Standings()
+	waiting, err2 := h.o.Stations.Office.Waiting()
+	err3 := h.o.Hub.View(func(state *fsm.View) error {
+		return state.Units(func(u fsm.UnitRow) error {
+			if u.To == "" {
+				b.Units = append(b.Units, u.Code+" "+stations.UnitName(u))
+			}
+			return nil
+		})
+	})
+	if err := cmp.Or(err, err1, err2, err3); err != nil {
+		return err
+	}
+	for _, s := range list {
+		b.Lines = append(b.Lines, h.viewOfStanding(v.Words, s))
+	}
+	slices.SortStableFunc(b.Lines, func(a, b standingView) int { return cmp.Compare(a.rank, b.rank) })
+	for _, i := range waiting {
+		b.Waiting = append(b.Waiting, h.viewOfInvited(i))
+	}
+	return h.Show(w, v, status, "stations", v.Text("tram.title"), b)
+}
+
+// typedStation reads a station's number; none is 0.
+func typedStation(text string) (journal.Station, error) {
+	n, err := strconv.ParseUint(cmp.Or(strings.TrimSpace(text), "0"), 10, 32)
+	if err != nil {
+		return 0, stations.Fault{Vi: "Số trạm chỉ gồm chữ số, ví dụ 12.", En: "A station's number has digits only, such as 12."}
+	}
+	return journal.Station(n), nil
+}
+
+// invitationBody is the paper that goes to the station.
+type invitationBody struct {
+	stations.Letter
+	Ends string
+	QR   template.HTML
+}
+
+func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s, err1 := typedStation(r.PostForm.Get("station"))
+	old, err2 := typedStation(r.PostForm.Get("succeeds"))
+	if err := cmp.Or(err1, err2); err != nil {
+		return h.stationsShow(w, r, v, err)
+	}
+	unit, _, _ := strings.Cut(strings.TrimSpace(r.PostForm.Get("unit")), " ") // the list offers code and name
+	l, err := h.o.Stations.Office.Invite(r.Context(), stations.Wish{Station: s, Unit: unit, Name: localui.CleanLine(r.PostForm.Get("name")), Succeeds: old})
+	if err != nil {
+		return h.stationsShow(w, r, v, err)
+	}
+	qr, err := paper.QrSVG(l.Text)
+	if err := cmp.Or(err, h.record(r, v, "station.invite", fmt.Sprint(l.Station))); err != nil {
+		return err
+	}
+	return h.Show(w, v, http.StatusOK, "invitation", v.Text("tram.letter", "n", l.Station), invitationBody{l, h.viewOfInvited(l.Invited).Ends, qr})
+}
+
+func (h *hubPages) withdrawPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s, err := typedStation(r.PostForm.Get("station"))
+	if err == nil {
+		err = h.o.Stations.Office.Withdraw(r.Context(), s)
+	}
+	if err == nil {
+		err = h.record(r, v, "station.withdraw", fmt.Sprint(s))
+	}
+	if err != nil {
+		return h.stationsShow(w, r, v, err)
+	}
+	http.Redirect(w, r, "/tram", http.StatusSeeOther)
+	return nil
 }

@@ -13,6 +13,7 @@ import (
 type SheetFacts struct {
 	Place, Unit, Province, UnitCode string
 	Station                         uint32
+	Hub                             []string // addresses; none: not known yet
 	Date                            population.Date
 	Code                            string // groups with hyphens between; required
 	Asked                           []int  // groups marked ▢, from 0
@@ -40,6 +41,9 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 	}
 	p.fact(p.vi.Text("sheet.unit"), unit+" ("+f.UnitCode+")")
 	p.fact(p.vi.Text("sheet.station"), fmt.Sprint(f.Station))
+	if len(f.Hub) > 0 {
+		p.fact(p.vi.Text("sheet.hub"), strings.Join(f.Hub[:min(len(f.Hub), 3)], ", "))
+	}
 	p.fact(p.vi.Text("sheet.date"), f.Date.Vi())
 	p.heading(p.vi.Text("sheet.code"))
 	if err := p.codeBlock(f, groups); err != nil {
@@ -48,6 +52,9 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 	p.heading(p.vi.Text("sheet.what"))
 	for _, key := range []string{"sheet.what1", "sheet.what2", "sheet.what3", "sheet.what4"} {
 		p.both(10.5, key)
+	}
+	if len(f.Hub) > 0 {
+		p.both(10.5, "sheet.what5")
 	}
 	if f.Fingerprint != "" {
 		p.heading(p.vi.Text("sheet.fingerprint"))

@@ -89,6 +89,7 @@ type doneView struct {
 	Addresses   []addressView
 	Fingerprint string
 	Restored    bool
+	Returned    bool // from the province
 	Differs     bool // see ErrDiffers
 }
 
@@ -98,7 +99,7 @@ type addressView struct {
 }
 
 func viewDone(s *setup, v *setupVisit) (any, error) {
-	b := doneView{Place: s.state.Place, Login: s.state.Login, Data: s.state.Data, Restored: s.restored, Differs: s.differs}
+	b := doneView{Place: s.state.Place, Login: s.state.Login, Data: s.state.Data, Restored: s.restored, Returned: s.returned, Differs: s.differs}
 	b.Addresses = addressesOf(s.o.Addresses, 2)
 	if s.o.Fingerprint != nil && len(b.Addresses) > 0 {
 		b.Fingerprint = s.o.Fingerprint()

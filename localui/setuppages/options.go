@@ -61,6 +61,12 @@ type Options struct {
 	Backups func(ctx context.Context) ([]BackupChoice, error)
 	Restore func(ctx context.Context, id, recoveryCode string, say localui.Progress) error
 
+	// Invited asks the province what an invitation is for, and keeps it for Finish. Return
+	// brings a lost station back from the province, as Restore does from a backup. nil: no
+	// such page.
+	Invited func(ctx context.Context, text, addresses string) (Prefill, error)
+	Return  func(ctx context.Context, s Sheet, say localui.Progress) error
+
 	// Addresses are where other PCs and phones reach the pages, e.g.
 	// "https://192.168.1.10:8443", the best first; Fingerprint is that of the LAN
 	// certificate. nil: this machine only.

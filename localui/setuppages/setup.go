@@ -29,9 +29,11 @@ type setup struct {
 	state    setupState
 	password string // of the head, until Finish; never kept on disk
 	done     bool
-	restored bool // a backup took the place of a new station
-	differs  bool // from what the backup states, see ErrDiffers
-	left     bool // the last page was left for the home page
+	restored bool  // a backup took the place of a new station
+	returned bool  // or the province's records did
+	sheet    Sheet // as typed last, while the province is called; never kept on disk
+	differs  bool  // from what the backup states, see ErrDiffers
+	left     bool  // the last page was left for the home page
 }
 
 // setupVisit is one request for a page of the setup.
@@ -78,6 +80,8 @@ func (v *setupVisit) sent(field string) string { return strings.TrimSpace(v.r.Po
 //	du-lieu      POST data (empty, practice, import): calls Finish
 //	xong         POST /cai-dat/mo leaves for the station's home page
 //	khoi-phuc    POST id, code: a backup instead of a new station
+//	giay-moi     POST code, hub or picture (multipart): an invitation fills don-vi and noi-tinh
+//	tu-tinh      POST station, code, hub, metered: a lost station comes back from the province
 //
 // A step that is taken is answered with 303 to the next, one that is not with
 // 422 and sentences beside the fields. From another machine /cai-dat/ma takes
@@ -147,6 +151,7 @@ func (s *setup) routes() {
 	s.handle("GET /cai-dat/ap-phich.pdf", s.posterPDF)
 	s.handle("GET /cai-dat/khoi-phuc", s.restorePage)
 	s.handle("POST /cai-dat/khoi-phuc", s.restorePost)
+	s.gateRoutes()
 	s.handle("POST /cai-dat/mo", s.openPost)
 	s.handle("/", func(*setupVisit) error { return localui.ErrNotFound })
 }
@@ -238,6 +243,7 @@ func (s *setup) today() population.Date { return population.DateOf(s.now()) }
 // show writes a page of the setup.
 func (s *setup) show(v *setupVisit, name, title string, b setupBody) error {
 	b.Faults, b.FirstFault = v.faults, v.firstFault
+	b.Invites, b.Returns = s.o.Invited != nil, s.o.Return != nil
 	b.fill(v)
 	status := v.status
 	if status == 0 {

@@ -100,7 +100,7 @@ func (s *setup) sheetPDF(v *setupVisit) error {
 	}
 	one, two := askedGroups(r.Code)
 	b, err := paper.RecoverySheet(paper.SheetFacts{Place: s.state.Place, Unit: s.state.UnitName, Province: s.state.Province, UnitCode: s.state.Unit, Station: s.state.Station,
-		Date: s.today(), Code: r.Code, Asked: []int{one, two}, Fingerprint: r.Fingerprint})
+		Hub: s.state.Hub, Date: s.today(), Code: r.Code, Asked: []int{one, two}, Fingerprint: r.Fingerprint})
 	if err != nil {
 		return err
 	}

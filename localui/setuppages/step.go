@@ -128,6 +128,8 @@ type setupBody struct {
 	At, Of     int // number of this step from 1, 0: beside the way
 	Back       string
 	Finished   bool
+	Invites    bool // there is a page for an invitation
+	Returns    bool // and one for a recovery sheet
 	Faults     map[string]string
 	FirstFault string
 	Data       any

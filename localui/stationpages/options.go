@@ -39,7 +39,7 @@ type Status struct {
 	Leaves     time.Time     // when what waits is sent by itself; zero: nothing waits for a moment
 	Hub        string        // address of the hub's node connected, or tried last
 	Problem    string        // of the line, as the engine says it; "" none
-	Stopped    string        // why the line is LineStopped: StoppedCopy, StoppedBehind, "" something else
+	Stopped    string        // why the line is LineStopped: one of the Stopped… constants, "" something else
 	Left       int           // commands that wait in Options.Left
 	Failed     string        // not "": nothing is written until the next start
 	Full       bool          // the disk is nearly full, nothing is written
@@ -75,6 +75,8 @@ const (
 // IdleTimeout 2 min and MaxHeaderBytes 16 KiB; no WriteTimeout, because of the
 // websocket. Shutdown does not end websockets: cancel the server's BaseContext.
 type Options struct {
+	Province Province // nil: no invitation is taken, and nothing is said of the keys
+
 	Book      Book                   // required
 	Registrar *registrar.Registrar   // required
 	Auth      *auth.Auth             // required

@@ -18,8 +18,10 @@ const (
 
 // Reasons why the line has stopped, as Status.Stopped has them.
 const (
-	StoppedCopy   = "copy"   // the hub takes this station's records from another machine
-	StoppedBehind = "behind" // the hub has records that are not here: the station fetches them
+	StoppedCopy    = "copy"    // the hub takes this station's records from another machine
+	StoppedBehind  = "behind"  // the hub has records that are not here: the station fetches them
+	StoppedClosed  = "closed"  // an operator has closed the station for good
+	StoppedUnknown = "unknown" // the hub does not know the station
 )
 
 func pill(w localui.Words, s Status) localui.Pill {

@@ -112,6 +112,7 @@ func (s *station) routes() {
 	s.Handle("POST /nguoi-dung/{so}", rolesHead, s.userChange)
 	s.Handle("POST /nguoi-dung/{so}/mat-khau", rolesHead, s.userPassword)
 	s.Handle("GET /trang-thai", nil, s.syncPage)
+	s.Handle("POST /trang-thai/giay-moi", rolesLine, s.joinPost)
 	s.Handle("POST /trang-thai/gui", nil, s.syncNow)
 	s.Handle("POST /trang-thai/duong-truyen", rolesLine, s.meteredPost)
 }

@@ -24,7 +24,9 @@ type syncBody struct {
 	Technical bool
 	Areas     int
 	Persons   string
-	Carries   bool // records can go to the province as a file
+	Join      *joinView // nil: no invitation is asked for
+	Joined    bool      // one was just taken
+	Carries   bool      // records can go to the province as a file
 }
 
 func (s *station) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -40,6 +42,7 @@ func (s *station) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	b.Checks = checks(v.Words, st, quarantined, pending)
+	s.showProvince(r, v, &b)
 	return s.Show(w, v, status, "sync", v.Text("sync.title"), b)
 }
 

@@ -107,7 +107,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log answer
 	if err := os.RemoveAll(filepath.Join(dir, copiesWork)); err != nil {
 		log.For("copies", c.ID).Warn("left behind by a copy that was cut off, in clear", "folder", copiesWork, "error", err)
 	}
-	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: h, Archive: h, Releases: h, Post: h, Log: log.For("link", c.ID)})
+	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: h, Archive: h, Releases: h, Post: h, Gate: officeOf(h, node.Pin).Gate, Log: log.For("link", c.ID)})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}

@@ -80,11 +80,21 @@ func isBehind(err error) bool {
 	return errors.Is(err, spoke.ErrRewound) || errors.Is(err, spoke.ErrForked)
 }
 
+// isUnknown tells of a hub that does not know the station. A node that is being filled says so
+// too, so a station that has sent before waits a little before it believes that.
+func isUnknown(line spoke.Status, acked uint64) bool {
+	return errors.Is(line.LastError, spoke.ErrUnregistered) && !line.Down.IsZero() && (acked == 0 || time.Since(line.Down) > offlineAfter)
+}
+
 // stoppedBy tells the pages why the line has stopped.
 func stoppedBy(err error) string {
 	switch {
 	case isBehind(err):
 		return stationpages.StoppedBehind
+	case errors.Is(err, spoke.ErrUnregistered):
+		return stationpages.StoppedUnknown
+	case errors.Is(err, spoke.ErrClosed):
+		return stationpages.StoppedClosed
 	case errors.Is(err, spoke.ErrFenced):
 		return stationpages.StoppedCopy
 	}

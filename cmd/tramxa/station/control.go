@@ -43,6 +43,7 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/users", n.handleAddUser)
 	handle("POST /v1/password", n.handlePassword)
 	handle("POST /v1/sync", n.handleSync)
+	handle("POST /v1/join", n.handleJoin)
 	handle("GET /v1/courier", n.handleCourierExport)
 	handle("POST /v1/courier", n.handleCourierImport)
 	handle("POST /v1/backup", n.long("backup", n.handleBackup))
@@ -80,6 +81,7 @@ type Status struct {
 	Heals    int       `json:"heals"` // times the view was made again since the start
 	Failed   string    `json:"failed,omitempty"`
 	Accounts int       `json:"accounts"`
+	Keys     string    `json:"sealed_keys"` // no_code, here, at_hub
 
 	Backup *backupState `json:"backup,omitempty"` // of the copies; none: never tried
 }
@@ -90,6 +92,7 @@ func (n *Node) Summary() Status {
 	s := Status{Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
 		FreeMB: st.Free >> 20, Full: st.Full, Clock: st.Now, Trusted: st.Trusted, Heals: st.Heals, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
+	s.Keys = province{n}.Keys()
 	if st.Failed != nil {
 		s.Failed = st.Failed.Error()
 	}
@@ -281,6 +284,7 @@ const syncPatience = 30 * time.Second
 
 func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	before := n.Status().Acked.Seq
+	n.redeem(r.Context())
 	sp := n.Spoke.Load()
 	if sp == nil {
 		if len(n.Config.Hub) == 0 {
@@ -309,6 +313,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			}
 			stop()
 			n.syncPhones(r.Context())
+			n.depositNow(r.Context())
 			return answer.WriteJSON(w, map[string]any{"moved": st.Acked.Seq - before, "waiting": 0})
 		}
 		if line.Stage == spokeStopped {

@@ -126,7 +126,7 @@ func (n *Node) dialer() (*link.Dialer, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.line.dialer = &link.Dialer{TLS: tls, NetDial: n.Wire.Dial(nil), Mail: n.heardOfMail}
+	n.line.dialer = &link.Dialer{TLS: tls, NetDial: n.Wire.Dial(nil), Mail: n.heardOfMail, Welcomed: n.gate.welcomed}
 	return n.line.dialer, nil
 }
 

@@ -35,6 +35,7 @@ type Node struct {
 	Spoke    atomic.Pointer[spoke.Spoke] // nil: no hub configured, or not running
 	Wire     *link.Meter
 	line     line
+	gate     gateVisits
 	Practice bool          // invented data: every page says so
 	Trying   *Practice     // the practice commune beside a real book; nil: none
 	PageAddr string        // where the pages are on this machine, once served

@@ -33,7 +33,7 @@ func (n *Node) showPages(d *doors.Doors, lists *stationpages.ListOptions, out io
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Log: n.log.For("pages", n.Dir),
 	}
 	if !n.Practice {
-		o.Courier = carrier{n}
+		o.Courier, o.Province = carrier{n}, province{n}
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
 		if o.Papers, err = drawer.Open(filepath.Join(n.Dir, papersDir), key[:], nil); err != nil {
@@ -124,8 +124,8 @@ func (n *Node) pageStatus() stationpages.Status {
 		if line.LastError != nil {
 			s.Problem = line.LastError.Error()
 		}
-		if line.Stage == spoke.StageStopped {
-			s.Stopped = stoppedBy(line.LastError)
+		if line.Stage == spoke.StageStopped || isUnknown(line, s.Acked) {
+			s.Line, s.Stopped = stationpages.LineStopped, stoppedBy(line.LastError)
 		}
 	}
 	return s

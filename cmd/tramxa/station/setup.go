@@ -150,6 +150,7 @@ func (f *Founding) options(code string) (setuppages.Options, error) {
 		Machine: func() []localui.Section { return f.PC.Sections(context.Background()) }, DiskTest: f.PC.diskTest,
 		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
 		Backups:  f.OldOnes, Restore: f.BringBack,
+		Invited: f.invited, Return: f.fromSheet,
 		Take: f.take, Sticks: f.sticks, TakeFrom: f.takeFrom,
 		Addresses: f.doors.Addresses, Fingerprint: f.doors.Fingerprint,
 		Opened:    sync.OnceFunc(func() { close(f.opened) }),

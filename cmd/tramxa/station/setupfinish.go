@@ -30,6 +30,9 @@ func (f *Founding) Finish(ctx context.Context, a setuppages.Answers) error {
 	if err != nil {
 		return err
 	}
+	if err := f.stillInvited(ctx, a); err != nil {
+		return err
+	}
 	if err := f.MakeStation(a, s); err != nil {
 		return err
 	}
@@ -39,6 +42,7 @@ func (f *Founding) Finish(ctx context.Context, a setuppages.Answers) error {
 	if err := f.makeHead(ctx, a); err != nil {
 		return err
 	}
+	f.redeem(ctx)
 	return f.forgetFounding()
 }
 

@@ -163,15 +163,20 @@ func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, 
 func (f *Founding) settled(c config.Station, keys store.Keys) func(dir string) error {
 	furnish := config.Furnisher(c, keys, nil)
 	return func(dir string) error {
-		b, err := config.ReadIfThere(filepath.Join(f.Dir, lanFile), 64<<10)
-		if err == nil && b != nil {
-			err = journal.WriteFileAtomic(journal.OS, filepath.Join(dir, lanFile), b, 0o600)
-		}
-		if err != nil {
+		if err := f.keepLAN(dir); err != nil {
 			return err
 		}
 		return furnish(dir)
 	}
+}
+
+// keepLAN copies that certificate to dir.
+func (f *Founding) keepLAN(dir string) error {
+	b, err := config.ReadIfThere(filepath.Join(f.Dir, lanFile), 64<<10)
+	if err != nil || b == nil {
+		return err
+	}
+	return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, lanFile), b, 0o600)
 }
 
 // lanFile is the certificate of the LAN pages; localui.LANCertificate keeps it.

@@ -1,0 +1,161 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/rescue"
+	"tramxa/appliance/texts"
+	"tramxa/cmd/tramxa/answer"
+	"tramxa/cmd/tramxa/config"
+	"tramxa/cmd/tramxa/control"
+	"tramxa/cmd/tramxa/enrol"
+	"tramxa/cmd/tramxa/station"
+	"tramxa/replication/fsm"
+)
+
+// gateFlags are those of the two verbs that make a station by way of the hub's gate.
+type gateFlags struct {
+	*flags
+	dir    *string
+	hub    string
+	asJSON bool
+	config config.Station
+}
+
+func newGateFlags(name string, std answer.Stdio) *gateFlags {
+	f := &gateFlags{flags: newFlags(name, std)}
+	f.dir = dirFlag(f.flags, "station")
+	f.StringVar(&f.hub, "hub", "", "host:port of a server of the province")
+	f.StringVar(&f.config.Key, "key", "", "file for the station's keys, outside the directory; empty: beside it")
+	f.StringVar(&f.config.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
+	f.BoolVar(&f.config.Metered, "metered", false, "the line costs by volume")
+	f.BoolVar(&f.asJSON, "json", false, "answer as JSON")
+	return f
+}
+
+// typedLine is the first line of the standard input.
+func typedLine(std answer.Stdio) string {
+	s := bufio.NewScanner(texts.Reader(io.LimitReader(std.In, 8<<10)))
+	s.Scan()
+	return s.Text()
+}
+
+func runStationJoin(ctx context.Context, args []string, std answer.Stdio) error {
+	f := newGateFlags("station join", std)
+	words, err := f.parse(args, 1)
+	if err != nil {
+		return err
+	}
+	text, join := words[0], f.joinNew
+	if text == "-" {
+		text = typedLine(std)
+		var letter struct{ Text string } // the answer of 'hub invite --json'
+		if json.Unmarshal([]byte(text), &letter) == nil {
+			text = letter.Text
+		}
+	}
+	if _, err := os.Stat(filepath.Join(*f.dir, config.Name)); err == nil {
+		join = f.joinExisting
+	}
+	j, err := join(ctx, text)
+	switch {
+	case err != nil:
+		return enrol.Say(err)
+	case f.asJSON:
+		return answer.WriteJSON(std.Out, j)
+	case j.Registered:
+		fmt.Fprintf(std.Out, "station %d of commune %s is in %s, and the province knows it\n", j.Station, j.Unit, j.Dir)
+	default:
+		fmt.Fprintf(std.Out, "station %d of commune %s is in %s; the line was cut, so it tells the province when it runs\n", j.Station, j.Unit, j.Dir)
+	}
+	if j.RecoveryCode != "" {
+		_, err = fmt.Fprintf(std.Out, "recovery code: %s\nhint: write it on paper with the station's number and the hub's address; it is shown this once. "+
+			"Then 'tramxa station run --dir %s'\n", j.RecoveryCode, j.Dir)
+	} else if j.Restart {
+		_, err = fmt.Fprintln(std.Out, "hint: it sends from its next start on")
+	}
+	return err
+}
+
+func (f *gateFlags) joinNew(ctx context.Context, text string) (j station.Joined, err error) {
+	i, err := enrol.Parse(text, f.hub)
+	if err != nil {
+		return j, err
+	}
+	p, err := enrol.Accept(ctx, *f.dir, i)
+	if err != nil {
+		return j, err
+	}
+	c := f.config
+	c.Name, c.Hub, c.HubPin = p.Name, p.Hub, p.Pin
+	if _, err := config.InitStation(*f.dir, c, uint32(p.Station), p.Mint, p.Unit); err != nil {
+		return j, err
+	}
+	j = station.Joined{Station: p.Station, Unit: p.Unit, Dir: *f.dir}
+	if j.Registered, err = enrol.Redeem(ctx, *f.dir); err != nil && !enrol.Passing(err) {
+		return j, err
+	}
+	code, err := newCode(*f.dir) // last: a code that nobody saw must seal nothing
+	j.RecoveryCode = code.Reveal()
+	return j, err
+}
+
+func (f *gateFlags) joinExisting(ctx context.Context, text string) (j station.Joined, err error) {
+	request, err := json.Marshal(station.JoinRequest{Text: text, Addresses: f.hub})
+	if err != nil {
+		return j, err
+	}
+	var b bytes.Buffer
+	err = stationVerbControl(ctx, *f.dir, f.io, func(c *control.Client) error {
+		return c.Call(ctx, http.MethodPost, "/v1/join", nil, bytes.NewReader(request), &b)
+	})
+	if err == nil {
+		err = json.Unmarshal(b.Bytes(), &j)
+	}
+	return j, err
+}
+
+func runStationReturn(ctx context.Context, args []string, std answer.Stdio) error {
+	f := newGateFlags("station return", std)
+	number := f.Uint("station", 0, "the station's number, as its recovery sheet has it")
+	aside := f.Bool("set-aside", false, "rename the station that is in --dir; nothing is deleted")
+	if _, err := f.parse(args, 0); err != nil {
+		return err
+	}
+	if *number == 0 || *number > uint(fsm.MaxStation) || f.hub == "" {
+		return answer.Usagef("--station and --hub are as the recovery sheet has them; its code is read from the standard input")
+	}
+	dir, err1 := filepath.Abs(*f.dir)
+	key, err2 := filepath.Abs(cmp.Or(f.config.Key, dir+".key"))
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
+	sheet := enrol.Sheet{Station: journal.Station(*number), Code: typedLine(std), Addresses: f.hub}
+	t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: answer.ShowStore(&answer.ProgressPrinter{W: std.Err})}
+	s, err := sheet.Return(ctx, f.config, t, answer.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
+	if err != nil {
+		return enrol.Say(err)
+	}
+	if f.asJSON {
+		return answer.WriteJSON(std.Out, map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
+			"state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside})
+	}
+	for _, a := range s.Aside {
+		fmt.Fprintf(std.Out, "set aside: %s\n", a)
+	}
+	_, err = fmt.Fprintf(std.Out, "station %d is back in %s with the %d records that the province had\n"+
+		"hint: write again from paper what the lost PC had not sent; give passwords with 'tramxa station user reset LOGIN --dir %[2]s'\n", *number, *f.dir, s.Seq)
+	return err
+}

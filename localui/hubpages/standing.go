@@ -1,0 +1,185 @@
+package hubpages
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/export"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/sheet"
+	"tramxa/localui"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/stations"
+)
+
+// standingWords is how a state is shown: colour, sign, the keys of its name and of its advice.
+type standingWords struct {
+	state                     stations.State
+	class, sign, name, advice string
+}
+
+// standings has every state, the most urgent first.
+var standings = []standingWords{
+	{stations.Other, "bad", "⚠", "tram.other", "tram.other.do"},
+	{stations.Rejected, "bad", "⚠", "tram.rejected", "tram.rejected.do"},
+	{stations.Closed, "bad", "■", "tram.closed", "tram.closed.do"},
+	{stations.Quarantined, "bad", "⚠", "tram.quarantined", "tram.quarantined.do"},
+	{stations.Free, "warn", "●", "tram.free", "tram.free.do"},
+	{stations.Waits, "warn", "●", "tram.waits", "tram.waits.do"},
+	{stations.Behind, "warn", "↻", "tram.behind", "tram.behind.do"},
+	{stations.Silent, "warn", "⌁", "tram.silent", "tram.silent.do"},
+	{stations.Never, "off", "⌁", "tram.never", "tram.never.do"},
+	{stations.NoKeys, "info", "●", "tram.no_keys", "tram.no_keys.do"},
+	{stations.Works, "good", "✓", "tram.works", "tram.works.do"},
+	{stations.Succeeded, "off", "→", "tram.succeeded", "tram.succeeded.do"},
+}
+
+func rankOfStanding(s stations.Standing) int {
+	return slices.IndexFunc(standings, func(w standingWords) bool { return w.state == s.State })
+}
+
+// StationAdvice says who must do what about a station.
+func StationAdvice(w localui.Words, s stations.Standing) string {
+	return w.Text(standings[rankOfStanding(s)].advice, "old", s.Predecessor.Old, "new", s.Successor.New, "month", s.Successor.From.Vi(), "n", s.Quarantined)
+}
+
+type standingView struct {
+	stations.Standing
+	localui.Check
+	Title, Contact, Keys string
+	rank                 int
+}
+
+func (h *hubPages) viewOfStanding(w localui.Words, s stations.Standing) standingView {
+	view := standingView{Standing: s, rank: rankOfStanding(s), Title: cmp.Or(s.Name, s.UnitName, w.Text("tram.number", "n", s.Station)),
+		Contact: ago(w, s.LastContact, h.o.Now())}
+	words := standings[view.rank]
+	view.Check = localui.Check{Class: words.class, Sign: words.sign, Label: w.Text(words.name), Text: StationAdvice(w, s)}
+	if !s.KeysAt.IsZero() {
+		view.Keys = w.Clock(s.KeysAt, h.o.Now())
+	}
+	return view
+}
+
+// standingBody is the page of one station.
+type standingBody struct {
+	standingView
+	Persons       int
+	Heirs, Months []localui.OptionView // who could succeed it, and from when
+	Error, Tried  string
+	Done, Manages bool
+}
+
+func (h *hubPages) standingOf(r *http.Request) (s stations.Standing, err error) {
+	n, err := typedStation(r.PathValue("n"))
+	if err == nil {
+		s, err = h.o.Stations.Office.Standing(n)
+	}
+	if errors.As(err, new(stations.Fault)) {
+		err = localui.ErrNoStation
+	}
+	return s, err
+}
+
+func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
+	text, status, err1 := stationFault(v, failed)
+	s, err2 := h.standingOf(r)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	b := standingBody{standingView: h.viewOfStanding(v.Words, s), Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
+	b.Persons, err1 = h.o.Stations.Office.Persons(s.Station)
+	b.Heirs, err2 = h.heirsOf(v.Words, s, cmp.Or(r.PostForm.Get("by"), fmt.Sprint(s.Successor.New)))
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	from := cmp.Or(r.PostForm.Get("from"), s.Successor.From.String())
+	for p := h.o.Stations.Office.Month(); len(b.Months) < 12; p = p.Prev() {
+		b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p.String() == from})
+	}
+	return h.Show(w, v, status, "standing", b.Title, b)
+}
+
+// heirsOf lists the other open stations of the commune, each with the size of its book.
+func (h *hubPages) heirsOf(w localui.Words, s stations.Standing, chosen string) (heirs []localui.OptionView, _ error) {
+	all, err := h.o.Stations.Office.Standings()
+	for _, x := range all {
+		if x.Unit != s.Unit || x.Station == s.Station || x.Fenced {
+			continue
+		}
+		persons, wrong := h.o.Stations.Office.Persons(x.Station)
+		err = cmp.Or(err, wrong)
+		n := fmt.Sprint(x.Station)
+		heirs = append(heirs, localui.OptionView{Value: n, Label: w.Text("tram.heir", "n", n, "persons", w.Num(persons)), On: n == chosen})
+	}
+	return heirs, err
+}
+
+func (h *hubPages) standingPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s, err := h.standingOf(r)
+	if err != nil {
+		return err
+	}
+	if err := h.decideAboutStation(r, v, s); err != nil {
+		return h.standingShow(w, r, v, err)
+	}
+	http.Redirect(w, r, fmt.Sprintf("/tram/%d?xong=1", s.Station), http.StatusSeeOther)
+	return nil
+}
+
+func (h *hubPages) decideAboutStation(r *http.Request, v *localui.Visit, s stations.Standing) (err error) {
+	if r.PostForm.Get("sure") == "" {
+		return stations.Fault{Vi: "Chưa làm gì. Hãy đánh dấu ô xác nhận rồi bấm lại.", En: "Nothing was done. Tick the box and press again."}
+	}
+	office, do, about := h.o.Stations.Office, r.PostForm.Get("do"), fmt.Sprint(s.Station)
+	switch do {
+	case "replace":
+		err = office.Replace(r.Context(), s.Station)
+	case "close":
+		err = office.Close(r.Context(), s.Station)
+	case "succeed":
+		by, err1 := typedStation(r.PostForm.Get("by"))
+		from, err2 := population.ParsePeriod(r.PostForm.Get("from"))
+		if err1 != nil || err2 != nil {
+			return localui.ErrBadInput
+		}
+		about = fmt.Sprintf("%d → %d, %s", s.Station, by, from)
+		err = office.Succeed(r.Context(), hub.Succession{Old: s.Station, New: by, From: from})
+	default:
+		err = localui.ErrBadInput
+	}
+	if err != nil {
+		return err
+	}
+	return h.record(r, v, "station."+do, about)
+}
+
+// bookForSuccessor gives mục I of a closed station's book as the table that a station imports.
+// The book of a station at work does not leave the hub this way.
+func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s, err := h.standingOf(r)
+	if err != nil || s.State != stations.Closed || !h.may(v, manage) {
+		return cmp.Or(err, localui.ErrForbidden)
+	}
+	var file bytes.Buffer
+	table, err := sheet.New("xlsx", &file, "Sổ A0")
+	if err := cmp.Or(err, h.record(r, v, "station.book", fmt.Sprint(s.Station))); err != nil {
+		return err
+	}
+	err = h.o.Hub.Register(s.Station, func(book *register.View) error {
+		_, err := export.Register(book, table)
+		return cmp.Or(err, table.Close())
+	})
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", sheet.Type("xlsx"))
+	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="so-a0-tram-%d.xlsx"`, s.Station))
+	_, _ = file.WriteTo(w) // the browser asks again
+	return nil
+}

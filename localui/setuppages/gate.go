@@ -1,0 +1,124 @@
+package setuppages
+
+import (
+	"context"
+	"io"
+	"strings"
+
+	"tramxa/localui"
+	"tramxa/localui/paper"
+)
+
+// Sheet is what was typed from a recovery sheet.
+type Sheet struct {
+	Station   uint32
+	Code, Hub string
+	Metered   bool
+}
+
+// gateView is the page of the invitation, and that of the recovery sheet.
+type gateView struct {
+	Station, Code, Hub string
+	Metered            bool
+	Taken              *setupKnown // what the invitation said
+	Failed             string
+	Test               localui.TaskView
+}
+
+func (s *setup) gateRoutes() {
+	open := func(h func(*setupVisit) error) func(*setupVisit) error {
+		return func(v *setupVisit) error {
+			if s.done {
+				return s.toOpenStep(v)
+			}
+			return h(v)
+		}
+	}
+	if s.o.Invited != nil {
+		s.handle("GET "+localui.InvitationAt, open(s.invitationPage))
+		s.handle("POST "+localui.InvitationAt, open(s.invitationPost))
+	}
+	if s.o.Return != nil {
+		s.handle("GET /cai-dat/tu-tinh", open(s.returnPage))
+		s.handle("POST /cai-dat/tu-tinh", open(s.returnPost))
+	}
+}
+
+func (s *setup) invitationPage(v *setupVisit) error {
+	b := gateView{Code: v.typed("code", ""), Hub: v.typed("hub", strings.Join(s.state.Known.Hub, ", "))}
+	if v.r.URL.Query().Has("xong") && s.state.Known.Station != 0 {
+		b.Taken = &s.state.Known
+	}
+	return s.show(v, "setup-invitation", v.Text("gate.invitation"), setupBody{Data: b})
+}
+
+// invitationPost fills the steps of the unit and of the hub with what the province says.
+func (s *setup) invitationPost(v *setupVisit) error {
+	text := v.sent("code")
+	if f, _, err := v.r.FormFile("picture"); err == nil {
+		defer f.Close()
+		picture, err := io.ReadAll(f)
+		if err == nil {
+			text, err = paper.ReadQR(picture)
+		}
+		if err != nil {
+			v.fault("picture", "gate.picture_wrong")
+			return s.invitationPage(v)
+		}
+	}
+	p, err := s.o.Invited(v.r.Context(), text, v.sent("hub"))
+	if err != nil {
+		v.faultSaid("code", v.Failure(err))
+		return s.invitationPage(v)
+	}
+	st := &s.state
+	if st.Unit != p.Unit {
+		st.Unit, st.UnitName, st.Province, st.Place, st.Known.Place = "", "", "", "", ""
+	}
+	if st.Station != p.Station { // a sheet that was printed has another number
+		st.Sheet = ""
+	}
+	st.Known.merge(p)
+	st.Language, st.Station, st.Mint, st.Hub, st.HubPin = v.Lang, 0, 0, nil, ""
+	if err := s.keep(); err != nil {
+		return err
+	}
+	v.goTo("giay-moi?xong=1")
+	return nil
+}
+
+func (s *setup) returnPage(v *setupVisit) error {
+	was, k := s.sheet, s.state.Known
+	b := gateView{Station: v.typed("station", localui.First(number(was.Station), number(k.Station))), Code: v.typed("code", was.Code),
+		Hub: v.typed("hub", localui.First(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || v.sent("metered") != "", Test: s.back.View(v.Words)}
+	if b.Test.Running {
+		v.w.Header().Set("Refresh", "2; url=/cai-dat/tu-tinh")
+	}
+	if was.Station != 0 && len(v.faults) == 0 {
+		b.Failed = b.Test.Failed
+	}
+	return s.show(v, "setup-return", v.Text("gate.return"), setupBody{Data: b})
+}
+
+// returnPost begins to take keys and records back from the province.
+func (s *setup) returnPost(v *setupVisit) error {
+	n, ok := readNumber(v.sent("station"))
+	if !ok || n == 0 {
+		v.fault("station", "gate.station_wrong")
+		return s.returnPage(v)
+	}
+	sheet := Sheet{Station: n, Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != ""}
+	s.sheet = sheet
+	s.back.Start(func(ctx context.Context, say localui.Progress) error { return s.o.Return(ctx, sheet, say) }, func(err error) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if err != nil {
+			s.o.Log.Warn("localui: the station has not come back from the province", "error", err)
+			return
+		}
+		s.restored, s.returned, s.sheet = true, true, Sheet{}
+		s.end(openAfter)
+	})
+	v.goTo("tu-tinh")
+	return nil
+}

@@ -1,0 +1,180 @@
+package stations
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/gate"
+	"tramxa/replication/hub"
+)
+
+// Life is how long an invitation can be used.
+const Life = 72 * time.Hour
+
+const (
+	invitations desk.Shelf[invitation] = "invitations"
+	maxName                            = 120 // bytes
+)
+
+// Wish says whom to invite.
+type Wish struct {
+	Station  journal.Station `json:"station"` // 0: the lowest number that is free
+	Unit     string          `json:"unit"`
+	Name     string          `json:"name,omitempty"`
+	Succeeds journal.Station `json:"succeeds,omitempty"` // gives unit and name
+}
+
+// Invited is an invitation that nobody has used.
+type Invited struct {
+	Wish
+	Until time.Time `json:"until"`
+}
+
+type invitation struct {
+	Invited
+	Key  []byte `json:"key,omitempty"`  // none: withdrawn
+	Used []byte `json:"used,omitempty"` // hash of the genesis of the station that used it
+}
+
+// Letter is a new invitation. Its code is told this once.
+type Letter struct {
+	Invited
+	Code string   `json:"code"`
+	Text string   `json:"text"` // for the QR code
+	Hub  []string `json:"hub"`
+}
+
+var (
+	errUnit = Fault{"Mã xã gồm năm chữ số, ví dụ 23764.", "the code of a commune has five digits, such as 23764"}
+	errList = Fault{"Danh mục xã của tỉnh không có mã này. Xem lại mã, hoặc nạp danh mục mới.",
+		"the province's list of communes has no such code; check it, or import a newer list"}
+	errName  = Fault{"Tên trạm quá dài hoặc có ký tự lạ. Viết ngắn lại, trên một dòng.", "the station's name is too long or has odd characters; write it shorter, on one line"}
+	errTaken = Fault{"Số trạm này không cấp được nữa. Để trống thì tỉnh tự cấp số.", "this station number cannot be given; leave it out and the hub picks one"}
+	errNone  = Fault{"Không có giấy mời nào đang chờ cho số trạm này.", "no invitation waits for this station number"}
+
+	unitCode = regexp.MustCompile(`^[0-9]{5}$`)
+)
+
+// Invite makes an invitation. One for a number that was invited before takes the place of
+// the first, and keeps what the wish leaves out.
+func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
+	o.Hub.CatchUp(ctx)
+	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		doc, err := place(v, wish)
+		if err != nil {
+			return nil, err
+		}
+		w := doc.Value.Wish
+		code := gate.NewInvitation(w.Station, o.Addresses(), o.Pin)
+		l = Letter{Invited{w, o.Now().Add(Life).UTC().Truncate(time.Second)}, code.Code(), code.Text(), code.Hub}
+		doc.Value = invitation{Invited: l.Invited}
+		if doc.Value.Key, err = code.Key(o.Pin); err != nil || w.Succeeds == 0 {
+			return []desk.Edit{invitations.Put(doc)}, err
+		}
+		waits, err := succession(v, hub.Succession{Old: w.Succeeds, New: w.Station})
+		return []desk.Edit{invitations.Put(doc), waits}, err
+	})
+	if err != nil {
+		return l, err
+	}
+	// This keeps the number from those who ask for one by hand. It is refused when that is so already.
+	err = o.Hub.Order(ctx, fsm.GrantMint{At: o.Now().Unix(), Station: l.Station, Epoch: 1, Mint: uint32(l.Station)})
+	if errors.Is(err, hub.ErrRefused) {
+		return l, nil
+	}
+	return l, err
+}
+
+// place finds the document for a wish and puts the completed wish into it.
+func place(v *fsm.View, w Wish) (doc desk.Doc[invitation], err error) {
+	if w.Station == 0 {
+		if w.Station, err = freeNumber(v); err != nil {
+			return doc, err
+		}
+	}
+	if _, known, err := v.Station(w.Station); err != nil || known || w.Station > fsm.MaxStation {
+		return doc, cmp.Or[error](err, errTaken)
+	}
+	if doc, err = invitations.Get(v, keyOf(w.Station)); err != nil {
+		return doc, err
+	}
+	was := doc.Value
+	w.Unit, w.Name = cmp.Or(strings.TrimSpace(w.Unit), was.Unit), cmp.Or(strings.TrimSpace(w.Name), was.Name)
+	if w.Succeeds = cmp.Or(w.Succeeds, was.Succeeds); w.Succeeds != 0 {
+		var old fsm.StationRow
+		old, err = rowOf(v, w.Succeeds)
+		w.Unit, w.Name = old.Unit, cmp.Or(w.Name, old.Name)
+	} else {
+		err = checkUnit(v, w.Unit)
+	}
+	if len(w.Name) > maxName || !utf8.ValidString(w.Name) || strings.ContainsFunc(w.Name, unicode.IsControl) || strings.ContainsAny(w.Name, "<>") {
+		err = cmp.Or[error](err, errName)
+	}
+	doc.Value.Wish = w
+	return doc, err
+}
+
+// checkUnit wants a code of the province's list, if it has a list.
+func checkUnit(v *fsm.View, code string) error {
+	if !unitCode.MatchString(code) || code == "00000" {
+		return errUnit
+	}
+	if _, ok, err := v.Unit(code); ok || err != nil {
+		return err
+	}
+	return v.Units(func(fsm.UnitRow) error { return errList })
+}
+
+func freeNumber(v *fsm.View) (journal.Station, error) {
+	for n := journal.Station(1); ; n++ {
+		_, known, err1 := v.Station(n)
+		taken, err2 := v.MintTaken(uint32(n))
+		doc, err3 := invitations.Get(v, keyOf(n))
+		if err := cmp.Or(err1, err2, err3); err != nil || !known && !taken && !doc.Found() {
+			return n, err
+		}
+	}
+}
+
+// Waiting lists the invitations that have brought no station yet, expired ones too.
+func (o *Office) Waiting() ([]Invited, error) {
+	list := []Invited{}
+	err := o.Hub.View(func(v *fsm.View) error {
+		docs, err := invitations.List(v, desk.Range{})
+		for _, d := range docs {
+			_, known, wrong := v.Station(d.Value.Station)
+			if err = cmp.Or(err, wrong); !known && d.Value.Key != nil {
+				list = append(list, d.Value.Invited)
+			}
+		}
+		return err
+	})
+	slices.SortFunc(list, func(a, b Invited) int { return cmp.Compare(a.Station, b.Station) })
+	return list, err
+}
+
+// Withdraw makes an invitation worthless. Its number is given to no other.
+func (o *Office) Withdraw(ctx context.Context, s journal.Station) error {
+	o.Hub.CatchUp(ctx)
+	return desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		doc, err1 := invitations.Get(v, keyOf(s))
+		_, known, err2 := v.Station(s)
+		all, err3 := hub.Successions.Get(v, hub.SuccessionsKey)
+		if err := cmp.Or(err1, err2, err3); err != nil || known || !doc.Found() {
+			return nil, cmp.Or[error](err, errNone)
+		}
+		doc.Value = invitation{}
+		all.Value = slices.DeleteFunc(all.Value, func(x hub.Succession) bool { return x.New == s })
+		return []desk.Edit{invitations.Put(doc), hub.Successions.Put(all)}, nil
+	})
+}

@@ -1,0 +1,147 @@
+package stations
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"time"
+
+	"tramxa/appliance/backups"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/gate"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+)
+
+const sealedKeys desk.Shelf[deposit] = "sealed-keys"
+
+// deposit is a station's keys under its recovery code.
+type deposit struct {
+	Sealed []byte    `json:"sealed"`
+	At     time.Time `json:"at"`
+}
+
+// Gate answers a visit; see link.HubOptions.
+func (o *Office) Gate(ctx context.Context, c *tls.Conn) error {
+	return gate.Serve(ctx, c, o.Pin, o.admit)
+}
+
+func (o *Office) admit(ctx context.Context, k gate.Knock) (a gate.Admission, err error) {
+	o.Hub.CatchUp(ctx)
+	err = o.Hub.View(func(v *fsm.View) error {
+		switch k.Errand {
+		case gate.Look, gate.Join:
+			a, err = o.admitInvited(ctx, v, k)
+		case gate.Deposit, gate.Return:
+			a, err = o.admitStation(ctx, v, k)
+		default:
+			err = gate.ErrOld
+		}
+		return err
+	})
+	return a, err
+}
+
+func (o *Office) admitInvited(ctx context.Context, v *fsm.View, k gate.Knock) (gate.Admission, error) {
+	doc, err := invitations.Get(v, keyOf(k.Station))
+	i := doc.Value
+	if err != nil || i.Key == nil {
+		return gate.Admission{}, cmp.Or[error](err, gate.ErrNotInvited)
+	}
+	unit, _, err := v.Unit(i.Unit)
+	return gate.Admission{Secret: i.Key, Do: func(load []byte) (gate.Particulars, error) {
+		p := gate.Particulars{Station: i.Station, Mint: uint32(i.Station), Unit: i.Unit, Commune: UnitName(unit), Name: i.Name, Hub: o.Addresses()}
+		if k.Errand == gate.Look {
+			return p, i.usable(o.Now())
+		}
+		return p, o.join(ctx, i, load)
+	}}, err
+}
+
+// UnitName is the name of a commune with the word of its kind.
+func UnitName(u fsm.UnitRow) string {
+	return map[string]string{"xa": "Xã ", "phuong": "Phường ", "dac-khu": "Đặc khu "}[u.Kind] + u.Name
+}
+
+func (i invitation) usable(now time.Time) error {
+	switch {
+	case i.Used != nil:
+		return gate.ErrUsed
+	case now.After(i.Until):
+		return gate.ErrExpired
+	}
+	return nil
+}
+
+// join binds the invitation to one genesis and then registers that. Of two PCs one gets the
+// first step, and that one may repeat both after a cut.
+func (o *Office) join(ctx context.Context, i invitation, load []byte) error {
+	r, err := identity.ParseRegistration(load)
+	if err != nil || r.Station != i.Station || r.Epoch != 1 || r.Mint != uint32(i.Station) || r.Unit != i.Unit {
+		return gate.ErrOther
+	}
+	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		doc, err := invitations.Get(v, keyOf(i.Station))
+		switch {
+		case err != nil || bytes.Equal(doc.Value.Used, r.GenesisHash[:]):
+			return nil, err
+		case !bytes.Equal(doc.Value.Key, i.Key):
+			return nil, gate.ErrNotInvited
+		}
+		err = doc.Value.usable(o.Now())
+		doc.Value.Used = r.GenesisHash[:]
+		return []desk.Edit{invitations.Put(doc)}, err
+	})
+	if err != nil {
+		return err
+	}
+	err = o.Hub.Order(ctx, fsm.RegisterStation{At: o.Now().Unix(), Name: i.Name, Secret: r.Secret, Genesis: r.Genesis})
+	if errors.Is(err, hub.ErrRefused) { // a registration file had the number first
+		return errors.Join(gate.ErrUsed, err)
+	}
+	return err
+}
+
+func (o *Office) admitStation(ctx context.Context, v *fsm.View, k gate.Knock) (a gate.Admission, err error) {
+	row, known, err1 := v.Station(k.Station)
+	epoch, _, err2 := v.Epoch(k.Station, row.Epoch)
+	kept, err3 := sealedKeys.Get(v, keyOf(k.Station))
+	returns, free := k.Errand == gate.Return, row.Install == [16]byte{}
+	switch err := cmp.Or(err1, err2, err3); {
+	case err != nil:
+		return a, err
+	case !known:
+		return a, gate.ErrUnknown
+	case row.Fenced:
+		return a, gate.ErrClosed
+	case returns && !kept.Found():
+		return a, gate.ErrNoKeys
+	case free && !returns, !free && !k.From(row.Install): // only the PC that is the station changes its keys
+		return a, gate.ErrWait
+	}
+	a.Secret = epoch.Secret[:]
+	if !returns {
+		a.Do = func(load []byte) (gate.Particulars, error) {
+			return gate.Particulars{}, o.keep(ctx, row, kept.Value, load)
+		}
+		return a, nil
+	}
+	a.Sealed = kept.Value.Sealed
+	a.Do = func([]byte) (gate.Particulars, error) {
+		return gate.Particulars{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis}, nil
+	}
+	return a, nil
+}
+
+func (o *Office) keep(ctx context.Context, row fsm.StationRow, was deposit, sealed []byte) error {
+	if of, err := backups.ReadSealed(sealed); err != nil || of.Station != row.Station || of.Epoch != row.Epoch {
+		return gate.ErrOther
+	}
+	if bytes.Equal(was.Sealed, sealed) {
+		return nil
+	}
+	return desk.Write(ctx, o.Hub, sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.Now().UTC().Truncate(time.Second)}))
+}
