@@ -164,6 +164,12 @@ func layoutFor(v *register.View, form string, at population.Period) (Layout, err
 	if err != nil && form != Overview {
 		return Layout{}, err
 	}
+	return InForce(list, form, at)
+}
+
+// InForce picks of some layouts that of a form for a month: the one that began last, of those
+// the last in the list. An error wraps ErrLayout.
+func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 	var best Layout
 	for _, l := range list {
 		if l.Level > register.Newest() {
@@ -177,12 +183,6 @@ func layoutFor(v *register.View, form string, at population.Period) (Layout, err
 		return Layout{}, fmt.Errorf("%w: form %q has none in force in %s", ErrLayout, form, at)
 	}
 	return best, nil
-}
-
-// InForce returns the layout by which a book counts a form that ends with a month. An
-// error wraps ErrLayout.
-func InForce(v *register.View, form string, at population.Period) (Layout, error) {
-	return layoutFor(v, form, at)
 }
 
 // layoutNamed returns the layout with an id, in force or not.

@@ -1,0 +1,92 @@
+package borders
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/replication/fsm"
+)
+
+const (
+	maxList  = 10_000
+	maxWrong = 10 // lines that a Fault quotes
+)
+
+// readList finds the areas and households of an order in the book that has them.
+func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
+	items := strings.FieldsFunc(strings.TrimPrefix(o.List, "\ufeff"), func(r rune) bool { return strings.ContainsRune("\r\n,;", r) })
+	items = slices.DeleteFunc(items, func(s string) bool { return strings.TrimSpace(s) == "" })
+	if len(items) == 0 || len(items) > maxList {
+		return &Fault{Key: "list"}
+	}
+	keeper, _ := before.Commune(c.From[0].Code)
+	if to, _ := before.Commune(c.To.Code); c.Kind == Merge && len(to.Stations) > 0 {
+		keeper = to
+	}
+	if c.Station = o.Station; c.Station == 0 && len(keeper.Stations) == 1 {
+		c.Station = keeper.Stations[0]
+	}
+	if !slices.Contains(keeper.Stations, c.Station) {
+		return &Fault{"station", fmt.Sprint(keeper.Stations)}
+	}
+	book, share := v.Register(c.Station), before.Of(c.Station)
+	areas, listed := book.Areas(), make(map[population.ID]bool)
+	foreign := func(id population.ID) bool {
+		code := share.Household(id)
+		return code != keeper.Code && !c.leaves(code)
+	}
+	var wrong []string
+	for _, item := range items {
+		item = strings.TrimSpace(item)
+		homes, ok := c.take(book, areas, item)
+		if !ok || slices.ContainsFunc(homes, foreign) {
+			if wrong = append(wrong, item); len(wrong) == maxWrong {
+				break
+			}
+		}
+		for _, id := range homes {
+			listed[id] = true
+		}
+	}
+	if len(wrong) > 0 && book.Err() == nil {
+		return &Fault{"line", strings.Join(wrong, "; ")}
+	}
+	slices.Sort(c.Areas)
+	slices.Sort(c.Households)
+	c.Areas, c.Households, c.Listed = slices.Compact(c.Areas), slices.Compact(c.Households), len(listed)
+	return book.Err()
+}
+
+// take adds one item to the list and returns its open households.
+func (c *Change) take(book *register.View, areas []*population.Area, item string) (homes []population.ID, ok bool) {
+	if area, n, is := register.HouseholdNamed(item); is && area != 0 {
+		id := book.HouseholdAt(book.AreaByNumber(area), n)
+		c.Households = append(c.Households, id)
+		return []population.ID{id}, id != 0
+	}
+	for _, a := range areas {
+		if fmt.Sprint(a.Number) != item && population.Key1(a.Hamlet) != population.Key1(item) {
+			continue
+		}
+		if ok = true; !slices.Contains(c.Areas, a.ID) {
+			c.Areas = append(c.Areas, a.ID)
+			for _, h := range book.HouseholdsOf(a.ID) {
+				homes = append(homes, h.ID)
+			}
+		}
+	}
+	return homes, ok
+}
+
+// overlaps reports whether something that c lists is in the list of o.
+func (c Change) overlaps(book *register.View, o Change) bool {
+	return slices.ContainsFunc(c.Areas, func(id population.ID) bool { return slices.Contains(o.Areas, id) }) ||
+		slices.ContainsFunc(c.Households, func(id population.ID) bool {
+			_, named := slices.BinarySearch(o.Households, id)
+			h := book.Household(id)
+			return named || h != nil && slices.Contains(o.Areas, h.Area)
+		})
+}

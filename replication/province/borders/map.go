@@ -1,0 +1,189 @@
+package borders
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+)
+
+// Unit names a commune.
+type Unit struct {
+	Code string `json:"code"`           // five digits
+	Kind string `json:"kind,omitempty"` // "xa", "phuong", "dac-khu"; "" unknown
+	Name string `json:"name,omitempty"` // without the word of its kind; "" unknown
+}
+
+var kinds = map[string]string{"xa": "Xã ", "phuong": "Phường ", "dac-khu": "Đặc khu "}
+
+// Title is what people call it: "Xã Ia Grai".
+func (u Unit) Title() string {
+	if u.Name == "" {
+		return "Xã " + u.Code
+	}
+	return kinds[u.Kind] + u.Name
+}
+
+// Commune is a unit with the stations that keep its households now (hub.Books).
+type Commune struct {
+	Unit
+	Stations []journal.Station `json:"stations"`
+}
+
+// Province is that of most stations by the hub's list of units. What is unknown is "".
+type Province struct {
+	Code string `json:"code"`
+	Name string `json:"name"` // without "tỉnh"
+}
+
+// Map is the province on a day. It never changes and outlives its view.
+type Map struct {
+	Day      population.Date `json:"day"`
+	Province Province        `json:"province"`
+	Communes []Commune       `json:"communes"` // by code; those without a station too
+	Stamp    string          `json:"stamp"`    // maps with the same stamp differ in Day alone
+
+	shares map[journal.Station]Share
+}
+
+// Of says where the households of a station count, also of one that has a successor.
+func (m *Map) Of(s journal.Station) Share { return m.shares[s] }
+
+// Commune finds a commune by its code.
+func (m *Map) Commune(code string) (Commune, bool) {
+	i, ok := slices.BinarySearchFunc(m.Communes, code, func(c Commune, code string) int { return cmp.Compare(c.Code, code) })
+	if !ok {
+		return Commune{}, false
+	}
+	return m.Communes[i], true
+}
+
+// On returns the map of a day. It reads the households of divided books only, and those once.
+func On(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
+	l, err := readLand(v)
+	if err != nil {
+		return nil, err
+	}
+	m := &Map{Day: day.Last(), Province: l.province(), Communes: []Commune{}, shares: make(map[journal.Station]Share)}
+	sum := sha256.New()
+	for _, s := range l.stations {
+		if m.shares[s.Station], err = shareOf(h, v, s, l.changes, m.Day); err != nil {
+			return nil, err
+		}
+		fmt.Fprintln(sum, s.Station, m.shares[s.Station].Stamp)
+	}
+	books, err := hub.Books(v)
+	if err != nil {
+		return nil, err
+	}
+	units, stations := l.unitsOn(m.Day, m.Province.Code), make(map[string][]journal.Station)
+	for _, s := range books {
+		for _, code := range m.shares[s.Station].Communes {
+			if _, ok := units[code]; !ok {
+				units[code] = l.nameOf(code, s)
+			}
+			stations[code] = append(stations[code], s.Station)
+		}
+	}
+	for _, code := range slices.Sorted(maps.Keys(units)) {
+		m.Communes = append(m.Communes, Commune{units[code], append([]journal.Station{}, stations[code]...)})
+	}
+	fmt.Fprintln(sum, m.Province, m.Communes)
+	m.Stamp = fmt.Sprintf("%x", sum.Sum(nil)[:12])
+	return m, nil
+}
+
+// land is what the hub knows of units at all times.
+type land struct {
+	table    map[string][]fsm.UnitRow // by code, oldest first
+	changes  []Change
+	stations []fsm.StationRow
+}
+
+func readLand(v *fsm.View) (l land, err error) {
+	l.table = make(map[string][]fsm.UnitRow)
+	l.changes, err = Changes(v)
+	err = cmp.Or(err, v.Units(func(u fsm.UnitRow) error {
+		l.table[u.Code] = append(l.table[u.Code], u)
+		return nil
+	}), v.Stations(func(s fsm.StationRow) error {
+		l.stations = append(l.stations, s)
+		return nil
+	}))
+	return l, err
+}
+
+func (l land) province() (p Province) {
+	votes := make(map[string]int)
+	for _, s := range l.stations {
+		if rows := l.table[s.Unit]; len(rows) > 0 {
+			code := rows[len(rows)-1].Province
+			if votes[code]++; votes[code] > votes[p.Code] {
+				p.Code = code
+			}
+		}
+	}
+	for _, known := range codelist.Provinces() {
+		if known.Code == p.Code {
+			p.Name = known.Name
+		}
+	}
+	return p
+}
+
+// unitsOn takes the list of units for a day, undoes the changes after it and does those up to it.
+func (l land) unitsOn(day population.Date, province string) map[string]Unit {
+	units, since, iso := make(map[string]Unit), make(map[string]string), day.String()
+	for code, rows := range l.table {
+		for _, r := range rows {
+			if r.Province == province && r.From <= iso && (r.To == "" || iso <= r.To) {
+				units[code], since[code] = Unit{code, r.Kind, r.Name}, r.From
+			}
+		}
+	}
+	done := doneBy(l.changes, day)
+	for _, c := range slices.Backward(l.changes[done:]) {
+		if c.Founds {
+			delete(units, c.To.Code)
+		}
+		for _, u := range c.From {
+			if since[u.Code] == "" { // a dated row knows better
+				units[u.Code] = u
+			}
+		}
+	}
+	for _, c := range l.changes[:done] {
+		for _, u := range c.From {
+			if c.Kind == Merge && u.Code != c.To.Code {
+				delete(units, u.Code)
+			}
+		}
+		if since[c.To.Code] <= c.Day.String() {
+			units[c.To.Code] = c.To
+		}
+	}
+	return units
+}
+
+// nameOf names a commune that has households on a day on which no list has it.
+func (l land) nameOf(code string, s fsm.StationRow) Unit {
+	if rows := l.table[code]; len(rows) > 0 {
+		return Unit{code, rows[0].Kind, rows[0].Name}
+	}
+	for _, c := range l.changes {
+		if c.To.Code == code {
+			return c.To
+		}
+	}
+	if s.Unit == code {
+		return Unit{Code: code, Name: s.Name}
+	}
+	return Unit{Code: code}
+}

@@ -1,0 +1,209 @@
+package borders
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+)
+
+// Order is a change as somebody typed it. A commune is its code, with kind and name where
+// they are new to the hub: "23764" or "23764 Phường Ia Grai".
+type Order struct {
+	Kind    Kind            `json:"kind"`
+	Day     string          `json:"day"` // 2026-07-01 or 01/07/2026
+	From    []string        `json:"from"`
+	To      string          `json:"to"`
+	List    string          `json:"list,omitempty"`    // on each line a hamlet, an area (3) or a household (3-12)
+	Station journal.Station `json:"station,omitempty"` // of the list, where the commune has several
+	Source  string          `json:"source,omitempty"`
+	By      string          `json:"by,omitempty"`
+}
+
+// Fault is what is wrong with an order. Pages word it by its Key.
+type Fault struct{ Key, What string }
+
+var faults = map[string]string{
+	"kind":      "a change is merge, split or rename, not “%”",
+	"day":       "“%” is no day: write it as 2026-07-01",
+	"unit":      "“%” is no commune: write its code of five digits, or code, kind and name as “23764 Xã Ia Grai”",
+	"unknown":   "commune % is not known on that day: give kind and name after its code",
+	"absent":    "the province has no commune % on the day before",
+	"from":      "name the commune that changes; only a merger without a list takes several, at most 30",
+	"same":      "this would change nothing: name another commune, kind or name",
+	"code":      "a new name keeps the code %; for another code enter a merger",
+	"ended":     "commune % ends by another merger: take that back first",
+	"source":    "the source is one line of at most 200 characters",
+	"list":      "a split needs a list of at most 10,000 hamlets, areas or households; a new name takes none",
+	"station":   "name the station whose book has the list, one of: %",
+	"line":      "the commune has no such hamlet, area or household on the day before: %",
+	"twice":     "another change of that day lists these too: %",
+	"no_change": "there is no change %",
+	"rests":     "the change of % rests on this one: take that back first",
+}
+
+func (f *Fault) Error() string { return strings.Replace(faults[f.Key], "%", f.What, 1) }
+
+const (
+	maxFrom = 30
+	maxText = 200
+)
+
+func isLine(s string) bool {
+	return utf8.ValidString(s) && utf8.RuneCountInString(s) <= maxText && !strings.ContainsFunc(s, unicode.IsControl)
+}
+
+// ParseDay reads a whole day as 2026-07-01 or 01/07/2026. The error is a *Fault.
+func ParseDay(s string) (population.Date, error) {
+	s = strings.TrimSpace(s)
+	d, err := population.ParseDate(s)
+	if err != nil {
+		d, err = population.ParseViDate(s)
+	}
+	if err != nil || !d.Exact() || d.Year < 1900 || d.Year > 2150 {
+		return population.Date{}, &Fault{"day", s}
+	}
+	return d, nil
+}
+
+func parseUnit(s string) (Unit, error) {
+	words := strings.Fields(s)
+	if len(words) == 0 || len(words[0]) != 5 || strings.Trim(words[0], "0123456789") != "" || words[0] == "00000" || !isLine(strings.Join(words, " ")) {
+		return Unit{}, &Fault{"unit", s}
+	}
+	if len(words) == 1 {
+		return Unit{Code: words[0]}, nil
+	}
+	for kind := range kinds {
+		if n := 2 + strings.Count(kind, "-"); len(words) > n && population.Key2(strings.Join(words[1:n], " ")) == population.Key2(kind) {
+			return Unit{words[0], kind, strings.Join(words[n:], " ")}, nil
+		}
+	}
+	return Unit{}, &Fault{"unit", s}
+}
+
+// named reads a commune and names it by the first map that has it, unless a name was typed.
+func named(s string, by ...*Map) (Unit, error) {
+	u, err := parseUnit(s)
+	if err != nil || u.Name != "" {
+		return u, err
+	}
+	for _, m := range by {
+		if c, ok := m.Commune(u.Code); ok {
+			return c.Unit, nil
+		}
+	}
+	return u, &Fault{"unknown", u.Code}
+}
+
+func (o Order) check() error {
+	listed := strings.TrimSpace(o.List) != ""
+	switch {
+	case o.Kind != Merge && o.Kind != Split && o.Kind != Rename:
+		return &Fault{"kind", string(o.Kind)}
+	case len(o.From) == 0 || len(o.From) > maxFrom || len(o.From) > 1 && (o.Kind != Merge || listed):
+		return &Fault{Key: "from"}
+	case o.Kind != Merge && listed != (o.Kind == Split):
+		return &Fault{Key: "list"}
+	case !isLine(o.Source) || !isLine(o.By):
+		return &Fault{Key: "source"}
+	}
+	return nil
+}
+
+// Plan returns the change that an order would make, and writes nothing. It has a Number when
+// it is in force already.
+func Plan(h *hub.Hub, v *fsm.View, o Order) (c Change, err error) {
+	c = Change{Kind: o.Kind, Source: o.Source, By: o.By}
+	c.Day, err = ParseDay(o.Day)
+	if err := cmp.Or(err, o.check()); err != nil {
+		return c, err
+	}
+	before, err1 := On(h, v, c.Day.AddDays(-1))
+	after, err2 := On(h, v, c.Day)
+	all, err := Changes(v)
+	if err := cmp.Or(err1, err2, err); err != nil {
+		return c, err
+	}
+	if err := c.readUnits(o, before, after); err != nil {
+		return c, err
+	}
+	if strings.TrimSpace(o.List) != "" {
+		if err := c.readList(v, o, before); err != nil {
+			return c, err
+		}
+	}
+	c.ID = c.id()
+	if i := slices.IndexFunc(all, func(o Change) bool { return o.ID == c.ID }); i >= 0 {
+		return all[i], nil
+	}
+	return c, c.agrees(v, all)
+}
+
+func (c *Change) readUnits(o Order, before, after *Map) (err error) {
+	for _, s := range o.From {
+		u, err := named(s, before)
+		if _, there := before.Commune(u.Code); !there && u.Code != "" && c.Kind != Merge {
+			return &Fault{"absent", u.Code}
+		}
+		if err != nil {
+			return err
+		}
+		if !c.leaves(u.Code) {
+			c.From = append(c.From, u)
+		}
+	}
+	slices.SortFunc(c.From, func(a, b Unit) int { return cmp.Compare(a.Code, b.Code) })
+	first := c.From[0]
+	if _, err := parseUnit(first.Code + " " + o.To); err == nil && c.Kind == Rename { // the code may be left out
+		o.To = first.Code + " " + o.To
+	}
+	if c.To, err = named(o.To, after, before); err != nil {
+		return err
+	}
+	_, was := before.Commune(c.To.Code)
+	c.Founds = !c.leaves(c.To.Code) && (!was || c.Kind == Merge && strings.TrimSpace(o.List) != "")
+	switch {
+	case c.Kind == Rename && c.To.Code != first.Code:
+		return &Fault{"code", first.Code}
+	case len(c.From) == 1 && (c.To == first || c.Kind != Rename && c.To.Code == first.Code):
+		return &Fault{Key: "same"}
+	}
+	return nil
+}
+
+// agrees refuses a change that contradicts those in force.
+func (c Change) agrees(v *fsm.View, all []Change) error {
+	for _, o := range all {
+		if code := cmp.Or(o.ends(c), c.ends(o)); code != "" {
+			return &Fault{"ended", code}
+		}
+		if c.Station != 0 && o.Station == c.Station && o.Day == c.Day {
+			book := v.Register(c.Station)
+			if c.overlaps(book, o) || o.overlaps(book, c) {
+				return &Fault{"twice", o.To.Title()}
+			}
+		}
+	}
+	return nil
+}
+
+// ends returns a commune that c ends while o still needs it; "" none. On its last day a
+// commune may give lists of households to several others.
+func (c Change) ends(o Change) string {
+	if c.Kind != Merge || o.Day.Days() < c.Day.Days() {
+		return ""
+	}
+	for _, u := range c.From {
+		if u.Code != c.To.Code && (o.To.Code == u.Code || o.leaves(u.Code) && (o.Day != c.Day || o.Station == 0 && c.Station == 0)) {
+			return u.Code
+		}
+	}
+	return ""
+}
