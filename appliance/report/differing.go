@@ -100,3 +100,12 @@ func linesWith(p *population.Person, s span) (list []Line) {
 	add(termEnd, endOf(life, s.to).present)
 	return list
 }
+
+// Recount counts the months of a signed report as the book has them now, by the same layout.
+func Recount(v *register.View, signed *Report) (*Report, error) {
+	layout, err := layoutNamed(v, signed.Layout)
+	if err != nil {
+		return nil, err
+	}
+	return count(v, Options{From: signed.From, To: signed.To}, layout)
+}

@@ -29,15 +29,15 @@ func WordOf(v *fsm.View, s journal.Station) (hub.Word, error) {
 }
 
 // newer joins what is written down with what this node heard: the later counts.
-func newer(kept, heard hub.Word, s fsm.StationRow) hub.Word {
+func newer(kept, heard hub.Word) hub.Word {
 	w := kept
 	if !heard.At.IsZero() && !heard.At.Before(kept.At) {
 		w = heard
 	}
-	if w.Other = kept.Other; heard.Other.Sub(kept.Other) > otherEvery {
+	if w.Other = kept.Other; heard.Other.Sub(kept.Other) > otherEvery && !heard.Other.Before(kept.At) {
 		w.Other = heard.Other
 	}
-	if s.Contact > w.Other.Unix() && heard.Other.IsZero() && heard.At.After(w.Other) { // it was let in, or has given up
+	if heard.Other.IsZero() && heard.At.After(w.Other) { // it was let in, or has given up
 		w.Other = time.Time{}
 	}
 	return w
@@ -65,7 +65,7 @@ func Spread(ctx context.Context, h *hub.Hub, now time.Time) error {
 			if err != nil {
 				return nil, err
 			}
-			w := newer(d.Value, heard, s)
+			w := newer(d.Value, heard)
 			if now.Sub(w.At) < underWay {
 				w.Head = d.Value.Head
 			}
