@@ -1,0 +1,234 @@
+package months
+
+import (
+	"errors"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/notice"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/register"
+	"tramxa/appliance/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/province/provincetest"
+)
+
+func board(t testing.TB, w *provincetest.World, month population.Period) *Board {
+	t.Helper()
+	b, err := ReadBoard(t.Context(), w.Hub, month, w.Now())
+	must(t, err)
+	return b
+}
+
+// say lets a station say a hello, by its bytes.
+func say(t *testing.T, w *provincetest.World, station uint32, change func(*link.Hello)) {
+	s := w.Stations[station-1]
+	seq, hash := s.Head(journal.LaneRegister)
+	h := link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: s.Origin.Station, Epoch: 1, Install: [16]byte{1}, ClockTrusted: true, Clock: w.Now().Unix(),
+		Heads: []link.Head{{Seq: seq, Hash: link.Prefix(hash)}}}
+	change(&h)
+	h, err := link.ParseHello(h.Marshal())
+	must(t, err)
+	h.PeerKey = s.Registration().PublicKey
+	_, err = w.Hub.Hello(t.Context(), h)
+	must(t, err)
+}
+
+// troubles are planted by the station's number in each twelve.
+var troubles = map[uint32]struct {
+	why   Reason
+	hello func(*link.Hello)
+}{
+	1:  {DeadClock, func(h *link.Hello) { h.Clock = 0 }},
+	2:  {Stopped, func(h *link.Hello) { h.Heads[0].Hash[0]++ }},
+	4:  {Disk, func(h *link.Hello) { h.Capabilities = link.AilDiskFull.Names() }},
+	7:  {NoLine, func(h *link.Hello) { h.Heads, h.Clock = nil, h.Clock-5*86400 }},
+	8:  {Stopped, func(h *link.Hello) { h.Install[0]++ }},
+	11: {NoLine, func(h *link.Hello) { h.Heads[0].Seq += 40 }},
+}
+
+// TestPlantedTroubleIsFound prints its table with -v; TRAMXA_LONG takes 168 communes.
+func TestPlantedTroubleIsFound(t *testing.T) {
+	o := populationtest.ProvinceOptions{Communes: 12, Persons: 300, Months: 14, Signed: 2}
+	if os.Getenv("TRAMXA_LONG") != "" {
+		o.Communes = 168
+	}
+	w := provincetest.New(t, o)
+	if b := board(t, w, w.Last); b.Days != 15 || slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Late }) {
+		t.Errorf("somebody is late before %s", b.Due)
+	}
+	must(t, ChangeCalendar(t.Context(), w.Hub, func(c *Calendar) { c.Set(Rule{w.First, 5}) }))
+	must(t, w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99900", Kind: "xa", Name: "Chưa Có", Province: populationtest.ProvinceCode}}))
+	planted := map[string][]string{"99900": {"late, open", string(NoStation)}}
+	for _, p := range w.Places {
+		kinds := map[populationtest.Conduct][]string{populationtest.Late: {"late, open"}, populationtest.Unsigned: {"late, closed"}, populationtest.Silent: {"late, open", string(Silent)}}[p.Conduct]
+		if p.Station%12 == 9 { // twelve deaths after the month was signed
+			for _, id := range living(t, w, p.Station)[1][:12] {
+				w.Write(journal.Station(p.Station), population.Death{Person: id, Date: w.Last.Last(), Period: w.Last})
+			}
+			kinds = append(kinds, "odd deaths", "differs")
+		}
+		if trouble, ok := troubles[p.Station%12]; ok {
+			say(t, w, p.Station, trouble.hello)
+			kinds = append(kinds, string(trouble.why))
+		}
+		planted[p.Code()] = kinds
+	}
+	w.SetDay(w.Today.AddDays(1))
+	b := board(t, w, w.Last)
+	score(t, b, planted)
+	if first, last := b.Rows[0], b.Rows[len(b.Rows)-1]; !first.Late || !first.Ails() || len(planted[last.Code]) > 0 {
+		t.Errorf("trouble is not first: %+v, %+v", first, last)
+	}
+}
+
+func score(t *testing.T, b *Board, planted map[string][]string) {
+	all, found, alarms := map[string]int{}, map[string]int{}, map[string]int{}
+	for _, r := range b.Rows {
+		for _, kind := range planted[r.Code] {
+			all[kind]++
+		}
+		for _, kind := range shown(r) {
+			if all[kind] += 0; slices.Contains(planted[r.Code], kind) {
+				found[kind]++
+			} else {
+				alarms[kind]++
+			}
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(all)) {
+		t.Logf("%-15s planted %3d  found %3d  false alarms %d", kind, all[kind], found[kind], alarms[kind])
+		if found[kind] != all[kind] || alarms[kind] > 0 {
+			t.Fail()
+		}
+	}
+}
+
+func shown(r Row) (kinds []string) {
+	if r.Late {
+		kinds = append(kinds, "late, "+string(r.State))
+	}
+	for _, why := range r.Reasons {
+		kinds = append(kinds, string(why))
+	}
+	for _, s := range r.Stations {
+		if s.Differs > 0 {
+			kinds = append(kinds, "differs")
+		}
+		for _, o := range s.Odd {
+			kinds = append(kinds, "odd "+o.Term)
+		}
+	}
+	return kinds
+}
+
+func TestChanceIsSeldomOdd(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	draw := func(mean float64) (n int) {
+		for at := rng.ExpFloat64(); at < mean; at += rng.ExpFloat64() {
+			n++
+		}
+		return n
+	}
+	const runs, month = 5000, population.Period(24300)
+	alarms, found := 0, 0
+	for range runs {
+		all := make(map[population.Period]report.Turnover)
+		for p := month - 24; p <= month; p++ {
+			all[p] = report.Turnover{draw(30), draw(12), draw(20) + 4*draw(4), draw(20) + 4*draw(4)}
+		}
+		alarms += len(oddIn(all, reach{closed: month}, month))
+		all[month] = report.Turnover{5, 12, 36, 36}
+		found += len(oddIn(all, reach{closed: month}, month))
+		if odd := oddIn(all, reach{closed: month - 1}, month); odd != nil {
+			t.Fatalf("an open month has too few: %v", odd)
+		}
+	}
+	t.Logf("%d of %d figures are odd by chance; 5 births in the place of 30 are found %d of %d times", alarms, 4*runs, found, runs)
+	if alarms > 4*runs/1000 || found < runs*99/100 {
+		t.Fail()
+	}
+}
+
+func TestDeadlinesCountWorkingDays(t *testing.T) {
+	day := func(m, d uint8) population.Date { return population.Date{Year: 2026, Month: m, Day: d} }
+	for want, c := range map[population.Date]Calendar{
+		day(9, 7): {},
+		day(9, 9): {Holidays: []population.Date{day(9, 1), day(9, 2), day(9, 6)}},
+		day(9, 8): {Holidays: []population.Date{day(9, 1), day(9, 2)}, Workdays: []population.Date{day(9, 5)}},
+	} {
+		if got := c.After(day(8, 31), 5); got != want {
+			t.Errorf("%+v: %s, want %s", c, got, want)
+		}
+	}
+	if got := DueMonth(time.Date(2026, 8, 31, 17, 0, 0, 0, time.UTC)); got.Month() != 8 {
+		t.Errorf("September has begun in Vietnam, and %s is due", got)
+	}
+}
+
+func TestRemindersGoOnceADayToWhoHasNotSigned(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 6, Persons: 60, Months: 3, Signed: 1})
+	remind := func(want []journal.Station, codes ...string) {
+		t.Helper()
+		done, err := Remind(t.Context(), w.Hub, w.Last, w.Now(), "Chi cục", codes...)
+		if slices.Sort(done.Sent); err != nil || !slices.Equal(done.Sent, want) {
+			t.Fatalf("%+v, %v; want %v", done, err, want)
+		}
+	}
+	remind([]journal.Station{6}, "99001", "99006")
+	remind([]journal.Station{4, 5})
+	remind(nil)
+	w.SetDay(w.Today.AddDays(1))
+	must(t, w.Hub.Fence(t.Context(), 5, 1))
+	remind([]journal.Station{4, 6})
+	must(t, w.Hub.View(func(v *fsm.View) error {
+		letters, err := v.Letters(fsm.StationBox(6), 0, 1<<20)
+		must(t, err)
+		plain, err := identity.Unseal(w.Stations[5].Key, letters[0].Sealed)
+		must(t, err)
+		n, err := notice.Parse(plain)
+		if len(letters) != 2 || !strings.Contains(n.Text, "21/07/2026. Tháng đã chốt") {
+			t.Errorf("%d letters, %+v", len(letters), n)
+		}
+		return err
+	}))
+}
+
+func TestDifferencesNameTheirPersons(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 2, Persons: 2500, Months: 2, Signed: 1})
+	var birth population.Located
+	must(t, w.Hub.Register(1, func(book *register.View) error {
+		return book.EntriesOfPeriod(w.Last, func(l population.Located) bool { birth = l; return false }, population.KindBirth)
+	}))
+	w.Write(1, population.Death{Person: living(t, w, 1)[1][0], Date: w.Last.Last(), Period: w.Last + 1}) // late: it counts in the next month
+	signed := form(t, w, Ask{Months: one(w.Last)})
+	w.Write(1, population.Annulment{First: birth.Seq, Last: birth.Seq})
+	c, err := Compare(w.Hub, 1, one(w.Last))
+	must(t, err)
+	for _, p := range c.Lines {
+		if want, asked := map[string]int{"1": 1, "balance.births": 1, "balance.end": 1, "balance.start": 0, "balance.deaths": 0}[p.Code]; asked && p.Signed-p.Counted != want {
+			t.Errorf("%+v", p)
+		}
+	}
+	who, _, err := WhoDiffers(w.Hub, 1, one(w.Last))
+	must(t, err)
+	child := slices.IndexFunc(who, func(d report.Differing) bool { return d.Was.ID == birth.Entry.(population.Birth).Child.ID })
+	if c.Differs < 3 || len(who) != 1 || child < 0 || len(who[child].Then) != 2 || len(who[child].Today) != 0 || who[child].Entries[0].Live() {
+		t.Errorf("%d lines differ: %+v", c.Differs, who)
+	}
+	if !slices.Equal(form(t, w, Ask{Months: one(w.Last)}).Rows, signed.Rows) {
+		t.Error("the sum of signed reports has changed")
+	}
+	if _, err := Compare(w.Hub, 1, one(w.Last+1)); !errors.Is(err, ErrUnsigned) {
+		t.Error(err)
+	}
+}

@@ -1,0 +1,130 @@
+package months
+
+import (
+	"errors"
+	"reflect"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/register"
+	"tramxa/appliance/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/provincetest"
+)
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func one(p population.Period) report.Months { return report.Months{From: p, To: p} }
+
+func form(t testing.TB, w *provincetest.World, a Ask) *Sum {
+	t.Helper()
+	sum, err := Form(t.Context(), w.Hub, a)
+	must(t, err)
+	must(t, sum.Check())
+	return sum
+}
+
+// living lists who is in a station's book, by area number.
+func living(t *testing.T, w *provincetest.World, s uint32) map[uint32][]population.ID {
+	all := make(map[uint32][]population.ID)
+	must(t, w.Hub.Register(w.Stations[s-1].Origin.Station, func(book *register.View) error {
+		for _, a := range book.Areas() {
+			for _, h := range book.HouseholdsOf(a.ID) {
+				all[a.Number] = append(all[a.Number], book.Members(h.ID)...)
+			}
+		}
+		return nil
+	}))
+	return all
+}
+
+func TestFormsInOldAndNewBorders(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 5, Persons: 900, Months: 8, Signed: 1})
+	asks := []Ask{{Months: one(w.Last)}, {Months: report.QuarterOf(w.Last)}, {Months: report.YearOf(w.Last)}, {Months: report.Months{From: w.Last - 4, To: w.Last}, Form: report.Form02DSX}}
+	var before []*Sum
+	for _, a := range asks {
+		before = append(before, form(t, w, a))
+	}
+	if c := before[0].Cover; c.Complete != 3 || c.Communes != 5 || c.Names() != w.Places[3].Title()+", "+w.Places[4].Title() {
+		t.Errorf("%+v", c)
+	}
+	for _, o := range []borders.Order{
+		{Kind: borders.Merge, Day: "2026-07-01", From: []string{"99002", "99004"}, To: "99002"},
+		{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99060 Xã Mới", List: "1"},
+	} {
+		_, err := borders.Enter(t.Context(), w.Hub, o)
+		must(t, err)
+	}
+	for i, a := range asks {
+		a.Borders = w.Last.Last()
+		if old := form(t, w, a); !reflect.DeepEqual(old.Lines, before[i].Lines) {
+			t.Errorf("%s in the old borders has changed", a.Months)
+		}
+		a.Borders = w.Today
+		if now := form(t, w, a); !reflect.DeepEqual(now.Rows, before[i].Rows) || now.Households != before[i].Households || len(now.Parts) != 6 {
+			t.Errorf("%s: other borders make another province, of %d parts", a.Months, len(now.Parts))
+		}
+	}
+	moved := len(living(t, w, 1)[1])
+	for code, want := range map[string]int{"99060": moved, "99001": w.Places[0].Persons - moved, "99002": w.Places[1].Persons + w.Places[3].Persons} {
+		if got := form(t, w, Ask{Months: one(w.Last + 1), Communes: []string{code}}).Line("end").Total; got != want || want == 0 {
+			t.Errorf("%s has %d, want %d", code, got, want)
+		}
+	}
+	if c := form(t, w, Ask{Months: one(w.Last), Borders: w.Today, Communes: []string{"99002", "99060"}}).Cover; c.Complete != 1 || c.Missing[0].Code != "99002" {
+		t.Errorf("one of two stations is late, and %+v", c)
+	}
+	if early := form(t, w, Ask{Months: report.QuarterOf(w.First - 6)}); early.Cover.Complete != 0 || early.Form != report.Form01DSX {
+		t.Errorf("before any book: %s %+v", early.Form, early.Cover)
+	}
+	for want, a := range map[error]Ask{
+		ErrCommune:        {Months: one(w.Last), Communes: []string{"99060"}},
+		report.ErrLayout:  {Months: one(w.Last - 12), Form: report.Form03DSX},
+		report.ErrOptions: {Months: report.Months{From: w.Last - 200, To: w.Last}},
+	} {
+		if _, err := Form(t.Context(), w.Hub, a); !errors.Is(err, want) {
+			t.Errorf("%+v: %v", a, err)
+		}
+	}
+}
+
+func TestCountsAreKeptUntilTheWatermarkMoves(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 2, Persons: 100, Months: 2, Signed: 1})
+	errCounted := errors.New("counted")
+	kept := func(station int) bool {
+		return nil == w.Hub.View(func(v *fsm.View) error {
+			c, err := prepare(w.Hub, v, Ask{Months: report.YearOf(w.Last)})
+			must(t, err)
+			code := w.Places[station-1].Code()
+			_, err = hub.Keep(w.Hub, v, c.books[code][0].StationRow, partKey{c.layout.ID, code, code, c.months, c.months},
+				func(*register.View) (*report.Report, error) { return nil, errCounted })
+			return err
+		})
+	}
+	for a := (ahead{h: w.Hub}); a.done == (position{}); {
+		must(t, a.step(t.Context(), w.Last))
+	}
+	if !kept(1) || !kept(2) {
+		t.Error("the year was not counted ahead")
+	}
+	ask := Ask{Months: report.YearOf(w.Last)}
+	deaths := form(t, w, ask).Line("deaths").Total
+	w.Write(1, population.Death{Person: living(t, w, 1)[1][0], Date: w.Today, Period: w.Last + 1})
+	if kept(1) || !kept(2) || form(t, w, ask).Line("deaths").Total != deaths+1 {
+		t.Error("a death at one station must count that one anew")
+	}
+	for i := range population.Period(70) {
+		form(t, w, Ask{Months: one(w.Last + i)})
+	}
+	if kept(2) {
+		t.Error("what is kept has no bound")
+	}
+}
