@@ -49,6 +49,9 @@ func (s *Site) session(r *http.Request) (string, auth.Session, error) {
 		return "", auth.Session{}, auth.ErrEnded
 	}
 	sess, err := s.Auth.Session(c.Value)
+	if err == nil && s.Keeper != nil {
+		_, err = s.Keeper.User(sess)
+	}
 	return c.Value, sess, err
 }
 
@@ -78,13 +81,23 @@ func knownLogin(r *http.Request) string {
 	return ""
 }
 
-// tryLogin checks the login fields of a form and sets the cookie.
-func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (string, auth.Session, error) {
+// From is the address of the machine that asks.
+func From(r *http.Request) string {
 	from, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
-		from = r.RemoteAddr
+		return r.RemoteAddr
 	}
-	token, sess, err := s.Auth.Login(r.Context(), r.PostForm.Get("_login"), r.PostForm.Get("_password"), from)
+	return from
+}
+
+// tryLogin checks the login fields of a form and sets the cookie.
+func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (token string, sess auth.Session, err error) {
+	login, password := r.PostForm.Get("_login"), r.PostForm.Get("_password")
+	if s.Keeper != nil {
+		token, sess, err = s.Keeper.Login(r.Context(), login, password, r.PostForm.Get("_code"), From(r))
+	} else {
+		token, sess, err = s.Auth.Login(r.Context(), login, password, From(r))
+	}
 	if err != nil {
 		return "", auth.Session{}, err
 	}
@@ -103,6 +116,7 @@ type doorBody struct {
 	Next   string
 	Kept   []KeptField
 	Ended  bool
+	Hub    bool // the code of a second factor is asked too
 }
 
 // KeptField is a field of a form that is sent again.
@@ -114,7 +128,7 @@ func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, LocalPath(r.URL.Query().Get("next")), http.StatusSeeOther)
 		return
 	}
-	body := doorBody{Action: "/dang-nhap", Login: knownLogin(r), Next: LocalPath(r.URL.Query().Get("next"))}
+	body := doorBody{Hub: s.Keeper != nil, Action: "/dang-nhap", Login: knownLogin(r), Next: LocalPath(r.URL.Query().Get("next"))}
 	if err := s.Write(w, http.StatusOK, "login", s.bare(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
 		s.problem(w, r, nil, lang, err)
 	}
@@ -140,7 +154,7 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 func (s *Site) door(w http.ResponseWriter, r *http.Request, lang string, cause error, kept url.Values) error {
 	l := Words{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
-	body := doorBody{Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: LocalPath(r.PostForm.Get("next"))}
+	body := doorBody{Hub: s.Keeper != nil, Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: LocalPath(r.PostForm.Get("next"))}
 	if kept != nil && keepable(r.URL.Path) {
 		body.Action, body.Ended, body.Next = r.URL.RequestURI(), true, ""
 		body.Kept = keptFields(kept)
@@ -151,7 +165,7 @@ func (s *Site) door(w http.ResponseWriter, r *http.Request, lang string, cause e
 		status = http.StatusTooManyRequests
 		body.Error = l.Text("login.locked", "minutes", l.Num(int(locked.Wait.Minutes())+1))
 	case errors.Is(cause, auth.ErrWrong):
-		body.Error = l.Text("login.wrong")
+		body.Error = l.Text(s.key("login.wrong"))
 	case cause != nil:
 		return cause
 	}
@@ -168,7 +182,7 @@ func keepable(path string) bool {
 func keptFields(form url.Values) []KeptField {
 	var out []KeptField
 	for name, values := range form {
-		if name == "_login" || name == "_password" {
+		if name == "_login" || name == "_password" || name == "_code" {
 			continue
 		}
 		for _, value := range values {
@@ -210,16 +224,18 @@ type firstBody struct {
 	Far   bool // from another machine: the code on the station's screen is asked
 	Error string
 	Min   int
+	Key   func(string) string // see Site.key
 }
 
 func (s *Site) firstPage(w http.ResponseWriter, r *http.Request) { s.firstShow(w, r, firstBody{}) }
 
 func (s *Site) firstShow(w http.ResponseWriter, r *http.Request, body firstBody) {
 	lang := Language(w, r)
-	if !s.Auth.Empty() {
+	if !s.empty() {
 		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 		return
 	}
+	body.Key = s.key
 	body.Far, body.Min, body.Password = !FromHere(r), auth.MinPassword, ""
 	status := http.StatusOK
 	switch {
@@ -240,7 +256,7 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 		s.problem(w, r, nil, lang, err)
 		return
 	}
-	if !s.Auth.Empty() {
+	if !s.empty() {
 		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 		return
 	}
@@ -248,7 +264,7 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 	body := firstBody{FirstAccount: FirstAccount{strings.TrimSpace(f.Get("name")), strings.ToLower(strings.TrimSpace(f.Get("login"))), f.Get("password")}}
 	switch {
 	case !s.mayFound(r):
-		body.Error = l.Text("first.code_wrong")
+		body.Error = l.Text(s.key("first.code_wrong"))
 	case body.Name == "" || body.Login == "":
 		body.Error = l.Text("first.missing")
 	case auth.CheckPassword(body.Password) != nil:
@@ -284,7 +300,7 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 func (s *Site) foundOnce(ctx context.Context, f FirstAccount) error {
 	s.founding.Lock()
 	defer s.founding.Unlock()
-	if !s.Auth.Empty() {
+	if !s.empty() {
 		return nil
 	}
 	return s.Found(ctx, f)

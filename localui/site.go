@@ -42,6 +42,31 @@ type Site struct {
 	User  func(ctx context.Context, number uint32, login string) (population.User, error) // who it is now; errForbidden when disabled
 	Found func(ctx context.Context, f FirstAccount) error                                 // makes the first account's user and account
 	Frame func(v *Visit) Frame                                                            // menu, pill
+
+	Keeper Keeper // of a hub; nil: the accounts are those of Auth, and User says who they are
+}
+
+// Keeper has a hub's accounts. Their sessions are Auth's all the same.
+type Keeper interface {
+	Empty() bool
+	Login(ctx context.Context, login, password, code, from string) (token string, s auth.Session, err error)
+	User(auth.Session) (population.User, error) // auth.ErrEnded: the account has changed since
+}
+
+// empty reports whether the first account is still to be made.
+func (s *Site) empty() bool {
+	if s.Keeper != nil {
+		return s.Keeper.Empty()
+	}
+	return s.Auth.Empty()
+}
+
+// key returns the hub's own key for words that speak of a station, where it has one.
+func (s *Site) key(key string) string {
+	if s.Keeper != nil && s.Locales[Languages[0]]["hub."+key] != "" {
+		return "hub." + key
+	}
+	return key
 }
 
 // Frame is what a site puts around its pages.
@@ -57,7 +82,7 @@ type Visit struct {
 	Words
 	r       *http.Request
 	Token   string
-	session auth.Session
+	Session auth.Session
 	User    population.User
 }
 
@@ -95,7 +120,7 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 // Handler returns the site as it is served.
 func (s *Site) Handler() http.Handler {
 	return Guard(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if s.Auth.Empty() && !openWithoutAccount(r.URL.Path) {
+		if !openWithoutAccount(r.URL.Path) && s.empty() {
 			http.Redirect(w, r, "/bat-dau", http.StatusSeeOther)
 			return
 		}
@@ -176,9 +201,13 @@ func (s *Site) enter(w http.ResponseWriter, r *http.Request, lang string) (*Visi
 		http.Redirect(w, r, "/dang-nhap?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
 		return nil, nil
 	}
-	v.Token, v.session = token, sess
-	v.User, err = s.User(r.Context(), sess.User, sess.Login)
-	if errors.Is(err, ErrForbidden) {
+	v.Token, v.Session = token, sess
+	if s.Keeper != nil {
+		v.User, err = s.Keeper.User(sess)
+	} else {
+		v.User, err = s.User(r.Context(), sess.User, sess.Login)
+	}
+	if errors.Is(err, ErrForbidden) || errors.Is(err, auth.ErrEnded) {
 		s.Auth.Logout(token)
 		return nil, s.door(w, r, lang, auth.ErrWrong, nil)
 	}
@@ -249,7 +278,7 @@ func (s *Site) problem(w http.ResponseWriter, r *http.Request, v *Visit, lang st
 		s.Log.Error("localui: page failed", "method", r.Method, "page", r.Pattern, "error", err)
 	}
 	l := s.Locales[lang]
-	body := ProblemBody{Title: l.Text("problem." + key), Hint: l.Text("problem." + key + ".hint")}
+	body := ProblemBody{Title: l.Text(s.key("problem." + key)), Hint: l.Text(s.key("problem." + key + ".hint"))}
 	p := s.bare(r, lang, body.Title, body)
 	if v != nil {
 		p = s.Page(v, body.Title, body)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"path/filepath"
 	"strings"
 
 	"tramxa/appliance/circular"
@@ -47,12 +48,22 @@ func (p *peerList) Set(s string) error {
 	return nil
 }
 
+// backupPlaces is the configuration for a --backup flag.
+func backupPlaces(folder string) ([]string, error) {
+	if folder == "" {
+		return nil, nil
+	}
+	folder, err := filepath.Abs(folder)
+	return []string{folder}, err
+}
+
 func runHubInit(_ context.Context, args []string, io answer.Stdio) error {
 	f := newFlags("hub init", io)
 	dir := dirFlag(f, "hub node")
 	id := f.String("id", "n1", "name of this node; never used again for another machine")
 	ca := f.String("ca", "", "file with the hub's authority; made when absent; keep it off the nodes afterwards")
 	page := f.String("page", config.DefaultHubPage, "address of the pages on this machine")
+	backup := f.String("backup", "", "folder on another disk for the nightly copies")
 	office := newSiteFlags(f, "office", "the office's pages")
 	phones := newSiteFlags(f, "phones", "the site of the collaborators' phones, which everybody may reach,")
 	asJSON := f.Bool("json", false, "answer as JSON")
@@ -74,6 +85,9 @@ func runHubInit(_ context.Context, args []string, io answer.Stdio) error {
 		return answer.Usagef("this node, %s, must be among the --peer flags", *id)
 	}
 	var err error
+	if c.Backup, err = backupPlaces(*backup); err != nil {
+		return err
+	}
 	if c.Office, err = office.apply(nil, peers); err != nil {
 		return err
 	}

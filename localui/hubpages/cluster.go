@@ -3,8 +3,13 @@ package hubpages
 import (
 	"net/http"
 	"slices"
+	"strings"
+	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/localui"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/servers"
 )
 
 func hubPill(w localui.Words, s Status) localui.Pill {
@@ -17,16 +22,175 @@ func hubPill(w localui.Words, s Status) localui.Pill {
 	return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("hub.works")}
 }
 
-// clusterBody is the page of the node and its cluster.
-type clusterBody struct {
-	Status
-	Trust string // page of the hub's own authority; "": there is none
+// serversPill tells of the other servers, where that is worse than this node's own pill.
+func serversPill(w localui.Words, all servers.All, own localui.Pill) localui.Pill {
+	switch working, voters := all.Working(); {
+	case voters > 0 && all.Spare() < 0:
+		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.stands")}
+	case working < voters:
+		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.some", "n", working, "of", voters)}
+	case all.Troubled() || len(all.Failing()) > 0:
+		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
+	}
+	return own
 }
 
-func (h *hubPages) cluster(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
-	b := clusterBody{Status: h.o.Board.Status()}
+// clusterBody is the page of the servers.
+type clusterBody struct {
+	Status
+	Trust  string // page of the hub's own authority; "": there is none
+	Asked  string
+	Notes  []localui.Check
+	Cards  []serverCard
+	Manage bool
+	Busy   bool // a change of the members goes on
+}
+
+// jobShown is how long the page tells how a change of the members ended.
+const jobShown = time.Hour
+
+func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	now := time.Now() // the servers' times are those of their machines
+	b := clusterBody{Status: h.o.Board.Status(), Asked: v.Clock(now, now), Manage: h.may(v, manage) && !v.Session.Narrow}
 	if h.o.Trust != nil {
 		b.Trust = TrustAt
 	}
+	if watch := h.o.Staff.Servers; watch != nil {
+		job, all := watch.Job(), watch.Look(r.Context())
+		b.Notes = append(b.Notes, serversVerdict(v.Words, all, b.Leader != ""))
+		for _, s := range all {
+			b.Cards = append(b.Cards, cardOfServer(v.Words, s, now))
+		}
+		if b.Busy = job.Running(); b.Busy {
+			w.Header().Set("Refresh", "5")
+		}
+		if b.Busy || now.Sub(job.Ended) < jobShown {
+			b.Notes = append(b.Notes, jobNote(v.Words, job, now))
+		}
+	}
+	if v.Session.Narrow {
+		b.Notes = append(b.Notes, localui.Check{Class: "warn", Text: v.Text("hindrance.narrow.hint")})
+	}
 	return h.Show(w, v, http.StatusOK, "cluster", v.Text("cluster.title"), b)
+}
+
+// serversVerdict says in a sentence whether the hub takes records, and how much more it stands.
+func serversVerdict(w localui.Words, all servers.All, led bool) localui.Check {
+	working, voters := all.Working()
+	say := func(class, sign, key string) localui.Check {
+		return localui.Check{Class: class, Sign: sign, Text: w.Text(key, "n", working, "of", voters, "spare", all.Spare(), "ids", strings.Join(all.Failing(), ", "))}
+	}
+	switch {
+	case !slices.ContainsFunc(all, func(s servers.Server) bool { return s.Here }):
+		return say("warn", "⚠", "servers.out")
+	case all.Spare() < 0:
+		return say("bad", "⚠", "servers.stands")
+	case !led:
+		return say("warn", "●", "servers.elects")
+	case all.Spare() == 0 && working < voters:
+		return say("bad", "⚠", "servers.weak")
+	case all.Spare() == 0:
+		return say("warn", "⚠", "servers.few")
+	case working < voters:
+		return say("warn", "⚠", "servers.good")
+	}
+	return say("good", "✓", "servers.good")
+}
+
+func jobNote(w localui.Words, job servers.Job, now time.Time) localui.Check {
+	what := changeWords(w, job.Change, job.Add.ID == "") + " (" + w.Clock(job.Began, now) + "): "
+	switch {
+	case job.Running():
+		return localui.Check{Sign: "↻", Text: what + w.Text("member.running")}
+	case job.Err != nil:
+		return localui.Check{Class: "bad", Sign: "✕", Text: what + w.Text("member.no."+string(hub.WhyOf(job.Err)))}
+	}
+	return localui.Check{Class: "good", Sign: "✓", Text: what + w.Text("member.done")}
+}
+
+// serverCard is a server in words.
+type serverCard struct {
+	servers.Server
+	Head    localui.Check
+	Facts   []serverFact
+	Details []string // for a technician
+}
+
+type serverFact struct {
+	Label string
+	Lines []localui.Check
+}
+
+// say adds a line under a label.
+func (c *serverCard) say(label, text string, bad bool) {
+	if len(c.Facts) == 0 || c.Facts[len(c.Facts)-1].Label != label {
+		c.Facts = append(c.Facts, serverFact{Label: label})
+	}
+	fact, line := &c.Facts[len(c.Facts)-1], localui.Check{Text: text}
+	if bad {
+		line.Class = "warn"
+	}
+	fact.Lines = append(fact.Lines, line)
+}
+
+func cardOfServer(w localui.Words, s servers.Server, now time.Time) serverCard {
+	c := serverCard{Server: s, Head: localui.Check{Class: "bad", Sign: "✕", Text: w.Text("servers.is." + string(s.State))}}
+	since, when := w.Text("servers.up_since"), w.Clock(s.Since, now)+" ("+ago(w, s.Since, now)+")"
+	switch s.State {
+	case servers.Up:
+		c.Head.Class, c.Head.Sign = "good", "✓"
+	case servers.Joining:
+		c.Head.Class, c.Head.Sign = "info", "↻"
+	case servers.Down:
+		since = w.Text("servers.down_since")
+	}
+	if s.AtLeast {
+		when = w.Text("servers.at_least", "at", w.Clock(s.Since, now))
+	}
+	if !s.Since.IsZero() {
+		c.say(since, when, false)
+	}
+	switch {
+	case s.State == servers.Down && (s.Applied == 0 || s.Behind == 0): // nothing is known, or nothing has happened
+	case s.Behind == 0:
+		c.say(w.Text("servers.data"), w.Text("servers.level"), false)
+	default:
+		c.say(w.Text("servers.data"), w.Text("servers.behind", "n", w.Num(s.Behind)), s.State == servers.Stuck)
+	}
+	if s.Problem != "" {
+		c.Details = append(c.Details, s.Problem)
+	}
+	if s.Machine != nil {
+		c.machine(w, *s.Machine, now)
+	}
+	c.say(w.Text("servers.address"), s.Raft, false)
+	return c
+}
+
+func (c *serverCard) machine(w localui.Words, m servers.Machine, now time.Time) {
+	c.say(w.Text("servers.disk"), w.Text("servers.free", "size", w.Bytes(int64(m.Free))), m.LowDisk())
+	if m.Volume == "clear" {
+		c.say(w.Text("servers.disk"), w.Text("servers.clear"), true)
+	}
+	if len(m.Copies) == 0 {
+		c.say(w.Text("servers.copy"), w.Text("servers.no_copies"), true)
+	}
+	for _, p := range m.Copies {
+		c.say(w.Text("servers.copy"), ago(w, p.Made, now)+" · "+p.Place, p.Bad)
+	}
+	for _, cert := range m.Certificates {
+		text := w.Text("servers.until", "day", cert.Until.In(clock.Country).Format("02/01/2006"))
+		switch {
+		case cert.Until.IsZero():
+			text = w.Text("servers.no_certificate")
+		case cert.Renews:
+			text = w.Text("servers.renews")
+		}
+		c.say(w.Text("servers.certificate"), localui.First(w.Locale["cluster.site."+cert.Kind], cert.Kind)+": "+text, cert.Bad)
+	}
+	c.say(w.Text("sync.version"), m.Version, false)
+	if len(m.Problems) > 0 {
+		c.say(w.Text("servers.fault"), w.Text("servers.call"), true)
+		c.Details = append(c.Details, m.Problems...)
+	}
 }

@@ -1,79 +1,109 @@
 package hubpages
 
 import (
-	"context"
 	"errors"
 	"net/http"
-	"strings"
+	"net/url"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/population"
 	"tramxa/localui"
+	"tramxa/replication/province/staff"
 )
 
-// operator is who a login of the hub is: a login with an account, no more.
-func (h *hubPages) operator(_ context.Context, number uint32, login string) (population.User, error) {
-	return population.User{Number: number, Login: login, Name: login, Role: population.RoleHead}, nil
-}
-
-func (h *hubPages) foundOperator(ctx context.Context, f localui.FirstAccount) error {
-	return h.Auth.Add(ctx, 1, f.Login, f.Password)
-}
-
-// operatorsBody is who may use this node's pages.
+// operatorsBody is who may use the hub's pages.
 type operatorsBody struct {
-	Logins []localui.UserLine
-	Login  string
+	Lines  []operatorLine
+	New    staff.Profile
+	Roles  []staff.Role
+	Shared bool // the accounts hold on every node
+	Alone  bool // there is one operator only
 	Error  string
+	Why    string
 	Done   bool
 	Min    int
 }
 
+type operatorLine struct {
+	staff.Profile
+	Form               staff.Profile // as it was typed
+	Factor, Self, Open bool
+}
+
 func (h *hubPages) operators(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return h.operatorsShow(w, v, http.StatusOK, operatorsBody{Done: r.URL.Query().Get("xong") != ""})
+	return h.operatorsShow(w, r, v, "")
 }
 
-func (h *hubPages) operatorsShow(w http.ResponseWriter, v *localui.Visit, status int, b operatorsBody) error {
-	b.Min = auth.MinPassword
-	for login, n := range h.Auth.Logins() {
-		b.Logins = append(b.Logins, localui.UserLine{Number: n, Login: login, Self: n == v.User.Number})
-	}
-	localui.SortUsers(b.Logins)
-	return h.Show(w, v, status, "operators", v.Text("menu.operators"), b)
-}
-
-// operatorSet makes an operator, or gives one a new password.
-func (h *hubPages) operatorSet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := operatorsBody{Login: strings.ToLower(strings.TrimSpace(r.PostForm.Get("login")))}
-	password := r.PostForm.Get("password")
-	b.Error = v.PasswordFault(password)
-	if b.Error == "" && !plainLogin(b.Login) {
-		b.Error = v.Text("operators.login_bad")
-	}
-	if b.Error != "" {
-		return h.operatorsShow(w, v, http.StatusUnprocessableEntity, b)
-	}
-	number := uint32(1)
-	for _, n := range h.Auth.Logins() {
-		number = max(number, n+1)
-	}
-	err := h.Auth.Add(r.Context(), number, b.Login, password)
-	if errors.Is(err, auth.ErrTaken) {
-		err = h.Auth.SetPassword(r.Context(), b.Login, password)
-	}
+// operatorsShow shows the list; after a fault, with what was typed.
+func (h *hubPages) operatorsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, fault string) error {
+	list, err := h.o.Staff.Office.Accounts()
 	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/nguoi-dung?xong=1", http.StatusSeeOther)
-	return nil
+	b := operatorsBody{New: staff.Profile{Role: staff.Analyst, MustFactor: true}, Roles: staff.Roles, Shared: h.o.Staff.Office.Shared(),
+		Error: fault, Why: r.PostForm.Get("why"), Done: r.URL.Query().Has("xong"), Min: auth.MinPassword}
+	typed, adding := typedProfile(r.PostForm), r.URL.Path == operatorsAt
+	if fault != "" && adding {
+		b.New = typed
+	}
+	operators := 0
+	for _, a := range list {
+		l := operatorLine{Profile: a.Profile, Form: a.Profile, Factor: a.Factor != "", Self: a.Login == v.User.Login, Open: !adding && a.Login == typed.Login}
+		if l.Open && r.PostForm.Has("role") {
+			l.Form = typed
+		}
+		if a.Role == staff.Operator && !a.Disabled {
+			operators++
+		}
+		b.Lines = append(b.Lines, l)
+	}
+	b.Alone = operators == 1
+	return h.Show(w, v, statusOfFault(fault), "operators", v.Text("menu.operators"), b)
 }
 
-// plainLogin: what the book of a station asks of a login, asked here too.
-func plainLogin(login string) bool {
-	for _, r := range login {
-		if (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '.' && r != '-' {
-			return false
-		}
+func statusOfFault(fault string) int {
+	if fault != "" {
+		return http.StatusUnprocessableEntity
 	}
-	return login != "" && len(login) <= 40
+	return http.StatusOK
+}
+
+func typedProfile(f url.Values) staff.Profile {
+	return staff.Profile{Login: f.Get("login"), Name: f.Get("name"), Role: staff.Role(f.Get("role")), Disabled: f.Has("disabled"), MustFactor: f.Has("factor")}
+}
+
+// operatorAdd makes an account. A form without a role makes an operator, or gives a login
+// that is there a new password.
+func (h *hubPages) operatorAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	p, password, short := typedProfile(r.PostForm), r.PostForm.Get("password"), !r.PostForm.Has("role")
+	if short {
+		p.Role = staff.Operator
+	}
+	err := h.o.Staff.Office.Add(r.Context(), actorOf(r, v), p, password)
+	if short && errors.Is(err, staff.ErrTaken) {
+		err = h.o.Staff.Office.SetPassword(r.Context(), actorOf(r, v), p.Login, password)
+	}
+	return h.operatorDone(w, r, v, err)
+}
+
+func (h *hubPages) operatorChange(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	typed := typedProfile(r.PostForm)
+	return h.operatorDone(w, r, v, h.o.Staff.Office.Change(r.Context(), actorOf(r, v), typed.Login, func(p *staff.Profile) { *p = typed }))
+}
+
+func (h *hubPages) operatorReset(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	reset := h.o.Staff.Office.SetPassword
+	if r.PostForm.Has("phone") {
+		reset = h.o.Staff.Office.Reset
+	}
+	return h.operatorDone(w, r, v, reset(r.Context(), actorOf(r, v), r.PostForm.Get("login"), r.PostForm.Get("password")))
+}
+
+func (h *hubPages) operatorDone(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {
+	if fault := accountFault(v.Words, err); fault != "" {
+		return h.operatorsShow(w, r, v, fault)
+	}
+	if err == nil {
+		http.Redirect(w, r, operatorsAt+"?xong=1", http.StatusSeeOther)
+	}
+	return err
 }

@@ -1,33 +1,143 @@
 package hubpages
 
 import (
+	"context"
+	"errors"
 	"net/http"
 
 	"tramxa/localui"
+	"tramxa/replication/desk"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // right is what a page asks of an operator's role.
-type right int
+type right = staff.Right
 
 const (
-	seeFigures right = iota // counts of communes and of the province
-	seeWork                 // stations, servers, boards
-	seePersons              // names; every look is recorded
-	manage                  // change anything
-	audit                   // the audit trail
+	seeFigures = staff.SeeFigures
+	seeWork    = staff.SeeWork
+	seePersons = staff.SeePersons
+	manage     = staff.Manage
+	audit      = staff.Audit
 )
 
-// handle puts a page behind the login and a right.
-func (h *hubPages) handle(pattern string, _ right, page localui.Handler) {
-	h.Handle(pattern, nil, page)
+// errNarrow: the visitor logged in while the hub could not note her code as used.
+var errNarrow = errors.New("this login opens the servers' page alone")
+
+// pageCall is one request behind a right, and what became of it.
+type pageCall struct {
+	http.ResponseWriter
+	right    right
+	status   int
+	recorded bool
+}
+
+type pageCallKey struct{}
+
+func (c *pageCall) WriteHeader(status int) {
+	c.status = status
+	c.ResponseWriter.WriteHeader(status)
+}
+
+func (c *pageCall) Unwrap() http.ResponseWriter { return c.ResponseWriter }
+
+func callOf(r *http.Request) *pageCall {
+	if c, ok := r.Context().Value(pageCallKey{}).(*pageCall); ok {
+		return c
+	}
+	return new(pageCall)
+}
+
+// handle puts a page behind the login and a right. A change that does not call record is
+// noted in the trail by its path.
+func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
+	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		elsewhere, err := h.admit(r, v, need)
+		if elsewhere != "" {
+			http.Redirect(w, r, elsewhere, http.StatusSeeOther)
+			return nil
+		}
+		if err == nil {
+			err = h.callPage(&pageCall{ResponseWriter: w, right: need}, r, v, page)
+		}
+		if status, key := hindrance(err); key != "" {
+			w.Header().Del("Content-Disposition")
+			return h.Show(w, v, status, "problem", v.Text(key), localui.ProblemBody{Title: v.Text(key), Hint: v.Text(key + ".hint")})
+		}
+		return err
+	})
+}
+
+func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, page localui.Handler) error {
+	r := outer.WithContext(context.WithValue(outer.Context(), pageCallKey{}, c))
+	err := page(c, r, v)
+	if r.MultipartForm != nil {
+		_ = r.MultipartForm.RemoveAll() // the server does so for its own request only
+	}
+	if err == nil && r.Method == http.MethodPost && c.right == manage && !c.recorded && c.status < http.StatusBadRequest {
+		h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, "page", r.URL.Path))
+	}
+	return err
+}
+
+// admit lets a visitor in, refuses her, or names the page where she belongs.
+func (h *hubPages) admit(r *http.Request, v *localui.Visit, need right) (elsewhere string, err error) {
+	a, err := h.o.Staff.Office.Of(v.Session)
+	switch path := r.URL.Path; {
+	case err != nil:
+		return "", localui.ErrForbidden
+	case path == serversAt && a.Role.May(need): // it is wanted most when nothing else works
+		return "", nil
+	case v.Session.Narrow && path == "/" && a.Role.May(seeWork):
+		return serversAt, nil
+	case v.Session.Narrow:
+		return "", errNarrow
+	case a.OwesFactor() && path != accountAt:
+		return accountAt, nil
+	case a.Role.May(need):
+		return "", nil
+	case path == "/":
+		return h.Frame(v).Menu[0].Href, nil
+	}
+	return "", localui.ErrForbidden
+}
+
+// hindrance names the words for an error that comes of the hub's state; "" of others.
+func hindrance(err error) (status int, key string) {
+	switch {
+	case errors.Is(err, hub.ErrOldNodes):
+		return http.StatusServiceUnavailable, "hindrance.old"
+	case errors.Is(err, staff.ErrUnrecorded):
+		return http.StatusServiceUnavailable, "hindrance.unrecorded"
+	case errors.Is(err, hub.ErrUnknownOutcome), errors.Is(err, hub.ErrNotLeader), errors.Is(err, hub.ErrBusy):
+		return http.StatusServiceUnavailable, "hindrance.unknown"
+	case errors.Is(err, desk.ErrStale):
+		return http.StatusConflict, "hindrance.stale"
+	case errors.Is(err, errNarrow):
+		return http.StatusForbidden, "hindrance.narrow"
+	}
+	return 0, ""
 }
 
 // may reports whether the visitor has a right.
-func (h *hubPages) may(*localui.Visit, right) bool { return true }
+func (h *hubPages) may(v *localui.Visit, need right) bool {
+	a, err := h.o.Staff.Office.Of(v.Session)
+	return err == nil && a.Role.May(need)
+}
 
-// record writes to the audit trail what a visitor did or looked at. After an error the page
-// must not show the persons.
-func (h *hubPages) record(_ *http.Request, v *localui.Visit, what, about string) error {
-	h.Log.Info("operator", "login", v.User.Login, "what", what, "about", about)
-	return nil
+// record writes to the audit trail what a visitor did or looked at, with the form's field
+// "why". After an error the page must not show the persons.
+func (h *hubPages) record(r *http.Request, v *localui.Visit, what, about string) error {
+	if h.o.Hub == nil {
+		return staff.ErrUnrecorded
+	}
+	e := h.trailEntry(r, v, what, about)
+	e.Person = callOf(r).right == seePersons || r.Method != http.MethodPost
+	return staff.Record(r.Context(), h.o.Hub, e)
+}
+
+func (h *hubPages) trailEntry(r *http.Request, v *localui.Visit, what, about string) staff.Entry {
+	by := actorOf(r, v)
+	return staff.Entry{At: h.o.Now(), Who: by.Login, What: what, About: about, Why: by.Why, From: by.From}
 }

@@ -15,6 +15,18 @@ type Change struct {
 	Add    Peer   `json:"add,omitzero"`
 }
 
+// String writes a change as the words of the verb 'hub member'.
+func (c Change) String() string {
+	node := c.Add.ID + "=" + c.Add.Raft + "," + c.Add.Link
+	switch {
+	case c.Remove == "":
+		return "add " + node
+	case c.Add == Peer{}:
+		return "remove " + c.Remove
+	}
+	return "replace " + c.Remove + " " + node
+}
+
 // Why names the reason for which a change failed, for whoever says it in other words.
 type Why string
 

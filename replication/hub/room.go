@@ -16,3 +16,9 @@ func (h *Hub) makeRoom() error {
 	}
 	return h.room.Need(need)
 }
+
+// Room returns the free bytes of the node's disk, and those below which it writes nothing.
+func (h *Hub) Room() (free, reserve uint64, err error) {
+	free, err = h.room.FS.Free(h.o.Dir)
+	return free, h.o.Reserve, err
+}

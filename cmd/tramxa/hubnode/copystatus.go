@@ -1,6 +1,7 @@
 package hubnode
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"tramxa/cmd/tramxa/config"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubcopy"
+	"tramxa/replication/province/servers"
 )
 
 // oldCopy is the age at which a copy is a problem, slowPlace the time after which
@@ -84,11 +86,14 @@ type StatusAnswer struct {
 	Volume AtRest         `json:"volume,omitempty"` // whether the disk of the data is encrypted
 	Sites  []SiteAnswer   `json:"sites"`            // pages for other machines
 	Mail   hub.MailStatus `json:"mail"`
+
+	Servers servers.All `json:"servers"` // all nodes, asked just now
 }
 
 // Summary is what 'hub status' tells.
 func (n *Node) Summary() StatusAnswer {
 	s := StatusAnswer{Status: n.Status(), Copies: n.Copies.Look(), Volume: n.Volume, Sites: n.pages.Load().Sites()}
+	s.Servers = n.work.pages.Staff.Servers.Look(context.Background())
 	var err error
 	if s.Mail, err = n.Mail(); err != nil && s.Error == "" {
 		s.Error = err.Error()

@@ -7,6 +7,7 @@ import (
 	"tramxa/cmd/tramxa/answer"
 	"tramxa/cmd/tramxa/config"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // MemberDone is the answer to a change.
@@ -20,17 +21,14 @@ type MemberDone struct {
 func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	p, old := hub.Peer{ID: q.Get("id"), Raft: q.Get("raft"), Link: q.Get("link")}, q.Get("remove")
-	var err error
-	switch {
-	case old == "" && p.ID == "":
+	if old == "" && p.ID == "" {
 		return answer.Usagef("name a node to add or to remove")
-	case old == "":
-		err = h.AddMember(r.Context(), p)
-	case p.ID == "":
-		err = h.RemoveMember(r.Context(), old)
-	default:
-		err = h.ReplaceMember(r.Context(), old, p)
 	}
+	c := hub.Change{Remove: old, Add: p}
+	if _, led := h.Leader(); led && h.HasDesk() { // a hub in trouble is mended also when its trail cannot be written
+		_ = staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "member.change", About: c.String(), From: h.Status().Node})
+	}
+	err := h.ChangeMembers(r.Context(), c)
 	if errors.Is(err, hub.ErrMajority) {
 		return &answer.Coded{Err: answer.WithHint(err, "'tramxa hub member list' says who answers"), Code: answer.ExitRefused}
 	}

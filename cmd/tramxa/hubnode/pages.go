@@ -21,6 +21,7 @@ import (
 	"tramxa/localui/hubpages"
 	"tramxa/localui/phonesite"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
 )
 
 // Pages are a hub node's pages: on this machine in the clear, and for other machines by
@@ -54,6 +55,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log answer.Lo
 	o := n.work.pages
 	o.Board, o.Releases, o.Courier = Board{n}, Shelf{n}, Courier{n.Hub}
 	o.Auth, o.SetupCode, o.Practice = a, code, practice
+	o.Staff.Office = staff.New(n.Hub, a, time.Now)
 	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
 	p := &Pages{dir: dir, post: n.Hub, log: log, local: doors.NewServer(), options: o}
 	err = p.Open(n.Config)
@@ -65,7 +67,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log answer.Lo
 		return nil, err
 	}
 	n.pages.Store(p)
-	if a.Empty() && out != nil {
+	if o.Staff.Office.Empty() && out != nil {
 		fmt.Fprintf(out, "no account yet: open the page on this machine, or give this code on another: %s\n", code)
 	}
 	return p, nil

@@ -1,3 +1,136 @@
 package hubnode
 
-func (n *Node) openStaff(w *work) {}
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"strconv"
+	"time"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/clock"
+	"tramxa/cmd/tramxa/answer"
+	"tramxa/replication/province/staff"
+)
+
+func (n *Node) openStaff(w *work) {
+	n.openServers(w)
+	w.handle("GET /v1/operators", n.listOperators)
+	w.handle("POST /v1/operators", n.changeOperator)
+	w.handle("GET /v1/audit", n.listTrail)
+	w.run(func(ctx context.Context) {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(time.Second):
+			}
+			if p := n.pages.Load(); p != nil {
+				if err := p.options.Staff.Office.Tend(ctx); err != nil {
+					w.log.For("staff", n.Config.ID).Debug("accounts or lines of the trail wait for the hub", "error", err)
+				}
+			}
+		}
+	})
+}
+
+// staffOffice returns the accounts. They open with the pages, a moment after the control socket.
+func (n *Node) staffOffice(ctx context.Context) (*staff.Office, error) {
+	for n.pages.Load() == nil {
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+	return n.pages.Load().options.Staff.Office, nil
+}
+
+// OperatorLine is an account without its secrets.
+type OperatorLine struct {
+	staff.Profile
+	Factor bool `json:"factor"`         // her second factor is set up
+	Local  bool `json:"this_node_only"` // the hub's fold version has no desk yet
+}
+
+// OperatorRequest is what 'hub operator' asks: add, reset, role, disable or enable.
+type OperatorRequest struct {
+	staff.Profile
+	Do       string `json:"do"`
+	Password string `json:"password"`
+	Why      string `json:"why"`
+}
+
+func (n *Node) listOperators(w http.ResponseWriter, r *http.Request) error {
+	o, err := n.staffOffice(r.Context())
+	if err != nil {
+		return err
+	}
+	list, err := o.Accounts()
+	if err != nil {
+		return err
+	}
+	lines := make([]OperatorLine, len(list))
+	for i, a := range list {
+		lines[i] = OperatorLine{a.Profile, a.Factor != "", a.Local}
+	}
+	return answer.WriteJSON(w, lines)
+}
+
+func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
+	var q OperatorRequest
+	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
+		return answer.Usagef("the request is too long, or no JSON")
+	}
+	o, err := n.staffOffice(r.Context())
+	if err == nil {
+		err = q.carryOut(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
+	}
+	if errors.As(err, new(staff.Refusal)) || errors.Is(err, auth.ErrWeak) {
+		return &answer.Coded{Err: err, Code: answer.ExitRefused}
+	}
+	if err != nil {
+		return err
+	}
+	return n.listOperators(w, r)
+}
+
+func (q OperatorRequest) carryOut(ctx context.Context, o *staff.Office, by staff.Actor) error {
+	switch q.Do {
+	case "add":
+		return o.Add(ctx, by, q.Profile, q.Password)
+	case "reset":
+		return o.Reset(ctx, by, q.Login, q.Password)
+	case "role":
+		return o.Change(ctx, by, q.Login, func(p *staff.Profile) { p.Role = q.Role })
+	case "disable", "enable":
+		return o.Change(ctx, by, q.Login, func(p *staff.Profile) { p.Disabled = q.Do == "disable" })
+	}
+	return answer.Usagef("%q is nothing that can be done to an account", q.Do)
+}
+
+// maxTrail bounds one answer of 'hub audit'; the page's file has no bound.
+const maxTrail = 100_000
+
+func (n *Node) listTrail(w http.ResponseWriter, r *http.Request) error {
+	f := r.URL.Query()
+	q := staff.Query{Who: f.Get("who"), Text: f.Get("find"), Persons: f.Get("persons") == "true"}
+	if err := q.Days(f.Get("from"), f.Get("to"), clock.Country); err != nil {
+		return answer.Usagef("%v", err)
+	}
+	limit, err := strconv.Atoi(f.Get("limit"))
+	if err != nil || limit < 1 || limit > maxTrail {
+		return answer.Usagef("--limit is 1 to %d", maxTrail)
+	}
+	list := []staff.Entry{}
+	err = staff.Walk(r.Context(), n.Hub, q, func(_ string, e staff.Entry) bool {
+		list = append(list, e)
+		return len(list) < limit
+	})
+	if err != nil {
+		return err
+	}
+	return answer.WriteJSON(w, list)
+}

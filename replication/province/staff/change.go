@@ -3,6 +3,7 @@ package staff
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"tramxa/appliance/auth"
@@ -18,7 +19,8 @@ type Actor struct {
 	Why   string
 }
 
-// Add makes an account. While the hub has no desk it makes operators only, on this node alone.
+// Add makes an account. While the hub has no desk it makes operators only, on this node
+// alone and without a second factor.
 func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) error {
 	p.Login = auth.Plain(p.Login)
 	p.Name = cmp.Or(oneLine(p.Name), p.Login)
@@ -38,13 +40,17 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 	if err != nil {
 		return err
 	}
-	return o.write(ctx, by, p.Login, func(a *Account) (string, error) {
+	err = o.write(ctx, by, p.Login, func(a *Account) (string, error) {
 		if a.Login != "" {
 			return "", ErrTaken
 		}
 		*a = Account{Profile: p, Secrets: []auth.Secret{secret}, Stamp: 1}
 		return "operator.add", nil
 	})
+	if errors.Is(err, hub.ErrOldNodes) && p.Role == Operator {
+		return o.setOwn(ctx, p, password)
+	}
+	return err
 }
 
 // Change edits somebody else's profile, but for its login. Disabling her ends her sessions

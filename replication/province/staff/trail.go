@@ -75,11 +75,17 @@ type Query struct {
 	Text        string // a part of What, About or Why
 	Persons     bool   // looks at persons only
 	Before      string // a key that Walk gave: older entries only
+
+	Words func(what string) string // how the reader sees a What; Text finds that too. May be nil.
 }
 
 func (q Query) picks(e Entry) bool {
 	has := func(s string) bool { return strings.Contains(strings.ToLower(s), strings.ToLower(q.Text)) }
-	return (q.Who == "" || strings.EqualFold(q.Who, e.Who)) && (!q.Persons || e.Person) && slices.ContainsFunc([]string{e.What, e.About, e.Why}, has)
+	texts := []string{e.What, e.About, e.Why}
+	if q.Words != nil {
+		texts = append(texts, q.Words(e.What))
+	}
+	return (q.Who == "" || strings.EqualFold(q.Who, e.Who)) && (!q.Persons || e.Person) && slices.ContainsFunc(texts, has)
 }
 
 // walkStep is how many entries are read in one view.

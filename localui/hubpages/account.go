@@ -1,0 +1,69 @@
+package hubpages
+
+import (
+	"html/template"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/auth"
+	"tramxa/localui"
+	"tramxa/localui/paper"
+	"tramxa/replication/province/staff"
+)
+
+// accountBody is the visitor's own account.
+type accountBody struct {
+	staff.Profile
+	Shared bool
+	Key    string   // of the second factor that she may set up; "": she has one
+	Groups []string // the key, for typing
+	QR     template.HTML
+	Error  string
+	Done   bool
+	Min    int
+}
+
+func (h *hubPages) ownAccount(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return h.ownAccountShow(w, r, v, "")
+}
+
+func (h *hubPages) ownAccountShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, fault string) error {
+	a, err := h.o.Staff.Office.Account(v.User.Login)
+	if err != nil {
+		return err
+	}
+	b := accountBody{Profile: a.Profile, Shared: h.o.Staff.Office.Shared(), Error: fault, Done: r.URL.Query().Has("xong"), Min: auth.MinPassword}
+	if a.Factor == "" {
+		if b.Key = r.PostForm.Get("key"); !staff.IsKey(b.Key) { // after a slip her phone has the key already
+			b.Key = staff.NewKey()
+		}
+		for group := range slices.Chunk([]byte(b.Key), 4) {
+			b.Groups = append(b.Groups, string(group))
+		}
+		if b.QR, err = paper.QrSVG(staff.KeyURL(a.Login, b.Key)); err != nil {
+			return err
+		}
+	}
+	return h.Show(w, v, statusOfFault(fault), "account", v.Text("account.title"), b)
+}
+
+// ownAccountPost sets up the second factor, or changes the password.
+func (h *hubPages) ownAccountPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
+	var token string
+	switch f, office := r.PostForm, h.o.Staff.Office; {
+	case f.Has("key"):
+		token, err = office.Enrol(r.Context(), actorOf(r, v), f.Get("old"), f.Get("key"), f.Get("code"))
+	case f.Get("password") != f.Get("again"):
+		return h.ownAccountShow(w, r, v, v.Text("first.differ"))
+	default:
+		token, err = office.OwnPassword(r.Context(), actorOf(r, v), f.Get("old"), f.Get("password"))
+	}
+	if fault := accountFault(v.Words, err); fault != "" {
+		return h.ownAccountShow(w, r, v, fault)
+	}
+	if err == nil {
+		localui.SetSession(w, r, false, token)
+		http.Redirect(w, r, accountAt+"?xong=1", http.StatusSeeOther)
+	}
+	return err
+}

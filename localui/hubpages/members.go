@@ -1,0 +1,139 @@
+package hubpages
+
+import (
+	"cmp"
+	"net"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"tramxa/localui"
+	"tramxa/replication/hub"
+)
+
+// The ports of a server whose address is typed without any.
+const (
+	raftPort = "8491"
+	linkPort = "8492"
+)
+
+// memberWait is how long the form waits for a change before the servers' page takes over.
+const memberWait = 8 * time.Second
+
+// What is typed goes into a command that the operator copies, so it has no sign that a shell reads.
+var (
+	memberName    = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,31}$`)
+	memberAddress = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\]):[0-9]+$`)
+)
+
+// memberBody is the form that adds a server, replaces ("thay") or removes ("bo") one.
+type memberBody struct {
+	Form     url.Values
+	Old      string
+	Removing bool
+	Left     int    // servers after a removal
+	Command  string // that makes the new server; "": the form is not filled in yet
+	Error    string
+}
+
+// typedChange reads the form; fault is the key of what is wrong with it.
+func typedChange(f url.Values) (c hub.Change, fault string) {
+	get := func(name string) string { return strings.TrimSpace(f.Get(name)) }
+	if c.Remove = get("bo"); c.Remove != "" {
+		if strings.ToLower(get("ten")) != c.Remove {
+			fault = "member.no.confirm"
+		}
+		return c, fault
+	}
+	raft := withDefaultPort(get("dia-chi"), raftPort)
+	host, _, _ := net.SplitHostPort(raft)
+	c = hub.Change{Remove: get("thay"), Add: hub.Peer{ID: strings.ToLower(get("ten")), Raft: raft, Link: withDefaultPort(cmp.Or(get("cho-tram"), host), linkPort)}}
+	switch {
+	case !memberName.MatchString(c.Add.ID):
+		fault = "member.no.name"
+	case c.Add.ID == c.Remove:
+		fault = "member.no.name_used"
+	case c.Check() != nil || !memberAddress.MatchString(raft) || !memberAddress.MatchString(c.Add.Link) || raft == c.Add.Link:
+		fault = "member.no.address"
+	}
+	return c, fault
+}
+
+func withDefaultPort(address, port string) string {
+	if _, _, err := net.SplitHostPort(address); err == nil {
+		return address
+	}
+	return net.JoinHostPort(address, port)
+}
+
+// initCommand is what the operator types on the new machine.
+func initCommand(c hub.Change, members []hub.Peer) string {
+	stay := slices.DeleteFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove || p.ID == c.Add.ID })
+	words := []string{"tramxa hub init --dir D --ca authority.key --id", c.Add.ID}
+	for _, p := range append(stay, c.Add) {
+		words = append(words, "--peer", p.ID+"="+p.Raft+","+p.Link)
+	}
+	return strings.Join(words, " ")
+}
+
+func (h *hubPages) memberForm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return h.memberShow(w, v, r.Form, "")
+}
+
+func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Values, refused string) error {
+	c, fault := typedChange(f)
+	members := h.o.Hub.Peers()
+	b := memberBody{Form: f, Old: c.Remove, Removing: f.Get("bo") != "", Left: len(members) - 1}
+	old := slices.IndexFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove })
+	switch {
+	case f.Has("ten") && fault == "":
+		b.Command = initCommand(c, members)
+	case f.Has("ten"):
+		refused = fault
+	case old >= 0: // the stations know the old address
+		f.Set("dia-chi", members[old].Raft)
+		f.Set("cho-tram", members[old].Link)
+	case c.Remove != "":
+		return localui.ErrNotFound
+	}
+	if refused != "" {
+		b.Error = v.Text(refused)
+	}
+	return h.Show(w, v, statusOfFault(b.Error), "member", changeWords(v.Words, c, b.Removing), b)
+}
+
+func changeWords(w localui.Words, c hub.Change, removing bool) string {
+	switch {
+	case removing:
+		return w.Text("member.remove", "id", c.Remove)
+	case c.Remove != "":
+		return w.Text("member.replace", "id", c.Remove)
+	}
+	return w.Text("member.add")
+}
+
+func (h *hubPages) memberPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	c, fault := typedChange(r.PostForm)
+	if fault != "" {
+		return h.memberShow(w, v, r.PostForm, fault)
+	}
+	// The line comes first: a node that has removed itself writes nothing any more.
+	h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, "member.change", c.String()))
+	done, err := h.o.Staff.Servers.Begin(c)
+	if err != nil {
+		return h.memberShow(w, v, r.PostForm, "member.no.under_way")
+	}
+	select {
+	case <-done:
+		if why := hub.WhyOf(h.o.Staff.Servers.Job().Err); why != "" {
+			return h.memberShow(w, v, r.PostForm, "member.no."+string(why))
+		}
+	case <-time.After(memberWait):
+	case <-r.Context().Done():
+	}
+	http.Redirect(w, r, serversAt, http.StatusSeeOther)
+	return nil
+}
