@@ -91,6 +91,10 @@ func New(s Slip, people []*population.Person, health func(population.ID) *popula
 // InUse is the code by which a method counts as used before, not as new.
 const InUse population.Code = 3
 
+// ByHub is the mint of the ids of hand-overs that came through the hub, without a slip. It lies
+// between the numbers that a hub grants and those that copies draw.
+const ByHub population.Mint = 1<<31 - 1
+
 // lead puts a head first: the old one, else the oldest, who leads the household until
 // the officer says otherwise.
 func (s *Slip) lead() {

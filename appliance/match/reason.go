@@ -38,12 +38,13 @@ const (
 	SexDiffers    Reason = "sex_differs"
 	BornDiffers   Reason = "born_differs"
 	NumberDiffers Reason = "number_differs"
+	MotherDiffers Reason = "mother_differs" // of Weigh only
 )
 
 // Against reports whether the reason speaks against one person.
 func (r Reason) Against() bool {
 	switch r {
-	case NameDiffers, SexDiffers, BornDiffers, NumberDiffers:
+	case NameDiffers, SexDiffers, BornDiffers, NumberDiffers, MotherDiffers:
 		return true
 	}
 	return false

@@ -225,7 +225,7 @@ func (d *demo) orders(ctx context.Context, give func(ctx context.Context, lead *
 			if !n.Leads() {
 				continue
 			}
-			if err = give(ctx, n); !errors.Is(err, hub.ErrNotLeader) && !errors.Is(err, hub.ErrUnknownOutcome) && !errors.Is(err, hub.ErrBusy) {
+			if err = give(ctx, n); !errors.Is(err, hub.ErrNotLeader) && !errors.Is(err, hub.ErrUnknownOutcome) && !errors.Is(err, hub.ErrBusy) && !errors.Is(err, hub.ErrOldNodes) {
 				return err
 			}
 		}

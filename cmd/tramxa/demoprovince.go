@@ -16,9 +16,11 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population/populationtest"
 	"tramxa/cmd/tramxa/answer"
+	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/months"
 )
 
 // checkProvince checks the flags of a province, and gives its communes their default size.
@@ -91,7 +93,15 @@ func (d *provinceDemo) start(ctx context.Context) (err error) {
 		return err
 	}
 	d.back.Store(0)
-	return d.run(ctx, false)
+	if err := d.run(ctx, false); err != nil {
+		return err
+	}
+	return d.orders(ctx, d.furnish)
+}
+
+// furnish enters what a province sets itself.
+func (d *provinceDemo) furnish(ctx context.Context, lead *hubnode.Node) error {
+	return months.ChangeCalendar(ctx, lead.Hub, func(c *months.Calendar) { c.Set(months.Rule{From: d.province.First, Days: 5}) })
 }
 
 // run lets the silent stations, or the others, write and send, some at a time.
@@ -136,6 +146,14 @@ func (d *provinceDemo) show(ctx context.Context) error {
 	pages, err := d.hubPages(ctx)
 	if err != nil {
 		return err
+	}
+	for _, n := range d.nodes { // in the background it may take a minute more
+		if _, err := n.Movers().Update(ctx); err != nil {
+			return err
+		}
+		if n.Leads() {
+			_, _ = n.Movers().Post(ctx) // what fails is sent by the next pass
+		}
 	}
 	t := tabwriter.NewWriter(d.say, 2, 8, 2, ' ', 0)
 	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", populationtest.ProvinceName, time.Since(d.began).Seconds())

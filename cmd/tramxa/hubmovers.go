@@ -1,3 +1,82 @@
 package main
 
-func hubMoversVerbs() []verb { return nil }
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+
+	"tramxa/appliance/population"
+	"tramxa/cmd/tramxa/answer"
+	"tramxa/cmd/tramxa/control"
+	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/replication/province/movers"
+)
+
+func hubMoversVerbs() []verb {
+	return []verb{{name: "movers", args: "--dir D [--commune CODE] [--year Y] [--list waiting|doubts|moved] [--why TEXT] [--json]",
+		about: "the province's balance, origins and destinations; the persons in suspense, in two books, or paired", run: runHubMovers}}
+}
+
+func runHubMovers(ctx context.Context, args []string, std answer.Stdio) error {
+	f := newFlags("hub movers", std)
+	dir := dirFlag(f, "hub node")
+	commune := f.String("commune", "", "only what concerns the commune with this code")
+	year := f.Int("year", 0, "origins and destinations of this year; 0: of all")
+	list := f.String("list", "", "name the persons: waiting, doubts or moved; the look is recorded")
+	why := f.String("why", "", "the purpose of the look, for the audit trail")
+	asJSON := f.Bool("json", false, "answer as JSON")
+	if _, err := f.parse(args, 0); err != nil {
+		return err
+	}
+	switch {
+	case *list != "" && !slices.Contains(movers.Lists(), *list):
+		return answer.Usagef("--list is one of %s", strings.Join(movers.Lists(), ", "))
+	case *year != 0 && (*list != "" || *year < population.MinYear || *year > population.MaxYear):
+		return answer.Usagef("--year is written like 2026, and does not go with --list")
+	}
+	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
+		var a hubnode.MoversAnswer
+		if err := c.Get(ctx, "/v1/movers", url.Values{"commune": {*commune}, "year": {strconv.Itoa(*year)}, "list": {*list}, "why": {*why}}, &a); err != nil {
+			return err
+		}
+		switch {
+		case *asJSON:
+			return answer.WriteJSON(std.Out, a)
+		case *list != "":
+			return showMoverCases(std.Out, a)
+		}
+		return showMovers(std.Out, a)
+	})
+}
+
+func showMovers(w io.Writer, a hubnode.MoversAnswer) error {
+	t, b := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0), a.Balance
+	fmt.Fprintf(t, "%d persons = %d in %d of %d communes + %d on the way − %d not let go; by events %d (raft index %d)\n",
+		b.Total, b.Communes, len(a.Communes)-len(a.Missing), len(a.Communes), b.OnTheWay, b.NotLetGo, b.ByEvents, a.Index)
+	fmt.Fprintf(t, "%d waiting, %d doubts, %d moved\n\nfrom\tto\tpersons\n", a.Counts["waiting"], a.Counts["doubts"], a.Counts["moved"])
+	for _, f := range a.Flows {
+		fmt.Fprintf(t, "%s\t%s\t%d\n", cmp.Or(a.Communes[f.From], "outside or unknown"), cmp.Or(a.Communes[f.To], "outside or unknown"), f.Persons)
+	}
+	return t.Flush()
+}
+
+func showMoverCases(w io.Writer, a hubnode.MoversAnswer) error {
+	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+	fmt.Fprintln(t, "kind\tdate\tname\tborn\tfrom\tid\tto\tid\treasons")
+	for _, c := range a.Cases {
+		var reasons []string
+		for _, r := range c.Reasons {
+			reasons = append(reasons, r.Text("en"))
+		}
+		p := cmp.Or(c.AtFrom, c.AtTo)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", c.Kind, c.Date, p.Name, p.Born,
+			a.Communes[c.From.Commune], c.From.Person, a.Communes[c.To.Commune], c.To.Person, strings.Join(reasons, ", "))
+	}
+	return t.Flush()
+}

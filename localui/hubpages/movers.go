@@ -1,9 +1,132 @@
 package hubpages
 
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/suspense"
+	"tramxa/localui"
+	"tramxa/replication/province/movers"
+)
+
 // Movers is what the pages of this part need.
-type Movers struct{}
+type Movers struct {
+	Ledger *movers.Ledger // nil: only the moving slips are shown
+}
+
+const moversAt = "/di-den"
 
 func (h *hubPages) addMovers() {
 	h.handle("GET /chuyen-ho", seeWork, h.moves)
-	h.offer("/chuyen-ho", "menu.moves", seeWork)
+	if h.o.Movers.Ledger == nil {
+		h.offer("/chuyen-ho", "menu.moves", seeWork)
+		return
+	}
+	h.handle("GET "+moversAt, seeWork, h.withMovers(h.moversPage))
+	h.handle("GET "+moversAt+"/bang/{format}", seeWork, h.withMovers(h.waysFile))
+	h.handle("GET "+moversAt+"/{list}", seePersons, h.withMovers(h.moversList))
+	h.offer(moversAt, "menu.movers", seeWork)
+}
+
+// moversAsk is the newest result with the commune and the year that an address names.
+type moversAsk struct {
+	*movers.Result
+	Commune string // "": all
+	Year    int    // 0: all
+}
+
+// withMovers gives a page what the background has found. A page never waits for it.
+func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *localui.Visit, moversAsk) error) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		q := r.URL.Query()
+		a := moversAsk{Result: h.o.Movers.Ledger.Result(), Commune: q.Get("xa")}
+		if a.Result == nil {
+			return h.Show(w, v, http.StatusOK, "movers", v.Text("movers.title"), nil)
+		}
+		a.Year, _ = strconv.Atoi(q.Get("nam"))
+		if _, ok := a.Map.Commune(a.Commune); !ok && a.Commune != "" || q.Get("nam") != "" && !slices.Contains(a.Years(), a.Year) {
+			return localui.ErrNotFound
+		}
+		return page(w, r, v, a)
+	}
+}
+
+type moversBody struct {
+	moversAsk
+	Names     bool // the visitor may open the lists
+	NoLetters bool
+	Proofs    map[string]int
+	Lines     []movers.Tally
+	Ways      waysTable
+}
+
+func (h *hubPages) moversPage(w http.ResponseWriter, _ *http.Request, v *localui.Visit, a moversAsk) error {
+	b := moversBody{moversAsk: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDesk(), Proofs: make(map[string]int), Lines: a.Tallies(), Ways: a.ways(v.Words, false)}
+	for i := range a.Moved {
+		b.Proofs[string(a.Moved[i].By)]++
+	}
+	return h.Show(w, v, http.StatusOK, "movers", v.Text("movers.title"), b)
+}
+
+const moversOnPage = 50
+
+type moversListBody struct {
+	moversAsk
+	List       string
+	Total      int
+	Rows       []moverRow
+	Prev, Next string
+}
+
+type moverRow struct {
+	Kind         movers.Kind
+	By           movers.Proof
+	Date         string
+	Ends         [2]moverEnd
+	For, Against []string
+}
+
+type moverEnd struct {
+	Commune, Name, Born, Number, Said string
+}
+
+// moversList names the persons of one list.
+func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversAsk) error {
+	b := moversListBody{moversAsk: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved"}[r.PathValue("list")]}
+	cases, ok := a.List(b.List, a.Commune)
+	if !ok {
+		return localui.ErrNotFound
+	}
+	page, _ := strconv.Atoi(r.URL.Query().Get("trang"))
+	last := max(len(cases)-1, 0) / moversOnPage
+	page, b.Total = min(max(page, 0), last), len(cases)
+	href := func(n int) string {
+		if n < 0 || n > last {
+			return ""
+		}
+		return r.URL.Path + "?" + url.Values{"xa": {a.Commune}, "trang": {strconv.Itoa(n)}}.Encode()
+	}
+	b.Prev, b.Next = href(page-1), href(page+1)
+	named, err := h.o.Movers.Ledger.Name(cases[page*moversOnPage:min((page+1)*moversOnPage, len(cases))],
+		func(ids string) error { return h.record(r, v, "movers."+b.List, ids) })
+	if err != nil {
+		return err
+	}
+	for _, n := range named {
+		b.Rows = append(b.Rows, a.row(v.Words, n))
+	}
+	return h.Show(w, v, http.StatusOK, "movers-list", v.Text("movers.list_"+b.List), b)
+}
+
+func (a moversAsk) row(w localui.Words, n movers.Named) moverRow {
+	end := func(e movers.End, p suspense.Person) moverEnd {
+		said := map[population.Code]string{suspense.LivesHere: w.Text("movers.said_here"), suspense.NotSo: w.Text("movers.said_no")}
+		return moverEnd{a.Title(e.Commune), p.Name, w.Date(p.Born), localui.MaskEnd(p.Number), said[e.Said]}
+	}
+	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, n.AtFrom), end(n.To, n.AtTo)}}
+	row.For, row.Against = w.Reasons(n.Reasons)
+	return row
 }

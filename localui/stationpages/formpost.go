@@ -51,6 +51,7 @@ func (s *station) formPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if f.Slug == "dia-ban" {
 			fillArea(sub, r.URL.Query().Get("diaban"), s.o.Status().Unit, values.Set)
 		}
+		s.fillFromSuspense(v.Words, book, r.URL.Query().Get("tinh"), values)
 		s.fillFromList(r.URL.Query().Get("dong"), f, values)
 		if err := s.lookedAtForm(r.Context(), v, f, sub, values, 0); err != nil {
 			return err

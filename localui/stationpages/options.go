@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/slip"
+	"tramxa/appliance/suspense"
 )
 
 // Book is the register of a station, read. *appliance.Station is one.
@@ -114,7 +115,8 @@ type Options struct {
 	// SignSlip signs the slips that families take to another commune; nil: there are none,
 	// for an invented book must not reach a real one.
 	SignSlip func(handover.Slip) ([]byte, error)
-	Notices  *notice.Board // of the province, for the first page; nil: none come
+	Notices  *notice.Board  // of the province, for the first page; nil: none come
+	Suspense *suspense.List // movers and doubles between communes; nil: there is no province
 	// Courier carries records and receipts as files; nil: it does not.
 	Courier Courier
 	// Circulars: forms and code lists that the province signed can be adopted; nil: there

@@ -75,6 +75,7 @@ func New(o Options) (http.Handler, error) {
 	s.targetRoutes()
 	s.overdueRoutes()
 	s.handoverRoutes()
+	s.suspenseRoutes()
 	s.courierRoutes()
 	return base.Handler(), nil
 }
@@ -217,6 +218,9 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 		add("/bien-dong", "menu.events", false)
 		add("/thang", "menu.month", true)
 		add("/nguoi-trung", "menu.doubles", false)
+	}
+	if mayWrite(v.User) && s.o.Suspense != nil {
+		add(suspenseAt, "menu.suspense", false)
 	}
 	if mayWrite(v.User) && s.o.Lists != nil {
 		add(localui.ImportAt, "menu.import", false)

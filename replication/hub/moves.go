@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"tramxa/appliance/handover"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/replication/fsm"
@@ -74,6 +75,9 @@ func note(found map[population.ID]*Move, station journal.Station, l population.L
 		m.From, m.Given, m.Persons, m.given = station, e.Date, len(e.Persons), e.Digest
 		m.who, m.seq = fmt.Sprint(station, e.Household, e.Persons, e.Date), l.Seq
 	case population.HandoverTaken:
+		if e.Handover.Mint() == handover.ByHub {
+			return
+		}
 		m := at(e.Handover)
 		m.Also = m.To
 		m.To, m.Taken, m.Arrived, m.taken = station, e.Date, len(e.Persons), e.Digest

@@ -30,7 +30,7 @@ func (n *Node) showPages(d *doors.Doors, lists *stationpages.ListOptions, out io
 	o := stationpages.Options{
 		Book: n.Station, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
 		SyncNow: n.syncNow, Access: n.looked, Seen: n.seen, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
-		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Log: n.log.For("pages", n.Dir),
+		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Suspense: n.suspense(), Log: n.log.For("pages", n.Dir),
 	}
 	if !n.Practice {
 		o.Courier, o.Province = carrier{n}, province{n}

@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/letter"
 	"tramxa/appliance/notice"
+	"tramxa/appliance/suspense"
 	"tramxa/localui/phonepost"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
@@ -16,10 +17,11 @@ import (
 
 // provinceMail is the province's mailboxes for phonepost.
 type provinceMail struct {
-	client  *spoke.Mail
-	key     ed25519.PrivateKey // of the station
-	notices *notice.Board
-	passed  func(number uint64) error // keeps that a letter was taken for good
+	client   *spoke.Mail
+	key      ed25519.PrivateKey // of the station
+	notices  *notice.Board
+	suspense *suspense.List
+	passed   func(number uint64) error // keeps that a letter was taken for good
 }
 
 func (p provinceMail) Open(ctx context.Context, id letter.BoxID, secretSum [32]byte, until time.Time) error {
@@ -42,6 +44,9 @@ func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uin
 		plain, err := identity.Unseal(p.key, l.Sealed)
 		if err != nil { // of a later program: the letters behind it must go on
 			return p.passed(l.Number)
+		}
+		if err := p.suspense.Take(plain); err != nil {
+			return err
 		}
 		if err := p.notices.Take(time.Unix(l.At, 0), plain); err != nil {
 			return err

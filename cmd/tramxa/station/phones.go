@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/slip"
+	"tramxa/appliance/suspense"
 	"tramxa/localui"
 	"tramxa/localui/p0"
 	"tramxa/localui/phonepost"
@@ -42,9 +43,10 @@ type phoneMail struct {
 // beside is what lies beside the book and is opened at its first use, once: slips and
 // phones remember what they read.
 type beside struct {
-	mu    sync.Mutex
-	slips *slip.Slips
-	mail  atomic.Pointer[phoneMail]
+	mu       sync.Mutex
+	slips    *slip.Slips
+	suspense *suspense.List
+	mail     atomic.Pointer[phoneMail]
 }
 
 // slips opens what collaborators hand in.
@@ -222,7 +224,7 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 		}
 		m.asked = time.Now()
 	}
-	mail := provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, passed: m.post.Phones().Passed}
+	mail := provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, suspense: m.n.suspense(), passed: m.post.Phones().Passed}
 	var x phonepost.Exchanged
 	if asked || m.newest.Load() > m.post.Phones().Post().After {
 		x, err = m.post.Exchange(ctx, mail)

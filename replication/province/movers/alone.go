@@ -1,0 +1,108 @@
+package movers
+
+import (
+	"slices"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/suspense"
+)
+
+// stations are those that hear of a case at one end: the one that has the person, else all
+// of the commune.
+func (r *Result) stations(e End) []journal.Station {
+	if e.Station != 0 {
+		return []journal.Station{e.Station}
+	}
+	c, _ := r.Map.Commune(e.Commune)
+	return c.Stations
+}
+
+// alone books a leg without its other side.
+func (s *settlement) alone(x Line, g *leg) {
+	here, there := s.end(x), End{Commune: s.places.commune(g.place)}
+	c := Case{Kind: Arrival, From: there, To: here, Date: g.date(), seq: g.seq}
+	if g.out {
+		c.Kind, c.From, c.To = Departure, here, there
+	}
+	// Only a book that was open then can have the other side.
+	if slices.ContainsFunc(s.stations(there), func(at journal.Station) bool {
+		b := s.books[at]
+		return at != x.Station && b != nil && b.opened != 0 && b.opened <= g.day
+	}) {
+		c.number = numberOf(c.Kind, uint64(x.Station), g.seq, there.Commune)
+	}
+	if g.out {
+		s.departure(&c, g)
+	} else {
+		s.arrival(&c, g)
+	}
+	s.flows[route{c.From.Commune, c.To.Commune, g.period.Year()}]++
+}
+
+func (s *settlement) departure(c *Case, g *leg) {
+	b := &s.Balance
+	found, _ := s.elsewhere(c.From.Line, g, func(y Line) bool { return s.line(y).until > g.day && !s.cameAfter(y, g.day) })
+	switch {
+	case found.Station != 0:
+		b.Settled--
+		c.To = s.end(found)
+	case c.number == 0 || g.over:
+		b.Out++
+	case s.said(c.From, c.number) != 0 || s.turnedUp(c.From.Line, g):
+		b.Out++
+		c.To = End{}
+	default:
+		b.OnTheWay++
+		c.To.Said = s.said(c.To, c.number)
+		s.Waiting = append(s.Waiting, *c)
+	}
+}
+
+// cameAfter reports whether a line has an arrival after a day.
+func (s *settlement) cameAfter(x Line, d day) bool {
+	return slices.ContainsFunc(s.legs(x), func(g leg) bool { return !g.out && g.day >= d })
+}
+
+// turnedUp reports whether somebody who left has arrived since, by another move.
+func (s *settlement) turnedUp(x Line, g *leg) bool {
+	found, _ := s.elsewhere(x, g, func(y Line) bool { return s.cameAfter(y, g.day) })
+	return found.Station != 0
+}
+
+func (s *settlement) arrival(c *Case, g *leg) {
+	b, x := &s.Balance, c.To.Line
+	if c.number == 0 {
+		b.In++
+		return
+	}
+	c.From.Line, c.By = s.elsewhere(x, g, func(y Line) bool { return s.names(g, y) })
+	wentBack := slices.ContainsFunc(s.legs(x), func(o leg) bool { return o.out && o.day >= g.day && s.places.commune(o.place) == c.From.Commune })
+	switch {
+	case wentBack || s.line(x).until == 0 || c.From.Station != 0 && s.line(c.From.Line).until != stillHere:
+		b.Settled++
+	case s.said(c.To, c.number) != 0 || s.said(c.From, c.number) == suspense.NotSo:
+		b.In++
+		c.From = End{}
+	default:
+		b.NotLetGo++
+		p := pairOf(x, c.From.Line)
+		c.Reasons, s.asked[p] = s.pairs[p].Reasons, true
+		s.Waiting = append(s.Waiting, *c)
+	}
+}
+
+// elsewhere returns the line of another book that surely is the person of a leg, among those
+// that will do; the zero Line when there is none.
+func (s *settlement) elsewhere(x Line, g *leg, ok func(Line) bool) (best Line, proof Proof) {
+	most := sure
+	for _, y := range s.linked[x] {
+		among := s.amongAll
+		if s.names(g, y) {
+			among = amongCommune
+		}
+		if by, score := s.prove(x, y, among); (score > most || score == most && y.compare(best) > 0) && ok(y) {
+			best, proof, most = y, by, score
+		}
+	}
+	return best, proof
+}

@@ -1,0 +1,193 @@
+package movers
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"unique"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/suspense"
+	"tramxa/replication/fsm"
+)
+
+// day counts from 1970. Events before that, and without a date, are on day 0.
+type day uint16
+
+const stillHere day = math.MaxUint16
+
+func dayOf(d population.Date) day {
+	if d.IsZero() {
+		return 0
+	}
+	return day(min(max(d.Days(), 0), int(stillHere)-1))
+}
+
+func (d day) apart(o day) int { return int(max(d, o) - min(d, o)) }
+
+// line is what is kept of each person of a book: 24 bytes and no name.
+type line struct {
+	id      population.ID
+	keys    [3]uint32 // match.Prints.Narrow
+	until   day       // when the person left the book; 0: the line was struck as an error
+	entered int8      // first registrations and corrections, those that strike counted against
+	marks   uint8
+}
+
+// The marks of a line.
+const (
+	born = 1 << iota // into this book
+	died             // out of it
+)
+
+// leg is one side of a move: a departure or an arrival of one person.
+type leg struct {
+	id     population.ID
+	seq    uint64
+	place  unique.Handle[place]
+	keys   [2]uint32 // match.Prints.Wide
+	day    day
+	period population.Period
+	out    bool
+	over   bool // of a departure: the person came back or died
+}
+
+// book is what is kept of a station's register.
+type book struct {
+	station journal.Station
+	mark    fsm.Watermark
+	opened  day                        // 0: nobody is in it yet
+	lines   []line                     // by id
+	legs    []leg                      // by id, then in their order
+	answers map[uint64]population.Code // those that were looked up
+}
+
+func (b *book) line(id population.ID) line {
+	if i, ok := slices.BinarySearchFunc(b.lines, id, func(l line, id population.ID) int { return cmp.Compare(l.id, id) }); ok {
+		return b.lines[i]
+	}
+	return line{}
+}
+
+func (b *book) legsOf(id population.ID) []leg {
+	from, _ := slices.BinarySearchFunc(b.legs, id, func(l leg, id population.ID) int { return cmp.Compare(l.id, id) })
+	to := from
+	for to < len(b.legs) && b.legs[to].id == id {
+		to++
+	}
+	return b.legs[from:to]
+}
+
+func (b *book) answer(r *register.View, number uint64) population.Code {
+	a, known := b.answers[number]
+	if !known {
+		a, _ = suspense.Answered(r, number)
+		b.answers[number] = a
+	}
+	return a
+}
+
+// read brings the book up to the register. It returns the lines and legs that it read anew,
+// and who has changed; nil: everybody.
+func (b *book) read(ctx context.Context, r *register.View) (fresh *book, changed map[population.ID]bool, err error) {
+	fresh = &book{station: b.station}
+	if r.Applied() <= b.mark.Seq || r.Applied() > 2*b.mark.Seq {
+		b.lines, b.legs, b.answers = nil, nil, make(map[uint64]population.Code)
+		err = r.Persons(func(p *population.Person) bool { fresh.add(r, p); return ctx.Err() == nil })
+	} else {
+		changed, err = b.changes(ctx, r)
+		for id := range changed {
+			fresh.add(r, r.Person(id))
+		}
+	}
+	b.lines = replace(b.lines, fresh.lines, changed, func(l line) population.ID { return l.id })
+	b.legs = replace(b.legs, fresh.legs, changed, func(l leg) population.ID { return l.id })
+	b.opened = 0
+	for seq := uint64(1); b.opened == 0 && len(b.lines) > 0 && seq <= r.Newest(); seq++ {
+		if e, live := r.Entry(seq); e != nil && live && e.Counted() != 0 {
+			b.opened = max(dayOf(e.Counted().First()), 1)
+		}
+	}
+	return fresh, changed, cmp.Or(err, r.Err(), ctx.Err())
+}
+
+// replace returns a list by id, no larger than it must be, with fresh in place of the changed.
+func replace[T any](list, fresh []T, changed map[population.ID]bool, id func(T) population.ID) []T {
+	list = slices.Concat(slices.DeleteFunc(list, func(x T) bool { return changed[id(x)] }), fresh)
+	slices.SortStableFunc(list, func(a, b T) int { return cmp.Compare(id(a), id(b)) })
+	return list
+}
+
+// changes lists whom the new records concern. A changed name is evidence about relatives too.
+func (b *book) changes(ctx context.Context, r *register.View) (map[population.ID]bool, error) {
+	changed := make(map[population.ID]bool)
+	return changed, r.ChangesSince(uint64(b.mark.Seq), func(c register.Change) bool {
+		kind := c.Entry.Kind()
+		renames := kind == population.KindInformationChanged || kind == population.KindAmendment || kind == population.KindAnnulment
+		for _, ref := range c.Refs {
+			switch ref.Type {
+			case population.TypeNotice:
+				delete(b.answers, uint64(ref.ID))
+			case population.TypePerson:
+				if changed[ref.ID] = true; renames {
+					for _, id := range relatives(r, ref.ID) {
+						changed[id] = true
+					}
+				}
+			}
+		}
+		return ctx.Err() == nil
+	})
+}
+
+func relatives(r *register.View, id population.ID) []population.ID {
+	p := r.Person(id)
+	if p == nil {
+		return nil
+	}
+	return slices.Concat([]population.ID{p.Spouse}, r.Children(id), r.Children(p.Spouse), r.Members(p.Household()))
+}
+
+// add appends the line and the legs of a person.
+func (b *book) add(r *register.View, p *population.Person) {
+	if p == nil || !p.Exists() {
+		return
+	}
+	prints := match.PrintsOf(match.Of(p, 0))
+	l := line{id: p.ID, keys: prints.Narrow}
+	move := func(g leg) {
+		e, _ := r.Entry(g.seq)
+		g.id, g.place, g.keys = p.ID, unique.Make(placeOf(e)), prints.Wide
+		b.legs = append(b.legs, g)
+	}
+	for i, s := range p.Stays {
+		switch s.In {
+		case population.CauseRegistered, population.CauseMissed:
+			l.entered++
+		case population.CauseBirth:
+			l.marks |= born
+		case population.CauseArrival:
+			move(leg{seq: s.FromSeq, day: dayOf(s.From), period: s.FromPer})
+		}
+		switch l.until = dayOf(s.To); s.Out {
+		case population.CauseNone:
+			l.until = stillHere
+		case population.CauseDeath:
+			l.marks |= died
+		case population.CauseDouble, population.CauseOut, population.CauseSame:
+			l.entered, l.until = l.entered-1, 0
+		case population.CauseDeparture:
+			move(leg{seq: s.ToSeq, day: dayOf(s.To), period: s.ToPer, out: true, over: i+1 < len(p.Stays) || p.Dead || p.Same != 0})
+		}
+	}
+	b.lines = append(b.lines, l)
+}
+
+// allKeys are the keys of a line and one of its id, which a hand-over keeps.
+func (l *line) allKeys() [4]uint32 {
+	return [4]uint32{l.keys[0], l.keys[1], l.keys[2], uint32(uint64(l.id) * 0x9E3779B97F4A7C15 >> 32)}
+}

@@ -1,0 +1,175 @@
+package movers
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/handover"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/suspense"
+	"tramxa/replication/fsm"
+)
+
+// matter is the cases of one item, as one station is to hear of them.
+type matter struct {
+	kind        suspense.Kind
+	here, there End
+	cases       []*Case
+}
+
+// matters returns what each station is to hear of, the newest first.
+func (r *Result) matters() map[journal.Station][]*matter {
+	type key struct {
+		station journal.Station
+		number  uint64
+	}
+	all, known := make(map[journal.Station][]*matter), make(map[key]*matter)
+	tell := func(c *Case, kind suspense.Kind, here, there End) {
+		for _, s := range r.stations(here) {
+			k := key{s, c.number}
+			if s == there.Station {
+				continue
+			}
+			if known[k] == nil {
+				known[k] = &matter{kind: kind, here: here, there: there}
+				all[s] = append(all[s], known[k])
+			}
+			if m := known[k]; len(m.cases) < handover.MaxPersons { // the others follow when these have arrived
+				m.cases = append(m.cases, c)
+			}
+		}
+	}
+	ends := map[Kind][2]suspense.Kind{Departure: {suspense.Left, suspense.Coming}, Arrival: {suspense.Claimed, suspense.Came}, Double: {suspense.Doubt, suspense.Doubt}}
+	for _, list := range [][]Case{r.Waiting, r.Doubts} {
+		for i := range list {
+			c := &list[i]
+			tell(c, ends[c.Kind][0], c.From, c.To)
+			tell(c, ends[c.Kind][1], c.To, c.From)
+		}
+	}
+	return all
+}
+
+// letter writes the whole list of a station. Each kind has its share of the room, and what the
+// station has answered gives way.
+func (r *Result) letter(regs registers, matters []*matter) (suspense.Letter, error) {
+	l, count := suspense.Letter{Pages: make(map[int][]suspense.Item)}, make(map[suspense.Kind]int)
+	for page := range suspense.Pages {
+		l.Pages[page] = []suspense.Item{}
+	}
+	slices.SortStableFunc(matters, func(a, b *matter) int { return cmp.Compare(a.here.Said, b.here.Said) })
+	for _, m := range matters {
+		if count[m.kind]++; count[m.kind] > suspense.MaxItems/len(suspense.Kinds()) {
+			l.More = true
+			continue
+		}
+		it, err := r.item(regs, m)
+		if err != nil {
+			return l, err
+		}
+		page := int(it.Number % suspense.Pages)
+		l.Pages[page] = append(l.Pages[page], it)
+	}
+	for _, items := range l.Pages {
+		slices.SortFunc(items, func(a, b suspense.Item) int { return cmp.Compare(a.Number, b.Number) })
+	}
+	return l, regs.err()
+}
+
+func (r *Result) item(regs registers, m *matter) (suspense.Item, error) {
+	c := m.cases[0]
+	unit, _ := strconv.ParseUint(m.there.Commune, 10, 32)
+	it := suspense.Item{Number: c.number, Kind: m.kind, Unit: uint32(unit), Place: r.Title(m.there.Commune), Date: c.Date, Said: m.there.Said}
+	switch m.kind {
+	case suspense.Coming:
+		return handOver(regs, it, m.cases)
+	case suspense.Left:
+		it.Entry = c.seq
+		for _, c := range m.cases {
+			it.Ours = append(it.Ours, c.From.Person)
+		}
+		return it, nil
+	case suspense.Came:
+		it.Entry = c.seq
+	default:
+		it.Theirs, it.Reasons = []suspense.Person{regs.glimpse(m.there.Line)}, c.Reasons
+	}
+	if m.here.Person != 0 {
+		it.Ours = []population.ID{m.here.Person}
+	}
+	return it, nil
+}
+
+// handOver adds what a moving slip would carry.
+func handOver(regs registers, it suspense.Item, cases []*Case) (suspense.Item, error) {
+	book, seq := regs.of(cases[0].From.Station), cases[0].seq
+	e, _ := book.Entry(seq)
+	d, _ := e.(population.Departure)
+	it.To, it.Why = d.To, d.Reason
+	if at, given := book.Given(d.Persons); at > seq {
+		it.Slip = given.ID
+	}
+	var people []*population.Person
+	for _, c := range cases {
+		if p := book.Person(c.From.Person); p != nil {
+			people = append(people, p)
+		}
+	}
+	slip, err := handover.New(handover.Slip{}, people, book.Health)
+	it.Theirs = suspense.Handed(slip)
+	return it, err
+}
+
+// glimpse is enough of a person to tell who it is, and no more.
+func (r registers) glimpse(x Line) (g suspense.Person) {
+	if x.Station == 0 {
+		return g
+	}
+	book := r.of(x.Station)
+	p := book.Person(x.Person)
+	if p == nil || !p.Exists() {
+		return g
+	}
+	g = suspense.Person{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number[max(len(p.Number)-3, 0):]}
+	if h := book.Household(p.Stays[len(p.Stays)-1].Household); h != nil {
+		if a := book.Area(h.Area); a != nil {
+			g.Hamlet = a.Hamlet
+		}
+	}
+	return g
+}
+
+// Named is a case with the person as each end has it. Numbers are cut to their last digits.
+type Named struct {
+	Case
+	AtFrom suspense.Person `json:"at_from,omitzero"`
+	AtTo   suspense.Person `json:"at_to,omitzero"`
+}
+
+// Name looks up the persons of cases. It first calls record with their ids, some at a time, and
+// names nobody unless each call succeeds.
+func (l *Ledger) Name(cases []Case, record func(ids string) error) ([]Named, error) {
+	var ids []string
+	for _, c := range cases {
+		ids = append(ids, strings.Fields(c.From.Person.String()+" "+c.To.Person.String())...)
+	}
+	for some := range slices.Chunk(slices.Compact(ids), idsAtOnce) {
+		if err := record(strings.Join(some, " ")); err != nil {
+			return nil, err
+		}
+	}
+	list := make([]Named, len(cases))
+	return list, l.hub.View(func(v *fsm.View) error {
+		regs := registersOf(v)
+		for i, c := range cases {
+			list[i] = Named{c, regs.glimpse(c.From.Line), regs.glimpse(c.To.Line)}
+		}
+		return regs.err()
+	})
+}
+
+// idsAtOnce keep an entry of the audit trail below 4 KiB.
+const idsAtOnce = 120

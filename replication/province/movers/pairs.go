@@ -1,0 +1,173 @@
+package movers
+
+import (
+	"cmp"
+	"context"
+	"maps"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/replication/fsm"
+)
+
+// Line names a person in the book of a station.
+type Line struct {
+	Station journal.Station `json:"station,omitempty"`
+	Person  population.ID   `json:"person,omitempty"`
+}
+
+func (l Line) compare(o Line) int {
+	return cmp.Or(cmp.Compare(l.Station, o.Station), cmp.Compare(l.Person, o.Person))
+}
+
+// pair is two lines of two books, the lower station first.
+type pair [2]Line
+
+func pairOf(a, b Line) pair {
+	if a.Station > b.Station {
+		return pair{b, a}
+	}
+	return pair{a, b}
+}
+
+// registers are the books of one view.
+type registers struct {
+	view *fsm.View
+	open map[journal.Station]*register.View
+}
+
+func registersOf(v *fsm.View) registers {
+	return registers{v, make(map[journal.Station]*register.View)}
+}
+
+func (r registers) of(s journal.Station) *register.View {
+	if r.open[s] == nil {
+		r.open[s] = r.view.Register(s)
+	}
+	return r.open[s]
+}
+
+func (r registers) err() (err error) {
+	for _, book := range r.open {
+		err = cmp.Or(err, book.Err())
+	}
+	return err
+}
+
+// crowd bounds the lines that one key brings together. A number that is typed for everybody
+// must not make the work grow with its square.
+const crowd = 32
+
+// sieve finds the few wanted keys among millions: most fail at one bit.
+type sieve struct {
+	bits   [1 << 15]uint64
+	places map[uint32][]int
+	met    map[uint32]int
+}
+
+func newSieve() *sieve { return &sieve{places: make(map[uint32][]int), met: make(map[uint32]int)} }
+
+func (s *sieve) put(key uint32, place int) {
+	if key != 0 && len(s.places[key]) < crowd {
+		s.bits[key>>17] |= 1 << (key & 63)
+		s.places[key] = append(s.places[key], place)
+	}
+}
+
+func (s *sieve) has(key uint32) bool { return s.bits[key>>17]&(1<<(key&63)) != 0 }
+
+// nearDays is how far apart a departure and an arrival may be to be compared by wide keys.
+const nearDays = 92
+
+// candidates returns who in other books shares a key with fresh lines. It looks through all
+// lines, which takes less than an index would take memory.
+func (l *Ledger) candidates(fresh *book) map[pair]bool {
+	found, lines, legs := make(map[pair]bool), newSieve(), newSieve()
+	for i := range fresh.lines {
+		for _, key := range fresh.lines[i].allKeys() {
+			lines.put(key, i)
+		}
+	}
+	for i, g := range fresh.legs {
+		legs.put(g.keys[0], i)
+		legs.put(g.keys[1], i)
+	}
+	for _, other := range l.inOrder() {
+		if other.station != fresh.station {
+			add := func(a, b population.ID) { found[pairOf(Line{fresh.station, a}, Line{other.station, b})] = true }
+			lines.siftLines(fresh.lines, other.lines, add)
+			legs.siftLegs(fresh.legs, other.legs, add)
+		}
+	}
+	return found
+}
+
+func (s *sieve) siftLines(fresh, others []line, add func(a, b population.ID)) {
+	for i := range others {
+		for _, key := range others[i].allKeys() {
+			if !s.has(key) {
+				continue
+			}
+			for _, at := range s.places[key] {
+				if s.met[key]++; s.met[key] <= crowd {
+					add(fresh[at].id, others[i].id)
+				}
+			}
+		}
+	}
+}
+
+func (s *sieve) siftLegs(fresh, others []leg, add func(a, b population.ID)) {
+	for i := range others {
+		o := &others[i]
+		for _, key := range o.keys {
+			if !s.has(key) {
+				continue
+			}
+			for _, at := range s.places[key] {
+				if g := fresh[at]; g.out != o.out && g.day.apart(o.day) <= nearDays {
+					add(g.id, o.id)
+				}
+			}
+		}
+	}
+}
+
+// forget drops the pairs of changed persons of a station; nil: of all.
+func (l *Ledger) forget(s journal.Station, changed map[population.ID]bool) {
+	is := func(x Line) bool { return x.Station == s && (changed == nil || changed[x.Person]) }
+	maps.DeleteFunc(l.pairs, func(p pair, _ match.Weight) bool { return is(p[0]) || is(p[1]) })
+}
+
+// weigh keeps the candidates that may be one person under the kindest odds.
+func (l *Ledger) weigh(ctx context.Context, r registers, candidates map[pair]bool) error {
+	for p := range candidates {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		a, b := r.of(p[0].Station), r.of(p[1].Station)
+		x, y := a.Person(p[0].Person), b.Person(p[1].Person)
+		if x == nil || y == nil {
+			continue // its book is read later in this pass
+		}
+		if w := match.Weigh(withKin(a, x), withKin(b, y)); x.ID == y.ID || w.Has(match.NumberSame) || w.Among(amongNamed) >= match.Likely {
+			l.pairs[p] = w
+		}
+	}
+	return nil
+}
+
+func withKin(book *register.View, p *population.Person) match.Person {
+	m := match.Of(p, 0)
+	for _, k := range []*match.Kin{&m.Mother, &m.Father, &m.Spouse} {
+		if k.Ref == 0 {
+			continue
+		}
+		if q := book.Person(population.ID(k.Ref)); q != nil {
+			k.Name = q.Name
+		}
+	}
+	return m
+}

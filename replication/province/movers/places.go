@@ -1,0 +1,159 @@
+package movers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unique"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/population"
+	"tramxa/replication/province/borders"
+)
+
+// place is where an entry says that somebody went to or came from.
+type place struct {
+	unit uint32
+	text string
+}
+
+func placeOf(e population.Entry) place {
+	switch e := e.(type) {
+	case population.Departure:
+		return place{e.ToUnit, e.To}
+	case population.Arrival:
+		return place{e.FromUnit, e.From}
+	}
+	return place{}
+}
+
+// gazetteer reads places as communes of the province. The forms take a place as free text.
+type gazetteer struct {
+	codes     map[string]string // of today, by that of any time
+	names     map[string][]borders.Unit
+	provinces map[string]bool // by Key2, old ones too; true: this one or a part of it
+	read      map[unique.Handle[place]]string
+	unnamed   bool // no list of this program names the province
+}
+
+func newGazetteer(m *borders.Map, changes []borders.Change) *gazetteer {
+	g := &gazetteer{codes: map[string]string{}, names: map[string][]borders.Unit{}, provinces: map[string]bool{}, read: map[unique.Handle[place]]string{}}
+	g.unnamed = !slices.ContainsFunc(codelist.Provinces(), func(p codelist.Province) bool { return p.Code == m.Province.Code })
+	add := func(u borders.Unit, now string) {
+		key := population.Key2(u.Name)
+		g.codes[u.Code], u.Code = now, now
+		if key != "" && !slices.ContainsFunc(g.names[key], func(o borders.Unit) bool { return o.Code == now }) {
+			g.names[key] = append(g.names[key], u)
+		}
+	}
+	for _, c := range m.Communes {
+		add(c.Unit, c.Code)
+	}
+	for _, c := range slices.Backward(changes) {
+		for _, old := range c.From {
+			if now := g.codes[c.To.Code]; now != "" && c.Kind != borders.Split && c.Day.Days() <= m.Day.Days() {
+				add(old, now)
+			}
+		}
+	}
+	for _, p := range codelist.NumberPrefixes() {
+		g.provinces[population.Key2(p.Name)] = p.Province == m.Province.Code
+	}
+	for _, p := range codelist.Provinces() {
+		g.provinces[population.Key2(p.Name)] = p.Code == m.Province.Code
+	}
+	for _, far := range []string{"hcm", "tphcm", "sai gon"} {
+		g.provinces[far] = g.provinces["ho chi minh"]
+	}
+	return g
+}
+
+// commune returns the code of the commune that a place names; "": it lies outside the province
+// or cannot be told.
+func (g *gazetteer) commune(h unique.Handle[place]) string {
+	code, known := g.read[h]
+	if !known {
+		if p := h.Value(); p.unit != 0 {
+			code = g.codes[fmt.Sprintf("%05d", p.unit)]
+		} else {
+			code = g.parse(p.text)
+		}
+		g.read[h] = code
+	}
+	return code
+}
+
+// part is a name in an address, with the word before it that says what it is.
+type part struct{ kind, name string }
+
+// kindWords lead the parts of an address, the longer before the shorter.
+var kindWords = []part{{"xa", "thi tran"}, {"xa", "dac khu"}, {"huyen", "thi xa"}, {"huyen", "thanh pho"}, {"xa", "xa"}, {"xa", "phuong"},
+	{"xa", "x"}, {"xa", "p"}, {"xa", "tt"}, {"huyen", "huyen"}, {"huyen", "tp"}, {"tinh", "tinh"}}
+
+// parts divides an address at commas, dashes and the words of kinds.
+func (g *gazetteer) parts(text string) (list []part) {
+	for piece := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(",;-–/()", r) }) {
+		words, kind, open := strings.Fields(population.Key2(piece)), "", false
+		for len(words) > 0 {
+			n, rest := g.known(words), strings.Join(words, " ")
+			if i := slices.IndexFunc(kindWords, func(k part) bool { return strings.HasPrefix(rest, k.name+" ") }); i >= 0 && (n == 0 || open) {
+				words, kind, open = words[strings.Count(kindWords[i].name, " ")+1:], kindWords[i].kind, false
+				continue
+			}
+			if open { // a name that is not known goes on
+				list[len(list)-1].name, words = list[len(list)-1].name+" "+words[0], words[1:]
+				continue
+			}
+			list = append(list, part{kind, strings.Join(words[:max(n, 1)], " ")})
+			words, kind, open = words[max(n, 1):], "", n == 0
+		}
+	}
+	return list
+}
+
+// known returns how many of the first words are the name of a commune or a province.
+func (g *gazetteer) known(words []string) int {
+	for n := min(len(words), 6); n > 0; n-- {
+		name := strings.Join(words[:n], " ")
+		if _, province := g.provinces[name]; province || g.names[name] != nil {
+			return n
+		}
+	}
+	return 0
+}
+
+// parse finds the one commune that an address names. Many communes share their names, so an
+// address that goes on to another province, or to something unknown, names none.
+func (g *gazetteer) parse(text string) string {
+	parts := g.parts(text)
+	at := slices.IndexFunc(parts, func(p part) bool { return p.kind == "xa" })
+	if at < 0 {
+		at = slices.IndexFunc(parts, func(p part) bool {
+			_, province := g.provinces[p.name]
+			return p.kind == "" && !province && g.names[p.name] != nil
+		})
+	}
+	if at < 0 {
+		return ""
+	}
+	if last := parts[len(parts)-1]; at < len(parts)-1 && !g.here(last) {
+		return ""
+	}
+	units := g.names[parts[at].name]
+	if len(units) > 1 { // the tones must tell
+		units = slices.DeleteFunc(slices.Clone(units), func(u borders.Unit) bool { return !strings.Contains(population.Key1(text), population.Key1(u.Name)) })
+	}
+	if len(units) != 1 {
+		return ""
+	}
+	return units[0].Code
+}
+
+// here reports whether the end of an address lies in this province: its name, or an old district
+// that a commune is named after.
+func (g *gazetteer) here(end part) bool {
+	if own, province := g.provinces[end.name]; province {
+		return own
+	}
+	return g.names[end.name] != nil || end.kind == "tinh" && g.unnamed
+}

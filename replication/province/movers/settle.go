@@ -1,0 +1,241 @@
+package movers
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"math/bits"
+	"slices"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/suspense"
+	"tramxa/replication/province/borders"
+)
+
+// The odds before two lines are compared: one in so many pairs is of one person.
+const (
+	amongNamed   = 1 << 8  // a departure and an arrival, of which one names the other's commune
+	amongMovers  = 1 << 18 // any departure and arrival of the province
+	amongCommune = 1 << 15 // a mover and anybody in the commune that the entry names
+	writtenTwice = 128     // one in so many persons stands in a second book
+)
+
+const (
+	// sure is the likeness from which two lines are taken for one person without asking.
+	sure = 0.9
+	// longestWay is how many days may lie between the two sides of a move, unless the later
+	// one names the commune of the earlier.
+	longestWay = 366
+)
+
+// settlement works out a Result from the ledger.
+type settlement struct {
+	*Ledger
+	*Result
+	regs     registers
+	amongAll float64
+	paired   map[*leg]bool
+	linked   map[Line][]Line // of those with a leg that is not paired
+	asked    map[pair]bool   // as an arrival without a departure, so not as a doubt
+}
+
+func (l *Ledger) settle(regs registers, m *borders.Map) *Result {
+	s := settlement{Ledger: l, Result: &Result{Index: regs.view.Applied().Index, Map: m, Missing: l.missing(m), flows: make(map[route]int)}, regs: regs,
+		paired: make(map[*leg]bool), linked: make(map[Line][]Line), asked: make(map[pair]bool)}
+	b := &s.Balance
+	for _, book := range l.books {
+		b.count(book.lines)
+	}
+	s.amongAll = writtenTwice * float64(int(1)<<bits.Len(uint(b.Communes))) // rounded, so that a birth changes no doubt
+	s.pairLegs()
+	s.link()
+	for _, book := range l.books {
+		for i := range book.legs {
+			if g := &book.legs[i]; !s.paired[g] {
+				s.alone(Line{book.station, g.id}, g)
+			}
+		}
+	}
+	s.doubt()
+	b.Total = b.Communes + b.OnTheWay - b.NotLetGo
+	b.ByEvents = b.Entered + b.Births - b.Deaths + b.In - b.Out + b.Settled
+	for _, list := range [][]Case{s.Moved, s.Waiting, s.Doubts} {
+		slices.SortFunc(list, newestFirst)
+	}
+	return s.Result
+}
+
+func (l *Ledger) missing(m *borders.Map) []string {
+	codes := []string{}
+	for _, c := range m.Communes {
+		if !slices.ContainsFunc(c.Stations, func(s journal.Station) bool { return l.books[s] != nil && l.books[s].opened != 0 }) {
+			codes = append(codes, c.Code)
+		}
+	}
+	return codes
+}
+
+func (b *Balance) count(lines []line) {
+	for i := range lines {
+		l := &lines[i]
+		b.Entered += int(l.entered)
+		b.Births += int(l.marks & born)
+		b.Deaths += int(l.marks & died / died)
+		if l.until == stillHere {
+			b.Communes++
+		}
+	}
+}
+
+func (s *settlement) line(x Line) line  { return s.books[x.Station].line(x.Person) }
+func (s *settlement) legs(x Line) []leg { return s.books[x.Station].legsOf(x.Person) }
+
+// names reports whether a leg names a commune of which the book of x keeps households.
+func (s *settlement) names(g *leg, x Line) bool {
+	return slices.Contains(s.Map.Of(x.Station).Communes, s.places.commune(g.place))
+}
+
+// end puts a line into its commune.
+func (s *settlement) end(x Line) End {
+	share := s.Map.Of(x.Station)
+	if share.Commune != "" {
+		return End{Commune: share.Commune, Line: x}
+	}
+	var home population.ID
+	if p := s.regs.of(x.Station).Person(x.Person); p != nil && p.Exists() {
+		home = p.Stays[len(p.Stays)-1].Household
+	}
+	return End{Commune: share.Household(home), Line: x}
+}
+
+// prove says how sure it is that two lines are one person: above 1 by number, above 2 by id.
+// A number proves nothing when name and birth both differ.
+func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
+	w := s.pairs[pairOf(a, b)]
+	switch {
+	case a.Person == b.Person:
+		return ByID, 3
+	case w.Has(match.NumberSame) && !(w.Has(match.NameDiffers) && w.Has(match.BornDiffers)):
+		return ByNumber, 2
+	}
+	return ByLikeness, w.Among(among)
+}
+
+// way is a departure and an arrival that may be one move.
+type way struct {
+	from, to Line
+	out, in  *leg
+	by       Proof
+	score    float64
+	named    bool // one of the two names the other's commune
+}
+
+// pairLegs pairs each leg at most once. Somebody who moves often is one person in all of these
+// books, so the places named and the days decide before the kind of proof does.
+func (s *settlement) pairLegs() {
+	var ways []way
+	for p := range s.pairs {
+		ways = s.ways(s.ways(ways, p[0], p[1]), p[1], p[0])
+	}
+	slices.SortFunc(ways, func(a, b way) int {
+		if a.named && !b.named {
+			return -1
+		} else if b.named && !a.named {
+			return 1
+		}
+		gapA, gapB := a.out.day.apart(a.in.day), b.out.day.apart(b.in.day)
+		return cmp.Or(gapA/nearDays-gapB/nearDays, cmp.Compare(b.score, a.score), gapA-gapB,
+			a.from.compare(b.from), a.to.compare(b.to), cmp.Compare(a.out.seq, b.out.seq), cmp.Compare(a.in.seq, b.in.seq))
+	})
+	s.Moved = make([]Case, 0, len(ways))
+	for _, w := range ways {
+		if s.paired[w.out] || s.paired[w.in] {
+			continue
+		}
+		s.paired[w.out], s.paired[w.in] = true, true
+		c := Case{Kind: Move, From: s.end(w.from), To: s.end(w.to), Date: w.out.date(), By: w.by, Reasons: s.pairs[pairOf(w.from, w.to)].Reasons, seq: w.out.seq}
+		s.Moved = append(s.Moved, c)
+		s.flows[route{c.From.Commune, c.To.Commune, w.out.period.Year()}]++
+	}
+}
+
+func (g *leg) date() population.Date { return population.DateOfDays(int(g.day)) }
+
+// ways appends the moves that the person may have made from one book to the other.
+func (s *settlement) ways(list []way, from, to Line) []way {
+	outs, ins := s.legs(from), s.legs(to)
+	for i := range outs {
+		for j := range ins {
+			w := way{from: from, to: to, out: &outs[i], in: &ins[j]}
+			if !w.out.out || w.in.out {
+				continue
+			}
+			there, back, among := s.names(w.out, to), s.names(w.in, from), float64(amongMovers)
+			if w.named = there || back; w.named {
+				among = amongNamed
+			}
+			inTime := w.out.day.apart(w.in.day) <= longestWay || there && w.out.day > w.in.day || back && w.in.day > w.out.day
+			if w.by, w.score = s.prove(from, to, among); inTime && w.score >= sure {
+				list = append(list, w)
+			}
+		}
+	}
+	return list
+}
+
+// link notes who else those may be whose legs stand alone.
+func (s *settlement) link() {
+	for p := range s.pairs {
+		for side, x := range p {
+			legs := s.legs(x)
+			for i := range legs {
+				if !s.paired[&legs[i]] {
+					s.linked[x] = append(s.linked[x], p[1-side])
+					break
+				}
+			}
+		}
+	}
+}
+
+// doubt lists the pairs that stand in two books now, until one commune says that they are two persons.
+func (s *settlement) doubt() {
+	for p, w := range s.pairs {
+		by, score := s.prove(p[0], p[1], s.amongAll)
+		if w.Has(match.NumberSame) && by == ByLikeness { // one number for two persons is wrong too
+			by, score = ByNumber, 1
+		}
+		if score < match.Likely || s.asked[p] || s.line(p[0]).until != stillHere || s.line(p[1]).until != stillHere {
+			continue
+		}
+		c := Case{Kind: Double, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons,
+			number: numberOf(Double, uint64(p[0].Person), uint64(p[1].Person), fmt.Sprintf("%d %d", p[0].Station, p[1].Station))}
+		c.From.Said, c.To.Said = s.said(c.From, c.number), s.said(c.To, c.number)
+		if c.From.Said != suspense.NotSo && c.To.Said != suspense.NotSo {
+			s.Doubts = append(s.Doubts, c)
+		}
+	}
+}
+
+// numberOf numbers an item by what it is about. Answers in journals name these numbers: frozen.
+func numberOf(kind Kind, a, b uint64, where string) uint64 {
+	sum := sha256.Sum256(fmt.Appendf(nil, "tramxa movers v1 %s %d %d %s", kind, a, b, where))
+	return max(binary.BigEndian.Uint64(sum[:])&suspense.MaxNumber, 1)
+}
+
+// said is what an end answered. Where several stations were asked, all must say the same.
+func (s *settlement) said(e End, number uint64) (answer population.Code) {
+	for _, station := range s.stations(e) {
+		b := s.books[station]
+		if b == nil || b.opened == 0 {
+			continue
+		}
+		if answer = b.answer(s.regs.of(station), number); answer == 0 {
+			return 0
+		}
+	}
+	return answer
+}
