@@ -21,6 +21,8 @@ func stationVerb() verb {
 		{name: "status", args: "--dir D [--json]", about: "say what is saved, what waits and what the province has", run: runStationStatus},
 		{name: "record", args: "--dir D [--as LOGIN] < COMMANDS", about: "write commands given as JSON lines; an answer a line", run: runStationRecord},
 		{name: "import", args: "BOOK.csv|undo OPERATION --dir D [--preview] [--map FILE] [--json]", about: "take in a commune's existing book; take an import back", run: runStationImport},
+		{name: "certificates", args: "FILE.xml|FILE.zip… --dir D [--confirm ready|--confirm ID,… --reason WHY] [--as LOGIN] [--json]",
+			about: "hold electronic birth and death certificates against the book; write those confirmed", run: runStationCertificates},
 		{name: "report", args: "--period 2026-03|2026-Q1|2026 --dir D [--form 02-DSX] [--area ID|--hamlet NAME] [--json|--csv|--format xlsx|pdf]", about: "a form of the commune and the balance", run: runStationReport},
 		{name: "export", args: "--out FILE.xlsx|FILE.csv --dir D [--json]", about: "write the book as a table that the import reads", run: runStationExport},
 		{name: "list", args: "NAME --date 2026-12-31 --purpose WHAT --dir D [--format csv|xlsx|json] > FILE", about: "who another office asks for, with the columns of its form", run: runStationList},

@@ -53,6 +53,7 @@ func (s *station) formPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		}
 		s.fillFromSuspense(v.Words, book, r.URL.Query().Get("tinh"), values)
 		s.fillFromList(r.URL.Query().Get("dong"), f, values)
+		s.fillFromVital(book, v, r.URL.Query(), f, values, proposed)
 		if err := s.lookedAtForm(r.Context(), v, f, sub, values, 0); err != nil {
 			return err
 		}
@@ -170,6 +171,10 @@ func (s *station) showForm(w http.ResponseWriter, v *localui.Visit, status int, 
 	}
 	if sh.sub.Area != nil && sh.form.About == forms.AboutNothing && sh.form.Slug != "dia-ban" {
 		hide("diaban", sh.sub.Area.ID.String())
+	}
+	if id := sh.values.Get("giay"); id != "" { // of a certificate: the next one is on their page
+		hide("giay", id)
+		body.Cancel, body.Next = vitalAt, false
 	}
 	if body.Cancel == "" {
 		body.Cancel = "/ghi"
@@ -325,6 +330,9 @@ func (s *station) saved(w http.ResponseWriter, r *http.Request, v *localui.Visit
 			q.Set("diaban", area) // the next household is of the same area
 		}
 		to = "/ghi/" + f.Slug + "?" + q.Encode()
+	}
+	if r.PostForm.Has("giay") {
+		to = vitalAt + "?saved=1"
 	}
 	w.Header().Set("X-Saved", seq)
 	http.Redirect(w, r, to, http.StatusSeeOther)

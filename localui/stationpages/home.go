@@ -208,6 +208,9 @@ func (s *station) formList(w http.ResponseWriter, _ *http.Request, v *localui.Vi
 		}
 		g := &groups[len(groups)-1]
 		g.Forms = append(g.Forms, localui.Link{Href: "/ghi/" + f.Slug, Label: v.Text(f.Label)})
+		if f.Slug == "ly-hon" && s.takesVital() {
+			g.Forms = append(g.Forms, localui.Link{Href: vitalAt, Label: v.Text("vital.title")})
+		}
 		if f.Slug == "ho-den" && s.movesBySlip() {
 			g.Forms = append(g.Forms, localui.Link{Href: takeAt, Label: v.Text("take.title")})
 		}

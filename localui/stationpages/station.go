@@ -77,6 +77,7 @@ func New(o Options) (http.Handler, error) {
 	s.handoverRoutes()
 	s.suspenseRoutes()
 	s.courierRoutes()
+	s.vitalRoutes()
 	return base.Handler(), nil
 }
 

@@ -43,6 +43,7 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/users", n.handleAddUser)
 	handle("POST /v1/password", n.handlePassword)
 	handle("POST /v1/sync", n.handleSync)
+	handle("POST /v1/certificates", n.handleVital)
 	handle("POST /v1/join", n.handleJoin)
 	handle("GET /v1/courier", n.handleCourierExport)
 	handle("POST /v1/courier", n.handleCourierImport)

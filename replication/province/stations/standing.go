@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/months"
 )
 
 // silentAfter is how long a station may say nothing before somebody should call it.
@@ -73,7 +74,7 @@ func (o *Office) Standing(s journal.Station) (Standing, error) {
 // Persons counts who is in a station's book now.
 func (o *Office) Persons(s journal.Station) (n int, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
-		n, err = persons(v, s)
+		n, err = persons(v, s, o.Month())
 		return err
 	})
 	return n, err
@@ -82,7 +83,7 @@ func (o *Office) Persons(s journal.Station) (n int, err error) {
 func (o *Office) standing(v *fsm.View, line hub.StationStatus, all []hub.Succession) (Standing, error) {
 	row, err1 := rowOf(v, line.Station)
 	keys, err2 := sealedKeys.Get(v, keyOf(line.Station))
-	word := o.Hub.Words()[line.Station]
+	word, err3 := months.WordOf(v, line.Station)
 	s := Standing{StationStatus: line, KeysAt: keys.Value.At}
 	for _, x := range all {
 		switch s.Station {
@@ -93,7 +94,7 @@ func (o *Office) standing(v *fsm.View, line hub.StationStatus, all []hub.Success
 		}
 	}
 	s.State = s.state(row, word, o.Now())
-	return s, cmp.Or(err1, err2)
+	return s, cmp.Or(err1, err2, err3)
 }
 
 func (s Standing) state(row fsm.StationRow, word hub.Word, now time.Time) State {

@@ -8,6 +8,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
+	"tramxa/appliance/report"
 	"tramxa/replication/desk"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -16,8 +17,8 @@ import (
 var (
 	errClosed    = Fault{"Trạm này đã đóng hẳn. Hãy mời một trạm kế nhiệm.", "this station is closed for good; invite a successor"}
 	errSuccessor = Fault{"Trạm kế nhiệm phải là một trạm khác của cùng xã, chưa đóng.", "a successor is another station of the same commune that is not closed"}
-	errEmpty     = Fault{"Sổ của trạm kế nhiệm chưa có ai. Trạm nhập sổ và gửi lên tỉnh xong thì làm lại.",
-		"the successor's book has nobody yet; do it again when the station has imported and sent its book"}
+	errEmpty     = Fault{"Sổ của trạm kế nhiệm chưa có ai trong tháng ấy. Chờ trạm nhập sổ và gửi lên tỉnh, rồi chọn tháng nhập sổ.",
+		"the successor's book has nobody yet in that month; wait until it has imported and sent the book, and choose the month of the import"}
 	errTwice = Fault{"Một trong hai trạm đã có trạm kế nhiệm hoặc đang kế nhiệm trạm khác. Xem trang của hai trạm.",
 		"one of the two stations has a successor or succeeds another already; see their pages"}
 	errMonth = Fault{"Tháng bắt đầu không được sau tháng này, cũng không trước tháng trạm cũ bắt đầu được tính.",
@@ -73,8 +74,8 @@ func (o *Office) Succeed(ctx context.Context, s hub.Succession) error {
 		if s.Old == s.New || old.Unit != next.Unit || next.Fenced {
 			return nil, errSuccessor
 		}
-		had, err1 := persons(v, s.Old)
-		has, err2 := persons(v, s.New)
+		had, err1 := persons(v, s.Old, s.From)
+		has, err2 := persons(v, s.New, s.From)
 		if err := cmp.Or(err1, err2); err != nil || had > 0 && has == 0 {
 			return nil, cmp.Or[error](err, errEmpty)
 		}
@@ -104,13 +105,11 @@ func succession(v *fsm.View, s hub.Succession) (desk.Edit, error) {
 	return hub.Successions.Put(doc), err
 }
 
-// persons counts who is in a station's book now.
-func persons(v *fsm.View, s journal.Station) (n int, err error) {
-	err = v.Register(s).Lives(func(p *population.Person) bool {
-		if p.Active() {
-			n++
-		}
-		return true
-	})
-	return n, err
+// persons counts who is in a station's book at the end of a month.
+func persons(v *fsm.View, s journal.Station, month population.Period) (int, error) {
+	r, err := report.Compute(v.Register(s), report.Options{From: month})
+	if err != nil {
+		return 0, err
+	}
+	return r.Line("end").Total, nil
 }

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/vital"
+	"tramxa/cmd/tramxa/answer"
+	"tramxa/cmd/tramxa/control"
+	"tramxa/cmd/tramxa/station"
+	"tramxa/localui"
+	"tramxa/localui/vitalacts"
+)
+
+func runStationCertificates(ctx context.Context, args []string, std answer.Stdio) error {
+	f := newFlags("station certificates", std)
+	dir := dirFlag(f, "station")
+	var q station.VitalRequest
+	confirm := f.String("confirm", "", "write 'ready': all that are; or the ids given, with commas between; empty: write nothing")
+	f.StringVar(&q.Reason, "reason", "", "with ids: why those that want a look are right")
+	f.StringVar(&q.As, "as", "", "login of who confirms; empty: the only user who may write")
+	f.StringVar(&q.Lang, "lang", "vi", "language of the sentences: vi or en")
+	asJSON := f.Bool("json", false, "answer as JSON")
+	files, err1 := f.parse(args, -1)
+	locales, err2 := localui.LoadLocales()
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	if len(files) == 0 || locales[q.Lang] == nil || q.Reason != "" && (*confirm == "" || *confirm == vitalacts.Ready) {
+		return answer.Usagef("station certificates takes XML or ZIP files; --lang is vi or en; --reason goes with --confirm ID")
+	}
+	words := localui.Words{Locale: locales[q.Lang], Lang: q.Lang}
+	q.Papers, err1 = readCertificates(words, files)
+	q.Confirm, err2 = chosenCertificates(q.Papers, *confirm)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	acts, err := askAboutCertificates(ctx, *dir, std, q)
+	if err != nil {
+		return err
+	}
+	if *asJSON {
+		err = answer.WriteJSON(std.Out, acts)
+	} else {
+		err = showCertificates(std.Out, words, acts)
+	}
+	for _, a := range acts {
+		if strings.Contains(*confirm, a.ID) && a.State != vitalacts.Recorded && a.State != vitalacts.Known {
+			return answer.WithHint(answer.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
+		}
+	}
+	return err
+}
+
+func readCertificates(w localui.Words, files []string) (papers []vital.Paper, _ error) {
+	for _, name := range files {
+		f, err := os.Open(name)
+		if err != nil {
+			return nil, err
+		}
+		more, err := vital.Read(f)
+		if err = cmp.Or(err, f.Close()); err == nil {
+			papers, err = vital.Add(papers, more)
+		}
+		if err != nil {
+			return nil, errors.New(vitalacts.Unreadable(w, name, err))
+		}
+	}
+	return papers, nil
+}
+
+func chosenCertificates(papers []vital.Paper, confirm string) (all []string, _ error) {
+	for _, p := range papers {
+		all = append(all, p.ID())
+	}
+	if confirm == vitalacts.Ready {
+		return all, nil
+	}
+	chosen := strings.Fields(strings.ReplaceAll(confirm, ",", " "))
+	for _, id := range chosen {
+		if !slices.Contains(all, id) {
+			return nil, answer.Usagef("--confirm takes 'ready' or ids from the list, and these files have no %q", id)
+		}
+	}
+	return chosen, nil
+}
+
+func askAboutCertificates(ctx context.Context, dir string, std answer.Stdio, q station.VitalRequest) (acts []vitalacts.Act, _ error) {
+	request, err := json.Marshal(q)
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	err = stationVerbControl(ctx, dir, std, func(c *control.Client) error {
+		return c.Call(ctx, http.MethodPost, "/v1/certificates", nil, bytes.NewReader(request), &b)
+	})
+	if err == nil {
+		err = json.Unmarshal(b.Bytes(), &acts)
+	}
+	return acts, err
+}
+
+func showCertificates(out io.Writer, w localui.Words, acts []vitalacts.Act) error {
+	for _, a := range acts {
+		p, who := a.Paper, a.Paper.Person.Name
+		if p.Kind == vital.Birth {
+			who = fmt.Sprintf("%s (%s: %s)", cmp.Or(p.Child.Name, w.Text("vital.unnamed")), w.Text("f.mother"), who)
+		}
+		fmt.Fprintf(out, "%s  %-8s  %s %s  %s\n", a.ID, a.State, p.Kind, p.Date, who)
+		for _, line := range append([]string{vitalacts.Signed(w, p.Signature)}, a.Doubts...) {
+			fmt.Fprintf(out, "    %s\n", line)
+		}
+	}
+	if slices.ContainsFunc(acts, vitalacts.Act.Open) {
+		fmt.Fprintln(out, "hint: '--confirm ready' writes those that are; '--confirm ID --reason WHY' one that was checked")
+	}
+	_, err := fmt.Fprintln(out, w.Text("vital.trust"))
+	return err
+}

@@ -1,0 +1,179 @@
+package stationpages
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/drawer"
+	"tramxa/appliance/register"
+	"tramxa/appliance/vital"
+	"tramxa/localui"
+	"tramxa/localui/forms"
+	"tramxa/localui/vitalacts"
+)
+
+// The certificates that were handed in last lie in the drawer, sealed, for a day. The files
+// themselves are not kept.
+const (
+	vitalAt   = "/giay-to"
+	vitalFile = "certificates-1"
+)
+
+func (s *station) takesVital() bool { return s.o.Lists != nil && !s.Entered }
+
+func (s *station) vitalRoutes() {
+	if !s.takesVital() {
+		return
+	}
+	s.Handle("GET "+vitalAt, rolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error { return s.vitalShow(w, r, v, nil) })
+	s.Handle("POST "+localui.VitalAt, rolesWrite, s.vitalTake)
+	s.Handle("POST "+vitalAt, rolesWrite, s.vitalConfirm)
+	s.Handle("POST "+vitalAt+"/bo", rolesWrite, s.vitalDrop)
+}
+
+func (s *station) vitalClerk(v *localui.Visit) vitalacts.Clerk {
+	return vitalacts.Clerk{Words: v.Words, View: s.view, Registrar: s.o.Registrar, User: v.User.Number, Today: s.o.Status().Today}
+}
+
+// vitalPapers are those in the drawer. What cannot be read there is handed in again.
+func (s *station) vitalPapers() (papers []vital.Paper) {
+	f, err := s.o.Lists.Drawer.Get(vitalFile)
+	if err == nil {
+		defer f.Close()
+		err = json.NewDecoder(f).Decode(&papers)
+	}
+	if err != nil && !errors.Is(err, drawer.ErrNone) {
+		s.Log.Warn("localui: the certificates that were handed in cannot be read", "error", err)
+		return nil
+	}
+	return papers
+}
+
+// vitalTake adds the papers of some files to those in the drawer. A file that cannot be read
+// does not keep the others out.
+func (s *station) vitalTake(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	papers, wrong := s.vitalPapers(), []string(nil)
+	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
+		if err != nil || len(wrong) > vital.MaxPapers {
+			return localui.ErrTooLarge
+		}
+		more, err := vital.Read(part)
+		if err == nil {
+			papers, err = vital.Add(papers, more)
+		}
+		if err != nil {
+			wrong = append(wrong, vitalacts.Unreadable(v.Words, part.FileName(), err))
+		}
+	}
+	b, err := json.Marshal(papers)
+	if err != nil {
+		return err
+	}
+	if err := s.o.Lists.Drawer.Put(vitalFile, bytes.NewReader(b), vital.MaxFile); err != nil {
+		return err
+	}
+	if wrong != nil {
+		return s.vitalShow(w, r, v, wrong)
+	}
+	http.Redirect(w, r, vitalAt, http.StatusSeeOther)
+	return nil
+}
+
+type vitalBody struct {
+	Lines        []vitalLine
+	Wrong        []string
+	Ready, Saved int
+}
+
+type vitalLine struct {
+	vitalacts.Act
+	Signed string
+}
+
+func (s *station) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong []string) error {
+	b, status, written := vitalBody{Wrong: wrong}, http.StatusOK, 0
+	for _, p := range s.vitalPapers() {
+		a, err := s.vitalClerk(v).Look(r.Context(), p)
+		if err != nil {
+			return err
+		}
+		if a.State == vitalacts.Ready {
+			b.Ready++
+		} else if a.Seq != 0 {
+			written++
+		}
+		b.Lines = append(b.Lines, vitalLine{a, vitalacts.Signed(v.Words, p.Signature)})
+	}
+	saved, _ := strconv.Atoi(r.Form.Get("saved"))
+	b.Saved = min(max(saved, 0), written) // never "saved" of what is not in the book
+	order := []string{vitalacts.Ready, vitalacts.Check, vitalacts.Altered, vitalacts.Stranger, vitalacts.Known}
+	slices.SortStableFunc(b.Lines, func(x, y vitalLine) int {
+		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
+	})
+	if b.Lines != nil {
+		if err := s.looked(r.Context(), v, LookList, 0); err != nil {
+			return err
+		}
+	}
+	if wrong != nil {
+		status = http.StatusUnprocessableEntity
+	}
+	return s.Show(w, v, status, "vital", v.Text("vital.title"), b)
+}
+
+// vitalConfirm writes the papers that were ticked and are ready still.
+func (s *station) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	saved := 0
+	for _, p := range s.vitalPapers() {
+		if !slices.Contains(r.PostForm["giay"], p.ID()) {
+			continue
+		}
+		a, err := s.vitalClerk(v).Confirm(r.Context(), p, "")
+		if err != nil {
+			return err
+		}
+		if a.State == vitalacts.Recorded {
+			saved++
+		}
+	}
+	http.Redirect(w, r, fmt.Sprint(vitalAt, "?saved=", saved), http.StatusSeeOther)
+	return nil
+}
+
+func (s *station) vitalDrop(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	if err := s.o.Lists.Drawer.Remove(vitalFile); err != nil {
+		return err
+	}
+	http.Redirect(w, r, vitalAt, http.StatusSeeOther)
+	return nil
+}
+
+// fillFromVital fills a form that was opened from a certificate.
+func (s *station) fillFromVital(book *register.View, v *localui.Visit, q url.Values, f *forms.Form, values url.Values, proposed map[string]bool) {
+	if !q.Has("giay") || !s.takesVital() {
+		return
+	}
+	for _, p := range s.vitalPapers() {
+		if p.ID() != q.Get("giay") {
+			continue
+		}
+		if a := s.vitalClerk(v).Propose(book, p); a.Open() && a.Form.Slug == f.Slug && a.Person.String() == q.Get("nguoi") {
+			maps.DeleteFunc(proposed, func(path string, _ bool) bool { return values.Get(path) != a.Values.Get(path) })
+			maps.Copy(values, a.Values)
+			values.Set("giay", a.ID)
+		}
+	}
+}
