@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/replication/batch"
 )
 
 // groupBytes bounds the commands put in one transaction: enough to share its
@@ -54,7 +55,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 func groupOf(logs []*raft.Log) int {
 	bytes := 0
 	for i, l := range logs {
-		if bytes += len(l.Data); bytes > groupBytes && i > 0 {
+		if bytes += weight(l); bytes > groupBytes && i > 0 {
 			return i
 		}
 		if isMark(l) {
@@ -62,6 +63,18 @@ func groupOf(logs []*raft.Log) int {
 		}
 	}
 	return len(logs)
+}
+
+// weight is the bytes of a command. A batch weighs by its records, however well they are
+// packed: a group holds some 2,000 persons, which is a quarter of a transaction.
+func weight(l *raft.Log) int {
+	c, _ := DecodeCommand(l.Data) // what is wrong is found when it is applied
+	if take, ok := c.(TakeBatch); ok {
+		if h, err := batch.Peek(take.Batch); err == nil {
+			return max(len(l.Data), 4*h.Raw)
+		}
+	}
+	return len(l.Data)
 }
 
 func isMark(l *raft.Log) bool {
@@ -82,7 +95,13 @@ func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
 			return 0, err
 		}
 		before.Index = l.Index
+		w.alone = i == 0
 		v, err := w.entry(l)
+		if errors.Is(err, errPart) { // what is folded is kept
+			if err = w.commit(); err == nil {
+				return f.divide(logs, out, 0)
+			}
+		}
 		if tooBig(err) {
 			return f.divide(logs, out, i)
 		}
@@ -196,6 +215,7 @@ func (w *work) entry(l *raft.Log) (Verdict, error) {
 	w.index = l.Index
 	switch c := c.(type) {
 	case TakeBatch:
+		c.Crib = l.Extensions
 		return w.take(c)
 	case RegisterStation:
 		return w.register(c)
@@ -244,7 +264,7 @@ func (w *work) entry(l *raft.Log) (Verdict, error) {
 // take decides about a batch and, when it is accepted, archives it, folds it and
 // moves the watermark.
 func (w *work) take(c TakeBatch) (Verdict, error) {
-	o, err := w.judge(c.Batch)
+	o, err := w.judge(c.Batch, c.Crib)
 	if err != nil || o.verdict.Outcome != Accepted {
 		return o.verdict, err
 	}
@@ -299,6 +319,7 @@ func (w *work) fold(tx *register.Tx, o offer) (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
+		w.f.folded++
 		if out.Quarantined {
 			p.Quarantined++
 		}

@@ -82,6 +82,9 @@ type Command interface {
 type TakeBatch struct {
 	At    int64
 	Batch []byte
+	// Crib is what Judge gave for the batch, or nil. It is no part of the command: it goes
+	// beside it as the Extensions of the raft entry, which older programs pass over.
+	Crib []byte
 }
 
 // RegisterStation makes a station and its first or next epoch known.

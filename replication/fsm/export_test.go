@@ -15,6 +15,12 @@ import (
 // Transactions returns how many transactions the database has seen.
 func (f *FSM) Transactions() uint64 { return f.ledger.number }
 
+// Folded returns how often a record of a batch was folded.
+func (f *FSM) Folded() uint64 { return f.folded }
+
+// Unpacked returns how many batches were unpacked, up to as many as are remembered.
+func (f *FSM) Unpacked() int { return len(f.unpacked.last) }
+
 // SmallParts lets a transaction be full after so many rows of the register.
 func (f *FSM) SmallParts(rows int64) { f.o.part = rows }
 
@@ -31,7 +37,7 @@ func (f *FSM) ApplyPart(l *raft.Log) error {
 func (f *FSM) Dry(b []byte, summed bool) error {
 	w := f.begin()
 	defer w.discard()
-	o, err := w.judge(b)
+	o, err := w.judge(b, nil)
 	if err != nil || o.verdict.Outcome != Accepted {
 		return fmt.Errorf("%v: %w", o.verdict.Outcome, err)
 	}

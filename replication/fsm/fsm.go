@@ -72,8 +72,9 @@ type FSM struct {
 	stopped error
 	closed  bool
 
-	tip           // only the applying goroutine
-	damage  error // found by Open
+	tip            // only the applying goroutine
+	folded  uint64 // records, kept or not; only the applying goroutine
+	damage  error  // found by Open
 	proving sync.Mutex
 	cleared uint64 // guarded by proving: blocks met that were not this database's
 	marks   *marks

@@ -57,7 +57,7 @@ func badgerOptions(dir string, o Options, sync bool) badger.Options {
 	b := badger.DefaultOptions(dir).
 		WithSyncWrites(sync).
 		WithMemTableSize(memTable).WithNumMemtables(memTables).
-		WithNumCompactors(3).WithNumLevelZeroTables(5).
+		WithNumCompactors(2).WithNumLevelZeroTables(5).
 		WithValueThreshold(valueThreshold).WithValueLogFileSize(o.ValueLogFile).
 		WithBlockCacheSize(o.BlockCache).WithIndexCacheSize(o.IndexCache).
 		WithCompression(options.Snappy).

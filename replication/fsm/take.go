@@ -21,13 +21,17 @@ func batchVersions(fold uint32) byte { return 1 }
 
 // Judge says what would become of a batch now. Only the state machine's own
 // verdict binds; this one saves the raft log from what would be refused anyway.
-func (v *View) Judge(raw []byte) (Verdict, error) {
-	o, err := v.judge(raw)
-	return o.verdict, err
+// A batch that would be accepted gets a crib, with which no node unpacks it again.
+func (v *View) Judge(raw []byte) (_ Verdict, crib []byte, err error) {
+	o, err := v.judge(raw, nil)
+	if err == nil && o.verdict.Outcome == Accepted {
+		crib = o.batch.Crib()
+	}
+	return o.verdict, crib, err
 }
 
 // judge takes the cheap checks first. Every error is this node's disk.
-func (v *View) judge(raw []byte) (offer, error) {
+func (v *View) judge(raw, crib []byte) (offer, error) {
 	no := func(o Outcome, reason string) (offer, error) {
 		return offer{verdict: Verdict{Outcome: o, Reason: reason}}, nil
 	}
@@ -72,14 +76,16 @@ func (v *View) judge(raw []byte) (offer, error) {
 			return offer{verdict: early}, err
 		}
 	}
-	b, err := v.unpacked.decode(raw)
-	if err != nil {
-		return no(unreadable(err), "not a batch within its bounds")
+	b, chained := batch.DecodeCrib(raw, crib, ep.Secret)
+	if !chained {
+		if b, err = v.unpacked.decode(raw); err != nil {
+			return no(unreadable(err), "not a batch within its bounds")
+		}
 	}
 	if b.VerifySignature(ep.Key) != nil {
 		return no(BadSignature, "not signed by the station's key")
 	}
-	if b.VerifyChain(ep.Secret) != nil {
+	if !chained && b.VerifyChain(ep.Secret) != nil {
 		return no(BadChain, "records do not fit the chain the batch states")
 	}
 	o := offer{batch: b, station: st, epoch: ep}

@@ -8,8 +8,8 @@ import (
 )
 
 // unpacked remembers the batches unpacked last. Unpacking is a pure function of
-// the bytes and the dearest part of judging; the leader's intake judges a batch
-// a moment before the state machine does.
+// the bytes and the dearest part of judging; a batch without a crib is judged
+// for each of its parts.
 type unpacked struct {
 	mu   sync.Mutex
 	last []unpackedBatch // newest at the end

@@ -154,7 +154,7 @@ func (v *View) Archived(s journal.Station, e journal.Epoch, l journal.Lane, at j
 // each visits the rows under prefix in key order. key and value are good only
 // during the call.
 func (v *View) each(prefix []byte, values bool, fn func(key, value []byte) error) error {
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix, PrefetchValues: values, PrefetchSize: 64})
+	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix}) // prefetching costs a goroutine a row
 	defer it.Close()
 	for it.Rewind(); it.Valid(); it.Next() {
 		item := it.Item()

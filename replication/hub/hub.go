@@ -54,6 +54,8 @@ type Hub struct {
 	parts   *parts
 	wake    chan struct{} // gather looks at once
 	slots   chan struct{}
+	judging sync.Mutex
+	calls   chan raft.RPC // of other nodes, for raft
 	post    post
 
 	handedOn time.Time // when leadership was given up for want of room; only watch
@@ -108,6 +110,7 @@ func prepare(o Options) (*Hub, error) {
 // begin starts what works beside raft; take is takeOffice, or a test's way to it.
 func (h *Hub) begin(take func() error) {
 	h.work.Go(func() { h.lead(take) })
+	h.work.Go(h.pace)
 	h.work.Go(h.watch)
 	if h.fresh {
 		h.work.Go(h.enter)
@@ -140,7 +143,8 @@ func (h *Hub) open() error {
 		Stream: h.stream, MaxPool: 3, MaxRPCsInFlight: 1, Timeout: max(30*time.Second, h.o.Times.Heartbeat), Logger: conf.Logger.Named("net"),
 		ServerAddressProvider: nil, MsgpackUseNewTimeFormat: true,
 	})
-	if h.raft, err = raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, h.trans); err != nil {
+	h.calls = make(chan raft.RPC)
+	if h.raft, err = raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, paced{h.trans, h.calls}); err != nil {
 		return err
 	}
 	h.stream.open.Store(true)
@@ -163,7 +167,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 		return err
 	}
 	h.fsm, err = fsm.Open(fsm.Options{Dir: filepath.Join(o.Dir, "state"), BlockCache: o.BlockCache, IndexCache: o.IndexCache,
-		ValueLogFile: o.ValueLogFile, LogType: h.logType, Room: h.room.Check, Log: o.Log})
+		ValueLogFile: o.ValueLogFile, LogType: h.logType, Room: h.mayApply, Log: o.Log})
 	if err != nil {
 		return err
 	}

@@ -179,11 +179,7 @@ func (h *Hub) Take(ctx context.Context, raw []byte) (link.Verdict, error) {
 	default:
 		return link.Verdict{Kind: link.VerdictBusy, RetryAfter: crowded}, nil
 	}
-	var v fsm.Verdict
-	err := h.fsm.View(func(view *fsm.View) (err error) {
-		v, err = view.Judge(raw)
-		return err
-	})
+	v, crib, err := h.judge(raw)
 	if err != nil {
 		return link.Verdict{Kind: link.VerdictUnknown}, err
 	}
@@ -191,7 +187,7 @@ func (h *Hub) Take(ctx context.Context, raw []byte) (link.Verdict, error) {
 	// state this leader has applied; a newer one could only say the same or let
 	// the station come again.
 	if v.Outcome == fsm.Accepted {
-		v, _, err = h.propose(ctx, fsm.TakeBatch{At: h.now(), Batch: raw})
+		v, _, err = h.propose(ctx, fsm.TakeBatch{At: h.now(), Batch: raw, Crib: crib})
 	} else if !h.stillLeads(ctx) {
 		return h.notLeader(), nil
 	}
@@ -204,6 +200,18 @@ func (h *Hub) Take(ctx context.Context, raw []byte) (link.Verdict, error) {
 		return link.Verdict{Kind: link.VerdictUnknown}, err
 	}
 	return answer(v), nil
+}
+
+// judge unpacks one batch at a time. That is several times as fast as batches are folded,
+// and many at once would keep raft's heartbeats from the processors.
+func (h *Hub) judge(raw []byte) (v fsm.Verdict, crib []byte, err error) {
+	h.judging.Lock()
+	defer h.judging.Unlock()
+	err = h.fsm.View(func(view *fsm.View) (err error) {
+		v, crib, err = view.Judge(raw)
+		return err
+	})
+	return v, crib, err
 }
 
 func (h *Hub) notLeader() link.Verdict {

@@ -22,8 +22,9 @@ type Peer struct {
 	Link string `json:"link"` // host:port where stations reach it; told to stations that came to a follower
 }
 
-// Times are raft's time-outs. The zero value means 4 s, 4 s, 2 s, 50 ms: on a
-// busy machine shorter ones lose the leader for nothing.
+// Times are raft's time-outs. The zero value means 4 s, 4 s, 4 s, 50 ms: on a
+// busy machine shorter ones lose the leader for nothing. A node stands still for a
+// second and more while its database writes tables, and no answer rests on the lease.
 type Times struct {
 	Heartbeat, Election, Lease, Commit time.Duration
 }
@@ -81,6 +82,8 @@ type Options struct {
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	Now  func() time.Time // nil: time.Now; becomes data in commands, never order
 	Log  *slog.Logger     // nil: discarded
+
+	brake func() // tests slow the state machine down with it
 }
 
 func or[T comparable](v, fallback T) T {
@@ -108,7 +111,7 @@ func (o Options) withDefaults() (Options, error) {
 	t := &o.Times
 	t.Heartbeat = or(t.Heartbeat, 4*time.Second)
 	t.Election = or(t.Election, t.Heartbeat)
-	t.Lease = or(t.Lease, t.Heartbeat/2)
+	t.Lease = or(t.Lease, t.Heartbeat)
 	t.Commit = or(t.Commit, 50*time.Millisecond)
 	o.Level = min(or(o.Level, register.Newest()), register.Newest())
 	o.Reserve = or(o.Reserve, max(1<<30, diskroom.Reserve(o.Dir)))

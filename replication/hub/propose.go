@@ -26,7 +26,8 @@ func (h *Hub) propose(ctx context.Context, c fsm.Command) (fsm.Verdict, uint64, 
 	if err := h.room.Check(); err != nil {
 		return fsm.Verdict{}, 0, fmt.Errorf("%w: %w", ErrBusy, err)
 	}
-	future := h.raft.Apply(data, h.o.ProposeTimeout)
+	take, _ := c.(fsm.TakeBatch)
+	future := h.raft.ApplyLog(raft.Log{Data: data, Extensions: take.Crib}, h.o.ProposeTimeout)
 	err = h.await(ctx, future)
 	switch {
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress):

@@ -59,11 +59,8 @@ type Options struct {
 func New(t testing.TB, o Options) *World {
 	t.Helper()
 	if o.Times == (hub.Times{}) {
-		// A lease as long as raft allows, and not half a heartbeat as the product has
-		// it: half a second loses the leader again and again on a machine that is busy
-		// with other tests. The longest lease is also the hardest on safety: a leader
-		// that is cut off goes on for as long as it can while the others choose a new
-		// one. TestStationsOverRealLinks has the product's ratio.
+		// A lease as long as raft allows, as the product has it. That is the hardest on safety:
+		// a leader that is cut off goes on for as long as it can while the others choose a new one.
 		o.Times = hub.Times{Heartbeat: time.Second, Election: time.Second, Lease: time.Second, Commit: 10 * time.Millisecond}
 	}
 	w := &World{T: t, net: newNetwork(), rng: rand.New(rand.NewPCG(o.Seed, 77)), Oracle: newOracle()}

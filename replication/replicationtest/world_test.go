@@ -9,8 +9,8 @@ import (
 
 // TestStationsOverRealLinks: real spokes over TLS and websocket, nodes killed
 // and cut off under them; everything written arrives, once and in order, without
-// a hand. The lease is the product's, half a heartbeat: a busy machine may lose the
-// leader for nothing, which spokes outlast as they do any other loss.
+// a hand. A busy machine may lose the leader for nothing, which spokes outlast as they
+// do any other loss.
 func TestStationsOverRealLinks(t *testing.T) {
 	w := New(t, Options{Stations: 3, Seed: 6, Links: true,
 		Times: hub.Times{Heartbeat: 2 * time.Second, Commit: 10 * time.Millisecond}})

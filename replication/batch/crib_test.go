@@ -1,0 +1,35 @@
+package batch
+
+import (
+	"bytes"
+	"testing"
+)
+
+// FuzzCrib: a crib gives the batch's own records or nothing, whatever is in it. So its bytes
+// may change from one program to the next.
+func FuzzCrib(f *testing.F) {
+	src := source(records(41, 10, 1))
+	raw := mustEncode(f, src)
+	b, err := Decode(raw)
+	if err != nil {
+		f.Fatal(err)
+	}
+	good := b.Crib()
+	f.Add(good)
+	f.Add([]byte{cribVersion, 0xff, 0xff, 0xff, 0xff, 0x07})
+	for i := 0; i < len(good); i += 17 {
+		flipped := bytes.Clone(good)
+		flipped[i] ^= 4
+		f.Add(flipped)
+		f.Add(good[:i])
+	}
+	f.Fuzz(func(t *testing.T, crib []byte) {
+		got, ok := DecodeCrib(raw, crib, src.Secret)
+		if !ok && bytes.Equal(crib, good) {
+			t.Fatal("its own crib is refused")
+		}
+		if ok && (equal(src.Records, got.Records) != nil || got.Header != b.Header || !bytes.Equal(got.Signature, b.Signature)) {
+			t.Fatal("another batch is taken for it")
+		}
+	})
+}

@@ -1,0 +1,55 @@
+package fsm_test
+
+import (
+	"testing"
+
+	"github.com/hashicorp/raft"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/fsm"
+)
+
+// TestLargeBatchesAreFoldedOnce: also when raft hands several over together, and each needs
+// several transactions. The state is that of a node on which each fitted one.
+func TestLargeBatchesAreFoldedOnce(t *testing.T) {
+	m, roomy := open(t, t.TempDir()), open(t, t.TempDir())
+	m.SmallParts(5000)
+	s := grown(t, 7, 4000)
+	m.register(s)
+	before := m.Transactions()
+	m.ApplyBatch([]*raft.Log{m.entry(fsm.TakeBatch{Batch: cut(t, s, 0, 1, 2000)}), m.entry(fsm.TakeBatch{Batch: cut(t, s, 0, 2001, 2000)})})
+	if n := m.Transactions() - before; m.Folded() != 4000 || n < 4 {
+		t.Errorf("4000 records were folded %d times in %d transactions", m.Folded(), n)
+	}
+	if roomy.ApplyBatch(m.log); roomy.hash() != m.hash() || m.station(7).Lane[0].Seq != 4000 {
+		t.Error("the parts make another state")
+	}
+}
+
+// TestCribChangesNothingButTheWork: with the leader's crib a node unpacks nothing. Without one,
+// as from an older leader, or with a wrong one, it comes to the same state.
+func TestCribChangesNothingButTheWork(t *testing.T) {
+	leader := open(t, t.TempDir())
+	s := grown(t, 7, 60)
+	leader.register(s)
+	var cribs [][]byte
+	for first := journal.Seq(1); first < 60; first += 20 {
+		err := leader.View(func(v *fsm.View) error {
+			_, crib, err := v.Judge(cut(t, s, 0, first, 20))
+			cribs = append(cribs, crib)
+			return err
+		})
+		if v := leader.take(s, first, 20); err != nil || v.Outcome != fsm.Accepted {
+			t.Fatal(v, err)
+		}
+	}
+	for unpacks, beside := range map[int][][]byte{0: cribs, 3: {cribs[1], nil, cribs[2][:50]}} {
+		for i, l := range leader.log[1:] {
+			l.Extensions = beside[i]
+		}
+		m := open(t, t.TempDir())
+		if m.ApplyBatch(leader.log); m.hash() != leader.hash() || m.Unpacked() != unpacks {
+			t.Errorf("%d batches unpacked for %d, or another state", m.Unpacked(), unpacks)
+		}
+	}
+}

@@ -1,0 +1,107 @@
+package hub_test
+
+import (
+	"context"
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/hub"
+	"tramxa/replication/link"
+	"tramxa/replication/replicationtest"
+)
+
+// TestSlowFollowersSetThePace: while both followers fold nothing, as under a long compaction,
+// the leader gets only a few batches ahead. So whoever leads next has little to catch up with.
+func TestSlowFollowersSetThePace(t *testing.T) {
+	t.Parallel()
+	var only atomic.Pointer[string] // the node that may fold; nil: all
+	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Tune: func(o *hub.Options) {
+		id := o.Node.ID
+		o.Brake(func() {
+			for n := only.Load(); n != nil && *n != id; n = only.Load() {
+				time.Sleep(5 * time.Millisecond)
+			}
+		})
+	}})
+	defer only.Store(nil)
+	s := w.Stations[0]
+	if err := s.Grow(100); err != nil {
+		t.Fatal(err)
+	}
+	var acked journal.Seq
+	send := func(ctx context.Context, h *hub.Hub) error {
+		for ; acked < 100; acked++ {
+			b, _, err := s.Batch(0, acked+1, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			soon, cancel := context.WithTimeout(ctx, 2*time.Second)
+			v, _ := h.Take(soon, b)
+			if cancel(); v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
+				return hub.ErrBusy
+			}
+		}
+		return nil
+	}
+	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		only.Store(new(h.Status().Node))
+		// A delivery may hold several entries, when the other follower was faster.
+		if send(ctx, h) == nil || acked > 8*hub.MaxBacklog {
+			t.Errorf("the leader is %d batches ahead of what its followers have folded", acked)
+		}
+		return nil
+	})
+	only.Store(nil)
+	if n := w.Leader(); n != nil {
+		w.Kill(n)
+	}
+	w.OnLeader(replicationtest.Patience, send)
+	w.Heal()
+	w.WaitSame(replicationtest.Patience)
+}
+
+// halting is a connection that writes nothing while still is locked.
+type halting struct {
+	net.Conn
+	still *sync.RWMutex
+}
+
+func (c halting) Write(b []byte) (int, error) {
+	c.still.RLock()
+	defer c.still.RUnlock()
+	return c.Conn.Write(b)
+}
+
+// TestLeaderOutlastsAStandstill: under the product's time-outs a leader keeps its quorum over
+// more than two seconds in which no node hears another. A busy machine may add to these, so it
+// has several tries; with half the lease it loses every one.
+func TestLeaderOutlastsAStandstill(t *testing.T) {
+	t.Parallel()
+	var still sync.RWMutex
+	w := replicationtest.New(t, replicationtest.Options{Tune: func(o *hub.Options) {
+		dial := o.Dial
+		o.Times = hub.Times{}
+		o.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
+			c, err := dial(ctx, addr)
+			return halting{c, &still}, err
+		}
+	}})
+	kept := false
+	for try := 0; try < 8 && !kept; try++ {
+		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+			term := h.Status().Term
+			still.Lock()
+			time.Sleep(2400 * time.Millisecond)
+			still.Unlock()
+			kept = h.Current(ctx) == nil && h.Leads() && h.Status().Term == term
+			return nil
+		})
+	}
+	if !kept {
+		t.Error("the leader lost its quorum at each standstill")
+	}
+}
