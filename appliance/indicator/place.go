@@ -72,3 +72,6 @@ func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
 func (s *Sum) PersonYears(from, to int) float64 {
 	return s.YearsOf(population.Male, from, to) + s.YearsOf(population.Female, from, to) + s.YearsOf(population.SexUnknown, from, to)
 }
+
+// BooksBegun reports whether more than one in fifty were first written down in these months.
+func (s *Sum) BooksBegun() bool { return int(s.Events[Registered])*50 > s.End.Total() }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"tramxa/appliance/indicator"
@@ -12,30 +13,44 @@ import (
 // seriesYears is how many years before the running one a series has at most.
 const seriesYears = 20
 
-// Division says to which parts a book is counted. With the zero Division all is the part "".
+// Division says to which parts the households of a book count. With the zero Division all is the part "".
 type Division struct {
-	Hamlets   bool                       // the parts are the hamlets, by name
-	Household func(population.ID) string // else the part of each household
-	Main      string                     // the part that has the commune's targets, and all without Household
+	Household func(population.ID) string
+	Main      string // the part that has the commune's targets
 }
 
 // Series counts all months of a book up to the last one in a single pass, for each of its
-// parts. The sums agree with what Compute counts for each month.
+// parts. It begins with the first month in which somebody is in the book.
+// The sums agree with what Compute counts for each month.
 func Series(v *register.View, last population.Period, d Division) (map[string]indicator.Series, error) {
-	c := &counter{v: v, d: d, first: last, last: last, parts: make(map[string]indicator.Series), names: make(map[population.ID]string),
-		methods: make(map[population.ID]*population.HealthState), changes: make(map[population.ID][]population.Period)}
-	for _, do := range []func() error{c.findFirst, c.divide, c.readMethods, c.entries, c.persons, c.targets} {
-		if err := do(); err != nil {
-			return nil, err
-		}
+	c := &counter{v: v, last: last, d: d}
+	if err := c.count(); err != nil {
+		return nil, err
 	}
+	c.targets(c.parts[d.Main], "")
 	return c.parts, v.Err()
+}
+
+// HamletSeries is Series for the whole book and for its hamlets, each with its own targets.
+func HamletSeries(v *register.View, last population.Period) (whole indicator.Series, hamlets map[string]indicator.Series, err error) {
+	c := &counter{v: v, last: last, hamlets: true}
+	if err := c.count(); err != nil {
+		return whole, nil, err
+	}
+	whole = indicator.Join(slices.Collect(maps.Values(c.parts))...)
+	whole.Months = slices.Clone(whole.Months) // they may be those of the only hamlet
+	c.targets(whole, "")
+	for name, s := range c.parts {
+		c.targets(s, name)
+	}
+	return whole, c.parts, v.Err()
 }
 
 // counter is the pass that counts a series.
 type counter struct {
 	v           *register.View
 	d           Division
+	hamlets     bool // they are the parts
 	first, last population.Period
 	homes       map[population.ID]home
 	names       map[population.ID]string // of the part, by area
@@ -45,7 +60,19 @@ type counter struct {
 	outside     indicator.Month                       // takes what counts outside the series
 }
 
+func (c *counter) count() error {
+	c.parts, c.names = make(map[string]indicator.Series), make(map[population.ID]string)
+	c.methods, c.changes = make(map[population.ID]*population.HealthState), make(map[population.ID][]population.Period)
+	for _, do := range []func() error{c.findFirst, c.divide, c.readMethods, c.entries, c.persons} {
+		if err := do(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (c *counter) findFirst() error {
+	c.first = c.last
 	err := c.v.Lives(func(p *population.Person) bool {
 		if p.Exists() {
 			c.first = min(c.first, p.Stays[0].FromPer)
@@ -60,7 +87,7 @@ func (c *counter) findFirst() error {
 func (c *counter) divide() (err error) {
 	c.homes, err = readHomes(c.v)
 	switch {
-	case c.d.Hamlets:
+	case c.hamlets:
 		for _, a := range c.v.Areas() {
 			c.names[a.ID] = a.Hamlet
 		}

@@ -124,19 +124,18 @@ func (c *counter) entry(t *tally, l population.Located, per population.Period) {
 const firstCheckTarget = 108
 
 // targets notes each year's targets for checks, and what counts toward them.
-func (c *counter) targets() error {
-	for year := YearOf(c.first); year.From <= c.last; year = year.Step(1) {
+func (c *counter) targets(s indicator.Series, hamlet string) {
+	for year := YearOf(c.first); year.From <= c.last && len(s.Months) > 0; year = year.Step(1) {
 		for _, f := range c.v.Month(year.To).Figures {
 			check := int(f.What) - firstCheckTarget
-			if !f.Target || f.Value == 0 || check < 0 || check >= len(indicator.Checks) || c.d.Hamlets != (f.Hamlet != "") {
+			if !f.Target || f.Value == 0 || check < 0 || check >= len(indicator.Checks) || f.Hamlet != hamlet {
 				continue
 			}
-			months := c.part(cmp.Or(f.Hamlet, c.d.Main)).Clip(year.From, year.To).Months
+			months := s.Clip(year.From, year.To).Months
 			months[0].Targets[check] = int32(min(f.Value, 1<<22))
 			for i := range months {
 				months[i].WithTarget[check] = months[i].Events[indicator.Checks[check]]
 			}
 		}
 	}
-	return c.v.Err()
 }

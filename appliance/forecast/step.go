@@ -1,0 +1,53 @@
+package forecast
+
+// cohorts are the persons of one sex by age groups of equal width, with what happens to them
+// in as many years. The last group is open.
+type cohorts struct {
+	width     float64
+	persons   []float64
+	lived     []float64 // years in each group for one newborn, from the life table
+	migration []float64 // net; half of it comes at the start, half at the end
+}
+
+// exposed are those of a group who can die or give birth.
+func (c cohorts) exposed(i int) float64 { return c.persons[i] + c.migration[i]/2 }
+
+// survivors returns the groups one step later. The first is left to newborns.
+func (c cohorts) survivors() []float64 {
+	open := len(c.persons) - 1
+	next := make([]float64, open+1)
+	for i := 1; i < open; i++ {
+		next[i] = max(0, c.exposed(i-1)*c.lived[i]/c.lived[i-1]+c.migration[i]/2)
+	}
+	next[open] = max(0, (c.exposed(open-1)+c.exposed(open))*c.lived[open]/(c.lived[open-1]+c.lived[open])+c.migration[open]/2)
+	return next
+}
+
+// births returns the children of these women by group, at yearly rates.
+func (c cohorts) births(survivors, fertility []float64) []float64 {
+	births := make([]float64, len(fertility))
+	for i, f := range fertility {
+		births[i] = c.width * f * (c.exposed(i) + survivors[i]) / 2
+	}
+	return births
+}
+
+// newborns returns the first group one step later.
+func (c cohorts) newborns(born float64) float64 {
+	return max(0, born*c.lived[0]/c.width+c.migration[0]/2)
+}
+
+// step takes women and men one step on. boys is their share of the births.
+func step(women, men cohorts, fertility []float64, boys float64) (nextWomen, nextMen, births []float64) {
+	nextWomen, nextMen = women.survivors(), men.survivors()
+	births = women.births(nextWomen, fertility)
+	nextWomen[0], nextMen[0] = women.newborns(sum(births)*(1-boys)), men.newborns(sum(births)*boys)
+	return nextWomen, nextMen, births
+}
+
+func sum(list []float64) (all float64) {
+	for _, v := range list {
+		all += v
+	}
+	return all
+}

@@ -1,0 +1,95 @@
+package figures_test
+
+import (
+	"bytes"
+	"math"
+	"os"
+	"reflect"
+	"testing"
+
+	"tramxa/appliance/forecast"
+	"tramxa/appliance/indicator"
+	"tramxa/appliance/outline"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/report"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/figures"
+	"tramxa/replication/province/months"
+	"tramxa/replication/province/provincetest"
+)
+
+func landOf(t *testing.T, w *provincetest.World, day population.Date) (land figures.Land) {
+	t.Helper()
+	if err := figures.Read(t.Context(), w.Hub, w.Today, day, func(l figures.Land) error { land = l; return nil }); err != nil {
+		t.Fatal(err)
+	}
+	return land
+}
+
+func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 4, Persons: 400, Months: 8, Signed: -1})
+	if _, err := figures.ImportOutlines(t.Context(), w.Hub, bytes.NewReader(outline.Invent([]string{"99001", "99002", "99003", "99004"})), w.First.Last()); err != nil {
+		t.Fatal(err)
+	}
+	was := landOf(t, w, w.Today)
+	for _, o := range []borders.Order{
+		{Kind: borders.Merge, From: []string{"99001", "99002"}, To: "99001"},
+		{Kind: borders.Split, From: []string{"99003"}, To: "99050 Xã Mới", List: "1-1\n1-2\n1-3\n1-4"},
+	} {
+		o.Day = w.Last.First().String()
+		if _, err := borders.Enter(t.Context(), w.Hub, o); err != nil {
+			t.Fatal(err)
+		}
+	}
+	old, now := landOf(t, w, w.First.Last()), landOf(t, w, w.Today)
+	if !reflect.DeepEqual(old.Region, was.Region) || !reflect.DeepEqual(now.At(w.Last).Stock, was.At(w.Last).Stock) {
+		t.Error("a change of borders changed the old series, or the province's")
+	}
+	if len(old.Shapes) != 4 || len(now.Shapes) != 1 || len(now.Parts) != 4 {
+		t.Errorf("%d old outlines, %d that still hold, %d communes; want 4, 1, 4", len(old.Shapes), len(now.Shapes), len(now.Parts))
+	}
+	for _, p := range now.Parts {
+		form, err := months.Form(t.Context(), w.Hub, months.Ask{Months: report.Months{From: w.First, To: w.Last}, Communes: []string{p.Code}, Borders: w.Today})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s := p.Sum(w.First, w.Last); s.End.Total() == 0 || s.End.Total() != form.Line("end").Total || int(s.Events[indicator.Births]) != form.Line("births").Total {
+			t.Errorf("%s has %d persons and %d births; its form %+v", p.Name, s.End.Total(), s.Events[indicator.Births], form.Balance)
+		}
+	}
+}
+
+// TestFiveYearsHeldBack forecasts the tenth year of an invented province from its first five.
+func TestFiveYearsHeldBack(t *testing.T) {
+	o := populationtest.ProvinceOptions{Seed: 1, Communes: 3, Persons: 700, Months: 120, Signed: -1, Punctual: true, Clean: true}
+	if os.Getenv("TRAMXA_LONG") != "" {
+		o.Communes, o.Persons = 12, 4000
+	}
+	w := provincetest.New(t, o)
+	land := landOf(t, w, w.Today)
+	for name, of := range map[string]func(forecast.Year) []float64{
+		"persons":       func(y forecast.Year) []float64 { return []float64{float64(y.Persons)} },
+		"first grade":   func(y forecast.Year) []float64 { return []float64{float64(y.FirstGrade)} },
+		"births":        func(y forecast.Year) []float64 { return []float64{float64(y.Births)} },
+		"80 and over":   func(y forecast.Year) []float64 { return []float64{float64(y.Oldest)} },
+		"ages of women": func(y forecast.Year) []float64 { return y.Ages[1][:] },
+	} {
+		for level, places := range map[string][]indicator.Place{"province": {land.Place}, "communes": land.Parts} {
+			var ours, naive, all float64
+			for _, p := range places {
+				trial, ok := forecast.HoldBack(land.Region, p, w.Last)
+				if !ok || trial.Naive.End != w.Last-60 {
+					t.Fatalf("%s: the trial begins in %s", p.Name, trial.Naive.End)
+				}
+				for i, counted := range of(trial.Counted) {
+					ours, naive, all = ours+math.Abs(of(trial.Forecast)[i]-counted), naive+math.Abs(of(trial.Naive)[i]-counted), all+counted
+				}
+			}
+			t.Logf("%s, %s (%.0f): off by %.1f %%, naive %.1f %%", level, name, all, 100*ours/all, 100*naive/all)
+			if name == "ages of women" && ours > naive*.7 || name == "persons" && ours > all*.05 {
+				t.Errorf("%s, %s: the forecast is too far off", level, name)
+			}
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package figures
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"slices"
+
+	"tramxa/appliance/outline"
+	"tramxa/appliance/population"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+)
+
+// outlines holds maps under a day on which the borders were as they show.
+const outlines desk.Shelf[[]outline.Shape] = "outlines"
+
+// Imported says what a file gave.
+type Imported struct {
+	Outlines int      `json:"outlines"`
+	Missing  []string `json:"missing"` // names of the communes without one
+}
+
+// ImportOutlines keeps a map of the borders of a day, in the place of other maps of those borders.
+// What is wrong with the file is an error of package outline.
+func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day population.Date) (Imported, error) {
+	var land *borders.Map
+	var edits []desk.Edit
+	err := h.View(func(v *fsm.View) (err error) {
+		if land, err = borders.On(h, v, day); err != nil {
+			return err
+		}
+		maps, err := mapsFor(v, day)
+		for _, m := range maps {
+			if len(m.changed) == 0 && m.Key != day.String() {
+				edits = append(edits, outlines.Remove(m.Doc))
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return Imported{}, err
+	}
+	var codes []string
+	for _, c := range land.Communes {
+		codes = append(codes, c.Code)
+	}
+	shapes, err := outline.Read(file, codes)
+	if err != nil {
+		return Imported{}, err
+	}
+	done := Imported{Outlines: len(shapes), Missing: []string{}}
+	for _, c := range land.Communes {
+		if !slices.ContainsFunc(shapes, func(s outline.Shape) bool { return s.Code == c.Code }) {
+			done.Missing = append(done.Missing, c.Title())
+		}
+	}
+	return done, desk.Write(ctx, h, append(edits, outlines.Set(day.String(), shapes))...)
+}
+
+// keptMap is a map with the communes whose borders are others on the day asked for.
+type keptMap struct {
+	desk.Doc[[]outline.Shape]
+	changed []string
+}
+
+func mapsFor(v *fsm.View, day population.Date) (maps []keptMap, err error) {
+	changes, err := borders.Changes(v)
+	if err != nil {
+		return nil, err
+	}
+	docs, err := outlines.List(v, desk.Range{Backward: true})
+	for _, d := range docs {
+		m := keptMap{Doc: d}
+		for _, c := range changes {
+			if on := c.Day.String(); c.Kind == borders.Rename || (on <= d.Key) == (on <= day.String()) {
+				continue
+			}
+			for _, u := range append(slices.Clone(c.From), c.To) {
+				m.changed = append(m.changed, u.Code)
+			}
+		}
+		maps = append(maps, m)
+	}
+	return maps, err
+}
+
+// outlinesOn returns the shapes of a day, from the map that is nearest to its borders. A commune
+// that was merged or split between the two has none.
+func outlinesOn(v *fsm.View, day population.Date) ([]outline.Shape, error) {
+	maps, err := mapsFor(v, day)
+	if err != nil || len(maps) == 0 {
+		return nil, err
+	}
+	best := slices.MinFunc(maps, func(a, b keptMap) int { return cmp.Compare(len(a.changed), len(b.changed)) })
+	return slices.DeleteFunc(best.Value, func(s outline.Shape) bool { return slices.Contains(best.changed, s.Code) }), nil
+}
