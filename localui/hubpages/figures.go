@@ -1,8 +1,82 @@
 package hubpages
 
-// Figures is what the pages of this part need.
-type Figures struct{}
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"tramxa/appliance/outline"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/atlas"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/figures"
+	"tramxa/replication/province/months"
+)
 
 func (h *hubPages) addFigures() {
+	if h.o.Hub == nil {
+		return
+	}
+	read := func(ctx context.Context, day population.Date, show func(atlas.Land) error) error {
+		return figures.Read(ctx, h.o.Hub, months.DayOf(h.o.Now()), day, func(l figures.Land) error {
+			return show(atlas.Land{Region: l.Region, Shapes: l.Shapes, Cover: l.Cover})
+		})
+	}
+	pages := atlas.Pages(atlas.Options{Site: h.Site, Read: read, PlacesAt: localui.OutlinesAt, MayPlace: func(v *localui.Visit) bool { return h.may(v, manage) }})
+	for pattern, page := range pages {
+		h.handle(pattern, seeFigures, page)
+	}
+	h.handle("GET "+localui.OutlinesAt, manage, h.outlines)
+	h.handle("POST "+localui.OutlinesAt, manage, h.outlines)
+	h.offer(atlas.DashboardAt, "menu.atlas", seeFigures)
+}
 
+// outlinesBody is the page that takes the province's map.
+type outlinesBody struct {
+	Day, Wrong, Missing string
+	Done                int
+}
+
+func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b, status := outlinesBody{Day: months.DayOf(h.o.Now()).Vi()}, http.StatusOK
+	if r.Method == http.MethodPost {
+		if err := h.takeOutlines(r, v, &b); err != nil {
+			return err
+		}
+	}
+	if b.Wrong != "" {
+		status = http.StatusUnprocessableEntity
+	}
+	return h.Show(w, v, status, "outlines", v.Text("atlas.outlines"), b)
+}
+
+var outlineFaults = map[error]string{outline.ErrFormat: "outlines.format", outline.ErrLarge: "outlines.large", outline.ErrCodes: "outlines.codes", outline.ErrDegrees: "outlines.degrees"}
+
+func (h *hubPages) takeOutlines(r *http.Request, v *localui.Visit, b *outlinesBody) error {
+	file, _, err := r.FormFile("tep")
+	if err != nil {
+		b.Wrong = v.Text("outlines.none")
+		return nil
+	}
+	defer file.Close()
+	b.Day = r.FormValue("ngay")
+	day, err := borders.ParseDay(b.Day)
+	if err != nil {
+		b.Wrong = v.Text("atlas.wrong_day", "text", b.Day)
+		return nil
+	}
+	done, err := figures.ImportOutlines(r.Context(), h.o.Hub, file, day)
+	for fault, key := range outlineFaults {
+		if errors.Is(err, fault) {
+			b.Wrong = v.Text(key)
+			return nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	b.Done, b.Missing = done.Outlines, strings.Join(done.Missing, ", ")
+	return h.record(r, v, "outlines.import", day.String())
 }

@@ -30,7 +30,6 @@ type Options struct {
 	Staff    Staff
 	Months   Months
 	Movers   Movers
-	Figures  Figures
 	Stations Stations
 	Sharing  Sharing
 }

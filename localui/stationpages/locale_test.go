@@ -127,7 +127,7 @@ func goLiterals(t *testing.T) map[string]bool {
 
 func sources(t *testing.T) (list []string) {
 	t.Helper()
-	for _, room := range []string{"..", "../forms", "../hubpages", "../p0", "../paper", "../phonepost", "../reports", "../setuppages", "../vitalacts", "."} {
+	for _, room := range []string{"..", "../atlas", "../forms", "../hubpages", "../p0", "../paper", "../phonepost", "../reports", "../setuppages", "../vitalacts", "."} {
 		files, err := filepath.Glob(room + "/*.go")
 		if err != nil || len(files) < 2 {
 			t.Fatalf("%s: %d files, %v", room, len(files), err)

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
+	"tramxa/localui/atlas"
 	"tramxa/localui/forms"
 )
 
@@ -73,6 +74,7 @@ func New(o Options) (http.Handler, error) {
 	s.figuresRoutes()
 	s.caseRoutes()
 	s.targetRoutes()
+	s.atlasRoutes()
 	s.overdueRoutes()
 	s.handoverRoutes()
 	s.suspenseRoutes()
@@ -218,6 +220,7 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 	if v.User.Role != population.RoleCollaborator {
 		add("/bien-dong", "menu.events", false)
 		add("/thang", "menu.month", true)
+		add(atlas.DashboardAt, "menu.atlas", false)
 		add("/nguoi-trung", "menu.doubles", false)
 	}
 	if mayWrite(v.User) && s.o.Suspense != nil {

@@ -1,0 +1,80 @@
+package chart
+
+import (
+	"slices"
+
+	"github.com/paulmach/orb"
+
+	"tramxa/localui/paper/pdf"
+)
+
+// Bar is a named value. Goal, where above 0, is marked on it.
+type Bar struct {
+	Name, Text  string
+	Value, Goal float64
+}
+
+// Bars draws bars below their names. full is the least value that fills the width.
+func Bars(title, goal string, full float64, bars []Bar) *Drawing {
+	below := 0.0
+	for _, b := range bars {
+		full, below = max(full, b.Value, b.Goal), max(below, -b.Value)
+	}
+	d, mark, scale := &Drawing{Title: title}, pdf.Paint{Stroke: Vermilion, Width: 2.5}, (width-2)/max(full+below, 1)
+	for _, b := range bars {
+		y := d.height + 12
+		d.text(0, y, left, b.Name)
+		d.text(width, y, right, b.Text)
+		d.box(pdf.Paint{Fill: rule}, 0, y+4, width-2, 8)
+		d.box(pdf.Paint{Fill: Blue}, below*scale, y+4, b.Value*scale, 8)
+		if b.Goal > 0 {
+			d.path(mark, orb.Point{b.Goal * scale, y + 2}, orb.Point{b.Goal * scale, y + 14})
+		}
+		d.height += 28
+	}
+	d.legend(key{goal, mark})
+	return d
+}
+
+// Ages are men and women by age group, the youngest first.
+type Ages struct {
+	Name  string
+	Sexes [2][]float64
+}
+
+// Pyramid draws the first of some ages as bars, and the others as outlines over them.
+func Pyramid(title string, sexes [2]string, groups []string, ages []Ages, number Number) *Drawing {
+	const row, top, gap = 12.0, 18, 20
+	values := []float64{0}
+	for _, a := range ages {
+		values = slices.Concat(values, a.Sexes[0], a.Sexes[1])
+	}
+	scale, bottom := axisOf(values, true), top+row*float64(len(groups))
+	d, keys := &Drawing{Title: title, height: bottom + 20}, make([]key, len(ages))
+	for g, name := range groups {
+		d.labels = append(d.labels, label{width / 2, bottom - row*float64(g) - 2.5, 10, middle, name})
+	}
+	for sex, side := range []float64{-1, 1} {
+		x := func(v float64) float64 { return width/2 + side*(gap+scale.part(v)*(width/2-gap-1)) }
+		d.text(x(scale.high/2), 11, middle, sexes[sex])
+		d.text(x(0), bottom+14, middle, "0")
+		d.text(x(scale.high), bottom+14, anchor(sex), number(scale.high, 0))
+		for v := 0.0; v <= scale.high; v += scale.step {
+			d.path(pdf.Paint{Stroke: rule, Width: .7}, orb.Point{x(v), top}, orb.Point{x(v), bottom + 3})
+		}
+		keys[0] = key{ages[0].Name, pdf.Paint{Fill: [2]pdf.Colour{0x56B4E9, 0xE69F00}[sex]}}
+		for g, v := range ages[0].Sexes[sex] {
+			d.box(keys[0].paint, x(0), bottom-row*float64(g+1)+.5, x(v)-x(0), row-1)
+		}
+		for i, a := range ages[1:] {
+			var stairs []orb.Point
+			for g, v := range a.Sexes[sex] {
+				stairs = append(stairs, orb.Point{x(v), bottom - row*float64(g)}, orb.Point{x(v), bottom - row*float64(g+1)})
+			}
+			keys[i+1] = key{a.Name, pdf.Paint{Stroke: Ink, Width: 1, Dash: 2 * float64(i)}}
+			d.path(keys[i+1].paint, stairs...)
+		}
+	}
+	d.legend(keys...)
+	return d
+}

@@ -1,0 +1,58 @@
+package chart
+
+import (
+	"math"
+	"slices"
+
+	"tramxa/localui/paper/pdf"
+)
+
+// shades go from pale to dark, and all carry black letters.
+var shades = []pdf.Colour{0xF4F9D0, 0xC7E9B4, 0x86CFBD, 0x4FB0CB, 0x3C86C6}
+
+const noValue pdf.Colour = 0xD9D9D9
+
+// Classes put values into shades. Maps that are compared share theirs.
+type Classes struct {
+	ranges   [][2]float64 // the lowest and the highest value of each
+	decimals int
+}
+
+// ClassesOf makes up to five classes with about as many values in each.
+func ClassesOf(values []float64, decimals int) Classes {
+	c := Classes{decimals: decimals}
+	values = slices.DeleteFunc(slices.Sorted(slices.Values(values)), math.IsNaN)
+	for i, v := range values {
+		v, n := c.round(v), len(c.ranges)
+		if n == 0 || i*len(shades) >= n*len(values) && v > c.ranges[n-1][1] {
+			c.ranges = append(c.ranges, [2]float64{v, v})
+		} else {
+			c.ranges[n-1][1] = v
+		}
+	}
+	return c
+}
+
+// round makes values equal that are written alike.
+func (c Classes) round(v float64) float64 {
+	return math.Round(v*math.Pow10(c.decimals)) / math.Pow10(c.decimals)
+}
+
+func (c Classes) paint(v float64) pdf.Paint {
+	p := pdf.Paint{Fill: noValue, Stroke: Grey, Width: .4}
+	if i := slices.IndexFunc(c.ranges, func(r [2]float64) bool { return c.round(v) <= r[1] }); i >= 0 {
+		p.Fill = shades[i*(len(shades)-1)/max(len(c.ranges)-1, 1)]
+	}
+	return p
+}
+
+func (c Classes) keys(number Number) (keys []key) {
+	for _, r := range c.ranges {
+		name := number(r[0], c.decimals)
+		if r[1] > r[0] {
+			name += " … " + number(r[1], c.decimals)
+		}
+		keys = append(keys, key{name, c.paint(r[0])})
+	}
+	return keys
+}

@@ -1,0 +1,174 @@
+// Package chart draws lines, bars, pyramids and maps once, for a page (SVG) and for paper (PDF).
+// Nothing needs a script or another host. Colours are Okabe and Ito's, and what they tell apart
+// also differs in dash, place or word.
+//
+// It refuses to know what a number means or how a language writes it.
+package chart
+
+import (
+	"fmt"
+	"html"
+	"html/template"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/paulmach/orb"
+
+	"tramxa/localui/paper/pdf"
+)
+
+// Colours of the drawings.
+const (
+	Blue      pdf.Colour = 0x0072B2
+	Vermilion pdf.Colour = 0xD55E00
+	Ink       pdf.Colour = 0x1C2630
+	Grey      pdf.Colour = 0x6B7680
+	paleBlue  pdf.Colour = 0xCFE4F2
+	rule      pdf.Colour = 0xDDDDDD
+	white     pdf.Colour = 0xFFFFFF
+)
+
+// A drawing is as wide as a small phone, so that its letters keep their size there.
+const (
+	width  = 340
+	letter = 11
+)
+
+// Drawing is shapes and words. y grows downward.
+type Drawing struct {
+	Title  string // for who cannot see it
+	height float64
+	shapes []shape
+	labels []label
+}
+
+type shape struct {
+	pdf.Paint
+	paths     [][]orb.Point
+	tip, href string
+}
+
+// anchor is the part of a label's width that lies left of its x.
+type anchor float64
+
+const (
+	left   anchor = 0
+	middle anchor = .5
+	right  anchor = 1
+)
+
+type label struct {
+	x, y, size float64
+	anchor     anchor
+	text       string
+}
+
+func (d *Drawing) path(p pdf.Paint, points ...orb.Point) {
+	d.shapes = append(d.shapes, shape{Paint: p, paths: [][]orb.Point{points}})
+}
+
+func (d *Drawing) box(p pdf.Paint, x, y, w, h float64) {
+	d.path(p, orb.Point{x, y}, orb.Point{x + w, y}, orb.Point{x + w, y + h}, orb.Point{x, y + h}, orb.Point{x, y})
+}
+
+func (d *Drawing) text(x, y float64, a anchor, text string) {
+	d.labels = append(d.labels, label{x, y, letter, a, text})
+}
+
+// room is about how wide a text is in the widest face that a browser may take.
+func room(text string) float64 { return float64(utf8.RuneCountInString(text)) * letter * .6 }
+
+// key is an entry of a legend: a box where it has a fill, else a line.
+type key struct {
+	name  string
+	paint pdf.Paint
+}
+
+// legend adds keys below all that is drawn.
+func (d *Drawing) legend(keys ...key) {
+	x := float64(width)
+	for _, k := range keys {
+		if k.name == "" {
+			continue
+		}
+		if x+20+room(k.name) > width {
+			x, d.height = 1, d.height+17
+		}
+		y := d.height - 4
+		if k.paint.Fill != 0 {
+			d.box(k.paint, x, y-9, 16, 10)
+		} else {
+			d.path(k.paint, orb.Point{x, y - 4}, orb.Point{x + 16, y - 4})
+		}
+		d.text(x+20, y, left, k.name)
+		x += 30 + room(k.name)
+	}
+}
+
+// SVG returns the drawing as a part of a page. Its links are for the mouse: the table beside
+// it has the same.
+func (d *Drawing) SVG() template.HTML {
+	var b strings.Builder
+	fmt.Fprintf(&b, `<div role="img" aria-label="%s"><svg class="chart" aria-hidden="true" viewBox="0 0 %d %.0f" stroke-linejoin="round" fill-rule="evenodd">`, html.EscapeString(d.Title), width, d.height)
+	for _, s := range d.shapes {
+		s.svg(&b)
+	}
+	anchors := map[anchor]string{left: "start", middle: "middle", right: "end"}
+	for _, l := range d.labels {
+		fmt.Fprintf(&b, `<text x="%.1f" y="%.1f" font-size="%g" text-anchor="%s">%s</text>`, l.x, l.y, l.size, anchors[l.anchor], html.EscapeString(l.text))
+	}
+	return template.HTML(b.String() + "</svg></div>")
+}
+
+func (s shape) svg(b *strings.Builder) {
+	if s.href != "" {
+		fmt.Fprintf(b, `<a href="%s" tabindex="-1">`, html.EscapeString(s.href))
+		defer b.WriteString("</a>")
+	}
+	b.WriteString(`<path d="`)
+	for _, path := range s.paths {
+		before := "M"
+		for _, p := range path {
+			fmt.Fprintf(b, "%s%.1f %.1f", before, p[0], p[1])
+			before = " "
+		}
+	}
+	fmt.Fprintf(b, `" fill="%s"`, css(s.Fill))
+	if s.Stroke != 0 {
+		fmt.Fprintf(b, ` stroke="%s" stroke-width="%g" stroke-dasharray="%g"`, css(s.Stroke), s.Width, s.Dash)
+	}
+	if s.tip == "" {
+		b.WriteString("/>")
+		return
+	}
+	fmt.Fprintf(b, "><title>%s</title></path>", html.EscapeString(s.tip))
+}
+
+func css(c pdf.Colour) string {
+	if c == 0 {
+		return "none"
+	}
+	return fmt.Sprintf("#%06x", c)
+}
+
+// Height returns how high the drawing is at a width.
+func (d *Drawing) Height(wide float64) float64 { return d.height * wide / width }
+
+// Draw puts the drawing on paper, from its upper left corner and at a width in millimetres.
+func (d *Drawing) Draw(c *pdf.Canvas, x, y, wide float64) {
+	scale := wide / width
+	for _, s := range d.shapes {
+		paths := make([][][2]float64, len(s.paths))
+		for i, path := range s.paths {
+			for _, p := range path {
+				paths[i] = append(paths[i], [2]float64{x + p[0]*scale, y + p[1]*scale})
+			}
+		}
+		s.Width, s.Dash = s.Width*scale, s.Dash*scale
+		c.Path(s.Paint, paths)
+	}
+	for _, l := range d.labels {
+		size := l.size * scale * 72 / 25.4
+		c.Text(pdf.Regular, size, x+l.x*scale-float64(l.anchor)*pdf.Regular.Width(size, l.text), y+l.y*scale, l.text)
+	}
+}
