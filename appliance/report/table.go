@@ -7,21 +7,31 @@ import (
 	"tramxa/appliance/sheet"
 )
 
+// Column is a report by the same layout that stands beside another; nil leaves its cells empty.
+type Column struct {
+	Head   string
+	Report *Report
+}
+
 // WriteXLSX writes the lines of the form as a workbook, with the columns of the paper, and its Notes below.
-func (r *Report) WriteXLSX(w io.Writer) error {
+func (r *Report) WriteXLSX(w io.Writer, beside ...Column) error {
 	out, err := sheet.New("xlsx", w, r.Form+" "+Months{r.From, r.To}.String())
 	if err != nil {
 		return err
 	}
-	const number = 3 // the column with the numbers
-	out.(sheet.Numbers).Numbers(number)
-	if err := out.Row("STT", "Tên chỉ tiêu", "Đơn vị tính", "Số lượng", "Ghi chú"); err != nil {
+	heads, numbers := []string{"STT", "Tên chỉ tiêu", "Đơn vị tính", "Số lượng", "Ghi chú"}, []int{3}
+	for _, c := range beside {
+		numbers = append(numbers, len(heads))
+		heads = append(heads, c.Head)
+	}
+	out.(sheet.Numbers).Numbers(numbers...)
+	if err := out.Row(heads...); err != nil {
 		return err
 	}
-	for _, row := range r.Rows {
-		cells := []string{row.Code, row.Vi, row.UnitVi, strconv.Itoa(row.Value), ""}
-		if row.Heading {
-			cells[number] = ""
+	for i, row := range r.Rows {
+		cells := []string{row.Code, row.Vi, row.UnitVi, r.cell(i), ""}
+		for _, c := range beside {
+			cells = append(cells, c.Report.cell(i))
 		}
 		if err := out.Row(cells...); err != nil {
 			return err
@@ -33,4 +43,11 @@ func (r *Report) WriteXLSX(w io.Writer) error {
 		}
 	}
 	return out.Close()
+}
+
+func (r *Report) cell(row int) string {
+	if r == nil || r.Rows[row].Heading {
+		return ""
+	}
+	return strconv.Itoa(r.Rows[row].Value)
 }

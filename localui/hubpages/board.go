@@ -55,7 +55,7 @@ func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for _, key := range []string{"fenced", "other", "quarantined", "lost", "never", "late", "waiting", "good"} {
 		if n := counts[key]; n > 0 {
 			c := stationState(key)
-			c.Text = v.Text("state.station."+key) + " " + v.Num(n)
+			c.Text = stationWord(v.Words, key) + " " + v.Num(n)
 			b.Counts = append(b.Counts, c)
 		}
 	}
@@ -91,12 +91,20 @@ func lineOfBoard(w localui.Words, s StationLine, now time.Time) boardLine {
 	if s.LastContact.IsZero() {
 		l.Contact = ""
 	}
-	l.Text = w.Text("state.station." + key)
+	l.Text = stationWord(w, key)
 	l.State = updateState(w, s.Update)
 	if all := s.Watermark + s.Waiting; all > 0 {
 		l.Share = int(s.Watermark * 100 / all)
 	}
 	return l
+}
+
+// stationWord speaks of records. Whether a month is complete, the month board says.
+func stationWord(w localui.Words, key string) string {
+	if key == "good" {
+		key = "received"
+	}
+	return w.Text("state.station." + key)
 }
 
 // stationState gives a state its sign and colour. Mere silence is no fault.

@@ -1,12 +1,29 @@
 package hubpages
 
-// Months is what the pages of this part need.
+// Months is what the pages of this part need beside Options.Hub.
 type Months struct{}
 
 func (h *hubPages) addMonths() {
-	h.handle("GET /{$}", seeWork, h.board)
-	h.handle("GET /tong-hop", seeFigures, h.rollUp)
-	h.handle("GET /tong-hop.csv", seeFigures, h.rollUpCSV)
-	h.offer("/", "menu.board", seeWork)
+	h.handle("GET /bang-tram", seeWork, h.board)
 	h.offer("/tong-hop", "menu.rollup", seeFigures)
+	if h.o.Hub == nil { // Options.Board knows stations, and no communes
+		h.handle("GET /{$}", seeWork, h.board)
+		h.handle("GET /tong-hop", seeFigures, h.rollUp)
+		h.handle("GET /tong-hop.csv", seeFigures, h.rollUpCSV)
+		h.offer("/", "menu.board", seeWork)
+		return
+	}
+	h.offer("/", "due.menu", seeWork)
+	h.handle("GET /{$}", seeWork, h.monthBoard)
+	h.handle("POST /nhac", manage, h.remind)
+	h.handle("GET /han-nop", seeWork, h.deadline)
+	h.handle("POST /han-nop", manage, h.deadlineSet)
+	h.handle("GET /dia-gioi", seeWork, h.borderPage)
+	h.handle("POST /dia-gioi", manage, h.borderPost)
+	h.handle("GET /da-ky/{n}", seeWork, h.signedRows)
+	h.handle("GET /da-ky/{n}/nguoi", seePersons, h.signedPersons)
+	h.handle("GET /tong-hop", seeFigures, h.sumPage)
+	for _, ending := range []string{"csv", "xlsx", "pdf"} {
+		h.handle("GET /tong-hop."+ending, seeFigures, h.sumFile)
+	}
 }

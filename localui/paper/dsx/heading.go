@@ -32,7 +32,28 @@ func (p *Paper) heading(c *pdf.Canvas) float64 {
 		about := "(Biểu " + p.Report.Form + " theo Thông tư số 01/2022/TT-BYT)"
 		c.Slanted(pdf.Regular, 11, (left+right)/2.0-pdf.Regular.Width(11, about)/2, y, about)
 	}
-	return y + 4
+	return p.notes(c, y) + 4
+}
+
+// notes draws place and completeness below y and returns where that ends. The names of 168
+// communes, twice, fit the first page.
+func (p *Paper) notes(c *pdf.Canvas, y float64) float64 {
+	for _, n := range p.Report.Notes() {
+		if n.Key == "period" { // the title has it
+			continue
+		}
+		size := 11.0
+		if len(n.Vi) > 600 {
+			size = 8
+		}
+		y++
+		for _, line := range pdf.Wrap(pdf.Regular, size, right-left, n.Vi) {
+			if y += size * 0.4; c != nil {
+				c.Text(pdf.Regular, size, left, y, line)
+			}
+		}
+	}
+	return y
 }
 
 func (p *Paper) title() []string {
@@ -64,7 +85,10 @@ func (p *Paper) office(c *pdf.Canvas) {
 	if number == "" {
 		number = "........."
 	}
-	c.Center(pdf.Regular, 13, leftMiddle, max(y+2, top+17), "Số: "+number+"/BC-TYT")
+	if number += "/BC"; !p.province {
+		number += "-TYT"
+	}
+	c.Center(pdf.Regular, 13, leftMiddle, max(y+2, top+17), "Số: "+number)
 }
 
 // state is the name of the state with its motto, which is underlined.
@@ -101,10 +125,14 @@ func (p *Paper) signatures(c *pdf.Canvas, y float64) float64 {
 		return height + receivers
 	}
 	y += 10
+	head := "TRƯỞNG TRẠM Y TẾ"
+	if p.province {
+		head = "THỦ TRƯỞNG ĐƠN VỊ"
+	}
 	for _, s := range []struct {
 		x        float64
 		as, name string
-	}{{leftMiddle, "NGƯỜI LẬP BIỂU", p.Maker}, {rightMiddle, "TRƯỞNG TRẠM Y TẾ", p.Head}} {
+	}{{leftMiddle, "NGƯỜI LẬP BIỂU", p.Maker}, {rightMiddle, head, p.Head}} {
 		c.Center(pdf.Bold, 13, s.x, y, s.as)
 		c.Center(pdf.Bold, 13, s.x, y+27, s.name)
 	}

@@ -23,6 +23,13 @@ type Paper struct {
 	Head   string // name of the head of the station
 	To     []string
 	Foot   string
+
+	province bool
+}
+
+// OfProvince is the paper of a sum of communes, which has a Cover.
+func OfProvince(r *report.Report, office string) *Paper {
+	return &Paper{Report: r, Office: office, Draft: len(r.Cover.Missing) > 0, province: true}
 }
 
 // A portrait A4 page, in millimetres, with the margins of Nghị định 30.
@@ -47,7 +54,7 @@ func (p *Paper) Write(w io.Writer) error {
 				y = p.heading(c)
 			}
 			if len(page) > 0 {
-				y = table(c, y, page)
+				y = p.table(c, y, page)
 			}
 			if i == len(pages)-1 {
 				p.signatures(c, y)

@@ -2,6 +2,7 @@ package dsx
 
 import (
 	"regexp"
+	"strings"
 
 	"tramxa/appliance/report"
 	"tramxa/localui/paper/pdf"
@@ -49,10 +50,13 @@ func (p *Paper) lines() []line {
 }
 
 // table draws lines with the heads above them, and returns where it ends.
-func table(c *pdf.Canvas, y float64, lines []line) float64 {
+func (p *Paper) table(c *pdf.Canvas, y float64, lines []line) float64 {
 	from := y
 	x := float64(left)
 	for i, col := range columns {
+		if p.Report.Cover != nil { // it names the place
+			col.head = strings.TrimSuffix(col.head, " (toàn xã)")
+		}
 		head := pdf.Wrap(pdf.Bold, 11, col.width-2, col.head)
 		for n, text := range head {
 			c.Center(pdf.Bold, 11, x+col.width/2, y+headHeight/2.0+1.4+(float64(n)-float64(len(head)-1)/2)*4.4, text)

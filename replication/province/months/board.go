@@ -26,12 +26,10 @@ const (
 
 // Board is a month of the whole province.
 type Board struct {
-	Month population.Period `json:"month"`
-	Today population.Date   `json:"today"`
-	Days  int               `json:"working_days"`
-	Due   population.Date   `json:"due"` // the last day that is in time
-	Cover report.Cover      `json:"cover"`
-	Rows  []Row             `json:"communes"` // trouble first
+	Deadline
+	Today population.Date `json:"today"`
+	Cover report.Cover    `json:"cover"`
+	Rows  []Row           `json:"communes"` // trouble first
 }
 
 // Row is the month of a commune.
@@ -94,7 +92,7 @@ func ReadBoard(ctx context.Context, h *hub.Hub, month population.Period, now tim
 	if err != nil {
 		return nil, err
 	}
-	b := &Board{Month: month, Today: DayOf(now), Rows: []Row{}}
+	b := &Board{Deadline: Deadline{Month: month}, Today: DayOf(now), Rows: []Row{}}
 	return b, h.View(func(v *fsm.View) error { return reading{b, h, v, now, calendar, h.Words()}.read(ctx) })
 }
 
@@ -107,10 +105,10 @@ func (r reading) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.Days, err = r.calendar.days(r.v, r.Month); err != nil {
+	if r.Deadline, err = r.calendar.deadline(r.v, r.Month); err != nil {
 		return err
 	}
-	r.Due, r.Cover = r.calendar.After(r.Month.Last(), r.Days), coverOf(land, land.Communes, books)
+	r.Cover = coverOf(land, land.Communes, books)
 	for _, c := range land.Communes {
 		row, err := r.row(c, books[c.Code])
 		if err := cmp.Or(err, ctx.Err()); err != nil {

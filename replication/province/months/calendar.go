@@ -1,9 +1,11 @@
 package months
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"tramxa/appliance/circular"
@@ -12,6 +14,7 @@ import (
 	"tramxa/replication/desk"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
 )
 
 // Calendar is what the province has set about deadlines.
@@ -122,4 +125,56 @@ func (c Calendar) days(v *fsm.View, month population.Period) (int, error) {
 		}
 	}
 	return newest.DueDays, err
+}
+
+// Deadline is when the report of a month is due.
+type Deadline struct {
+	Month population.Period `json:"month"`
+	Days  int               `json:"working_days"`
+	Due   population.Date   `json:"due"` // the last day that is in time
+}
+
+func (c Calendar) deadline(v *fsm.View, month population.Period) (Deadline, error) {
+	days, err := c.days(v, month)
+	return Deadline{month, days, c.After(month.Last(), days)}, err
+}
+
+// Deadlines returns those of n months from one on.
+func Deadlines(h *hub.Hub, from population.Period, n int) ([]Deadline, error) {
+	list := make([]Deadline, n)
+	return list, h.View(func(v *fsm.View) error {
+		d, err := calendars.Get(v, calendarKey)
+		for i := 0; i < n && err == nil; i++ {
+			list[i], err = d.Value.deadline(v, from+population.Period(i))
+		}
+		return err
+	})
+}
+
+// ParseDays reads days and spans of up to a month (16/02/2026 - 20/02/2026, or with two dots),
+// divided by lines or commas. The error is a *borders.Fault, or ErrCalendar.
+func ParseDays(text string) (days []population.Date, err error) {
+	const longest = 31
+	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune("\r\n,;", r) }) {
+		if item = strings.TrimSpace(item); item == "" {
+			continue
+		}
+		dash := " - "
+		if strings.Contains(item, "/") {
+			dash = "-"
+		}
+		first, last, _ := strings.Cut(strings.NewReplacer(dash, "..", "–", "..").Replace(item), "..")
+		from, err1 := borders.ParseDay(first)
+		to, err2 := borders.ParseDay(cmp.Or(last, first))
+		if n := to.Days() - from.Days(); err1 != nil || err2 != nil || n < 0 || n > longest {
+			return nil, &borders.Fault{Key: "day", What: item}
+		}
+		for ; from.Days() <= to.Days(); from = from.AddDays(1) {
+			days = append(days, from)
+		}
+		if len(days) > maxDates {
+			return nil, ErrCalendar
+		}
+	}
+	return days, nil
 }

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/report"
@@ -32,7 +34,28 @@ type Sum struct {
 type Line struct {
 	borders.Commune
 	Complete bool
-	Report   *report.Report // nil: it has sent nothing
+	Signed   []journal.Station // whose figures are the signed ones
+	Report   *report.Report    // nil: it has sent nothing
+}
+
+// Name says what the province is called, where the hub's list of units does not.
+func (s *Sum) Name(province string) {
+	if s.Cover.Place == wholeProvince && province != "" {
+		s.Cover.Place = province
+	}
+}
+
+// WriteXLSX writes the form with a column for each commune.
+func (s *Sum) WriteXLSX(w io.Writer) error {
+	var beside []report.Column
+	for _, l := range s.Lines {
+		c := report.Column{Head: l.Code + " " + l.Title(), Report: l.Report}
+		if !l.Complete {
+			c.Head += " (chưa đủ)"
+		}
+		beside = append(beside, c)
+	}
+	return s.Report.WriteXLSX(w, beside...)
 }
 
 // Form adds up what the stations signed, and counts what they have not, all at one command.
@@ -121,6 +144,11 @@ func (c *counting) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum, 
 		}
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
+		}
+		for _, p := range parts {
+			if p.Signed != nil {
+				l.Signed = append(l.Signed, p.Station)
+			}
 		}
 		all, sum.Lines = append(all, parts...), append(sum.Lines, l)
 	}

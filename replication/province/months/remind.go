@@ -69,6 +69,12 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 	return done, nil
 }
 
+// ToRemind counts the stations that are Remindable.
+func (b *Board) ToRemind() int {
+	list, _ := b.toRemind(nil) // only a code can be wrong
+	return len(list)
+}
+
 func (b *Board) toRemind(codes []string) (list []Station, err error) {
 	for _, code := range codes {
 		if !slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Code == code }) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
@@ -30,6 +31,9 @@ type Pair struct {
 	Signed  int    `json:"signed"`
 	Counted int    `json:"counted"`
 }
+
+// OfBalance reports whether it is no row of the form.
+func (p Pair) OfBalance() bool { return strings.HasPrefix(p.Code, "balance.") }
 
 // ErrUnsigned means that a station has signed no report for some months.
 var ErrUnsigned = errors.New("the station has signed no report for these months")

@@ -1,0 +1,78 @@
+package hubpages
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/localui"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/months"
+)
+
+// borderBody is the changes of borders, with the form for one more as typed.
+type borderBody struct {
+	Order     borders.Order
+	Station   string
+	Plan      *borders.Change // what the order would do; it waits for a yes
+	Changes   []borders.Change
+	Map       *borders.Map
+	Error     string
+	Done, May bool
+}
+
+func (h *hubPages) borderPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return h.borderShow(w, v, http.StatusOK, borderBody{Order: borders.Order{Kind: borders.Kind(r.URL.Query().Get("viec"))}, Done: r.URL.Query().Has("xong")})
+}
+
+func (h *hubPages) borderShow(w http.ResponseWriter, v *localui.Visit, status int, b borderBody) error {
+	err := h.o.Hub.View(func(view *fsm.View) (err error) {
+		if b.Changes, err = borders.Changes(view); err == nil {
+			b.Map, err = borders.On(h.o.Hub, view, months.DayOf(h.o.Now()))
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	slices.Reverse(b.Changes)
+	fields := 1
+	if b.Order.Kind != borders.Split && b.Order.Kind != borders.Rename {
+		b.Order.Kind, fields = borders.Merge, max(4, len(b.Order.From)+2)
+	}
+	b.Order.From, b.May = append(b.Order.From, make([]string, fields)...)[:fields], h.may(v, manage)
+	return h.Show(w, v, status, "borders", v.Text("border.title"), b)
+}
+
+// borderPost shows what an order would do, enters it when that was agreed to, or takes a change back.
+func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
+	f := r.PostForm
+	b := borderBody{Station: f.Get("tram"), Order: borders.Order{Kind: borders.Kind(f.Get("viec")), Day: f.Get("ngay"), To: f.Get("den"), List: f.Get("ho"),
+		From: slices.DeleteFunc(f["tu"], func(s string) bool { return strings.TrimSpace(s) == "" }), Source: strings.TrimSpace(f.Get("cancu")), By: v.User.Login}}
+	n, _ := strconv.ParseUint(strings.TrimSpace(b.Station), 10, 24) // a list that needs one asks for it
+	b.Order.Station = journal.Station(n)
+	var plan borders.Change
+	what := "border.enter"
+	if f.Has("huy") {
+		what, err = "border.remove", borders.Remove(r.Context(), h.o.Hub, f.Get("huy"))
+	} else if err = h.o.Hub.View(func(view *fsm.View) error { plan, err = borders.Plan(h.o.Hub, view, b.Order); return err }); err == nil {
+		if b.Plan = &plan; f.Get("ghi") != plan.ID {
+			return h.borderShow(w, v, http.StatusOK, b)
+		}
+		_, err = borders.Enter(r.Context(), h.o.Hub, b.Order)
+	}
+	if err != nil {
+		var status int
+		b.Error, status = h.notEntered(v, err)
+		return h.borderShow(w, v, status, b)
+	}
+	if err := h.record(r, v, what, cmp.Or(plan.ID, f.Get("huy"))); err != nil {
+		return err
+	}
+	http.Redirect(w, r, "/dia-gioi?xong", http.StatusSeeOther)
+	return nil
+}

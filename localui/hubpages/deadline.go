@@ -1,0 +1,84 @@
+package hubpages
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/months"
+)
+
+// deadlineBody is the province's calendar, with its form as typed.
+type deadlineBody struct {
+	Days, From, Holidays, Workdays string
+	Coming                         []months.Deadline
+	Error                          string
+	Done, May                      bool
+}
+
+const deadlinesShown = 6
+
+func (h *hubPages) deadline(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	c, err := months.ReadCalendar(h.o.Hub)
+	if err != nil {
+		return err
+	}
+	lines := func(days []population.Date) (text string) {
+		for _, d := range days {
+			text += d.Vi() + "\n"
+		}
+		return text
+	}
+	b := deadlineBody{Holidays: lines(c.Holidays), Workdays: lines(c.Workdays), Done: r.URL.Query().Has("xong")}
+	if n := len(c.Rules); n > 0 {
+		b.Days, b.From = strconv.Itoa(c.Rules[n-1].Days), max(c.Rules[n-1].From, months.DueMonth(h.o.Now())).Vi()
+	}
+	return h.deadlineShow(w, v, http.StatusOK, b)
+}
+
+func (h *hubPages) deadlineShow(w http.ResponseWriter, v *localui.Visit, status int, b deadlineBody) (err error) {
+	if b.Coming, err = months.Deadlines(h.o.Hub, months.DueMonth(h.o.Now()), deadlinesShown); err != nil {
+		return err
+	}
+	b.Days, b.From, b.May = cmp.Or(b.Days, strconv.Itoa(b.Coming[0].Days)), cmp.Or(b.From, b.Coming[0].Month.Vi()), h.may(v, manage)
+	return h.Show(w, v, status, "deadline", v.Text("deadline.title"), b)
+}
+
+func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := r.PostForm
+	b := deadlineBody{Days: f.Get("ngay"), From: f.Get("tu"), Holidays: f.Get("nghi"), Workdays: f.Get("bu")}
+	days, _ := strconv.Atoi(strings.TrimSpace(b.Days)) // 0 is refused
+	holidays, err1 := months.ParseDays(b.Holidays)
+	workdays, err2 := months.ParseDays(b.Workdays)
+	err := cmp.Or(err1, err2)
+	if err == nil {
+		err = months.ChangeCalendar(r.Context(), h.o.Hub, func(c *months.Calendar) {
+			c.Set(months.Rule{From: reports.TypedMonth(b.From), Days: days})
+			c.Holidays, c.Workdays = holidays, workdays
+		})
+	}
+	if err == nil {
+		http.Redirect(w, r, "/han-nop?xong", http.StatusSeeOther)
+		return nil
+	}
+	status := http.StatusUnprocessableEntity
+	if b.Error = v.Text("deadline.wrong"); !errors.Is(err, months.ErrCalendar) {
+		b.Error, status = h.notEntered(v, err)
+	}
+	return h.deadlineShow(w, v, status, b)
+}
+
+// notEntered words why a form was not taken, so that it can be shown again as typed.
+func (h *hubPages) notEntered(v *localui.Visit, err error) (text string, status int) {
+	if f, ok := errors.AsType[*borders.Fault](err); ok {
+		return v.Text("problem.border."+f.Key, "what", f.What), http.StatusUnprocessableEntity
+	}
+	h.Log.Warn("a form was not taken", "err", err)
+	return v.Text("deadline.unsaved"), http.StatusServiceUnavailable
+}

@@ -1,0 +1,183 @@
+package hubpages
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/replication/province/months"
+)
+
+// dueBody is the board of a month.
+type dueBody struct {
+	*months.Board
+	Query, Filter string
+	Chips         []dueChip
+	Lines         []dueLine
+	Remind        int // stations that one press reminds
+	Sent, Refused int
+}
+
+type dueChip struct {
+	Key, Label string
+	N          int
+}
+
+// dueLine is a commune with its only station, or a commune or one of its several stations alone.
+type dueLine struct {
+	months.Station
+	Code, Title string
+	Sub, Remind bool
+	Tag         localui.Check
+	Why         []localui.Check // Label says what to do
+	Notes       []string
+	Ago         string
+}
+
+var dueFilters = []struct {
+	key, label string
+	has        func(months.Row) bool
+}{
+	{"", "events.all", func(months.Row) bool { return true }},
+	{"late", "due.late", func(r months.Row) bool { return r.Late }},
+	{"open", "state.station.month.open", func(r months.Row) bool { return r.State == months.Open }},
+	{"closed", "state.station.month.closed", func(r months.Row) bool { return r.State == months.Closed }},
+	{"ails", "due.ails", months.Row.Ails},
+	{"odd", "due.odd", months.Row.Odd},
+	{"signed", "state.station.month.signed", func(r months.Row) bool { return r.State == months.Signed }},
+}
+
+// askedMonth is the month of the address, or that whose reports are due.
+func (h *hubPages) askedMonth(r *http.Request) (population.Period, error) {
+	p, err := population.ParsePeriod(cmp.Or(r.FormValue("ky"), months.DueMonth(h.o.Now()).String()))
+	if err != nil || p == 0 {
+		return 0, localui.ErrNotFound
+	}
+	return p, nil
+}
+
+func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	q := r.URL.Query()
+	if q.Has("xem") { // a filter of the list of stations
+		return h.board(w, r, v)
+	}
+	month, err := h.askedMonth(r)
+	if err != nil {
+		return err
+	}
+	b := dueBody{Query: strings.TrimSpace(q.Get("q")), Filter: q.Get("loc")}
+	if b.Board, err = months.ReadBoard(r.Context(), h.o.Hub, month, h.o.Now()); err != nil {
+		return err
+	}
+	b.Sent, _ = strconv.Atoi(q.Get("nhac"))
+	b.Refused, _ = strconv.Atoi(q.Get("loi"))
+	for _, row := range b.filter(v.Words) {
+		b.Lines = append(b.Lines, h.dueLines(v, b.Board, row)...)
+	}
+	if h.may(v, manage) {
+		b.Remind = b.ToRemind()
+	}
+	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", v.Period(month)), b)
+}
+
+// filter counts the chips and returns the rows that were asked for.
+func (b *dueBody) filter(w localui.Words) []months.Row {
+	shown := slices.Clone(b.Rows)
+	for _, f := range dueFilters {
+		rows := slices.DeleteFunc(slices.Clone(b.Rows), func(r months.Row) bool { return !f.has(r) })
+		if f.key == b.Filter {
+			shown = rows
+		}
+		if len(rows) > 0 || f.key == b.Filter {
+			b.Chips = append(b.Chips, dueChip{f.key, w.Text(f.label), len(rows)})
+		}
+	}
+	return slices.DeleteFunc(shown, func(r months.Row) bool {
+		text := r.Title() + " " + r.Code
+		for _, s := range r.Stations {
+			text += " " + s.Name + " " + w.Text("board.station", "n", uint32(s.Station))
+		}
+		return !strings.Contains(population.Key2(text), population.Key2(b.Query))
+	})
+}
+
+func (h *hubPages) dueLines(v *localui.Visit, b *months.Board, row months.Row) []dueLine {
+	var lines []dueLine
+	if len(row.Stations) != 1 {
+		lines = []dueLine{{Tag: monthTag(v.Words, row.State, row.Late)}}
+	}
+	if len(row.Stations) == 0 {
+		lines[0].Why = reasonTags(v.Words, row.Reasons)
+	}
+	for _, s := range row.Stations {
+		lines = append(lines, dueLine{Station: s, Sub: len(lines) > 0, Title: cmp.Or(s.Name, v.Text("board.station", "n", uint32(s.Station))),
+			Tag: monthTag(v.Words, s.State, s.Late), Why: reasonTags(v.Words, s.Reasons), Notes: dueNotes(v.Words, b, s), Ago: ago(v.Words, s.Contact, h.o.Now())})
+	}
+	lines[0].Code, lines[0].Title = row.Code, row.Title()
+	lines[0].Remind = h.may(v, manage) && slices.ContainsFunc(row.Stations, b.Remindable)
+	return lines
+}
+
+func monthTag(w localui.Words, s months.State, late bool) localui.Check {
+	c := localui.Check{Class: "info", Sign: "●", Text: w.Text("state.station.month." + string(s))}
+	switch {
+	case s == months.Signed:
+		c.Class, c.Sign = "good", "✓"
+	case late:
+		c.Class, c.Sign, c.Label = "bad", "⚠", w.Text("due.late")
+	}
+	return c
+}
+
+func reasonTags(w localui.Words, list []months.Reason) (tags []localui.Check) {
+	for _, why := range list {
+		c := localui.Check{Class: "warn", Text: w.Text("state.station.why." + string(why)), Label: w.Text("state.station.do." + string(why))}
+		switch why {
+		case months.Stopped, months.Disk:
+			c.Class = "bad"
+		case months.NoStation, months.NotStarted:
+			c.Class = "off"
+		}
+		tags = append(tags, c)
+	}
+	return tags
+}
+
+func dueNotes(w localui.Words, b *months.Board, s months.Station) (notes []string) {
+	if s.Late && len(s.Reasons) == 0 {
+		notes = append(notes, w.Text("due.people"))
+	}
+	if s.Closed != 0 && s.Closed < b.Month.Prev() {
+		notes = append(notes, w.Text("due.behind", "period", w.Period(s.Closed)))
+	}
+	for _, o := range s.Odd {
+		notes = append(notes, "⚠ "+w.Text("state.station.odd."+o.Term, "n", w.Num(o.Count))+w.Text("due.usual", "n", w.Num(int(math.Round(o.Usual))), "months", o.Months))
+	}
+	if !s.Reminded.IsZero() && s.State != months.Signed {
+		notes = append(notes, w.Text("due.reminded", "date", w.Date(months.DayOf(s.Reminded))))
+	}
+	return notes
+}
+
+func (h *hubPages) remind(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	month, err := h.askedMonth(r)
+	if err != nil {
+		return err
+	}
+	done, err := months.Remind(r.Context(), h.o.Hub, month, h.o.Now(), h.o.Place, r.PostForm["xa"]...)
+	if errors.Is(err, months.ErrCommune) {
+		return localui.ErrNotFound
+	}
+	if err != nil {
+		return err
+	}
+	http.Redirect(w, r, fmt.Sprintf("/?ky=%s&nhac=%d&loi=%d", month, len(done.Sent), len(done.Refused)), http.StatusSeeOther)
+	return nil
+}

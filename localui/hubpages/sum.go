@@ -1,0 +1,172 @@
+package hubpages
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/report"
+	"tramxa/appliance/sheet"
+	"tramxa/localui"
+	"tramxa/localui/paper/dsx"
+	"tramxa/localui/reports"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/months"
+)
+
+// sumBody is a form of some communes, with what can be asked instead.
+type sumBody struct {
+	reports.View
+	Asked                    url.Values
+	Periods, Borders, Places []localui.OptionView
+	Forms                    []string
+	Sum                      *months.Sum // nil: Error says why
+	Error                    string
+	Work                     bool // the visitor may see the board
+}
+
+// At is the address of a page with the same question but for one parameter.
+func (b sumBody) At(page, key, value string) string {
+	q := maps.Clone(b.Asked)
+	q.Del("tu")
+	q.Del("den")
+	q.Set("ky", b.Ky)
+	q.Set(key, value)
+	return page + "?" + q.Encode()
+}
+
+// sumOf adds up what the address asks for. The Ask is fit for the page also after an error.
+func (h *hubPages) sumOf(r *http.Request) (months.Ask, *months.Sum, error) {
+	q := r.URL.Query()
+	m, err := reports.AskedMonths(q, months.DueMonth(h.o.Now()).Next())
+	a := months.Ask{Form: q.Get("mau"), Months: m, Communes: q["xa"]}
+	if day := q.Get("diagioi"); day != "" && err == nil {
+		a.Borders, err = borders.ParseDay(day)
+	}
+	if a.Form != "" && !slices.Contains(report.Forms(), a.Form) {
+		err = report.ErrLayout
+	}
+	if err != nil {
+		return a, nil, err
+	}
+	sum, err := months.Form(r.Context(), h.o.Hub, a)
+	if err == nil {
+		sum.Name(h.o.Place)
+	}
+	return a, sum, err
+}
+
+func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if r.URL.Query().Get("tram") != "" {
+		return h.rollUp(w, r, v)
+	}
+	a, sum, err := h.sumOf(r)
+	b, status := sumBody{Asked: r.URL.Query(), Forms: report.Forms(), Work: h.may(v, seeWork)}, http.StatusNotFound
+	switch fault, wrongDay := errors.AsType[*borders.Fault](err); {
+	case err == nil:
+		b.Sum, status = sum, http.StatusOK
+		b.Fill(v.Words, sum.Report, "")
+	case errors.Is(err, report.ErrLayout):
+		b.Error = v.Text("months.no_form")
+	case errors.Is(err, report.ErrOptions):
+		b.Error = v.Text("sum.wrong_months")
+	case errors.Is(err, months.ErrCommune):
+		b.Error = v.Text("sum.wrong_commune")
+	case wrongDay:
+		b.Error = v.Text("problem.border.day", "what", fault.What)
+	default:
+		return err
+	}
+	b.Ky, b.Period = a.Months.String(), reports.MonthsName(v.Words, a.Months)
+	b.Prev, b.Next = b.At("/tong-hop", "ky", a.Months.Step(-1).String()), b.At("/tong-hop", "ky", a.Months.Step(1).String())
+	b.Periods = periodsOffered(v.Words, a.Months, months.DueMonth(h.o.Now()).Next())
+	if err := h.o.Hub.View(func(view *fsm.View) error { return h.placesOffered(view, v.Words, a, &b) }); err != nil {
+		return err
+	}
+	return h.Show(w, v, status, "sum", v.Text("sum.title", "period", b.Period), b)
+}
+
+func periodsOffered(w localui.Words, asked report.Months, now population.Period) (out []localui.OptionView) {
+	var list []report.Months
+	for i, newest := range []report.Months{{From: now, To: now}, report.QuarterOf(now), report.YearOf(now)} {
+		for back := range [...]int{13, 5, 4}[i] {
+			list = append(list, newest.Step(-back))
+		}
+	}
+	if !slices.Contains(list, asked) {
+		list = slices.Insert(list, 0, asked)
+	}
+	for _, m := range list {
+		out = append(out, localui.OptionView{Value: m.String(), Label: reports.MonthsName(w, m), On: m == asked})
+	}
+	return out
+}
+
+// placesOffered lists the communes to choose from, and the days before and after each change of borders.
+func (h *hubPages) placesOffered(view *fsm.View, w localui.Words, a months.Ask, b *sumBody) error {
+	land, err1 := borders.On(h.o.Hub, view, cmp.Or(a.Borders, a.Months.To.Last()))
+	changes, err2 := borders.Changes(view)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	byName := func(a, b borders.Commune) int { return cmp.Compare(population.Key2(a.Name), population.Key2(b.Name)) }
+	for _, c := range slices.SortedFunc(slices.Values(land.Communes), byName) {
+		b.Places = append(b.Places, localui.OptionView{Value: c.Code, Label: c.Title(), On: slices.Contains(a.Communes, c.Code)})
+	}
+	offer := func(day population.Date, label string) {
+		if !day.IsZero() && !slices.ContainsFunc(b.Borders, func(o localui.OptionView) bool { return o.Value == day.String() }) {
+			b.Borders = append(b.Borders, localui.OptionView{Value: day.String(), Label: label, On: day == a.Borders})
+		}
+	}
+	for i, c := range slices.Backward(changes) {
+		if offer(c.Day, w.Text("sum.since", "date", w.Date(c.Day))); i == 0 {
+			offer(c.Day.AddDays(-1), w.Text("sum.before", "date", w.Date(c.Day)))
+		}
+	}
+	offer(a.Borders, w.Date(a.Borders))
+	return nil
+}
+
+func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	ending := strings.TrimPrefix(path.Ext(r.URL.Path), ".")
+	if r.URL.Query().Get("tram") != "" {
+		if ending != "csv" {
+			return localui.ErrNotFound
+		}
+		return h.rollUpCSV(w, r, v)
+	}
+	a, sum, err := h.sumOf(r)
+	if err != nil {
+		return h.sumPage(w, r, v) // it says what is wrong
+	}
+	place := "tinh"
+	if n := len(a.Communes); n == 1 {
+		place = a.Communes[0]
+	} else if n > 1 {
+		place = fmt.Sprintf("%d-xa", len(sum.Lines))
+	}
+	name := fmt.Sprintf("%s-%s-%s-du-%d-tren-%d.%s", sum.Form, a.Months, place, sum.Cover.Complete, sum.Cover.Communes, ending)
+	switch ending {
+	case "csv":
+		return reports.SendCSV(w, sum.Report, name)
+	case "xlsx":
+		w.Header().Set("Content-Type", sheet.Type(ending))
+		w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+		return sum.WriteXLSX(w)
+	}
+	var out bytes.Buffer
+	if err := dsx.OfProvince(sum.Report, h.o.Place).Write(&out); err != nil {
+		return err
+	}
+	localui.ServePDF(w, name, out.Bytes())
+	return nil
+}

@@ -1,0 +1,51 @@
+package reports
+
+import (
+	"cmp"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/report"
+	"tramxa/localui"
+)
+
+// MonthsName says of when a report is.
+func MonthsName(w localui.Words, m report.Months) string {
+	year := strconv.Itoa(m.From.Year())
+	switch m.Form() {
+	case report.Form01DSX:
+		return w.Text("months.month", "period", w.Period(m.From))
+	case report.Form02DSX:
+		return w.Text("months.quarter", "n", m.From.Month()/3+1, "year", year)
+	case report.Form03DSX:
+		return w.Text("months.year", "year", year)
+	}
+	return w.Text("months.span", "from", w.Period(m.From), "to", w.Period(m.To))
+}
+
+// TypedMonth reads 3/2026, 03-2026 or 2026-03; 0 is none.
+func TypedMonth(s string) population.Period {
+	for _, layout := range []string{"1/2006", "1-2006", "1.2006", "2006-1"} {
+		if t, err := time.Parse(layout, strings.TrimSpace(s)); err == nil {
+			return population.PeriodOf(population.DateOf(t))
+		}
+	}
+	return 0
+}
+
+// AskedMonths reads the months of an address: those typed (tu, den), else those chosen (ky),
+// else now. With an error, which wraps report.ErrOptions, it returns now.
+func AskedMonths(q url.Values, now population.Period) (report.Months, error) {
+	text := cmp.Or(q.Get("ky"), now.String())
+	if from, to := q.Get("tu"), q.Get("den"); from+to != "" {
+		text = TypedMonth(cmp.Or(from, to)).String() + ".." + TypedMonth(cmp.Or(to, from)).String()
+	}
+	m, err := report.ParseMonths(text)
+	if err != nil {
+		m = report.Months{From: now, To: now}
+	}
+	return m, err
+}
