@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 
@@ -18,6 +19,7 @@ type reportFlags struct {
 	collaborator, lang            *string
 	form, format                  *string
 	json, csv                     *bool
+	place                         url.Values // of the hub
 }
 
 func newReportFlags(name, what string, io answer.Stdio) *reportFlags {
@@ -30,15 +32,23 @@ func newReportFlags(name, what string, io answer.Stdio) *reportFlags {
 	r.collaborator = f.String("collaborator", "", "user number of one collaborator")
 	r.station = f.String("station", "", "one station; empty: all together (hub only)")
 	r.lang = f.String("lang", "vi", "vi or en, of the text form")
-	r.format = f.String("format", "text", "text, json, csv, xlsx or, at a station, pdf")
+	r.format = f.String("format", "text", "text, json, csv, xlsx or pdf")
 	r.json = f.Bool("json", false, "the same as --format json")
 	r.csv = f.Bool("csv", false, "the same as --format csv")
+	if r.place = (url.Values{}); what == "hub node" {
+		communeFlag(f, r.place)
+		f.Func("borders", "the day whose borders count, such as 2025-06-30; else the last day of the period", func(s string) error {
+			r.place.Set("borders", s)
+			return nil
+		})
+	}
 	return r
 }
 
 func (r *reportFlags) query() url.Values {
 	q := url.Values{"period": {*r.period}, "area": {*r.area}, "hamlet": {*r.hamlet},
 		"collaborator": {*r.collaborator}, "station": {*r.station}, "lang": {*r.lang}, "form": {*r.form}, "format": {*r.format}}
+	maps.Copy(q, r.place)
 	switch {
 	case *r.json:
 		q.Set("format", "json")

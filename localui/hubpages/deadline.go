@@ -64,6 +64,9 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 		})
 	}
 	if err == nil {
+		err = h.record(r, v, "deadline.set", strconv.Itoa(days))
+	}
+	if err == nil {
 		http.Redirect(w, r, "/han-nop?xong", http.StatusSeeOther)
 		return nil
 	}

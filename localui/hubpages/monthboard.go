@@ -171,7 +171,7 @@ func (h *hubPages) remind(w http.ResponseWriter, r *http.Request, _ *localui.Vis
 	if err != nil {
 		return err
 	}
-	done, err := months.Remind(r.Context(), h.o.Hub, month, h.o.Now(), h.o.Place, r.PostForm["xa"]...)
+	done, err := months.Remind(r.Context(), h.o.Hub, month, h.o.Now(), r.PostForm["xa"]...)
 	if errors.Is(err, months.ErrCommune) {
 		return localui.ErrNotFound
 	}

@@ -59,9 +59,6 @@ func (h *hubPages) sumOf(r *http.Request) (months.Ask, *months.Sum, error) {
 		return a, nil, err
 	}
 	sum, err := months.Form(r.Context(), h.o.Hub, a)
-	if err == nil {
-		sum.Name(h.o.Place)
-	}
 	return a, sum, err
 }
 
@@ -164,7 +161,7 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return sum.WriteXLSX(w)
 	}
 	var out bytes.Buffer
-	if err := dsx.OfProvince(sum.Report, h.o.Place).Write(&out); err != nil {
+	if err := dsx.OfProvince(sum.Report, months.Office).Write(&out); err != nil {
 		return err
 	}
 	localui.ServePDF(w, name, out.Bytes())

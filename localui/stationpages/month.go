@@ -1,9 +1,11 @@
 package stationpages
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -17,8 +19,10 @@ type monthBody struct {
 	reports.View
 	Kinds    []localui.OptionView
 	Others   []localui.OptionView // months that can be chosen instead
+	Form     string               // "": the one for such months
+	Forms    []string
 	XLSX     string
-	PDF      string        // "": only the whole commune has a paper
+	PDF      string        // "": an area has no paper
 	Letter   string        // "": who looks writes nothing
 	Figures  *localui.Link // to what the office says for it
 	Targets  string        // of a year
@@ -35,18 +39,17 @@ type monthBody struct {
 
 // monthOptions reads months and scope from the address.
 func (s *station) monthOptions(q url.Values) (report.Options, error) {
-	m := report.Months{From: s.current(), To: s.current()}
-	if ky := q.Get("ky"); ky != "" {
-		var err error
-		if m, err = report.ParseMonths(ky); err != nil {
-			return report.Options{}, localui.ErrNotFound
-		}
+	m, err := reports.AskedMonths(q, s.current())
+	if err != nil {
+		return report.Options{}, errors.Join(localui.ErrNotFound, err)
 	}
 	o := report.Options{From: m.From, To: m.To, Layout: m.Form()}
-	if q.Get("mau") == report.Overview {
-		o.Layout = report.Overview
+	if form := q.Get("mau"); form == report.Overview || slices.Contains(report.Forms(), form) {
+		o.Layout = form
 	}
-	if id := q.Get("diaban"); id != "" {
+	if id, hamlet := strings.CutPrefix(q.Get("diaban"), hamletScope); hamlet {
+		o.Scope.Hamlet = id
+	} else if id != "" {
 		area, err := population.ParseID(id)
 		if err != nil {
 			return o, localui.ErrNotFound
@@ -59,10 +62,11 @@ func (s *station) monthOptions(q url.Values) (report.Options, error) {
 func (s *station) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := s.monthOptions(r.URL.Query())
 	if err != nil {
-		return err
+		return s.noForm(w, v, v.Text("months.kind"), err)
 	}
 	m := report.Months{From: o.From, To: o.To}
-	b := monthBody{View: reports.View{Health: mayWrite(v.User), Ky: m.String(), Period: monthsName(v.Words, m)}, Code: r.URL.Query().Get("so"), Area: o.Scope.Area.String()}
+	b := monthBody{View: reports.View{Health: mayWrite(v.User), Ky: m.String(), Period: monthsName(v.Words, m)}, Code: r.URL.Query().Get("so"), Area: scopeName(o.Scope)}
+	b.Form, b.Forms = otherForm(o), report.Forms()
 	b.Kinds, b.Others = monthsKinds(v.Words, m, b.Area), monthsOffered(v.Words, m, s.current())
 	b.Prev, b.Next = monthsHref(m.Step(-1), b.Area), monthsHref(m.Step(1), b.Area)
 	err = s.view(r.Context(), func(book *register.View) error {
@@ -74,13 +78,13 @@ func (s *station) monthPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		if b.Area != "" {
 			base.Set("diaban", b.Area)
 		}
-		if o.Layout == report.Overview {
+		if b.Form != "" {
 			base.Set("mau", o.Layout)
 		}
 		b.CSV, b.XLSX = "/thang.csv?"+base.Encode(), "/thang.xlsx?"+base.Encode()
-		if o.Scope.Whole() && o.Layout != report.Overview {
+		if o.Scope.Area == 0 && o.Layout != report.Overview {
 			b.PDF = "/thang.pdf?" + base.Encode()
-			if mayWrite(v.User) {
+			if mayWrite(v.User) && o.Scope.Whole() && b.Form == "" {
 				b.Letter = letterAt + "?" + base.Encode()
 			}
 		}
@@ -103,11 +107,12 @@ func (s *station) monthPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		if key := paperFaults[r.URL.Query().Get("loi")]; key != "" && b.Signed != nil {
 			b.Signed.Wrong = v.Text(key)
 		}
-		if mayWrite(v.User) && o.Scope.Whole() && o.Layout != report.Overview {
+		if mayWrite(v.User) && o.Scope.Whole() && b.Form == "" {
 			b.Close = s.closeLabel(v.Words, book, m, b.Signed)
 		}
-		for _, a := range book.Areas() {
-			b.Areas = append(b.Areas, localui.OptionView{Value: a.ID.String(), Label: v.AreaName(a), On: a.ID == o.Scope.Area})
+		b.Areas = scopesOffered(v.Words, book, o.Scope)
+		if o.Scope.Hamlet != "" && !slices.ContainsFunc(b.Areas, func(a localui.OptionView) bool { return a.On }) {
+			return localui.ErrNotFound
 		}
 		if b.Code == "" {
 			return nil
@@ -161,7 +166,7 @@ func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Repor
 	if b.Area != "" {
 		of.Set("diaban", b.Area)
 	}
-	if o.Layout == report.Overview {
+	if b.Form != "" {
 		of.Set("mau", o.Layout)
 	}
 	people := personList(w, book, today, ids)

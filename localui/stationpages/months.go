@@ -4,27 +4,16 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"strconv"
+	"slices"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/report"
 	"tramxa/localui"
+	"tramxa/localui/reports"
 )
 
-// monthsName says of when a report is.
-func monthsName(w localui.Words, m report.Months) string {
-	year := strconv.Itoa(m.From.Year())
-	switch m.Form() {
-	case report.Form01DSX:
-		return w.Text("months.month", "period", w.Period(m.From))
-	case report.Form02DSX:
-		return w.Text("months.quarter", "n", m.From.Month()/3+1, "year", year)
-	case report.Form03DSX:
-		return w.Text("months.year", "year", year)
-	}
-	return w.Text("months.span", "from", w.Period(m.From), "to", w.Period(m.To))
-}
+var monthsName = reports.MonthsName
 
 // monthsKinds leads to the month, the quarter and the year that m ends in, and to the
 // months of the year up to there.
@@ -69,6 +58,37 @@ func monthsOffered(w localui.Words, m report.Months, now population.Period) (out
 	return out
 }
 
+// hamletScope begins the name of a hamlet where an address has the id of an area.
+const hamletScope = "thon:"
+
+// scopeName is how an address names a scope.
+func scopeName(s report.Scope) string {
+	if s.Hamlet != "" {
+		return hamletScope + s.Hamlet
+	}
+	return s.Area.String()
+}
+
+// scopesOffered are the hamlets and then the areas of a book.
+func scopesOffered(w localui.Words, book *register.View, chosen report.Scope) []localui.OptionView {
+	var hamlets, areas []localui.OptionView
+	for _, a := range book.Areas() {
+		if h := (localui.OptionView{Value: hamletScope + a.Hamlet, Label: a.Hamlet, On: a.Hamlet == chosen.Hamlet}); a.Hamlet != "" && !slices.Contains(hamlets, h) {
+			hamlets = append(hamlets, h)
+		}
+		areas = append(areas, localui.OptionView{Value: a.ID.String(), Label: w.AreaName(a), On: a.ID == chosen.Area})
+	}
+	return append(hamlets, areas...)
+}
+
+// otherForm is the form that was asked for in the place of the one for such months; "" none.
+func otherForm(o report.Options) string {
+	if o.Layout == (report.Months{From: o.From, To: o.To}).Form() {
+		return ""
+	}
+	return o.Layout
+}
+
 func monthsHref(m report.Months, area string) string {
 	q := url.Values{"ky": {m.String()}}
 	if area != "" {
@@ -80,6 +100,9 @@ func monthsHref(m report.Months, area string) string {
 // noForm answers that there is no form for the time that was asked for, and any other
 // error as it is.
 func (s *station) noForm(w http.ResponseWriter, v *localui.Visit, name string, err error) error {
+	if errors.Is(err, report.ErrOptions) {
+		return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("sum.wrong_months")})
+	}
 	if !errors.Is(err, report.ErrLayout) {
 		return err
 	}
@@ -102,7 +125,9 @@ func (s *station) reportFile(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	var rep *report.Report
 	err = s.view(r.Context(), func(book *register.View) error {
-		rep, err = report.Read(book, o)
+		if rep, err = report.Read(book, o); err == nil {
+			rep.Cover = report.CoverOf(book, rep, s.o.Place)
+		}
 		return err
 	})
 	if err != nil {

@@ -82,7 +82,7 @@ func headName(book *register.View) string {
 // reportPDF shows a report as it is printed.
 func (s *station) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := s.monthOptions(r.URL.Query())
-	if err != nil || !o.Scope.Whole() || o.Layout == report.Overview {
+	if err != nil || o.Scope.Area != 0 || o.Layout == report.Overview {
 		return localui.ErrNotFound
 	}
 	m := report.Months{From: o.From, To: o.To}
@@ -91,6 +91,9 @@ func (s *station) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.V
 		rep, err := report.Read(book, o)
 		if err != nil {
 			return err
+		}
+		if !o.Scope.Whole() {
+			rep.Cover = report.CoverOf(book, rep, s.o.Place)
 		}
 		return WriteReport(&out, book, rep, PaperOptions{Place: s.o.Place, Mark: s.o.HeadCode, Maker: v.User.Name})
 	})

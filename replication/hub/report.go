@@ -40,26 +40,27 @@ func (h *Hub) Report(station journal.Station, o report.Options) (r *report.Repor
 	return r, err
 }
 
-// RollUp adds up the reports of all stations that have sent anything, all read
-// at one command.
+// RollUp adds up the reports of the books that count at the end of some months, all read at one
+// command and counted anew. It knows no communes: package months does, and keeps what it counts.
 func (h *Hub) RollUp(ctx context.Context, o report.Options) (*report.Report, error) {
 	var list []*report.Report
 	err := h.fsm.View(func(v *fsm.View) error {
-		return v.Stations(func(s fsm.StationRow) error {
+		books, err := BooksIn(v, max(o.From, o.To))
+		for _, s := range books {
 			if s.Lane[journal.LaneRegister].Seq == 0 {
-				return ctx.Err()
+				continue
 			}
 			view := v.Register(s.Station)
 			r, err := report.Read(view, o)
 			if errors.Is(err, report.ErrSigned) || errors.Is(err, report.ErrLayout) { // one station's must not keep all others back
 				r, err = report.Compute(view, o)
 			}
-			if err == nil {
-				err = or(view.Err(), ctx.Err())
+			if err := or(err, or(view.Err(), ctx.Err())); err != nil {
+				return err
 			}
 			list = append(list, r)
-			return err
-		})
+		}
+		return err
 	})
 	if err != nil {
 		return nil, err

@@ -60,5 +60,5 @@ func WriteReport(w http.ResponseWriter, rep *report.Report, format, lang string)
 	case "", "text":
 		return rep.WriteText(w)
 	}
-	return answer.Usagef("--format is text, json, csv, xlsx or, at a station, pdf, not %q", format)
+	return answer.Usagef("--format is text, json, csv, xlsx or pdf, not %q", format)
 }

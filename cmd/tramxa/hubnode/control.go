@@ -10,7 +10,6 @@ import (
 
 	"tramxa/appliance/circular"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/report"
 	"tramxa/cmd/tramxa/answer"
 	"tramxa/cmd/tramxa/control"
 	"tramxa/replication/fsm"
@@ -70,13 +69,6 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/units", func(w http.ResponseWriter, r *http.Request) error { return importUnits(h, w, r) })
 	handle("POST /v1/circulars", func(w http.ResponseWriter, r *http.Request) error { return publishCircular(h, w, r) })
 	handle("POST /v1/notices", func(w http.ResponseWriter, r *http.Request) error { return notify(h, w, r) })
-	handle("GET /v1/report", func(w http.ResponseWriter, r *http.Request) error {
-		rep, err := hubReport(h, r)
-		if err != nil {
-			return err
-		}
-		return control.WriteReport(w, rep, r.URL.Query().Get("format"), r.URL.Query().Get("lang"))
-	})
 	for pattern, fn := range n.work.requests {
 		handle(pattern, fn)
 	}
@@ -163,21 +155,4 @@ func importUnits(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 		return answer.WithHint(fmt.Errorf("%d lines are not good, the first: %w", len(bad), bad[0]), "nothing was taken; mend the file and import it again")
 	}
 	return answer.WriteJSON(w, map[string]int{"taken": taken})
-}
-
-// hubReport computes a station's report, or the roll-up of all.
-func hubReport(h *hub.Hub, r *http.Request) (*report.Report, error) {
-	o, err := control.ReportOptions(r.URL.Query())
-	if err != nil {
-		return nil, err
-	}
-	s := r.URL.Query().Get("station")
-	if s == "" {
-		return h.RollUp(r.Context(), o)
-	}
-	n, err := strconv.ParseUint(s, 10, 32)
-	if err != nil {
-		return nil, answer.Usagef("station is a number")
-	}
-	return h.Report(journal.Station(n), o)
 }

@@ -26,10 +26,14 @@ func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 	var rep *report.Report
 	var paper bytes.Buffer
 	err = n.View(r.Context(), func(v *register.View) error {
-		if rep, err = report.Read(v, o); err != nil || !asPDF {
+		place := n.Config.Place(n.Store().Genesis().Unit)
+		if rep, err = report.Read(v, o); err == nil && q.Get("format") == "xlsx" {
+			rep.Cover = report.CoverOf(v, rep, place)
+		}
+		if err != nil || !asPDF {
 			return err
 		}
-		return stationpages.WriteReport(&paper, v, rep, stationpages.PaperOptions{Place: n.Config.Place(n.Store().Genesis().Unit), Mark: n.headCode})
+		return stationpages.WriteReport(&paper, v, rep, stationpages.PaperOptions{Place: place, Mark: n.headCode})
 	})
 	if err != nil {
 		return err

@@ -179,7 +179,7 @@ func TestRemindersGoOnceADayToWhoHasNotSigned(t *testing.T) {
 	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 6, Persons: 60, Months: 3, Signed: 1})
 	remind := func(want []journal.Station, codes ...string) {
 		t.Helper()
-		done, err := Remind(t.Context(), w.Hub, w.Last, w.Now(), "Chi cục", codes...)
+		done, err := Remind(t.Context(), w.Hub, w.Last, w.Now(), codes...)
 		if slices.Sort(done.Sent); err != nil || !slices.Equal(done.Sent, want) {
 			t.Fatalf("%+v, %v; want %v", done, err, want)
 		}

@@ -113,8 +113,6 @@ func Complete(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months, codes
 	return coverOf(land, communes, of), err
 }
 
-const wholeProvince = "Toàn tỉnh"
-
 func coverOf(land *borders.Map, communes []borders.Commune, of map[string][]keeper) report.Cover {
 	c := report.Cover{Borders: land.Day, Communes: len(communes), Missing: []report.Commune{}}
 	var names []string
@@ -126,7 +124,7 @@ func coverOf(land *borders.Map, communes []borders.Commune, of map[string][]keep
 		}
 	}
 	if c.Place = strings.Join(names, ", "); len(communes) == len(land.Communes) && len(communes) != 1 {
-		c.Place = strings.TrimSpace(wholeProvince + " " + land.Province.Name)
+		c.Place = strings.TrimSpace("Toàn tỉnh " + land.Province.Name)
 	}
 	return c
 }

@@ -38,12 +38,8 @@ type Line struct {
 	Report   *report.Report    // nil: it has sent nothing
 }
 
-// Name says what the province is called, where the hub's list of units does not.
-func (s *Sum) Name(province string) {
-	if s.Cover.Place == wholeProvince && province != "" {
-		s.Cover.Place = province
-	}
-}
+// Office is who sends reminders and sums.
+const Office = "Chi cục Dân số"
 
 // WriteXLSX writes the form with a column for each commune.
 func (s *Sum) WriteXLSX(w io.Writer) error {

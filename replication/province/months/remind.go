@@ -39,7 +39,7 @@ func (b *Board) Remindable(s Station) bool {
 }
 
 // Remind puts a reminder into the mailbox of each Remindable station of some communes (none: of all).
-func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, by string, codes ...string) (Reminded, error) {
+func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, codes ...string) (Reminded, error) {
 	done := Reminded{[]journal.Station{}, []journal.Station{}}
 	b, err := ReadBoard(ctx, h, month, now)
 	if err != nil {
@@ -50,7 +50,7 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 		return done, err
 	}
 	for _, s := range list {
-		letter, err := b.reminder(s, by).Marshal()
+		letter, err := b.reminder(s).Marshal()
 		if err != nil {
 			return done, err
 		}
@@ -92,7 +92,7 @@ func (b *Board) toRemind(codes []string) (list []Station, err error) {
 	return list, nil
 }
 
-func (b *Board) reminder(s Station, by string) notice.Notice {
+func (b *Board) reminder(s Station) notice.Notice {
 	todo, due := "Đề nghị trạm nhập nốt phiếu, chốt và ký báo cáo.", "Hạn nộp là ngày"
 	if s.State == Closed {
 		todo = "Tháng đã chốt, đề nghị trạm ký báo cáo."
@@ -100,6 +100,6 @@ func (b *Board) reminder(s Station, by string) notice.Notice {
 	if b.Overdue() {
 		due = "Đã quá hạn nộp ngày"
 	}
-	return notice.Notice{Title: "Nhắc nộp báo cáo tháng " + b.Month.Vi(), By: by, Until: b.Today.AddWorkingDays(shownDays).String(),
+	return notice.Notice{Title: "Nhắc nộp báo cáo tháng " + b.Month.Vi(), By: Office, Until: b.Today.AddWorkingDays(shownDays).String(),
 		Text: fmt.Sprintf("Đến ngày %s tỉnh chưa nhận được báo cáo đã ký. %s %s. %s", b.Today.Vi(), due, b.Due.Vi(), todo)}
 }
