@@ -29,7 +29,7 @@ type letterSection struct {
 // letterOf reads the report that a letter is about.
 func (s *station) letterOf(book *register.View, q url.Values) (*report.Report, error) {
 	o, err := s.monthOptions(q)
-	if err != nil || !o.Scope.Whole() || o.Layout == report.Overview {
+	if err != nil || !o.Scope.Whole() || otherForm(o) != "" {
 		return nil, localui.ErrNotFound
 	}
 	return report.Read(book, o)

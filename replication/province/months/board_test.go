@@ -232,3 +232,12 @@ func TestDifferencesNameTheirPersons(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func FuzzParseDays(f *testing.F) {
+	f.Add("16/02/2026 - 20/02/2026\r\n2026-09-02,2027-02-05..2027-02-11")
+	f.Fuzz(func(t *testing.T, text string) {
+		if days, err := ParseDays(text); err == nil {
+			must(t, Calendar{Holidays: days}.check())
+		}
+	})
+}

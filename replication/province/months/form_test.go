@@ -3,12 +3,15 @@ package months
 import (
 	"errors"
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
 	"tramxa/appliance/report"
+	"tramxa/replication/desk"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
@@ -126,5 +129,44 @@ func TestCountsAreKeptUntilTheWatermarkMoves(t *testing.T) {
 	}
 	if kept(2) {
 		t.Error("what is kept has no bound")
+	}
+}
+
+func TestASuccessorTakesOverInTheMiddleOfAQuarter(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 2, Persons: 900, Months: 5, Signed: -1})
+	q := report.QuarterOf(w.Last)
+	old := form(t, w, Ask{Form: report.Form02DSX, Months: one(q.From), Communes: []string{"99001"}})
+	next := form(t, w, Ask{Form: report.Form02DSX, Months: report.Months{From: q.From + 1, To: q.To}, Communes: []string{"99002"}})
+	_, err := borders.Enter(t.Context(), w.Hub, borders.Order{Kind: borders.Merge, Day: "2026-01-01", From: []string{"99002"}, To: "99001"})
+	must(t, err)
+	must(t, desk.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: 1, New: 2, From: q.From + 1}})))
+	sum := form(t, w, Ask{Months: q})
+	if sum.Line("start") != old.Line("start") || sum.Line("end") != next.Line("end") || sum.Households != next.Households || sum.Cover.Complete != 1 {
+		t.Errorf("%+v %+v", sum.Balance, sum.Cover)
+	}
+	for i, r := range sum.Rows {
+		want := next.Rows[i].Value
+		if !strings.HasPrefix(r.Formula, "stock") && !slices.Contains([]string{"end", "households", "families"}, r.Formula) {
+			want += old.Rows[i].Value
+		}
+		if r.Value != want {
+			t.Errorf("%s (%s): %d, want %d", r.Code, r.Formula, r.Value, want)
+		}
+	}
+}
+
+// BenchmarkKept measures sums and the board of 135 communes once they were counted. That reads no person.
+func BenchmarkKept(b *testing.B) {
+	w := provincetest.New(b, populationtest.ProvinceOptions{Communes: 135, Persons: 200, Months: 2, Signed: -1})
+	for name, ask := range map[string]func(*testing.B){
+		"month": func(b *testing.B) { form(b, w, Ask{Months: one(w.Last)}) },
+		"year":  func(b *testing.B) { form(b, w, Ask{Months: report.YearOf(w.Last)}) },
+		"board": func(b *testing.B) { board(b, w, w.Last) },
+	} {
+		b.Run(name, func(b *testing.B) {
+			for ask(b); b.Loop(); {
+				ask(b)
+			}
+		})
 	}
 }

@@ -89,14 +89,25 @@ func compare(book *register.View, k *population.KeptReport) (Comparison, error) 
 			add(Pair{r.Code, r.Vi, r.En, r.Value, now.Rows[i].Value})
 		}
 	}
-	for _, l := range slices.Concat(now.Balance, signed.Balance) {
-		p := Pair{"balance." + l.Term, l.Vi, l.En, signed.Line(l.Term).Total, now.Line(l.Term).Total}
-		if (p.Signed != 0 || p.Counted != 0) && !slices.Contains(c.Lines, p) {
+	for _, l := range now.Balance {
+		if p := (Pair{"balance." + l.Term, l.Vi, l.En, settled(signed, l.Term), settled(now, l.Term)}); p.Signed != 0 || p.Counted != 0 {
 			add(p)
 		}
 	}
 	c.Signed = signed.Signed
 	return c, nil
+}
+
+// settled is a line of the balance with the corrections of the months before taken into the start.
+// When those months are signed again the corrections move there, and that is no difference.
+func settled(r *report.Report, term string) int {
+	switch term {
+	case "start":
+		return r.Line(term).Total + r.Line("corrected_in").Total - r.Line("corrected_out").Total
+	case "corrected_in", "corrected_out":
+		return 0
+	}
+	return r.Line(term).Total
 }
 
 // facts is what the board counts of a book for one month.
