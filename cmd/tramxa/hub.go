@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/circular"
@@ -22,7 +22,7 @@ func hubVerb() verb {
 		{name: "status", args: "--dir D [--json]", about: "say how the node and its cluster are", run: runHubStatus},
 		{name: "stations", args: "list|new|add FILE|fence STATION EPOCH|replace STATION EPOCH --dir D [--json]", about: "the board of stations; give out the numbers for a new one; make one known by its registration; take no more from one; let a new disk take a station's place", run: runHubStations},
 		{name: "units", args: "list|import FILE --dir D [--json]", about: "the dated list of communes", run: runHubUnits},
-		{name: "report", args: "--period 2026-03 [--station N] --dir D [--json|--csv]", about: "form 01-DSX of a station, or of all together", run: runHubReport},
+		{name: "report", args: "--period 2026-03|2026-Q1|2026 [--form F] [--commune CODE …] [--borders DAY] [--station N] --dir D [--json|--csv|--format xlsx|pdf]", about: "a form of a station, or of one, some or all communes", run: runHubReport},
 		{name: "circular", args: "sign FILE.json --ca FILE --out FILE" + circular.Extension + "|publish FILE" + circular.Extension + " --dir D", about: "new forms and code lists: sign them, give them to the stations", run: runHubCircular},
 		hubMovesVerb(),
 		{name: "notice", args: "TEXT|- --title T [--station N …] [--by WHO] [--until 2027-01-31] --dir D", about: "put a notice on the first page of one, some or all stations", run: runHubNotice},

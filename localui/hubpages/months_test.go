@@ -1,0 +1,189 @@
+package hubpages_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/register"
+	"tramxa/appliance/table"
+	"tramxa/localui/browsertest"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
+)
+
+// monthOfficer is logged in at the pages of an invented province.
+type monthOfficer struct {
+	*provincetest.World
+	t      *testing.T
+	site   string
+	client *http.Client
+}
+
+// leadingNode is what the frame of a page asks about the node.
+type leadingNode struct{ hubpages.Board }
+
+func (leadingNode) Status() hubpages.Status { return hubpages.Status{Leader: "n1"} }
+
+const monthPassword = "mot hai ba bon nam sau"
+
+func newMonthOfficer(t *testing.T) *monthOfficer {
+	o := &monthOfficer{World: provincetest.New(t, populationtest.ProvinceOptions{Communes: 8, Persons: 250, Months: 10, Signed: 1}), t: t}
+	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
+	o.must(err)
+	o.must(a.Add(t.Context(), 1, "lan", monthPassword))
+	pages, err := hubpages.New(hubpages.Options{Board: leadingNode{}, Hub: o.Hub, Auth: a, Now: o.Now, Place: "Máy chủ tỉnh"})
+	o.must(err)
+	server := httptest.NewServer(pages)
+	t.Cleanup(server.Close)
+	jar, _ := cookiejar.New(nil)
+	o.site, o.client = server.URL, &http.Client{Jar: jar}
+	o.open("/dang-nhap", url.Values{"_login": {"lan"}, "_password": {monthPassword}}, 200, "Báo cáo tháng 06/2026")
+	return o
+}
+
+func (o *monthOfficer) must(err error) {
+	o.t.Helper()
+	if err != nil {
+		o.t.Fatal(err)
+	}
+}
+
+// open gets a page, or posts a form, and wants some texts in the answer; none that begins with "!".
+func (o *monthOfficer) open(path string, form url.Values, status int, texts ...string) string {
+	o.t.Helper()
+	ask := o.client.Get
+	if form != nil {
+		ask = func(at string) (*http.Response, error) { return o.client.PostForm(at, form) }
+	}
+	r, err := ask(o.site + path)
+	o.must(err)
+	defer r.Body.Close()
+	body, err := io.ReadAll(r.Body)
+	o.must(err)
+	if r.StatusCode != status {
+		o.t.Errorf("%s: status %d", path, r.StatusCode)
+	}
+	for _, text := range texts {
+		if plain, absent := strings.CutPrefix(text, "!"); strings.Contains(string(body), plain) == absent {
+			o.t.Errorf("%s: wanted %q", path, text)
+		}
+	}
+	return string(body)
+}
+
+func TestTheFifthWorkingDay(t *testing.T) {
+	o := newMonthOfficer(t)
+	o.chasesTheLate()
+	o.looksAtDifferences()
+	o.entersAMerger()
+	o.takesFiles()
+	if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
+		o.takesPictures(dir)
+	}
+	var units []fsm.UnitRow
+	for i := range 160 {
+		units = append(units, fsm.UnitRow{Code: fmt.Sprint(99100 + i), Kind: "phuong", Name: fmt.Sprint("Tân Thành ", i), Province: populationtest.ProvinceCode})
+	}
+	o.must(o.Hub.AddUnits(t.Context(), units))
+	if page := o.open("/", nil, 200, "5/167 xã"); len(page) > 100_000 {
+		t.Errorf("the board has %d bytes", len(page))
+	}
+	if paper, dir := o.open("/tong-hop.pdf?ky=2026-Q2", nil, 200, "%PDF"), os.Getenv("TRAMXA_SHOTS"); dir != "" {
+		o.must(os.WriteFile(filepath.Join(dir, "sum.pdf"), []byte(paper), 0o644))
+	}
+}
+
+func (o *monthOfficer) chasesTheLate() {
+	o.open("/", nil, 200, "6/8 xã", "Hạn nộp 21/07/2026", "Mất liên lạc", "!loc=late", `href="/tram/5"`)
+	o.open("/han-nop", url.Values{"ngay": {"5"}, "tu": {"6/2026"}, "nghi": {"<b>Tết"}}, 422, "&lt;b&gt;Tết</textarea>", "Không đọc được ngày")
+	o.open("/han-nop", url.Values{"ngay": {"năm"}, "tu": {"6/2026"}}, 422, `value="năm"`)
+	o.open("/han-nop", url.Values{"ngay": {"5"}, "tu": {"6/2026"}, "nghi": {"1/7/2026-2/7/2026"}}, 200, "Đã lưu", "09/07/2026")
+	o.open("/?loc=late", nil, 200, "xa=99004", "xa=99005", "xa=99006", "!xa=99001")
+	o.open("/?q="+url.QueryEscape(population.Key2(o.Places[1].Name)), nil, 200, "xa=99002", "!xa=99004")
+	o.open("/nhac", url.Values{"xa": {"99004"}}, 200, "cho 1 trạm", "Đã nhắc ngày 10/07/2026", "Nhắc 2 trạm")
+	for path, status := range map[string]int{"/?ky=x": 404, "/?ky=1800-01": 200, "/?ky=2199-12": 200, "/da-ky/4": 404, "/da-ky/77": 404,
+		"/tong-hop?ky=1800": 404, "/tong-hop?ky=2199": 200, "/tong-hop?tu=5/2026&den=1/2026": 404, "/tong-hop.pdf?xa=1": 404, "/tong-hop?diagioi=x": 404, "/tong-hop?mau=x": 404} {
+		o.open(path, nil, status)
+	}
+}
+
+func (o *monthOfficer) looksAtDifferences() {
+	o.open("/da-ky/1", nil, 200, "Mọi dòng đã ký khớp")
+	var who []*population.Person
+	o.must(o.Hub.Register(1, func(book *register.View) error {
+		return book.Persons(func(p *population.Person) bool {
+			if p.Active() {
+				who = append(who, book.Person(p.ID))
+			}
+			return len(who) < 15
+		})
+	}))
+	for _, p := range who {
+		o.Write(1, population.Death{Person: p.ID, Date: o.Last.Last(), Period: o.Last})
+	}
+	o.open("/?loc=odd", nil, 200, "người chết", "2 dòng đã ký khác")
+	o.open("/da-ky/1", nil, 200, "≠", "!"+who[0].ID.String())
+	o.open("/da-ky/1/nguoi", nil, 200, who[0].ID.String(), "Dân số đầu kỳ, Chết")
+	looks := 0
+	o.must(staff.Walk(o.t.Context(), o.Hub, staff.Query{Who: "lan", Persons: true, Text: who[0].ID.String()}, func(string, staff.Entry) bool { looks++; return true }))
+	if looks != 1 {
+		o.t.Errorf("%d looks are recorded", looks)
+	}
+}
+
+func (o *monthOfficer) entersAMerger() {
+	f := url.Values{"viec": {"merge"}, "tu": {"99002", "", "99004 " + o.Places[3].Title()}, "den": {"99050 Phường <Mới>"}, "ngay": {"31/02/2026"}}
+	o.open("/dia-gioi", f, 422, "Phường &lt;Mới&gt;", "Không đọc được ngày")
+	f.Set("ngay", "01/06/2026")
+	f.Set("ghi", regexp.MustCompile(`name="ghi" value="(\w+)"`).FindStringSubmatch(o.open("/dia-gioi", f, 200, "Chưa ghi thay đổi nào"))[1])
+	o.open("/dia-gioi", f, 200, "Đã lưu", "7 xã, phường hôm nay")
+	o.open("/dia-gioi", url.Values{"huy": f["ghi"]}, 200, "8 xã, phường hôm nay")
+	o.open("/dia-gioi", f, 200, "Đã lưu")
+	o.open("/tong-hop?ky=2026-Q2", nil, 200, "5/7 xã", "Trước 01/06/2026", "!<Mới>")
+	o.open("/tong-hop?ky=2026-Q2&diagioi=2026-05-31", nil, 200, "6/8 xã")
+}
+
+func (o *monthOfficer) takesFiles() {
+	const ask = "?tu=2/2026&den=6/2026&mau=03-DSX&xa=99001&xa=99050"
+	o.open("/tong-hop.csv"+ask, nil, 200, "Biểu 03-DSX, từ 01/02/2026 đến 30/06/2026", "1/2 xã", "tạm tính: Phường <Mới>")
+	book, err := table.Read(strings.NewReader(o.open("/tong-hop.xlsx"+ask, nil, 200)))
+	o.must(err)
+	text := ""
+	for row := range book.Sheets[0].Rows() {
+		text += fmt.Sprintln(row.Cells)
+	}
+	if !strings.Contains(text, "99050 Phường <Mới> (chưa đủ)") || !strings.Contains(text, "1/2 xã") {
+		o.t.Error(text)
+	}
+}
+
+func (o *monthOfficer) takesPictures(dir string) {
+	o.must(o.Hub.Fence(o.t.Context(), 6, 1))
+	h := browsertest.Start(o.t, browsertest.Options{}).Open(o.site + "/dang-nhap")
+	h.At("/dang-nhap", "#login")
+	h.Eval(fmt.Sprintf(`login.value = "lan"; password.value = %q; login.form.submit(); ""`, monthPassword))
+	h.At("/", "table.due")
+	for name, path := range map[string]string{"due": "/", "sum": "/tong-hop?ky=2026-06", "borders": "/dia-gioi", "deadline": "/han-nop", "beside": "/da-ky/1/nguoi"} {
+		h.Go(o.site + path)
+		h.Loaded()
+		h.Accessible(name)
+		for width, height := range map[int]int{1366: 768, 360: 740} {
+			h.Size(width, height)
+			h.Shot(filepath.Join(dir, fmt.Sprintf("hub-%s-%d.png", name, width)))
+		}
+	}
+}
