@@ -107,7 +107,7 @@ func (it Item) Rest(book *register.View) (Item, bool) {
 	case Coming:
 		it.Theirs = slices.DeleteFunc(slices.Clone(it.Theirs), func(p Person) bool {
 			here := book.Person(p.ID)
-			return here != nil && here.Active()
+			return here != nil && here.Exists() && (here.Active() || here.Stays[len(here.Stays)-1].From.Before(it.Date) == population.No)
 		})
 		return it, len(it.Theirs) > 0
 	case Left, Came:

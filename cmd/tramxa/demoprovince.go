@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population/populationtest"
 	"tramxa/cmd/tramxa/answer"
+	"tramxa/cmd/tramxa/control"
 	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/fsm"
@@ -155,11 +157,18 @@ func (d *provinceDemo) show(ctx context.Context) error {
 			_, _ = n.Movers().Post(ctx) // what fails is sent by the next pass
 		}
 	}
+	dir := filepath.Join(d.options.dir, "hub", d.nodes[0].Config.ID)
+	stop, err := control.Serve(dir, hubnode.Handler(d.nodes[0]))
+	if err != nil {
+		return err
+	}
+	d.hubPagesStop = func() { stop(); pages.Close() }
 	t := tabwriter.NewWriter(d.say, 2, 8, 2, ' ', 0)
 	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", populationtest.ProvinceName, time.Since(d.began).Seconds())
 	for _, p := range [][2]string{{"board", "/"}, {"dashboard", "/so-lieu"}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
 		fmt.Fprintf(t, "  %s\thttp://%s%s\n", p[0], pages.Addr, p[1])
 	}
+	fmt.Fprintf(t, "  verbs\ttramxa hub … --dir %s\n", dir)
 	fmt.Fprintln(t, "\nits stations")
 	for _, c := range d.stations {
 		if c.silent() {

@@ -32,7 +32,6 @@ type Ledger struct {
 	pairs   map[pair]match.Weight
 	places  *gazetteer
 	settled bool                       // result is that of books and pairs
-	round   int                        // counts the results
 	posted  map[journal.Station]posted // for what nothing more is to be sent
 }
 
@@ -112,7 +111,6 @@ func (l *Ledger) update(ctx context.Context, v *fsm.View) error {
 	}
 	l.result.Store(r)
 	l.settled = true
-	l.round++
 	return nil
 }
 

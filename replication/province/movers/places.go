@@ -141,7 +141,8 @@ func (g *gazetteer) parse(text string) string {
 	}
 	units := g.names[parts[at].name]
 	if len(units) > 1 { // the tones must tell
-		units = slices.DeleteFunc(slices.Clone(units), func(u borders.Unit) bool { return !strings.Contains(population.Key1(text), population.Key1(u.Name)) })
+		words := " " + population.Key1(strings.ReplaceAll(text, ",", " ")) + " "
+		units = slices.DeleteFunc(slices.Clone(units), func(u borders.Unit) bool { return !strings.Contains(words, " "+population.Key1(u.Name)+" ") })
 	}
 	if len(units) != 1 {
 		return ""

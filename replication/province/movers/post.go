@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/fnv"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -38,9 +39,9 @@ type reader struct {
 	Program string `json:"program,omitempty"`
 }
 
-// posted says for which result, reader and document a station needs no letter.
+// posted says for which matters, reader and document a station needs no letter.
 type posted struct {
-	round   int
+	matters uint64 // their sum
 	to      reader
 	version uint64
 }
@@ -121,7 +122,7 @@ func (l *Ledger) draft(v *fsm.View, station journal.Station, program string, mat
 	}
 	was := d.note.Value
 	now, err := was.next(v, station, program, l.now().Unix())
-	state := posted{l.round, now.To, d.note.Version}
+	state := posted{l.sum(matters), now.To, d.note.Version}
 	if err != nil || l.posted[station] == state || now.waits(was) {
 		return d, err
 	}
@@ -147,6 +148,22 @@ func (l *Ledger) draft(v *fsm.View, station journal.Station, program string, mat
 	d.to, d.note.Value = station, now
 	d.letter, err = letter.Marshal()
 	return d, err
+}
+
+// sum changes whenever a letter about the matters might: with them, and with the books that they
+// are read from.
+func (l *Ledger) sum(matters []*matter) uint64 {
+	h := fnv.New64a()
+	fmt.Fprint(h, l.Result().Map.Stamp)
+	for _, m := range matters {
+		if b := l.books[m.there.Station]; b != nil {
+			h.Write(b.mark.Hash[:])
+		}
+		for _, c := range m.cases {
+			fmt.Fprint(h, c.number, c.From, c.To, c.Date, c.Reasons)
+		}
+	}
+	return h.Sum64()
 }
 
 // next is the note of a whole letter that would go now, without its pages.

@@ -82,8 +82,8 @@ type Case struct {
 }
 
 func newestFirst(a, b Case) int {
-	if a.Date != b.Date {
-		return cmp.Compare(dayOf(b.Date), dayOf(a.Date))
+	if x, y := a.Date, b.Date; x != y {
+		return cmp.Or(cmp.Compare(y.Year, x.Year), cmp.Compare(y.Month, x.Month), cmp.Compare(y.Day, x.Day))
 	}
 	return cmp.Or(a.From.compare(b.From.Line), a.To.compare(b.To.Line), cmp.Compare(a.seq, b.seq))
 }

@@ -112,7 +112,8 @@ func (s *settlement) end(x Line) End {
 }
 
 // prove says how sure it is that two lines are one person: above 1 by number, above 2 by id.
-// A number proves nothing when name and birth both differ.
+// A number proves nothing when name and birth both differ. Two names without a common number
+// are at most a question: twins share all else.
 func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
 	w := s.pairs[pairOf(a, b)]
 	switch {
@@ -120,6 +121,8 @@ func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
 		return ByID, 3
 	case w.Has(match.NumberSame) && !(w.Has(match.NameDiffers) && w.Has(match.BornDiffers)):
 		return ByNumber, 2
+	case w.Has(match.NameDiffers) && !w.Has(match.NumberClose) && !w.Has(match.InsuranceSame):
+		return ByLikeness, min(w.Among(among), match.Likely)
 	}
 	return ByLikeness, w.Among(among)
 }
