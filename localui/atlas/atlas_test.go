@@ -183,7 +183,7 @@ func (o office) browser(t *testing.T) {
 	h.At("/dang-nhap", "#login")
 	h.Focus("#login")
 	h.Write("lan")
-	h.Focus("#password")
+	h.Press("Tab")
 	h.WriteSecret(password)
 	h.Press("Enter")
 	h.At("/so-lieu", ".atlas")
