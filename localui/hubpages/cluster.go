@@ -157,7 +157,7 @@ func cardOfServer(w localui.Words, s servers.Server, now time.Time) serverCard {
 	default:
 		c.say(w.Text("servers.data"), w.Text("servers.behind", "n", w.Num(s.Behind)), s.State == servers.Stuck)
 	}
-	if s.Problem != "" {
+	if s.Problem != "" && s.State != servers.Joining {
 		c.Details = append(c.Details, s.Problem)
 	}
 	if s.Machine != nil {

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/localui"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/servers"
 )
 
 // The ports of a server whose address is typed without any.
@@ -69,10 +70,13 @@ func withDefaultPort(address, port string) string {
 	return net.JoinHostPort(address, port)
 }
 
-// initCommand is what the operator types on the new machine.
-func initCommand(c hub.Change, members []hub.Peer) string {
+// initCommand is what the operator types on the new machine. Its copies go where this one's do.
+func initCommand(c hub.Change, members []hub.Peer, all servers.All) string {
 	stay := slices.DeleteFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove || p.ID == c.Add.ID })
 	words := []string{"tramxa hub init --dir D --ca authority.key --id", c.Add.ID}
+	if i := slices.IndexFunc(all, func(s servers.Server) bool { return s.Here && s.Machine != nil && len(s.Machine.Copies) > 0 }); i >= 0 {
+		words = append(words, "--backup", `"`+all[i].Machine.Copies[0].Place+`"`)
+	}
 	for _, p := range append(stay, c.Add) {
 		words = append(words, "--peer", p.ID+"="+p.Raft+","+p.Link)
 	}
@@ -90,12 +94,14 @@ func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Val
 	old := slices.IndexFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove })
 	switch {
 	case f.Has("ten") && fault == "":
-		b.Command = initCommand(c, members)
+		b.Command = initCommand(c, members, h.o.Staff.Servers.Last())
 	case f.Has("ten"):
 		refused = fault
 	case old >= 0: // the stations know the old address
 		f.Set("dia-chi", members[old].Raft)
-		f.Set("cho-tram", members[old].Link)
+		if usual, _ := typedChange(f); usual.Add.Link != members[old].Link {
+			f.Set("cho-tram", members[old].Link)
+		}
 	case c.Remove != "":
 		return localui.ErrNotFound
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
@@ -80,9 +79,6 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 		add(accountAt, v.Text("account.title")+" ⚠")
 	} else {
 		add(accountAt, v.Text("account.title"))
-	}
-	if v.Session.Narrow {
-		f.Menu = slices.DeleteFunc(f.Menu, func(m localui.MenuItem) bool { return m.Href != serversAt })
 	}
 	switch {
 	case !h.may(v, seeWork):

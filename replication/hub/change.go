@@ -266,6 +266,8 @@ func (h *Hub) change(ctx context.Context, f raft.IndexFuture) error {
 	}
 }
 
+const takenOut = "this node was taken out of the hub; its directory can be removed"
+
 // follow keeps the members as raft's configuration has them. What it lacks, the
 // address for stations, the other nodes know.
 func (h *Hub) follow() {
@@ -284,9 +286,12 @@ func (h *Hub) follow() {
 	}
 	if !slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == h.o.Node.ID }) {
 		if h.begun() {
-			h.setWaits("this node was taken out of the hub; its directory can be removed")
+			h.setWaits(takenOut)
 		}
 		return
+	}
+	if h.Waits() == takenOut { // a new node comes through the members of before its time
+		h.setWaits("")
 	}
 	if lacks {
 		h.learn(list)

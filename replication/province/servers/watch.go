@@ -127,10 +127,10 @@ func stateOf(m hub.MemberStatus) State {
 	switch {
 	case m.Silent:
 		return Down
-	case m.Problem != "":
-		return Apart
 	case !m.Voter:
 		return Joining
+	case m.Problem != "":
+		return Apart
 	}
 	return Up
 }

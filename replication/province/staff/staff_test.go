@@ -1,0 +1,269 @@
+package staff_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/pquerna/otp/totp"
+
+	"tramxa/appliance/auth"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/replicationtest"
+)
+
+const password = "gạo trắng nước trong"
+
+var console = staff.Actor{Login: staff.Console}
+
+// province is a hub of three nodes with an office on each, and a clock that the test moves.
+type province struct {
+	*replicationtest.World
+	t     *testing.T
+	now   time.Time
+	files []*auth.Auth
+	at    []*staff.Office
+}
+
+func newProvince(t *testing.T, level uint8) *province {
+	t.Parallel()
+	w := replicationtest.New(t, replicationtest.Options{Tune: func(o *hub.Options) { o.Level = level }})
+	p := &province{World: w, t: t, now: time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)}
+	p.open(level)
+	return p
+}
+
+// open gives every node its office; files outlive a restart.
+func (p *province) open(level uint8) {
+	p.Leader()
+	p.at = nil
+	for i, n := range p.Nodes {
+		if i == len(p.files) {
+			a, err := auth.Open(auth.Options{File: filepath.Join(p.t.TempDir(), "accounts.json"), Cheap: true})
+			p.want(err, nil)
+			p.files = append(p.files, a)
+		}
+		p.at = append(p.at, staff.New(n.Hub(), p.files[i], func() time.Time { return p.now }))
+		p.WaitStatus(n, "its fold version", func(s hub.Status) bool { return s.Fold == uint32(level) && s.Leader != "" })
+	}
+}
+
+func (p *province) want(got, want error) {
+	p.t.Helper()
+	if !errors.Is(got, want) {
+		p.t.Fatalf("got %v, want %v", got, want)
+	}
+}
+
+func (p *province) login(node int, login, password, code string, want error) auth.Session {
+	p.t.Helper()
+	_, s, err := p.at[node].Login(p.t.Context(), login, password, code, "pc")
+	p.want(err, want)
+	return s
+}
+
+func (p *province) add(login string, role staff.Role) staff.Actor {
+	p.t.Helper()
+	p.want(p.at[0].Add(p.t.Context(), console, staff.Profile{Login: login, Role: role}, password), nil)
+	p.WaitSame(replicationtest.Patience)
+	return staff.Actor{Login: login}
+}
+
+// nextCode moves the clock a step on and reads the phone.
+func (p *province) nextCode(key string) string {
+	p.now = p.now.Add(30 * time.Second)
+	code, err := totp.GenerateCode(key, p.now)
+	p.want(err, nil)
+	return code
+}
+
+func (p *province) trail(q staff.Query) (keys []string, list []staff.Entry) {
+	p.want(staff.Walk(p.t.Context(), p.Nodes[0].Hub(), q, func(key string, e staff.Entry) bool {
+		keys, list = append(keys, key), append(list, e)
+		return true
+	}), nil)
+	return keys, list
+}
+
+// tend tends a node's office until something is so.
+func (p *province) tend(node int, until func() bool) {
+	p.t.Helper()
+	for end := time.Now().Add(replicationtest.Patience); !until(); time.Sleep(20 * time.Millisecond) {
+		if err := p.at[node].Tend(p.t.Context()); time.Now().After(end) {
+			p.t.Fatalf("not so in time: %v", err)
+		}
+	}
+	p.WaitSame(replicationtest.Patience)
+}
+
+func disable(p *staff.Profile) { p.Disabled = true }
+
+// rfcKey is the key of RFC 6238, appendix B.
+const rfcKey = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"
+
+func TestACodeOpensOneLoginInTheWholeHub(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DeskFold), t.Context()
+	lan, binh := p.add("lan", staff.Operator), p.add("binh", staff.Operator)
+	p.now = time.Unix(1234567890, 0) // the RFC's table has 89005924
+	enrol := func(password, code string) error {
+		_, err := p.at[0].Enrol(ctx, lan, password, rfcKey, code)
+		return err
+	}
+	p.want(enrol(password, "005925"), staff.ErrCode)
+	p.want(enrol("not her password", "005924"), auth.ErrWrong)
+	p.want(enrol(password, "005 924"), nil)
+	p.want(enrol(password, "005924"), staff.ErrSelf)
+	p.WaitSame(replicationtest.Patience)
+	p.login(1, "lan", password, "", auth.ErrWrong)
+	p.login(1, "lan", password, "005924", staff.ErrCodeUsed)
+
+	code, whole := p.nextCode(rfcKey), make(chan auth.Session, 3)
+	p.login(2, "lan", "not her password", code, auth.ErrWrong)
+	var all sync.WaitGroup
+	for _, o := range p.at {
+		all.Go(func() {
+			if _, s, err := o.Login(ctx, "Lan ", password, code, "another pc"); err == nil && !s.Narrow {
+				whole <- s
+			}
+		})
+	}
+	if all.Wait(); len(whole) != 1 {
+		t.Fatalf("one code opened %d logins", len(whole))
+	}
+	late := p.nextCode(rfcKey)
+	p.now = p.now.Add(time.Minute)
+	for range auth.Free {
+		p.login(0, "lan", password, late, auth.ErrWrong)
+	}
+	p.login(0, "lan", password, p.nextCode(rfcKey), auth.ErrLocked)
+
+	p.want(p.at[1].Reset(ctx, lan, "lan", "a new password"), staff.ErrSelf)
+	p.want(p.at[1].Reset(ctx, binh, "lan", "a new password"), nil)
+	p.WaitSame(replicationtest.Patience)
+	_, err := p.at[2].Of(<-whole)
+	p.want(err, auth.ErrEnded)
+	if a, err := p.at[2].Of(p.login(2, "lan", "a new password", "", nil)); err != nil || !a.OwesFactor() {
+		t.Errorf("after the reset: %+v, %v", a.Profile, err)
+	}
+}
+
+func TestOneOperatorIsAlwaysLeft(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DeskFold), t.Context()
+	p.want(p.at[0].Add(ctx, console, staff.Profile{Login: "hoa", Role: staff.Analyst}, password), staff.ErrLast)
+	lan, hoa := p.add("lan", staff.Operator), p.add("hoa", staff.Analyst)
+	for want, profile := range map[error]staff.Profile{staff.ErrTaken: {Login: "LAN", Role: staff.Agency}, staff.ErrLogin: {Login: staff.Console},
+		staff.ErrRole: {Login: "x", Role: "king"}, staff.ErrName: {Login: "x", Name: strings.Repeat("a", 101)}} {
+		p.want(p.at[1].Add(ctx, lan, profile, password), want)
+	}
+	p.want(p.at[0].Change(ctx, lan, "lan", disable), staff.ErrSelf)
+	p.want(p.at[0].Change(ctx, lan, "nobody", disable), staff.ErrUnknown)
+	p.want(p.at[0].Change(ctx, hoa, "lan", disable), staff.ErrRight)
+	p.want(p.at[0].Change(ctx, console, "lan", disable), staff.ErrLast)
+	p.want(p.at[0].Change(ctx, console, "lan", func(p *staff.Profile) { p.Role = staff.Auditor }), staff.ErrLast)
+
+	two := []staff.Actor{lan, p.add("binh", staff.Operator)}
+	for range 3 {
+		sessions := []auth.Session{p.login(2, "lan", password, "", nil), p.login(2, "binh", password, "", nil)}
+		errs := make([]error, 2)
+		var both sync.WaitGroup
+		for i := range two {
+			both.Go(func() { errs[i] = p.at[i].Change(ctx, two[i], two[1-i].Login, disable) })
+		}
+		if both.Wait(); (errs[0] == nil) == (errs[1] == nil) {
+			t.Fatalf("two disable each other: %v", errs)
+		}
+		out := 1 - slices.Index(errs, nil)
+		p.WaitSame(replicationtest.Patience)
+		p.login(2, two[out].Login, password, "", auth.ErrWrong)
+		p.want(p.at[2].Change(ctx, console, two[out].Login, func(p *staff.Profile) { p.Disabled = false }), nil)
+		p.WaitSame(replicationtest.Patience)
+		_, err := p.at[2].Of(sessions[out])
+		p.want(err, auth.ErrEnded)
+	}
+}
+
+func TestAccountsOfNodesMoveIn(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DeskFold-1), t.Context()
+	for i, a := range p.files {
+		p.want(a.Add(ctx, 1, "lan", fmt.Sprint("password of ", i)), nil)
+	}
+	p.add("binh", staff.Operator)
+	p.want(p.at[0].SetPassword(ctx, console, "binh", "a new password"), nil)
+	p.want(p.at[0].Add(ctx, console, staff.Profile{Login: "hoa", Role: staff.Analyst}, password), hub.ErrOldNodes)
+	p.want(staff.Record(ctx, p.Nodes[0].Hub(), staff.Entry{Who: "lan"}), staff.ErrUnrecorded)
+	before := p.login(0, "binh", "a new password", "", nil)
+	p.login(1, "binh", "a new password", "", auth.ErrWrong)
+
+	for _, n := range p.Nodes {
+		p.Kill(n)
+		n.Change(func(o *hub.Options) { o.Level = fsm.DeskFold })
+		p.Start(n)
+	}
+	p.open(fsm.DeskFold)
+	p.tend(0, p.files[0].Empty)
+	p.tend(1, p.files[1].Empty)
+	_, err := p.at[0].Of(before)
+	p.want(err, nil)
+	p.login(1, "binh", "a new password", "", nil)
+	for i := range p.files {
+		p.login(2, "lan", fmt.Sprint("password of ", i), "", nil)
+	}
+	// The third node comes late with a password that was changed meanwhile.
+	_, err = p.at[0].OwnPassword(ctx, staff.Actor{Login: "lan"}, "password of 1", password)
+	p.want(err, nil)
+	p.tend(2, p.files[2].Empty)
+	p.login(2, "lan", "password of 2", "", auth.ErrWrong)
+	p.login(2, "lan", password, "", nil)
+}
+
+func TestWithoutAMajorityOneLogsInAndSeesNobody(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DeskFold), t.Context()
+	_, err := p.at[0].Enrol(ctx, p.add("lan", staff.Operator), password, rfcKey, p.nextCode(rfcKey))
+	p.want(err, nil)
+	p.WaitSame(replicationtest.Patience)
+	p.Kill(p.Nodes[1])
+	p.Kill(p.Nodes[2])
+	p.WaitStatus(p.Nodes[0], "no leader", func(s hub.Status) bool { return s.Leader == "" })
+	p.login(0, "lan", password, "", auth.ErrWrong)
+	code := p.nextCode(rfcKey)
+	if !p.login(0, "lan", password, code, nil).Narrow {
+		t.Error("a code that the others could take again opens everything")
+	}
+	p.login(0, "lan", password, code, staff.ErrCodeUsed)
+	short, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
+	defer cancel()
+	p.want(staff.Record(short, p.Nodes[0].Hub(), staff.Entry{Who: "lan", Person: true}), staff.ErrUnrecorded)
+	p.Start(p.Nodes[1])
+	p.Start(p.Nodes[2])
+	p.tend(0, func() bool { keys, _ := p.trail(staff.Query{Text: "login"}); return len(keys) == 3 })
+}
+
+func TestTrailIsReadByPagesAndDays(t *testing.T) {
+	p := newProvince(t, fsm.DeskFold)
+	var edits []desk.Edit
+	for i := range 480 { // two in the same moment, every hour
+		edits = append(edits, staff.Entry{At: p.now.Add(time.Duration(i/2) * time.Hour), Who: fmt.Sprint("u", i%2), About: fmt.Sprintf("<%d>", i), Why: "a\nb\x1b", Person: i%4 == 0}.Edit())
+	}
+	p.want(desk.Write(t.Context(), p.Follower().Hub(), edits...), nil)
+	p.WaitSame(replicationtest.Patience)
+	keys, list := p.trail(staff.Query{})
+	if len(list) != 480 || list[0].Why != "a b" || !slices.IsSortedFunc(list, func(a, b staff.Entry) int { return b.At.Compare(a.At) }) {
+		t.Fatalf("%d entries, the first %+v", len(list), list[0])
+	}
+	var days staff.Query
+	p.want(days.Days("2027-03-03", "2027-03-04", time.FixedZone("", 7*3600)), nil)
+	for want, q := range map[int]staff.Query{96: days, 240: {Who: "U1"}, 120: {Persons: true}, 1: {Text: "<7>"}, 429: {Before: keys[50]}} {
+		if got, _ := p.trail(q); len(got) != want {
+			t.Errorf("%+v picks %d, want %d", q, len(got), want)
+		}
+	}
+}
