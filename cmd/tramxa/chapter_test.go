@@ -32,6 +32,9 @@ type chapterRun struct {
 // TestTheProvincesChapter runs every tramxa command in the blocks of docs/tinh.md as a process.
 // Servers are killed, replaced, added and removed while a station writes.
 func TestTheProvincesChapter(t *testing.T) {
+	if !long() {
+		t.Skip("skipped: it waits for elections for three minutes; set TRAMXA_LONG=1. TestTheProvincesFirstSitting does its first part")
+	}
 	t.Parallel()
 	c := &chapterRun{chapter: readChapter(t)}
 	c.threeServers()
@@ -119,15 +122,11 @@ func (c *chapterRun) firstStation() {
 
 // write saves households until stop is closed.
 func (c *chapterRun) write(stop <-chan struct{}) {
-	for n := 0; ; n++ {
-		pause := min(time.Duration(n)*time.Second/2, 10*time.Second) // waiting for an election costs little
-		if long() {
-			pause = 200 * time.Millisecond
-		}
+	for {
 		select {
 		case <-stop:
 			return
-		case <-time.After(pause):
+		case <-time.After(500 * time.Millisecond):
 		}
 		entry := fmt.Sprintf(`{"entry":{"kind":"household_opened","area":%q,"number":"%d","type":"family","date":"2026-02-10","members":[`+
 			`{"relation":1,"name":"Ksor Nay","sex":"male","born":%q,"ethnicity":10,"marital":1,"residence":1}]}}`,

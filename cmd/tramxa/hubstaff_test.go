@@ -17,14 +17,20 @@ import (
 
 var staffShots = flag.String("staff-shots", "", "folder for pictures of the pages of servers and accounts")
 
-// TestStaffAtTheHubsPages: roles, wrong input and the trail, on three real servers.
-func TestStaffAtTheHubsPages(t *testing.T) {
+// TestTheProvincesFirstSitting goes from three empty PCs to the first station by docs/tinh.md.
+// Then it tries roles, wrong input and the trail, and kills a server.
+func TestTheProvincesFirstSitting(t *testing.T) {
 	t.Parallel()
 	c := &chapterRun{chapter: readChapter(t)}
 	c.threeServers()
 	c.twoOperators()
+	c.firstStation()
 	c.rolesOpenTheirPages()
 	c.wrongInputIsKept()
+	c.writing("n3 killed", func() { c.strike(c.servers[2]) })
+	c.settled()
+	c.lan.sees(`data-server="n3 down"`, "Im từ", "Chỉ 2/3 máy chạy")
+	c.find("problem: server n3 is down since", c.servers[0].do("hub status"))
 	t.Run("browser", c.staffInABrowser)
 }
 
@@ -66,8 +72,6 @@ func (c *chapterRun) wrongInputIsKept() {
 func (c *chapterRun) staffInABrowser(t *testing.T) {
 	site := "http://" + c.port("n1")
 	h := browsertest.Start(t, browsertest.Options{}).Open(site + "/")
-	c.strike(c.servers[2])
-	c.settled()
 	h.Focus("[name=_login]")
 	h.Write("binh")
 	h.Press("Tab")
