@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/outline"
 	"tramxa/appliance/population/populationtest"
 	"tramxa/cmd/tramxa/answer"
 	"tramxa/cmd/tramxa/control"
@@ -22,6 +24,7 @@ import (
 	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/figures"
 	"tramxa/replication/province/months"
 )
 
@@ -103,6 +106,13 @@ func (d *provinceDemo) start(ctx context.Context) (err error) {
 
 // furnish enters what a province sets itself.
 func (d *provinceDemo) furnish(ctx context.Context, lead *hubnode.Node) error {
+	var codes []string
+	for _, p := range d.province.Places {
+		codes = append(codes, p.Code())
+	}
+	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(outline.Invent(codes)), d.province.Today); err != nil {
+		return err
+	}
 	return months.ChangeCalendar(ctx, lead.Hub, func(c *months.Calendar) { c.Set(months.Rule{From: d.province.First, Days: 5}) })
 }
 

@@ -43,7 +43,7 @@ func New(h *hub.Hub, now func() time.Time) *Ledger {
 // Result returns what the last pass found, at once; nil before the first has ended.
 func (l *Ledger) Result() *Result { return l.result.Load() }
 
-// Run rests between two passes for 20 times as long as the last took, within these bounds.
+// Run rests between two passes for ten times as long as the last took, within these bounds.
 const (
 	shortestRest = 2 * time.Second
 	longestRest  = time.Minute
@@ -66,7 +66,7 @@ func (l *Ledger) Run(ctx context.Context, log *slog.Logger) {
 		}
 		seen, last = index, time.Now()
 		_, err := l.Update(ctx)
-		rest = min(max(20*time.Since(last), shortestRest), longestRest)
+		rest = min(max(10*time.Since(last), shortestRest), longestRest)
 		if err == nil && l.hub.Leads() {
 			_, err = l.Post(ctx)
 		}
