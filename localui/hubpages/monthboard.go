@@ -140,7 +140,7 @@ func reasonTags(w localui.Words, list []months.Reason) (tags []localui.Check) {
 	for _, why := range list {
 		c := localui.Check{Class: "warn", Text: w.Text("state.station.why." + string(why)), Label: w.Text("state.station.do." + string(why))}
 		switch why {
-		case months.Stopped, months.Disk:
+		case months.Stopped, months.Other, months.Disk:
 			c.Class = "bad"
 		case months.NoStation, months.NotStarted:
 			c.Class = "off"

@@ -30,7 +30,8 @@ func (s *Spoke) stoppedBy() link.Ails {
 }
 
 // stale reports whether the hello of an open link no longer tells how the station is. The
-// link is opened anew then. So the hub also hears daily of a station that has nothing to send.
+// link is opened anew then. So the hub also hears daily of a station that has nothing to send,
+// and soon of a dead clock that was set.
 func (s *Spoke) stale() bool {
-	return s.ails() != s.said || time.Since(s.saidAt) > helloHolds
+	return s.ails() != s.said || s.now().Sub(s.saidAt).Abs() > helloHolds
 }

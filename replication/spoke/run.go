@@ -147,7 +147,7 @@ func (s *Spoke) hello() (link.Hello, error) {
 		seq, hash := l.Head()
 		h.Heads = append(h.Heads, link.Head{Lane: l.origin.Lane, Seq: seq, Hash: link.Prefix(hash)})
 	}
-	s.said, s.saidAt = s.ails()|s.stoppedBy(), time.Now()
+	s.said, s.saidAt = s.ails()|s.stoppedBy(), wall.Round(0)
 	h.Capabilities = s.said.Names()
 	s.asking = [16]byte{}
 	if s.o.Copy != nil {

@@ -58,6 +58,9 @@ func (p *Paper) notes(c *pdf.Canvas, y float64) float64 {
 
 func (p *Paper) title() []string {
 	name, _, _ := strings.Cut(p.Report.TitleVi, " (")
+	if p.province {
+		name = "Tổng hợp " + name
+	}
 	lines := []string{strings.ToUpper(name), p.months()}
 	if p.Issue > 1 {
 		lines = append(lines, fmt.Sprintf("(phát hành lần %d)", p.Issue))

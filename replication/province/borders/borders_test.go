@@ -124,6 +124,14 @@ func TestALaterBookIsDividedIntoOldCommunes(t *testing.T) {
 	}
 }
 
+func TestAMergedCommuneOfAnUndatedListIsNotMissingBefore(t *testing.T) {
+	w := newWorld(t)
+	w.must(w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99050", Kind: "xa", Name: "Hợp Nhất", Province: "99"}}))
+	w.enter(order(borders.Merge, "2026-03-01", "99001,99002", "99050", ""))
+	w.is("2026-02-28", "99001[1] 99002[2] 99003[3]")
+	w.is("2026-03-01", "99003[3] 99050[1 2]")
+}
+
 func TestWrongOrdersSayWhy(t *testing.T) {
 	w := newWorld(t)
 	_, number := w.home(3, 0)

@@ -150,7 +150,7 @@ func (l land) unitsOn(day population.Date, province string) map[string]Unit {
 	}
 	done := doneBy(l.changes, day)
 	for _, c := range slices.Backward(l.changes[done:]) {
-		if c.Founds {
+		if c.Founds && since[c.To.Code] == "" {
 			delete(units, c.To.Code)
 		}
 		for _, u := range c.From {

@@ -167,8 +167,9 @@ func (c *Change) readUnits(o Order, before, after *Map) (err error) {
 	if c.To, err = named(o.To, after, before); err != nil {
 		return err
 	}
-	_, was := before.Commune(c.To.Code)
-	c.Founds = !c.leaves(c.To.Code) && (!was || c.Kind == Merge && strings.TrimSpace(o.List) != "")
+	to, was := before.Commune(c.To.Code)
+	// A list of units without dates has the merged commune at all times.
+	c.Founds = !c.leaves(c.To.Code) && (!was || c.Kind == Merge && (len(to.Stations) == 0 || strings.TrimSpace(o.List) != ""))
 	switch {
 	case c.Kind == Rename && c.To.Code != first.Code:
 		return &Fault{"code", first.Code}

@@ -52,7 +52,7 @@ var troubles = map[uint32]struct {
 	2:  {Stopped, func(h *link.Hello) { h.Heads[0].Hash[0]++ }},
 	4:  {Disk, func(h *link.Hello) { h.Capabilities = link.AilDiskFull.Names() }},
 	7:  {NoLine, func(h *link.Hello) { h.Heads, h.Clock = nil, h.Clock-5*86400 }},
-	8:  {Stopped, func(h *link.Hello) { h.Install[0]++ }},
+	8:  {Other, func(h *link.Hello) { h.Install[0]++ }},
 	11: {NoLine, func(h *link.Hello) { h.Heads[0].Seq += 40 }},
 }
 

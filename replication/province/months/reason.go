@@ -12,14 +12,15 @@ type Reason string
 
 // The reasons.
 const (
-	NoStation  Reason = "no_station"  // the commune has none
-	NotStarted Reason = "not_started" // its book has nobody in that month
-	Stopped    Reason = "stopped"     // it may not send until somebody acts
-	Disk       Reason = "disk"        // full or failing: nothing can be written
-	DeadClock  Reason = "clock"       // a day or more wrong
-	NoLine     Reason = "no_line"     // it sends by courier, or its records do not get through
-	Silent     Reason = "silent"      // not heard of for silentDays whole working days
-	Outside    Reason = "quarantined" // the hub cannot count some of its records
+	NoStation  Reason = "no_station"    // the commune has none
+	NotStarted Reason = "not_started"   // its book has nobody in that month
+	Stopped    Reason = "stopped"       // it may not send until somebody acts
+	Other      Reason = "other_machine" // another PC wants to be this station, and is refused
+	Disk       Reason = "disk"          // full or failing: nothing can be written
+	DeadClock  Reason = "clock"         // a day or more wrong
+	NoLine     Reason = "no_line"       // it sends by courier, or its records do not get through
+	Silent     Reason = "silent"        // not heard of for silentDays whole working days
+	Outside    Reason = "quarantined"   // the hub cannot count some of its records
 )
 
 const (
@@ -36,9 +37,10 @@ func (r reading) reasons(k keeper, w hub.Word) []Reason {
 		}
 	}
 	contact := time.Unix(k.Contact, 0)
-	stopped := k.Fenced || w.Stopped != "" || r.now.Sub(w.Other) < otherFor
+	stopped := k.Fenced || w.Stopped != ""
 	noLine := w.Carried || w.Head > k.Lane[0].Seq && r.now.Sub(contact) > stuck
 	add(Stopped, stopped)
+	add(Other, r.now.Sub(w.Other) < otherFor)
 	add(Disk, w.Ails&(link.AilDiskFull|link.AilDiskFailed) != 0)
 	add(DeadClock, w.Clock)
 	add(NoLine, !stopped && noLine)
