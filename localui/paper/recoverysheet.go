@@ -42,7 +42,7 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 	p.fact(p.vi.Text("sheet.unit"), unit+" ("+f.UnitCode+")")
 	p.fact(p.vi.Text("sheet.station"), fmt.Sprint(f.Station))
 	if len(f.Hub) > 0 {
-		p.fact(p.vi.Text("sheet.hub"), strings.Join(f.Hub[:min(len(f.Hub), 3)], ", "))
+		p.fact(p.vi.Text("sheet.hub"), strings.Join(f.Hub[:min(len(f.Hub), 2)], ", "))
 	}
 	p.fact(p.vi.Text("sheet.date"), f.Date.Vi())
 	p.heading(p.vi.Text("sheet.code"))
@@ -50,11 +50,12 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 		return nil, err
 	}
 	p.heading(p.vi.Text("sheet.what"))
-	for _, key := range []string{"sheet.what1", "sheet.what2", "sheet.what3", "sheet.what4"} {
-		p.both(10.5, key)
-	}
+	use := "sheet.what4"
 	if len(f.Hub) > 0 {
-		p.both(10.5, "sheet.what5")
+		use = "sheet.what5"
+	}
+	for _, key := range []string{"sheet.what1", "sheet.what2", "sheet.what3", use} {
+		p.both(10.5, key)
 	}
 	if f.Fingerprint != "" {
 		p.heading(p.vi.Text("sheet.fingerprint"))

@@ -108,8 +108,8 @@ func (s *Spoke) verdictError(v link.Verdict) error {
 	switch v.Kind {
 	case link.VerdictFork:
 		return ErrForked
-	case link.VerdictFenced:
-		return ErrFenced
+	case link.VerdictFenced: // a batch names no installation
+		return ErrClosed
 	case link.VerdictUnregistered:
 		return ErrUnregistered
 	case link.VerdictNotLeader:

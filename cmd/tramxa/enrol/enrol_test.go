@@ -6,6 +6,8 @@ import (
 	"image/png"
 	"io"
 	"mime/multipart"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,11 +17,14 @@ import (
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/qrcode"
 
+	"tramxa/appliance/backups"
+	"tramxa/cmd/tramxa/config"
 	"tramxa/cmd/tramxa/enrol"
 	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/gate"
 	"tramxa/replication/identity"
+	"tramxa/replication/link"
 	"tramxa/replication/province/stations"
 	"tramxa/replication/replicationtest"
 )
@@ -42,6 +47,13 @@ func TestInvitedLostAndBackByThePages(t *testing.T) {
 	pc.awaits("/trang-thai", "Tỉnh đang giữ")
 	await(t, "the head at the hub", func() bool { return must(nodes[0].Office().Standing(1)).Watermark > 0 })
 	off()
+	var wire link.Meter
+	file := func(name string) []byte { return must(os.ReadFile(filepath.Join(first.Dir, name))) }
+	again := gate.PC{Hub: []string{addr}, Station: 1, Install: file(config.InstallFile), NetDial: wire.Dial(nil)}
+	must(0, again.Deposit(t.Context(), must(identity.ParseRegistration(file(config.RegistrationFile))).Secret, file(backups.SealedName)))
+	if t.Log("bytes of a deposit:", wire.In()+wire.Out()); wire.In()+wire.Out() > 6000 {
+		t.Error("a deposit costs more than 6 kB")
+	}
 
 	pc, _, _ = emptyPC(t)
 	pc.post("/cai-dat/giay-moi", "code", code, "hub", addr).sees("Một máy khác đã dùng")

@@ -45,6 +45,9 @@ func stationIn(q url.Values, name string) (journal.Station, error) {
 
 // noteStation writes to the audit trail what a verb has done.
 func (n *Node) noteStation(ctx context.Context, what string, s journal.Station) error {
+	if !n.HasDesk() { // there is no trail yet
+		return nil
+	}
 	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "station." + what, About: strconv.FormatUint(uint64(s), 10)})
 }
 

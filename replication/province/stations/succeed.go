@@ -31,6 +31,9 @@ func (o *Office) Replace(ctx context.Context, s journal.Station) error {
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
 	}
+	if !o.Hub.HasDesk() && o.Hub.Leads() { // a lost PC does not wait for the update of all nodes
+		return o.Hub.Release(ctx, s, row.Epoch)
+	}
 	return o.Hub.Order(ctx, fsm.ReleaseInstall{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
 }
 
@@ -40,6 +43,9 @@ func (o *Office) Close(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil {
 		return err
+	}
+	if !o.Hub.HasDesk() && o.Hub.Leads() {
+		return o.Hub.Fence(ctx, s, row.Epoch)
 	}
 	return o.Hub.Order(ctx, fsm.FenceStation{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
 }
