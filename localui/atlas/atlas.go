@@ -29,9 +29,9 @@ import (
 
 // Where the pages are.
 const (
-	DashboardAt = "/so-lieu"
-	chartAt     = "/so-lieu/bieu-do"
-	tableAt     = "/so-lieu/bang"
+	DashboardAt = "/thong-ke"
+	chartAt     = "/thong-ke/bieu-do"
+	tableAt     = "/thong-ke/bang"
 	MapAt       = "/ban-do"
 	ForecastAt  = "/du-bao"
 	YearbookAt  = "/nien-giam"

@@ -58,7 +58,7 @@ func newOffice(t *testing.T, w *provincetest.World) office {
 	server := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: corner{}, Hub: w.Hub, Auth: a, Now: w.Now, Place: populationtest.ProvinceName})))
 	t.Cleanup(server.Close)
 	o := office{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
-	answered(t, must(o.client.PostForm(o.url+"/dang-nhap", url.Values{"_login": {"lan"}, "_password": {password}, "next": {"/so-lieu"}})), http.StatusOK)
+	answered(t, must(o.client.PostForm(o.url+"/dang-nhap", url.Values{"_login": {"lan"}, "_password": {password}, "next": {"/thong-ke"}})), http.StatusOK)
 	return o
 }
 
@@ -101,7 +101,7 @@ func (o office) upload(file []byte) *http.Response {
 	return must(o.client.Post(o.url+localui.OutlinesAt, form.FormDataContentType(), &body))
 }
 
-var pages = []string{"/so-lieu", "/so-lieu/bieu-do", "/so-lieu/bang", "/ban-do", "/du-bao", "/nien-giam"}
+var pages = []string{"/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/ban-do", "/du-bao", "/nien-giam"}
 
 func TestAProvinceBeforeAndAfterItsBooks(t *testing.T) {
 	o := newOffice(t, provincetest.Open(t, populationtest.NewProvince(populationtest.ProvinceOptions{Communes: 6, Persons: 500, Months: 31, Signed: -1})))
@@ -134,12 +134,12 @@ func (o office) counted(t *testing.T, term string) string {
 }
 
 func (o office) figures(t *testing.T) {
-	o.get(t, "/so-lieu?tu=1/2025&den=12/2025", "Năm 2025: đủ số liệu 6/6", "<b>"+o.counted(t, "end")+"</b>", "<b>"+o.counted(t, "births")+"</b>", "Chỉ tiêu 2025")
-	o.get(t, "/so-lieu", "đủ số liệu 4/6", "tạm tính: "+o.Places[3].Title()+", "+o.Places[4].Title())
-	o.get(t, "/so-lieu?noi=99001", "Hạng với xã giáp ranh", "/3</td>", "/6</td>")
+	o.get(t, "/thong-ke?tu=1/2025&den=12/2025", "Năm 2025: đủ số liệu 6/6", "<b>"+o.counted(t, "end")+"</b>", "<b>"+o.counted(t, "births")+"</b>", "Chỉ tiêu 2025")
+	o.get(t, "/thong-ke", "đủ số liệu 4/6", "tạm tính: "+o.Places[3].Title()+", "+o.Places[4].Title())
+	o.get(t, "/thong-ke?noi=99001", "Hạng với xã giáp ranh", "/3</td>", "/6</td>")
 	o.get(t, "/du-bao?noi=99002", "12/2035", "Thử dự báo cho 12/2025")
 	for _, i := range indicator.All {
-		o.get(t, "/so-lieu/bieu-do?ky=2026-07&noi=99005&chi-so="+i.Code, i.Formula.Vi)
+		o.get(t, "/thong-ke/bieu-do?ky=2026-07&noi=99005&chi-so="+i.Code, i.Formula.Vi)
 		o.get(t, "/ban-do?ky=2026-Q1&so-voi=2001&chi-so="+i.Code, "Chưa có số liệu")
 	}
 	for _, page := range pages {
@@ -179,16 +179,16 @@ func (o office) yearbook(t *testing.T) {
 }
 
 func (o office) browser(t *testing.T) {
-	h := browsertest.Start(t, browsertest.Options{}).Open(o.url + "/so-lieu")
+	h := browsertest.Start(t, browsertest.Options{}).Open(o.url + "/thong-ke")
 	h.At("/dang-nhap", "#login")
 	h.Focus("#login")
 	h.Write("lan")
 	h.Press("Tab")
 	h.WriteSecret(password)
 	h.Press("Enter")
-	h.At("/so-lieu", ".atlas")
+	h.At("/thong-ke", ".atlas")
 	h.Size(360, 740)
-	for _, page := range []string{"/so-lieu", "/ban-do", "/du-bao", localui.OutlinesAt} {
+	for _, page := range []string{"/thong-ke", "/ban-do", "/du-bao", localui.OutlinesAt} {
 		h.Go(o.url + page)
 		h.Until("String(document.documentElement.scrollWidth <= 360)", "true")
 		if os.Getenv("TRAMXA_AXE") != "" {
