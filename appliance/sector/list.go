@@ -22,6 +22,7 @@ type column struct {
 	head   string
 	cell   func(*row) string
 	remark bool // what the row lacks
+	ethnic bool // it tells the ethnic group, which the law counts as sensitive
 }
 
 // Named returns the list with that name.
@@ -52,6 +53,24 @@ func (l List) Blank() []string {
 		}
 	}
 	return heads
+}
+
+// WithoutEthnicity returns the list with those columns blank that tell the ethnic group.
+func (l List) WithoutEthnicity() List {
+	l.columns = slices.Clone(l.columns)
+	for i, c := range l.columns {
+		if c.ethnic {
+			l.columns[i].cell = nil
+		}
+	}
+	return l
+}
+
+// Row returns the cells of somebody whom Find found, at place n of the list, from 1.
+func (l List) Row(v *register.View, day population.Date, id population.ID, n int) ([]string, error) {
+	r := row{asker: asker{v, day}, n: n - 1}
+	cells := r.of(id, l.columns)
+	return cells, v.Err()
 }
 
 // Found is who is on a list, in the order of the book.

@@ -1,0 +1,144 @@
+package agency
+
+import (
+	"context"
+	"slices"
+
+	"tramxa/appliance/indicator"
+	"tramxa/appliance/population"
+	"tramxa/appliance/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/figures"
+	"tramxa/replication/province/months"
+)
+
+// Commune names one.
+type Commune = report.Commune
+
+// Communes lists today's communes of a grant, by code.
+func (o Office) Communes(g Grant) ([]Commune, error) {
+	land, err := o.Map(o.Today())
+	if err != nil {
+		return nil, err
+	}
+	return g.within(land), nil
+}
+
+func (g Grant) within(land *borders.Map) []Commune {
+	list := []Commune{}
+	for _, c := range land.Communes {
+		if g.Covers(c.Code) {
+			list = append(list, Commune{Code: c.Code, Name: c.Title()})
+		}
+	}
+	return list
+}
+
+// Indicators are those that agencies get.
+func Indicators() []indicator.Indicator {
+	return slices.DeleteFunc(slices.Clone(indicator.All), func(i indicator.Indicator) bool { return i.Health })
+}
+
+// Figures are the Indicators of a place, by their codes.
+type Figures map[string]indicator.Figure
+
+// FiguresOf computes them.
+func FiguresOf(s *indicator.Sum) Figures {
+	all := make(Figures)
+	for _, i := range Indicators() {
+		all[i.Code] = i.Of(s)
+	}
+	return all
+}
+
+// Ages are the persons at the end of a period by completed years, from 0 to 100 and over.
+// The last number counts those of unknown age.
+type Ages struct {
+	Male    []int32 `json:"male"`
+	Female  []int32 `json:"female"`
+	Unknown []int32 `json:"unknown_sex"`
+}
+
+// AgesOf takes them from the sums.
+func AgesOf(s *indicator.Sum) Ages {
+	p := s.End.Persons
+	return Ages{p[population.Male][:], p[population.Female][:], p[population.SexUnknown][:]}
+}
+
+// Query asks for the counts of a period, for Limit communes behind the code After.
+type Query struct {
+	Period, Commune, After string
+	Limit                  int
+}
+
+// Counts is a page of communes, in today's borders.
+type Counts[T any] struct {
+	Period   string       `json:"period"`
+	Cover    report.Cover `json:"cover" doc:"Bao nhiêu xã đã khóa sổ kỳ này / how many communes have closed the period"`
+	Total    T            `json:"total" doc:"Các xã của mọi trang / the communes of all pages together"`
+	Communes []Counted[T] `json:"communes"`
+	Next     string       `json:"next,omitempty"`
+}
+
+// Counted is one commune of a page.
+type Counted[T any] struct {
+	Commune
+	Complete bool `json:"complete"`
+	Values   T    `json:"values"`
+}
+
+// Count answers a query with FiguresOf or AgesOf. A commune outside the grant is ErrScope.
+func Count[T Figures | Ages](ctx context.Context, o Office, g Grant, q Query, of func(*indicator.Sum) T) (c Counts[T], err error) {
+	m, err := o.Months(q.Period)
+	if err != nil {
+		return c, err
+	}
+	communes, cover, err := o.choose(g, q.Commune, m)
+	if err != nil {
+		return c, err
+	}
+	region, err := figures.Province(ctx, o.Hub, cover.Borders, cover.Borders)
+	if err != nil {
+		return c, err
+	}
+	c = Counts[T]{Period: m.String(), Cover: cover, Communes: []Counted[T]{}}
+	var all []indicator.Series
+	for _, commune := range communes {
+		place, ok := region.Find(commune.Code)
+		if !ok {
+			place = indicator.Place{}
+		}
+		switch all = append(all, place.Clip(m.From.Prev(), m.To)); {
+		case commune.Code <= q.After:
+		case len(c.Communes) < max(1, q.Limit):
+			c.Communes = append(c.Communes, Counted[T]{commune, !slices.Contains(cover.Missing, commune), of(place.Sum(m.From, m.To))})
+		default:
+			c.Next = c.Communes[len(c.Communes)-1].Code
+		}
+	}
+	c.Total = of(indicator.Place{Today: region.Today, Series: indicator.Join(all...)}.Sum(m.From, m.To))
+	return c, nil
+}
+
+// choose takes one commune of a grant, or all for "".
+func (o Office) choose(g Grant, code string, m report.Months) (list []Commune, cover report.Cover, err error) {
+	err = o.Hub.View(func(v *fsm.View) error {
+		land, err := borders.On(o.Hub, v, o.Today())
+		if err != nil {
+			return err
+		}
+		var codes []string
+		for _, c := range g.within(land) {
+			if code == "" || code == c.Code {
+				list, codes = append(list, c), append(codes, c.Code)
+			}
+		}
+		if len(list) == 0 && (code != "" || len(g.Communes) > 0) {
+			return ErrScope
+		}
+		cover, err = months.Complete(o.Hub, v, land, m, codes...)
+		return err
+	})
+	return list, cover, err
+}

@@ -1,0 +1,92 @@
+package agency
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/sector"
+	"tramxa/replication/province/borders"
+)
+
+// Grant is what the province allows one agency for one purpose.
+type Grant struct {
+	Agency    string          `json:"agency"`
+	Purpose   string          `json:"purpose"`
+	Until     population.Date `json:"until"`               // its last day; zero when asked for: in usualDays
+	Communes  []string        `json:"communes,omitempty"`  // codes, each in its borders of the day of a request; none: all
+	Lists     []string        `json:"lists,omitempty"`     // names of sector.Lists
+	Day       population.Date `json:"list_day,omitzero"`   // on which ages count for them; zero: that of the request
+	Persons   bool            `json:"persons"`             // the rows of the lists, beside their counts
+	Ground    string          `json:"ground,omitempty"`    // the legal text that allows Persons
+	Ethnicity bool            `json:"ethnicity,omitempty"` // the columns that tell it
+}
+
+const (
+	maxWords    = 200 // characters of a text
+	usualDays   = 90
+	personsDays = 366 // at most
+	countsDays  = 3 * 366
+)
+
+// Covers reports whether a commune is in the grant.
+func (g Grant) Covers(code string) bool {
+	return len(g.Communes) == 0 || slices.Contains(g.Communes, code)
+}
+
+// tidy returns the grant as it is kept.
+func (g Grant) tidy(today population.Date) Grant {
+	for _, s := range []*string{&g.Agency, &g.Purpose, &g.Ground} {
+		*s = strings.Join(strings.FieldsFunc(*s, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) }), " ")
+	}
+	for _, l := range []*[]string{&g.Communes, &g.Lists} {
+		*l = slices.Compact(slices.Sorted(slices.Values(*l)))
+	}
+	if g.Until.IsZero() {
+		g.Until = today.AddDays(usualDays)
+	}
+	return g
+}
+
+// check judges a grant on the day of a map.
+func (g Grant) check(land *borders.Map) error {
+	last := land.Day.AddDays(countsDays)
+	if g.Persons {
+		last = land.Day.AddDays(personsDays)
+	}
+	switch n := utf8.RuneCountInString; {
+	case g.Agency == "" || g.Purpose == "":
+		return Faultf("Hãy ghi tên cơ quan và mục đích.", "name the agency and the purpose")
+	case max(n(g.Agency), n(g.Purpose), n(g.Ground)) > maxWords:
+		return Faultf("Cơ quan, mục đích, căn cứ: mỗi ô nhiều nhất %d ký tự.", "agency, purpose and ground have at most %d characters each", maxWords)
+	case !g.Until.Exact() || g.Until.Days() < land.Day.Days() || g.Until.Days() > last.Days():
+		return Faultf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last day lies between today and %[2]s", last.Vi(), last)
+	case !g.Day.IsZero() && !g.Day.Exact():
+		return Faultf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the day on which ages count needs day, month and year")
+	case g.Persons && (g.Ground == "" || len(g.Lists) == 0):
+		return Faultf("Muốn cho xem họ tên, hãy chọn danh sách và ghi căn cứ pháp lý.", "persons need at least one list and the legal ground")
+	case g.Ethnicity && !g.Persons:
+		return Faultf("Cột dân tộc chỉ có khi cho xem họ tên.", "the ethnic group comes only with persons")
+	}
+	for _, name := range g.Lists {
+		if _, ok := sector.Named(name); !ok {
+			return Faultf("Không có danh sách %.40q. Có: %s.", "there is no list %.40q; there are %s", name, strings.Join(ListNames(), ", "))
+		}
+	}
+	for _, code := range g.Communes {
+		if _, ok := land.Commune(code); !ok {
+			return Faultf("Tỉnh không có xã mã %.20q.", "the province has no commune with the code %.20q", code)
+		}
+	}
+	return nil
+}
+
+// ListNames are the names of all lists.
+func ListNames() (names []string) {
+	for _, l := range sector.Lists() {
+		names = append(names, l.Name)
+	}
+	return names
+}

@@ -1,0 +1,172 @@
+package agency
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/sector"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/months"
+)
+
+// ListCount says how long a sector's list is in one commune.
+type ListCount struct {
+	List     string          `json:"list"`
+	Commune  Commune         `json:"commune"`
+	Day      population.Date `json:"day" doc:"Ngày tính tuổi / the day on which ages count"`
+	Complete bool            `json:"complete" doc:"Xã đã khóa sổ tháng trước / the commune has closed last month"`
+	Total    int             `json:"total"`
+	Unsure   int             `json:"unsure" doc:"Có thể thuộc danh sách, sổ còn thiếu thông tin / may belong too, but the book lacks a fact"`
+}
+
+// ListPage is some rows of a list, in the order of the books.
+type ListPage struct {
+	ListCount
+	Columns []string        `json:"columns"`
+	Rows    [][]string      `json:"rows"`
+	Next    string          `json:"next,omitempty"`
+	Shown   []population.ID `json:"-"` // for the audit trail
+}
+
+// ErrChanged means that the next page would skip or repeat somebody.
+var ErrChanged = Faultf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: begin again without after")
+
+// member is somebody on a list.
+type member struct {
+	station journal.Station
+	id      population.ID
+}
+
+// CountList counts a list of a grant in one of its communes; others are ErrScope.
+func (o Office) CountList(g Grant, name, commune string) (c ListCount, err error) {
+	err = o.Hub.View(func(v *fsm.View) error {
+		c, _, err = o.find(v, g, name, commune)
+		return err
+	})
+	return c, err
+}
+
+// ReadList returns up to limit rows behind after, which is "" or the Next of the page before.
+// The caller must Note them before anybody sees them.
+func (o Office) ReadList(g Grant, name, commune, after string, limit int) (p ListPage, err error) {
+	if !g.Persons {
+		return p, ErrScope
+	}
+	list, _ := sector.Named(name)
+	if !g.Ethnicity {
+		list = list.WithoutEthnicity()
+	}
+	err = o.Hub.View(func(v *fsm.View) error {
+		count, all, err := o.find(v, g, name, commune)
+		if err != nil {
+			return err
+		}
+		from, err := placeOf(after, all)
+		if err != nil {
+			return err
+		}
+		p = ListPage{ListCount: count, Columns: list.Heads(), Rows: [][]string{}}
+		to := min(len(all), from+limit)
+		if to < len(all) {
+			p.Next = cursor(all[:to])
+		}
+		for i, m := range all[from:to] {
+			row, err := list.Row(v.Register(m.station), count.Day, m.id, from+i+1)
+			if err != nil {
+				return err
+			}
+			p.Rows, p.Shown = append(p.Rows, row), append(p.Shown, m.id)
+		}
+		return nil
+	})
+	return p, err
+}
+
+// cursor names those who were handed out. It holds while the list begins with just them.
+func cursor(done []member) string {
+	sum := sha256.New()
+	for _, m := range done {
+		fmt.Fprintln(sum, uint64(m.station), uint64(m.id))
+	}
+	return fmt.Sprintf("%d-%x", len(done), sum.Sum(nil)[:8])
+}
+
+func placeOf(after string, all []member) (int, error) {
+	if after == "" {
+		return 0, nil
+	}
+	number, _, two := strings.Cut(after, "-")
+	n, err := strconv.Atoi(number)
+	switch {
+	case err != nil || !two:
+		return 0, Faultf("after là giá trị next của trang trước.", "after is the value of next on the page before")
+	case n > len(all) || cursor(all[:n]) != after:
+		return 0, ErrChanged
+	}
+	return n, nil
+}
+
+func (o Office) find(v *fsm.View, g Grant, name, code string) (c ListCount, all []member, err error) {
+	land, err := borders.On(o.Hub, v, o.Today())
+	if err != nil {
+		return c, nil, err
+	}
+	commune, there := land.Commune(code)
+	list, known := sector.Named(name)
+	if !there || !known || !g.Covers(code) || !slices.Contains(g.Lists, name) {
+		return c, nil, ErrScope
+	}
+	c = ListCount{List: name, Commune: Commune{Code: code, Name: commune.Title()}, Day: cmp.Or(g.Day, land.Day)}
+	for _, s := range commune.Stations {
+		found, err := o.findIn(v, s, land.Of(s), list, c)
+		if err != nil {
+			return c, nil, err
+		}
+		for _, id := range found.Persons {
+			all = append(all, member{s, id})
+		}
+		c.Unsure += len(found.Unsure)
+	}
+	last, _ := o.Months("")
+	cover, err := months.Complete(o.Hub, v, land, last, code)
+	c.Total, c.Complete = len(all), cover.Complete == 1
+	return c, all, err
+}
+
+type listKey struct {
+	list, commune, share string
+	day                  population.Date
+}
+
+// findIn finds those of one book who live in the commune.
+func (o Office) findIn(v *fsm.View, s journal.Station, share borders.Share, list sector.List, c ListCount) (sector.Found, error) {
+	row, _, err := v.Station(s)
+	if err != nil {
+		return sector.Found{}, err
+	}
+	return hub.Keep(o.Hub, v, row, listKey{c.List, c.Commune.Code, share.Stamp, c.Day}, func(book *register.View) (sector.Found, error) {
+		found, err := sector.Find(book, c.Day, list)
+		if err != nil {
+			return sector.Found{}, err
+		}
+		f := found[0]
+		if share.Commune == "" {
+			outside := func(id population.ID) bool {
+				p := book.Person(id)
+				return p == nil || share.Household(p.Household()) != c.Commune.Code
+			}
+			f.Persons = slices.DeleteFunc(f.Persons, outside)
+			f.Unsure = slices.DeleteFunc(f.Unsure, func(u sector.Unsure) bool { return outside(u.Person) })
+		}
+		return f, nil
+	})
+}

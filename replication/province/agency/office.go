@@ -1,0 +1,43 @@
+package agency
+
+import (
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/months"
+)
+
+// Office is a node of the hub with its clock. It is safe for use by several goroutines.
+type Office struct {
+	Hub *hub.Hub
+	Now func() time.Time
+}
+
+// Today is the day in Vietnam.
+func (o Office) Today() population.Date { return months.DayOf(o.Now()) }
+
+// Map returns the communes of a day.
+func (o Office) Map(day population.Date) (m *borders.Map, err error) {
+	err = o.Hub.View(func(v *fsm.View) error {
+		m, err = borders.On(o.Hub, v, day)
+		return err
+	})
+	return m, err
+}
+
+// Months reads a period that has begun; "" is the last month that is over.
+func (o Office) Months(period string) (report.Months, error) {
+	now := population.PeriodOf(o.Today())
+	if period == "" {
+		return report.Months{From: now.Prev(), To: now.Prev()}, nil
+	}
+	m, err := report.ParseMonths(period)
+	if err != nil || m.From > now {
+		return m, Faultf("Hãy ghi một kỳ đã bắt đầu: tháng 2026-03, quý 2026-Q1 hoặc năm 2026.", "give a period that has begun: a month 2026-03, a quarter 2026-Q1 or a year 2026")
+	}
+	return m, nil
+}

@@ -1,0 +1,178 @@
+package agency
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/staff"
+)
+
+// Token is a grant that was issued. It does not hold the secret.
+type Token struct {
+	ID string `json:"id"`
+	Grant
+	By       string    `json:"issued_by"`
+	Issued   time.Time `json:"issued"`
+	Revoked  time.Time `json:"revoked,omitzero"`
+	Used     time.Time `json:"used,omitzero"` // last
+	Requests int       `json:"requests"`
+	State    string    `json:"state,omitempty"` // when it was read: Valid, "expired" or "revoked"
+}
+
+// Valid is the State of a token that opens.
+const Valid = "valid"
+
+// kept is a token on the desk.
+type kept struct {
+	Token
+	Hash []byte `json:"sha256"`
+}
+
+const tokens desk.Shelf[kept] = "agency-token"
+
+var secretForm = regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
+
+// Why a request gets nothing.
+var (
+	ErrToken = Faultf("Mã truy cập không đúng, đã hết hạn hoặc đã bị thu hồi. Hãy hỏi cơ quan dân số của tỉnh.",
+		"the token is wrong, has expired or was revoked: ask the province's population office")
+	ErrScope = Faultf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not open this: ask the province's population office")
+)
+
+func (k kept) on(day population.Date) Token {
+	switch k.State = Valid; {
+	case !k.Revoked.IsZero():
+		k.State = "revoked"
+	case day.Days() > k.Until.Days():
+		k.State = "expired"
+	}
+	return k.Token
+}
+
+func hash(secret string) []byte {
+	sum := sha256.Sum256([]byte(secret))
+	return sum[:]
+}
+
+// NewID names a token that is still to be issued, so that a form sent twice issues one.
+func NewID() string { return rand.Text()[:8] }
+
+// Issued is a new token with its secret, which nobody can read again.
+type Issued struct {
+	Token
+	Secret string `json:"token"`
+}
+
+// Issue makes a token, together with its line in the audit trail. A wrong grant is a *Fault.
+func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, error) {
+	land, err := o.Map(o.Today())
+	if err != nil {
+		return Issued{}, err
+	}
+	g = g.tidy(land.Day)
+	if err := g.check(land); err != nil {
+		return Issued{}, err
+	}
+	secret := "txa1-" + id + "-" + rand.Text()[:26]
+	k := kept{Token{ID: id, Grant: g, By: by, Issued: o.Now().UTC()}, hash(secret)}
+	line := staff.Entry{At: k.Issued, Who: by, What: "token.issue", About: id + " " + g.Agency, Why: g.Purpose}
+	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		d, err := tokens.Get(v, id)
+		if d.Found() || !secretForm.MatchString(secret) {
+			return nil, Faultf("Mã %.8s đã cấp rồi và không hiện lại được. Nếu chưa kịp chép, hãy thu hồi nó rồi cấp mã mới.",
+				"token %.8s was issued already and cannot be shown again; if it is lost, revoke it and issue another", id)
+		}
+		d.Value = k
+		return []desk.Edit{tokens.Put(d), line.Edit()}, err
+	})
+	if err != nil {
+		return Issued{}, err
+	}
+	return Issued{k.on(land.Day), secret}, nil
+}
+
+// Revoke ends a token for ever. When it returns, Note fails for it on every node.
+func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) {
+	o.Hub.CatchUp(ctx)
+	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		d, err := tokens.Get(v, strings.ToUpper(id))
+		if !d.Found() {
+			return nil, cmp.Or[error](err, Faultf("Không có mã này. Số hiệu của mã có 8 ký tự.", "there is no such token; its id has 8 characters"))
+		}
+		if t = d.Value.on(o.Today()); !t.Revoked.IsZero() {
+			return nil, err
+		}
+		d.Value.Revoked = o.Now().UTC()
+		t = d.Value.on(o.Today())
+		return []desk.Edit{tokens.Put(d), staff.Entry{At: t.Revoked, Who: by, What: "token.revoke", About: t.ID + " " + t.Agency}.Edit()}, err
+	})
+	return t, err
+}
+
+// Tokens lists all: the valid ones first, the newest first.
+func (o Office) Tokens() ([]Token, error) {
+	list := []Token{}
+	err := o.Hub.View(func(v *fsm.View) error {
+		docs, err := tokens.List(v, desk.Range{})
+		for _, d := range docs {
+			list = append(list, d.Value.on(o.Today()))
+		}
+		return err
+	})
+	slices.SortStableFunc(list, func(a, b Token) int { return cmp.Or(cmp.Compare(b.State, a.State), b.Issued.Compare(a.Issued)) })
+	return list, err
+}
+
+// Admit returns the valid token of a secret as this node knows it, or ErrToken.
+func (o Office) Admit(secret string) (Token, error) {
+	m := secretForm.FindStringSubmatch(secret)
+	if m == nil {
+		return Token{}, ErrToken
+	}
+	d, err := tokens.Read(o.Hub, m[1])
+	if err != nil {
+		return Token{}, err
+	}
+	if t := d.Value.on(o.Today()); subtle.ConstantTimeCompare(d.Value.Hash, hash(secret)) == 1 && t.State == Valid {
+		return t, nil
+	}
+	return Token{}, ErrToken
+}
+
+// Who is the token's name in the audit trail.
+func (t Token) Who() string { return "token:" + t.ID }
+
+// Note writes a request to the audit trail; nothing may be answered before it returns nil.
+// The same command counts it on the token and fails if that has changed, so a node that has
+// not heard of a revocation hands out nothing. Errors are ErrToken or staff.ErrUnrecorded.
+func (o Office) Note(ctx context.Context, t Token, e staff.Entry) error {
+	e.At, e.Who, e.Why = o.Now().UTC(), t.Who(), t.Agency+": "+t.Purpose
+	line := e.Edit()
+	err := desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		d, err := tokens.Get(v, t.ID)
+		if t = d.Value.on(o.Today()); t.State != Valid {
+			return nil, err
+		}
+		d.Value.Used = e.At
+		d.Value.Requests++
+		return []desk.Edit{tokens.Put(d), line}, err
+	})
+	switch {
+	case err != nil:
+		return fmt.Errorf("%w: %w", staff.ErrUnrecorded, err)
+	case t.State != Valid:
+		return ErrToken
+	}
+	return nil
+}
