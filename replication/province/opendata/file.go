@@ -1,0 +1,121 @@
+package opendata
+
+import (
+	"bytes"
+	"fmt"
+	"strconv"
+
+	"tramxa/appliance/sheet"
+)
+
+// The axes of the tables, each with its total first.
+var (
+	sexes = []string{"all", "male", "female", "unknown"}
+	flows = []string{"", "births", "deaths", "arrivals", "departures"}
+	ages  = ageLabels()
+)
+
+// Age groups have five years. The last two are those of 80 and more, and of unknown age.
+const ageGroups = 18
+
+func ageLabels() []string {
+	list := []string{"all"}
+	for from := 0; from < 80; from += 5 {
+		list = append(list, fmt.Sprintf("Y%d-%d", from, from+4)) // a spreadsheet reads 5-9 as a date
+	}
+	return append(list, "Y80+", "unknown")
+}
+
+// unit is a commune or the province.
+type unit struct {
+	code, name string
+	complete   bool
+}
+
+// commune is what is counted of one in a year, by sex as in sexes.
+type commune struct {
+	unit
+	stock                         [ageGroups][3]int
+	flows                         [4][3]int
+	households, married, divorced int
+}
+
+// measure is a table, and what the indexes of its last axis mean.
+type measure struct {
+	*cube
+	label func(int) (measure, age string)
+}
+
+func measures(list []commune) []measure {
+	units := 1 + len(list)
+	stock, flow := newCube(place{units, len(sexes), len(ages)}), newCube(place{units, len(sexes), len(flows)})
+	flow.signs = []int{0, 1, -1, 1, -1}
+	all := []measure{
+		{stock, func(i int) (string, string) { return "population", ages[i] }},
+		{flow, func(i int) (string, string) { return flows[i], "all" }},
+	}
+	for _, name := range []string{"households", "married", "divorced"} {
+		all = append(all, measure{newCube(place{units, 1, 1}), func(int) (string, string) { return name, "all" }})
+	}
+	for u, c := range list {
+		for sex := range 3 {
+			for i, n := range c.stock {
+				stock.add(place{u + 1, sex + 1, i + 1}, n[sex])
+			}
+			for i, n := range c.flows {
+				flow.add(place{u + 1, sex + 1, i + 1}, n[sex])
+			}
+		}
+		for i, n := range []int{c.households, c.married, c.divorced} {
+			all[2+i].add(place{u + 1}, n)
+		}
+	}
+	return all
+}
+
+// file is a year's CSV.
+type file struct {
+	csv           []byte
+	cells, hidden int
+}
+
+// write makes the file of at least one commune. It leaves out zeros of unknown sex or age.
+func write(year int, province unit, list []commune) (f file, err error) {
+	rows := [][]string{{"year", "level", "unit_code", "unit_name", "complete", "measure", "sex", "age", "value", "status"}}
+	for _, m := range measures(list) {
+		m.protect()
+		for p := range m.cells {
+			u, level := province, "province"
+			if p[0] > 0 {
+				u, level = list[p[0]-1].unit, "commune"
+			}
+			what, age := m.label(p[2])
+			value, status := strconv.Itoa(m.counts[m.index(p)]), "exact"
+			if m.hidden[m.index(p)] {
+				value, status = "", "hidden"
+				f.hidden++
+			}
+			if value != "0" || sexes[p[1]] != "unknown" && age != "unknown" {
+				rows = append(rows, []string{strconv.Itoa(year), level, u.code, u.name, strconv.FormatBool(u.complete), what, sexes[p[1]], age, value, status})
+			}
+		}
+	}
+	f.cells = len(rows) - 1
+	f.csv, err = asCSV(rows)
+	return f, err
+}
+
+func asCSV(rows [][]string) ([]byte, error) {
+	var b bytes.Buffer
+	out, err := sheet.New("csv", &b, "")
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		if err := out.Row(row...); err != nil {
+			return nil, err
+		}
+	}
+	err = out.Close()
+	return b.Bytes(), err
+}

@@ -1,0 +1,149 @@
+package opendata
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/report"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/months"
+	"tramxa/replication/province/staff"
+)
+
+// Edition describes the file of a year.
+type Edition struct {
+	Year     int             `json:"year"`
+	Counted  population.Date `json:"counted"`
+	Place    string          `json:"place"`
+	Communes int             `json:"communes"`
+	Complete int             `json:"complete"` // of them had closed the whole year
+	Cells    int             `json:"cells"`
+	Hidden   int             `json:"hidden"`
+	SHA256   string          `json:"sha256"`
+}
+
+const (
+	editions desk.Shelf[Edition] = "open-data"
+	files    desk.Shelf[[]byte]  = "open-data-gzip"
+)
+
+// ErrUnpublished means that a year has no file.
+var ErrUnpublished = agency.Faultf("Năm này chưa công bố.", "this year is not published")
+
+// Draft counts a year that is over, in the borders of its last day, and publishes nothing.
+func Draft(ctx context.Context, o agency.Office, year int) (Edition, []byte, error) {
+	if last := int(o.Today().Year) - 1; year < 2000 || year > last {
+		return Edition{}, nil, agency.Faultf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
+	}
+	m := report.YearOf(population.MonthPeriod(year, 1))
+	sum, err1 := months.Form(ctx, o.Hub, months.Ask{Form: report.Overview, Months: m})
+	land, err2 := o.Map(m.To.Last())
+	if err := cmp.Or(err1, err2); err != nil {
+		return Edition{}, nil, err
+	}
+	var list []commune
+	for _, l := range sum.Lines {
+		if l.Report != nil && l.Report.Line("start").Total+l.Report.Line("end").Total > 0 {
+			list = append(list, communeOf(l))
+		}
+	}
+	if len(list) == 0 {
+		return Edition{}, nil, agency.Faultf("Chưa xã nào có số liệu năm %d.", "no commune has figures of %d", year)
+	}
+	c := sum.Cover
+	f, err := write(year, unit{land.Province.Code, c.Place, c.Complete == c.Communes}, list)
+	return Edition{year, o.Today(), c.Place, c.Communes, c.Complete, f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv))}, f.csv, err
+}
+
+func communeOf(l months.Line) commune {
+	bySex := func(c report.Count) [3]int { return [3]int{c.Male, c.Female, c.Unknown} }
+	c := commune{unit: unit{l.Code, l.Title(), l.Complete}, households: l.Report.Households}
+	for i, a := range l.Report.Ages {
+		c.stock[i] = bySex(a.End)
+	}
+	for i, term := range flows[1:] {
+		c.flows[i] = bySex(l.Report.Line(term))
+	}
+	for _, r := range l.Report.Rows {
+		switch r.Code {
+		case "married":
+			c.married = r.Value
+		case "divorced":
+			c.divorced = r.Value
+		}
+	}
+	return c
+}
+
+// Publish counts a year and shows it to everybody. It refuses a year that is published, and one
+// that some commune has not closed unless incomplete allows that.
+func Publish(ctx context.Context, o agency.Office, by string, year int, incomplete bool) (Edition, error) {
+	e, csv, err := Draft(ctx, o, year)
+	if err != nil {
+		return e, err
+	}
+	if e.Complete < e.Communes && !incomplete {
+		return e, agency.Faultf("Mới có %d trong %d xã khóa sổ đủ cả năm. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
+			"only %d of %d communes have closed the whole year: wait, or publish it as incomplete", e.Complete, e.Communes)
+	}
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	if _, err := z.Write(csv); err != nil {
+		return e, err
+	}
+	if err := z.Close(); err != nil {
+		return e, err
+	}
+	key := strconv.Itoa(year)
+	err = desk.Write(ctx, o.Hub, editions.Put(desk.Doc[Edition]{Key: key, Value: e}), files.Set(key, packed.Bytes()),
+		staff.Entry{At: o.Now(), Who: by, What: "open.publish", About: key + " " + e.SHA256}.Edit())
+	if errors.Is(err, desk.ErrStale) {
+		err = agency.Faultf("Năm %d đã công bố rồi. Chỉ gỡ và công bố lại khi số liệu sai.", "%d is published already; withdraw and publish it again only if it is wrong", year)
+	}
+	return e, err
+}
+
+// Withdraw takes a year's file away.
+func Withdraw(ctx context.Context, o agency.Office, by string, year int) error {
+	key := strconv.Itoa(year)
+	o.Hub.CatchUp(ctx)
+	return desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		e, err1 := editions.Get(v, key)
+		f, err2 := files.Get(v, key)
+		if err1 != nil || err2 != nil || !e.Found() {
+			return nil, cmp.Or[error](err1, err2, ErrUnpublished)
+		}
+		return []desk.Edit{editions.Remove(e), files.Remove(f), staff.Entry{At: o.Now(), Who: by, What: "open.withdraw", About: key}.Edit()}, nil
+	})
+}
+
+// Editions lists the published years, the newest first.
+func Editions(h desk.Hub) ([]Edition, error) {
+	list := []Edition{}
+	err := h.View(func(v *fsm.View) error {
+		docs, err := editions.List(v, desk.Range{Backward: true})
+		for _, d := range docs {
+			list = append(list, d.Value)
+		}
+		return err
+	})
+	return list, err
+}
+
+// Packed returns the file of a published year in gzip.
+func Packed(h desk.Hub, year int) ([]byte, error) {
+	d, err := files.Read(h, strconv.Itoa(year))
+	if err == nil && !d.Found() {
+		return nil, ErrUnpublished
+	}
+	return d.Value, err
+}
