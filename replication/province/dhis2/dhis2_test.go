@@ -1,0 +1,239 @@
+package dhis2
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/report"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/months"
+	"tramxa/replication/province/provincetest"
+)
+
+// The properties of type string in DataValueSet.json and DataValue.json of DHIS2 40.2.2:
+// github.com/dhis2/dhis2-json-schema-generator, commit 0781cb5, schemas/v40.2.2.
+var (
+	ofSet   = strings.Fields("attributeOptionCombo categoryOptionComboIdScheme completeDate dataElementIdScheme dataSet dataSetIdScheme idScheme orgUnit orgUnitIdScheme period strategy")
+	ofValue = strings.Fields("attributeOptionCombo categoryOptionCombo comment created dataElement lastUpdated orgUnit period storedBy value")
+)
+
+// bySchema returns the values of a set, and fails on what the schema has not.
+func bySchema(t *testing.T, body []byte) (values []map[string]string) {
+	var set map[string]json.RawMessage
+	if err := errors.Join(json.Unmarshal(body, &set), json.Unmarshal(set["dataValues"], &values)); err != nil {
+		t.Error(err)
+	}
+	for name, v := range set {
+		if name != "dataValues" && (!slices.Contains(ofSet, name) || v[0] != '"') {
+			t.Errorf("a set has no %s: %s", name, v)
+		}
+	}
+	for _, v := range values {
+		for name := range v {
+			if !slices.Contains(ofValue, name) {
+				t.Errorf("a value has no %s", name)
+			}
+		}
+	}
+	return values
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The ids and numbers in the golden file are those of January in "Sending bulks of data values"
+// of DHIS2's developer guide.
+func TestThePublishedExample(t *testing.T) {
+	m := Mapping{{Kind: kindUnit, Key: "1", ID: "DiszpKrYNg8"}, {Kind: kindUnit, Key: "2", ID: "FNnj3jKGS7i"}, {Kind: kindRow, Key: "L 1", ID: "f7n9E0hX8qk"}}
+	sum := new(months.Sum)
+	for i, n := range []int{12, 14} {
+		sum.Report = &report.Report{Layout: "L", Rows: []report.Row{{Heading: true}, {Code: "1", Value: n}}}
+		sum.Lines = append(sum.Lines, months.Line{Commune: borders.Commune{Unit: borders.Unit{Code: strconv.Itoa(i + 1)}}, Complete: true, Report: sum.Report})
+	}
+	golden, err := os.ReadFile("testdata/bulk.json")
+	must(t, err)
+	for ours, theirs := range map[string]string{"2014-01": "201401", "2014-Q1": "2014Q1", "2014": "2014"} {
+		period, err1 := report.ParseMonths(ours)
+		got, err2 := json.Marshal(m.export(period, sum).Set)
+		must(t, errors.Join(err1, err2))
+		if !reflect.DeepEqual(bySchema(t, got), bySchema(t, bytes.ReplaceAll(golden, []byte("201401"), []byte(theirs)))) {
+			t.Errorf("%s", got)
+		}
+	}
+}
+
+// standIn answers as the guide says that DHIS2 does. It knows the units whose codes begin with XA.
+type standIn struct {
+	t     *testing.T
+	saved sync.Map
+}
+
+func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if _, password, _ := r.BasicAuth(); password != "mật:khẩu" && r.Header.Get("Authorization") != "ApiToken d2p_invented" {
+		w.WriteHeader(http.StatusUnauthorized)
+		return
+	}
+	if r.URL.Path != "/dhis/api/dataValueSets" {
+		http.Redirect(w, r, "/dhis/api/dataValueSets", http.StatusTemporaryRedirect)
+		return
+	}
+	body, _ := io.ReadAll(r.Body)
+	if r.URL.Query().Get("importStrategy") != "CREATE_AND_UPDATE" || r.Header.Get("Content-Type") != "application/json" || !bytes.Contains(body, []byte(`"orgUnitIdScheme":"CODE"`)) {
+		s.t.Errorf("%s %v %.100s", r.URL, r.Header, body)
+	}
+	status, count, conflicts := "SUCCESS", map[string]int{}, []any{}
+	for _, v := range bySchema(s.t, body) {
+		if !strings.HasPrefix(v["orgUnit"], "XA") {
+			status, conflicts = "WARNING", append(conflicts, map[string]string{"object": v["orgUnit"], "value": "no such unit", "errorCode": "E7612"})
+		} else if r.URL.Query().Get("dryRun") != "true" {
+			_, was := s.saved.Swap(v["orgUnit"]+" "+v["period"]+" "+v["dataElement"], v["value"])
+			count[map[bool]string{false: "imported", true: "updated"}[was]]++
+		}
+	}
+	if status != "SUCCESS" {
+		w.WriteHeader(http.StatusConflict)
+	}
+	_ = json.NewEncoder(w).Encode(map[string]any{"response": map[string]any{"status": status, "importCount": count, "conflicts": conflicts}})
+}
+
+// fill downloads the table, fills it in and imports it; second is the code of the second commune.
+func fill(t *testing.T, o agency.Office, format, second string) Mapping {
+	m, err := Table(o)
+	must(t, err)
+	m[0].ID = "code"
+	for i, l := range m {
+		if l.Kind == kindUnit {
+			m[i].ID = map[string]string{"99001": "XA1", "99002": second, "99004": "XA4"}[l.Key]
+		} else if l.Kind != kindScheme {
+			m[i].ID = fmt.Sprintf("E%010d", i)
+		}
+	}
+	var file bytes.Buffer
+	must(t, m.Write(&file, format))
+	_, err = Import(t.Context(), o, "lan", file.Bytes())
+	must(t, err)
+	return m
+}
+
+func TestPush(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Seed: 1, Communes: 4, Persons: 200, Months: 5, Signed: 1})
+	o, there := agency.Office{Hub: w.Hub, Now: w.Now}, &standIn{t: t}
+	server := httptest.NewServer(there)
+	defer server.Close()
+	to := Server{server.URL + "/dhis/api/", "d2p_invented"}
+	push := func(s Server, dryRun bool) Export {
+		e, err := Push(t.Context(), o, "lan", "2026-Q2", s, dryRun)
+		must(t, err)
+		return e
+	}
+	fill(t, o, "csv", "typo")
+	if got := push(to, false).Outcome; !got.Refused || !got.DryRun || got.Conflicts[0] != "typo: no such unit" {
+		t.Errorf("%+v", got)
+	}
+	m := fill(t, o, "xlsx", "XA2")
+	push(to, true)
+	for _, wrong := range []Server{{to.Address, "wrong"}, {to.Address, ""}, {server.URL + "/moved", to.Secret}} {
+		if _, err := Push(t.Context(), o, "lan", "2026-Q2", wrong, false); !errors.As(err, new(*agency.Fault)) {
+			t.Errorf("%v: %v", wrong, err)
+		}
+	}
+	e := push(to, false) // nothing was saved before it
+	if e.Outcome.Imported != e.Values || e.Taken != 2 || len(e.Open) != 1 || len(e.NoUnit) != 1 || e.NoRow != nil || e.Set.DataSet == "" {
+		t.Errorf("%+v %+v", e, e.Outcome)
+	}
+	want, err := w.Hub.Report(2, report.Options{From: w.Last - 2, To: w.Last, Layout: report.Form02DSX})
+	must(t, err)
+	for _, r := range want.Rows {
+		if got, _ := there.saved.Load("XA2 2026Q2 " + m.find(kindRow, want.Layout+" "+r.Code).ID); !r.Heading && got != strconv.Itoa(r.Value) {
+			t.Errorf("row %s is %v there and %d in the report", r.Code, got, r.Value)
+		}
+	}
+	if got := push(Server{Secret: "lan:mật:khẩu"}, false).Outcome; got.Updated != e.Values {
+		t.Errorf("again: %+v", got)
+	}
+}
+
+func TestAddresses(t *testing.T) {
+	for _, address := range []string{"", "dhis.example", "http://dhis.example", "https://a:b@dhis.example", "https://dhis.example/#/", "ftp://127.0.0.1"} {
+		if u, err := (Server{address, "x"}).endpoint(); err == nil {
+			t.Errorf("%q is taken as %s", address, u)
+		}
+	}
+}
+
+func TestAnswers(t *testing.T) {
+	for _, c := range []struct {
+		status          int
+		body            string
+		refused, failed bool
+	}{
+		{200, `{"status":"SUCCESS","importCount":{"ignored":3}}`, false, false}, // before 2.38
+		{200, `{"status":"SUCCESS","importCount":{},"conflicts":[{"object":"a"}]}`, true, false},
+		{200, `{"status":"ERROR","importCount":{}}`, true, false},
+		{409, `{"status":"ERROR","message":"locked"}`, true, false},
+		{200, `<html>login`, false, true},
+		{200, `{}`, false, true},
+		{500, `{"status":"ERROR"}`, false, true},
+	} {
+		if o, err := readOutcome(c.status, strings.NewReader(c.body)); o.Refused != c.refused || (err != nil) != c.failed {
+			t.Errorf("%+v: %+v, %v", c, o, err)
+		}
+	}
+}
+
+const head = "kind,key,name,dhis2_id,category_option_combo\nunit,4,,Commune0001,\nrow,L 1,,Element0001,\n"
+
+var offered = blank([]borders.Commune{{Unit: borders.Unit{Code: "00004"}}, {Unit: borders.Unit{Code: "00008"}}},
+	[]report.Layout{{ID: "L", Rows: []report.LayoutRow{{Code: "1"}, {Code: "2"}}}})
+
+func TestWrongLinesAreNamed(t *testing.T) {
+	for line, want := range map[string]string{
+		"unit,9,,Commune0002,":  "there is no",
+		"unit,4,,Commune0002,":  "00004 stands above",
+		"unit,8,,Commune0001,":  "Commune0001 is used above",
+		"row,L 2,,Element0001,": "Element0001 is used above",
+		"row,L 2,,short,":       "a UID has",
+		"scheme,row,,name,":     "write uid or code",
+	} {
+		if _, err := parse([]byte(head+line), offered); err == nil || !strings.HasPrefix(err.Error(), "line 4: "+want) {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+func FuzzMapping(f *testing.F) {
+	f.Add([]byte(head + "row,L 2,,Element0001,Girls000001\n"))
+	f.Fuzz(func(t *testing.T, file []byte) {
+		m, err := parse(file, offered)
+		if err != nil && !errors.As(err, new(*agency.Fault)) || len(m) > len(offered) {
+			t.Errorf("%v, %v", m, err)
+		}
+	})
+}
+
+func FuzzAnswer(f *testing.F) {
+	f.Add(409, `{"response":{"status":"WARNING","conflicts":[{"object":"a\n"}]}}`)
+	f.Fuzz(func(t *testing.T, status int, body string) {
+		if o, _ := readOutcome(status, strings.NewReader(body)); o.Refused != (len(o.Conflicts) > 0) || strings.ContainsAny(fmt.Sprint(o.Conflicts), "\n\x1b") {
+			t.Errorf("%+v", o)
+		}
+	})
+}

@@ -1,0 +1,170 @@
+package dhis2
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/sheet"
+	"tramxa/appliance/table"
+	"tramxa/replication/province/agency"
+)
+
+// MaxFile bounds the file of a mapping, in bytes.
+const MaxFile = 1 << 20
+
+// Kinds of lines.
+const (
+	kindScheme = "scheme"  // how the ids of units or of rows are meant: uid or code
+	kindUnit   = "unit"    // a commune's organisation unit
+	kindSet    = "dataset" // a layout's data set; it may be left out
+	kindRow    = "row"     // a row's data element; its key is the layout, a space and the row
+)
+
+var (
+	heads   = []string{"kind", "key", "name", "dhis2_id", "category_option_combo"}
+	uidForm = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9]{10}$`)
+	// DHIS2 keeps 50 characters of a code.
+	codeForm = regexp.MustCompile(`^\PC{1,50}$`)
+)
+
+// Line says what DHIS2 calls one thing.
+type Line struct {
+	Kind  string `json:"kind"`
+	Key   string `json:"key"`
+	Name  string `json:"name,omitempty"` // for who fills in the table; it is not kept
+	ID    string `json:"dhis2_id"`
+	Combo string `json:"category_option_combo,omitempty"`
+}
+
+// Mapping is the province's table.
+type Mapping []Line
+
+// find returns a line, or the zero Line.
+func (m Mapping) find(kind, key string) Line {
+	for _, l := range m {
+		if l.Kind == kind && l.Key == key {
+			return l
+		}
+	}
+	return Line{}
+}
+
+// scheme is UID or CODE. Data sets and option combinations are named as rows are.
+func (m Mapping) scheme(kind string) string {
+	if kind == kindSet {
+		kind = kindRow
+	}
+	return strings.ToUpper(cmp.Or(m.find(kindScheme, kind).ID, "uid"))
+}
+
+// Filled counts the communes and the rows that have an id.
+func (m Mapping) Filled() (units, rows int) {
+	n := make(map[string]int)
+	for _, l := range m {
+		if l.ID != "" {
+			n[l.Kind]++
+		}
+	}
+	return n[kindUnit], n[kindRow]
+}
+
+// Write writes the table in one of sheet.Formats.
+func (m Mapping) Write(w io.Writer, format string) error {
+	out, err := sheet.New(format, w, "DHIS2")
+	if err != nil {
+		return err
+	}
+	if err := out.Row(heads...); err != nil {
+		return err
+	}
+	for _, l := range m {
+		if err := out.Row(l.Kind, l.Key, l.Name, l.ID, l.Combo); err != nil {
+			return err
+		}
+	}
+	return out.Close()
+}
+
+// parse reads the lines with an id from a file that Write wrote and somebody filled in.
+// Each must be one of those offered.
+func parse(file []byte, offered Mapping) (Mapping, error) {
+	if len(file) > MaxFile {
+		return nil, errNoMapping
+	}
+	t, err := table.Read(bytes.NewReader(file))
+	if err != nil {
+		return nil, errNoMapping
+	}
+	var m Mapping
+	var numbers []int
+	headed := false
+	for row := range t.Sheets[0].Rows() {
+		c := make([]string, len(heads))
+		for i := range min(len(c), len(row.Cells)) {
+			c[i] = strings.TrimSpace(sheet.Plain(row.Cells[i].Text))
+		}
+		if !headed {
+			headed = slices.Equal(c, heads)
+		} else if c[3] != "" || c[4] != "" {
+			m, numbers = append(m, lineOf(c)), append(numbers, row.Line)
+		}
+	}
+	if !headed {
+		return nil, errNoMapping
+	}
+	for i, n := range numbers {
+		if f := m.check(i, offered); f != nil {
+			return nil, agency.Faultf("Dòng %d: %[2]s", "line %d: %[3]s", n, f.Vi, f.En)
+		}
+	}
+	return m, nil
+}
+
+var errNoMapping = agency.Faultf("Tệp này không phải bảng mã. Hãy tải bảng mã về, điền cột dhis2_id và giữ nguyên dòng đầu.",
+	"this file is no mapping: download the mapping, fill in the column dhis2_id and keep the first line")
+
+func lineOf(cells []string) Line {
+	l := Line{Kind: cells[0], Key: cells[1], ID: cells[3], Combo: cells[4]}
+	if l.Kind == kindUnit { // a spreadsheet drops leading zeros
+		l.Key = strings.Repeat("0", max(0, 5-len(l.Key))) + l.Key
+	}
+	return l
+}
+
+// check judges line i, also against those before it.
+func (m Mapping) check(i int, offered Mapping) *agency.Fault {
+	l := m[i]
+	fits := func(form *regexp.Regexp) bool {
+		return form.MatchString(l.ID) && (l.Combo == "" || form.MatchString(l.Combo))
+	}
+	switch {
+	case offered.find(l.Kind, l.Key).Kind == "":
+		return agency.Faultf("không có %.20q %.40q. Hãy giữ nguyên hai cột đầu.", "there is no %.20q %.40q: keep the first two columns", l.Kind, l.Key)
+	case m[:i].find(l.Kind, l.Key).Kind != "":
+		return agency.Faultf("%s đã có ở trên. Hãy xóa một dòng.", "%s stands above already: remove one line", l.Key)
+	case l.Combo != "" && l.Kind != kindRow:
+		return agency.Faultf("cột cuối chỉ dành cho dòng row.", "the last column is for lines of kind row alone")
+	case l.Kind == kindScheme:
+		if s := m.scheme(l.Key); s != "UID" && s != "CODE" {
+			return agency.Faultf("hãy ghi uid hoặc code.", "write uid or code")
+		}
+	case m.scheme(l.Kind) == "UID" && !fits(uidForm):
+		return agency.Faultf("UID có 11 chữ và số, bắt đầu bằng chữ. Nếu dùng mã, hãy ghi code ở dòng scheme.",
+			"a UID has 11 letters and digits, a letter first; for codes write code in the line of kind scheme")
+	case !fits(codeForm):
+		return agency.Faultf("mã có từ 1 đến 50 ký tự.", "a code has 1 to 50 characters")
+	case slices.ContainsFunc(m[:i], l.overwrites):
+		return agency.Faultf("%s đã dùng ở trên: số này sẽ đè lên số kia.", "%s is used above: one value would overwrite the other", l.ID)
+	}
+	return nil
+}
+
+// overwrites reports whether two lines would send values to the same place.
+func (l Line) overwrites(o Line) bool {
+	layout, _, _ := strings.Cut(l.Key, " ")
+	return l.Kind == o.Kind && l.ID == o.ID && l.Combo == o.Combo && (l.Kind == kindUnit || strings.HasPrefix(o.Key, layout+" "))
+}

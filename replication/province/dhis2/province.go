@@ -1,0 +1,167 @@
+package dhis2
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"tramxa/appliance/register"
+	"tramxa/appliance/report"
+	"tramxa/replication/desk"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/months"
+	"tramxa/replication/province/staff"
+)
+
+const (
+	mappings  desk.Shelf[Mapping] = "dhis2"
+	addresses desk.Shelf[string]  = "dhis2-address"
+	only                          = "province" // the key on both
+)
+
+// Table returns a line for each commune of today and of a year ago and for each row of a form,
+// with the ids that the province gave.
+func Table(o agency.Office) (all Mapping, err error) {
+	err = o.Hub.View(func(v *fsm.View) error {
+		kept, err1 := mappings.Get(v, only)
+		now, err2 := borders.On(o.Hub, v, o.Today())
+		then, err3 := borders.On(o.Hub, v, o.Today().AddDays(-366))
+		forms, err4 := layouts(o.Hub, v)
+		if err := cmp.Or(err1, err2, err3, err4); err != nil {
+			return err
+		}
+		for _, l := range append(blank(slices.Concat(now.Communes, then.Communes), forms), kept.Value...) {
+			if k := kept.Value.find(l.Kind, l.Key); all.find(l.Kind, l.Key).Kind == "" {
+				l.ID, l.Combo = cmp.Or(k.ID, l.ID), k.Combo
+				all = append(all, l)
+			}
+		}
+		return nil
+	})
+	return all, err
+}
+
+func blank(communes []borders.Commune, forms []report.Layout) Mapping {
+	m := Mapping{
+		{Kind: kindScheme, Key: kindUnit, Name: "Xã ghi bằng uid hay code", ID: "uid"},
+		{Kind: kindScheme, Key: kindRow, Name: "Chỉ tiêu và biểu ghi bằng uid hay code", ID: "uid"},
+	}
+	for _, c := range communes {
+		m = append(m, Line{Kind: kindUnit, Key: c.Code, Name: c.Title()})
+	}
+	for _, l := range forms {
+		m = append(m, Line{Kind: kindSet, Key: l.ID, Name: l.TitleVi})
+		for _, r := range l.Rows {
+			if !r.Heading {
+				m = append(m, Line{Kind: kindRow, Key: l.ID + " " + r.Code, Name: r.Vi})
+			}
+		}
+	}
+	return m
+}
+
+type layoutsKey struct{}
+
+// layouts are the forms of this program and of the circulars that stations adopted, the newest first.
+func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
+	all, err1 := report.Layouts()
+	books, err2 := hub.Books(v)
+	for _, s := range books {
+		known, err := hub.Keep(h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
+			known, _ := report.Known(book) // without those that cannot be read
+			return known, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		all = slices.Concat(all, known)
+	}
+	for _, l := range all {
+		if slices.Contains(report.Forms(), l.Form) && !slices.ContainsFunc(list, func(o report.Layout) bool { return o.ID == l.ID }) {
+			list = append(list, l)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b report.Layout) int { return cmp.Compare(b.From, a.From) })
+	return list, cmp.Or(err1, err2)
+}
+
+// Import puts a filled Table in the place of the mapping. One wrong line refuses the file.
+func Import(ctx context.Context, o agency.Office, by string, file []byte) (Mapping, error) {
+	offered, err := Table(o)
+	if err != nil {
+		return nil, err
+	}
+	m, err := parse(file, offered)
+	if err != nil {
+		return nil, err
+	}
+	if units, rows := m.Filled(); units+rows == 0 {
+		return nil, agency.Faultf("Cột dhis2_id còn trống. Hãy điền, lưu tệp rồi nạp lại.", "the column dhis2_id is empty: fill it in, save the file and import it again")
+	}
+	return m, desk.Write(ctx, o.Hub, mappings.Set(only, m), staff.Entry{At: o.Now(), Who: by, What: "dhis2.mapping"}.Edit())
+}
+
+// Make returns the set of a month, a quarter or a year by its form; "" is last month. A set
+// without a value is a fault, which comes with the Export that tells why.
+func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
+	m, err1 := o.Months(period)
+	kept, err2 := mappings.Read(o.Hub, only)
+	if err := cmp.Or(err1, err2); err != nil {
+		return Export{}, err
+	}
+	noForm := agency.Faultf("Kỳ %s không có biểu. Hãy chọn một tháng, quý hoặc năm khác.", "%s has no form: choose another month, quarter or year", m)
+	if m.Form() == "" {
+		return Export{}, noForm
+	}
+	sum, err := months.Form(ctx, o.Hub, months.Ask{Form: m.Form(), Months: m})
+	if errors.Is(err, report.ErrLayout) {
+		err = noForm
+	}
+	if err != nil {
+		return Export{}, err
+	}
+	e := kept.Value.export(m, sum)
+	if e.Values == 0 {
+		return e, agency.Faultf("Chưa có số nào để gửi: %d xã chưa khóa sổ, %d xã và %d chỉ tiêu của biểu %s chưa có trong bảng mã.",
+			"there is nothing to send: %d communes have not closed the period, the mapping lacks %d communes and %d rows of %s", len(e.Open), len(e.NoUnit), len(e.NoRow), e.Layout)
+	}
+	return e, nil
+}
+
+// Address is that of the DHIS2 that answered last; "" when none has.
+func Address(h desk.Hub) (string, error) {
+	d, err := addresses.Read(h, only)
+	return d.Value, err
+}
+
+// Push sends what Make makes, after the audit trail has it. A server without an address is the
+// one of last time. Sending twice does no harm. A refusal stands in the Outcome, and is no error.
+func Push(ctx context.Context, o agency.Office, by, period string, s Server, dryRun bool) (Export, error) {
+	before, err1 := Address(o.Hub)
+	s.Address = cmp.Or(s.Address, before)
+	to, err2 := s.endpoint()
+	e, err3 := Make(ctx, o, period)
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return e, err
+	}
+	line := staff.Entry{At: o.Now(), Who: by, What: "dhis2.push", About: fmt.Sprintf("%s %d/%d %s", e.Period, e.Taken, e.Communes, to.Host)}
+	if dryRun {
+		line.What = "dhis2.try"
+	}
+	if err := staff.Record(ctx, o.Hub, line); err != nil {
+		return e, err
+	}
+	outcome, err := s.send(ctx, e.Set, dryRun)
+	if err != nil {
+		return e, err
+	}
+	if e.Outcome = &outcome; s.Address != before {
+		_ = desk.Write(ctx, o.Hub, addresses.Set(only, s.Address)) // at worst it is typed again
+	}
+	return e, nil
+}

@@ -1,0 +1,142 @@
+package dhis2
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"tramxa/replication/province/agency"
+)
+
+const (
+	patience     = 2 * time.Minute // for one request
+	maxAnswer    = 8 << 20
+	maxConflicts = 50 // that are handed on
+)
+
+// Server is a DHIS2 and the way into it.
+type Server struct {
+	Address string `json:"address"` // as a browser opens it
+	Secret  string `json:"secret"`  // a personal access token, or user:password
+}
+
+// Outcome is what DHIS2 answered. It also counts as ignored what it had already, and zeros
+// that it does not keep, so only Refused tells of trouble.
+type Outcome struct {
+	DryRun    bool     `json:"dry_run"` // DHIS2 saved nothing
+	Refused   bool     `json:"refused"` // some or all values
+	Imported  int      `json:"imported"`
+	Updated   int      `json:"updated"`
+	Ignored   int      `json:"ignored"`
+	Deleted   int      `json:"deleted"`
+	Conflicts []string `json:"conflicts,omitempty"` // in the server's words
+}
+
+// endpoint checks the server's address and secret, and says where sets go.
+func (s Server) endpoint() (*url.URL, error) {
+	u, err := url.Parse(strings.TrimSpace(s.Address))
+	if err != nil || len(s.Address) > 200 || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" ||
+		u.Scheme != "https" && (u.Scheme != "http" || !net.ParseIP(u.Hostname()).IsLoopback()) {
+		return nil, agency.Faultf("Địa chỉ DHIS2 phải bắt đầu bằng https://, không kèm mật khẩu, dấu ? hay dấu #.",
+			"the address of DHIS2 begins with https:// and has no password, no ? and no #")
+	}
+	if s.Secret == "" || strings.ContainsFunc(s.Secret, unicode.IsControl) {
+		return nil, agency.Faultf("Hãy nhập mã truy cập cá nhân của DHIS2, hoặc tên:mật khẩu.", "give a personal access token of DHIS2, or user:password, on one line")
+	}
+	u.Path = strings.TrimSuffix(strings.TrimRight(u.Path, "/"), "/api") + "/api/dataValueSets"
+	return u, nil
+}
+
+// send makes a dry run and then, unless that is all or it found a fault, the import.
+func (s Server) send(ctx context.Context, set Set, dryRun bool) (Outcome, error) {
+	body, err := json.Marshal(set)
+	if err != nil {
+		return Outcome{}, err
+	}
+	o, err := s.post(ctx, body, true)
+	if err != nil || o.Refused || dryRun {
+		return o, err
+	}
+	return s.post(ctx, body, false)
+}
+
+func (s Server) post(ctx context.Context, body []byte, dryRun bool) (Outcome, error) {
+	u, err := s.endpoint()
+	if err != nil {
+		return Outcome{}, err
+	}
+	u.RawQuery = "importStrategy=CREATE_AND_UPDATE&dryRun=" + strconv.FormatBool(dryRun)
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, u.String(), bytes.NewReader(body))
+	if err != nil {
+		return Outcome{}, err
+	}
+	req.Header = http.Header{"Content-Type": {"application/json"}, "Accept": {"application/json"}, "Authorization": {"ApiToken " + s.Secret}}
+	if user, password, ok := strings.Cut(s.Secret, ":"); ok {
+		req.SetBasicAuth(user, password)
+	}
+	client := http.Client{Timeout: patience, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	resp, err := client.Do(req)
+	if err != nil {
+		return Outcome{}, Unreachable{agency.Faultf("DHIS2 không trả lời. Hãy xem lại địa chỉ và mạng rồi gửi lại; gửi hai lần không sao. (%v)",
+			"DHIS2 does not answer; check address and line, and send again, which does no harm: %v", err)}
+	}
+	defer resp.Body.Close()
+	o, err := readOutcome(resp.StatusCode, resp.Body)
+	o.DryRun = dryRun
+	return o, err
+}
+
+// Unreachable says that no answer came.
+type Unreachable struct{ *agency.Fault }
+
+// Unwrap returns the words.
+func (u Unreachable) Unwrap() error { return u.Fault }
+
+// summary is an ImportSummary. Since version 2.38 it comes as the Response of a message.
+type summary struct {
+	Status, Description, Message string
+	ImportCount                  *struct{ Imported, Updated, Ignored, Deleted int }
+	Conflicts                    []struct{ Object, Value string }
+	Response                     *summary
+}
+
+func readOutcome(status int, body io.Reader) (Outcome, error) {
+	if status == http.StatusUnauthorized || status == http.StatusForbidden {
+		return Outcome{}, agency.Faultf("DHIS2 không nhận mã truy cập này (HTTP %d). Hãy hỏi người quản trị DHIS2.",
+			"DHIS2 does not accept this token or password (HTTP %d): ask its administrator", status)
+	}
+	var s summary
+	err := json.NewDecoder(io.LimitReader(body, maxAnswer)).Decode(&s)
+	if s.Response != nil {
+		s = *s.Response
+	}
+	if err != nil || status != http.StatusConflict && (status != http.StatusOK || s.ImportCount == nil) {
+		return Outcome{}, agency.Faultf("Địa chỉ này không trả lời như DHIS2 (HTTP %d). Hãy xem lại địa chỉ và mã truy cập.",
+			"this address does not answer as DHIS2 does (HTTP %d): check address and token", status)
+	}
+	o := Outcome{Refused: status != http.StatusOK || s.Status != "SUCCESS" || len(s.Conflicts) > 0}
+	if c := s.ImportCount; c != nil {
+		o.Imported, o.Updated, o.Ignored, o.Deleted = c.Imported, c.Updated, c.Ignored, c.Deleted
+	}
+	for _, c := range s.Conflicts[:min(len(s.Conflicts), maxConflicts)] {
+		o.Conflicts = append(o.Conflicts, plain(c.Object+": "+c.Value))
+	}
+	if o.Refused && len(o.Conflicts) == 0 {
+		o.Conflicts = []string{plain(s.Status + ": " + s.Message + s.Description)}
+	}
+	return o, nil
+}
+
+// plain makes another server's words one short line.
+func plain(s string) string {
+	r := []rune(strings.Join(strings.FieldsFunc(s, unicode.IsControl), " "))
+	return string(r[:min(len(r), 300)])
+}
