@@ -1,8 +1,74 @@
 package hubpages
 
-// Sharing is what the pages of this part need.
-type Sharing struct{}
+import (
+	"errors"
+	"net/http"
+	"strings"
+
+	"tramxa/localui"
+	"tramxa/replication/province/agency"
+)
+
+// Sharing is what the pages of tokens, open data and DHIS2 need. Without a hub there are none.
+type Sharing struct {
+	Office agency.Office
+	Public func() string // the address of the phones' site, or ""
+}
+
+const (
+	tokensAt   = "/co-quan"
+	openDataAt = tokensAt + "/du-lieu-mo"
+	dhis2At    = tokensAt + "/dhis2"
+)
 
 func (h *hubPages) addSharing() {
+	if h.o.Sharing.Office.Hub == nil {
+		return
+	}
+	h.offer(tokensAt, "menu.sharing", seeWork)
+	h.handle("GET "+tokensAt, seeWork, h.tokensPage)
+	h.handle("GET "+tokensAt+"/cap", manage, h.tokenForm)
+	h.handle("POST "+tokensAt+"/cap", manage, h.tokenIssue)
+	h.handle("POST "+tokensAt+"/thu-hoi", manage, h.tokenRevoke)
+	h.handle("GET "+openDataAt, seeWork, h.openDataPage)
+	h.handle("POST "+openDataAt, manage, h.openDataPost)
+	h.handle("GET "+dhis2At, seeWork, h.dhis2Page)
+	h.handle("GET "+dhis2At+"/tep", seeWork, h.dhis2File)
+	h.handle("POST "+dhis2At, manage, h.dhis2Push)
+	h.handle("GET "+localui.MappingAt, seeWork, h.dhis2Mapping)
+	h.handle("POST "+localui.MappingAt, manage, h.dhis2Import)
+}
 
+// sharingBody is what these pages have in common; Own is each one's own.
+type sharingBody struct {
+	Tabs                        []localui.MenuItem
+	Fault, Site                 string
+	Done, Manage, Audit, Public bool
+	Own                         any
+}
+
+// showSharing shows a page, with the words of what went wrong if that is an agency.Fault.
+func (h *hubPages) showSharing(w http.ResponseWriter, r *http.Request, v *localui.Visit, name, titleKey string, own any, wrong error) error {
+	b := sharingBody{Site: h.sharingSite(r), Done: r.URL.Query().Has("xong"), Manage: h.may(v, manage), Audit: h.may(v, audit), Public: h.o.Sharing.Public() != "", Own: own}
+	status := http.StatusOK
+	if f, ok := errors.AsType[*agency.Fault](wrong); ok {
+		status, b.Fault = http.StatusUnprocessableEntity, f.Text(v.Lang)
+	} else if wrong != nil {
+		return wrong
+	}
+	for _, tab := range [][2]string{{tokensAt, "token."}, {openDataAt, "open."}, {dhis2At, "dhis2."}} {
+		b.Tabs = append(b.Tabs, localui.MenuItem{Href: tab[0], Label: v.Text(tab[1] + "title"), Here: strings.HasPrefix(titleKey, tab[1])})
+	}
+	return h.Show(w, v, status, name, v.Text(titleKey), b)
+}
+
+// sharingSite is where agencies reach this node: the public site, else where the visitor does.
+func (h *hubPages) sharingSite(r *http.Request) string {
+	switch public := h.o.Sharing.Public(); {
+	case public != "":
+		return strings.TrimSuffix(public, "/")
+	case r.TLS != nil:
+		return "https://" + r.Host
+	}
+	return "http://" + r.Host
 }

@@ -20,6 +20,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/phonesite"
+	"tramxa/localui/sharesite"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 )
@@ -32,6 +33,7 @@ type Pages struct {
 	dir     string
 	options hubpages.Options
 	post    phonesite.Post
+	shared  http.Handler // for agencies, on every site
 	log     answer.Logger
 	local   *doors.Server
 	now     atomic.Pointer[http.Handler] // of this machine
@@ -58,6 +60,9 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log answer.Lo
 	o.Staff.Office = staff.New(n.Hub, a, time.Now)
 	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
 	p := &Pages{dir: dir, post: n.Hub, log: log, local: doors.NewServer(), options: o}
+	if p.shared, err = sharesite.New(o.Sharing.Office, log.For("agencies", n.Config.ID)); err != nil {
+		return nil, err
+	}
 	err = p.Open(n.Config)
 	if err == nil {
 		p.Addr, err = p.local.Serve(n.Config.Page, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { (*p.now.Load()).ServeHTTP(w, r) }))
@@ -90,6 +95,7 @@ func (p *Pages) Open(c config.Hub) error {
 	if err != nil {
 		return err
 	}
+	h = sharesite.Beside(localui.Guard(o.Hosts, p.shared), h)
 	p.replace(nil) // they may want the same ports
 	address := ""
 	for _, s := range sites {
@@ -100,7 +106,7 @@ func (p *Pages) Open(c config.Hub) error {
 			if s.cert != nil {
 				address = s.Addresses(s.Listen)[0]
 			}
-			err = s.openPhones(p.post, o.Hosts, p.log)
+			err = s.openPhones(p.post, p.shared, o.Hosts, p.log)
 		}
 		if err != nil {
 			return err
@@ -121,7 +127,7 @@ func (p *Pages) ServePhonesHere() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	addr, err := p.local.Serve("127.0.0.1:0", nil, h)
+	addr, err := p.local.Serve("127.0.0.1:0", nil, sharesite.Beside(p.shared, h))
 	if err != nil {
 		return "", err
 	}

@@ -17,6 +17,7 @@ import (
 	"tramxa/localui/hubpages"
 	"tramxa/localui/pagecert"
 	"tramxa/localui/phonesite"
+	"tramxa/localui/sharesite"
 	"tramxa/replication/identity"
 )
 
@@ -96,14 +97,15 @@ func (s *site) openOffice(h http.Handler, trust *hubpages.Trust, log answer.Logg
 	return nil
 }
 
-// openPhones serves the phones' site, and nothing of the office's. Browsers are told to
+// openPhones serves phones and agencies, and nothing of the office's. Browsers are told to
 // come by https alone for a year, unless the office has the same name: they would not
 // open its plain-http page any more.
-func (s *site) openPhones(post phonesite.Post, offices []string, log answer.Logger) error {
+func (s *site) openPhones(post phonesite.Post, shared http.Handler, offices []string, log answer.Logger) error {
 	h, err := phonesite.New(phonesite.Options{Post: post, Log: log.For("phones", s.kind)})
 	if err != nil {
 		return err
 	}
+	h = sharesite.Beside(shared, h)
 	hosts := s.Hosts()
 	own := !slices.ContainsFunc(offices, func(h string) bool { return slices.Contains(hosts, h) })
 	s.open(doors.OnlyFor(hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -35,6 +35,7 @@ self.addEventListener('message', (e) => e.waitUntil((async () => { // alone, or 
 self.addEventListener('fetch', (e) => {
   const url = new URL(e.request.url);
   if (e.request.method !== 'GET' || url.origin !== location.origin || url.pathname.startsWith('/hop/')) return; // the mailbox
+  if (url.pathname.startsWith('/chia-se')) return; // the pages for agencies
   e.respondWith((async () => {
     const cache = await caches.open(RELEASE), path = e.request.mode === 'navigate' ? '/' : url.pathname;
     const res = await cache.match(path);

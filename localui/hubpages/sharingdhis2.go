@@ -1,0 +1,78 @@
+package hubpages
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"tramxa/appliance/sheet"
+	"tramxa/localui"
+	"tramxa/localui/sharesite"
+	"tramxa/replication/province/dhis2"
+)
+
+type dhis2Body struct {
+	dhis2.Export
+	Units, Rows int // in the mapping
+	Periods     []localui.OptionView
+	Address     string
+}
+
+func (h *hubPages) dhis2Page(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	e, err := dhis2.Make(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
+	if e.Period != "" {
+		err = nil // the page tells what is left out
+	}
+	return h.dhis2Show(w, r, v, e, err)
+}
+
+func (h *hubPages) dhis2Show(w http.ResponseWriter, r *http.Request, v *localui.Visit, e dhis2.Export, wrong error) error {
+	o := h.o.Sharing.Office
+	m, err1 := dhis2.Table(o)
+	address, err2 := dhis2.Address(o.Hub)
+	b := dhis2Body{Export: e, Periods: sharesite.Periods(v.Words, o.Today()), Address: cmp.Or(r.PostForm.Get("address"), address)}
+	b.Units, b.Rows = m.Filled()
+	for i, p := range b.Periods {
+		b.Periods[i].On = p.Value == r.Form.Get("ky")
+	}
+	return h.showSharing(w, r, v, "sharing-dhis2", "dhis2.title", b, cmp.Or(err1, err2, wrong))
+}
+
+func (h *hubPages) dhis2File(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	e, err := dhis2.Make(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
+	if err != nil {
+		return h.dhis2Show(w, r, v, e, err)
+	}
+	asSharedFile(w, "application/json", fmt.Sprintf("dhis2-%s-%d-trong-%d-xa.json", e.Period, e.Taken, e.Communes))
+	return json.NewEncoder(w).Encode(e.Set)
+}
+
+func (h *hubPages) dhis2Push(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := r.PostForm
+	to := dhis2.Server{Address: f.Get("address"), Secret: strings.TrimSpace(f.Get("password"))}
+	e, err := dhis2.Push(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, f.Get("ky"), to, f.Has("try"))
+	return h.dhis2Show(w, r, v, e, err)
+}
+
+func (h *hubPages) dhis2Mapping(w http.ResponseWriter, _ *http.Request, _ *localui.Visit) error {
+	m, err := dhis2.Table(h.o.Sharing.Office)
+	if err != nil {
+		return err
+	}
+	asSharedFile(w, sheet.Type("xlsx"), "bang-ma-dhis2.xlsx")
+	return m.Write(w, "xlsx")
+}
+
+func (h *hubPages) dhis2Import(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	file, err := carriedFile(r)
+	if err == nil {
+		_, err = dhis2.Import(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, file)
+	}
+	if err != nil {
+		return h.dhis2Show(w, r, v, dhis2.Export{}, err)
+	}
+	http.Redirect(w, r, dhis2At+"?xong=1", http.StatusSeeOther)
+	return nil
+}

@@ -1,0 +1,130 @@
+package hubpages
+
+import (
+	"cmp"
+	"html/template"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/paper"
+	"tramxa/localui/sharesite"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/months"
+)
+
+// tokenLine is a token with the names of what it opens.
+type tokenLine struct {
+	agency.Token
+	Places, Titles []string
+	LastDay        population.Date
+}
+
+func (h *hubPages) tokensPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return h.tokensShow(w, r, v, nil)
+}
+
+func (h *hubPages) tokensShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong error) error {
+	o := h.o.Sharing.Office
+	list, err1 := o.Tokens()
+	land, err2 := o.Map(o.Today())
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	var lines []tokenLine
+	for _, t := range list {
+		l := tokenLine{Token: t, LastDay: months.DayOf(t.Used)}
+		for _, code := range t.Communes {
+			c, _ := land.Commune(code)
+			l.Places = append(l.Places, cmp.Or(c.Name, code))
+		}
+		for _, a := range appsOf(t.Grant) {
+			l.Titles = append(l.Titles, a.Title.In(v.Lang))
+		}
+		lines = append(lines, l)
+	}
+	return h.showSharing(w, r, v, "sharing-tokens", "token.title", lines, wrong)
+}
+
+func appsOf(g agency.Grant) []sharesite.App {
+	return slices.DeleteFunc(sharesite.Apps(), func(a sharesite.App) bool { return a.List != "" && !slices.Contains(g.Lists, a.List) })
+}
+
+// tokenFormBody is the form of a new token, as it was filled in.
+type tokenFormBody struct {
+	ID              string
+	Typed           url.Values
+	Lists, Communes []localui.OptionView
+}
+
+func (h *hubPages) tokenForm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return h.tokenFormShow(w, r, v, nil)
+}
+
+func (h *hubPages) tokenFormShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong error) error {
+	communes, err := h.o.Sharing.Office.Communes(agency.Grant{})
+	b := tokenFormBody{ID: agency.NewID(), Typed: r.PostForm}
+	for _, c := range communes {
+		b.Communes = append(b.Communes, localui.OptionView{Value: c.Code, Label: c.Name, On: slices.Contains(b.Typed["commune"], c.Code)})
+	}
+	for _, a := range sharesite.Apps()[1:] {
+		b.Lists = append(b.Lists, localui.OptionView{Value: a.List, Label: a.Title.In(v.Lang), On: slices.Contains(b.Typed["list"], a.List)})
+	}
+	return h.showSharing(w, r, v, "sharing-grant", "token.new", b, cmp.Or(err, wrong))
+}
+
+func grantOf(f url.Values, words localui.Words) (g agency.Grant, wrong error) {
+	day := func(field string) population.Date {
+		typed := strings.TrimSpace(f.Get(field))
+		d, err := population.ParseViDate(typed)
+		if typed != "" && (err != nil || d.IsZero()) {
+			text := words.Text("token.bad_date", "field", words.Text("token."+field))
+			wrong = &agency.Fault{Vi: text, En: text}
+		}
+		return d
+	}
+	g = agency.Grant{Agency: f.Get("agency"), Purpose: f.Get("purpose"), Until: day("until"), Communes: f["commune"], Lists: f["list"],
+		Day: day("day"), Persons: f.Has("persons"), Ground: f.Get("ground"), Ethnicity: f.Has("ethnicity")}
+	return g, wrong
+}
+
+// issuedTokenBody shows a secret, once.
+type issuedTokenBody struct {
+	agency.Issued
+	Links []appLink
+}
+
+type appLink struct {
+	Title, Href string
+	Code        template.HTML
+}
+
+func (h *hubPages) tokenIssue(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	var b issuedTokenBody
+	g, err := grantOf(r.PostForm, v.Words)
+	if err == nil {
+		b.Issued, err = h.o.Sharing.Office.Issue(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id"), g)
+	}
+	if err != nil {
+		return h.tokenFormShow(w, r, v, err)
+	}
+	for _, a := range appsOf(b.Grant) {
+		l := appLink{Title: a.Title.In(v.Lang), Href: h.sharingSite(r) + a.Path + "#" + b.Secret}
+		if l.Code, err = paper.QrSVG(l.Href); err != nil {
+			return err
+		}
+		b.Links = append(b.Links, l)
+	}
+	return h.showSharing(w, r, v, "sharing-issued", "token.title", b, nil)
+}
+
+func (h *hubPages) tokenRevoke(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if _, err := h.o.Sharing.Office.Revoke(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id")); err != nil {
+		return h.tokensShow(w, r, v, err)
+	}
+	http.Redirect(w, r, tokensAt+"?xong=1", http.StatusSeeOther)
+	return nil
+}

@@ -1,0 +1,126 @@
+package sharesite
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"tramxa/appliance/indicator"
+	"tramxa/replication/province/agency"
+)
+
+const apiAt = At + "api/v1"
+
+// operation is a request of the API, as the first page lists it.
+type operation struct{ Path, Key string }
+
+func (s *site) addAPI() {
+	c := huma.DefaultConfig("tramxa", "1")
+	c.OpenAPIPath, c.DocsPath, c.SchemasPath, c.CreateHooks = "", "", "", nil // the library's own page loads from another host
+	c.RejectUnknownQueryParameters = true
+	c.Info.Description = s.both("agency.api_rules")
+	c.Servers = []*huma.Server{{URL: apiAt}}
+	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer"}}
+	c.Security = []map[string][]string{{"token": {}}}
+	s.api = humago.NewWithPrefix(s.mux, apiAt, c)
+	s.api.UseMiddleware(s.admit)
+	get(s, "token", "/token", s.token)
+	get(s, "indicators", "/indicators", func(context.Context, *call, *struct{}) ([]indicator.Indicator, error) {
+		return agency.Indicators(), nil
+	})
+	get(s, "figures", "/figures", counts(s, "figures", agency.FiguresOf))
+	get(s, "population", "/population", counts(s, "population", agency.AgesOf))
+	get(s, "list", "/lists/{list}/{commune}", s.list)
+	get(s, "persons", "/lists/{list}/{commune}/persons", s.persons)
+}
+
+func (s *site) both(key string) string {
+	return s.pages.Locales["vi"].Text(key) + "\n\n" + s.pages.Locales["en"].Text(key)
+}
+
+func get[In, Out any](s *site, id, path string, answer func(context.Context, *call, *In) (Out, error)) {
+	s.operations = append(s.operations, operation{path, "agency.op." + id})
+	op := huma.Operation{OperationID: id, Method: http.MethodGet, Path: path, Description: s.both("agency.op." + id)}
+	huma.Register(s.api, op, func(ctx context.Context, in *In) (*struct{ Body Out }, error) {
+		c := ctx.Value(callKey{}).(*call)
+		out, err := answer(ctx, c, in)
+		if err != nil {
+			status, words, header := s.explain(err, c.lang)
+			return nil, huma.ErrorWithHeaders(huma.NewError(status, words), header)
+		}
+		return &struct{ Body Out }{out}, nil
+	})
+}
+
+// scope is what a token opens.
+type scope struct {
+	ID       string           `json:"id"`
+	Grant    agency.Grant     `json:"grant"`
+	Communes []agency.Commune `json:"communes"`
+}
+
+func (s *site) token(_ context.Context, c *call, _ *struct{}) (scope, error) {
+	communes, err := s.office.Communes(c.Grant)
+	return scope{c.ID, c.Grant, communes}, err
+}
+
+type countsQuery struct {
+	Period  string `query:"period" maxLength:"16" doc:"2026-03, 2026-Q1, 2026, 2026-01..2026-05; bỏ trống: tháng trước / none: last month"`
+	Commune string `query:"commune" pattern:"^[0-9]{5}$" doc:"Bỏ trống: mọi xã của mã truy cập / none: all of the token"`
+	After   string `query:"after" pattern:"^[0-9]{5}$" doc:"next của trang trước / next of the page before"`
+	Limit   int    `query:"limit" minimum:"1" maximum:"200" default:"50"`
+}
+
+func counts[T agency.Figures | agency.Ages](s *site, what string, of func(*indicator.Sum) T) func(context.Context, *call, *countsQuery) (agency.Counts[T], error) {
+	return func(ctx context.Context, c *call, q *countsQuery) (agency.Counts[T], error) {
+		return recorded(ctx, s, c, what+" "+q.Period+" "+q.Commune, func() (agency.Counts[T], error) {
+			return agency.Count(ctx, s.office, c.Grant, agency.Query(*q), of)
+		})
+	}
+}
+
+// listName is a parameter that names one of the sectors' lists.
+type listName string
+
+// Schema implements huma.SchemaProvider.
+func (listName) Schema(huma.Registry) *huma.Schema {
+	s := &huma.Schema{Type: huma.TypeString}
+	for _, name := range agency.ListNames() {
+		s.Enum = append(s.Enum, name)
+	}
+	return s
+}
+
+type listQuery struct {
+	List    listName `path:"list"`
+	Commune string   `path:"commune" pattern:"^[0-9]{5}$"`
+}
+
+func (s *site) list(ctx context.Context, c *call, q *listQuery) (agency.ListCount, error) {
+	return recorded(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListCount, error) { return s.office.CountList(c.Grant, string(q.List), q.Commune) })
+}
+
+type personsQuery struct {
+	List    listName `path:"list"`
+	Commune string   `path:"commune" pattern:"^[0-9]{5}$"`
+	After   string   `query:"after" maxLength:"30" doc:"next của trang trước / next of the page before"`
+	Limit   int      `query:"limit" minimum:"1" maximum:"1000" default:"200"`
+}
+
+func (s *site) persons(ctx context.Context, c *call, q *personsQuery) (agency.ListPage, error) {
+	return recorded(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListPage, error) {
+		p, err := s.office.ReadList(c.Grant, string(q.List), q.Commune, q.After, q.Limit)
+		if err != nil {
+			return p, err
+		}
+		about := []string{c.line.About}
+		for _, id := range p.Shown {
+			about = append(about, id.String())
+		}
+		c.line.What, c.line.Person, c.line.About = "token.persons", true, strings.Join(about, " ")
+		return p, s.take(c.persons, len(p.Shown))
+	})
+}

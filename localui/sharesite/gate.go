@@ -1,0 +1,139 @@
+package sharesite
+
+import (
+	"context"
+	"errors"
+	"math"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"golang.org/x/time/rate"
+
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/staff"
+)
+
+// What one token may ask of one node. Each request and each person takes room in the audit
+// trail, and a stolen token must not empty the province in an hour.
+const (
+	requestsAtOnce = 200
+	requestEvery   = 2 * time.Second
+	personsADay    = 500_000
+)
+
+// allowance is what a token has left. Only issued tokens get one.
+type allowance struct {
+	requests, persons *rate.Limiter
+	turn              chan struct{} // one request is counted at a time
+}
+
+func (s *site) allowanceOf(id string) *allowance {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.left[id] == nil {
+		s.left[id] = &allowance{rate.NewLimiter(rate.Every(requestEvery), requestsAtOnce),
+			rate.NewLimiter(rate.Every(24*time.Hour/personsADay), personsADay), make(chan struct{}, 1)}
+	}
+	return s.left[id]
+}
+
+// tooSoon is how long a caller must wait.
+type tooSoon time.Duration
+
+func (t tooSoon) Error() string { return "too many requests" }
+
+func (s *site) take(l *rate.Limiter, n int) error {
+	now := s.office.Now()
+	r := l.ReserveN(now, n)
+	if wait := r.DelayFrom(now); wait > 0 {
+		r.CancelAt(now)
+		return tooSoon(wait)
+	}
+	return nil
+}
+
+// call is a request with a valid token.
+type call struct {
+	agency.Token
+	*allowance
+	lang string
+	line staff.Entry // for the audit trail
+}
+
+type callKey struct{}
+
+// admit lets only valid tokens through, before a parameter is looked at.
+func (s *site) admit(ctx huma.Context, next func(huma.Context)) {
+	c := &call{lang: "vi"}
+	if strings.HasPrefix(ctx.Header("Accept-Language"), "en") {
+		c.lang = "en"
+	}
+	scheme, secret, _ := strings.Cut(ctx.Header("Authorization"), " ")
+	var err error = agency.ErrToken
+	if strings.EqualFold(scheme, "Bearer") {
+		c.Token, err = s.office.Admit(secret)
+	}
+	if err == nil {
+		c.allowance = s.allowanceOf(c.ID)
+		err = s.take(c.requests, 1)
+	}
+	if err != nil {
+		status, words, header := s.explain(err, c.lang)
+		for name := range header {
+			ctx.SetHeader(name, header.Get(name))
+		}
+		_ = huma.WriteErr(s.api, ctx, status, words)
+		return
+	}
+	c.line.From, _, _ = net.SplitHostPort(ctx.RemoteAddr())
+	next(huma.WithValue(ctx, callKey{}, c))
+}
+
+// recorded reads in the token's turn. It writes the read, or its refusal, to the audit trail.
+func recorded[T any](ctx context.Context, s *site, c *call, about string, read func() (T, error)) (none T, err error) {
+	select {
+	case c.turn <- struct{}{}:
+		defer func() { <-c.turn }()
+	case <-ctx.Done():
+		return none, ctx.Err()
+	}
+	c.line.What, c.line.About = "token.counts", about
+	answer, err := read()
+	if errors.Is(err, agency.ErrScope) {
+		c.line.What = "token.refused"
+	} else if err != nil {
+		return none, err
+	}
+	if err := s.office.Note(ctx, c.Token, c.line); err != nil {
+		return none, err
+	}
+	return answer, err
+}
+
+// explain turns an error into an answer. What comes from deep below goes to the log alone.
+func (s *site) explain(err error, lang string) (status int, words string, header http.Header) {
+	text := s.pages.Locales[lang].Text
+	if wait, ok := errors.AsType[tooSoon](err); ok {
+		seconds := strconv.Itoa(int(math.Ceil(time.Duration(wait).Seconds())))
+		return http.StatusTooManyRequests, text("agency.too_soon", "n", seconds), http.Header{"Retry-After": {seconds}}
+	}
+	f, _ := errors.AsType[*agency.Fault](err)
+	switch f {
+	case nil:
+		if !errors.Is(err, context.Canceled) {
+			s.log.Warn("an agency's request failed", "error", err)
+		}
+		return http.StatusServiceUnavailable, text("agency.busy"), http.Header{"Retry-After": {"30"}}
+	case agency.ErrToken:
+		return http.StatusUnauthorized, f.Text(lang), http.Header{"Www-Authenticate": {"Bearer"}}
+	case agency.ErrScope:
+		return http.StatusForbidden, f.Text(lang), nil
+	case agency.ErrChanged:
+		return http.StatusConflict, f.Text(lang), nil
+	}
+	return http.StatusUnprocessableEntity, f.Text(lang), nil
+}

@@ -1,0 +1,141 @@
+package sharesite
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/report"
+	"tramxa/appliance/sector"
+	"tramxa/appliance/sheet"
+	"tramxa/localui"
+	"tramxa/replication/province/opendata"
+)
+
+// OpenAt is the page of the open data.
+const OpenAt = At + "du-lieu-mo"
+
+// App is a page that a phone installs.
+type App struct {
+	Path, List string // List is "" for the indicators
+	Title      localui.Text
+}
+
+// Apps are the indicators and then the lists.
+func Apps() []App {
+	all := []App{{Path: At + "so-lieu/", Title: localui.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
+	for _, l := range sector.Lists() {
+		all = append(all, App{At + "danh-sach/" + l.Name + "/", l.Name, localui.Text{Vi: l.Vi, En: l.En}})
+	}
+	return all
+}
+
+// page is what the templates get; each takes its part.
+type page struct {
+	Lang, Title string
+	App         App
+	Periods     []localui.OptionView
+	Apps        []App
+	Operations  []operation
+	Editions    []opendata.Edition
+}
+
+func (s *site) addPages() {
+	s.handle(At+"{$}", s.first)
+	s.handle(OpenAt, s.openData)
+	s.handle(OpenAt+"/{file}", s.openFile)
+	for _, a := range Apps() {
+		s.handle(a.Path+"{$}", func(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
+			return s.show(w, "agency-app", page{Lang: words.Lang, Title: a.Title.In(words.Lang), App: a, Periods: Periods(words, s.office.Today())})
+		})
+		s.handle(a.Path+"manifest.webmanifest", a.manifest)
+		s.mux.Handle("GET "+strings.TrimSuffix(a.Path, "/"), http.RedirectHandler(a.Path, http.StatusMovedPermanently))
+	}
+}
+
+func (s *site) handle(path string, serve func(http.ResponseWriter, *http.Request, localui.Words) error) {
+	s.mux.HandleFunc("GET "+path, func(w http.ResponseWriter, r *http.Request) {
+		lang := localui.Language(w, r)
+		words := localui.Words{Locale: s.pages.Locales[lang], Lang: lang}
+		if err := serve(w, r, words); errors.Is(err, opendata.ErrUnpublished) {
+			http.Error(w, words.Text("agency.unpublished"), http.StatusNotFound)
+		} else if err != nil {
+			status, text, _ := s.explain(err, lang)
+			http.Error(w, text, status)
+		}
+	})
+}
+
+func (s *site) show(w http.ResponseWriter, name string, p page) error {
+	return s.pages.WritePart(w, http.StatusOK, name, "agency", p.Lang, p)
+}
+
+// Periods offers the months, quarters and years that ended lately, last month first.
+func Periods(words localui.Words, today population.Date) (list []localui.OptionView) {
+	now := population.PeriodOf(today)
+	for p := now - 1; p >= now-15; p-- {
+		list = append(list, localui.OptionView{Value: p.String(), Label: words.Text("agency.month", "n", p.Month(), "year", p.Year())})
+	}
+	for back := range 5 {
+		m := report.QuarterOf(now).Step(-1 - back)
+		list = append(list, localui.OptionView{Value: m.String(), Label: words.Text("agency.quarter", "n", m.To.Month()/3, "year", m.To.Year())})
+	}
+	for year := now.Year() - 1; year >= now.Year()-5; year-- {
+		list = append(list, localui.OptionView{Value: strconv.Itoa(year), Label: words.Text("agency.year", "year", year)})
+	}
+	return list
+}
+
+func (a App) manifest(w http.ResponseWriter, _ *http.Request, _ localui.Words) error {
+	var icons []map[string]string
+	for _, size := range []string{"192", "512"} {
+		icons = append(icons, map[string]string{"src": At + "icon-" + size + ".png", "sizes": size + "x" + size, "type": "image/png", "purpose": "any maskable"})
+	}
+	w.Header().Set("Content-Type", "application/manifest+json")
+	return json.NewEncoder(w).Encode(map[string]any{"id": a.Path, "start_url": a.Path, "scope": a.Path, "name": a.Title.Vi, "lang": "vi",
+		"display": "standalone", "background_color": "#f5f4ef", "theme_color": "#0b5f53", "icons": icons})
+}
+
+func (s *site) first(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
+	editions, err := opendata.Editions(s.office.Hub)
+	if err != nil {
+		return err
+	}
+	return s.show(w, "agency-first", page{Lang: words.Lang, Title: words.Text("agency.title"), Apps: Apps(), Operations: s.operations, Editions: editions})
+}
+
+func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
+	editions, err := opendata.Editions(s.office.Hub)
+	if err != nil {
+		return err
+	}
+	if len(editions) == 0 {
+		return opendata.ErrUnpublished
+	}
+	return s.show(w, "agency-open", page{Lang: words.Lang, Title: words.Text("open.title"), Editions: editions})
+}
+
+func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Words) error {
+	year, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".csv"))
+	packed, err := opendata.Packed(s.office.Hub, year)
+	if err != nil {
+		return err
+	}
+	var body io.Reader = bytes.NewReader(packed)
+	if strings.Contains(r.Header.Get("Accept-Encoding")+",", "gzip,") {
+		w.Header().Set("Content-Encoding", "gzip")
+	} else if body, err = gzip.NewReader(body); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", sheet.Type("csv"))
+	w.Header().Set("Content-Disposition", `attachment; filename="dan-so-`+strconv.Itoa(year)+`.csv"`)
+	w.Header().Set("Access-Control-Allow-Origin", "*")
+	_, _ = io.Copy(w, body) // the reader left
+	return nil
+}

@@ -1,0 +1,75 @@
+package sharesite
+
+import (
+	"embed"
+	"encoding/json"
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"tramxa/localui"
+	"tramxa/replication/province/agency"
+)
+
+// At is the path below which the site lies.
+const At = "/chia-se/"
+
+//go:embed app
+var app embed.FS
+
+type site struct {
+	office     agency.Office
+	log        *slog.Logger
+	pages      *localui.Renderer
+	mux        *http.ServeMux
+	api        huma.API
+	operations []operation
+
+	mu   sync.Mutex
+	left map[string]*allowance // by token
+}
+
+// New returns the site. One serves all addresses of a node, so that they share the limits.
+// The log gets no token and no person.
+func New(o agency.Office, log *slog.Logger) (http.Handler, error) {
+	pages, err := localui.TheRenderer()
+	if err != nil {
+		return nil, err
+	}
+	s := &site{office: o, log: log, pages: pages, mux: http.NewServeMux(), left: make(map[string]*allowance)}
+	s.addAPI()
+	s.addPages()
+	description, err := json.MarshalIndent(s.api.OpenAPI(), "", " ")
+	s.mux.HandleFunc("GET "+apiAt+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(description)
+	})
+	s.mux.Handle("GET "+At+"static/", http.StripPrefix(strings.TrimSuffix(At, "/"), pages.Assets))
+	s.mux.HandleFunc("GET "+At+"{file}", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, app, "app/"+r.PathValue("file")) })
+	return s, err
+}
+
+// ServeHTTP implements http.Handler.
+func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	h := w.Header()
+	h.Set("Content-Security-Policy", "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("Cross-Origin-Opener-Policy", "same-origin")
+	h.Set("Cache-Control", "no-store")
+	s.mux.ServeHTTP(w, r)
+}
+
+// Beside gives the site what lies below At, and all else to other pages.
+func Beside(site, others http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path+"/", At) {
+			site.ServeHTTP(w, r)
+		} else {
+			others.ServeHTTP(w, r)
+		}
+	})
+}
