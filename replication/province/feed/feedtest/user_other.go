@@ -1,0 +1,7 @@
+//go:build !linux
+
+package feedtest
+
+import "syscall"
+
+func unprivileged(string) (*syscall.SysProcAttr, error) { return nil, ErrAbsent }
