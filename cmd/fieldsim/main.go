@@ -1,6 +1,6 @@
 // Command fieldsim measures with invented communes: what the wire costs, beside a
-// plain peer (wire), what the collaborators' phones ask of a hub (phones), and which
-// errors of a book a station finds (quality).
+// plain peer (wire), what the collaborators' phones ask of a hub (phones), what a whole
+// province asks of it (size), and which errors of a book a station finds (quality).
 package main
 
 import (
@@ -35,10 +35,12 @@ func run(ctx context.Context, args []string, stdout io.Writer) error {
 		return wire(ctx, args, stdout)
 	case "phones":
 		return measurePhones(ctx, args, stdout)
+	case "size":
+		return measureSize(ctx, args, stdout)
 	case nodeVerb:
 		return phonesNode(ctx, args, stdout)
 	case "dictionary":
 		return dictionary(args, stdout)
 	}
-	return fmt.Errorf("unknown verb %q: there are wire, phones, quality, book and dictionary", verb)
+	return fmt.Errorf("unknown verb %q: there are wire, phones, size, quality, book and dictionary", verb)
 }

@@ -1,0 +1,114 @@
+package size
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/populationtest"
+	"tramxa/replication/replicationtest"
+)
+
+// Books is a folder with what invented stations have to send, packed as they pack it.
+// A book is made once and follows from its station's number, Persons and Months.
+type Books struct {
+	Dir     string
+	Persons int // of each commune on 1 January 2026
+	Months  int // of events from that day on
+}
+
+// book is the journal of one station.
+type book struct {
+	Persons int // at the end, by the generator's own account
+	Batches [][]byte
+}
+
+// unitOf is the invented commune of a station.
+func unitOf(n int) uint32 { return 90000 + uint32(n) }
+
+// sender is station n with an empty journal.
+func sender(n int) *replicationtest.Station {
+	return replicationtest.NewStationOf(journal.Station(n), 1, fmt.Sprint(unitOf(n)))
+}
+
+func (b Books) file(n int) string {
+	return filepath.Join(b.Dir, fmt.Sprintf("%d-%d-%d.book", b.Persons, b.Months, n))
+}
+
+// Make writes those books of the first stations that are not there yet.
+func (b Books) Make(ctx context.Context, stations int) error {
+	if err := os.MkdirAll(b.Dir, 0o700); err != nil {
+		return err
+	}
+	for n := 1; n <= stations && ctx.Err() == nil; n++ {
+		_, err := os.Stat(b.file(n))
+		if errors.Is(err, fs.ErrNotExist) {
+			err = b.write(n)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+func (b Books) write(n int) error {
+	s := sender(n)
+	c := populationtest.New(populationtest.Options{Seed: int64(n), Persons: b.Persons, Mint: population.Mint(s.Origin.Mint), Unit: unitOf(n)})
+	var made book
+	var sent journal.Seq
+	for _, entries := range contacts(c, b.Months) {
+		if err := s.Write(entries...); err != nil {
+			return err
+		}
+		for head, _ := s.Head(journal.LaneRegister); sent < head; {
+			raw, last, err := s.Batch(journal.LaneRegister, sent+1, 0)
+			if err != nil {
+				return err
+			}
+			made.Batches, sent = append(made.Batches, raw), last
+		}
+	}
+	made.Persons = c.Persons()
+	var buf bytes.Buffer
+	if err := gob.NewEncoder(&buf).Encode(made); err != nil {
+		return err
+	}
+	return journal.WriteFileAtomic(journal.OS, b.file(n), buf.Bytes(), 0o600)
+}
+
+// contacts is what a station sends at a time: first its whole book, then each month.
+func contacts(c *populationtest.Commune, months int) [][]population.Entry {
+	first := c.Setup()
+	for _, h := range c.Households {
+		first = append(first, h)
+	}
+	if months == 0 {
+		return [][]population.Entry{first}
+	}
+	all := [][]population.Entry{append(first, c.Methods()...)}
+	for p := population.PeriodOf(c.Options().Start); len(all) <= months; p = p.Next() {
+		var month []population.Entry
+		for _, e := range append(c.Month(p), c.Health(p)...) {
+			month = append(month, e.Entry)
+		}
+		all = append(all, month)
+	}
+	return all
+}
+
+func (b Books) read(n int) (made book, err error) {
+	raw, err := os.ReadFile(b.file(n))
+	if err != nil {
+		return made, err
+	}
+	err = gob.NewDecoder(bytes.NewReader(raw)).Decode(&made)
+	return made, err
+}

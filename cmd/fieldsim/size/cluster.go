@@ -1,0 +1,210 @@
+package size
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"tramxa/cmd/tramxa/config"
+	"tramxa/cmd/tramxa/control"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/replication/replicationtest"
+)
+
+// node is a running 'tramxa hub run'.
+type node struct {
+	config.Hub
+	dir   string
+	cmd   *exec.Cmd
+	ended chan struct{}
+	pid   atomic.Int64 // 0 while it is killed on purpose
+	spent float64      // processor seconds of its earlier processes
+}
+
+func (n *node) cpu() float64 { return n.spent + cpu(int(n.pid.Load())) }
+
+// cluster is the hub that is measured.
+type cluster struct {
+	Options
+	nodes []*node
+	pin   identity.Pin
+	lost  func(error) // hears of a node that ends by itself
+}
+
+func (o Options) nodeDir(i int) string { return filepath.Join(o.Dir, fmt.Sprintf("n%d", i+1)) }
+
+// verb runs the program and returns what it answers.
+func (o Options) verb(ctx context.Context, args ...string) ([]byte, error) {
+	out, err := exec.CommandContext(ctx, o.Program, args...).Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		err = fmt.Errorf("tramxa %v: %w: %s%s", args, err, exit.Stderr, out)
+	}
+	return out, err
+}
+
+// found makes the directories of the nodes, unless an earlier run has.
+func (o Options) found(ctx context.Context) error {
+	if _, err := os.Stat(o.nodeDir(0)); err == nil {
+		return nil
+	}
+	var at, peers []string
+	for range 3 * o.Nodes {
+		l, err := replicationtest.Listen()
+		if err != nil {
+			return err
+		}
+		defer l.Close()
+		at = append(at, l.Addr().String())
+	}
+	for i := range o.Nodes {
+		peers = append(peers, "--peer", fmt.Sprintf("n%d=%s,%s", i+1, at[3*i], at[3*i+1]))
+	}
+	for i := range o.Nodes {
+		dir := o.nodeDir(i)
+		args := []string{"hub", "init", "--dir", dir, "--id", filepath.Base(dir), "--ca", filepath.Join(o.Dir, "ca.key"), "--page", at[3*i+2]}
+		if _, err := o.verb(ctx, append(args, peers...)...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// start runs all nodes that the folder has.
+func (c *cluster) start() error {
+	first, err := config.HubPart(c.nodeDir(0))
+	if err != nil {
+		return err
+	}
+	cert, err := identity.LoadNode(c.nodeDir(0))
+	if err != nil {
+		return err
+	}
+	c.pin = cert.Pin
+	for i := range first.Peers {
+		n := &node{dir: c.nodeDir(i)}
+		if err := c.run(n); err != nil {
+			return err
+		}
+		c.nodes = append(c.nodes, n)
+	}
+	return nil
+}
+
+func (c *cluster) run(n *node) (err error) {
+	if n.Hub, err = config.HubPart(n.dir); err != nil {
+		return err
+	}
+	log, err := os.OpenFile(n.dir+".log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	cmd := exec.Command(c.Program, "hub", "run", "--dir", n.dir)
+	cmd.Stdout, cmd.Stderr = log, log
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	n.cmd, n.ended = cmd, make(chan struct{})
+	n.pid.Store(int64(cmd.Process.Pid))
+	go func() {
+		defer close(n.ended)
+		if err := cmd.Wait(); n.pid.Load() != 0 {
+			c.lost(errors.Join(fmt.Errorf("node %s has ended: see %s", n.ID, log.Name()), err))
+		}
+	}()
+	return nil
+}
+
+// restart kills a node without a word and runs it again.
+func (c *cluster) restart(n *node) error {
+	n.spent = n.cpu()
+	n.pid.Store(0)
+	if err := n.cmd.Process.Kill(); err != nil {
+		return err
+	}
+	<-n.ended
+	return c.run(n)
+}
+
+// stop ends the nodes as a service manager does.
+func (c *cluster) stop() {
+	for _, n := range c.nodes {
+		if n.cmd.Process.Signal(os.Interrupt) != nil {
+			_ = n.cmd.Process.Kill() // it has ended, or the system has no such signal
+		}
+	}
+	for _, n := range c.nodes {
+		select {
+		case <-n.ended:
+		case <-time.After(replicationtest.Patience):
+			_ = n.cmd.Process.Kill() // it may have ended just now
+			<-n.ended
+		}
+	}
+}
+
+// with calls fn with the way of the verbs to a node.
+func (n *node) with(ctx context.Context, fn func(*control.Client) error) error {
+	c, err := control.Dial(ctx, n.dir)
+	if c == nil {
+		return errors.Join(err, fmt.Errorf("node %s does not answer", n.ID))
+	}
+	defer c.Close()
+	return fn(c)
+}
+
+func (n *node) status(ctx context.Context) (s hub.Status, err error) {
+	err = n.with(ctx, func(c *control.Client) error { return c.Get(ctx, "/v1/status", nil, &s) })
+	return s, err
+}
+
+// settled waits until a node leads and all have applied what it has.
+func (c *cluster) settled(ctx context.Context) (leader *node, at hub.Status, err error) {
+	err = again(ctx, func() error {
+		leader = nil
+		least := ^uint64(0)
+		for _, n := range c.nodes {
+			s, err := n.status(ctx)
+			if err != nil {
+				return err
+			}
+			if least = min(least, s.Applied); s.State == "leader" {
+				leader, at = n, s
+			}
+		}
+		if leader == nil || least < at.Applied || at.Fold < fold {
+			return errors.New("the nodes have no leader, or are behind it")
+		}
+		return nil
+	})
+	return leader, at, err
+}
+
+// fold is the version that the entries of the books need. A new hub goes on to its newest at once.
+const fold = 2
+
+// giveUp ends a hang. A start reads all rows, on a busy machine for minutes.
+const giveUp = 20 * time.Minute
+
+// again tries until it succeeds.
+func again(ctx context.Context, try func() error) error {
+	for end := time.After(giveUp); ; {
+		err := try()
+		if err == nil {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return errors.Join(context.Cause(ctx), err)
+		case <-end:
+			return err
+		case <-time.After(250 * time.Millisecond):
+		}
+	}
+}

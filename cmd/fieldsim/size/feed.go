@@ -1,0 +1,176 @@
+package size
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"tramxa/appliance/indicator"
+	"tramxa/replication/province/feed"
+	"tramxa/replication/province/feed/feedtest"
+)
+
+// Beside is an indicator as the hub and as SQL count it.
+type Beside struct {
+	Code string           `json:"code"`
+	Hub  float64          `json:"hub"`
+	SQL  feedtest.Counted `json:"sql"`
+}
+
+// feeding is the step in which the hub fills an empty PostgreSQL.
+type feeding struct {
+	*cluster
+	server *feedtest.Server
+}
+
+// feed fails unless the generator, the hub and the database all count the same.
+func (c *cluster) feed(ctx context.Context) (err error) {
+	f := feeding{cluster: c}
+	if f.server, err = feedtest.Start(ctx); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, f.server.Stop()) }()
+	for _, s := range []struct {
+		name string
+		do   func(context.Context, *pgx.Conn, *Row) error
+	}{{"feed", f.fill}, {"feed again", f.pass}, {"feed check", f.check}, {"sql analyze", analyze}, {"sql count", f.count}, {"sql indicators", f.indicators}} {
+		if err := f.beside(ctx, s.name, s.do); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// beside measures a step, and the database in it.
+func (f feeding) beside(ctx context.Context, name string, step func(context.Context, *pgx.Conn, *Row) error) error {
+	before := cpu(f.server.Pid)
+	db, err := pgx.Connect(ctx, f.server.URL("postgres"))
+	if err != nil {
+		return err
+	}
+	defer db.Close(ctx)
+	r, err := f.watch(name, func(r *Row) error { return step(ctx, db, r) })
+	if err != nil {
+		return err
+	}
+	r.Database = &Usage{Node: "postgresql"}
+	err = db.QueryRow(ctx, "SELECT pg_database_size(current_database()) / 1000000").Scan(&r.Database.Disk)
+	if err = errors.Join(err, db.Close(ctx)); err != nil {
+		return err
+	}
+	time.Sleep(300 * time.Millisecond) // the time of a session counts when its process has ended
+	r.Database.CPU = round(cpu(f.server.Pid) - before)
+	return f.Emit(r)
+}
+
+// call runs a verb of the hub on the first node.
+func (f feeding) call(ctx context.Context, answer any, args ...string) error {
+	out, err := f.verb(ctx, append(append([]string{"hub"}, args...), "--json", "--dir", f.nodeDir(0))...)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(out, answer)
+}
+
+func (f feeding) order(ctx context.Context, answer any, word string) error {
+	return f.call(ctx, answer, "feed", word, "--to", f.server.URL("postgres"), "--province", strconv.Itoa(province))
+}
+
+func (f feeding) pass(ctx context.Context, _ *pgx.Conn, r *Row) error {
+	return f.order(ctx, &r.Fed, "run")
+}
+
+// fill makes the first pass. With kills it is the standing order's, which goes on by itself.
+func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
+	if f.Kills == 0 {
+		return f.pass(ctx, db, r)
+	}
+	var s feed.Status
+	if err := f.order(ctx, &s, "start"); err != nil {
+		return err
+	}
+	for ; r.Kills < f.Kills; r.Kills++ {
+		if err := f.kill(ctx, db); err != nil {
+			return fmt.Errorf("after %d kills: %w", r.Kills, err)
+		}
+	}
+	err := again(ctx, func() error {
+		if err := f.order(ctx, &s, "status"); err != nil || s.State != feed.Running {
+			return errors.Join(err, errors.New("the pass does not end"))
+		}
+		return nil
+	})
+	return errors.Join(err, f.order(ctx, &s, "stop"))
+}
+
+// kill ends the leader within a few milliseconds of seeing its feed in a transaction, and
+// starts it again.
+func (f feeding) kill(ctx context.Context, db *pgx.Conn) error {
+	leader, _, err := f.settled(ctx)
+	for writing, fed := false, 0; err == nil && !writing; time.Sleep(3 * time.Millisecond) {
+		err = db.QueryRow(ctx, `SELECT count(*), EXISTS (SELECT FROM pg_stat_activity WHERE application_name = 'tramxa feed' AND backend_xid IS NOT NULL)
+			FROM tramxa.cursor`).Scan(&fed, &writing)
+		if fed >= f.Stations {
+			return errors.New("the feed is through: so many kills want more stations")
+		}
+	}
+	if err != nil {
+		return err
+	}
+	time.Sleep(rand.N(40 * time.Millisecond))
+	return f.restart(leader)
+}
+
+func (f feeding) check(ctx context.Context, _ *pgx.Conn, r *Row) error {
+	return f.order(ctx, &r.Checked, "check") // the verb fails when counts differ
+}
+
+func analyze(ctx context.Context, db *pgx.Conn, _ *Row) error {
+	_, err := db.Exec(ctx, "VACUUM ANALYZE")
+	return err
+}
+
+// count counts the persons by commune, sex and year of birth, as a roll-up would.
+func (f feeding) count(ctx context.Context, db *pgx.Conn, r *Row) error {
+	err := db.QueryRow(ctx, `SELECT sum(n)::bigint FROM (SELECT count(*) n FROM tramxa.resident GROUP BY unit, sex, date_part('year', born)) cells`).Scan(&r.Persons)
+	invented := 0
+	for n := 1; n <= f.Stations && err == nil; n++ {
+		var b book
+		b, err = f.Books.read(n)
+		invented += b.Persons
+	}
+	if err == nil && r.Persons != invented {
+		err = fmt.Errorf("the database has %d persons, the books of %d stations have %d", r.Persons, f.Stations, invented)
+	}
+	return err
+}
+
+func (f feeding) indicators(ctx context.Context, db *pgx.Conn, r *Row) error {
+	var hub struct {
+		Indicators []struct {
+			Code string
+			indicator.Figure
+		}
+	}
+	m := f.months()
+	if err := f.call(ctx, &hub, "figures", "--period", m.String()); err != nil {
+		return err
+	}
+	counted, err := feedtest.Indicators(ctx, db, province, "", m.From, m.To)
+	if err != nil {
+		return err
+	}
+	for _, i := range hub.Indicators {
+		r.Indicators = append(r.Indicators, Beside{i.Code, i.Value, counted[i.Code]})
+		if !counted[i.Code].Is(i.Figure) {
+			err = errors.Join(err, fmt.Errorf("%s: the hub has %v (%d), SQL %v", i.Code, i.Value, i.Count, counted[i.Code]))
+		}
+	}
+	return err
+}

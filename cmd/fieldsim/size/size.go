@@ -1,0 +1,95 @@
+package size
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+
+	"tramxa/replication/province/feed"
+)
+
+// province is the code of Gia Lai, in which the invented communes lie.
+const province = 52
+
+// Options of a run.
+type Options struct {
+	Dir      string // the nodes' directories and logs; kept
+	Program  string // tramxa
+	Books    Books
+	Stations int
+	Nodes    int      // of a new hub; one that is in Dir keeps its own
+	Together int      // stations that send at the same time
+	Steps    []string // of load, rest, ask and feed
+	Kills    int      // of the node that feeds, during the first pass
+	Emit     func(Row) error
+}
+
+// Row is one thing measured.
+type Row struct {
+	Step    string  `json:"step"`
+	What    string  `json:"what,omitempty"` // the verb or page that was asked
+	Seconds float64 `json:"seconds"`
+	Persons int     `json:"persons,omitempty"` // in the books at their end, as this step counts them
+
+	Records   int     `json:"records,omitempty"`        // acknowledged in this run
+	Elections *uint64 `json:"elections,omitempty"`      // while they were sent
+	Pause     float64 `json:"pause_seconds,omitempty"`  // the longest time without an acknowledgement
+	Behind    float64 `json:"behind_seconds,omitempty"` // from the last one until all nodes had applied it
+
+	Kills      int           `json:"kills,omitempty"`
+	Fed        *feed.Fed     `json:"fed,omitempty"`
+	Checked    *feed.Checked `json:"checked,omitempty"`
+	Indicators []Beside      `json:"indicators,omitempty"`
+
+	Nodes    []Usage `json:"nodes"`
+	Database *Usage  `json:"database,omitempty"` // its sessions; its tables and indexes
+}
+
+var steps = map[string]func(*cluster, context.Context) error{
+	"load": func(c *cluster, ctx context.Context) error {
+		return c.measure("load", func(r *Row) error { return c.load(ctx, r) })
+	},
+	"rest": (*cluster).rest, "ask": (*cluster).ask, "feed": (*cluster).feed,
+}
+
+// Measure starts the hub, takes the steps and stops it.
+func Measure(ctx context.Context, o Options) error {
+	if err := o.prepare(ctx); err != nil {
+		return err
+	}
+	ctx, lost := context.WithCancelCause(ctx)
+	defer lost(nil)
+	c := &cluster{Options: o, lost: lost}
+	defer c.stop()
+	if err := c.start(); err != nil {
+		return err
+	}
+	err := c.measure("start", func(*Row) error {
+		_, _, err := c.settled(ctx)
+		return err
+	})
+	for _, s := range o.Steps {
+		if err == nil {
+			err = steps[s](c, ctx)
+		}
+	}
+	return err
+}
+
+func (o Options) prepare(ctx context.Context) error {
+	for _, s := range o.Steps {
+		if steps[s] == nil {
+			return fmt.Errorf("unknown step %q: there are load, rest, ask and feed", s)
+		}
+	}
+	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
+		return err
+	}
+	if slices.Contains(o.Steps, "load") {
+		if err := o.Books.Make(ctx, o.Stations); err != nil {
+			return err
+		}
+	}
+	return o.found(ctx)
+}

@@ -1,0 +1,100 @@
+package size
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Usage is what a node took in a step. Megabytes are 10^6 bytes.
+type Usage struct {
+	Node     string  `json:"node"`
+	CPU      float64 `json:"cpu_seconds"`
+	Own      int64   `json:"own_mb,omitempty"`      // the most memory that the system could not have taken back
+	Resident int64   `json:"resident_mb,omitempty"` // the most with the pages of mapped files, which it can
+	Disk     int64   `json:"disk_mb"`               // the node's directory at the end
+}
+
+// cpu is the processor time of a process and its ended children, in seconds; 0 where the
+// system does not tell.
+func cpu(pid int) (seconds float64) {
+	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	_, rest, _ := strings.Cut(string(b), ") ")
+	if f := strings.Fields(rest); len(f) > 14 {
+		for _, s := range f[11:15] {
+			ticks, _ := strconv.ParseFloat(s, 64)
+			seconds += ticks / 100
+		}
+	}
+	return seconds
+}
+
+// look raises the peaks of memory to what a process has now.
+func (u *Usage) look(pid int) {
+	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	peaks := map[string]*int64{"RssAnon:": &u.Own, "VmRSS:": &u.Resident}
+	for line := range strings.Lines(string(b)) {
+		if f := strings.Fields(line); len(f) == 3 && peaks[f[0]] != nil {
+			kib, _ := strconv.ParseInt(f[1], 10, 64)
+			*peaks[f[0]] = max(*peaks[f[0]], kib*1024/1e6)
+		}
+	}
+}
+
+// megabytes is what a folder takes of its disk. Files may come and go meanwhile.
+func megabytes(dir string) int64 {
+	var sum int64
+	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil {
+			sum += taken(info)
+		}
+		return nil
+	})
+	return sum / 1e6
+}
+
+// measure does a step and emits its row, to which the step adds what it found.
+func (c *cluster) measure(name string, step func(*Row) error) error {
+	r, err := c.watch(name, step)
+	if err != nil {
+		return err
+	}
+	return c.Emit(r)
+}
+
+func (c *cluster) watch(name string, step func(*Row) error) (Row, error) {
+	used := make([]Usage, len(c.nodes))
+	for i, n := range c.nodes {
+		used[i] = Usage{Node: n.ID, CPU: n.cpu()}
+	}
+	r, done := Row{Step: name}, make(chan error, 1)
+	go func() {
+		begin := time.Now()
+		err := step(&r)
+		r.Seconds = round(time.Since(begin).Seconds())
+		done <- err
+	}()
+	for over := false; !over; {
+		select {
+		case err := <-done:
+			if over = true; err != nil {
+				return r, fmt.Errorf("%s: %w", name, err)
+			}
+		case <-time.After(100 * time.Millisecond):
+		}
+		for i, n := range c.nodes {
+			used[i].look(int(n.pid.Load()))
+		}
+	}
+	for i, n := range c.nodes {
+		used[i].CPU, used[i].Disk = round(n.cpu()-used[i].CPU), megabytes(n.dir)
+	}
+	r.Nodes = used
+	return r, nil
+}
+
+func round(seconds float64) float64 { return float64(int64(seconds*1000+0.5)) / 1000 }

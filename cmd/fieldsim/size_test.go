@@ -1,0 +1,46 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"os"
+	"testing"
+
+	"tramxa/cmd/fieldsim/size"
+	"tramxa/replication/province/feed/feedtest"
+)
+
+// TestSizeOfASmallProvince: a second run goes on with the first one's hub, and a feed whose
+// node is killed ends with the persons that were invented.
+func TestSizeOfASmallProvince(t *testing.T) {
+	if os.Getenv("TRAMXA_LONG") != "1" {
+		t.Skip("skipped: it builds the program and runs three nodes; TRAMXA_LONG=1 runs it")
+	}
+	dir := t.TempDir()
+	measure := func(args ...string) map[string]size.Row {
+		var out bytes.Buffer
+		err := run(t.Context(), append([]string{"size", "--dir", dir, "--persons", "400", "--months", "3"}, args...), &out)
+		if errors.Is(err, feedtest.ErrAbsent) {
+			t.Skip("skipped:", err)
+		}
+		rows := make(map[string]size.Row)
+		for d := json.NewDecoder(&out); err == nil && d.More(); {
+			var r size.Row
+			err = d.Decode(&r)
+			rows[r.Step] = r
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return rows
+	}
+	first := measure("--stations", "50", "--steps", "load")["load"]
+	rows := measure("--stations", "60", "--steps", "load,ask,feed", "--kills", "1")
+	if more := rows["load"]; more.Records == 0 || more.Records > first.Records/2 || len(more.Nodes) != 3 {
+		t.Errorf("fifty stations: %+v; ten more: %+v", first, more)
+	}
+	if rows["sql count"].Persons != rows["load"].Persons || rows["feed"].Kills != 1 || !rows["feed check"].Checked.Equal || len(rows["sql indicators"].Indicators) == 0 {
+		t.Errorf("%+v", rows)
+	}
+}
