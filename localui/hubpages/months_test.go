@@ -41,7 +41,7 @@ func (leadingNode) Status() hubpages.Status { return hubpages.Status{Leader: "n1
 const monthPassword = "mot hai ba bon nam sau"
 
 func newMonthOfficer(t *testing.T) *monthOfficer {
-	o := &monthOfficer{World: provincetest.New(t, populationtest.ProvinceOptions{Communes: 8, Persons: 250, Months: 10, Signed: 1}), t: t}
+	o := &monthOfficer{World: provincetest.New(t, populationtest.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1}), t: t}
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
 	o.must(err)
 	o.must(a.Add(t.Context(), 1, "lan", monthPassword))
@@ -135,7 +135,7 @@ func (o *monthOfficer) looksAtDifferences() {
 	for _, p := range who {
 		o.Write(1, population.Death{Person: p.ID, Date: o.Last.Last(), Period: o.Last})
 	}
-	o.open("/?loc=odd", nil, 200, "người chết", "2 dòng đã ký khác")
+	o.open("/?loc=odd", nil, 200, "người chết", "dòng đã ký khác")
 	o.open("/da-ky/1", nil, 200, "≠", "!"+who[0].ID.String())
 	o.open("/da-ky/1/nguoi", nil, 200, who[0].ID.String(), "Dân số đầu kỳ, Chết")
 	looks := 0

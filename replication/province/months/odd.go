@@ -25,7 +25,8 @@ const (
 // clumps is the least ratio of variance to mean: persons are born and die alone, and move in families.
 var clumps = [len(report.Turnover{})]float64{1, 1, 3, 3}
 
-// oddIn compares a month with the closed ones before, without the first of the book. Counts are
+// oddIn compares a month with the closed ones before. History begins with the first event, and after
+// the first month of the book: an import may be dated long before anything was written. Counts are
 // compared by their square roots (Anscombe 1948), whose spread hardly depends on their size.
 // Too few are odd only when the month is closed.
 func oddIn(all map[population.Period]report.Turnover, r reach, month population.Period) (list []Odd) {
