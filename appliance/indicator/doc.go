@@ -6,8 +6,8 @@
 // counts, as in the forms. Figures follow the book as it is now; a signed report does not change.
 //
 // A rate is events over person-years. The person-years of a month are the mean of the persons at
-// its two ends, times its days over the days of its year. So a quarter's rate is a yearly one,
-// and a book that begins inside a period does not distort it.
+// its two ends, times its days over the days of its year. So a quarter's rate is a yearly one.
+// A book that begins inside a period counts from the middle of its first month.
 //
 // The package refuses to know a person, a page or a clock.
 package indicator

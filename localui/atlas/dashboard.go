@@ -40,7 +40,9 @@ func (v *view) earlier(i indicator.Indicator) indicator.Figure {
 
 func (v *view) tile(i indicator.Indicator) tile {
 	t := tile{link: link{Label: i.Name.In(v.Lang), Href: v.href(chartAt, "chi-so", i.Code)}, Value: v.figure(i, v.current(i)).Text, Unit: i.Unit.In(v.Lang)}
-	if before := v.earlier(i); before.Known {
+	if v.current(i).Small {
+		t.Note = v.Text("atlas.few")
+	} else if before := v.earlier(i); before.Known {
 		t.Note = v.Text("atlas.year_before") + ": " + v.figure(i, before).Text
 	}
 	return t

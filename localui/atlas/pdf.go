@@ -136,16 +136,16 @@ func (f *flow) panel(p panel) {
 		return
 	}
 	heads := tableRow(pdf.Bold, p.headCells())
-	for i, cells := range p.Rows {
-		row := tableRow(pdf.Regular, cells)
-		if i == len(p.Rows)-1 {
-			row = stack(row, space(1), words(pdf.Regular, 8.5, textWidth, 0, p.Note))
-		}
-		if i == 0 {
-			f.add(stack(slices.Concat(top, []block{heads, row})...))
-		} else {
-			f.add(row, heads)
-		}
+	var rows []block
+	for _, cells := range p.Rows {
+		rows = append(rows, tableRow(pdf.Regular, cells))
+	}
+	last := &rows[len(rows)-1]
+	*last = stack(*last, space(1), words(pdf.Regular, 8.5, textWidth, 0, p.Note))
+	together := min(len(rows), 15) // a short table is not broken
+	f.add(stack(slices.Concat(top, []block{heads}, rows[:together])...))
+	for _, row := range rows[together:] {
+		f.add(row, heads)
 	}
 }
 
@@ -162,8 +162,8 @@ func tableRow(face pdf.Face, cells []cell) block {
 	first := textWidth - others*step
 	blocks := []block{stack(words(face, 9, first, 0, cells[0].Text), words(face, 7, first, 0, cells[0].Below))}
 	for _, c := range cells[1:] {
-		blocks = append(blocks, words(face, 9, step-1, 1, c.Text))
+		blocks = append(blocks, words(face, 9, step-2.5, 1, c.Text))
 	}
 	line := block{0, func(c *pdf.Canvas, x, y float64) { c.Line(x, y, x+textWidth, y, .08) }}
-	return stack(space(.5), beside(first+1, step, blocks...), space(.5), line)
+	return stack(space(.5), beside(first+2.5, step, blocks...), space(.5), line)
 }

@@ -78,7 +78,7 @@ func (v *view) methods() panel {
 		share := v.cell(100*float64(users)/max(couples, 1), 1)
 		bars, p.Rows = append(bars, chart.Bar{Name: name, Text: share.Text + "%", Value: share.value}), append(p.Rows, []cell{{Text: name}, v.count(users), share})
 	}
-	p.Drawing = chart.Bars(p.Title, "", 0, bars)
+	p.Drawing = chart.Bars(p.Title, "", 100, bars)
 	return p
 }
 

@@ -1,0 +1,77 @@
+package chart
+
+import (
+	"bytes"
+	"math"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/paulmach/orb"
+
+	"tramxa/appliance/outline"
+)
+
+func plain(v float64, decimals int) string { return strconv.FormatFloat(v, 'f', decimals, 64) }
+
+// inside wants every point on the drawing. A point that is no number is not.
+func inside(t *testing.T, d *Drawing) {
+	t.Helper()
+	for _, s := range d.shapes {
+		for _, p := range slices.Concat(s.paths...) {
+			if on := p[0] >= -.1 && p[0] <= width+.1 && p[1] >= -.1 && p[1] <= d.height+.1; !on {
+				t.Fatalf("%s: %v lies outside %d × %.0f", d.Title, p, width, d.height)
+			}
+		}
+	}
+}
+
+func TestOddValuesStayOnTheDrawing(t *testing.T) {
+	for _, values := range [][]float64{{0, 0}, {7, 7}, {-3.5, 2}, {-2, -1}, {3_600_000, 3_600_001}, {.001, .002}} {
+		inside(t, Lines{Title: "lines", Times: []string{"a", "b", "c"}, Lines: []Line{{Values: []float64{values[0], math.NaN(), values[1]}}}}.Drawing(plain))
+		inside(t, Bars("bars", "", 0, []Bar{{Value: values[0]}, {Value: values[1]}}))
+		inside(t, Map{Title: "points", Classes: ClassesOf(values, 1), Areas: []Area{{Value: values[0], Point: orb.Point{108, 14}}, {Value: values[1]}}}.Drawing(plain))
+	}
+}
+
+func TestValuesWrittenAlikeHaveOneShade(t *testing.T) {
+	c := ClassesOf([]float64{0, 0, 0, .04, 1, 2, 3, math.NaN()}, 1)
+	if c.paint(0) != c.paint(.04) || c.paint(0) == c.paint(1) || c.paint(3).Fill != shades[4] || c.paint(math.NaN()).Fill != noValue {
+		t.Errorf("classes %v", c.ranges)
+	}
+}
+
+func TestTheMainlandFillsTheMapAndTheIslandsHaveBoxes(t *testing.T) {
+	for province, island := range map[string]string{"48": "20333", "56": "22736", "52": ""} {
+		file, err := os.ReadFile("../../../shared/data/map/" + province + ".topojson")
+		if err != nil {
+			t.Skip("skipped: the maps are not beside the repository")
+		}
+		shapes, err := outline.Read(bytes.NewReader(file), regexp.MustCompile(`\b\d{5}\b`).FindAllString(string(file), -1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		m := Map{Title: province, Classes: ClassesOf([]float64{0, 1, 2, 3, 4}, 0)}
+		for i, s := range shapes {
+			a := Area{Code: s.Code, Tip: s.Code, Value: float64(i % 5)}
+			for _, r := range s.Rings {
+				a.Rings = append(a.Rings, r.Points())
+			}
+			m.Areas = append(m.Areas, a)
+		}
+		d := m.Drawing(plain)
+		inside(t, d)
+		var mainland orb.MultiPoint
+		drawn := slices.DeleteFunc(d.shapes, func(s shape) bool { return s.tip == "" })
+		for _, s := range drawn {
+			if s.tip != island {
+				mainland = append(mainland, s.paths[0]...)
+			}
+		}
+		if b := mainland.Bound(); len(drawn) != len(shapes) || max(b.Right()-b.Left(), b.Top()-b.Bottom()) < 300 {
+			t.Errorf("province %s: %d of %d communes in %v", province, len(drawn), len(shapes), b)
+		}
+	}
+}
