@@ -153,7 +153,7 @@ func (h *hubPages) decideAboutStation(r *http.Request, v *localui.Visit, s stati
 	default:
 		err = localui.ErrBadInput
 	}
-	if err != nil {
+	if err != nil || !h.o.Hub.HasDesk() { // without a desk there is no trail yet
 		return err
 	}
 	return h.record(r, v, "station."+do, about)
