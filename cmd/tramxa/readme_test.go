@@ -154,6 +154,7 @@ func TestEveryVerbAnswersJSON(t *testing.T) {
 	// Those that serve until they are stopped answer nothing; the demo has a test
 	// of its own.
 	p.met["station run"], p.met["hub run"], p.met["demo"] = true, true, true
+	p.met["hub signed"] = true // month.txtar has the signed report that it needs
 	for _, leaf := range leaves(verbs(), "") {
 		p.met[leaf] = p.met[leaf] || p.elsewhere(leaf)
 	}
@@ -265,6 +266,10 @@ func (p *scene) calls() []call {
 		{verb: "courier import", dir: "xa", args: []string{in("tra-loi.tramxa-thu")}},
 		{verb: "hub report", dir: "tinh", args: []string{"--period", "2026-03", "--station", "1"}},
 		{verb: "hub report", dir: "tinh", args: []string{"--period", "2026-01..2026-03"}},
+		{verb: "hub board", dir: "tinh"},
+		{verb: "hub remind", dir: "tinh"},
+		{verb: "hub deadline", dir: "tinh"},
+		{verb: "hub borders", dir: "tinh"},
 		{verb: "hub stations", dir: "tinh", args: []string{"fence", "1", "1"}},
 		{verb: "hub backup", dir: "tinh", args: []string{"code", "--ca", in("ca.key")}},
 		{verb: "hub backup", dir: "tinh", args: []string{"--to", in("copies")}},

@@ -7,8 +7,9 @@ import (
 	"tramxa/replication/link"
 )
 
-// helloHolds is how long a hello speaks for a link that stays open.
-const helloHolds = 24 * time.Hour
+// helloHolds is how long a link stays open without a hello or a batch: longer than a day without
+// work, shorter than the two days after which the hub calls a station silent.
+const helloHolds = 36 * time.Hour
 
 // ails is what the station says is wrong with it.
 func (s *Spoke) ails() link.Ails {
@@ -30,7 +31,7 @@ func (s *Spoke) stoppedBy() link.Ails {
 }
 
 // stale reports whether the hello of an open link no longer tells how the station is. The
-// link is opened anew then. So the hub also hears daily of a station that has nothing to send,
+// link is opened anew then. So the hub also hears of a station that has nothing to send,
 // and soon of a dead clock that was set.
 func (s *Spoke) stale() bool {
 	return s.ails() != s.said || s.now().Sub(s.saidAt).Abs() > helloHolds

@@ -51,7 +51,7 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 		}
 		switch v.Kind {
 		case link.VerdictAccepted, link.VerdictDuplicate:
-			odd, progress = 0, true
+			odd, progress, s.saidAt = 0, true, s.now().Round(0)
 			if v.Seq < l.pending.out.Last {
 				return progress, fmt.Errorf("%w: acknowledged up to %d only", link.ErrProtocol, v.Seq)
 			}

@@ -127,7 +127,7 @@ type Spoke struct {
 	asking [16]byte // the copy for which the last hello wants a mint number; zero none
 
 	said   link.Ails // in the last hello
-	saidAt time.Time
+	saidAt time.Time // of that hello or the last batch, by the station's clock
 
 	mu     sync.Mutex
 	status Status
