@@ -10,7 +10,7 @@ import (
 const (
 	// Years is how far a forecast goes.
 	Years = 10
-	// Variation is by how much births and arrivals of the low and high variants differ.
+	// Variation is by how much births and net migration of the low and high variants differ.
 	Variation = 0.15
 	// ScreeningPrice is the most that the state pays for a prenatal screening, in đồng (NĐ 168/2026).
 	ScreeningPrice = 900_000
@@ -119,10 +119,10 @@ type Trial struct {
 }
 
 // HoldBack forecasts the end of a month without the years before it: five, or as many as leave
-// a year to learn from. ok is false when the book is too young for that.
+// a year to learn from. ok is false when a book is too young for that.
 func HoldBack(r *indicator.Region, p indicator.Place, end population.Period) (t Trial, ok bool) {
 	years := min(5, (int(end)-int(p.First)+1)/12-1)
-	if years < 1 {
+	if years < 1 || p.Sum(end+1-population.Period(12*years), end).BooksBegun() {
 		return t, false
 	}
 	then, now := Of(r, p, end-population.Period(12*years)), Of(r, p, end)

@@ -117,12 +117,13 @@ func (r Rates) Life() (ofMen, ofWomen float64) {
 	return sum(lifeTable(r.Death[men])), sum(lifeTable(r.Death[women]))
 }
 
-// varied has more births and arrivals by a share, or fewer.
+// varied has more births and net migration by a share, or less.
 func (r Rates) varied(by float64) Rates {
 	for age := range r.Fertility {
 		r.Fertility[age] *= 1 + by
-		r.Arrival[men][age] *= 1 + by
-		r.Arrival[women][age] *= 1 + by
+		for sex := range sexes {
+			r.Arrival[sex][age] += by * math.Abs(r.Arrival[sex][age]-r.Departure[sex][age])
+		}
 	}
 	return r
 }

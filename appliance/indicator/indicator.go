@@ -145,6 +145,6 @@ var All = []Indicator{
 	{Code: "premarital_check", Name: Text{"Tỷ lệ khám trước khi kết hôn", "Checks before marriage"}, Unit: percent, Decimals: 1, Health: true, Goal: 90,
 		Formula: Text{"Người được tư vấn, khám ÷ số người kết hôn × 100", "Persons advised and checked ÷ persons who married × 100"}, of: among(PremaritalChecked, Married)},
 	{Code: "elderly_check", Name: Text{"Tỷ lệ người cao tuổi được khám", "Checks of the elderly"}, Unit: percent, Decimals: 1, Health: true,
-		Formula: Text{"Người khám định kỳ lần đầu trong năm ÷ người từ 60 tuổi × 100", "First checks of a calendar year ÷ persons of 60 and over × 100"},
-		of:      func(s *Sum) Figure { return share(s.n(ElderlyChecked), s.End.Aged(60, OldestAge)) }},
+		Formula: Text{"Người khám định kỳ lần đầu trong năm ÷ người từ 60 tuổi × 100; kỳ nhiều năm lấy bình quân", "First checks of a calendar year ÷ persons of 60 and over × 100; the mean of several years"},
+		of:      func(s *Sum) Figure { return share(s.n(ElderlyChecked), s.End.Aged(60, OldestAge)*max(s.Months, 12)/12) }},
 }

@@ -31,8 +31,9 @@ func (p Place) LastFull() population.Period { return max(population.PeriodOf(p.T
 // Sum is what a place counts for some months.
 type Sum struct {
 	Flows
-	End   Stock
-	Years [3][UnknownAge + 1]float64 // person-years by population.Sex and age
+	End    Stock
+	Months int                        // that have begun
+	Years  [3][UnknownAge + 1]float64 // person-years by population.Sex and age
 }
 
 // Sum adds up the months from one to another. It ends today at the latest.
@@ -50,7 +51,7 @@ func (p Place) Sum(from, to population.Period) *Sum {
 			}
 		}
 	}
-	s.End = p.At(to).Stock
+	s.End, s.Months = p.At(to).Stock, int(to)-int(max(from, p.First))+1
 	return s
 }
 

@@ -49,16 +49,17 @@ type ByGroup [3][Groups]int32
 
 // Flows are what happened in some months.
 type Flows struct {
-	Events              [events]int32
-	Died, Came, Left    ByGroup            // by age at the end of the month
-	Mothers             [Groups]int32      // births by the age of a mother who is in the book
-	Targets, WithTarget [len(Checks)]int32 // a year's targets stand in its first month; checks of places that have one
+	Events           [events]int32
+	Died, Came, Left ByGroup            // by age at the end of the month
+	Mothers          [Groups]int32      // births by the age of a mother who is in the book
+	WithTarget       [len(Checks)]int32 // checks of the places that have a target
 }
 
 // Stock is who is there at the end of a month.
 type Stock struct {
 	Persons [3][UnknownAge + 1]int32 // by population.Sex and age
 	Couples [Methods]int32           // married women of 15 to 49, by what they or their husbands use
+	Targets [len(Checks)]int32       // of the year
 }
 
 // Month is the sums of one month.
@@ -84,7 +85,6 @@ func total(list []int32) (n int) {
 func (f *Flows) Add(o *Flows) {
 	add(f.Events[:], o.Events[:])
 	add(f.Mothers[:], o.Mothers[:])
-	add(f.Targets[:], o.Targets[:])
 	add(f.WithTarget[:], o.WithTarget[:])
 	for sex := range f.Died {
 		add(f.Died[sex][:], o.Died[sex][:])
@@ -95,6 +95,7 @@ func (f *Flows) Add(o *Flows) {
 
 // Add adds another stock.
 func (s *Stock) Add(o *Stock) {
+	add(s.Targets[:], o.Targets[:])
 	add(s.Couples[:], o.Couples[:])
 	for sex := range s.Persons {
 		add(s.Persons[sex][:], o.Persons[sex][:])

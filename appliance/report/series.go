@@ -16,7 +16,7 @@ const seriesYears = 20
 // Division says to which parts the households of a book count. With the zero Division all is the part "".
 type Division struct {
 	Household func(population.ID) string
-	Main      string // the part that has the commune's targets
+	Main      string // the part of those whose household is unknown
 }
 
 // Series counts all months of a book up to the last one in a single pass, for each of its
@@ -27,7 +27,7 @@ func Series(v *register.View, last population.Period, d Division) (map[string]in
 	if err := c.count(); err != nil {
 		return nil, err
 	}
-	c.targets(c.parts[d.Main], "")
+	c.targets(c.parts[""], "") // those of a divided book fit none of its parts
 	return c.parts, v.Err()
 }
 

@@ -132,8 +132,8 @@ func (c *counter) targets(s indicator.Series, hamlet string) {
 				continue
 			}
 			months := s.Clip(year.From, year.To).Months
-			months[0].Targets[check] = int32(min(f.Value, 1<<22))
 			for i := range months {
+				months[i].Targets[check] = int32(min(f.Value, 1<<22))
 				months[i].WithTarget[check] = months[i].Events[indicator.Checks[check]]
 			}
 		}

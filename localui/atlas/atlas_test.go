@@ -168,7 +168,10 @@ func workbook(t *testing.T, file string) (all string) {
 
 func (o office) yearbook(t *testing.T) {
 	said := []string{"Dân số là " + o.counted(t, "end") + " người", "Số người chết là " + o.counted(t, "deaths") + " người", "đủ số liệu 6/6", "chưa khác rõ"}
-	o.get(t, "/nien-giam", said...)
+	o.get(t, "/nien-giam", append(said, "Triệt sản", "sàng lọc sơ sinh là")...)
+	if small := o.get(t, "/nien-giam?noi=99003"); strings.Contains(small, "Triệt sản") || strings.Contains(small, "sàng lọc sơ sinh là") {
+		t.Error("the yearbook of a small commune tells of the health of a handful")
+	}
 	holds(t, workbook(t, o.get(t, "/nien-giam?tep=xlsx")), append(said, "<lineChart>", "<v>"+o.counted(t, "births")+"</v>")...)
 	reader := exec.Command("pdftotext", "-", "-")
 	if reader.Err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/indicator"
 	"tramxa/appliance/outline"
+	"tramxa/appliance/report"
 )
 
 func (v *view) dashboard() *document {
@@ -28,21 +29,34 @@ func (v *view) dashboard() *document {
 // empty reports whether nobody was in the place's book in the months asked for.
 func (v *view) empty() bool { return !v.current(named("population")).Known }
 
-func (v *view) current(i indicator.Indicator) indicator.Figure { return i.Of(v.sum(v.place, v.months)) }
-
-// earlier is the figure of a year before, where the book has all of those months.
-func (v *view) earlier(i indicator.Indicator) indicator.Figure {
-	if v.yearBefore().From < v.place.First {
+// of returns a figure. A yearbook leaves the office, so it withholds one about health that
+// tells of a handful of persons.
+func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) indicator.Figure {
+	const handful = 5
+	f := i.Of(v.sum(p, m))
+	if v.path == YearbookAt && i.Health && f.Small && min(f.Count, int(f.Of)-f.Count) < handful {
 		return indicator.Figure{}
 	}
-	return i.Of(v.sum(v.place, v.yearBefore()))
+	return f
+}
+
+func (v *view) current(i indicator.Indicator) indicator.Figure { return v.of(i, v.place, v.months) }
+
+// earlier is the figure of a year before. There is none where books were begun since: it would
+// show their growth and not the people's.
+func (v *view) earlier(i indicator.Indicator, p indicator.Place) indicator.Figure {
+	before := v.yearBefore()
+	if before.From < p.First || v.sum(p, report.Months{From: before.From + 1, To: v.end()}).BooksBegun() {
+		return indicator.Figure{}
+	}
+	return v.of(i, p, before)
 }
 
 func (v *view) tile(i indicator.Indicator) tile {
 	t := tile{link: link{Label: i.Name.In(v.Lang), Href: v.href(chartAt, "chi-so", i.Code)}, Value: v.figure(i, v.current(i)).Text, Unit: i.Unit.In(v.Lang)}
 	if v.current(i).Small {
 		t.Note = v.Text("atlas.few")
-	} else if before := v.earlier(i); before.Known {
+	} else if before := v.earlier(i, v.place); before.Known {
 		t.Note = v.Text("atlas.year_before") + ": " + v.figure(i, before).Text
 	}
 	return t
@@ -62,7 +76,7 @@ func (v *view) indicators() panel {
 	}
 	for _, i := range indicator.All {
 		row := slices.Concat([]cell{{Text: v.heading(i), Below: i.Formula.In(v.Lang), Href: v.href(chartAt, "chi-so", i.Code)}},
-			v.detailed(i, v.current(i)), []cell{v.figure(i, v.earlier(i))})
+			v.detailed(i, v.current(i)), []cell{v.figure(i, v.earlier(i, v.place))})
 		for _, circle := range circles {
 			row = append(row, v.rank(i, circle))
 		}

@@ -26,8 +26,7 @@ var (
 )
 
 func (v *view) forecastPage() *document {
-	start := forecast.Start(v.place)
-	v.months = report.Months{From: start, To: start}
+	start := v.months.To
 	d := &document{Title: v.Text("atlas.forecast_title"), Period: v.period(report.Months{From: start, To: start + 12*forecast.Years})}
 	f := forecast.Of(v.land.Region, v.place, start)
 	if f.Years == nil {

@@ -82,7 +82,11 @@ func (v *view) parts() panel {
 	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ". " + v.Text("atlas.reading"),
 		Heads: []string{v.Text("atlas.place"), v.period(v.months), v.Text("atlas.counts"), v.Text("atlas.interval"), v.period(other)}}
 	for _, s := range append(v.ranked(i, []indicator.Place{v.named(v.land.Place)}), v.ranked(i, v.land.Parts)...) {
-		p.Rows = append(p.Rows, slices.Concat([]cell{v.placeCell(s.Place)}, v.detailed(i, s.Figure), []cell{v.figure(i, i.Of(v.sum(s.Place, other)))}))
+		then := v.earlier(i, s.Place)
+		if v.beside.From != 0 {
+			then = v.of(i, s.Place, v.beside)
+		}
+		p.Rows = append(p.Rows, slices.Concat([]cell{v.placeCell(s.Place)}, v.detailed(i, s.Figure), []cell{v.figure(i, then)}))
 	}
 	return p
 }

@@ -102,7 +102,7 @@ func (v *view) checks() panel {
 	}
 	s := v.sum(v.place, year)
 	for check, key := range []string{"atlas.plan_prenatal", "atlas.plan_newborn", "atlas.plan_premarital", "atlas.plan_elderly"} {
-		if reached, target := int(s.WithTarget[check]), int(s.Targets[check]); target > 0 {
+		if reached, target := int(s.WithTarget[check]), int(s.End.Targets[check]); target > 0 {
 			add(v.Text(key, "year", year.To.Year()), v.cell(100*float64(reached)/float64(target), 1), 100, cell{Text: v.Num(reached) + " / " + v.Num(target)})
 			p.Note = v.Text("atlas.targets_note", "month", year.To.Vi())
 		}

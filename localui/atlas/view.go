@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 
+	"tramxa/appliance/forecast"
 	"tramxa/appliance/indicator"
 	"tramxa/appliance/population"
 	"tramxa/appliance/report"
@@ -25,6 +26,7 @@ type view struct {
 	place   indicator.Place
 	months  report.Months
 	beside  report.Months // of a second map; zero: none
+	partial bool          // a commune has not closed these months
 	asked   indicator.Indicator
 	sums    map[sumKey]*indicator.Sum
 }
@@ -69,11 +71,28 @@ func (v *view) make(land Land, build func(*view) *document) (*document, error) {
 	if v.asked, ok = indicator.Named(cmp.Or(v.typed("chi-so"), "birth_rate")); !ok {
 		v.fault("atlas.wrong_indicator", v.typed("chi-so"))
 	}
-	v.months = cmp.Or(v.readRange(), v.readMonths("ky"), v.usual())
-	v.beside = v.readMonths("so-voi")
+	v.readPeriods()
+	notes, err := v.notes()
+	if err != nil {
+		return nil, err
+	}
 	d := build(v)
 	d.Place, d.Period = v.place.Name, cmp.Or(d.Period, v.period(v.months))
-	return d, v.annotate(d)
+	d.Notes, d.Partial, d.Source = notes, v.partial, v.Text("atlas.source", "day", v.Date(land.Today))
+	return d, nil
+}
+
+func (v *view) readPeriods() {
+	v.months = cmp.Or(v.readRange(), v.readMonths("ky"), v.usual())
+	switch v.path {
+	case MapAt:
+		v.beside = v.readMonths("so-voi")
+	case YearbookAt:
+		v.months = report.YearOf(v.end())
+	case ForecastAt:
+		start := forecast.Start(v.place)
+		v.months = report.Months{From: start, To: start}
+	}
 }
 
 // named gives a name to a province that has imported no list of units.
@@ -141,27 +160,29 @@ func (v *view) sum(p indicator.Place, m report.Months) *indicator.Sum {
 	return v.sums[key]
 }
 
-// annotate says how complete the figures are, and of what day.
-func (v *view) annotate(d *document) error {
+// notes say how complete the figures are.
+func (v *view) notes() (notes []string, err error) {
 	for _, m := range []report.Months{v.months, v.beside} {
 		if m.From == 0 {
 			continue
 		}
 		c, err := v.land.Cover(m, v.place.Code)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		d.Partial = d.Partial || c.Complete < c.Communes
-		d.Notes = append(d.Notes, v.period(m)+": "+v.cover(c))
+		v.partial = v.partial || c.Complete < c.Communes
+		notes = append(notes, v.period(m)+": "+v.cover(c))
 	}
 	if v.place.First > v.months.From {
-		d.Notes = append(d.Notes, v.Text("atlas.begun", "month", v.place.First.Vi()))
+		notes = append(notes, v.Text("atlas.begun", "month", v.place.First.Vi()))
+	}
+	if v.sum(v.place, v.months).BooksBegun() {
+		notes = append(notes, v.Text("atlas.growing"))
 	}
 	if !v.borders.IsZero() {
-		d.Notes = append(d.Notes, v.Text("atlas.in_borders", "day", v.Date(v.borders)))
+		notes = append(notes, v.Text("atlas.in_borders", "day", v.Date(v.borders)))
 	}
-	d.Source = v.Text("atlas.source", "day", v.Date(v.land.Today))
-	return nil
+	return notes, nil
 }
 
 func (v *view) cover(c report.Cover) string {

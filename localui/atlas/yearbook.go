@@ -7,12 +7,9 @@ import (
 
 	"tramxa/appliance/forecast"
 	"tramxa/appliance/indicator"
-	"tramxa/appliance/report"
 )
 
 func (v *view) yearbook() *document {
-	v.months = report.YearOf(v.end())
-	v.query.Set("ky", v.months.String())
 	d := &document{Title: v.Text("atlas.yearbook_title")}
 	if v.empty() {
 		return d
@@ -26,13 +23,21 @@ func (v *view) yearbook() *document {
 		v.chapter("atlas.chapter_marriage", []string{"married", "marriage_rate", "early_marriage", "divorced"},
 			v.events("atlas.marriages", "married", "divorced"), v.trend(named("early_marriage"), 12)),
 		v.chapter("atlas.chapter_health", []string{"any_method", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"},
-			v.methods(), v.checks()),
+			v.health()...),
 	)
 	if f := forecast.Of(v.land.Region, v.place, min(v.end(), forecast.Start(v.place))); f.Years != nil {
 		d.Panels = append(d.Panels, panel{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f), v.needed(f, firstGrade), v.years(f))
 	}
 	d.Panels = append(d.Panels, v.indicators())
 	return d
+}
+
+// health draws methods and checks, where couples are too many to be told apart.
+func (v *view) health() []panel {
+	if couples := v.current(named("any_method")); !couples.Known || couples.Small {
+		return nil
+	}
+	return []panel{v.methods(), v.checks()}
 }
 
 // spread shows an indicator over the parts, or over time for a part.
@@ -60,28 +65,17 @@ func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
 	for _, p := range append([]indicator.Place{v.land.Place}, v.land.Parts...) {
 		row := []cell{v.placeCell(p)}
 		for _, code := range codes {
-			row = append(row, v.published(named(code), p))
+			row = append(row, v.figure(named(code), v.of(named(code), p, v.months)))
 		}
 		table.Rows = append(table.Rows, row)
 	}
 	return append(panels, table)
 }
 
-// published is a figure of a table that leaves the office. One about health that rests on a
-// handful of persons is left out.
-func (v *view) published(i indicator.Indicator, p indicator.Place) cell {
-	const handful = 5
-	f := i.Of(v.sum(p, v.months))
-	if i.Health && f.Of < handful {
-		f.Known = false
-	}
-	return v.figure(i, f)
-}
-
 // say tells an indicator in plain sentences. It calls nothing a change that chance explains.
 func (v *view) say(i indicator.Indicator) string {
 	f := v.current(i)
-	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i)) + "."}
+	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i, v.place)) + "."}
 	if f.Small && f.High > f.Low {
 		said = append(said, v.Text("atlas.say_small", "low", v.number(f.Low, i.Decimals), "high", v.number(f.High, i.Decimals)))
 	}
@@ -92,17 +86,26 @@ func (v *view) say(i indicator.Indicator) string {
 		}
 		said = append(said, v.Text(key, "goal", v.amount(i, i.Goal)))
 	}
-	sound := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s standing) bool { return !s.Known })
-	if n := len(sound) - 1; v.place.Code == "" && n > 0 && !sound[0].Small && !sound[n].Small && sound[0].Value > sound[1].Value && sound[n].Value < sound[n-1].Value {
-		said = append(said, v.Text("atlas.say_ends", "high", v.number(sound[0].Value, i.Decimals), "low", v.number(sound[n].Value, i.Decimals), "first", sound[0].Name, "last", sound[n].Name))
+	return strings.TrimSpace(strings.Join(append(said, v.ends(i)), " "))
+}
+
+// ends names the highest and the lowest part, where all are complete and both stand out soundly.
+func (v *view) ends(i indicator.Indicator) string {
+	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s standing) bool { return !s.Known })
+	if v.place.Code != "" || v.partial || len(list) < 2 {
+		return ""
 	}
-	return strings.Join(said, " ")
+	high, low := list[0], list[len(list)-1]
+	if high.Small || low.Small || high.Value == list[1].Value || low.Value == list[len(list)-2].Value {
+		return ""
+	}
+	return v.Text("atlas.say_ends", "high", v.number(high.Value, i.Decimals), "low", v.number(low.Value, i.Decimals), "first", high.Name, "last", low.Name)
 }
 
 func (v *view) change(i indicator.Indicator, now, before indicator.Figure) string {
 	key := "atlas.say_more"
 	switch {
-	case !before.Known || v.booksBegun():
+	case !before.Known:
 		return ""
 	case v.number(now.Value, i.Decimals) == v.number(before.Value, i.Decimals):
 		key = "atlas.say_same"
@@ -112,10 +115,4 @@ func (v *view) change(i indicator.Indicator, now, before indicator.Figure) strin
 		key = "atlas.say_less"
 	}
 	return v.Text(key, "before", v.number(before.Value, i.Decimals))
-}
-
-// booksBegun reports whether so many were first written down since last year's months began
-// that a comparison would show the books' growth and not the people's.
-func (v *view) booksBegun() bool {
-	return v.sum(v.place, report.Months{From: v.yearBefore().From + 1, To: v.end()}).BooksBegun()
 }

@@ -14,7 +14,7 @@ type menuEntry struct {
 }
 
 // menuOrder is the order of the menu; other pages follow. A phone has tabs for the first.
-var menuOrder = []string{"/", "/thong-ke", "/tong-hop", "/tram", "/di-den", "/chia-se", "/trang-thai"}
+var menuOrder = []string{"/", "/thong-ke", "/tong-hop", "/tram", "/di-den", "/co-quan", "/trang-thai"}
 
 const menuTabs = 4
 
