@@ -124,7 +124,8 @@ func (s Shelf[T]) Remove(d Doc[T]) Edit {
 }
 
 // Write makes all edits or none: at most fsm.MaxEdits, with fsm.MaxDocument bytes together.
-// It returns when a majority of the nodes has them, or ErrStale.
+// It returns when a majority of the nodes has them, or ErrStale. If an answer is lost, the edits
+// are sent again: removals alone are then stale though done, and a lone Set may be made twice.
 func Write(ctx context.Context, h Hub, edits ...Edit) error {
 	if len(edits) == 0 {
 		return nil

@@ -13,9 +13,11 @@ import (
 // ErrOldNodes means that the hub's fold version has no desk yet.
 var ErrOldNodes = fmt.Errorf("%w: a node of the hub runs an older program, or may go back to one; update all of them first", ErrRefused)
 
-// An order is repeated for orderPatience while no leader answers.
+// An order is repeated for orderPatience while no leader answers. One that lost its power
+// does not hang up, so a try ends after orderTry.
 const (
 	orderPatience = 15 * time.Second
+	orderTry      = 5 * time.Second
 	orderAgain    = 100 * time.Millisecond
 )
 
@@ -72,7 +74,9 @@ func (h *Hub) orderOnce(ctx context.Context, c fsm.Command) error {
 	if err := h.awaitDesk(ctx); err != nil {
 		return err
 	}
-	v, index, err := h.orderMail(ctx, c)
+	try, cancel := context.WithTimeout(ctx, orderTry)
+	defer cancel()
+	v, index, err := h.orderMail(try, c)
 	if err != nil {
 		return err
 	}
@@ -81,6 +85,9 @@ func (h *Hub) orderOnce(ctx context.Context, c fsm.Command) error {
 	case fsm.Done:
 		return nil
 	case fsm.Differs:
+		if h.fsm.Applied().Index < index { // deciding anew would read the same
+			return ErrBusy
+		}
 		return desk.ErrStale
 	}
 	return fmt.Errorf("%w: %s", ErrRefused, or(v.Reason, v.Outcome.String()))
@@ -117,4 +124,13 @@ func (h *Hub) awaitDesk(ctx context.Context) error {
 }
 
 // CatchUp waits a little until this node has applied what the leader has now.
-func (h *Hub) CatchUp(ctx context.Context) { h.catchUp(ctx) }
+func (h *Hub) CatchUp(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, orderTry)
+	defer cancel()
+	if h.Leads() {
+		return
+	}
+	if _, index, err := h.orderMail(ctx, nil); err == nil {
+		h.reach(ctx, index)
+	}
+}

@@ -110,7 +110,8 @@ func seriesOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, share borders.Share, la
 	})
 }
 
-// Run counts ahead until ctx ends. It takes a tenth of one core at most, so that loading books comes first.
+// Run counts ahead until ctx ends. It rests longer after much work, so that loading books comes first.
+// A page counts the books that changed since.
 func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slog.Logger) {
 	const every = 5 * time.Second
 	for rest := every; ; {
@@ -123,6 +124,6 @@ func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slo
 		if _, err := Province(ctx, h, today(), today()); err != nil && ctx.Err() == nil {
 			log.Debug("figures are not counted ahead", "error", err)
 		}
-		rest = max(every, 9*time.Since(began))
+		rest = min(max(every, 9*time.Since(began)), 2*time.Minute)
 	}
 }

@@ -43,7 +43,7 @@ func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
 		}
 	}
 	old, now := landOf(t, w, w.First.Last()), landOf(t, w, w.Today)
-	if !reflect.DeepEqual(old.Region, was.Region) || !reflect.DeepEqual(now.At(w.Last).Stock, was.At(w.Last).Stock) {
+	if !reflect.DeepEqual(old.Region, was.Region) || !reflect.DeepEqual(now.At(w.Last).Persons, was.At(w.Last).Persons) {
 		t.Error("a change of borders changed the old series, or the province's")
 	}
 	if len(old.Shapes) != 4 || len(now.Shapes) != 1 || len(now.Parts) != 4 {
