@@ -80,8 +80,9 @@ func (p Paper) FindChild(v *register.View, mother *population.Person) (child *po
 			continue
 		}
 		nameless := p.Child.Name == "" || unnamed.MatchString(population.Key2(c.Name))
-		// Twins are often named alike but for a tone, so here the tones count.
-		if population.Key1(c.Name) == population.Key1(p.Child.Name) || nameless && full && c.Mother != 0 && c.Born.Exact() {
+		// Twins are often named alike but for a tone, so here the tones count. While one
+		// is missing an equal name proves nothing: it may be the hospital's word for both.
+		if full && (population.Key1(c.Name) == population.Key1(p.Child.Name) || nameless && c.Mother != 0 && c.Born.Exact()) {
 			return c, false
 		}
 		doubt = doubt || nameless || SameName(c.Name, p.Child.Name)

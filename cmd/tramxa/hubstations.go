@@ -20,7 +20,7 @@ func hubStationsVerbs() []verb {
 	return []verb{
 		{name: "invite", args: "--unit CODE [--name N] [--station N]|--succeeds STATION|list|withdraw STATION --dir D [--json]",
 			about: "invite a station: a code for one PC and 72 hours", run: runHubInvite},
-		{name: "station", args: "N [replace|close|succeed NEW [--from 2026-03]] --dir D [--json]",
+		{name: "station", args: "N [replace|close|succeed NEW [--from 2026-03] [--anyway]] --dir D [--json]",
 			about: "how one station stands and who must do what; let a new PC in; close it for good; count another in its place", run: runHubStation},
 	}
 }
@@ -85,6 +85,7 @@ func showInvited(w io.Writer, list []stations.Invited) error {
 func runHubStation(ctx context.Context, args []string, std answer.Stdio) error {
 	f := newFlags("hub station", std)
 	dir := dirFlag(f, "hub node")
+	anyway := f.Bool("anyway", false, "with succeed: also when persons or events drop out of the counts")
 	from := f.String("from", "", "with succeed: the first month in which the new station counts; empty: this one")
 	asJSON := f.Bool("json", false, "answer as JSON")
 	words, err := f.parse(args, -1)
@@ -98,7 +99,7 @@ func runHubStation(ctx context.Context, args []string, std answer.Stdio) error {
 	case len(words) == 2 && (words[1] == "replace" || words[1] == "close"):
 		q = url.Values{"do": {words[1]}}
 	case len(words) == 3 && words[1] == "succeed":
-		q = url.Values{"do": {words[1]}, "by": {words[2]}, "from": {*from}}
+		q = url.Values{"do": {words[1]}, "by": {words[2]}, "from": {*from}, "anyway": {fmt.Sprint(*anyway)}}
 	default:
 		return answer.Usagef("hub station takes a number, and then nothing, replace, close, or succeed NEW")
 	}

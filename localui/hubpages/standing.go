@@ -73,6 +73,7 @@ type standingBody struct {
 	Heirs, Months []localui.OptionView // who could succeed it, and from when
 	Error, Tried  string
 	Done, Manages bool
+	Loses         bool // the succession that was tried would take something out of the counts
 }
 
 func (h *hubPages) standingOf(r *http.Request) (s stations.Standing, err error) {
@@ -93,6 +94,7 @@ func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	b := standingBody{standingView: h.viewOfStanding(v.Words, s), Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
+	b.Loses = errors.Is(failed, stations.ErrLoss)
 	b.Persons, err1 = h.o.Stations.Office.Persons(s.Station)
 	b.Heirs, err2 = h.heirsOf(v.Words, s, cmp.Or(r.PostForm.Get("by"), fmt.Sprint(s.Successor.New)))
 	if err := cmp.Or(err1, err2); err != nil {
@@ -149,7 +151,7 @@ func (h *hubPages) decideAboutStation(r *http.Request, v *localui.Visit, s stati
 			return localui.ErrBadInput
 		}
 		about = fmt.Sprintf("%d → %d, %s", s.Station, by, from)
-		err = office.Succeed(r.Context(), hub.Succession{Old: s.Station, New: by, From: from})
+		err = office.Succeed(r.Context(), hub.Succession{Old: s.Station, New: by, From: from}, r.PostForm.Has("anyway"))
 	default:
 		err = localui.ErrBadInput
 	}

@@ -103,7 +103,7 @@ func TestAPaperIsWrittenOnce(t *testing.T) {
 
 func TestTwinsAreTwo(t *testing.T) {
 	b, p := open(t), sample("claim")
-	p.Child.Together = 2
+	p.Child.Together, p.Child.Name = 2, "Vô Danh"
 	b.confirm(p, "", vitalacts.Recorded, "")
 	p.Number = "13"
 	b.confirm(p, "", vitalacts.Check, "twin")

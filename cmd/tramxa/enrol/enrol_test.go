@@ -101,7 +101,7 @@ func (b *browser) setUp(r *station.Running) string {
 
 // join tries again what a change of leader has cut, as a station does.
 func join(t *testing.T, l stations.Letter, n *hubnode.Node, r identity.Registration) (err error) {
-	for range 10 {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		if _, err = must(enrol.Parse(l.Code, n.Config.Link)).Join(t.Context(), r); !enrol.Passing(err) {
 			break
 		}

@@ -127,7 +127,7 @@ func (n *Node) decideAbout(ctx context.Context, s journal.Station, q url.Values)
 		if err := cmp.Or(err1, err2); err != nil {
 			return answer.Usagef("%v", err)
 		}
-		return n.Office().Succeed(ctx, hub.Succession{Old: s, New: by, From: from})
+		return n.Office().Succeed(ctx, hub.Succession{Old: s, New: by, From: from}, q.Get("anyway") == "true")
 	}
 	n.CatchUp(ctx)
 	return nil

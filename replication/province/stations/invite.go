@@ -163,18 +163,20 @@ func (o *Office) Waiting() ([]Invited, error) {
 	return list, err
 }
 
-// Withdraw makes an invitation worthless. Its number is given to no other.
+// Withdraw makes an invitation worthless. Its number is given to no other. A station that has
+// joined as a successor and still waits counts on its own from now on.
 func (o *Office) Withdraw(ctx context.Context, s journal.Station) error {
 	o.Hub.CatchUp(ctx)
 	return desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
 		doc, err1 := invitations.Get(v, keyOf(s))
 		_, known, err2 := v.Station(s)
 		all, err3 := hub.Successions.Get(v, hub.SuccessionsKey)
-		if err := cmp.Or(err1, err2, err3); err != nil || known || !doc.Found() {
+		waits := func(x hub.Succession) bool { return x.New == s && x.From == 0 }
+		if err := cmp.Or(err1, err2, err3); err != nil || !doc.Found() || known && !slices.ContainsFunc(all.Value, waits) {
 			return nil, cmp.Or[error](err, errNone)
 		}
 		doc.Value = invitation{}
-		all.Value = slices.DeleteFunc(all.Value, func(x hub.Succession) bool { return x.New == s })
+		all.Value = slices.DeleteFunc(all.Value, waits)
 		return []desk.Edit{invitations.Put(doc), hub.Successions.Put(all)}, nil
 	})
 }

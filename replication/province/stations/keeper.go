@@ -30,7 +30,9 @@ func (o *Office) Gate(ctx context.Context, c *tls.Conn) error {
 }
 
 func (o *Office) admit(ctx context.Context, k gate.Knock) (a gate.Admission, err error) {
-	o.Hub.CatchUp(ctx)
+	if err := o.Hub.Current(ctx); err != nil { // a node that is cut off may not know that a station was closed
+		return a, err
+	}
 	err = o.Hub.View(func(v *fsm.View) error {
 		switch k.Errand {
 		case gate.Look, gate.Join:

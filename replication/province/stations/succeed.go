@@ -3,6 +3,8 @@ package stations
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 
 	"tramxa/appliance/clock"
@@ -21,9 +23,14 @@ var (
 		"the successor's book has nobody yet in that month; wait until it has imported and sent the book, and choose the month of the import"}
 	errTwice = Fault{"Một trong hai trạm đã có trạm kế nhiệm hoặc đang kế nhiệm trạm khác. Xem trang của hai trạm.",
 		"one of the two stations has a successor or succeeds another already; see their pages"}
+	errOwnPast = Fault{"Trạm ấy đã được tính với sổ riêng từ trước, nên không kế nhiệm được. Hãy mời một trạm mới.",
+		"that station has counted with a book of its own, so it cannot succeed another; invite a new one"}
 	errMonth = Fault{"Tháng bắt đầu không được sau tháng này, cũng không trước tháng trạm cũ bắt đầu được tính.",
 		"the first month is not after this month, and not before the old station began to count"}
 )
+
+// ErrLoss comes with a Fault that names what a succession would take out of the counts.
+var ErrLoss = errors.New("--anyway does it all the same")
 
 // Replace lets the next PC that has the station's keys or its recovery code be the station.
 func (o *Office) Replace(ctx context.Context, s journal.Station) error {
@@ -31,7 +38,7 @@ func (o *Office) Replace(ctx context.Context, s journal.Station) error {
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
 	}
-	if !o.Hub.HasDesk() && o.Hub.Leads() { // a lost PC does not wait for the update of all nodes
+	if !o.Hub.HasDesk() { // a lost PC does not wait for the update of all nodes
 		return o.Hub.Release(ctx, s, row.Epoch)
 	}
 	return o.Hub.Order(ctx, fsm.ReleaseInstall{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
@@ -44,7 +51,7 @@ func (o *Office) Close(ctx context.Context, s journal.Station) error {
 	if err != nil {
 		return err
 	}
-	if !o.Hub.HasDesk() && o.Hub.Leads() {
+	if !o.Hub.HasDesk() {
 		return o.Hub.Fence(ctx, s, row.Epoch)
 	}
 	return o.Hub.Order(ctx, fsm.FenceStation{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
@@ -65,8 +72,9 @@ func (o *Office) Month() population.Period {
 }
 
 // Succeed counts the new station in place of the old from a month on, and closes the old
-// one. From 0 is this month. Doing it again changes the month.
-func (o *Office) Succeed(ctx context.Context, s hub.Succession) error {
+// one. From 0 is this month. Doing it again changes the month. What would drop out of the
+// counts is refused with its numbers (ErrLoss), unless anyway is set.
+func (o *Office) Succeed(ctx context.Context, s hub.Succession, anyway bool) error {
 	if s.From = cmp.Or(s.From, o.Month()); s.From > o.Month() {
 		return errMonth
 	}
@@ -80,18 +88,44 @@ func (o *Office) Succeed(ctx context.Context, s hub.Succession) error {
 		if s.Old == s.New || old.Unit != next.Unit || next.Fenced {
 			return nil, errSuccessor
 		}
-		had, err1 := persons(v, s.Old, s.From)
-		has, err2 := persons(v, s.New, s.From)
-		if err := cmp.Or(err1, err2); err != nil || had > 0 && has == 0 {
-			return nil, cmp.Or[error](err, errEmpty)
-		}
 		edit, err := succession(v, s)
+		if err == nil {
+			err = o.checkBooks(v, s, anyway)
+		}
 		return []desk.Edit{edit}, err
 	})
 	if err != nil {
 		return err
 	}
 	return o.Close(ctx, s.Old)
+}
+
+// checkBooks refuses a succession by which persons or events would vanish from the counts.
+func (o *Office) checkBooks(v *fsm.View, s hub.Succession, anyway bool) error {
+	all, err1 := hub.Successions.Get(v, hub.SuccessionsKey)
+	old, err2 := report.Compute(v.Register(s.Old), report.Options{From: s.From, To: o.Month()})
+	has, err3 := persons(v, s.New, s.From)
+	past, err4 := persons(v, s.New, s.From.Prev())
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+		return err
+	}
+	had, events := old.Line("end").Total, 0
+	for _, term := range []string{"births", "deaths", "arrivals", "departures"} {
+		events += old.Line(term).Total
+	}
+	switch {
+	case past > 0 && !slices.ContainsFunc(all.Value, func(x hub.Succession) bool { return x.New == s.New }):
+		return errOwnPast
+	case had > 0 && has == 0:
+		return errEmpty
+	case anyway || events == 0 && has >= had-had/20:
+		return nil
+	}
+	return fmt.Errorf("%w; %w", Fault{
+		fmt.Sprintf("Chưa làm gì. Sổ cũ có %d người, sổ mới %d. Từ %s sổ cũ có %d lượt sinh, chết, đi, đến sẽ không còn được tính. "+
+			"Nên chờ sổ mới đủ người và chuyển giao từ tháng sau; hoặc đánh dấu “Vẫn chuyển giao”.", had, has, s.From.Vi(), events),
+		fmt.Sprintf("the old book has %d persons, the new one %d; %d births, deaths and moves of the old book from %s on would count no more; "+
+			"wait for the whole book and a later month", had, has, events, s.From)}, ErrLoss)
 }
 
 // succession adds one or changes its month. Those in force form lines without branches or

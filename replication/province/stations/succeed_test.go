@@ -51,12 +51,19 @@ func TestEachMonthCountsOneBook(t *testing.T) {
 	}
 
 	for s, want := range map[hub.Succession]error{{Old: 1, New: 1}: errSuccessor, {Old: 1, New: 2}: errSuccessor, {Old: 1, New: 9}: ErrNoStation,
-		{Old: 3, New: 1}: errTwice, {Old: 1, New: 3, From: before}: errEmpty, {Old: 1, New: 3, From: now.Next()}: errMonth} {
-		if err := o.Succeed(ctx, s); !errors.Is(err, want) {
+		{Old: 1, New: 3}: ErrLoss, {Old: 3, New: 1}: errTwice, {Old: 1, New: 3, From: before}: errEmpty, {Old: 1, New: 3, From: now.Next()}: errMonth} {
+		if err := o.Succeed(ctx, s, false); !errors.Is(err, want) {
 			t.Errorf("%+v: %v, want %v", s, err, want)
 		}
 	}
-	must(0, o.Succeed(ctx, hub.Succession{Old: 1, New: 3}))
+	must(0, o.Withdraw(ctx, 3))
+	if got := total(now); got != was+1 {
+		t.Errorf("when it counts on its own: %d, want %d", got, was+1)
+	}
+	if err := o.Succeed(ctx, hub.Succession{Old: 3, New: 1}, true); !errors.Is(err, errOwnPast) {
+		t.Errorf("a successor with a past: %v", err)
+	}
+	must(0, o.Succeed(ctx, hub.Succession{Old: 1, New: 3}, true))
 	if a, b := total(before), total(now); a != wasBefore || b != was-old+1 {
 		t.Errorf("before and after: %d and %d, want %d and %d", a, b, wasBefore, was-old+1)
 	}
