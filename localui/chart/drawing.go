@@ -109,7 +109,7 @@ func (d *Drawing) legend(keys ...key) {
 // it has the same.
 func (d *Drawing) SVG() template.HTML {
 	var b strings.Builder
-	fmt.Fprintf(&b, `<div role="img" aria-label="%s"><svg class="chart" aria-hidden="true" viewBox="0 0 %d %.0f" stroke-linejoin="round" fill-rule="evenodd">`, html.EscapeString(d.Title), width, d.height)
+	fmt.Fprintf(&b, `<div role="figure" aria-label="%s"><svg class="chart" aria-hidden="true" viewBox="0 0 %d %.0f" stroke-linejoin="round" fill-rule="evenodd">`, html.EscapeString(d.Title), width, d.height)
 	for _, s := range d.shapes {
 		s.svg(&b)
 	}
