@@ -21,7 +21,7 @@ var (
 // made are the beginnings of keys that are put together while running, with the
 // ends they can have where those are not Go literals.
 var made = []string{"kind.", "cause.", "problem.", "role.", "line.", "check.", "node.", "state.station.", "f.", "update.stage.", "care.done.", "purpose.", "p0.table.", "slip.state.", "list.", "look.", "lesson.", "cluster.site.", "phone.took.", "phone.why.",
-	"suspense.tab_", "suspense.about_", "suspense.head_", "suspense.no_", "suspense.todo_", "movers.list_", "movers.kind_", "movers.proof_", "audit."}
+	"suspense.tab_", "suspense.about_", "suspense.head_", "suspense.no_", "suspense.todo_", "movers.list_", "movers.kind_", "movers.proof_", "audit.", "agency.op.", "token.state."}
 
 // TestEveryLocaleHasEveryKey: what templates and code ask for is there in every
 // language, nothing stands there that nobody asks for, and both languages have
@@ -128,7 +128,7 @@ func goLiterals(t *testing.T) map[string]bool {
 
 func sources(t *testing.T) (list []string) {
 	t.Helper()
-	for _, room := range []string{"..", "../atlas", "../forms", "../hubpages", "../p0", "../paper", "../phonepost", "../reports", "../setuppages", "../vitalacts", "."} {
+	for _, room := range []string{"..", "../atlas", "../forms", "../hubpages", "../p0", "../paper", "../phonepost", "../reports", "../setuppages", "../sharesite", "../vitalacts", "."} {
 		files, err := filepath.Glob(room + "/*.go")
 		if err != nil || len(files) < 2 {
 			t.Fatalf("%s: %d files, %v", room, len(files), err)
