@@ -52,7 +52,7 @@ func (r *Report) WriteCSV(w io.Writer) error {
 		add("station", strconv.Itoa(int(p.Station)), "", "", "người", p.End)
 	}
 	for _, n := range r.Notes() {
-		rows = append(rows, []string{"about", n.Key, plainCell(n.Vi), plainCell(n.En), "", "", "", "", ""})
+		add("about", n.Key, plainCell(n.Vi), plainCell(n.En), "", Count{})
 	}
 	if err := c.WriteAll(rows); err != nil {
 		return err

@@ -5,11 +5,11 @@ type Months struct{}
 
 func (h *hubPages) addMonths() {
 	h.handle("GET /bang-tram", seeWork, h.board)
-	h.offer("/tong-hop", "menu.rollup", seeFigures)
+	h.offer("/tong-hop", "menu.rollup", seeWork)
 	if h.o.Hub == nil { // Options.Board knows stations, and no communes
 		h.handle("GET /{$}", seeWork, h.board)
-		h.handle("GET /tong-hop", seeFigures, h.rollUp)
-		h.handle("GET /tong-hop.csv", seeFigures, h.rollUpCSV)
+		h.handle("GET /tong-hop", seeWork, h.rollUp)
+		h.handle("GET /tong-hop.csv", seeWork, h.rollUpCSV)
 		h.offer("/", "menu.board", seeWork)
 		return
 	}
@@ -22,8 +22,8 @@ func (h *hubPages) addMonths() {
 	h.handle("POST /dia-gioi", manage, h.borderPost)
 	h.handle("GET /da-ky/{n}", seeWork, h.signedRows)
 	h.handle("GET /da-ky/{n}/nguoi", seePersons, h.signedPersons)
-	h.handle("GET /tong-hop", seeFigures, h.sumPage)
+	h.handle("GET /tong-hop", seeWork, h.sumPage)
 	for _, ending := range []string{"csv", "xlsx", "pdf"} {
-		h.handle("GET /tong-hop."+ending, seeFigures, h.sumFile)
+		h.handle("GET /tong-hop."+ending, seeWork, h.sumFile)
 	}
 }

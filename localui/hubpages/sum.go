@@ -31,7 +31,6 @@ type sumBody struct {
 	Forms                    []string
 	Sum                      *months.Sum // nil: Error says why
 	Error                    string
-	Work                     bool // the visitor may see the board
 }
 
 // At is the address of a page with the same question but for one parameter.
@@ -67,7 +66,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return h.rollUp(w, r, v)
 	}
 	a, sum, err := h.sumOf(r)
-	b, status := sumBody{Asked: r.URL.Query(), Forms: report.Forms(), Work: h.may(v, seeWork)}, http.StatusNotFound
+	b, status := sumBody{Asked: r.URL.Query(), Forms: report.Forms()}, http.StatusNotFound
 	switch fault, wrongDay := errors.AsType[*borders.Fault](err); {
 	case err == nil:
 		b.Sum, status = sum, http.StatusOK

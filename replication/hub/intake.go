@@ -54,7 +54,7 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 	}
 	due, err := h.greet(&w, hello)
 	if err == nil {
-		h.noteWord(hello, w.Status)
+		h.noteWord(hello, w)
 	}
 	if err != nil || w.Status != link.StatusWelcome {
 		return w, err

@@ -76,7 +76,7 @@ func (s *shelf) get(key any, of bookState) any {
 func (s *shelf) put(k kept) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.kept = slices.DeleteFunc(s.kept, func(o kept) bool { return o.key == k.key })
+	s.kept = slices.DeleteFunc(s.kept, func(o kept) bool { return o.key == k.key || o.of != k.of })
 	if len(s.kept) == shelfSize {
 		s.kept = slices.Delete(s.kept, 0, 1)
 	}

@@ -19,16 +19,18 @@ type Word struct {
 	Ails    link.Ails   `json:"ails,omitempty"`
 	Carried bool        `json:"carried,omitempty"` // the hello came in a courier's file
 	Head    journal.Seq `json:"head,omitempty"`    // the newest record that it had
+	Mark    journal.Seq `json:"mark,omitempty"`    // the watermark, if that was below Head
+	Since   time.Time   `json:"since,omitzero"`    // the first hello that found it so
 	Other   time.Time   `json:"other,omitzero"`    // when another machine last wanted to be this station
 }
 
 // noteWord keeps what a hello says of a station. A machine that is not let in says nothing of it.
-func (h *Hub) noteWord(hello link.Hello, status link.Status) {
+func (h *Hub) noteWord(hello link.Hello, welcome link.Welcome) {
 	if slices.Contains(hello.Capabilities, link.CapFetch) {
 		return
 	}
 	w := Word{At: h.o.Now().UTC(), Ails: hello.Ails(), Carried: len(hello.Heads) == 0, Clock: !hello.ClockTrusted}
-	switch {
+	switch status := welcome.Status; {
 	case status == link.StatusRewound:
 		w.Stopped = "rewound"
 	case status == link.StatusForked:
@@ -51,6 +53,11 @@ func (h *Hub) noteWord(hello link.Hello, status link.Status) {
 	c := h.contacts[hello.Station]
 	if c.other == hello.Install { // it was let in meanwhile
 		c.otherAt = time.Time{}
+	}
+	if mark := welcome.Mark(journal.LaneRegister).Seq; w.Head > mark {
+		if w.Mark, w.Since = mark, c.word.Since; c.word.Mark != mark || w.Since.IsZero() {
+			w.Since = w.At
+		}
 	}
 	c.word = w
 	h.contacts[hello.Station] = c

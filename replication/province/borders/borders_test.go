@@ -10,7 +10,9 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
+	"tramxa/replication/desk"
 	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
 )
@@ -130,6 +132,17 @@ func TestAMergedCommuneOfAnUndatedListIsNotMissingBefore(t *testing.T) {
 	w.enter(order(borders.Merge, "2026-03-01", "99001,99002", "99050", ""))
 	w.is("2026-02-28", "99001[1] 99002[2] 99003[3]")
 	w.is("2026-03-01", "99003[3] 99050[1 2]")
+}
+
+func TestAListHoldsForASuccessor(t *testing.T) {
+	w := newWorld(t)
+	listed, number := w.home(2, 0)
+	stays, _ := w.home(2, 1)
+	w.enter(order(borders.Split, "2026-03-01", "99001", "99060 Xã Mới", number))
+	w.must(desk.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: 1, New: 2, From: w.Last}})))
+	if s := w.on("2026-06-30").Of(2); s.Household(listed) != "99060" || s.Household(stays) == "99060" {
+		t.Errorf("%+v", s)
+	}
 }
 
 func TestWrongOrdersSayWhy(t *testing.T) {

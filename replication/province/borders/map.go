@@ -74,7 +74,7 @@ func On(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
 	m := &Map{Day: day.Last(), Province: l.province(), Communes: []Commune{}, shares: make(map[journal.Station]Share)}
 	sum := sha256.New()
 	for _, s := range l.stations {
-		if m.shares[s.Station], err = shareOf(h, v, s, l.changes, m.Day); err != nil {
+		if m.shares[s.Station], err = l.shareOf(h, v, s, m.Day); err != nil {
 			return nil, err
 		}
 		fmt.Fprintln(sum, s.Station, m.shares[s.Station].Stamp)
@@ -105,12 +105,15 @@ type land struct {
 	table    map[string][]fsm.UnitRow // by code, oldest first
 	changes  []Change
 	stations []fsm.StationRow
+	follows  []hub.Succession
 }
 
 func readLand(v *fsm.View) (l land, err error) {
 	l.table = make(map[string][]fsm.UnitRow)
+	follows, unread := hub.Successions.Get(v, hub.SuccessionsKey)
+	l.follows = follows.Value
 	l.changes, err = Changes(v)
-	err = cmp.Or(err, v.Units(func(u fsm.UnitRow) error {
+	err = cmp.Or(err, unread, v.Units(func(u fsm.UnitRow) error {
 		l.table[u.Code] = append(l.table[u.Code], u)
 		return nil
 	}), v.Stations(func(s fsm.StationRow) error {

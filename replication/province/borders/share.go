@@ -85,26 +85,34 @@ type course struct {
 	lists   []Change
 }
 
-func shareOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, changes []Change, day population.Date) (Share, error) {
+func (l land) shareOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, day population.Date) (Share, error) {
 	w, err := hub.Keep(h, v, s, writtenKey{}, readWritten)
 	if err != nil {
 		return Share{}, err
 	}
 	c := course{written: w, unit: s.Unit}
-	for _, ch := range changes {
+	line := l.lineOf(s.Station)
+	for _, ch := range l.changes {
 		for _, u := range ch.From {
 			if ch.Kind == Merge && u.Code != ch.To.Code {
 				c.mergers = append(c.mergers, step{day: ch.Day, from: u.Code, to: ch.To.Code})
 			}
 		}
-		if ch.Station == s.Station {
+		if slices.Contains(line, ch.Station) {
 			c.lists = append(c.lists, ch)
 		}
 	}
 	if c.plain() {
 		return whole(follow(s.Unit, c.mergers, day)), nil
 	}
-	return hub.Keep(h, v, s, c.key(changes, day), func(book *register.View) (Share, error) { return c.divide(book, day) })
+	return hub.Keep(h, v, s, c.key(l.changes, day), func(book *register.View) (Share, error) {
+		for i := range c.lists {
+			if err := c.lists[i].carryTo(v, book); err != nil {
+				return Share{}, err
+			}
+		}
+		return c.divide(book, day)
+	})
 }
 
 // plain reports whether all households go the same way.
@@ -120,7 +128,7 @@ func (c course) plain() bool {
 // key is the same for all days between two changes.
 func (c course) key(changes []Change, day population.Date) shareKey {
 	k := shareKey{done: doneBy(changes, day)}
-	for _, ch := range changes {
+	for _, ch := range slices.Concat(changes, c.lists) {
 		k.changes += ch.ID
 	}
 	for _, u := range c.homes {

@@ -84,6 +84,7 @@ func TestPlantedTroubleIsFound(t *testing.T) {
 		planted[p.Code()] = kinds
 	}
 	w.SetDay(w.Today.AddDays(1))
+	say(t, w, 11, troubles[11].hello) // it goes on calling
 	b := board(t, w, w.Last)
 	score(t, b, planted)
 	if first, last := b.Rows[0], b.Rows[len(b.Rows)-1]; !first.Late || !first.Ails() || len(planted[last.Code]) > 0 {

@@ -51,10 +51,11 @@ type keeper struct {
 	fsm.StationRow
 	reach
 	months report.Months
+	joined population.Period // when it was registered
 }
 
 // keepers lists the books of each commune for some months. A station that joined a commune
-// later does not answer for the months before.
+// later does not answer for the months before, nor does one that was fenced before it began.
 func keepers(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map[string][]keeper, error) {
 	books, err := hub.AllBooks(v)
 	if err != nil {
@@ -72,11 +73,12 @@ func keepers(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map[s
 			return nil, err
 		}
 		into := of
-		if !r.begun(to) && population.PeriodOf(dayAt(epoch.At)) > to {
+		joined := population.PeriodOf(dayAt(epoch.At))
+		if !r.begun(to) && (joined > to || b.Fenced) {
 			into = later
 		}
 		for _, code := range land.Of(b.Station).Communes {
-			into[code] = append(into[code], keeper{b.StationRow, r, report.Months{From: from, To: to}})
+			into[code] = append(into[code], keeper{b.StationRow, r, report.Months{From: from, To: to}, joined})
 		}
 	}
 	for code, list := range later {
@@ -87,9 +89,11 @@ func keepers(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map[s
 	return of, nil
 }
 
-// complete reports whether books have all the months, and closed.
+// complete reports whether books have all the months, and closed. Where one has them from their
+// beginning, another may begin when its station joined.
 func complete(books []keeper) bool {
-	return len(books) > 0 && !slices.ContainsFunc(books, func(k keeper) bool { return !k.begun(k.months.From) || k.closed < k.months.To })
+	return slices.ContainsFunc(books, func(k keeper) bool { return k.begun(k.months.From) }) &&
+		!slices.ContainsFunc(books, func(k keeper) bool { return !k.begun(max(k.months.From, k.joined)) || k.closed < k.months.To })
 }
 
 // chosen returns the communes with some codes; none: all.

@@ -16,6 +16,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/replicationtest"
 )
 
 func must(t testing.TB, err error) {
@@ -152,6 +153,26 @@ func TestASuccessorTakesOverInTheMiddleOfAQuarter(t *testing.T) {
 		if r.Value != want {
 			t.Errorf("%s (%s): %d, want %d", r.Code, r.Formula, r.Value, want)
 		}
+	}
+}
+
+func TestASecondStationAnswersFromWhenItJoined(t *testing.T) {
+	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 2, Persons: 60, Months: 4, Signed: -1})
+	q := report.QuarterOf(w.Last)
+	w.SetDay(w.Last.First())
+	s := replicationtest.NewStation(9, 1)
+	s.Settle(9, "99001", w.Now())
+	must(t, w.Hub.RegisterStation(t.Context(), s.Registration(), ""))
+	full := func(m report.Months) int { return form(t, w, Ask{Months: m}).Cover.Complete }
+	if full(one(w.Last-1)) != 2 || full(q) != 1 {
+		t.Error("an empty book keeps its own months back, and no others")
+	}
+	if must(t, w.Hub.Fence(t.Context(), 9, 1)); full(q) != 2 {
+		t.Error("a station that was registered by mistake keeps the quarter back")
+	}
+	old, young := keeper{reach: reach{true, w.First, q.To}, months: q}, keeper{reach: reach{true, q.To, q.To}, months: q, joined: q.To}
+	if !complete([]keeper{old, young}) || complete([]keeper{young}) {
+		t.Error("a book of the last month completes a quarter beside an older one only")
 	}
 }
 

@@ -38,7 +38,11 @@ func (r reading) reasons(k keeper, w hub.Word) []Reason {
 	}
 	contact := time.Unix(k.Contact, 0)
 	stopped := k.Fenced || w.Stopped != ""
-	noLine := w.Carried || w.Head > k.Lane[0].Seq && r.now.Sub(contact) > stuck
+	moved := contact // hellos may get through where batches do not
+	if w.Mark == k.Lane[0].Seq {
+		moved = w.Since
+	}
+	noLine := w.Carried || w.Head > k.Lane[0].Seq && r.now.Sub(moved) > stuck
 	add(Stopped, stopped)
 	add(Other, r.now.Sub(w.Other) < otherFor)
 	add(Disk, w.Ails&(link.AilDiskFull|link.AilDiskFailed) != 0)

@@ -45,8 +45,8 @@ func newer(kept, heard hub.Word) hub.Word {
 
 // gist is a word without what changes with each hello.
 func gist(w hub.Word, s fsm.StationRow) hub.Word {
-	if w.At = (time.Time{}); w.Head <= s.Lane[0].Seq {
-		w.Head = 0
+	if w.At, w.Since = (time.Time{}), (time.Time{}); w.Head <= s.Lane[0].Seq {
+		w.Head, w.Mark = 0, 0
 	}
 	w.Head = min(w.Head, 1)
 	return w
@@ -66,8 +66,8 @@ func Spread(ctx context.Context, h *hub.Hub, now time.Time) error {
 				return nil, err
 			}
 			w := newer(d.Value, heard)
-			if now.Sub(w.At) < underWay {
-				w.Head = d.Value.Head
+			if now.Sub(w.Since) < underWay {
+				w.Head, w.Mark, w.Since = d.Value.Head, d.Value.Mark, d.Value.Since
 			}
 			if gist(w, s) != gist(d.Value, s) && len(edits) < fsm.MaxEdits {
 				d.Value = w
