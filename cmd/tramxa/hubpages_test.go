@@ -261,6 +261,9 @@ func TestPhonesReachTheirSiteAndNothingElse(t *testing.T) {
 			t.Errorf("the office's %s is there: %s", path, resp.Status)
 		}
 	}
+	if resp, _ := s.get(c, home+"/chia-se/api/v1/figures"); resp.StatusCode != http.StatusUnauthorized {
+		t.Errorf("the agencies' API without a token: %s", resp.Status)
+	}
 	if resp, _ := s.get(c, "http://"+plain+"/x"); resp.Header.Get("Location") != home+"/x" {
 		t.Errorf("plain http leads to %q", resp.Header.Get("Location"))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"tramxa/appliance/indicator"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
 )
 
@@ -63,6 +64,9 @@ type scope struct {
 }
 
 func (s *site) token(_ context.Context, c *call, _ *struct{}) (scope, error) {
+	if _, led := s.office.Hub.Leader(); !led { // it may have missed a revocation
+		return scope{}, hub.ErrNotLeader
+	}
 	communes, err := s.office.Communes(c.Grant)
 	return scope{c.ID, c.Grant, communes}, err
 }
@@ -112,7 +116,7 @@ type personsQuery struct {
 
 func (s *site) persons(ctx context.Context, c *call, q *personsQuery) (agency.ListPage, error) {
 	return recorded(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListPage, error) {
-		p, err := s.office.ReadList(c.Grant, string(q.List), q.Commune, q.After, q.Limit)
+		p, err := s.office.ReadList(c.Token, string(q.List), q.Commune, q.After, q.Limit)
 		if err != nil {
 			return p, err
 		}
@@ -121,6 +125,7 @@ func (s *site) persons(ctx context.Context, c *call, q *personsQuery) (agency.Li
 			about = append(about, id.String())
 		}
 		c.line.What, c.line.Person, c.line.About = "token.persons", true, strings.Join(about, " ")
-		return p, s.take(c.persons, len(p.Shown))
+		c.shown = len(p.Shown)
+		return p, nil
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/staff"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -39,6 +40,11 @@ func TestAPI(t *testing.T) {
 	t.Run("open data", w.openData)
 	t.Run("a list changes between two pages", w.changing)
 	t.Run("a divided book", w.divided)
+	t.Run("a closed hub answers nothing", func(t *testing.T) {
+		token := w.issue(t, voters)
+		must(t, w.Hub.Close())
+		w.want(t, http.StatusServiceUnavailable, "lists/voters/99001/persons", token.Secret)
+	})
 }
 
 func (w *world) figures(t *testing.T) {
@@ -131,10 +137,12 @@ func (w *world) scope(t *testing.T) {
 	if c := ask[agency.Counts[agency.Figures]](t, w, "figures", token); len(c.Communes) != 1 || !reflect.DeepEqual(c.Total, c.Communes[0].Values) {
 		t.Errorf("the total is not that of its one commune: %+v", c)
 	}
-	page := ask[agency.ListPage](t, w, "lists/voters/99001/persons", token)
-	for _, row := range page.Rows {
-		if row[slices.Index(page.Columns, "Dân tộc")] != "" {
-			t.Fatalf("the ethnic group was not granted: %v", row)
+	all := w.issue(t, agency.Grant{Lists: []string{"first-grade", "military", "voters"}, Persons: true})
+	for _, name := range all.Lists {
+		page := ask[agency.ListPage](t, w, "lists/"+name+"/99001/persons", all)
+		at := slices.IndexFunc(page.Columns, func(head string) bool { return strings.Contains(head, "ân tộc") })
+		if slices.ContainsFunc(page.Rows, func(row []string) bool { return row[at] != "" }) {
+			t.Errorf("%s: the ethnic group was not granted: %v", name, page.Rows)
 		}
 	}
 }
@@ -167,16 +175,22 @@ func (w *world) ending(t *testing.T) {
 
 func (w *world) limit(t *testing.T) {
 	defer w.SetDay(w.Today)
-	token := w.issue(t, agency.Grant{})
+	const two = "lists/voters/99001/persons?limit=2"
+	hasty, greedy := w.issue(t, voters), w.issue(t, voters)
 	for range 200 {
-		w.want(t, http.StatusOK, "token", token.Secret)
+		w.want(t, http.StatusUnprocessableEntity, "figures?period=2099", hasty.Secret)
 	}
-	if a := w.get("api/v1/figures", token.Secret); a.Code != http.StatusTooManyRequests || a.Header().Get("Retry-After") != "2" {
+	if a := w.get("api/v1/figures", hasty.Secret); a.Code != http.StatusTooManyRequests || a.Header().Get("Retry-After") != "2" {
 		t.Errorf("%d %v", a.Code, a.Header())
 	}
-	w.want(t, http.StatusOK, "token", w.issue(t, agency.Grant{}).Secret)
+	w.want(t, http.StatusOK, "token", hasty.Secret)
+	must(t, w.office.Note(t.Context(), greedy.Token, staff.Entry{}, agency.PersonsADay-3))
+	w.want(t, http.StatusOK, two, greedy.Secret)
+	w.want(t, http.StatusTooManyRequests, two, greedy.Secret)
+	w.want(t, http.StatusOK, "figures", greedy.Secret)
 	w.SetDay(w.Today.AddDays(1))
-	w.want(t, http.StatusOK, "token", token.Secret)
+	w.want(t, http.StatusOK, two, hasty.Secret)
+	w.want(t, http.StatusOK, two, greedy.Secret)
 }
 
 // description holds the API still: programs of others are written against it.
@@ -241,9 +255,13 @@ func (w *world) divided(t *testing.T) {
 	count := func(code string) int {
 		return len(ask[agency.ListPage](t, w, "lists/voters/"+code+"/persons?limit=1000", token).Rows)
 	}
+	second := agency.Grant{Communes: []string{"99002"}, Lists: voters.Lists, Persons: true}
+	before := w.issue(t, second)
 	one, two := count("99001"), count("99002")
 	_, err := borders.Enter(t.Context(), w.Hub, borders.Order{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99002", List: "1-1\n1-2\n1-3"})
 	must(t, err)
+	w.want(t, http.StatusForbidden, "lists/voters/99002/persons", before.Secret)
+	w.want(t, http.StatusOK, "lists/voters/99002/persons", w.issue(t, second).Secret)
 	if a, b := count("99001"), count("99002"); a >= one || a+b != one+two {
 		t.Errorf("%d and %d became %d and %d", one, two, a, b)
 	}

@@ -117,7 +117,7 @@ func TestFromTheOfficeToAnAgencysPhone(t *testing.T) {
 	phone.Until("window.kept", "cached 0")
 
 	phone.Go(public.URL + "/chia-se/so-lieu/")
-	phone.fill("#door:not([hidden]) #secret", " "+w.issue(t, voters).Secret)
+	phone.fill("#door:not([hidden]) #secret", " "+strings.ToLower(strings.ReplaceAll(w.issue(t, voters).Secret, "O", "0")))
 	phone.Press("Enter")
 	phone.reads("Tỷ suất sinh thô")
 	phone.look("figures")

@@ -17,26 +17,26 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// What one token may ask of one node. Each request and each person takes room in the audit
-// trail, and a stolen token must not empty the province in an hour.
+// What one token may ask of one node: reads, which take room in the audit trail, and requests
+// of any kind, among them those by which the open pages of a whole agency check the token.
 const (
-	requestsAtOnce = 200
-	requestEvery   = 2 * time.Second
-	personsADay    = 500_000
+	atOnce       = 200
+	readEvery    = 2 * time.Second
+	requestEvery = 20 * time.Millisecond
 )
 
 // allowance is what a token has left. Only issued tokens get one.
 type allowance struct {
-	requests, persons *rate.Limiter
-	turn              chan struct{} // one request is counted at a time
+	requests, reads *rate.Limiter
+	turn            chan struct{} // one request is counted at a time
 }
 
 func (s *site) allowanceOf(id string) *allowance {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.left[id] == nil {
-		s.left[id] = &allowance{rate.NewLimiter(rate.Every(requestEvery), requestsAtOnce),
-			rate.NewLimiter(rate.Every(24*time.Hour/personsADay), personsADay), make(chan struct{}, 1)}
+		s.left[id] = &allowance{rate.NewLimiter(rate.Every(requestEvery), 2*atOnce),
+			rate.NewLimiter(rate.Every(readEvery), atOnce), make(chan struct{}, 1)}
 	}
 	return s.left[id]
 }
@@ -46,9 +46,9 @@ type tooSoon time.Duration
 
 func (t tooSoon) Error() string { return "too many requests" }
 
-func (s *site) take(l *rate.Limiter, n int) error {
+func (s *site) take(l *rate.Limiter) error {
 	now := s.office.Now()
-	r := l.ReserveN(now, n)
+	r := l.ReserveN(now, 1)
 	if wait := r.DelayFrom(now); wait > 0 {
 		r.CancelAt(now)
 		return tooSoon(wait)
@@ -60,8 +60,9 @@ func (s *site) take(l *rate.Limiter, n int) error {
 type call struct {
 	agency.Token
 	*allowance
-	lang string
-	line staff.Entry // for the audit trail
+	lang  string
+	line  staff.Entry // for the audit trail
+	shown int         // persons
 }
 
 type callKey struct{}
@@ -79,7 +80,7 @@ func (s *site) admit(ctx huma.Context, next func(huma.Context)) {
 	}
 	if err == nil {
 		c.allowance = s.allowanceOf(c.ID)
-		err = s.take(c.requests, 1)
+		err = s.take(c.requests)
 	}
 	if err != nil {
 		status, words, header := s.explain(err, c.lang)
@@ -95,6 +96,9 @@ func (s *site) admit(ctx huma.Context, next func(huma.Context)) {
 
 // recorded reads in the token's turn. It writes the read, or its refusal, to the audit trail.
 func recorded[T any](ctx context.Context, s *site, c *call, about string, read func() (T, error)) (none T, err error) {
+	if err := s.take(c.reads); err != nil {
+		return none, err
+	}
 	select {
 	case c.turn <- struct{}{}:
 		defer func() { <-c.turn }()
@@ -103,12 +107,12 @@ func recorded[T any](ctx context.Context, s *site, c *call, about string, read f
 	}
 	c.line.What, c.line.About = "token.counts", about
 	answer, err := read()
-	if errors.Is(err, agency.ErrScope) {
+	if errors.Is(err, agency.ErrScope) || errors.Is(err, agency.ErrBorders) {
 		c.line.What = "token.refused"
 	} else if err != nil {
 		return none, err
 	}
-	if err := s.office.Note(ctx, c.Token, c.line); err != nil {
+	if err := s.office.Note(ctx, c.Token, c.line, c.shown); err != nil {
 		return none, err
 	}
 	return answer, err
@@ -130,7 +134,9 @@ func (s *site) explain(err error, lang string) (status int, words string, header
 		return http.StatusServiceUnavailable, text("agency.busy"), http.Header{"Retry-After": {"30"}}
 	case agency.ErrToken:
 		return http.StatusUnauthorized, f.Text(lang), http.Header{"Www-Authenticate": {"Bearer"}}
-	case agency.ErrScope:
+	case agency.ErrSpent:
+		return http.StatusTooManyRequests, f.Text(lang), http.Header{"Retry-After": {"3600"}}
+	case agency.ErrScope, agency.ErrBorders:
 		return http.StatusForbidden, f.Text(lang), nil
 	case agency.ErrChanged:
 		return http.StatusConflict, f.Text(lang), nil

@@ -69,7 +69,8 @@ function leave() {
 
 async function enter(text) {
   forget();
-  token = text.match(/txa1-[A-Z2-7]{8}-[A-Z2-7]{26}/)?.[0] ?? 'none';
+  const typed = text.replace(/\s/g, '').toUpperCase().match(/TXA1-(\w{8}-\w{26})/)?.[1] ?? '';
+  token = 'txa1-' + typed.replace(/[018]/g, (digit) => ({0: 'O', 1: 'I', 8: 'B'})[digit]); // read from paper
   scope = await ask('token');
   if (words.list && !scope.grant.lists?.includes(words.list)) {
     leave();

@@ -1,6 +1,7 @@
 package agency
 
 import (
+	"encoding/hex"
 	"slices"
 	"strings"
 	"unicode"
@@ -8,6 +9,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/sector"
+	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
 )
 
@@ -34,6 +36,17 @@ const (
 // Covers reports whether a commune is in the grant.
 func (g Grant) Covers(code string) bool {
 	return len(g.Communes) == 0 || slices.Contains(g.Communes, code)
+}
+
+// gains names the mergers and splits that have brought households to the grant's communes by a day.
+func (g Grant) gains(v *fsm.View, day population.Date) (stamp string, err error) {
+	changes, err := borders.Changes(v)
+	for _, c := range changes {
+		if c.Kind != borders.Rename && c.Day.Days() <= day.Days() && slices.Contains(g.Communes, c.To.Code) {
+			stamp = hex.EncodeToString(hash(stamp + c.ID)[:8])
+		}
+	}
+	return stamp, err
 }
 
 // tidy returns the grant as it is kept.
@@ -67,6 +80,9 @@ func (g Grant) check(land *borders.Map) error {
 		return Faultf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the day on which ages count needs day, month and year")
 	case g.Persons && (g.Ground == "" || len(g.Lists) == 0):
 		return Faultf("Muốn cho xem họ tên, hãy chọn danh sách và ghi căn cứ pháp lý.", "persons need at least one list and the legal ground")
+	case g.Persons && !g.Ethnicity && slices.Contains(g.Lists, "support"):
+		return Faultf("Có tên trong danh sách phụ nữ được hỗ trợ có thể là do dân tộc. Hãy chọn cả cột dân tộc, hoặc bỏ danh sách này.",
+			"to be on the list support may tell a woman's ethnic group: grant that too, or leave the list out")
 	case g.Ethnicity && !g.Persons:
 		return Faultf("Cột dân tộc chỉ có khi cho xem họ tên.", "the ethnic group comes only with persons")
 	}

@@ -40,6 +40,9 @@ type ListPage struct {
 // ErrChanged means that the next page would skip or repeat somebody.
 var ErrChanged = Faultf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: begin again without after")
 
+// ErrBorders keeps a token from opening persons whom nobody granted it.
+var ErrBorders = Faultf("Địa giới xã đã đổi từ khi cấp mã. Hãy xin tỉnh cấp mã mới.", "borders have changed since the token was issued: ask the province for a new one")
+
 // member is somebody on a list.
 type member struct {
 	station journal.Station
@@ -57,16 +60,19 @@ func (o Office) CountList(g Grant, name, commune string) (c ListCount, err error
 
 // ReadList returns up to limit rows behind after, which is "" or the Next of the page before.
 // The caller must Note them before anybody sees them.
-func (o Office) ReadList(g Grant, name, commune, after string, limit int) (p ListPage, err error) {
-	if !g.Persons {
+func (o Office) ReadList(t Token, name, commune, after string, limit int) (p ListPage, err error) {
+	if !t.Persons {
 		return p, ErrScope
 	}
 	list, _ := sector.Named(name)
-	if !g.Ethnicity {
+	if !t.Ethnicity {
 		list = list.WithoutEthnicity()
 	}
 	err = o.Hub.View(func(v *fsm.View) error {
-		count, all, err := o.find(v, g, name, commune)
+		if now, err := t.gains(v, o.Today()); err != nil || now != t.Borders {
+			return cmp.Or[error](err, ErrBorders)
+		}
+		count, all, err := o.find(v, t.Grant, name, commune)
 		if err != nil {
 			return err
 		}

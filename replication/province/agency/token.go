@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/replication/desk"
 	"tramxa/replication/fsm"
+	"tramxa/replication/province/months"
 	"tramxa/replication/province/staff"
 )
 
@@ -27,7 +29,8 @@ type Token struct {
 	Revoked  time.Time `json:"revoked,omitzero"`
 	Used     time.Time `json:"used,omitzero"` // last
 	Requests int       `json:"requests"`
-	State    string    `json:"state,omitempty"` // when it was read: Valid, "expired" or "revoked"
+	Borders  string    `json:"borders,omitempty"` // names what its communes had gained when it was issued
+	State    string    `json:"state,omitempty"`   // when it was read: Valid, "expired" or "revoked"
 }
 
 // Valid is the State of a token that opens.
@@ -36,8 +39,12 @@ const Valid = "valid"
 // kept is a token on the desk.
 type kept struct {
 	Token
-	Hash []byte `json:"sha256"`
+	Hash  []byte `json:"sha256"`
+	Shown int    `json:"shown,omitempty"` // persons, on the day of Used
 }
+
+// PersonsADay is what one token reads of all nodes together: the largest ward, and no province.
+const PersonsADay = 200_000
 
 const tokens desk.Shelf[kept] = "agency-token"
 
@@ -47,6 +54,7 @@ var secretForm = regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
 var (
 	ErrToken = Faultf("Mã truy cập không đúng, đã hết hạn hoặc đã bị thu hồi. Hãy hỏi cơ quan dân số của tỉnh.",
 		"the token is wrong, has expired or was revoked: ask the province's population office")
+	ErrSpent = Faultf("Hôm nay mã này đã xem hết số người được phép. Ngày mai hãy xem tiếp.", "the token has read all the persons that it may today: go on tomorrow")
 	ErrScope = Faultf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not open this: ask the province's population office")
 )
 
@@ -85,13 +93,16 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 		return Issued{}, err
 	}
 	secret := "txa1-" + id + "-" + rand.Text()[:26]
-	k := kept{Token{ID: id, Grant: g, By: by, Issued: o.Now().UTC()}, hash(secret)}
+	k := kept{Token: Token{ID: id, Grant: g, By: by, Issued: o.Now().UTC()}, Hash: hash(secret)}
 	line := staff.Entry{At: k.Issued, Who: by, What: "token.issue", About: id + " " + g.Agency, Why: g.Purpose}
 	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
 		d, err := tokens.Get(v, id)
 		if d.Found() || !secretForm.MatchString(secret) {
 			return nil, Faultf("Mã %.8s đã cấp rồi và không hiện lại được. Nếu chưa kịp chép, hãy thu hồi nó rồi cấp mã mới.",
 				"token %.8s was issued already and cannot be shown again; if it is lost, revoke it and issue another", id)
+		}
+		if err == nil {
+			k.Borders, err = g.gains(v, land.Day)
 		}
 		d.Value = k
 		return []desk.Edit{tokens.Put(d), line.Edit()}, err
@@ -153,26 +164,36 @@ func (o Office) Admit(secret string) (Token, error) {
 // Who is the token's name in the audit trail.
 func (t Token) Who() string { return "token:" + t.ID }
 
-// Note writes a request to the audit trail; nothing may be answered before it returns nil.
-// The same command counts it on the token and fails if that has changed, so a node that has
-// not heard of a revocation hands out nothing. Errors are ErrToken or staff.ErrUnrecorded.
-func (o Office) Note(ctx context.Context, t Token, e staff.Entry) error {
+// Note writes a request that shows so many persons to the audit trail; nothing may be answered
+// before it returns nil. The same command counts it on the token and fails if that has changed,
+// so a node that has not heard of a revocation hands out nothing. Errors are ErrToken, ErrSpent
+// or staff.ErrUnrecorded.
+func (o Office) Note(ctx context.Context, t Token, e staff.Entry, persons int) error {
 	e.At, e.Who, e.Why = o.Now().UTC(), t.Who(), t.Agency+": "+t.Purpose
 	line := e.Edit()
 	err := desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
 		d, err := tokens.Get(v, t.ID)
-		if t = d.Value.on(o.Today()); t.State != Valid {
-			return nil, err
+		if err == nil {
+			err = d.Value.use(e.At, persons)
 		}
-		d.Value.Used = e.At
-		d.Value.Requests++
 		return []desk.Edit{tokens.Put(d), line}, err
 	})
-	switch {
-	case err != nil:
+	if err != nil && !errors.As(err, new(*Fault)) {
 		return fmt.Errorf("%w: %w", staff.ErrUnrecorded, err)
-	case t.State != Valid:
+	}
+	return err
+}
+
+func (k *kept) use(at time.Time, persons int) error {
+	day := months.DayOf(at)
+	if k.on(day).State != Valid {
 		return ErrToken
+	}
+	if day != months.DayOf(k.Used) {
+		k.Shown = 0
+	}
+	if k.Used, k.Requests, k.Shown = at, k.Requests+1, k.Shown+persons; k.Shown > PersonsADay {
+		return ErrSpent
 	}
 	return nil
 }

@@ -25,6 +25,7 @@ func TestGrantsAreCheckedAndSecretsNotKept(t *testing.T) {
 	for name, spoil := range map[string]func(*agency.Grant){
 		"no purpose":      func(g *agency.Grant) { g.Purpose = " \t" },
 		"no ground":       func(g *agency.Grant) { g.Ground = "\u200b" },
+		"support alone":   func(g *agency.Grant) { g.Lists = []string{"support"} },
 		"no list":         func(g *agency.Grant) { g.Lists = nil },
 		"another list":    func(g *agency.Grant) { g.Lists = []string{"pregnant"} },
 		"empty commune":   func(g *agency.Grant) { g.Communes = []string{""} },
@@ -78,7 +79,7 @@ func TestANodeThatMissedARevocationHandsOutNothing(t *testing.T) {
 		return err
 	})
 	w.WaitSame(replicationtest.Patience)
-	note := func() error { return at(2).Note(t.Context(), token.Token, staff.Entry{What: "token.counts"}) }
+	note := func() error { return at(2).Note(t.Context(), token.Token, staff.Entry{What: "token.counts"}, 0) }
 	surely(nil, note)
 	w.Kill(w.Nodes[2])
 	surely(nil, func() error { _, err := at(1).Revoke(t.Context(), "lan", token.ID); return err })
@@ -87,7 +88,7 @@ func TestANodeThatMissedARevocationHandsOutNothing(t *testing.T) {
 	w.Start(w.Nodes[2])
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
-	if at(2).Note(ctx, token.Token, staff.Entry{}) == nil {
+	if at(2).Note(ctx, token.Token, staff.Entry{}, 0) == nil {
 		t.Error("a node alone answers")
 	}
 	w.Heal()

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"tramxa/replication/fsm"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -213,6 +215,9 @@ func TestLargestProvinceKeepsMostCells(t *testing.T) {
 	t.Logf("%d of %d cells hidden; %d bytes", f.hidden, f.cells, len(f.csv))
 	if hidden := hiddenIn(t, f, truth(list)); len(hidden) != f.hidden || f.hidden > f.cells/10 {
 		t.Errorf("%d are hidden", len(hidden))
+	}
+	if n := len(pack(f.csv)); n > fsm.MaxDocument/2 {
+		t.Errorf("%d bytes packed leave the desk no room for base64 and longer names", n)
 	}
 }
 

@@ -95,21 +95,21 @@ func Publish(ctx context.Context, o agency.Office, by string, year int, incomple
 		return e, agency.Faultf("Mới có %d trong %d xã khóa sổ đủ cả năm. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
 			"only %d of %d communes have closed the whole year: wait, or publish it as incomplete", e.Complete, e.Communes)
 	}
-	var packed bytes.Buffer
-	z := gzip.NewWriter(&packed)
-	if _, err := z.Write(csv); err != nil {
-		return e, err
-	}
-	if err := z.Close(); err != nil {
-		return e, err
-	}
 	key := strconv.Itoa(year)
-	err = desk.Write(ctx, o.Hub, editions.Put(desk.Doc[Edition]{Key: key, Value: e}), files.Set(key, packed.Bytes()),
+	err = desk.Write(ctx, o.Hub, editions.Put(desk.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)),
 		staff.Entry{At: o.Now(), Who: by, What: "open.publish", About: key + " " + e.SHA256}.Edit())
 	if errors.Is(err, desk.ErrStale) {
 		err = agency.Faultf("Năm %d đã công bố rồi. Chỉ gỡ và công bố lại khi số liệu sai.", "%d is published already; withdraw and publish it again only if it is wrong", year)
 	}
 	return e, err
+}
+
+func pack(csv []byte) []byte {
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	_, _ = z.Write(csv) // a buffer takes all
+	_ = z.Close()
+	return b.Bytes()
 }
 
 // Withdraw takes a year's file away.
