@@ -160,6 +160,8 @@ func TestAFamilyIsHandedOver(t *testing.T) {
 	})
 	p.listed("moved", wife, 2)
 
+	p.largeFamily()
+
 	twice := member(population.RelHead, "Vi Thị Nghiêm", population.Female, 30, population.Facts{})
 	second := p.write(1, population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(2, 1), Number: population.HouseholdNumber{Number: 950}, Date: today,
 		Members: []population.Member{twice}})[1]
@@ -181,6 +183,39 @@ func TestAFamilyIsHandedOver(t *testing.T) {
 	if page := p.hub.get("/di-den") + p.hub.get("/di-den/bang/csv"); !strings.Contains(page, "✓ Khớp") || !strings.Contains(page, "\nXã Suối Mơ,0,") || strings.Contains(page, "Nghiệm") {
 		t.Errorf("balance and table:\n%s", page)
 	}
+}
+
+// largeFamily hands over more than one command holds, on a day about which a rule asks.
+func (p *provinceVisit) largeFamily() {
+	today, before := p.province.Today, p.province.First.First()
+	home := population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(1, 1), Number: population.HouseholdNumber{Number: 990}, Date: before}
+	for i, name := range strings.Fields("Một Hai Ba Tư Năm Sáu Bảy Tám") {
+		home.Members = append(home.Members, population.Member{Relation: population.RelOther, Facts: population.Facts{Name: "Quàng Thị " + name, Sex: population.Female,
+			Marital: population.Married, Born: population.Date{Year: today.Year - uint16(40-2*i), Month: 5, Day: 20}}})
+	}
+	home.Members[0].Relation = population.RelHead
+	ids := p.write(0, home)
+	for _, id := range ids[1:] {
+		p.write(0, population.ContraceptionStarted{Person: id, Date: before, Method: 1, How: 1})
+	}
+	p.write(0, population.Departure{Household: ids[0], Persons: ids[1:], Whole: true, ToUnit: 99002, Date: today})
+	values := p.card(1, "coming", "Quàng Thị Một", "nhan")
+	values.Set("ngay", today.AddDays(-400).Vi())
+	for _, m := range regexp.MustCompile(`name="luat" value="(\w+)"`).FindAllStringSubmatch(p.clerks[1].try("/di-den", values), -1) {
+		values.Add("luat", m[1])
+	}
+	p.press(1, values, "ghi lý do")
+	values.Set("ly-do", "báo muộn")
+	p.press(1, values, "Đã nhận một số người")
+	values = p.card(1, "coming", "Quàng Thị Tám", "nhan")
+	values.Set("qh."+ids[8].String(), "7")
+	p.book(1, func(v *register.View) { values.Set("ho", v.Household(v.Person(ids[1]).Household()).Number.String()) })
+	p.press(1, values, `class="tick"`)
+	p.book(1, func(v *register.View) {
+		if got := v.Members(v.Person(ids[1]).Household()); len(got) != 8 || v.Health(ids[8]) == nil {
+			p.t.Errorf("the household has %v", got)
+		}
+	})
 }
 
 func TestDemoRefusesOddProvinces(t *testing.T) {

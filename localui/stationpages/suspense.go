@@ -33,6 +33,7 @@ type suspenseBody struct {
 	More  bool
 	Gone  bool   // what was posted is not in the list any more
 	Saved uint64 // the entry of the answer just given
+	Begun string // the household into which a part of a family was just taken
 }
 
 type suspenseTab struct {
@@ -118,9 +119,7 @@ func (s *station) suspenseShow(w http.ResponseWriter, r *http.Request, v *localu
 			c.describe(v.Words, book, r.PostForm, s.today())
 		}
 		seq, _ := strconv.ParseUint(r.URL.Query().Get("ghi"), 10, 64)
-		if e, live := book.Entry(seq); e != nil && live && e.Kind() == population.KindNoticeAnswered {
-			b.Saved = seq
-		}
+		b.confirm(book, seq)
 		return nil
 	})
 	if err == nil && len(b.Cards) > 0 {
@@ -133,6 +132,19 @@ func (s *station) suspenseShow(w http.ResponseWriter, r *http.Request, v *localu
 		status = http.StatusUnprocessableEntity
 	}
 	return s.Show(w, v, status, "suspense", v.Text("suspense.title"), b)
+}
+
+// confirm says what the act of an entry did, if the book has it.
+func (b *suspenseBody) confirm(book *register.View, of uint64) {
+	for _, seq := range book.ActOf(of) {
+		e, live := book.Entry(seq)
+		if taken, ok := e.(population.HandoverTaken); ok && live && book.Household(taken.Household) != nil {
+			b.Begun = localui.HomeName(book, book.Household(taken.Household))
+		}
+		if _, ok := e.(population.NoticeAnswered); ok && live {
+			b.Saved = seq
+		}
+	}
 }
 
 // tabs counts the persons who wait, and chooses the first kind that has some when none is chosen.

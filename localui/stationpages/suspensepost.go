@@ -136,12 +136,21 @@ func (s *station) suspensePost(w http.ResponseWriter, r *http.Request, v *localu
 		return s.suspenseShow(w, r, v, card.Kind, problem)
 	case done == nil:
 		http.Redirect(w, r, suspenseAt+"?het", http.StatusSeeOther)
-	case f.Get("la") == "nhan":
+	case f.Get("la") == "nhan" && arrivals(cmd.Entries) == len(card.Theirs):
 		http.Redirect(w, r, fmt.Sprint("/da-luu/", done[0]), http.StatusSeeOther)
 	default:
 		http.Redirect(w, r, fmt.Sprintf("%s?loai=%s&ghi=%d", suspenseAt, card.Kind, done[0]), http.StatusSeeOther)
 	}
 	return nil
+}
+
+func arrivals(list []population.Entry) (n int) {
+	for _, e := range list {
+		if e.Kind() == population.KindArrival {
+			n++
+		}
+	}
+	return n
 }
 
 func (s *station) suspenseEntries(w localui.Words, book *register.View, it suspense.Item, f url.Values) (list []population.Entry, faults []string, err error) {
