@@ -100,21 +100,19 @@ func (p Person) kin(m *population.Member, book *register.View, before, after []P
 }
 
 // method writes the method in use. Of somebody who comes back this book may still have one.
-func (p Person) method(book *register.View, day population.Date) []population.Entry {
-	if p.Method == 0 {
-		return nil
+func (p Person) method(book *register.View, day population.Date) (list []population.Entry) {
+	since := cmp.Or(p.Since, day)
+	if known := book.Health(p.ID); known != nil {
+		since = day // after all that this book knows
+		if was := known.Method(); was != nil {
+			if was.Method == p.Method {
+				return nil
+			}
+			list = append(list, population.ContraceptionStopped{Person: p.ID, Date: day, Method: was.Method})
+		}
 	}
-	start := population.ContraceptionStarted{Person: p.ID, Date: cmp.Or(p.Since, day), Method: p.Method, How: handover.InUse}
-	known := book.Health(p.ID)
-	if known == nil {
-		return []population.Entry{start}
+	if p.Method != 0 {
+		list = append(list, population.ContraceptionStarted{Person: p.ID, Date: since, Method: p.Method, How: handover.InUse})
 	}
-	start.Date = day // after all that this book knows
-	switch was := known.Method(); {
-	case was == nil:
-		return []population.Entry{start}
-	case was.Method != p.Method:
-		return []population.Entry{population.ContraceptionStopped{Person: p.ID, Date: day, Method: was.Method}, start}
-	}
-	return nil
+	return list
 }

@@ -22,6 +22,7 @@ import (
 	"tramxa/cmd/tramxa/control"
 	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/cmd/tramxa/station"
+	"tramxa/localui/atlas"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/figures"
@@ -175,7 +176,7 @@ func (d *provinceDemo) show(ctx context.Context) error {
 	d.hubPagesStop = func() { stop(); pages.Close() }
 	t := tabwriter.NewWriter(d.say, 2, 8, 2, ' ', 0)
 	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", populationtest.ProvinceName, time.Since(d.began).Seconds())
-	for _, p := range [][2]string{{"board", "/"}, {"dashboard", "/so-lieu"}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
+	for _, p := range [][2]string{{"board", "/"}, {"dashboard", atlas.DashboardAt}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
 		fmt.Fprintf(t, "  %s\thttp://%s%s\n", p[0], pages.Addr, p[1])
 	}
 	fmt.Fprintf(t, "  verbs\ttramxa hub … --dir %s\n", dir)

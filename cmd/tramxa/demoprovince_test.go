@@ -45,6 +45,9 @@ func visitProvince(t *testing.T) *provinceVisit {
 		p.clerks = append(p.clerks, c)
 	}
 	p.hub, p.clerks = p.clerks[0], p.clerks[1:]
+	for _, m := range regexp.MustCompile(`http://[\d.:]+(/\S*)`).FindAllStringSubmatch(says.String(), -1) {
+		p.hub.waitFor(m[1])
+	}
 	return p
 }
 

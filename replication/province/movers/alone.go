@@ -48,12 +48,12 @@ func (s *settlement) departure(c *Case, g *leg) {
 		c.To = s.end(found)
 	case c.number == 0 || g.over:
 		b.Out++
-	case s.said(c.From, c.number) != 0 || s.turnedUp(c.From.Line, g):
+	case s.said(c.From, c.To, c.number) != 0 || s.turnedUp(c.From.Line, g):
 		b.Out++
 		c.To = End{}
 	default:
 		b.OnTheWay++
-		c.To.Said = s.said(c.To, c.number)
+		c.To.Said = s.said(c.To, c.From, c.number)
 		s.Waiting = append(s.Waiting, *c)
 	}
 }
@@ -80,9 +80,13 @@ func (s *settlement) arrival(c *Case, g *leg) {
 	switch {
 	case wentBack || s.line(x).until == 0 || c.From.Station != 0 && s.line(c.From.Line).until != stillHere:
 		b.Settled++
-	case s.said(c.To, c.number) != 0 || s.said(c.From, c.number) == suspense.NotSo:
+	case s.said(c.To, c.From, c.number) != 0 || s.said(c.From, c.To, c.number) == suspense.NotSo:
 		b.In++
 		c.From = End{}
+	case c.From.Station == 0: // one book alone is known to count the person
+		b.In++
+		b.Untraced++
+		s.Waiting = append(s.Waiting, *c)
 	default:
 		b.NotLetGo++
 		p := pairOf(x, c.From.Line)

@@ -60,6 +60,7 @@ type leg struct {
 type book struct {
 	station journal.Station
 	mark    fsm.Watermark
+	fenced  bool                       // it gets no letters
 	opened  day                        // 0: nobody is in it yet
 	lines   []line                     // by id
 	legs    []leg                      // by id, then in their order

@@ -47,7 +47,9 @@ func (r *Result) matters() map[journal.Station][]*matter {
 		for i := range list {
 			c := &list[i]
 			tell(c, ends[c.Kind][0], c.From, c.To)
-			tell(c, ends[c.Kind][1], c.To, c.From)
+			if c.To.Said != suspense.NotSo { // a commune to which they did not come keeps nothing of them
+				tell(c, ends[c.Kind][1], c.To, c.From)
+			}
 		}
 	}
 	return all

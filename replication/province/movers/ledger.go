@@ -130,6 +130,9 @@ func (l *Ledger) readBooks(ctx context.Context, v *fsm.View) error {
 	for _, s := range rows {
 		b := cmp.Or(l.books[s.Station], &book{station: s.Station})
 		mark := s.Lane[journal.LaneRegister]
+		if b.fenced != s.Fenced && mark.Seq > 0 {
+			b.fenced, l.settled = s.Fenced, false
+		}
 		if b.mark == mark {
 			continue
 		}

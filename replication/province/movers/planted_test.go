@@ -93,7 +93,7 @@ func TestPlanted(t *testing.T) {
 			checked++
 			r := must(l.Update(t.Context()))
 			got, want := r.Balance, trueBalance(t, w)
-			if got.Total != got.ByEvents || [3]int{got.Communes, got.OnTheWay, got.NotLetGo} != want || got.OnTheWay+got.NotLetGo != len(r.Waiting) {
+			if got.Total != got.ByEvents || [3]int{got.Communes, got.OnTheWay, got.NotLetGo + got.Untraced} != want || want[1]+want[2] != len(r.Waiting) {
 				t.Errorf("raft index %d: %+v; the truth is %v", r.Index, got, want)
 			}
 		}

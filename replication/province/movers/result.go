@@ -28,7 +28,8 @@ type Result struct {
 type Balance struct {
 	Communes int `json:"communes"`   // persons in all books
 	OnTheWay int `json:"on_the_way"` // left for a commune that has not written them
-	NotLetGo int `json:"not_let_go"` // came from a commune that wrote no departure
+	NotLetGo int `json:"not_let_go"` // came from a commune whose book still has them
+	Untraced int `json:"untraced"`   // wait too, but were not found in that book: they count as In
 	Total    int `json:"total"`      // Communes + OnTheWay − NotLetGo
 
 	Entered  int `json:"entered"` // first registrations and corrections

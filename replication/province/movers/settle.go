@@ -112,14 +112,15 @@ func (s *settlement) end(x Line) End {
 }
 
 // prove says how sure it is that two lines are one person: above 1 by number, above 2 by id.
-// A number proves nothing when name and birth both differ. Two names without a common number
+// Neither proves anything when name and birth both differ. Two names without a common number
 // are at most a question: twins share all else.
 func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
 	w := s.pairs[pairOf(a, b)]
+	strangers := w.Has(match.NameDiffers) && w.Has(match.BornDiffers)
 	switch {
-	case a.Person == b.Person:
+	case a.Person == b.Person && !strangers: // another province gives the same ids
 		return ByID, 3
-	case w.Has(match.NumberSame) && !(w.Has(match.NameDiffers) && w.Has(match.BornDiffers)):
+	case w.Has(match.NumberSame) && !strangers:
 		return ByNumber, 2
 	case w.Has(match.NameDiffers) && !w.Has(match.NumberClose) && !w.Has(match.InsuranceSame):
 		return ByLikeness, min(w.Among(among), match.Likely)
@@ -216,7 +217,7 @@ func (s *settlement) doubt() {
 		}
 		c := Case{Kind: Double, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons,
 			number: numberOf(Double, uint64(p[0].Person), uint64(p[1].Person), fmt.Sprintf("%d %d", p[0].Station, p[1].Station))}
-		c.From.Said, c.To.Said = s.said(c.From, c.number), s.said(c.To, c.number)
+		c.From.Said, c.To.Said = s.said(c.From, c.To, c.number), s.said(c.To, c.From, c.number)
 		if c.From.Said != suspense.NotSo && c.To.Said != suspense.NotSo {
 			s.Doubts = append(s.Doubts, c)
 		}
@@ -230,13 +231,15 @@ func numberOf(kind Kind, a, b uint64, where string) uint64 {
 }
 
 // said is what an end answered. Where several stations were asked, all must say the same.
-func (s *settlement) said(e End, number uint64) (answer population.Code) {
+func (s *settlement) said(e, other End, number uint64) (answer population.Code) {
 	for _, station := range s.stations(e) {
 		b := s.books[station]
-		if b == nil || b.opened == 0 {
+		if b == nil || b.opened == 0 || station == other.Station {
 			continue
 		}
-		if answer = b.answer(s.regs.of(station), number); answer == 0 {
+		if a := b.answer(s.regs.of(station), number); a != 0 {
+			answer = a
+		} else if !b.fenced {
 			return 0
 		}
 	}

@@ -130,16 +130,21 @@ func TestADepartureWaits(t *testing.T) {
 	}
 
 	s.Write(2, coming.Answer(suspense.NotSo, s.Today))
-	s.expect(1, 0, 1)
+	if s.expect(1, 0, 2); len(s.items(2)) > 0 {
+		t.Error("the commune to which she did not come keeps her data")
+	}
 	left := s.only(1, suspense.Left)
 	s.Write(1, left.Answer(suspense.Unknown, s.Today))
-	if s.expect(0, 0, 2); left.Said != suspense.NotSo || len(s.items(1))+len(s.items(2)) > 0 {
+	if s.expect(0, 0, 1); left.Said != suspense.NotSo || len(s.items(1))+len(s.items(2)) > 0 {
 		t.Errorf("the old commune heard %d; left over: %v %v", left.Said, s.items(1), s.items(2))
 	}
 	s.takeBack(1)
+	s.takeBack(2)
 	s.expect(1, 0, 2)
 	s.enter(2, woman("Lò Thị Đào", ""), "Suối Mơ") // her twin is somebody else
-	s.expect(2, 0, 1)
+	if r := s.expect(2, 0, 1); r.Balance.Untraced != 1 || r.Balance.Total != total+2 {
+		t.Errorf("the twin stands in one book and counts once: %+v", r.Balance)
+	}
 	s.enter(3, facts, "không rõ")
 	if r := s.expect(1, 0, 0); r.Moved[0].By != ByNumber || r.Moved[0].To.Commune != "99003" {
 		t.Errorf("she went to another commune than she said: %+v", r.Moved)
@@ -208,7 +213,11 @@ func TestAllStationsOfAMergedCommuneAreAsked(t *testing.T) {
 	s.Write(2, s.only(2, suspense.Coming).Answer(suspense.NotSo, s.Today))
 	s.expect(1, 0, 0)
 	s.Write(3, s.only(3, suspense.Coming).Answer(suspense.NotSo, s.Today))
-	if r := s.expect(1, 0, 1); r.Waiting[0].To != (End{Commune: "99002", Said: suspense.NotSo}) {
+	if r := s.expect(1, 0, 3); r.Waiting[0].To != (End{Commune: "99002", Said: suspense.NotSo}) {
 		t.Errorf("%+v", r.Waiting)
 	}
+	s.enter(2, woman("Vi Xoan", ""), "xã Đồi Sim") // the writer is not asked
+	s.expect(2, 0, 2)
+	s.Write(3, s.only(3, suspense.Claimed).Answer(suspense.NotSo, s.Today))
+	s.expect(1, 0, 2)
 }
