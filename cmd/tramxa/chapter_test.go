@@ -230,7 +230,8 @@ func (c *chapterRun) byPage(id, old string) {
 	p.enter(c.find(`tramxa hub init[^<]*`, page))
 	p.start()
 	// An account made on the empty machine must not become one of the hub.
-	p.enter("tramxa hub operator add khach --factor=false --dir D", c.binh.password)
+	guest := &chapterUser{chapter: c.chapter, site: "http://" + c.port(id), client: c.binh.client}
+	guest.page(http.StatusOK, "/bat-dau", "name", "Khách", "login", "khach", "password", c.binh.password, "again", c.binh.password)
 	c.binh.page(http.StatusOK, "/trang-thai/may", form...)
 	c.binh.sees("đã xong", `data-server="`+id+` up"`)
 	c.servers = append(c.servers, p)

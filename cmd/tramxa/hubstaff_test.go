@@ -39,7 +39,7 @@ func (c *chapterRun) rolesOpenTheirPages() {
 		u := &chapterUser{chapter: c.chapter, login: role, password: c.binh.password}
 		c.lan.page(http.StatusOK, "/nguoi-dung", "login", role, "name", "Võ Thị Hoa", "role", role, "password", u.password)
 		u.logIn(c.servers[0])
-		for i, path := range []string{"/tai-khoan", "/tong-hop", "/trang-thai", "/nhat-ky", "/nhat-ky.csv", "/nguoi-dung", "/trang-thai/may"} {
+		for i, path := range []string{"/tai-khoan", "/thong-ke", "/trang-thai", "/nhat-ky", "/nhat-ky.csv", "/nguoi-dung", "/trang-thai/may"} {
 			u.page(map[bool]int{true: http.StatusOK, false: http.StatusForbidden}[i < open], path)
 		}
 		for _, path := range []string{"/nguoi-dung", "/nguoi-dung/sua", "/nguoi-dung/dat-lai", "/trang-thai/may", "/phat-hanh"} {

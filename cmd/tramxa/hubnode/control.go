@@ -58,10 +58,10 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/stations", func(w http.ResponseWriter, r *http.Request) error { return addStation(h, w, r) })
 	handle("POST /v1/courier", func(w http.ResponseWriter, r *http.Request) error { return takeCarried(h, w, r) })
 	handle("POST /v1/fence", func(w http.ResponseWriter, r *http.Request) error {
-		return aboutEpoch(w, r, "fenced", h.Fence)
+		return aboutEpoch(w, r, "fenced", n.noted("close", h.Fence))
 	})
 	handle("POST /v1/replace", func(w http.ResponseWriter, r *http.Request) error {
-		return aboutEpoch(w, r, "replaced", h.Release)
+		return aboutEpoch(w, r, "replaced", n.noted("replace", h.Release))
 	})
 	handle("GET /v1/members", func(w http.ResponseWriter, r *http.Request) error { return answer.WriteJSON(w, h.Members(r.Context())) })
 	handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(h, w, r) })
@@ -119,8 +119,21 @@ func publishCircular(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	return answer.WriteJSON(w, map[string]any{"published": c.Name})
 }
 
+// epochAct is something done to the epoch of a station.
+type epochAct = func(context.Context, journal.Station, journal.Epoch) error
+
+// noted has an act followed by its line in the audit trail.
+func (n *Node) noted(what string, do epochAct) epochAct {
+	return func(ctx context.Context, s journal.Station, e journal.Epoch) error {
+		if err := do(ctx, s, e); err != nil {
+			return err
+		}
+		return n.noteStation(ctx, what, s)
+	}
+}
+
 // aboutEpoch does one thing to the epoch of a station that the request names.
-func aboutEpoch(w http.ResponseWriter, r *http.Request, what string, do func(context.Context, journal.Station, journal.Epoch) error) error {
+func aboutEpoch(w http.ResponseWriter, r *http.Request, what string, do epochAct) error {
 	station, err1 := strconv.ParseUint(r.URL.Query().Get("station"), 10, 32)
 	epoch, err2 := strconv.ParseUint(r.URL.Query().Get("epoch"), 10, 32)
 	if err := errors.Join(err1, err2); err != nil {

@@ -18,6 +18,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/replication/province/staff"
 )
 
 // Init makes a node's directory: certificate and configuration.
@@ -52,6 +53,8 @@ type Node struct {
 	stop   context.CancelFunc
 	served chan error
 	pages  *atomic.Pointer[Pages] // nil in it: not served
+
+	accounts func() (*staff.Office, error) // opened for the pages or a verb, whichever is first
 }
 
 // BeFit sets the process for a node. Most of what lives in it are the database's tables, up

@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/report"
 	"tramxa/cmd/tramxa/answer"
@@ -22,7 +20,6 @@ import (
 	"tramxa/localui/phonesite"
 	"tramxa/localui/sharesite"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/staff"
 )
 
 // Pages are a hub node's pages: on this machine in the clear, and for other machines by
@@ -46,7 +43,7 @@ type Pages struct {
 
 // ServePages serves a hub node's pages until they are closed.
 func ServePages(dir string, n *Node, practice bool, out io.Writer, log answer.Logger) (*Pages, error) {
-	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})
+	accounts, err := n.accounts()
 	if err != nil {
 		return nil, err
 	}
@@ -56,8 +53,8 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log answer.Lo
 	}
 	o := n.work.pages
 	o.Board, o.Releases, o.Courier = Board{n}, Shelf{n}, Courier{n.Hub}
-	o.Auth, o.SetupCode, o.Practice = a, code, practice
-	o.Staff.Office = staff.New(n.Hub, a, time.Now)
+	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice
+	o.Staff.Office = accounts
 	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
 	p := &Pages{dir: dir, post: n.Hub, log: log, local: doors.NewServer(), options: o}
 	if p.shared, err = sharesite.New(o.Sharing.Office, log.For("agencies", n.Config.ID)); err != nil {

@@ -6,17 +6,25 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"path/filepath"
 	"strconv"
+	"sync"
 	"time"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/clock"
 	"tramxa/cmd/tramxa/answer"
+	"tramxa/cmd/tramxa/config"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 )
 
 func (n *Node) openStaff(w *work) {
 	n.openServers(w)
+	n.accounts = sync.OnceValues(func() (*staff.Office, error) {
+		a, err := auth.Open(auth.Options{File: filepath.Join(w.dir, config.AccountsFile)})
+		return staff.New(n.Hub, a, time.Now), err
+	})
 	w.handle("GET /v1/operators", n.listOperators)
 	w.handle("POST /v1/operators", n.changeOperator)
 	w.handle("GET /v1/audit", n.listTrail)
@@ -36,18 +44,6 @@ func (n *Node) openStaff(w *work) {
 	})
 }
 
-// staffOffice returns the accounts. They open with the pages, a moment after the control socket.
-func (n *Node) staffOffice(ctx context.Context) (*staff.Office, error) {
-	for n.pages.Load() == nil {
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
-	return n.pages.Load().options.Staff.Office, nil
-}
-
 // OperatorLine is an account without its secrets.
 type OperatorLine struct {
 	staff.Profile
@@ -64,7 +60,7 @@ type OperatorRequest struct {
 }
 
 func (n *Node) listOperators(w http.ResponseWriter, r *http.Request) error {
-	o, err := n.staffOffice(r.Context())
+	o, err := n.accounts()
 	if err != nil {
 		return err
 	}
@@ -84,9 +80,12 @@ func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
 	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
 		return answer.Usagef("the request is too long, or no JSON")
 	}
-	o, err := n.staffOffice(r.Context())
+	o, err := n.accounts()
 	if err == nil {
 		err = q.carryOut(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
+	}
+	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
+		return answer.WithHint(err, "until then '--role operator --factor=false' makes an operator of this node alone")
 	}
 	if errors.As(err, new(staff.Refusal)) || errors.Is(err, auth.ErrWeak) {
 		return &answer.Coded{Err: err, Code: answer.ExitRefused}

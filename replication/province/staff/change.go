@@ -3,7 +3,6 @@ package staff
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"tramxa/appliance/auth"
@@ -33,6 +32,9 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 	if _, err := o.Account(p.Login); err == nil {
 		return ErrTaken
 	}
+	if o.hub != nil && !o.Shared() && o.hub.Status().LogLast == 0 { // it may be about to join, and would bring nothing in
+		return hub.ErrNotLeader
+	}
 	if !o.Shared() && p.Role == Operator && !p.MustFactor {
 		return o.setOwn(ctx, p, password)
 	}
@@ -40,17 +42,13 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 	if err != nil {
 		return err
 	}
-	err = o.write(ctx, by, p.Login, func(a *Account) (string, error) {
+	return o.write(ctx, by, p.Login, func(a *Account) (string, error) {
 		if a.Login != "" {
 			return "", ErrTaken
 		}
 		*a = Account{Profile: p, Secrets: []auth.Secret{secret}, Stamp: 1}
 		return "operator.add", nil
 	})
-	if errors.Is(err, hub.ErrOldNodes) && p.Role == Operator {
-		return o.setOwn(ctx, p, password)
-	}
-	return err
 }
 
 // Change edits somebody else's profile, but for its login. Disabling her ends her sessions

@@ -96,6 +96,8 @@ func (o *Office) spend(ctx context.Context, a Account, code string) (narrow bool
 	if !o.led() {
 		return true, nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, 2*notePatience) // other logins wait meanwhile
+	defer cancel()
 	if err = desk.Change(ctx, o.hub, decide); errors.Is(err, ErrCodeUsed) {
 		return false, err
 	}

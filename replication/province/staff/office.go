@@ -38,6 +38,9 @@ func New(h *hub.Hub, a *auth.Auth, now func() time.Time) *Office {
 	return o
 }
 
+// Auth returns the keeper of this node's sessions.
+func (o *Office) Auth() *auth.Auth { return o.auth }
+
 // Shared reports whether the hub has the desk, and with it roles, second factor and trail.
 func (o *Office) Shared() bool { return o.hub != nil && o.hub.HasDesk() }
 
