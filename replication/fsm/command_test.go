@@ -42,6 +42,7 @@ func samples() map[string]fsm.Command {
 		"read":     fsm.MarkRead{At: 21, Reads: []fsm.Read{{Box: fsm.BoxID{1, 2}, After: 4}, {Box: fsm.StationBox(7), After: 22}}},
 		"sweep":    fsm.SweepMail{At: 23},
 		"grant":    fsm.GrantMint{At: 24, Station: 7, Epoch: 2, Mint: 100_007, Copy: [16]byte{6}},
+		"desk":     fsm.EditDesk{Version: 25, Edits: []fsm.Edit{{Name: "a/b", Was: 3, Body: []byte("{}")}, {Name: "a/c", Blind: true, Body: []byte("1")}}},
 	}
 }
 

@@ -165,8 +165,8 @@ func (o Options) raftConfig() *raft.Config {
 	c.LocalID = raft.ServerID(o.Node.ID)
 	c.HeartbeatTimeout, c.ElectionTimeout = o.Times.Heartbeat, o.Times.Election
 	c.LeaderLeaseTimeout, c.CommitTimeout = o.Times.Lease, o.Times.Commit
-	c.MaxAppendEntries = 64
-	c.BatchApplyCh = false // with it a time-out of Apply means nothing
+	c.MaxAppendEntries = 16 // full batches with their cribs: some 6 MB, which a slow line carries within the time of a call
+	c.BatchApplyCh = false  // with it a time-out of Apply means nothing
 	c.ShutdownOnRemove = true
 	c.TrailingLogs, c.SnapshotThreshold, c.SnapshotInterval = o.TrailingLogs, o.SnapshotEvery, o.SnapshotCheck
 	c.NoLegacyTelemetry = true

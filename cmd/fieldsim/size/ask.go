@@ -55,12 +55,13 @@ func (c *cluster) ask(ctx context.Context) error {
 	}
 	for _, question := range []string{
 		"hub report --period " + all.To.String(),
-		"/so-lieu",
-		"/so-lieu?ky=2026-Q1",
-		fmt.Sprint("/so-lieu?noi=", unitOf(1)),
+		"/thong-ke",
+		"/thong-ke?ky=2026-Q1",
+		fmt.Sprint("/thong-ke?noi=", unitOf(1)),
 		"hub figures --period " + all.String(),
 		"/",
 		"/tong-hop?ky=" + all.To.String(),
+		"hub report --period 2026-01",
 		"hub report --period 2026-Q1",
 	} {
 		for _, step := range []string{"first", "again"} {

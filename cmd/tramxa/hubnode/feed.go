@@ -67,6 +67,8 @@ func feedError(err error) error {
 		return &answer.Coded{Err: err, Code: answer.ExitWrongUse, Hint: "--to names the database, --province the code"}
 	case errors.Is(err, feed.ErrTaken):
 		return &answer.Coded{Err: err, Code: answer.ExitRefused}
+	case errors.Is(err, feed.ErrHeld):
+		return &answer.Coded{Err: err, Code: answer.ExitRefused, Hint: "if this is the province's hub now, 'tramxa hub feed start' lets the feed go on"}
 	case unreached:
 		return answer.Unreachable(err, "does PostgreSQL (14 or later) run there, and are database, user and password right?")
 	}

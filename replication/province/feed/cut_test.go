@@ -78,7 +78,7 @@ func TestFeedCutFiftyTimes(t *testing.T) {
 			db.pass(f, fresh, true)
 			valid += db.digests(fresh)
 		}
-		k.writes.Store(8 + rnd.Int64N(56))
+		k.writes.Store(4 + rnd.Int64N(42))
 		k.whole.Store(cuts%2 == 0)
 		did, err := f.Pass(t.Context(), to, false)
 		if err != nil && k.writes.Load() > 0 || did.Anew > 0 {

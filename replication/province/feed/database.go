@@ -1,14 +1,16 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"tramxa/appliance/journal"
 )
@@ -51,7 +53,7 @@ type cursor struct {
 
 // database is a connection that has a province to itself until it is closed.
 type database struct {
-	*pgx.Conn
+	conn     *pgconn.PgConn
 	province int
 	cursors  map[journal.Station]cursor
 }
@@ -66,10 +68,10 @@ func open(ctx context.Context, t Target, hub string, claim bool) (_ *database, e
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	db := &database{province: t.Province, cursors: make(map[journal.Station]cursor)}
-	if db.Conn, err = pgx.ConnectConfig(ctx, config); err != nil {
+	if db.conn, err = pgconn.ConnectConfig(ctx, config); err != nil {
 		return nil, err
 	}
-	if _, err = db.Exec(ctx, "SELECT pg_advisory_lock($1, $2)", locks, t.Province); err == nil {
+	if _, err = db.query(ctx, 1, "SELECT pg_advisory_lock($1, $2)", locks, t.Province); err == nil {
 		err = db.prepare(ctx, hub, claim)
 	}
 	if err == nil {
@@ -85,55 +87,54 @@ func open(ctx context.Context, t Target, hub string, claim bool) (_ *database, e
 func (db *database) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_ = db.Close(ctx) // what counts is committed
+	_ = db.conn.Close(ctx) // what counts is committed
 }
 
 func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
-	var made bool
-	if err := db.QueryRow(ctx, "SELECT to_regclass('source') IS NOT NULL").Scan(&made); err != nil {
+	rows, err := db.query(ctx, 1, "SELECT 1 WHERE to_regclass('source') IS NOT NULL")
+	if err != nil {
 		return err
 	}
+	made := len(rows) > 0
 	if !made && !claim {
 		return fmt.Errorf("the database has nothing of province %d yet", db.province)
 	}
 	if !made {
-		sql, _ := Schema(db.province) // the code is valid; the statements of one call are one transaction
-		if _, err := db.Exec(ctx, fmt.Sprintf("SELECT pg_advisory_xact_lock(%d, 0);\n%s", locks, sql)); err != nil {
+		sql, _ := Schema(db.province) // the code is valid
+		if err := db.exec(ctx, fmt.Sprintf("SELECT pg_advisory_xact_lock(%d, 0);\n%s", locks, sql)); err != nil {
 			return fmt.Errorf("make the tables, which the database's owner can do with 'tramxa hub feed schema': %w", err)
 		}
 	}
-	has, owner := format, hub
-	err := db.QueryRow(ctx, "SELECT format, hub FROM source").Scan(&has, &owner)
+	return db.own(ctx, hub, claim)
+}
+
+// own makes sure that the province is nobody else's.
+func (db *database) own(ctx context.Context, hub string, claim bool) error {
+	rows, err := db.query(ctx, 2, "SELECT format, hub FROM source")
 	switch {
-	case errors.Is(err, pgx.ErrNoRows) && claim:
-		_, err = db.Exec(ctx, "INSERT INTO source (province, format, hub) VALUES ($1, $2, $3)", db.province, format, hub)
-	case errors.Is(err, pgx.ErrNoRows):
-		return nil
-	case has != format:
-		return fmt.Errorf("%w: it has format %d and this program writes %d; update tramxa", ErrTaken, has, format)
-	case owner != hub:
+	case err != nil, len(rows) == 0 && !claim:
+	case len(rows) == 0:
+		_, err = db.query(ctx, 0, "INSERT INTO source (province, format, hub) VALUES ($1, $2, $3)", db.province, format, hub)
+	case rows[0][0] != strconv.Itoa(format):
+		return fmt.Errorf("%w: it has format %s and this program writes %d; update tramxa", ErrTaken, rows[0][0], format)
+	case rows[0][1] != hub:
 		return fmt.Errorf("%w: the hub %s feeds province %d; check the code, or, if this hub takes its place, run DELETE FROM %s.source there",
-			ErrTaken, owner, db.province, schemaOf(db.province))
+			ErrTaken, rows[0][1], db.province, schemaOf(db.province))
 	}
 	return err
 }
 
 func (db *database) readCursors(ctx context.Context) error {
-	var station uint32
-	var c cursor
-	rows, _ := db.Query(ctx, "SELECT station, seq, chain, fold, tallied FROM cursor") // the rows carry the error
-	_, err := pgx.ForEachRow(rows, []any{&station, &c.seq, &c.chain, &c.fold, &c.tallied}, func() error {
+	rows, err := db.query(ctx, 5, "SELECT station, seq, fold, chain, tallied FROM cursor")
+	for _, row := range rows {
+		var station uint32
+		c := cursor{chain: row[3], tallied: row[4]}
+		if _, err := fmt.Sscan(strings.Join(row[:3], " "), &station, &c.seq, &c.fold); err != nil {
+			return fmt.Errorf("a cursor in the database: %w", err)
+		}
 		db.cursors[journal.Station(station)] = c
-		return nil
-	})
+	}
 	return err
-}
-
-// transact runs fn, which uses the connection, in one transaction.
-func (db *database) transact(ctx context.Context, fn func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	return pgx.BeginFunc(ctx, db, func(pgx.Tx) error { return fn(ctx) })
 }
 
 // errCounts means that the database would hold other numbers of rows than the hub.
@@ -163,10 +164,10 @@ func (db *database) apply(ctx context.Context, p *parcel) error {
 // move sets the cursor, if it stands where it was read.
 func (db *database) move(ctx context.Context, p *parcel) error {
 	was := db.cursors[p.station]
-	done, err := db.Exec(ctx, `INSERT INTO cursor AS c (province, station, seq, chain, fold, tallied) VALUES ($1, $2, $3, $4, $5, $6)
-		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6 WHERE c.seq = $7 AND c.chain = $8`,
+	moved, err := db.query(ctx, 1, `INSERT INTO cursor AS c (province, station, seq, chain, fold, tallied) VALUES ($1, $2, $3, $4, $5, $6)
+		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6 WHERE c.seq = $7 AND c.chain = $8 RETURNING 1`,
 		db.province, int(p.station), p.to.seq, p.to.chain, p.to.fold, p.to.tallied, was.seq, was.chain)
-	if err == nil && done.RowsAffected() != 1 {
+	if err == nil && len(moved) != 1 {
 		err = errors.New("somebody else has moved the cursor")
 	}
 	return err
@@ -180,7 +181,7 @@ func (db *database) replace(ctx context.Context, station journal.Station, s *she
 	if s.only != nil {
 		sql, args = sql+" AND "+s.key()+" = ANY($3)", append(args, s.keys())
 	}
-	if _, err := db.Exec(ctx, sql, args...); err != nil {
+	if _, err := db.query(ctx, 0, sql, args...); err != nil {
 		return err
 	}
 	return db.copyIn(ctx, s, "province, station")
@@ -190,7 +191,7 @@ func (db *database) copyIn(ctx context.Context, s *sheet, leading string) error 
 	if s.sent == 0 {
 		return nil
 	}
-	_, err := db.PgConn().CopyFrom(ctx, s.reader(), fmt.Sprintf("COPY %s (%s, %s) FROM STDIN", s.name, leading, s.columns))
+	_, err := db.conn.CopyFrom(ctx, s.reader(), fmt.Sprintf("COPY %s (%s, %s) FROM STDIN", s.name, leading, s.columns))
 	return err
 }
 
@@ -202,12 +203,14 @@ func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
 		counts = append(counts, Count{Of: s.name, Hub: s.all})
 		sql += ", (SELECT count(*) FROM " + s.name + ofStation + ")"
 	}
-	var into []any
-	for i := range counts {
-		into = append(into, &counts[i].Database)
+	rows, err := db.query(ctx, len(counts), sql, db.province, int(p.station))
+	if err != nil || len(rows) != 1 {
+		return nil, cmp.Or(err, errAnswer)
 	}
-	if err := db.QueryRow(ctx, sql, db.province, int(p.station)).Scan(into...); err != nil {
-		return nil, err
+	for i, n := range rows[0] {
+		if counts[i].Database, err = strconv.ParseInt(n, 10, 64); err != nil {
+			return nil, err
+		}
 	}
 	return counts, nil
 }
@@ -216,16 +219,13 @@ func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
 // successor never both do; and it removes those that the hub does not have.
 func (db *database) finish(ctx context.Context, r roll, now time.Time) error {
 	return db.transact(ctx, func(ctx context.Context) error {
-		var b pgx.Batch
+		sql := fmt.Sprintf("DELETE FROM station; DELETE FROM unit; UPDATE source SET fed_at = to_timestamp(%d);", now.Unix())
 		for _, station := range r.lacks(db.cursors) {
 			for _, t := range append([]table{{name: "cursor"}}, ofBook[:]...) {
-				b.Queue("DELETE FROM "+t.name+ofStation, db.province, int(station))
+				sql += fmt.Sprintf("DELETE FROM %s WHERE province = %d AND station = %d;", t.name, db.province, station)
 			}
 		}
-		b.Queue("DELETE FROM station")
-		b.Queue("DELETE FROM unit")
-		b.Queue("UPDATE source SET fed_at = $1", now)
-		if err := db.SendBatch(ctx, &b).Close(); err != nil {
+		if err := db.exec(ctx, sql); err != nil {
 			return err
 		}
 		if err := db.copyIn(ctx, r.stations, "province"); err != nil {

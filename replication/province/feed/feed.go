@@ -38,7 +38,7 @@ type pass struct {
 	Feed
 	db    *database
 	roll  roll
-	month population.Period
+	month population.Period // the last that is over: tallies that moved with each person who comes would tell of her
 }
 
 // begin takes the province's lock first and catches up then. So this node has all that an
@@ -48,7 +48,7 @@ func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &pass{Feed: f, db: db, month: population.PeriodOf(population.DateOf(f.Now().In(clock.Country)))}
+	p := &pass{Feed: f, db: db, month: population.PeriodOf(population.DateOf(f.Now().In(clock.Country))).Prev()}
 	if err = f.Hub.Current(ctx); err == nil {
 		err = f.Hub.View(func(v *fsm.View) (err error) {
 			p.roll, err = rollOf(v, t.Province)

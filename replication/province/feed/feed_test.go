@@ -111,7 +111,7 @@ func TestOnlyWhatChangedIsSent(t *testing.T) {
 		t.Errorf("the name came as %s", got)
 	}
 	w.SetDay(w.Today.AddDays(31))
-	if did := db.pass(f, fed, false); did.Changed != 2 || db.ask("SELECT max(month) FROM tramxa_99.tally") != (w.Last+2).First().String() {
+	if did := db.pass(f, fed, false); did.Changed != 2 || db.ask("SELECT max(month) FROM tramxa_99.tally") != (w.Last+1).First().String() {
 		t.Errorf("a new month is not tallied: %+v", did)
 	}
 }
@@ -136,6 +136,12 @@ func TestSensitiveDataLeaveAsCountsOnly(t *testing.T) {
 	db.pass(feedOf(w), fed, false)
 	if db.ask(personal) != before || db.ask("SELECT count(*) FROM "+rows(fed)+" WHERE line ~ 'chuyện|6412345678'") != "0" {
 		t.Error("it stands in a row")
+	}
+	const tallies = "SELECT array_agg(r ORDER BY r) FROM tramxa.tally r"
+	before = db.ask(tallies)
+	w.Write(1, population.Death{Person: woman, Date: w.Today, Period: w.Last + 1})
+	if db.pass(feedOf(w), fed, false); db.ask(tallies) != before {
+		t.Error("the tallies move with one person of the running month")
 	}
 	if got := db.ask("SELECT n FROM tramxa.tally WHERE what = 'ethnicity' AND code = 53"); got != "1" {
 		t.Errorf("the tally of her group is %q", got)

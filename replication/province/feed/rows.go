@@ -56,14 +56,15 @@ type parcel struct {
 	to      cursor
 	whole   bool // it stands for all rows
 	sheets  [len(ofBook)]*sheet
-	present int64 // persons in the book
-	tallied int64 // sum of all tallies
+	present int64             // persons in the book
+	tallied int64             // sum of all tallies
+	month   population.Period // the last that is tallied
 	groups  map[population.Code]int32
 }
 
 // pack counts all rows of a book, and writes those that changed after a sequence; after 0, all.
 func pack(book *register.View, province int, after uint64, month population.Period) (*parcel, error) {
-	p := &parcel{station: book.Station(), whole: after == 0, groups: make(map[population.Code]int32)}
+	p := &parcel{station: book.Station(), whole: after == 0, month: month, groups: make(map[population.Code]int32)}
 	for i, t := range ofBook {
 		p.sheets[i] = &sheet{table: t, leading: fmt.Sprintf("%d\t%d", province, p.station)}
 	}
@@ -75,7 +76,7 @@ func pack(book *register.View, province int, after uint64, month population.Peri
 	for _, a := range book.Areas() {
 		p.sheets[areas].add(uint64(a.ID), int64(a.ID), int64(a.Number), unitCode(a.Unit), a.Hamlet, a.Closed)
 	}
-	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event), p.tally(book, month), book.Err())
+	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event), p.tally(book), book.Err())
 }
 
 // narrow lets the sheets stand for what changed. An entry about health refers to another type
@@ -106,11 +107,13 @@ func (p *parcel) household(h *population.Household) bool {
 func (p *parcel) person(x *population.Person) bool {
 	if x.Active() {
 		p.present++
-		p.groups[x.Ethnicity]++
 	}
 	p.sheets[persons].add(uint64(x.ID), int64(x.ID), x.Active(), x.Name, code(x.Sex), x.Born, latest(x.Born), x.Number, code(x.Household()),
 		code(x.Relation), code(x.Marital), code(x.Education), code(x.Residence), code(x.Mother), code(x.Father), code(x.Spouse), x.Died, code(x.Same))
 	for i, s := range x.Stays {
+		if s.FromPer <= p.month && (s.Out == population.CauseNone || s.ToPer > p.month) {
+			p.groups[x.Ethnicity]++
+		}
 		p.sheets[stays].add(uint64(x.ID), int64(x.ID), int64(i+1), code(s.Household), causes[s.In], s.From, s.FromPer, causes[s.Out], s.To, s.ToPer)
 	}
 	return true
@@ -139,7 +142,7 @@ func (p *parcel) event(l population.Located) bool {
 }
 
 // tally writes the counts of what is sensitive. The persons have been visited.
-func (p *parcel) tally(book *register.View, last population.Period) error {
+func (p *parcel) tally(book *register.View) error {
 	add := func(month population.Period, what string, code int, n int32) {
 		if n != 0 {
 			p.tallied += int64(n)
@@ -147,9 +150,9 @@ func (p *parcel) tally(book *register.View, last population.Period) error {
 		}
 	}
 	for group, n := range p.groups {
-		add(last, "ethnicity", int(group), n)
+		add(p.month, "ethnicity", int(group), n)
 	}
-	parts, err := report.Series(book, last, report.Division{})
+	parts, err := report.Series(book, p.month, report.Division{})
 	series := parts[""]
 	for i := range series.Months {
 		month, m := series.First+population.Period(i), &series.Months[i]

@@ -57,8 +57,8 @@ CREATE TABLE IF NOT EXISTS tramxa.event (
   PRIMARY KEY (province, station, seq, person)
 ) PARTITION BY LIST (province);
 
--- All that leaves the hub of sensitive data: counts of a whole station. A count of 0 has no row.
---   ethnicity   persons now, by the code of their group; in the newest month only
+-- All that leaves the hub of sensitive data: counts of a whole station, for months that are over. A count of 0 has no row.
+--   ethnicity   persons at the month's end, by the code of their group; in the newest month only
 --   couples     married women of 15 to 49 at the month's end, by the code of the method (0 none, 1 to 7 modern)
 --   prenatal_checked, prenatal_complete, newborn_checked, newborn_complete, premarital_checked, elderly_checked   persons in the month; code 0
 CREATE TABLE IF NOT EXISTS tramxa.tally (

@@ -30,11 +30,13 @@ type sheet struct {
 
 func (s *sheet) reader() io.Reader { return bytes.NewReader(s.text) }
 
-func (s *sheet) keys() (list []int64) {
+// keys is an array in PostgreSQL's text.
+func (s *sheet) keys() string {
+	var list []string
 	for key := range s.only {
-		list = append(list, int64(key))
+		list = append(list, strconv.FormatInt(int64(key), 10))
 	}
-	return list
+	return "{" + strings.Join(list, ",") + "}"
 }
 
 // add counts a row, and writes it if the sheet stands for its key.

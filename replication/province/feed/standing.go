@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -95,10 +96,16 @@ func (f Feed) entry(who, what string, t Target) staff.Entry {
 	return staff.Entry{At: f.Now(), Who: who, What: what, About: fmt.Sprintf("%s (%02d)", t, t.Province), Person: what != "feed.stop"}
 }
 
+// ErrHeld means that the target is that of an order from before the hub was restored.
+var ErrHeld = errors.New("this hub was restored from a copy, and a pass would set the database back to it")
+
 // Once makes a pass, after the audit trail has taken who wanted it.
 func (f Feed) Once(ctx context.Context, who string, t Target, anew bool) (Fed, error) {
 	if err := t.Validate(); err != nil {
 		return Fed{}, err
+	}
+	if d, _, err := f.standing(); err != nil || d.Value.State == Held && d.Value.Target == t {
+		return Fed{}, cmp.Or(err, ErrHeld)
 	}
 	if err := staff.Record(ctx, f.Hub, f.entry(who, "feed.run", t)); err != nil {
 		return Fed{}, err

@@ -96,6 +96,13 @@ func TestStandingOrder(t *testing.T) {
 	})
 	keepAll(w)
 	is(feed.Held, "80")
+	until(func(ctx context.Context, f feed.Feed) error {
+		to, err := f.Complete(feed.Target{})
+		if _, held := f.Once(ctx, "lan", to, false); !errors.Is(held, feed.ErrHeld) {
+			t.Errorf("a pass by hand: %v", held)
+		}
+		return err
+	})
 	time.Sleep(1500 * time.Millisecond)
 	is(feed.Held, "80")
 	begin(feed.Target{})

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
@@ -56,14 +55,14 @@ func wellWritten(address string) bool {
 		u.Hostname()+u.Query().Get("host") != "" && len(u.Path) > 1 && !strings.Contains(u.Path+u.RawQuery+u.Fragment, "@")
 }
 
-func (t Target) config() (*pgx.ConnConfig, error) {
+func (t Target) config() (*pgconn.Config, error) {
 	if err := validProvince(t.Province); err != nil {
 		return nil, err
 	}
 	if !wellWritten(t.URL) {
 		return nil, fmt.Errorf("%w: write postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, and signs in the password as %%2F, %%23, %%3F", ErrTarget)
 	}
-	c, err := pgx.ParseConfig(t.URL)
+	c, err := pgconn.ParseConfig(t.URL)
 	if err != nil { // its own text repeats the address
 		return nil, errors.Join(fmt.Errorf("%w: a setting in the address is wrong", ErrTarget), errors.Unwrap(err))
 	}
@@ -78,7 +77,7 @@ func (t Target) config() (*pgx.ConnConfig, error) {
 	c.RuntimeParams["application_name"] = "tramxa feed"
 	c.RuntimeParams["client_encoding"] = "UTF8"
 	c.RuntimeParams["search_path"] = schemaOf(t.Province)
-	c.RuntimeParams["enable_seqscan"] = "off" // a plan made for an empty table would read the province for each station
+	c.RuntimeParams["enable_seqscan"] = "off" // during a first pass the statistics are old, and a plan might read the province for each station
 	c.RuntimeParams["jit"] = "off"
 	for _, idle := range []string{"idle_session_timeout", "idle_in_transaction_session_timeout"} {
 		c.RuntimeParams[idle] = strconv.FormatInt(patience.Milliseconds()/2, 10) // a node without power gives the lock up

@@ -21,7 +21,8 @@ WITH book AS (
 ), stock AS (
   SELECT sum(n) AS persons, sum(years) AS years, sum(n) FILTER (WHERE sex = 1) AS men, sum(n) FILTER (WHERE sex = 2) AS women,
     sum(n) FILTER (WHERE age < 15) AS children, sum(n) FILTER (WHERE age >= 60) AS elderly, sum(n) FILTER (WHERE age >= 0) AS of_known_age,
-    sum(n) FILTER (WHERE age BETWEEN 15 AND 64) AS working, sum(n) FILTER (WHERE age NOT BETWEEN 15 AND 64) AS dependent
+    sum(n) FILTER (WHERE age BETWEEN 15 AND 64) AS working, sum(n) FILTER (WHERE age NOT BETWEEN 15 AND 64) AS dependent,
+    (SELECT count(*) FROM calendar WHERE month >= $3 AND month >= (SELECT min(came) FROM alike)) AS months
   FROM pyramid
 ), happened AS (
   SELECT e.kind, e.birth_order, p.sex, date_part('year', age(e.day_latest, p.born)) AS at_most,
@@ -78,5 +79,5 @@ FROM stock, flow, fertility, health, LATERAL (VALUES
   ('prenatal_screening', prenatal, births, 100),
   ('newborn_screening', newborn, births, 100),
   ('premarital_check', premarital, married, 100),
-  ('elderly_check', elderly_checked, elderly, 100)
+  ('elderly_check', elderly_checked, div(elderly * greatest(months, 12), 12), 100)
 ) AS indicator (code, n, base, scale)
