@@ -55,6 +55,8 @@ type Options struct {
 	// PlacesAt is the page on which outlines or points are changed, by those who may.
 	PlacesAt string
 	MayPlace func(*localui.Visit) bool
+	// Outsider reports whether a visitor is of another office, and sees nothing about health; nil: nobody is.
+	Outsider func(*localui.Visit) bool
 }
 
 // Pages returns the handlers by their patterns. The caller puts them behind the login.
@@ -83,6 +85,7 @@ type body struct {
 func (o Options) serve(build func(*view) *document) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, visit *localui.Visit) error {
 		v := &view{Words: visit.Words, path: r.URL.Path, query: r.URL.Query(), hamlets: o.Hamlets}
+		v.outsider = o.Outsider != nil && o.Outsider(visit)
 		v.readBorders()
 		var d *document
 		err := o.Read(r.Context(), v.borders, func(land Land) (err error) {

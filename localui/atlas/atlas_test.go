@@ -58,8 +58,12 @@ func newOffice(t *testing.T, w *provincetest.World) office {
 	server := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: corner{}, Hub: w.Hub, Auth: a, Now: w.Now, Place: populationtest.ProvinceName})))
 	t.Cleanup(server.Close)
 	o := office{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
-	answered(t, must(o.client.PostForm(o.url+"/dang-nhap", url.Values{"_login": {"lan"}, "_password": {password}, "next": {"/thong-ke"}})), http.StatusOK)
+	o.logIn(t, "lan")
 	return o
+}
+
+func (o office) logIn(t *testing.T, login string) {
+	answered(t, must(o.client.PostForm(o.url+"/dang-nhap", url.Values{"_login": {login}, "_password": {password}, "next": {"/thong-ke"}})), http.StatusOK)
 }
 
 var unfinished = regexp.MustCompile(`NaN|Inf\b|\{[a-z]+\}|[> ]atlas\.\w+|%!`)
@@ -116,6 +120,7 @@ func TestAProvinceBeforeAndAfterItsBooks(t *testing.T) {
 	t.Run("yearbook", o.yearbook)
 	t.Run("browser", o.browser)
 	t.Run("a name stays text", o.names)
+	t.Run("another office", o.outsider)
 }
 
 func (o office) outlines(t *testing.T) {
@@ -207,4 +212,16 @@ func (o office) names(t *testing.T) {
 			t.Errorf("%s takes a name for markup", page)
 		}
 	}
+}
+
+func (o office) outsider(t *testing.T) {
+	answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})), http.StatusOK)
+	o.logIn(t, "hoa")
+	asked := answered(t, must(o.client.Get(o.url+"/ban-do?chi-so=any_method")), http.StatusUnprocessableEntity)
+	for _, page := range pages {
+		if text := asked + o.get(t, page) + workbook(t, o.get(t, page+"?tep=xlsx")); strings.Contains(text, "tránh thai") || strings.Contains(text, "Tỷ lệ sàng lọc") {
+			t.Errorf("%s tells another office of health", page)
+		}
+	}
+	answered(t, o.upload(nil), http.StatusForbidden)
 }

@@ -18,10 +18,13 @@ func (v *view) dashboard() *document {
 		d.Tiles = append(d.Tiles, v.tile(named(code)))
 	}
 	d.Panels = []panel{
-		v.pyramid(), v.methods(), v.checks(),
+		v.pyramid(),
 		v.events("atlas.vital", "births", "deaths"), v.events("atlas.moves", "arrivals", "departures"), v.events("atlas.marriages", "married", "divorced"),
 		v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12), v.trend(named("ageing_index"), 1),
 		v.indicators(),
+	}
+	if !v.outsider {
+		d.Panels = slices.Insert(d.Panels, 1, v.methods(), v.checks())
 	}
 	return d
 }
@@ -74,7 +77,7 @@ func (v *view) indicators() panel {
 	if near := v.neighbours(); near != nil {
 		circles, p.Heads = append(circles, near), append(p.Heads, v.Text("atlas.rank_neighbours"))
 	}
-	for _, i := range indicator.All {
+	for _, i := range v.shown() {
 		row := slices.Concat([]cell{{Text: v.heading(i), Below: i.Formula.In(v.Lang), Href: v.href(chartAt, "chi-so", i.Code)}},
 			v.detailed(i, v.current(i)), []cell{v.figure(i, v.earlier(i, v.place))})
 		for _, circle := range circles {

@@ -72,7 +72,7 @@ func (v *view) filter() filter {
 		f.Choices = append(f.Choices, choice{name, v.Text(key), options})
 	}
 	var places, indicators []localui.OptionView
-	for _, i := range indicator.All {
+	for _, i := range v.shown() {
 		indicators = append(indicators, localui.OptionView{Value: i.Code, Label: i.Name.In(v.Lang), On: i.Code == v.asked.Code})
 	}
 	for _, p := range append([]indicator.Place{v.named(v.land.Place)}, v.land.Parts...) {

@@ -3,6 +3,7 @@ package atlas
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/forecast"
@@ -16,10 +17,11 @@ import (
 // is said in wrong, and the usual takes its place.
 type view struct {
 	localui.Words
-	path    string
-	query   url.Values
-	hamlets bool
-	wrong   []string
+	path     string
+	query    url.Values
+	hamlets  bool
+	outsider bool
+	wrong    []string
 
 	land    Land
 	borders population.Date // zero: today's
@@ -68,7 +70,8 @@ func (v *view) make(land Land, build func(*view) *document) (*document, error) {
 		v.fault("atlas.wrong_place", v.typed("noi"))
 	}
 	v.place = v.named(v.place)
-	if v.asked, ok = indicator.Named(cmp.Or(v.typed("chi-so"), "birth_rate")); !ok {
+	if v.asked, ok = indicator.Named(cmp.Or(v.typed("chi-so"), "birth_rate")); !ok || v.hidden(v.asked) {
+		v.asked = indicator.All[0]
 		v.fault("atlas.wrong_indicator", v.typed("chi-so"))
 	}
 	v.readPeriods()
@@ -93,6 +96,13 @@ func (v *view) readPeriods() {
 		start := forecast.Start(v.place)
 		v.months = report.Months{From: start, To: start}
 	}
+}
+
+func (v *view) hidden(i indicator.Indicator) bool { return i.Health && v.outsider }
+
+// shown are the indicators that the reader may see.
+func (v *view) shown() []indicator.Indicator {
+	return slices.DeleteFunc(slices.Clone(indicator.All), v.hidden)
 }
 
 // named gives a name to a province that has imported no list of units.

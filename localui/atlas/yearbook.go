@@ -50,6 +50,9 @@ func (v *view) spread(code string) panel {
 
 // chapter is sentences about some indicators, two drawings, and a table of the parts.
 func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
+	if v.hidden(named(codes[0])) {
+		return nil
+	}
 	text := panel{Title: v.Text(key)}
 	table := panel{Title: text.Title + " · " + v.either("atlas.by_commune", "atlas.by_hamlet"), Heads: v.texts("atlas.place"), Note: v.Text("atlas.star")}
 	for _, code := range codes {

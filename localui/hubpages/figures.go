@@ -24,7 +24,9 @@ func (h *hubPages) addFigures() {
 			return show(atlas.Land{Region: l.Region, Shapes: l.Shapes, Cover: l.Cover})
 		})
 	}
-	pages := atlas.Pages(atlas.Options{Site: h.Site, Read: read, PlacesAt: localui.OutlinesAt, MayPlace: func(v *localui.Visit) bool { return h.may(v, manage) }})
+	pages := atlas.Pages(atlas.Options{Site: h.Site, Read: read, PlacesAt: localui.OutlinesAt,
+		MayPlace: func(v *localui.Visit) bool { return h.may(v, manage) },
+		Outsider: func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
 	for pattern, page := range pages {
 		h.handle(pattern, seeFigures, page)
 	}
