@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/outline"
 	"tramxa/cmd/tramxa/answer"
 	"tramxa/cmd/tramxa/config"
 	"tramxa/cmd/tramxa/control"
@@ -20,7 +21,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// manual returns the README and the pages under docs/ by name.
+// manual returns the README and the pages under docs/ by path.
 func manual(t *testing.T) map[string]string {
 	t.Helper()
 	root := moduleRoot(t)
@@ -28,13 +29,17 @@ func manual(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	chapters, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	pages := make(map[string]string)
-	for _, name := range append(names, filepath.Join(root, "README.md")) {
+	for _, name := range append(slices.Concat(names, chapters), filepath.Join(root, "README.md")) {
 		b, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		pages[filepath.Base(name)] = string(b)
+		pages[filepath.ToSlash(name[len(root)+1:])] = string(b)
 	}
 	return pages
 }
@@ -63,7 +68,7 @@ func TestTheManualTypesWhatIsThere(t *testing.T) {
 		}
 	}
 	for _, leaf := range known {
-		if !regexp.MustCompile("(?m)^\\| `" + leaf + "[` ]").MatchString(pages["verbs.md"]) {
+		if !regexp.MustCompile("(?m)^\\| `" + leaf + "[` ]").MatchString(pages["docs/verbs.md"]) {
 			t.Errorf("docs/verbs.md has no row for 'tramxa %s'", leaf)
 		}
 	}
@@ -99,7 +104,7 @@ func codeBlocks(text string) []string {
 // TestPromisesAreShown looks up the tests and fields that the page of promises
 // names.
 func TestPromisesAreShown(t *testing.T) {
-	root, text := moduleRoot(t), manual(t)["promises.md"]
+	root, text := moduleRoot(t), manual(t)["docs/promises.md"]
 	tests := regexp.MustCompile("`([a-z/]+)`\\s+(Test[A-Za-z0-9]+)").FindAllStringSubmatch(text, -1)
 	if len(tests) < 10 {
 		t.Errorf("only %d promises name their test", len(tests))
@@ -134,8 +139,8 @@ func TestTheManualPointsToWhatIsThere(t *testing.T) {
 	for name, text := range manual(t) {
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			from := moduleRoot(t)
-			if name != "README.md" && m[1] != "" {
-				from = filepath.Join(from, "docs")
+			if m[1] != "" {
+				from = filepath.Join(from, filepath.Dir(name))
 			}
 			if _, err := os.Stat(filepath.Join(from, m[1]+m[2]+m[3])); err != nil {
 				t.Errorf("%s points to %s, which is not there", name, m[1]+m[2]+m[3])
@@ -154,7 +159,6 @@ func TestEveryVerbAnswersJSON(t *testing.T) {
 	// Those that serve until they are stopped answer nothing; the demo has a test
 	// of its own.
 	p.met["station run"], p.met["hub run"], p.met["demo"] = true, true, true
-	p.met["hub signed"] = true // month.txtar has the signed report that it needs
 	for _, leaf := range leaves(verbs(), "") {
 		p.met[leaf] = p.met[leaf] || p.elsewhere(leaf)
 	}
@@ -165,7 +169,7 @@ func TestEveryVerbAnswersJSON(t *testing.T) {
 	}
 }
 
-// elsewhere says whether a verb that needs an installed machine stands in the
+// elsewhere says whether a verb that needs an installed machine, or a longer story, stands in the
 // script, the test or the unit that runs it.
 func (p *scene) elsewhere(leaf string) bool {
 	p.t.Helper()
@@ -174,6 +178,8 @@ func (p *scene) elsewhere(leaf string) bool {
 		"machine": {"cmd/tramxa/testdata/script/machine.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"update":  {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"service": {"service/servicetest/*_test.go"},
+		"hub":     {"cmd/tramxa/testdata/script/month.txtar"},
+		"station": {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/certificates.txtar"},
 	}[word]
 	loose := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(leaf), " ", `[", ]+`))
 	for _, pattern := range places {
@@ -225,6 +231,8 @@ func (p *scene) calls() []call {
 	raft, links := p.port(), p.port()
 	p.hub = in("tinh")
 	p.file("so.csv", "Thôn,Hộ số,Họ và tên,Quan hệ,Ngày sinh\nLàng Kép,8,Rah Lan Phin,Chủ hộ,15/03/1962\nLàng Kép,9,Rah Lan Phin,Chủ hộ,15/03/1962\n")
+	p.file("nua.csv", "Thôn,Hộ số,Họ và tên,Quan hệ,Giới tính,Ngày sinh\nLàng Kép,20,Siu Thị Mây,Chủ hộ,Nữ,02/05/1990\n")
+	p.file("xa.geojson", string(outline.Invent([]string{"23764"})))
 	p.file("units.csv", "province_code,province,commune_code,kind,name\n52,Gia Lai,23764,Xã,Ia Grai\n")
 	p.file("tt.json", `{"version":1,"name":"Thông tư thử","codes":{"marital":[{"code":90,"vi":"thử","en":"trial"}]}}`)
 	const password = "gạo trắng nước trong\n"
@@ -270,6 +278,19 @@ func (p *scene) calls() []call {
 		{verb: "hub remind", dir: "tinh"},
 		{verb: "hub deadline", dir: "tinh"},
 		{verb: "hub borders", dir: "tinh"},
+		{verb: "hub invite", dir: "tinh", args: []string{"list"}},
+		{verb: "hub station", dir: "tinh", args: []string{"1"}},
+		{verb: "hub movers", dir: "tinh"},
+		{verb: "station import", dir: "xa", lines: true, args: []string{in("nua.csv"), "--date", "2026-02-01"}},
+		{verb: "station sync", dir: "xa"},
+		{verb: "hub outlines", dir: "tinh", args: []string{in("xa.geojson")}},
+		{verb: "hub figures", dir: "tinh", args: []string{"--period", "2026", "--commune", "23764"}},
+		{verb: "hub forecast", dir: "tinh"},
+		{verb: "hub yearbook", dir: "tinh", args: []string{"--out", in("nien-giam.pdf")}},
+		{verb: "hub token", dir: "tinh", args: []string{"list"}},
+		{verb: "hub opendata", dir: "tinh", args: []string{"list"}},
+		{verb: "hub dhis2", dir: "tinh", args: []string{"mapping"}},
+		{verb: "hub feed", dir: "tinh", args: []string{"status"}},
 		{verb: "hub stations", dir: "tinh", args: []string{"fence", "1", "1"}},
 		{verb: "hub backup", dir: "tinh", args: []string{"code", "--ca", in("ca.key")}},
 		{verb: "hub backup", dir: "tinh", args: []string{"--to", in("copies")}},
