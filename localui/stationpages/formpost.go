@@ -172,8 +172,8 @@ func (s *station) showForm(w http.ResponseWriter, v *localui.Visit, status int, 
 	if sh.sub.Area != nil && sh.form.About == forms.AboutNothing && sh.form.Slug != "dia-ban" {
 		hide("diaban", sh.sub.Area.ID.String())
 	}
-	if id := sh.values.Get("giay"); id != "" { // of a certificate: the next one is on their page
-		hide("giay", id)
+	if id := sh.values.Get(vitalField); id != "" { // of a certificate: the next one is on their page
+		hide(vitalField, id)
 		body.Cancel, body.Next = vitalAt, false
 	}
 	if body.Cancel == "" {
@@ -331,7 +331,7 @@ func (s *station) saved(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		}
 		to = "/ghi/" + f.Slug + "?" + q.Encode()
 	}
-	if r.PostForm.Has("giay") {
+	if r.PostForm.Has(vitalField) {
 		to = vitalAt + "?saved=1"
 	}
 	w.Header().Set("X-Saved", seq)

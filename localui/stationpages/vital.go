@@ -138,7 +138,7 @@ func (s *station) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.V
 func (s *station) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	saved := 0
 	for _, p := range s.vitalPapers() {
-		if !slices.Contains(r.PostForm["giay"], p.ID()) {
+		if !slices.Contains(r.PostForm[vitalField], p.ID()) {
 			continue
 		}
 		a, err := s.vitalClerk(v).Confirm(r.Context(), p, "")
@@ -163,17 +163,20 @@ func (s *station) vitalDrop(w http.ResponseWriter, r *http.Request, _ *localui.V
 
 // fillFromVital fills a form that was opened from a certificate.
 func (s *station) fillFromVital(book *register.View, v *localui.Visit, q url.Values, f *forms.Form, values url.Values, proposed map[string]bool) {
-	if !q.Has("giay") || !s.takesVital() {
+	if !q.Has(vitalField) || !s.takesVital() {
 		return
 	}
 	for _, p := range s.vitalPapers() {
-		if p.ID() != q.Get("giay") {
+		if p.ID() != q.Get(vitalField) {
 			continue
 		}
 		if a := s.vitalClerk(v).Propose(book, p); a.Open() && a.Form.Slug == f.Slug && a.Person.String() == q.Get("nguoi") {
 			maps.DeleteFunc(proposed, func(path string, _ bool) bool { return values.Get(path) != a.Values.Get(path) })
 			maps.Copy(values, a.Values)
-			values.Set("giay", a.ID)
+			values.Set(vitalField, a.ID)
 		}
 	}
 }
+
+// vitalField names a certificate in an address or a form.
+const vitalField = "chung-nhan"

@@ -54,7 +54,7 @@ func TestFilesGoThroughThePage(t *testing.T) {
 	load(client.PostForm(site.URL+"/dang-nhap", url.Values{"_login": {"lan"}, "_password": {"gao trang nuoc trong"}}))
 	handIn()
 	sees("scan.pdf: không phải tệp XML")
-	load(client.PostForm(site.URL+"/giay-to", url.Values{"giay": {sees(`giay=(\w+)`)}})) // one press writes nothing unsigned
+	load(client.PostForm(site.URL+"/giay-to", url.Values{"chung-nhan": {sees(`chung-nhan=(\w+)`)}})) // one press writes nothing unsigned
 	load(client.Get(site.URL + sees(`href="(/ghi/sinh.*?)"`)))
 	form := url.Values{}
 	for _, field := range []string{`<input [^>]*name="(.*?)"[^>]* value="(.*?)"`, `<select [^>]*name="(.*?)"[^>]*>(?:\s*<option[^>]*>[^<]*</option>)*?\s*<option value="([^"]*)" selected`} {
