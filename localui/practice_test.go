@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -14,15 +15,16 @@ func TestEveryFormSaysItsBook(t *testing.T) {
 	form := regexp.MustCompile(`(?s)<form method="post" action="([^"]+)"[^>]*>(.{0,60})`)
 	free := map[string]bool{"/tap-lam": true, "/tap-lam/ra": true, "/dang-xuat": true, "/bat-dau": true, // write into no book
 		"{{.At}}/tep": true, "{{.At}}/cot": true, "{{.At}}/bo": true, "{{$b.At}}/xong": true, "{{$b.At}}/vao": true, "{{$b.At}}/lay-lai": true, // lists: there are none in the practice commune
-		"/mau-moi": true, "/mau-moi/ap-dung": true, "/mang-di/tra-loi": true, // nor is there a province
+		"/mau-moi": true, "/mau-moi/ap-dung": true, "/mang-di/tra-loi": true, "/trang-thai/giay-moi": true, // nor is there a province
+		"/giay-to": true, "/giay-to/tep": true, // nor certificates
 		"/thang/ban-ky?ky={{$.Body.Ky}}&amp;key={{.}}": true} // nor are papers taken back
+	ofTheHub := strings.Fields("borders carried operators releases sharing-dhis2 sharing-grant sharing-open sharing-tokens standing stations")
 	seen := 0
 	err := fs.WalkDir(os.DirFS("templates"), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || strings.HasPrefix(name, "setup-") {
 			return err
 		}
-		switch name {
-		case "login.html", "operators.html", "releases.html", "carried.html": // before a login; of the hub
+		if name == "login.html" || slices.Contains(ofTheHub, strings.TrimSuffix(name, ".html")) {
 			return nil
 		}
 		b, err := os.ReadFile("templates/" + name)
