@@ -126,8 +126,11 @@ func (h *thumb) write(e entry) {
 	} else {
 		h.tap("Hộ dân")
 		h.title("Hộ dân")
-		h.Eval(`document.getElementById("find").select(), ""`)
-		h.Write(e.no)
+		// The screen may be drawn anew before the first key, and the box loses the focus.
+		for try := 0; try < 5 && h.Eval(`document.getElementById("find").value`) != e.no; try++ {
+			h.Eval(`document.getElementById("find").select(), ""`)
+			h.Write(e.no)
+		}
 		h.ClickOn(`[...document.querySelectorAll("a.home")].find((a) => a.querySelector(".no").textContent === ` + quote(e.no) + `)`)
 		h.title("Hộ " + e.no)
 		h.tap("Ghi việc mới")
