@@ -4,7 +4,7 @@ import (
 	"crypto/ed25519"
 	"slices"
 
-	"github.com/klauspost/compress/s2"
+	"github.com/klauspost/compress/snappy"
 
 	"tramxa/appliance/journal"
 )
@@ -12,13 +12,13 @@ import (
 const cribVersion = 1
 
 // Crib returns the records in a form that is about three times as large as the batch and
-// costs next to nothing to read: u8 version ‖ the rows as one block of S2. Who has
+// costs next to nothing to read: u8 version ‖ the rows as one block of Snappy. Who has
 // unpacked a batch spares others the work with it. It is nil for a cheap packing.
 func (b *Batch) Crib() []byte {
 	if b.Packing != Modelled {
 		return nil
 	}
-	return append([]byte{cribVersion}, s2.Encode(nil, packRows(b.Records, b.Raw))...)
+	return append([]byte{cribVersion}, snappy.Encode(nil, packRows(b.Records, b.Raw))...)
 }
 
 // DecodeCrib gives the batch b with the records of a crib. ok is false unless those are
@@ -31,10 +31,10 @@ func DecodeCrib(b, crib []byte, secret journal.Secret) (_ *Batch, ok bool) {
 	if err != nil {
 		return nil, false
 	}
-	if n, err := s2.DecodedLen(crib[1:]); err != nil || n > h.Raw+h.Count()*maxRowPrefix {
+	if n, err := snappy.DecodedLen(crib[1:]); err != nil || n > h.Raw+h.Count()*maxRowPrefix {
 		return nil, false
 	}
-	rows, err := s2.Decode(nil, crib[1:])
+	rows, err := snappy.Decode(nil, crib[1:])
 	if err != nil {
 		return nil, false
 	}

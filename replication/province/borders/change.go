@@ -44,8 +44,9 @@ type Change struct {
 const (
 	shelf desk.Shelf[Change] = "border"
 	// counter has one document, the newest Number. Each edit writes it, so none is decided on an old state.
-	counter    desk.Shelf[int] = "border-number"
-	counterKey                 = "last"
+	counter desk.Shelf[int] = "border-number"
+
+	counterKey = "last"
 )
 
 // Changes lists all changes in the order in which they take effect.

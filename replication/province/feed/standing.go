@@ -28,8 +28,9 @@ type order struct {
 }
 
 const (
-	orders   desk.Shelf[order] = "feed"
-	orderKey                   = "postgresql"
+	orders desk.Shelf[order] = "feed"
+
+	orderKey = "postgresql"
 )
 
 // State is how the standing order is.

@@ -40,8 +40,9 @@ const (
 var ErrCalendar = errors.New("a deadline has a first month and 1 to 60 working days; a calendar has at most 1,000 days, none both holiday and working day")
 
 const (
-	calendars   desk.Shelf[Calendar] = "calendar"
-	calendarKey                      = "province"
+	calendars desk.Shelf[Calendar] = "calendar"
+
+	calendarKey = "province"
 )
 
 // DayOf is the day of a moment in Vietnam.

@@ -32,9 +32,10 @@ type Entry struct {
 var ErrUnrecorded = errors.New("the audit trail cannot be written")
 
 const (
-	trail   desk.Shelf[Entry] = "staff-trail"
-	keyTime                   = "20060102T150405.000000000"
-	maxText                   = 300 // runes of every text but About, which is never cut
+	trail desk.Shelf[Entry] = "staff-trail"
+
+	keyTime = "20060102T150405.000000000"
+	maxText = 300 // runes of every text but About, which is never cut
 )
 
 // Record writes an entry, from any node, and returns when a majority has it. Call it before

@@ -23,7 +23,8 @@ const Life = 72 * time.Hour
 
 const (
 	invitations desk.Shelf[invitation] = "invitations"
-	maxName                            = 120 // bytes
+
+	maxName = 120 // bytes
 )
 
 // Wish says whom to invite.
