@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/tuple"
 	"tramxa/appliance/population"
-	"tramxa/appliance/tuple"
 )
 
 // KindLook is the kind, in the access lane, of a look at personal data: who

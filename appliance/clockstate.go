@@ -9,7 +9,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/sealed"
+	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/store"
 )
 
@@ -49,7 +49,7 @@ func (s *Station) loadClock(ctx context.Context, o Options) error {
 	var f clockFile
 	b, err := journal.ReadFile(s.clockFile.fs, s.clockFile.name, 4096)
 	head, _ := s.Outbox().Head()
-	missing := err != nil || sealed.Decode(b, &f) != nil || f.Version != clockVersion || f.Head > head
+	missing := err != nil || crcjson.Decode(b, &f) != nil || f.Version != clockVersion || f.Head > head
 	if missing {
 		acked := s.store.Acked().At
 		f = clockFile{State: clock.State{Floor: acked, Verified: acked}}
@@ -117,7 +117,7 @@ func (s *Station) saveClock() error {
 	defer s.clockFile.mu.Unlock()
 	head, _ := s.Outbox().Head()
 	state := s.clock.State()
-	b, err := sealed.Encode(clockFile{clockVersion, head, state})
+	b, err := crcjson.Encode(clockFile{clockVersion, head, state})
 	if err == nil {
 		err = journal.WriteFileAtomic(s.clockFile.fs, s.clockFile.name, b, 0o600)
 	}

@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/tuple"
 	"tramxa/appliance/register"
-	"tramxa/appliance/tuple"
 )
 
 // KindProgram is the kind, in the access lane, of a program that wrote from

@@ -15,8 +15,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tramxa/appliance/journal"
-	"tramxa/images/disk"
-	"tramxa/images/grubenv"
+	"tramxa/service/boot/disk"
+	"tramxa/service/boot/grubenv"
 	"tramxa/service/seed"
 	"tramxa/service/update"
 )

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/images/disk"
+	"tramxa/service/boot/disk"
 	"tramxa/service/seed"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/images/disk"
+	"tramxa/service/boot/disk"
 	"tramxa/service/seed"
 )
 

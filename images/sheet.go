@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/texts"
+	"tramxa/appliance/lib/textenc"
 	"tramxa/service/seed"
 )
 
@@ -59,7 +59,7 @@ func ReadSheet(r io.Reader, base *seed.Seed) ([]seed.Seed, error) {
 	if len(b) > maxSheetSize { // what is cut off would be missing, and its last number another
 		return nil, fmt.Errorf("%w: more than %d bytes", ErrSheet, maxSheetSize)
 	}
-	b = texts.UTF8(b)
+	b = textenc.UTF8(b)
 	c := csv.NewReader(bytes.NewReader(b))
 	if first, _, _ := bytes.Cut(b, []byte("\n")); bytes.IndexByte(first, ';') >= 0 { // as Excel writes it in Vietnam
 		c.Comma = ';'

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"tramxa/images/disk"
+	"tramxa/service/boot/disk"
 	"tramxa/service/seed"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui/stationpages"
 )
 

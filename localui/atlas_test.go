@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/drawer"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"
 )
 
 func TestAStationShowsItsFiguresAndPlacesItsHamlets(t *testing.T) {
-	papers, err := drawer.Open(t.TempDir(), make([]byte, 32), nil)
+	papers, err := cryptfile.Open(t.TempDir(), make([]byte, 32), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/boombuler/barcode/qr"
 
-	"tramxa/appliance/letter"
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -42,7 +42,7 @@ func TestTheStationsCameraReadsASlip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	codes, err := letter.Codes(sealed)
+	codes, err := phonemsg.Codes(sealed)
 	if err != nil || len(codes) < 2 {
 		t.Fatalf("%d codes, %v", len(codes), err)
 	}

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/adopt"
-	"tramxa/appliance/circular"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/circular/adopt"
 	"tramxa/localui/stationpages"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/calendar"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/calendar"
 	"tramxa/localui/stationpages"
 )
 

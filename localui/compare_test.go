@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/cleartext"
+	"tramxa/appliance/lib/leaktest"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -113,7 +113,7 @@ func TestNoListLiesInClear(t *testing.T) {
 	for _, at := range []string{"/so-danh-sach", "/nhap"} {
 		b.send(at, "danh sach.csv", list).is(200)
 	}
-	found, err := cleartext.In(dir, "Rơ Mah Thiêu", "064227001234")
+	found, err := leaktest.In(dir, "Rơ Mah Thiêu", "064227001234")
 	if err != nil || len(found) > 0 {
 		t.Errorf("%q: %v", found, err)
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 )
 
 // TestCompareAWholeCommune holds lists of 5,000 and of 27,000 persons against a book
@@ -20,7 +20,7 @@ func TestCompareAWholeCommune(t *testing.T) {
 	b := w.as("nam")
 	write := func(seed int64, each int) string {
 		var text, out bytes.Buffer
-		if _, _, err := populationtest.New(populationtest.Options{Seed: seed, Persons: persons, Unit: 23764}).WriteCSV(&text, populationtest.CSVOptions{}); err != nil {
+		if _, _, err := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Unit: 23764}).WriteCSV(&text, synthetic.CSVOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		for i, l := range strings.SplitAfter(text.String(), "\n") {

@@ -9,7 +9,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 )
 
 // figures opens the page of a quarter as a browser would send it back.

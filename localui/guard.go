@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/table"
+	"tramxa/appliance/lib/tablereader"
 )
 
 // MaxBody bounds the body of every request, in bytes: a form of one household
@@ -142,7 +142,7 @@ const (
 func bodyLimit(r *http.Request) int64 {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err == nil && kind == "multipart/form-data" && slices.Contains(uploads, r.URL.Path) {
-		return table.MaxFile + MaxBody
+		return tablereader.MaxFile + MaxBody
 	}
 	if r.URL.Path == "/ghi/chuyen-di" || r.URL.Path == "/kiem-tra" { // the form lists every member of a dormitory
 		return 8 * MaxBody

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/handover"
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 	"tramxa/localui/browsertest"
 )
 

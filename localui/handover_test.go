@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/handover"
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tramxa/appliance/population/populationtest"
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
 )
 
@@ -69,7 +69,7 @@ func TestImportByHand(t *testing.T) {
 func writeBook(t *testing.T, file string, persons int) (rows int) {
 	t.Helper()
 	var text bytes.Buffer
-	rows, _, err := populationtest.New(populationtest.Options{Seed: 3, Persons: persons, Unit: 23764}).WriteCSV(&text, populationtest.CSVOptions{})
+	rows, _, err := synthetic.New(synthetic.Options{Seed: 3, Persons: persons, Unit: 23764}).WriteCSV(&text, synthetic.CSVOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func writeBook(t *testing.T, file string, persons int) (rows int) {
 		t.Fatal(err)
 	}
 	var b bytes.Buffer
-	out, err := sheet.New("xlsx", &b, "Sổ A0")
+	out, err := tablewriter.New("xlsx", &b, "Sổ A0")
 	if err != nil {
 		t.Fatal(err)
 	}

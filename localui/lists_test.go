@@ -9,15 +9,15 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/drawer"
-	"tramxa/appliance/registrar/importer"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/localui/stationpages"
 )
 
 // withLists lets lists be handed in.
 func withLists(w *world, o *stationpages.Options) {
 	w.t.Helper()
-	d, err := drawer.Open(filepath.Join(w.t.TempDir(), "drawer"), bytes.Repeat([]byte{3}, 32), nil)
+	d, err := cryptfile.Open(filepath.Join(w.t.TempDir(), "drawer"), bytes.Repeat([]byte{3}, 32), nil)
 	if err != nil {
 		w.t.Fatal(err)
 	}

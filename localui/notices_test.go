@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/notice"
+	"tramxa/appliance/exchange/notice"
 	"tramxa/localui/stationpages"
 )
 

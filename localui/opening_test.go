@@ -17,12 +17,12 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/store"
-	"tramxa/appliance/table"
 	"tramxa/localui/reports"
 	"tramxa/localui/stationpages"
 )
@@ -255,7 +255,7 @@ func FuzzReadTotals(f *testing.F) {
 	}
 	file := reports.TotalsFile{Rows: reports.TotalRows(monthly, quarterly), Periods: []report.Months{{From: march, To: march}, report.QuarterOf(march)}}
 	read := func(text string) map[reports.TotalCell]string {
-		t, err := table.Read(strings.NewReader(text))
+		t, err := tablereader.Read(strings.NewReader(text))
 		if err != nil {
 			return nil
 		}

@@ -16,7 +16,7 @@ import (
 
 	"github.com/smallstep/pkcs7"
 
-	"tramxa/appliance/signers"
+	"tramxa/appliance/exchange/signers"
 	"tramxa/localui/stationpages"
 )
 

@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/letter"
-	"tramxa/appliance/letter/lettertest"
-	"tramxa/appliance/phones"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/phonetest"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/p0"
-	"tramxa/localui/phonepost"
+	"tramxa/localui/phonesync"
 	"tramxa/localui/stationpages"
 )
 
@@ -27,7 +27,7 @@ func withPhones(w *world, o *stationpages.Options) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	seal, err := letter.NewStation(keys.Signer)
+	seal, err := phonemsg.NewStation(keys.Signer)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -35,8 +35,8 @@ func withPhones(w *world, o *stationpages.Options) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	post, err := phonepost.New(phonepost.Options{
-		Desk:   p0.Desk{View: w.station.View, Registrar: w.station.Registrar(), Slips: o.Slips, Today: func() population.Date { return w.station.Status().Today }},
+	post, err := phonesync.New(phonesync.Options{
+		Desk:   slipentry.Desk{View: w.station.View, Registrar: w.station.Registrar(), Slips: o.Slips, Today: func() population.Date { return w.station.Status().Today }},
 		Phones: known, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Words: localui.Words{Locale: locales["vi"], Lang: "vi"},
 		Now: func() time.Time { return w.station.Status().Now }, Health: func() bool { return true },
 	})
@@ -59,15 +59,15 @@ func (w *world) withCollaborator() *world {
 var linkIn = regexp.MustCompile(`https://phieu\.gialai\.gov\.vn/#[0-9A-Za-z_-]+`)
 
 // paired is a phone that was invited on the page and handed in its first letter there.
-func (b *browser) paired() *lettertest.Phone {
+func (b *browser) paired() *phonetest.Phone {
 	t := b.w.t
 	t.Helper()
 	page := b.post("/dien-thoai", url.Values{"viec": {"moi"}, "nguoi": {"5"}, "suc-khoe": {"1"}}).is(200).has("Giấy mời dùng điện thoại", "Siu H&#39;Blin", "27/03/2027")
-	i, err := letter.ParseLink(linkIn.FindString(page.body))
+	i, err := phonemsg.ParseLink(linkIn.FindString(page.body))
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := lettertest.New(i)
+	p, err := phonetest.New(i)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func (b *browser) letter(sealed []byte, err error) answer {
 	if err != nil {
 		b.w.t.Fatal(err)
 	}
-	return b.post("/dien-thoai/thu", url.Values{"thu": {letter.Text("Phiếu của chị Blin", sealed)}}).is(200)
+	return b.post("/dien-thoai/thu", url.Values{"thu": {phonemsg.Text("Phiếu của chị Blin", sealed)}}).is(200)
 }
 
 // TestASlipComesFromAPhone without a network: invitation, file, QR codes, one row
@@ -103,7 +103,7 @@ func TestASlipComesFromAPhone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	codes, err := letter.Codes(sealed)
+	codes, err := phonemsg.Codes(sealed)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +120,7 @@ func TestASlipComesFromAPhone(t *testing.T) {
 	b.post(at, url.Values{"viec": {"tra-dong"}, "bang": {"3"}, "ten": {row[1]}, "thay": {row[2]}, "loi": {"Ngày 7 hay 17?"}}).is(200).has("Đã trả lại cộng tác viên: “Ngày 7 hay 17?”")
 	b.post(at, url.Values{"viec": {"duyet"}}).is(200).has("đã vào sổ", "1 dòng chưa vào sổ")
 	home := "/dien-thoai/" + hex.EncodeToString(p.Invitation.Token.Box[:])
-	file, err := letter.ParseText([]byte(b.get(home + "/tep").is(200).body))
+	file, err := phonemsg.ParseText([]byte(b.get(home + "/tep").is(200).body))
 	if err == nil {
 		err = p.Read(file[0])
 	}

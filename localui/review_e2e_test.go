@@ -6,8 +6,8 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
-	"tramxa/appliance/review"
 	"tramxa/localui/browsertest"
 )
 

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/review"
+	"tramxa/appliance/reporting/report"
 )
 
 // TestGoThroughTheBook: a change of book from the button that begins it to the new

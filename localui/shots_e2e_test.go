@@ -13,11 +13,11 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/review"
+	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/stationpages"
 )
@@ -136,7 +136,7 @@ func (w *world) badBirth(mother, home population.ID) func() (string, url.Values)
 // returns a household with some of everything.
 func (w *world) commune(persons int) *population.Household {
 	w.t.Helper()
-	c := populationtest.New(populationtest.Options{Seed: 4, Persons: persons, Mint: 12, Start: day(2027, 1, 1), Unit: 23764})
+	c := synthetic.New(synthetic.Options{Seed: 4, Persons: persons, Mint: 12, Start: day(2027, 1, 1), Unit: 23764})
 	write := func(actor uint32, es []population.Entry) {
 		w.t.Helper()
 		a, err := w.station.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "đã hỏi lại cộng tác viên"})
@@ -167,7 +167,7 @@ func (w *world) commune(persons int) *population.Household {
 	for p := population.PeriodOf(day(2027, 1, 1)); p <= population.PeriodOf(day(2027, 3, 1)); p = p.Next() {
 		var act []population.Entry
 		last := -1
-		for _, ev := range slices.Concat(c.Month(p), []populationtest.Event{{Act: -2}}, c.Health(p), []populationtest.Event{{Act: -3}}) {
+		for _, ev := range slices.Concat(c.Month(p), []synthetic.Event{{Act: -2}}, c.Health(p), []synthetic.Event{{Act: -3}}) {
 			if ev.Act != last && act != nil {
 				// What would be after the station's today is left out.
 				a, err := w.station.Registrar().Record(context.Background(), 2, registrar.Command{Entries: act, ConfirmAll: "đã hỏi lại"})

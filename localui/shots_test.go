@@ -11,7 +11,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages"

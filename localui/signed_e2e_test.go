@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 )
 
 // signedMonth signs January and takes a death of it back, for the pictures.

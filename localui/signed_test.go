@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/drawer"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui/stationpages"
 )
 
@@ -99,7 +99,7 @@ func TestASignedMonthStaysOnThePage(t *testing.T) {
 
 // withPapers has a place for signed papers.
 func withPapers(w *world, o *stationpages.Options) {
-	d, err := drawer.Open(filepath.Join(w.t.TempDir(), "papers"), []byte("secret"), nil)
+	d, err := cryptfile.Open(filepath.Join(w.t.TempDir(), "papers"), []byte("secret"), nil)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/slip"
 	"tramxa/localui/stationpages"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/slip"
 	"tramxa/localui/stationpages"
 )
 

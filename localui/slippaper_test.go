@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 // TestSlipsOnPaper: a typed slip is printed with its rows, and blank ones for each area.
@@ -47,7 +47,7 @@ func TestSlipsOnPaper(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, table := range p0.Tables() {
+	for _, table := range slipentry.Tables() {
 		if title := norm.NFC.String(all["vi"].Text(table.Label)); !strings.Contains(blank, ". "+title) {
 			t.Errorf("a blank slip lacks %q", title)
 		}

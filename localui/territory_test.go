@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/drawer"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/localui/phonepost"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/phonesync"
 	"tramxa/localui/stationpages"
 )
 
@@ -25,7 +25,7 @@ type village struct {
 }
 
 func newVillage(t *testing.T, level uint8) village {
-	papers, err := drawer.Open(t.TempDir(), make([]byte, 32), nil)
+	papers, err := cryptfile.Open(t.TempDir(), make([]byte, 32), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -188,7 +188,7 @@ func (w village) reads(login string) bool {
 	w.t.Helper()
 	onPhone := false
 	w.view(func(v *register.View) {
-		for _, a := range phonepost.Areas(v, v.UserByLogin(login)) {
+		for _, a := range phonesync.Areas(v, v.UserByLogin(login)) {
 			onPhone = onPhone || a.ID == w.areas[0]
 		}
 	})

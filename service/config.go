@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 )
 
 // User is the system user that the services run as on Linux.
@@ -21,17 +21,17 @@ var ErrBadConfig = errors.New("the service cannot be set up like this")
 // Config says which service is meant. The zero value is the station at the
 // place of this system, run by the running executable.
 type Config struct {
-	Hub     bool       // the hub node instead of the station
-	Base    place.Base // "": place.Default()
-	Program string     // the launcher, an absolute path; "": the running executable
+	Hub     bool            // the hub node instead of the station
+	Base    installdir.Base // "": place.Default()
+	Program string          // the launcher, an absolute path; "": the running executable
 }
 
 // Name is what the service manager calls the service.
 func (c Config) Name() string {
 	if c.Hub {
-		return place.HubService
+		return installdir.HubService
 	}
-	return place.StationService
+	return installdir.StationService
 }
 
 // title is one line for people.
@@ -45,7 +45,7 @@ func (c Config) title() string {
 // withDefaults fills in what is not given.
 func (c Config) withDefaults() (Config, error) {
 	if c.Base == "" {
-		c.Base = place.Default()
+		c.Base = installdir.Default()
 	}
 	if c.Program == "" {
 		exe, err := os.Executable()
@@ -102,9 +102,9 @@ func (c Config) reachable() error {
 
 func properPlace(what string) string {
 	if what == "base" {
-		return string(place.Default())
+		return string(installdir.Default())
 	}
-	return place.Program()
+	return installdir.Program()
 }
 
 // launcherArgs are the arguments that the service manager gives to the program.

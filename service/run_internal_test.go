@@ -3,11 +3,11 @@ package service
 import (
 	"testing"
 
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 )
 
 func TestStatusFileKeepsWhatTheLauncherSaidLast(t *testing.T) {
-	c := Config{Base: place.Base(t.TempDir())}
+	c := Config{Base: installdir.Base(t.TempDir())}
 	if got := readStatusFile(c); got != "" {
 		t.Errorf("%q before anything was said", got)
 	}

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/sealed"
+	"tramxa/appliance/lib/crcjson"
 )
 
 // Errors callers decide on.
@@ -160,7 +160,7 @@ func (a *Auth) save(f file) error {
 	if err != nil {
 		return err
 	}
-	if err := journal.WriteFileAtomic(a.fs, a.name, sealed.AppendTrailer(b), 0o600); err != nil {
+	if err := journal.WriteFileAtomic(a.fs, a.name, crcjson.AppendTrailer(b), 0o600); err != nil {
 		return fmt.Errorf("write accounts: %w", err)
 	}
 	a.file = f

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"tramxa/appliance/sealed"
+	"tramxa/appliance/lib/crcjson"
 )
 
 // Grant is what the keeper of an account notes on a session that Admit begins.
@@ -67,18 +67,18 @@ func (a *Auth) SetSuspended(login string, suspended bool) error {
 // SuspendAll returns the contents of an accounts file with every account suspended.
 func SuspendAll(contents []byte) ([]byte, error) {
 	f, err := parse(contents)
-	if err = cmp.Or(err, sealed.CheckJSON(contents)); err != nil {
+	if err = cmp.Or(err, crcjson.CheckJSON(contents)); err != nil {
 		return nil, err
 	}
 	for i := range f.Accounts {
 		f.Accounts[i].Suspended = true
 	}
 	b, err := json.MarshalIndent(f, "", " ")
-	return sealed.AppendTrailer(b), err
+	return crcjson.AppendTrailer(b), err
 }
 
 // Verify returns an error if the contents of an accounts file are damaged.
 func Verify(contents []byte) error {
 	_, err := parse(contents)
-	return cmp.Or(err, sealed.CheckJSON(contents))
+	return cmp.Or(err, crcjson.CheckJSON(contents))
 }

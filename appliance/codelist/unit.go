@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	grid "tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
-	grid "tramxa/appliance/table"
 )
 
 // Unit is a commune-level unit in one stretch of its life. The same code may

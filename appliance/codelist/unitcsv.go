@@ -12,8 +12,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	grid "tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
-	grid "tramxa/appliance/table"
 )
 
 // Limits of a list of units; the country has 3,321 and had 10,035.

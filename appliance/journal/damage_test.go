@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 )
 
 // place says what a byte of a segment file belongs to.

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 )
 
 // TestFileSystemsBehaveAlike runs one suite against the real file system and the

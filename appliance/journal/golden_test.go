@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 )
 
 var update = flag.Bool("update", false, "write the golden files of testdata anew; never for a released version")

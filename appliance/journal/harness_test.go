@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 )
 
 // dir is where tests on crashfs keep their journal.

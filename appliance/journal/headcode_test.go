@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 )
 
 // TestHeadCodeProvesPaper: the code on a sheet is known again for as long as the

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 )
 
 func TestAppendedRecordsAreReadBackAfterReopening(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
+	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
-	"tramxa/appliance/testsize"
 )
 
 // usualBook returns the recipe of a commune with Kinh and highland areas.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Version is the version of every body layout this program writes.

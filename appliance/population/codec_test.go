@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // TestRandomEntriesRoundTrip: decode(encode(e)) == e and, under another mint, the

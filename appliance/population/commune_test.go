@@ -9,7 +9,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 )
 
 // TestCommuneRoundTrips: every entry of an invented commune and of a quarter of
@@ -17,7 +17,7 @@ import (
 // life without contradictions. The bytes a person costs are printed.
 func TestCommuneRoundTrips(t *testing.T) {
 	const mint = 12
-	c := populationtest.New(populationtest.Options{Seed: 1, Persons: 2000, Mint: mint, Start: population.Date{Year: 2026, Month: 1, Day: 1}})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 2000, Mint: mint, Start: population.Date{Year: 2026, Month: 1, Day: 1}})
 	first := population.MonthPeriod(2026, 1)
 	var entries []population.Entry
 	for _, e := range c.Areas {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"tramxa/appliance/testsize"
+	"tramxa/appliance/lib/testsize"
 )
 
 func TestCleanName(t *testing.T) {

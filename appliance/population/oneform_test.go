@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // TestLongestNameComesBack: a name of the full 320 bytes is read again, in one

@@ -8,13 +8,13 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
+	"tramxa/appliance/synthetic"
 )
 
 // book writes the journal of a commune from its first registration through the
 // months given.
-func book(t testing.TB, c *populationtest.Commune, months int) []journal.Record {
+func book(t testing.TB, c *synthetic.Commune, months int) []journal.Record {
 	t.Helper()
 	var records []journal.Record
 	write := func(e population.Entry) {
@@ -41,7 +41,7 @@ func book(t testing.TB, c *populationtest.Commune, months int) []journal.Record 
 // A synthetic commune's year gives the same rows whatever the groups, and
 // everybody stands where the generator's own account has them.
 func TestAGeneratedYearFolds(t *testing.T) {
-	c := populationtest.New(populationtest.Options{Seed: 4, Persons: 800, Mint: mint, Errors: populationtest.Published()})
+	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 800, Mint: mint, Errors: synthetic.Published()})
 	whole, groups := newScribe(t), newScribe(t)
 	whole.records = book(t, c, 12)
 	for i, o := range whole.apply() {
@@ -59,7 +59,7 @@ func TestAGeneratedYearFolds(t *testing.T) {
 		t.Fatal("groups give other rows:\n" + firstDifference(got, want))
 	}
 	whole.view(func(v *register.View) {
-		want := make(map[population.ID]populationtest.Line)
+		want := make(map[population.ID]synthetic.Line)
 		for l := range c.People() {
 			want[l.ID] = l
 		}
@@ -105,7 +105,7 @@ func load(t testing.TB, s *scribe, records []journal.Record) {
 
 // Refold of 10,000 persons and a year, as a start without a checkpoint does it.
 func BenchmarkRefold(b *testing.B) {
-	c := populationtest.New(populationtest.Options{Seed: 1, Persons: 10_000, Mint: mint})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 10_000, Mint: mint})
 	records := book(b, c, 12)
 	b.ResetTimer()
 	for range b.N {
@@ -117,7 +117,7 @@ func BenchmarkRefold(b *testing.B) {
 
 // Search, household page and walk at 60,000 persons.
 func BenchmarkView(b *testing.B) {
-	c := populationtest.New(populationtest.Options{Seed: 1, Persons: 60_000, Mint: mint})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 60_000, Mint: mint})
 	records := book(b, c, 1)
 	s := newScribe(b)
 	load(b, s, records)

@@ -3,8 +3,8 @@ package register
 import (
 	"slices"
 
-	"tramxa/appliance/kin"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
 )
 
 // The rows hold the links that entries state. These methods add those that package kin

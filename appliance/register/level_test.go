@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 // later are the levels of a program that has a second one: areas, users, operations,

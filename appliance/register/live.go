@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/population/territory"
 )
 
 // everything is a "known" sequence that leaves nothing out.

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/testsize"
 )
 
 // play writes n entries of chaos into the scribe's journal and returns them.

@@ -9,8 +9,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
-	"tramxa/appliance/rowsum"
 )
 
 // ErrRow says that a row of the register cannot be read: the view is damaged

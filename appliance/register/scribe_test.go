@@ -8,9 +8,9 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 const (

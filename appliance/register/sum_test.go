@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 // TestTheSumIsThatOfAllRows: however records are grouped and whatever is taken back,

@@ -5,7 +5,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/population/territory"
 )
 
 // Territory returns the hamlets, areas and collaborators with their history. It is folded

@@ -6,8 +6,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
-	"tramxa/appliance/rowsum"
 )
 
 // Tx moves the register of one station by records, inside one badger

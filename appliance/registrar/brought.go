@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"tramxa/appliance/handover"
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"testing"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/suspense"
 )
 
 // TestBroughtIDs takes a couple in by letter, under ids that this book may have too.
@@ -41,7 +41,7 @@ func TestBroughtIDs(t *testing.T) {
 		{"the same foreign ids from a third province", far(1), far(2), "Hợi", false},
 	} {
 		year := uint16(1980 + 2*i)
-		item := suspense.Item{Number: uint64(i + 1), Kind: suspense.Coming, Unit: uint32(26041 + i), Place: "Xã Xa", Date: day(2026, 3, 1), Slip: own(4), Theirs: []suspense.Person{
+		item := unmatched.Item{Number: uint64(i + 1), Kind: unmatched.Coming, Unit: uint32(26041 + i), Place: "Xã Xa", Date: day(2026, 3, 1), Slip: own(4), Theirs: []unmatched.Person{
 			{ID: c.man, Name: "Vi Văn " + c.given, Sex: population.Male, Born: day(1970, 1, i+1), Marital: population.Married, Spouse: c.woman},
 			{ID: c.woman, Name: "Lò Thị " + c.given, Sex: population.Female, Born: population.Date{Year: year}, Marital: population.Married, Spouse: c.man, Method: 5, Since: day(2025, 1, 1)},
 		}}
@@ -51,7 +51,7 @@ func TestBroughtIDs(t *testing.T) {
 			if len(rest.Theirs) != 2 {
 				t.Fatalf("%s: the item offers %+v", c.what, rest.Theirs)
 			}
-			cmd.Entries = rest.Accept(v, suspense.Welcome{Area: area, Date: day(2026, 3, 2),
+			cmd.Entries = rest.Accept(v, unmatched.Welcome{Area: area, Date: day(2026, 3, 2),
 				Relations: map[population.ID]population.Code{c.man: population.RelHead, c.woman: population.RelSpouse}})
 		})
 		a := s.record(2, cmd)

@@ -7,19 +7,19 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/synthetic"
 )
 
 // TestAnInventedHalfYearRaisesNoFinding plays a commune without planted errors:
 // whatever a rule says about it is a fault of the rule or of the commune. Its
 // own account of who lives where must be what the book says.
 func TestAnInventedHalfYearRaisesNoFinding(t *testing.T) {
-	for _, f := range []populationtest.Flavour{populationtest.GiaLai, populationtest.DongNai} {
+	for _, f := range []synthetic.Flavour{synthetic.GiaLai, synthetic.DongNai} {
 		s := newStation(t)
 		s.now = time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC)
-		c := populationtest.New(populationtest.Options{Seed: int64(f) + 1, Persons: 1200, Flavour: f, Mint: mint, Start: day(2026, 3, 1)})
+		c := synthetic.New(synthetic.Options{Seed: int64(f) + 1, Persons: 1200, Flavour: f, Mint: mint, Start: day(2026, 3, 1)})
 		for i, e := range c.Setup() {
 			actor := uint32(1)
 			if i == 0 {

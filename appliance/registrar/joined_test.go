@@ -6,8 +6,8 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/timeline"
 )
 
 // TestJoiningKeepsWhatOnlyOneKnew: the record that stays learns what the other

@@ -2,7 +2,7 @@ package rules
 
 import (
 	"tramxa/appliance/population"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 )
 
 // birth returns the entry as a birth, with the mother where she is registered.

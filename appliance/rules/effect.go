@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/population/territory"
 )
 
 // Entries are folded in date order, so one with an early date can be overridden by an

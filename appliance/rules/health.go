@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 )
 
 // HealthLimits are the ages, days and codes that the rules about health compare with.

@@ -8,7 +8,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"tramxa/appliance/pocket"
+	"tramxa/appliance/fieldwork/offlinebook"
 	"tramxa/appliance/population"
 	"tramxa/appliance/rules"
 	"tramxa/localui/browsertest"
@@ -70,10 +70,10 @@ func (b *book) onPhone(h *browsertest.Hand, now rules.Now, e population.Entry) (
 	var list []population.Located
 	for seq := uint64(1); seq <= uint64(b.seq); seq++ {
 		if e, live := b.tx.View().Entry(seq); live {
-			list = append(list, population.Located{Seq: seq, Entry: pocket.WithKin(b.tx.View(), e)})
+			list = append(list, population.Located{Seq: seq, Entry: offlinebook.WithKin(b.tx.View(), e)})
 		}
 	}
-	cut, err := pocket.Write(mint, now.Day, list)
+	cut, err := offlinebook.Write(mint, now.Day, list)
 	if err != nil {
 		b.t.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/population/territory"
 )
 
 // territory returns the book's hamlets and assignments. A phone's book has none: nil.

@@ -17,9 +17,9 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
+	"tramxa/appliance/store/inventory"
 )
 
 // Sink takes the files of a backup.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic"
 )
 
 // BenchmarkSave is a save as clerks wait for it, on the real disk: rules aside,
@@ -71,7 +71,7 @@ func benchmarkSave(b *testing.B, writers int) {
 // difference against the whole save, sum/fold against the work in memory alone.
 func BenchmarkSumOfASave(b *testing.B) {
 	s := open(b, onDisk(b))
-	record(b, s, populationtest.New(populationtest.Options{Seed: 1, Persons: 5_000, Mint: 12}))
+	record(b, s, synthetic.New(synthetic.Options{Seed: 1, Persons: 5_000, Mint: 12}))
 	var took [3]time.Duration
 	for n := uint64(1); b.Loop(); n++ {
 		write := func(tx *store.Tx) error { return content(tx, 100, n) }

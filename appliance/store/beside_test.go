@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/store"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 const (

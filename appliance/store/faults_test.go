@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 )

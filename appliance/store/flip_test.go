@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/store"
-	"tramxa/appliance/testsize"
 )
 
 const flipCommands = 120

@@ -6,9 +6,9 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 // folder brings a view that nobody reads to a later record. The rows of records go

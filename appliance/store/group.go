@@ -9,8 +9,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 // Committed names the records of an answered command; zero when it added none.

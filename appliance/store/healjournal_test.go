@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/testsize"
+	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/store"
-	"tramxa/appliance/testsize"
 )
 
 // backedUp is a stopped station of several segments, with a backup of all but its

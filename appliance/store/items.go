@@ -5,10 +5,10 @@ import (
 	"encoding/hex"
 	"strings"
 
-	"tramxa/appliance/inventory"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/slip"
+	"tramxa/appliance/store/inventory"
 )
 
 // CheckItems verifies everything that the station stores beside the journal, and that the

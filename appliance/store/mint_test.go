@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/store"
 )

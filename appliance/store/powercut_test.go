@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/testsize"
+	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/store"
-	"tramxa/appliance/testsize"
 )
 
 // TestPowerCutKeepsWhatWasAnswered cuts the power at a random place of record →

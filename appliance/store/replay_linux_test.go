@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic"
 )
 
 // BenchmarkReplay folds a whole journal again, as a start without view and
@@ -48,7 +48,7 @@ func BenchmarkReplay(b *testing.B) {
 
 // fillBook writes a commune and what changed in it since: six records a person.
 func fillBook(t testing.TB, s *store.Store, records int) {
-	c := populationtest.New(populationtest.Options{Seed: 1, Persons: records / 6, Mint: 12})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: records / 6, Mint: 12})
 	var persons []population.ID
 	for _, h := range c.Households {
 		for _, m := range h.Members {

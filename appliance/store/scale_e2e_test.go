@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic"
 )
 
 // TestACommuneStartsQuickly prints how long a station of 30,000 persons (3,000
@@ -26,7 +26,7 @@ func TestACommuneStartsQuickly(t *testing.T) {
 	o := onDisk(t)
 	o.Log = nil
 	s := open(t, o)
-	c := populationtest.New(populationtest.Options{Seed: 1, Persons: persons, Mint: 12})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 12})
 	step := stopwatch(t)
 	total := record(t, s, c)
 	step("%d persons recorded in %d entries, %d rows", c.Persons(), total, s.Status().Rows)

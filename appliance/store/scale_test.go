@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic"
 )
 
 // resident is the memory of this process as the system counts it.
@@ -38,7 +38,7 @@ func hashOf(t testing.TB, s *store.Store) [32]byte {
 }
 
 // record puts the book of a commune into the store, 16 entries a command.
-func record(t testing.TB, s *store.Store, c *populationtest.Commune) int {
+func record(t testing.TB, s *store.Store, c *synthetic.Commune) int {
 	t.Helper()
 	var entries []population.Entry
 	for _, u := range c.Users {

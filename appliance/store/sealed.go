@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/sealed"
+	"tramxa/appliance/lib/crcjson"
 )
 
 // Small files (keys, clean marker, cursor, manifest) have the form of package sealed.
@@ -26,10 +26,10 @@ func Seal(v any) ([]byte, error) { return seal(v) }
 // Unseal decodes what Seal wrote into v, strictly; see Seal.
 func Unseal(b []byte, v any) error { return unseal(b, v) }
 
-func seal(v any) ([]byte, error) { return sealed.Encode(v) }
+func seal(v any) ([]byte, error) { return crcjson.Encode(v) }
 
 func unseal(b []byte, v any) error {
-	if err := sealed.Decode(b, v); err != nil {
+	if err := crcjson.Decode(b, v); err != nil {
 		return fmt.Errorf("%w: %w", errSealed, err)
 	}
 	return nil
@@ -38,7 +38,7 @@ func unseal(b []byte, v any) error {
 // NewerSealed says, with an error that wraps journal.ErrNewer, that a whole file
 // of this form states a version above known; nil of any other bytes.
 func NewerSealed(b []byte, known int) error {
-	body, err := sealed.Body(b)
+	body, err := crcjson.Body(b)
 	if err != nil {
 		return nil
 	}

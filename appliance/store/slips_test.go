@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/drawer"
-	"tramxa/appliance/phones"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
-	"tramxa/appliance/slip"
 	"tramxa/appliance/store"
 )
 
@@ -29,7 +29,7 @@ func TestASlipHalfTypedIsInTheBackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	papers, err := drawer.Open(filepath.Join(o.Dir, "papers"), key[:], nil)
+	papers, err := cryptfile.Open(filepath.Join(o.Dir, "papers"), key[:], nil)
 	if err == nil {
 		err = papers.Put("a", strings.NewReader("signed"), 100)
 	}
@@ -63,7 +63,7 @@ func TestASlipHalfTypedIsInTheBackup(t *testing.T) {
 	if invited, err = phones.Open(back.Dir, key[:]); err != nil || len(invited.List()) != 1 {
 		t.Errorf("%d phones, %v", len(invited.List()), err)
 	}
-	if papers, err = drawer.Open(filepath.Join(back.Dir, "papers"), key[:], nil); err != nil {
+	if papers, err = cryptfile.Open(filepath.Join(back.Dir, "papers"), key[:], nil); err != nil {
 		t.Fatal(err)
 	}
 	in, err := papers.Get("a")

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/diskroom"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/diskspace"
 )
 
 // Writing stops early and a ballast keeps the room that the next start needs: see
@@ -22,7 +22,7 @@ const (
 
 // ErrFull means that the disk has less room than the reserve: nothing was
 // written, reading goes on, and writing goes on by itself when there is room.
-var ErrFull = diskroom.ErrFull
+var ErrFull = diskspace.ErrFull
 
 // reserve is the room that must stay free, or what the options say.
 func reserve(o Options) uint64 {
@@ -32,7 +32,7 @@ func reserve(o Options) uint64 {
 	if o.FS != nil { // not the system's disk
 		return 0
 	}
-	return diskroom.Reserve(o.Dir)
+	return diskspace.Reserve(o.Dir)
 }
 
 // makeRoom makes sure that badger can write need bytes beside the view, so that

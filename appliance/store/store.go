@@ -10,10 +10,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"tramxa/appliance/diskroom"
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/register"
+	"tramxa/appliance/store/inventory"
 )
 
 // Store is an open station directory. Its methods may be called from any
@@ -29,7 +29,7 @@ type Store struct {
 	inventory *inventory.Inventory
 
 	lock     *lockFile
-	space    diskroom.Guard
+	space    diskspace.Guard
 	lanes    [2]*journal.Journal
 	recovery journal.Recovery // of lane 0
 	origin   journal.Origin   // of lane 0
@@ -80,7 +80,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	}
 	s := &Store{
 		o: o, fs: o.FS, dir: o.Dir, log: o.Log,
-		space:    diskroom.Guard{FS: o.FS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast},
+		space:    diskspace.Guard{FS: o.FS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast},
 		requests: make(chan *request, journal.MaxGroup), calls: make(chan func()),
 		sick: make(chan sickView, 1), ended: make(chan struct{}), due: make(chan struct{}, 1), changed: make(chan struct{}),
 	}

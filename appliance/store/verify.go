@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/store/inventory"
 )
 
 // Verification is what Verify found.

@@ -12,9 +12,9 @@ import (
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
 
-	"tramxa/appliance/badblocks"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/rowsum"
+	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/rowsum"
 )
 
 // view is the open badger database that holds the register. Commit timestamp of

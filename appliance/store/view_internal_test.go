@@ -9,7 +9,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/rowsum"
+	"tramxa/appliance/lib/rowsum"
 )
 
 // TestWhatFitsCanBeCommitted finds the limits of a transaction by trying, and

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic"
 )
 
 // wardMemory is what a station of the largest ward may have resident, file pages
@@ -47,7 +47,7 @@ func TestAWardWorksInHalfAGigabyte(t *testing.T) {
 func makeWard(t *testing.T, o store.Options, persons int) {
 	t.Helper()
 	s := open(t, o)
-	c := populationtest.New(populationtest.Options{Seed: 1, Persons: persons, Mint: 12})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 12})
 	record(t, s, c)
 	closeStore(t, s)
 }

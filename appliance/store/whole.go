@@ -6,10 +6,10 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 
-	"tramxa/appliance/badblocks"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 // sumKey is the row with the sum of all others. It comes after them, and it is the

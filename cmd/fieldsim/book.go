@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 )
 
 // book writes the spreadsheet of an invented commune, for trying imports.
@@ -22,13 +22,13 @@ func book(args []string, stdout io.Writer) error {
 	if err := f.Parse(args); err != nil {
 		return err
 	}
-	o := populationtest.Options{Seed: *seed, Persons: *persons, Unit: uint32(*unit)}
+	o := synthetic.Options{Seed: *seed, Persons: *persons, Unit: uint32(*unit)}
 	if *errors {
-		o.Errors = populationtest.Published()
+		o.Errors = synthetic.Published()
 	}
-	c := populationtest.New(o)
+	c := synthetic.New(o)
 	write := func(w io.Writer) error {
-		rows, bad, err := c.WriteCSV(w, populationtest.CSVOptions{BrokenShare: *broken})
+		rows, bad, err := c.WriteCSV(w, synthetic.CSVOptions{BrokenShare: *broken})
 		if err == nil {
 			fmt.Fprintf(os.Stderr, "%d lines, %d of them broken\n", rows, bad)
 		}

@@ -14,14 +14,14 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/cmd/fieldsim/badline"
 	"tramxa/cmd/fieldsim/quickclock"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
@@ -89,20 +89,20 @@ func (c *country) settle(ctx context.Context, seed int64, persons int) error {
 	if err != nil {
 		return err
 	}
-	base := place.Base(filepath.Join(book, "pc"))
+	base := installdir.Base(filepath.Join(book, "pc"))
 	town := config.Station{Key: base.StationKey(), Listen: "127.0.0.1:0", Hub: []string{peer.Link}, HubPin: pin.String()}
 	if _, err := config.InitStation(base.Station(), town, 1, 1, "23764"); err != nil {
 		return err
 	}
-	n, err := station.Open(ctx, base.Station(), answer.NewLogger(os.Stderr, 4), nil)
+	n, err := station.Open(ctx, base.Station(), cliout.NewLogger(os.Stderr, 4), nil)
 	if err != nil {
 		return err
 	}
 	defer n.Close()
 	start := time.Now().In(clock.Country).AddDate(0, -5, 0)
 	first := population.Date{Year: uint16(start.Year()), Month: uint8(start.Month()), Day: 1}
-	commune := populationtest.New(populationtest.Options{Seed: seed, Persons: persons, Flavour: populationtest.GiaLai, Unit: 23764, Start: first})
-	if err := n.Settle(ctx, commune, &answer.ProgressPrinter{W: os.Stderr}); err != nil {
+	commune := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: synthetic.GiaLai, Unit: 23764, Start: first})
+	if err := n.Settle(ctx, commune, &cliout.ProgressPrinter{W: os.Stderr}); err != nil {
 		return err
 	}
 	for p := population.PeriodOf(first); p < population.PeriodOf(population.DateOf(time.Now())); p = p.Next() {
@@ -112,7 +112,7 @@ func (c *country) settle(ctx context.Context, seed int64, persons int) error {
 }
 
 // acts groups the events that are recorded together.
-func acts(list []populationtest.Event) (all [][]population.Entry) {
+func acts(list []synthetic.Event) (all [][]population.Entry) {
 	for i, e := range list {
 		if i == 0 || e.Act == 0 || e.Act != list[i-1].Act {
 			all = append(all, nil)

@@ -10,8 +10,8 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/synthetic"
+	"tramxa/service/node/station"
 )
 
 // TestADayKeepsItsBudget: what whole days cost by the schedule of a real station, in
@@ -85,7 +85,7 @@ func TestADayKeepsItsBudget(t *testing.T) {
 // oneDay is a small commune and ten changes that were saved at these times.
 func oneDay(t *testing.T, saved func(int) time.Time) []work {
 	t.Helper()
-	c := populationtest.New(populationtest.Options{Seed: 1, Persons: 2000, Flavour: populationtest.GiaLai})
+	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 2000, Flavour: synthetic.GiaLai})
 	m := &maker{mint: c.Options().Mint, at: saved(0).AddDate(0, -1, 0)}
 	book, err := m.firstSync(c)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/batch"
 )
 
@@ -28,7 +28,7 @@ func dictionary(args []string, _ io.Writer) error {
 	}
 	var all work
 	for seed := range int64(dictionaryCommunes) {
-		w, err := sample(1_000+seed, populationtest.Flavour(seed%3))
+		w, err := sample(1_000+seed, synthetic.Flavour(seed%3))
 		if err != nil {
 			return err
 		}
@@ -46,8 +46,8 @@ const (
 )
 
 // sample is a little of everything a station writes.
-func sample(seed int64, flavour populationtest.Flavour) (work, error) {
-	c := populationtest.New(populationtest.Options{Seed: seed, Persons: 4000, Flavour: flavour, Mint: 1, Errors: populationtest.Published()})
+func sample(seed int64, flavour synthetic.Flavour) (work, error) {
+	c := synthetic.New(synthetic.Options{Seed: seed, Persons: 4000, Flavour: flavour, Mint: 1, Errors: synthetic.Published()})
 	m := &maker{mint: c.Options().Mint, at: time.Date(2026, 1, 5+int(seed%20), 8, 0, 0, 0, time.UTC)}
 	var w work
 	for _, a := range c.Areas[:2] {
@@ -66,7 +66,7 @@ func sample(seed int64, flavour populationtest.Flavour) (work, error) {
 		}
 	}
 	period := population.PeriodOf(c.Options().Start)
-	var left []populationtest.Event
+	var left []synthetic.Event
 	m.at = time.Date(2026, 2, 2, 8, 0, 0, 0, time.UTC)
 	m.seq += 500 // as if the book had been entered
 	changes, err := m.changes("", c, &period, &left, dictionaryChanges)

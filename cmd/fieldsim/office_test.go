@@ -14,12 +14,12 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/clock"
-	"tramxa/appliance/inventory"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/slip"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/store/inventory"
 	"tramxa/replication/stationfiles/mirror"
+	"tramxa/service/node/station"
 )
 
 // office holds what a station saves beside its journal: a slip on disk and an access log.

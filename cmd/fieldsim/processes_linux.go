@@ -13,8 +13,8 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/cmd/fieldsim/badline"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 )
 
 // betweenProcesses measures what the program costs as it is run: hub and station are
@@ -174,7 +174,7 @@ func (c *country) contact(ctx context.Context, l condition, book int, r row, ste
 // write records acts while the station is switched off, as if it had been saved just
 // before.
 func (t *town) write(ctx context.Context, acts [][]population.Entry) error {
-	n, err := station.Open(ctx, t.base().Station(), answer.NewLogger(io.Discard, 0), nil) // it would warn of the clock, which is the true one
+	n, err := station.Open(ctx, t.base().Station(), cliout.NewLogger(io.Discard, 0), nil) // it would warn of the clock, which is the true one
 	if err != nil {
 		return err
 	}

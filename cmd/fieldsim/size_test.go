@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"tramxa/cmd/fieldsim/size"
-	"tramxa/replication/province/feed/feedtest"
+	"tramxa/replication/province/pgfeed/feedtest"
 )
 
 // TestSizeOfASmallProvince: a second run goes on with the first one's hub, and a feed whose

@@ -19,10 +19,10 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/cmd/fieldsim/badline"
 	"tramxa/cmd/fieldsim/quickclock"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 // town is a hub and a station that run as processes at the ends of a line of their
@@ -80,7 +80,7 @@ func (t *town) join(ctx context.Context, q badline.Quality) (err error) {
 	})
 }
 
-func (t *town) base() place.Base { return place.Base(filepath.Join(t.dir, "pc")) }
+func (t *town) base() installdir.Base { return installdir.Base(filepath.Join(t.dir, "pc")) }
 
 // switchOn starts the station as an installed one runs, without the launcher.
 func (t *town) switchOn(ctx context.Context) (err error) {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/cmd/fieldsim/badline"
 )
 
@@ -85,7 +85,7 @@ func wire(ctx context.Context, args []string, stdout io.Writer) error {
 			return err
 		}
 	}
-	works, err := threeWorks(o.seed, populationtest.GiaLai, o.persons)
+	works, err := threeWorks(o.seed, synthetic.GiaLai, o.persons)
 	if err != nil {
 		return err
 	}

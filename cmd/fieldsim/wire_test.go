@@ -9,7 +9,7 @@ import (
 	"runtime"
 	"testing"
 
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/batch"
 )
 
@@ -25,7 +25,7 @@ func TestWireKeepsItsBudget(t *testing.T) {
 		{"b", "fresh"}: 2_500, {"b", "resumed"}: 1_850, {"b", "open"}: 430,
 		{"c", "fresh"}: 5_600, {"c", "resumed"}: 5_000, {"c", "open"}: 5_600,
 	}
-	works, err := threeWorks(1, populationtest.GiaLai, 400)
+	works, err := threeWorks(1, synthetic.GiaLai, 400)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestWirePrintsOneObjectALine(t *testing.T) {
 // BenchmarkBatch packs and unpacks the works; B/batch is what goes over the wire
 // or onto a stick.
 func BenchmarkBatch(b *testing.B) {
-	works, err := threeWorks(1, populationtest.GiaLai, 2000)
+	works, err := threeWorks(1, synthetic.GiaLai, 2000)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 )
 
 // work is one piece of what a station has to carry: the records, and the same
@@ -47,7 +47,7 @@ func (m *maker) add(w *work, e population.Entry) error {
 }
 
 // firstSync is work a: a commune's whole book as an import enters it.
-func (m *maker) firstSync(c *populationtest.Commune) (work, error) {
+func (m *maker) firstSync(c *synthetic.Commune) (work, error) {
 	w := work{name: "a"}
 	var entries []population.Entry
 	for _, a := range c.Areas {
@@ -82,7 +82,7 @@ func (m *maker) firstSync(c *populationtest.Commune) (work, error) {
 
 // changes is n changes as they come in over the working days of the months
 // after the first registration.
-func (m *maker) changes(name string, c *populationtest.Commune, period *population.Period, left *[]populationtest.Event, n int) (work, error) {
+func (m *maker) changes(name string, c *synthetic.Commune, period *population.Period, left *[]synthetic.Event, n int) (work, error) {
 	w := work{name: name}
 	for len(w.records) < n {
 		if len(*left) == 0 {
@@ -105,15 +105,15 @@ func (m *maker) changes(name string, c *populationtest.Commune, period *populati
 
 // threeWorks makes the works of one invented commune: a its first sync, b a day
 // of ten changes, c a month of three hundred.
-func threeWorks(seed int64, flavour populationtest.Flavour, persons int) (all []work, err error) {
-	c := populationtest.New(populationtest.Options{Seed: seed, Persons: persons, Flavour: flavour, Errors: populationtest.Published()})
+func threeWorks(seed int64, flavour synthetic.Flavour, persons int) (all []work, err error) {
+	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: flavour, Errors: synthetic.Published()})
 	m := &maker{mint: c.Options().Mint, at: time.Date(2026, 1, 5, 8, 0, 0, 0, time.UTC)}
 	a, err := m.firstSync(c)
 	if err != nil {
 		return nil, err
 	}
 	period := population.PeriodOf(c.Options().Start)
-	var left []populationtest.Event
+	var left []synthetic.Event
 	m.at = time.Date(2026, 2, 2, 8, 0, 0, 0, time.UTC)
 	b, err := m.changes("b", c, &period, &left, 10)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 
 	"tramxa/images/pack"
 	"tramxa/service"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 	"tramxa/service/update"
 )
 
@@ -21,7 +21,7 @@ func units() (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	for name, hub := range map[string]bool{place.StationService: false, place.HubService: true} {
+	for name, hub := range map[string]bool{installdir.StationService: false, installdir.HubService: true} {
 		installed.Hub = hub
 		text, err := service.Unit(installed)
 		if err != nil {

@@ -15,15 +15,15 @@ import (
 	"errors"
 	"syscall/js"
 
-	"tramxa/localui/onphone"
+	"tramxa/appliance/fieldwork/phonecheck"
 )
 
 func main() {
-	var phone *onphone.Phone
+	var phone *phonecheck.Phone
 	answer := func(what string, args []js.Value) (out []byte, err error) {
 		switch {
 		case what == "load" && len(args) == 2:
-			phone, err = onphone.Open(bytesOf(args[0]), bytesOf(args[1]))
+			phone, err = phonecheck.Open(bytesOf(args[0]), bytesOf(args[1]))
 			return nil, err
 		case phone == nil:
 			return nil, errors.New("no book is loaded")

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 	"tramxa/service/update"
 )
 
@@ -61,14 +61,14 @@ func staysWithLauncher(args []string) bool {
 }
 
 // basesOf returns the installations that a command may be about, the likeliest first.
-func basesOf(args []string) []place.Base {
+func basesOf(args []string) []installdir.Base {
 	if base := flagValue(args, "base"); base != "" {
-		return []place.Base{place.Base(base)}
+		return []installdir.Base{installdir.Base(base)}
 	}
 	if dir := cmp.Or(flagValue(args, "dir"), os.Getenv("TRAMXA_DIR")); dir != "" {
-		return []place.Base{place.Base(filepath.Join(dir, "..")), place.Default()}
+		return []installdir.Base{installdir.Base(filepath.Join(dir, "..")), installdir.Default()}
 	}
-	return []place.Base{place.Default()}
+	return []installdir.Base{installdir.Default()}
 }
 
 // flagValue returns the value of a flag before the command's own flag set is known.

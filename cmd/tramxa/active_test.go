@@ -5,20 +5,20 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 )
 
 func TestWhichCommandsRunTheActiveVersion(t *testing.T) {
 	t.Setenv("TRAMXA_DIR", "")
-	const launcher = place.Base("")
-	for line, want := range map[string]place.Base{
-		"version":                       place.Default(),
+	const launcher = installdir.Base("")
+	for line, want := range map[string]installdir.Base{
+		"version":                       installdir.Default(),
 		"version --is abc":              launcher,
 		"service run --base b":          launcher,
 		"update rollback --base b":      launcher,
 		"update finalize --base b":      "b",
 		"update finalize -base=b":       "b",
-		"station status --dir":          place.Default(),
+		"station status --dir":          installdir.Default(),
 		"hub status --dir=b/hub --json": "b",
 		"backup out --dir b/station/":   "b",
 	} {

@@ -15,14 +15,14 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/backups"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/copies"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/restoresource"
+	"tramxa/service/node/station"
 )
 
 func backupVerb() verb {
@@ -30,7 +30,7 @@ func backupVerb() verb {
 		about: "copy the station to another place and prove the copy by reading it back; verify: prove a copy by restoring it into a temporary place; code: make a new recovery code for the station's keys and show it once", run: runBackup}
 }
 
-func runBackup(ctx context.Context, args []string, std answer.Stdio) error {
+func runBackup(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("backup", std)
 	dir := dirFlag(f, "station")
 	key := f.String("key", "", "with verify: the station's key file; empty: that of --dir")
@@ -43,18 +43,18 @@ func runBackup(ctx context.Context, args []string, std answer.Stdio) error {
 	}
 	switch {
 	case len(words) == 2 && words[0] == "verify":
-		return runProve(ctx, words[1], *number, copies.KeysWanted{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
+		return runProve(ctx, words[1], *number, restoresource.KeysWanted{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
 	case len(words) != 1:
-		return answer.Usagef("backup takes the folder TO, 'verify FROM', or 'code'")
+		return cliout.Usagef("backup takes the folder TO, 'verify FROM', or 'code'")
 	case words[0] == "code":
 		return runNewCode(*dir, *asJSON, std)
 	case *key != "" || *code || *number != 0:
-		return answer.Usagef("--key, --code and --copy belong to 'backup verify'")
+		return cliout.Usagef("--key, --code and --copy belong to 'backup verify'")
 	}
 	return backupTo(ctx, words[0], *dir, *asJSON, std)
 }
 
-func backupTo(ctx context.Context, to, dir string, asJSON bool, std answer.Stdio) error {
+func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio) error {
 	to, err := filepath.Abs(to)
 	if err != nil {
 		return err
@@ -109,21 +109,21 @@ func newCode(dir string) (code backups.RecoveryCode, err error) {
 	return code, journal.WriteFileAtomic(journal.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
 }
 
-func runNewCode(dir string, asJSON bool, std answer.Stdio) error {
+func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
 	code, err := newCode(dir)
 	if err != nil {
 		return err
 	}
 	if asJSON {
-		return answer.WriteJSON(std.Out, map[string]string{"recovery_code": code.Reveal()})
+		return cliout.WriteJSON(std.Out, map[string]string{"recovery_code": code.Reveal()})
 	}
 	_, err = fmt.Fprintf(std.Out, "recovery code: %s\nhint: write it on paper and lock it away; it is shown this once and kept nowhere. Make a copy now, so that the new code opens one\n", code.Reveal())
 	return err
 }
 
 // runProve proves a copy by restoring it.
-func runProve(ctx context.Context, from string, number int, want copies.KeysWanted, asJSON bool, std answer.Stdio) error {
-	found, err := copies.Find(from, number)
+func runProve(ctx context.Context, from string, number int, want restoresource.KeysWanted, asJSON bool, std cliout.Stdio) error {
+	found, err := restoresource.Find(from, number)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func runProve(ctx context.Context, from string, number int, want copies.KeysWant
 	if err != nil {
 		return err
 	}
-	work, done, err := copies.VerifyFolder(os.TempDir(), time.Now())
+	work, done, err := restoresource.VerifyFolder(os.TempDir(), time.Now())
 	if err != nil {
 		return err
 	}
@@ -140,12 +140,12 @@ func runProve(ctx context.Context, from string, number int, want copies.KeysWant
 	if err := store.PutKeys(journal.OS, file, keys); err != nil {
 		return err
 	}
-	p, err := backups.Prove(ctx, found.Backup, backups.ProofOptions{KeyFile: file, Work: work, Progress: answer.ShowStore(&answer.ProgressPrinter{W: std.Err})})
+	p, err := backups.Prove(ctx, found.Backup, backups.ProofOptions{KeyFile: file, Work: work, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})})
 	if errors.Is(err, journal.ErrNewer) {
-		return copies.ExplainCopy(err, found.Backup)
+		return restoresource.ExplainCopy(err, found.Backup)
 	}
 	if err != nil {
-		return answer.WithHint(err, "this copy cannot be relied on; make a new one now, and try the older ones")
+		return cliout.WithHint(err, "this copy cannot be relied on; make a new one now, and try the older ones")
 	}
 	incomplete := itemsError("this copy is incomplete", p.Items, "its journal is whole; 'tramxa doctor --heal --from' takes the rest from an older backup")
 	if asJSON {
@@ -154,7 +154,7 @@ func runProve(ctx context.Context, from string, number int, want copies.KeysWant
 		if incomplete != nil {
 			out["damaged_items"] = p.Items
 		}
-		return cmp.Or(answer.WriteJSON(std.Out, out), incomplete)
+		return cmp.Or(cliout.WriteJSON(std.Out, out), incomplete)
 	}
 	if incomplete != nil {
 		showProblems(std.Out, p.Items)

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/localui/browsertest"
 	"tramxa/replication/hub"
+	"tramxa/service/node/hubnode"
 )
 
 // chapterRun is the province that the chapter makes.

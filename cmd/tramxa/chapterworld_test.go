@@ -22,8 +22,8 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
-	"tramxa/cmd/tramxa/answer"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
 )
 
 // chapter types the commands of docs/tinh.md on machines that are folders and loopback ports.
@@ -190,8 +190,8 @@ func (p *chapterPC) kill() {
 // ask reads the JSON of a verb, without the cost of a process.
 func (p *chapterPC) ask(verb, input string, v any) bool {
 	var out bytes.Buffer
-	code := run(p.t.Context(), append(strings.Fields(verb), "--json", "--dir", p.dir), answer.Stdio{In: strings.NewReader(input), Out: &out, Err: &p.said})
-	return code == answer.ExitDone && json.Unmarshal(out.Bytes(), v) == nil
+	code := run(p.t.Context(), append(strings.Fields(verb), "--json", "--dir", p.dir), cliout.Stdio{In: strings.NewReader(input), Out: &out, Err: &p.said})
+	return code == cliout.ExitDone && json.Unmarshal(out.Bytes(), v) == nil
 }
 
 // chapterUser is somebody with a browser and, once she has enrolled it, a phone.

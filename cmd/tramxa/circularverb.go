@@ -11,17 +11,17 @@ import (
 	"os"
 	"strconv"
 
-	"tramxa/appliance/circular"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/report"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // runHubCircular signs the forms and code lists of a circular, or gives a signed one to the
 // stations.
-func runHubCircular(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubCircular(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub circular", std)
 	dir := dirFlag(f, "hub node")
 	ca := f.String("ca", "", "file with the hub's authority, whose key stations know")
@@ -40,12 +40,12 @@ func runHubCircular(ctx context.Context, args []string, std answer.Stdio) error 
 			return sendFile(ctx, c, "/v1/circulars", url.Values{"by": {*by}}, words[1], std.Out)
 		})
 	}
-	return answer.Usagef("hub circular takes: sign FILE.json, or publish FILE%s", circular.Extension)
+	return cliout.Usagef("hub circular takes: sign FILE.json, or publish FILE%s", circular.Extension)
 }
 
-func signCircular(name, ca, out string, asJSON bool, std answer.Stdio) error {
+func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
 	if ca == "" || out == "" {
-		return answer.Usagef("--ca names the file of the hub's authority, --out the file to make")
+		return cliout.Usagef("--ca names the file of the hub's authority, --out the file to make")
 	}
 	data, err := readSmall(name)
 	if err != nil {
@@ -56,7 +56,7 @@ func signCircular(name, ca, out string, asJSON bool, std answer.Stdio) error {
 		_, err = report.LayoutsOf(c)
 	}
 	if err != nil {
-		return answer.Refusedf("%s: %w", name, err)
+		return cliout.Refusedf("%s: %w", name, err)
 	}
 	authority, err := identity.LoadCA(ca)
 	if err != nil {
@@ -64,20 +64,20 @@ func signCircular(name, ca, out string, asJSON bool, std answer.Stdio) error {
 	}
 	signed, err := circular.Sign(data, authority.Sign)
 	if err != nil {
-		return answer.Refusedf("%s: %w", name, err)
+		return cliout.Refusedf("%s: %w", name, err)
 	}
 	if err := writeNewFile(out, signed); err != nil {
 		return err
 	}
 	if asJSON {
-		return answer.WriteJSON(std.Out, map[string]string{"signed": c.Name, "file": out})
+		return cliout.WriteJSON(std.Out, map[string]string{"signed": c.Name, "file": out})
 	}
 	_, err = fmt.Fprintf(std.Out, "%s is signed: %s\nhint: 'tramxa station adopt %s --preview' says what it changes at a station, 'tramxa hub circular publish %s' gives it to all\n", c.Name, out, out, out)
 	return err
 }
 
 // runStationAdopt puts a signed circular in force, or says what it would change.
-func runStationAdopt(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationAdopt(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station adopt", std)
 	dir := dirFlag(f, "station")
 	as := f.String("as", "", "login of the user who adopts it")
@@ -113,7 +113,7 @@ func readSmall(name string) ([]byte, error) {
 func writeNewFile(name string, data []byte) error {
 	err := journal.CreateOutputFile(name, data, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return answer.Refusedf("%s exists; nothing was changed", name)
+		return cliout.Refusedf("%s exists; nothing was changed", name)
 	}
 	return err
 }

@@ -6,25 +6,25 @@ import (
 	"net/http"
 	"net/url"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 const clockArgs = "[--confirm|--set 'YYYY-MM-DD HH:MM'] --dir D [--json]"
 
-func runStationClock(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationClock(ctx context.Context, args []string, std cliout.Stdio) error {
 	return runClock(ctx, "station", args, std, func(dir string, fn func(*control.Client) error) error {
 		return stationVerbControl(ctx, dir, std, fn)
 	})
 }
 
-func runHubClock(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubClock(ctx context.Context, args []string, std cliout.Stdio) error {
 	return runClock(ctx, "hub", args, std, func(dir string, fn func(*control.Client) error) error {
 		return withControl(ctx, dir, hubOpener(dir), fn)
 	})
 }
 
-func runClock(ctx context.Context, of string, args []string, std answer.Stdio, with func(string, func(*control.Client) error) error) error {
+func runClock(ctx context.Context, of string, args []string, std cliout.Stdio, with func(string, func(*control.Client) error) error) error {
 	f := newFlags(of+" clock", std)
 	dir := dirFlag(f, of)
 	confirm := f.Bool("confirm", false, "state that the system clock is right")
@@ -34,7 +34,7 @@ func runClock(ctx context.Context, of string, args []string, std answer.Stdio, w
 		return err
 	}
 	if *confirm && *set != "" {
-		return answer.Usagef("give --confirm or --set, not both")
+		return cliout.Usagef("give --confirm or --set, not both")
 	}
 	return with(*dir, func(c *control.Client) error {
 		if *confirm || *set != "" {
@@ -42,6 +42,6 @@ func runClock(ctx context.Context, of string, args []string, std answer.Stdio, w
 				return err
 			}
 		}
-		return printOrJSON(ctx, c, "/v1/clock", *asJSON, std.Out, answer.ShowClock)
+		return printOrJSON(ctx, c, "/v1/clock", *asJSON, std.Out, cliout.ShowClock)
 	})
 }

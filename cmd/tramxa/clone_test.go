@@ -11,20 +11,20 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/spoke"
+	"tramxa/service/installdir"
 	"tramxa/service/machine"
-	"tramxa/service/place"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
 // onPC opens the station of a base as the service does, on a PC whose board has
 // this serial number, lets it talk to the hub until done says so, and stops.
-func onPC(t *testing.T, base place.Base, serial string, done func(n *station.Node) bool) (moved bool) {
+func onPC(t *testing.T, base installdir.Base, serial string, done func(n *station.Node) bool) (moved bool) {
 	t.Helper()
-	r := &station.Running{Base: base, Out: io.Discard, Log: answer.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r := &station.Running{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
 	r.AtBase(false)
 	if err := r.LookAround(t.Context()); err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func TestClonedDiskIsNoticed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	base := place.Base(filepath.Join(t.TempDir(), "a", "tramxa"))
+	base := installdir.Base(filepath.Join(t.TempDir(), "a", "tramxa"))
 	reg, err := config.InitStation(base.Station(), config.Station{Key: base.StationKey(), Listen: "127.0.0.1:0", Reserve: 1, Hub: []string{hub.Config.Link}, HubPin: string(bytes.TrimSpace(pin))}, 8, 8, "23764")
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +83,7 @@ func TestClonedDiskIsNoticed(t *testing.T) {
 		return delivered(n)
 	})
 
-	clone := place.Base(filepath.Join(t.TempDir(), "b", "tramxa"))
+	clone := installdir.Base(filepath.Join(t.TempDir(), "b", "tramxa"))
 	if err := os.CopyFS(string(clone), os.DirFS(string(base))); err != nil {
 		t.Fatal(err)
 	}

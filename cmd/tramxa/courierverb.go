@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/courier"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 func courierVerb() verb {
@@ -25,7 +25,7 @@ func courierVerb() verb {
 	}}
 }
 
-func runCourierExport(ctx context.Context, args []string, std answer.Stdio) error {
+func runCourierExport(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("courier export", std)
 	dir := dirFlag(f, "station")
 	out := f.String("out", "", "the file to write")
@@ -34,7 +34,7 @@ func runCourierExport(ctx context.Context, args []string, std answer.Stdio) erro
 		return err
 	}
 	if *out == "" {
-		return answer.Usagef("--out names the file to write, such as tram-7%s", courier.Extension)
+		return cliout.Usagef("--out names the file to write, such as tram-7%s", courier.Extension)
 	}
 	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
 		records := ""
@@ -47,7 +47,7 @@ func runCourierExport(ctx context.Context, args []string, std answer.Stdio) erro
 			return err
 		}
 		if *asJSON {
-			return answer.WriteJSON(std.Out, map[string]any{"file": *out, "records": json.Number(records)})
+			return cliout.WriteJSON(std.Out, map[string]any{"file": *out, "records": json.Number(records)})
 		}
 		_, err = fmt.Fprintf(std.Out, "%s records are in %s\nhint: at the province: 'tramxa courier import', or the page Nhận tệp của trạm; bring the answer back\n", records, *out)
 		return err
@@ -55,7 +55,7 @@ func runCourierExport(ctx context.Context, args []string, std answer.Stdio) erro
 }
 
 // runCourierImport takes a file where it belongs: what the folder is says which of the two.
-func runCourierImport(ctx context.Context, args []string, std answer.Stdio) error {
+func runCourierImport(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("courier import", std)
 	dir := dirFlag(f, "station or hub node")
 	out := f.String("out", "", "at the hub: the answer to write; else it lies beside the file")
@@ -86,11 +86,11 @@ func runCourierImport(ctx context.Context, args []string, std answer.Stdio) erro
 			return err
 		}
 		if got.Unknown {
-			return answer.WithHint(fmt.Errorf("no such station: station %d is not registered, and nothing was taken", got.Station),
+			return cliout.WithHint(fmt.Errorf("no such station: station %d is not registered, and nothing was taken", got.Station),
 				"register it with 'tramxa hub stations add'. If the hub was restored, also give the station the answer "+*out+": its next file then holds the whole book")
 		}
 		if *asJSON {
-			return answer.WriteJSON(std.Out, map[string]any{"station": got.Station, "records": got.Records, "new": got.New, "refused": got.Refused, "again": got.Again, "late": got.Late, "answer": *out})
+			return cliout.WriteJSON(std.Out, map[string]any{"station": got.Station, "records": got.Records, "new": got.New, "refused": got.Refused, "again": got.Again, "late": got.Late, "answer": *out})
 		}
 		_, err = fmt.Fprintf(std.Out, "station %d: %d records are here now, %d of %d batches were new\nthe answer for the station is %s\n", got.Station, got.Records, got.New, got.Batches, *out)
 		switch {

@@ -13,16 +13,16 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/doors"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 func demoVerb() verb {
@@ -52,7 +52,7 @@ type demoOptions struct {
 	hubPage  string
 }
 
-func runDemo(ctx context.Context, args []string, std answer.Stdio) (err error) {
+func runDemo(ctx context.Context, args []string, std cliout.Stdio) (err error) {
 	f := newFlags("demo", std)
 	o := demoOptions{pace: time.Minute, unit: demoUnit}
 	f.StringVar(&o.dir, "dir", "", "keep everything in this directory; empty: leave nothing behind")
@@ -68,7 +68,7 @@ func runDemo(ctx context.Context, args []string, std answer.Stdio) (err error) {
 		return err
 	}
 	if o.persons < 50 || o.persons > 300_000 {
-		return answer.Usagef("--persons is 50 to 300,000")
+		return cliout.Usagef("--persons is 50 to 300,000")
 	}
 	if err := o.checkProvince(f.FlagSet); err != nil {
 		return err
@@ -99,7 +99,7 @@ func runDemo(ctx context.Context, args []string, std answer.Stdio) (err error) {
 		return err
 	}
 	if *asJSON {
-		err = answer.WriteJSON(std.Out, res)
+		err = cliout.WriteJSON(std.Out, res)
 	} else {
 		err = res.show(std.Out)
 	}
@@ -125,9 +125,9 @@ type demo struct {
 	station *station.Node
 	stop    context.CancelFunc
 	served  chan error
-	commune *populationtest.Commune
+	commune *synthetic.Commune
 	month   population.Period
-	log     answer.Logger
+	log     cliout.Logger
 
 	hubPagesStop func()
 	hubNow       func() time.Time // nil: the machine's clock
@@ -152,12 +152,12 @@ func startDemo(ctx context.Context, o demoOptions, say io.Writer) (_ *demo, err 
 
 // begin makes a hub that knows the units.
 func (d *demo) begin(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, error) {
-	d.log = answer.NewLogger(nil, 0)
+	d.log = cliout.NewLogger(nil, 0)
 	if os.Getenv("TRAMXA_DEBUG") != "" {
-		d.log = answer.NewLogger(d.say, slog.LevelDebug)
+		d.log = cliout.NewLogger(d.say, slog.LevelDebug)
 	}
 	if _, err := os.Stat(filepath.Join(d.options.dir, "hub", "n1", config.Name)); err == nil {
-		return identity.Pin{}, answer.WithHint(fmt.Errorf("%s holds a demo already", d.options.dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
+		return identity.Pin{}, cliout.WithHint(fmt.Errorf("%s holds a demo already", d.options.dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
 	}
 	fmt.Fprintln(d.say, "making a hub of three nodes …")
 	pin, err := d.startHub(ctx, d.log)
@@ -176,7 +176,7 @@ var demoTuning = hubnode.Tuning{
 	BlockCache: 8 << 20, IndexCache: 8 << 20, LogSegment: 8 << 20, ContactEvery: 10 * time.Second, WatchDisk: -1,
 }
 
-func (d *demo) startHub(ctx context.Context, log answer.Logger) (identity.Pin, error) {
+func (d *demo) startHub(ctx context.Context, log cliout.Logger) (identity.Pin, error) {
 	// The ports stay open from here on, or another program might get one before
 	// its node does.
 	var peers []config.Peer
@@ -241,7 +241,7 @@ func (d *demo) orders(ctx context.Context, give func(ctx context.Context, lead *
 	}
 }
 
-func (d *demo) startStation(ctx context.Context, pin identity.Pin, log answer.Logger) error {
+func (d *demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Logger) error {
 	dir := filepath.Join(d.options.dir, "station")
 	c := config.Station{Listen: d.options.page, Name: "Trạm y tế xã Ia Grai (dữ liệu giả)", HubPin: pin.String(), Key: filepath.Join(d.options.dir, "station.key"), Reserve: 64,
 		Gather: "1s"} // whoever looks on wants to see it arrive
@@ -266,7 +266,7 @@ func (d *demo) startStation(ctx context.Context, pin identity.Pin, log answer.Lo
 	d.station.Practice = true
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
 	d.stop = stop
-	doors, err := doors.Open(d.station.Config, dir, d.station.Config.Name, log, d.say)
+	doors, err := httpserver.Open(d.station.Config, dir, d.station.Config.Name, log, d.say)
 	if err != nil {
 		return err
 	}
@@ -294,7 +294,7 @@ func (d *demo) close() error {
 }
 
 // acts groups a month's events into commands.
-func acts(events []populationtest.Event) [][]population.Entry {
+func acts(events []synthetic.Event) [][]population.Entry {
 	var list [][]population.Entry
 	for i, ev := range events {
 		if i > 0 && ev.Act != 0 && ev.Act == events[i-1].Act {

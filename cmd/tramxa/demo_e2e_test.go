@@ -16,9 +16,9 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/fsm"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 )
 
 // TestDemoOutlivesItsLeader: the node that leads is gone when it gets an order, as
@@ -31,7 +31,7 @@ func TestDemoOutlivesItsLeader(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	if _, err := d.startHub(t.Context(), answer.NewLogger(nil, 0)); err != nil {
+	if _, err := d.startHub(t.Context(), cliout.NewLogger(nil, 0)); err != nil {
 		t.Fatal(err)
 	}
 	var gone, heard *hubnode.Node
@@ -62,11 +62,11 @@ func TestDemoEndsWithControlC(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
 			says := &watcher{at: at, then: cancel}
-			code := run(ctx, []string{"demo", "--persons", "50"}, answer.Stdio{In: strings.NewReader(""), Out: says, Err: says})
+			code := run(ctx, []string{"demo", "--persons", "50"}, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says})
 			if !errors.Is(ctx.Err(), context.Canceled) {
 				t.Fatalf("it never came to %q: %v\n%s", at, ctx.Err(), says)
 			}
-			if code != answer.ExitDone {
+			if code != cliout.ExitDone {
 				t.Errorf("exit code %d: whoever ends the demo has not failed\n%s", code, says)
 			}
 			if name == "while the month happens" && !strings.Contains(says.String(), "http://127.0.0.1:") {
@@ -86,7 +86,7 @@ func TestDemoLetsIn(t *testing.T) {
 	says := &watcher{at: "happens within a minute", then: func() { close(printed) }}
 	ended := make(chan int)
 	go func() {
-		ended <- run(ctx, []string{"demo", "--persons", "50"}, answer.Stdio{In: strings.NewReader(""), Out: says, Err: says})
+		ended <- run(ctx, []string{"demo", "--persons", "50"}, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says})
 	}()
 	defer func() { cancel(); <-ended }()
 	select {
@@ -164,16 +164,16 @@ func TestDemoKeepsADirectory(t *testing.T) {
 	verb := func(want int, args ...string) string {
 		t.Helper()
 		says := &watcher{}
-		if code := run(t.Context(), args, answer.Stdio{In: strings.NewReader(""), Out: says, Err: says}); code != want {
+		if code := run(t.Context(), args, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says}); code != want {
 			t.Fatalf("tramxa %s: exit code %d, want %d\n%s", strings.Join(args, " "), code, want, says)
 		}
 		return says.String()
 	}
-	verb(answer.ExitDone, args...)
-	if s := verb(answer.ExitDone, "doctor", "--dir", filepath.Join(dir, "station")); !strings.HasPrefix(s, "whole: ") {
+	verb(cliout.ExitDone, args...)
+	if s := verb(cliout.ExitDone, "doctor", "--dir", filepath.Join(dir, "station")); !strings.HasPrefix(s, "whole: ") {
 		t.Errorf("the doctor says %s", s)
 	}
-	if s := verb(answer.ExitFailed, args...); !strings.Contains(s, "holds a demo already") {
+	if s := verb(cliout.ExitFailed, args...); !strings.Contains(s, "holds a demo already") {
 		t.Errorf("a second demo in the same directory says %s", s)
 	}
 }

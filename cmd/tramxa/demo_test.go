@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/appliance/synthetic"
+	"tramxa/service/node/cliout"
 )
 
 // inPrivate gives the test a folder for temporary files of its own, and wants it
@@ -47,7 +47,7 @@ func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool
 	now := time.Now()
 	this := population.MonthPeriod(now.Year(), int(now.Month()))
 	happens := func(p population.Period) bool {
-		c := populationtest.New(populationtest.Options{Seed: seed, Persons: persons, Start: p.First(), Mint: demoStation, Unit: 23764})
+		c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Start: p.First(), Mint: demoStation, Unit: 23764})
 		return wanted(acts(c.Month(p)))
 	}
 	for seed = 1; !happens(this-1) || !happens(this); seed++ {
@@ -62,7 +62,7 @@ func TestDemoOnceAgrees(t *testing.T) {
 	inPrivate(t)
 	var out bytes.Buffer
 	says := &watcher{}
-	if code := run(t.Context(), []string{"demo", "--once", "--persons", "500", "--seed", strconv.FormatInt(eventful(t, 500), 10), "--json"}, answer.Stdio{In: strings.NewReader(""), Out: &out, Err: says}); code != answer.ExitDone {
+	if code := run(t.Context(), []string{"demo", "--once", "--persons", "500", "--seed", strconv.FormatInt(eventful(t, 500), 10), "--json"}, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: says}); code != cliout.ExitDone {
 		t.Fatalf("exit code %d\n%s", code, says)
 	}
 	var res demoResult

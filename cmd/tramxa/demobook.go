@@ -8,18 +8,18 @@ import (
 	"time"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
-	"tramxa/appliance/registrar/importer"
-	"tramxa/appliance/report"
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
+	"tramxa/service/node/cliout"
 )
 
 // settle creates the invented commune's users and areas, and imports its book as it stands on the first of last month.
 func (d *demo) settle(ctx context.Context) error {
 	today := population.DateOf(time.Now())
 	d.month = population.PeriodOf(today).Prev()
-	d.commune = populationtest.New(populationtest.Options{Seed: d.options.seed, Persons: d.options.persons,
+	d.commune = synthetic.New(synthetic.Options{Seed: d.options.seed, Persons: d.options.persons,
 		Start: d.month.First(), Mint: demoStation, Unit: 23764})
 	for _, e := range d.commune.Setup() {
 		if err := d.station.Invent(ctx, e); err != nil {
@@ -34,7 +34,7 @@ func (d *demo) settle(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	show := &answer.ProgressPrinter{W: d.say}
+	show := &cliout.ProgressPrinter{W: d.say}
 	res, err := importer.Run(ctx, book, importer.Options{Registrar: d.station.Registrar(), Store: d.station.Store(), Actor: 1, Source: "so-a0.csv", Unit: 23764,
 		Progress: func(stage string, done, total int) { show.Show(stage, int64(done), int64(total)) }})
 	if err != nil {
@@ -48,9 +48,9 @@ func (d *demo) settle(ctx context.Context) error {
 }
 
 // demoBook returns the commune's book as an office would save it, with the names of relatives and mục II.
-func demoBook(c *populationtest.Commune) ([]byte, error) {
+func demoBook(c *synthetic.Commune) ([]byte, error) {
 	var plain, out bytes.Buffer
-	if _, _, err := c.WriteCSV(&plain, populationtest.CSVOptions{}); err != nil {
+	if _, _, err := c.WriteCSV(&plain, synthetic.CSVOptions{}); err != nil {
 		return nil, err
 	}
 	rows, err := csv.NewReader(&plain).ReadAll()

@@ -10,18 +10,18 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/doors"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/synthetic"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 // communeDemo is one station of the demo's province.
 type communeDemo struct {
-	*populationtest.Place
+	*synthetic.Place
 	of      *provinceDemo
 	node    *station.Node
 	page    string
@@ -31,7 +31,7 @@ type communeDemo struct {
 	differs bool // with --once: a node has another register than the station
 }
 
-func (c *communeDemo) silent() bool { return c.Conduct == populationtest.Silent }
+func (c *communeDemo) silent() bool { return c.Conduct == synthetic.Silent }
 
 // run makes the station, writes its years through the rules, and waits until the hub has them.
 func (c *communeDemo) run(ctx context.Context) error {
@@ -97,7 +97,7 @@ func (c *communeDemo) write(ctx context.Context) error {
 func (c *communeDemo) serve(ctx context.Context) error {
 	n := c.node
 	n.Practice = true
-	open, err := doors.Open(n.Config, n.Dir, n.Config.Name, c.of.log, io.Discard)
+	open, err := httpserver.Open(n.Config, n.Dir, n.Config.Name, c.of.log, io.Discard)
 	if err != nil {
 		return err
 	}

@@ -10,10 +10,10 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 // demoResult is what --once prints.

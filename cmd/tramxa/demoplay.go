@@ -10,10 +10,10 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/reporting/report"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 // sameReport compares two reports by the bytes a reader gets, but for the

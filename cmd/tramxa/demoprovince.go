@@ -15,19 +15,19 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"tramxa/appliance/calendar"
 	"tramxa/appliance/clock"
-	"tramxa/appliance/outline"
-	"tramxa/appliance/population/populationtest"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/localui/atlas"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/synthetic"
+	"tramxa/localui/dashboard"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/figures"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 // checkProvince checks the flags of a province, and gives its communes their default size.
@@ -36,16 +36,16 @@ func (o *demoOptions) checkProvince(f *flag.FlagSet) error {
 	f.Visit(func(f *flag.Flag) { given[f.Name] = true })
 	switch {
 	case !given["communes"] && given["months"]:
-		return answer.Usagef("--months goes with --communes")
+		return cliout.Usagef("--months goes with --communes")
 	case !given["communes"]:
 	case o.communes < 2 || o.communes > 40:
-		return answer.Usagef("--communes is 2 to 40")
+		return cliout.Usagef("--communes is 2 to 40")
 	case o.months < 3 || o.months > 180:
-		return answer.Usagef("--months is 3 to 180")
+		return cliout.Usagef("--months is 3 to 180")
 	case !given["persons"]:
 		o.persons = 1500
 	case o.persons*o.communes > 300_000:
-		return answer.Usagef("--communes times --persons is at most 300,000")
+		return cliout.Usagef("--communes times --persons is at most 300,000")
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func (o *demoOptions) checkProvince(f *flag.FlagSet) error {
 // provinceDemo is the demo's hub with the stations of an invented province.
 type provinceDemo struct {
 	demo
-	province *populationtest.Province
+	province *synthetic.Province
 	stations []*communeDemo // as the province's Places
 	pin      identity.Pin
 	back     atomic.Int64 // how far the clocks of hub and stations are set back
@@ -62,7 +62,7 @@ type provinceDemo struct {
 // silentFor is how long ago the silent stations were last heard of.
 const silentFor = 20 * 24 * time.Hour
 
-func runProvince(ctx context.Context, o demoOptions, std answer.Stdio, asJSON bool) (err error) {
+func runProvince(ctx context.Context, o demoOptions, std cliout.Stdio, asJSON bool) (err error) {
 	d := &provinceDemo{demo: demo{options: o, say: std.Err, began: time.Now()}}
 	defer func() { err = errors.Join(err, d.close()) }()
 	err = d.start(ctx)
@@ -84,11 +84,11 @@ func runProvince(ctx context.Context, o demoOptions, std answer.Stdio, asJSON bo
 func (d *provinceDemo) start(ctx context.Context) (err error) {
 	o := d.options
 	today, _ := clock.New(clock.Options{}).Today()
-	d.province = populationtest.NewProvince(populationtest.ProvinceOptions{Seed: o.seed, Communes: o.communes, Persons: o.persons, Months: o.months, Today: today})
+	d.province = synthetic.NewProvince(synthetic.ProvinceOptions{Seed: o.seed, Communes: o.communes, Persons: o.persons, Months: o.months, Today: today})
 	var units []fsm.UnitRow
 	for _, p := range d.province.Places {
 		d.stations = append(d.stations, &communeDemo{Place: p, of: d})
-		units = append(units, fsm.UnitRow{Code: p.Code(), Kind: p.Kind, Name: p.Name, Province: populationtest.ProvinceCode, From: d.province.First.First().String()})
+		units = append(units, fsm.UnitRow{Code: p.Code(), Kind: p.Kind, Name: p.Name, Province: synthetic.ProvinceCode, From: d.province.First.First().String()})
 	}
 	d.back.Store(int64(silentFor))
 	d.hubNow = func() time.Time { return time.Now().Add(-time.Duration(d.back.Load())) }
@@ -112,10 +112,10 @@ func (d *provinceDemo) furnish(ctx context.Context, lead *hubnode.Node) error {
 	for _, p := range d.province.Places {
 		codes = append(codes, p.Code())
 	}
-	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(outline.Invent(codes)), d.province.Today); err != nil {
+	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(geo.Invent(codes)), d.province.Today); err != nil {
 		return err
 	}
-	return months.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.province.First, Days: 5}) })
+	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.province.First, Days: 5}) })
 }
 
 // run lets the silent stations, or the others, write and send, some at a time.
@@ -176,8 +176,8 @@ func (d *provinceDemo) show(ctx context.Context) error {
 	}
 	d.hubPagesStop = func() { stop(); pages.Close() }
 	t := tabwriter.NewWriter(d.say, 2, 8, 2, ' ', 0)
-	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", populationtest.ProvinceName, time.Since(d.began).Seconds())
-	for _, p := range [][2]string{{"board", "/"}, {"dashboard", atlas.DashboardAt}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
+	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", synthetic.ProvinceName, time.Since(d.began).Seconds())
+	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.DashboardAt}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
 		fmt.Fprintf(t, "  %s\thttp://%s%s\n", p[0], pages.Addr, p[1])
 	}
 	fmt.Fprintf(t, "  verbs\ttramxa hub … --dir %s\n", dir)
@@ -213,7 +213,7 @@ func (d *provinceDemo) tell(w io.Writer, asJSON bool) (err error) {
 		r.Persons, r.Recorded = r.Persons+c.Persons, r.Recorded+uint64(c.records)
 	}
 	if asJSON {
-		err = answer.WriteJSON(w, r)
+		err = cliout.WriteJSON(w, r)
 	} else {
 		_, err = fmt.Fprintf(w, "%d communes, %d persons, %s to %s: %d records saved and in each node of the hub\nstates agree: %t\n%.1f s, %d MB\n",
 			r.Communes, r.Persons, r.From, r.To, r.Recorded, r.States, r.Seconds, r.RSS)

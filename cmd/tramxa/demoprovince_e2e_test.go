@@ -18,10 +18,10 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 )
 
 // provinceVisit is the demo's province with an officer logged in at the hub and at each station.
@@ -97,7 +97,7 @@ func (p *provinceVisit) listed(list string, id population.ID, n int) {
 	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
 		var out bytes.Buffer
 		var a hubnode.MoversAnswer
-		run(p.t.Context(), []string{"hub", "movers", "--dir", filepath.Join(p.options.dir, "hub", "n1"), "--list", list, "--json"}, answer.Stdio{Out: &out, Err: &out})
+		run(p.t.Context(), []string{"hub", "movers", "--dir", filepath.Join(p.options.dir, "hub", "n1"), "--list", list, "--json"}, cliout.Stdio{Out: &out, Err: &out})
 		err := json.Unmarshal(out.Bytes(), &a)
 		if err == nil && a.Cases != nil && len(slices.DeleteFunc(a.Cases, func(c movers.Named) bool { return c.From.Person != id })) == n {
 			return

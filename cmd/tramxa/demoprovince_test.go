@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 )
 
 func TestDemoRefusesOddProvinces(t *testing.T) {
 	t.Parallel()
 	for _, args := range []string{"--communes 0", "--communes 41", "--months 12", "--communes 3 --months 1", "--communes 40 --persons 9000"} {
-		if code := run(t.Context(), strings.Fields("demo "+args), answer.Stdio{Out: io.Discard, Err: io.Discard}); code != answer.ExitWrongUse {
+		if code := run(t.Context(), strings.Fields("demo "+args), cliout.Stdio{Out: io.Discard, Err: io.Discard}); code != cliout.ExitWrongUse {
 			t.Errorf("demo %s: exit code %d", args, code)
 		}
 	}

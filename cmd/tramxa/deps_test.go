@@ -105,11 +105,11 @@ var sentences = []sentence{
 		why: "pages write through the registrar, where rules and roles are, and read through a view; a page with the store in its hand would be a second way in",
 	},
 	{
-		who: []string{"tramxa/localui/hubpages"}, never: []string{"tramxa/localui/stationpages", "tramxa/localui/forms"},
+		who: []string{"tramxa/localui/hubpages"}, never: []string{"tramxa/localui/stationpages", "tramxa/appliance/fieldwork/forms"},
 		why: "the province's pages have no way to a page about a person",
 	},
 	{
-		who: []string{"tramxa/localui/forms"}, never: []string{"tramxa/localui"}, direct: true,
+		who: []string{"tramxa/appliance/fieldwork/forms"}, never: []string{"tramxa/localui"}, direct: true,
 		why: "slips and phones read the same forms, and have no pages",
 	},
 	{
@@ -128,13 +128,13 @@ var sentences = []sentence{
 		why:   "an application is the top: what others want of it belongs below",
 	},
 	{
-		who:   []string{"tramxa/cmd/tramxa/answer", "tramxa/cmd/tramxa/config", "tramxa/cmd/tramxa/control", "tramxa/cmd/tramxa/copies", "tramxa/cmd/tramxa/doors", "tramxa/cmd/tramxa/hubnode", "tramxa/cmd/tramxa/rescuedialog", "tramxa/cmd/tramxa/station"},
+		who:   []string{"tramxa/service/node/cliout", "tramxa/service/node/config", "tramxa/service/node/control", "tramxa/service/node/restoresource", "tramxa/service/node/httpserver", "tramxa/service/node/hubnode", "tramxa/service/node/rescuedialog", "tramxa/service/node/station"},
 		never: []string{"flag"}, direct: true,
 		why: "flags are read in one place, with the verbs; what serves them answers a page and another program just as well",
 	},
 	{
-		who:   []string{"tramxa/cmd/tramxa/hubnode"},
-		never: []string{"tramxa/cmd/tramxa/station"},
+		who:   []string{"tramxa/service/node/hubnode"},
+		never: []string{"tramxa/service/node/station"},
 		why:   "a server of the province and a station meet on the wire, as they do between two machines",
 	},
 }

@@ -11,16 +11,16 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/rescue"
+	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/rescuedialog"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/service/place"
+	"tramxa/appliance/store/inventory"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/rescuedialog"
+	"tramxa/service/node/station"
 )
 
 func doctorVerb() verb {
@@ -28,7 +28,7 @@ func doctorVerb() verb {
 		about: "verify a station and say what is damaged; repair the journal, slips and other stored files; lead a restored station back to the province's history", run: runDoctor}
 }
 
-func runDoctor(ctx context.Context, args []string, std answer.Stdio) error {
+func runDoctor(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("doctor", std)
 	dir := dirFlag(f, "station")
 	asJSON := f.Bool("json", false, "answer as JSON")
@@ -38,13 +38,13 @@ func runDoctor(ctx context.Context, args []string, std answer.Stdio) error {
 	acceptLoss := f.Bool("accept-loss", false, "with --heal: give up what no copy has of damaged slips and other files")
 	rejoin := f.Bool("rejoin", false, "of a station restored from a backup: take back what the province has had since; the station must be stopped")
 	branch := f.Bool("branch", false, "show what was written on a restored station before it rejoined, as JSON lines")
-	base := f.String("base", string(place.Default()), "directory of the installed tramxa, where a station is looked for when --dir names none")
+	base := f.String("base", string(installdir.Default()), "directory of the installed tramxa, where a station is looked for when --dir names none")
 	if _, err := f.parse(args, 0); err != nil {
 		return err
 	}
 	if !f.given("dir") && os.Getenv("TRAMXA_DIR") == "" {
 		var err error
-		if *dir, err = stationSomewhere(ctx, *dir, place.Base(*base), std); err != nil {
+		if *dir, err = stationSomewhere(ctx, *dir, installdir.Base(*base), std); err != nil {
 			return err
 		}
 	}
@@ -52,7 +52,7 @@ func runDoctor(ctx context.Context, args []string, std answer.Stdio) error {
 	case *heal && !*rejoin && !*branch:
 		return runHeal(ctx, *dir, *from, *acceptEnd, *acceptLoss, *asJSON, std)
 	case *heal || *from != "" || *acceptEnd || *acceptLoss || *rejoin && *branch:
-		return answer.Usagef("--heal, --rejoin and --branch exclude each other; --from, --accept-end and --accept-loss belong to --heal")
+		return cliout.Usagef("--heal, --rejoin and --branch exclude each other; --from, --accept-end and --accept-loss belong to --heal")
 	case *rejoin:
 		return runRejoin(ctx, *dir, *asJSON, std)
 	case *branch:
@@ -73,12 +73,12 @@ func runDoctor(ctx context.Context, args []string, std answer.Stdio) error {
 		return err
 	}
 	if *asJSON {
-		err = answer.WriteJSON(std.Out, d)
+		err = cliout.WriteJSON(std.Out, d)
 	} else {
 		err = showDiagnosis(std.Out, d)
 	}
 	if err == nil && !d.Whole {
-		return answer.WithHint(errors.New("the station is damaged"), "nothing was changed; copy the directory, stop the station, then 'tramxa doctor --heal' brings back what the province or a backup (--from) has")
+		return cliout.WithHint(errors.New("the station is damaged"), "nothing was changed; copy the directory, stop the station, then 'tramxa doctor --heal' brings back what the province or a backup (--from) has")
 	}
 	return err
 }
@@ -86,7 +86,7 @@ func runDoctor(ctx context.Context, args []string, std answer.Stdio) error {
 // stationSomewhere finds the station of this machine when the directory that is
 // meant by default holds none: where the packages put it, on other drives, on
 // sticks.
-func stationSomewhere(ctx context.Context, dir string, base place.Base, std answer.Stdio) (string, error) {
+func stationSomewhere(ctx context.Context, dir string, base installdir.Base, std cliout.Stdio) (string, error) {
 	if _, err := os.Stat(filepath.Join(dir, config.Name)); err == nil {
 		return dir, nil
 	}
@@ -100,19 +100,19 @@ func stationSomewhere(ctx context.Context, dir string, base place.Base, std answ
 	}
 	list = rescuedialog.Only(list, rescue.Station)
 	if len(list) == 0 {
-		return "", answer.WithHint(errors.New("no station found on this machine"), "plug in the disk or stick it is on, or give --dir; 'tramxa rescue' looks on all disks")
+		return "", cliout.WithHint(errors.New("no station found on this machine"), "plug in the disk or stick it is on, or give --dir; 'tramxa rescue' looks on all disks")
 	}
 	if len(list) > 1 {
 		err := errors.New("more than one station found")
 		for _, f := range list {
 			err = fmt.Errorf("%w; station %d at %s", err, f.Genesis.Origin.Station, f.Path)
 		}
-		return "", answer.WithHint(err, "give --dir with one of them")
+		return "", cliout.WithHint(err, "give --dir with one of them")
 	}
 	f := list[0]
 	fmt.Fprintf(std.Err, "station %d found at %s\n", f.Genesis.Origin.Station, f.Path)
 	if c, err := config.Read(f.Path); err != nil || c.Station == nil || !fileThere(c.Station.Key) {
-		return "", answer.WithHint(fmt.Errorf("the station at %s is not set up on this machine", f.Path), "'tramxa rescue check' looks at it, 'tramxa rescue' moves it here")
+		return "", cliout.WithHint(fmt.Errorf("the station at %s is not set up on this machine", f.Path), "'tramxa rescue check' looks at it, 'tramxa rescue' moves it here")
 	}
 	return f.Path, nil
 }
@@ -123,15 +123,15 @@ func fileThere(name string) bool {
 }
 
 // examineClosed verifies the journals of a station too damaged to open.
-func examineClosed(ctx context.Context, dir string, std answer.Stdio) (station.Diagnosis, error) {
+func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (station.Diagnosis, error) {
 	c, err := config.StationPart(dir)
 	if err != nil {
 		return station.Diagnosis{}, err
 	}
-	show := &answer.ProgressPrinter{W: std.Err}
+	show := &cliout.ProgressPrinter{W: std.Err}
 	var reports []journal.VerifyReport
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
-		rep, err := store.VerifyLane(ctx, store.Options{Dir: dir, KeyFile: c.Key}, lane, answer.ShowStore(show))
+		rep, err := store.VerifyLane(ctx, store.Options{Dir: dir, KeyFile: c.Key}, lane, cliout.ShowStore(show))
 		if err != nil && len(rep.Damage) == 0 {
 			return station.Diagnosis{}, err
 		}
@@ -180,5 +180,5 @@ func itemsError(what string, list inventory.Problems, hint string) error {
 	if len(list) == 0 {
 		return nil
 	}
-	return answer.WithHint(fmt.Errorf("%s: %w", what, list), hint)
+	return cliout.WithHint(fmt.Errorf("%s: %w", what, list), hint)
 }

@@ -9,12 +9,12 @@ import (
 	"net/http"
 	"net/url"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationDoubles(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationDoubles(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station doubles", std)
 	dir := dirFlag(f, "station")
 	lang := f.String("lang", "vi", "vi or en, of the reasons in the table")
@@ -49,7 +49,7 @@ type doublesTable struct {
 	lang     string
 	pairs    int
 	lessSure int
-	lines    answer.LineSplitter
+	lines    cliout.LineSplitter
 }
 
 func (t *doublesTable) Write(b []byte) (int, error) {

@@ -6,16 +6,16 @@ import (
 	"io"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 )
 
 // flags is a flag set of one verb whose errors are wrong use, not a crash.
 type flags struct {
 	*flag.FlagSet
-	io answer.Stdio
+	io cliout.Stdio
 }
 
-func newFlags(name string, std answer.Stdio) *flags {
+func newFlags(name string, std cliout.Stdio) *flags {
 	fs := flag.NewFlagSet("tramxa "+name, flag.ContinueOnError)
 	fs.SetOutput(io.Discard) // parse says it once, as every other error is said
 	return &flags{FlagSet: fs, io: std}
@@ -36,9 +36,9 @@ func (f *flags) parse(args []string, n int) ([]string, error) {
 			if errors.Is(err, flag.ErrHelp) {
 				f.SetOutput(f.io.Out)
 				f.Usage()
-				return nil, answer.ErrHelp
+				return nil, cliout.ErrHelp
 			}
-			return nil, &answer.Coded{Err: err, Code: answer.ExitWrongUse, Hint: "'" + f.Name() + " --help' lists the flags"}
+			return nil, &cliout.Coded{Err: err, Code: cliout.ExitWrongUse, Hint: "'" + f.Name() + " --help' lists the flags"}
 		}
 		if f.NArg() == 0 {
 			break
@@ -47,7 +47,7 @@ func (f *flags) parse(args []string, n int) ([]string, error) {
 		args = f.Args()[1:]
 	}
 	if n >= 0 && len(words) != n {
-		return nil, answer.Usagef("%s takes %d words beside its flags, %d given", strings.TrimPrefix(f.Name(), "tramxa "), n, len(words))
+		return nil, cliout.Usagef("%s takes %d words beside its flags, %d given", strings.TrimPrefix(f.Name(), "tramxa "), n, len(words))
 	}
 	return words, nil
 }

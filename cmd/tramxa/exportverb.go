@@ -12,13 +12,13 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/sheet"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationExport(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationExport(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station export", std)
 	dir := dirFlag(f, "station")
 	out := f.String("out", "", "file to write, .xlsx or .csv; one that is there is replaced")
@@ -29,8 +29,8 @@ func runStationExport(ctx context.Context, args []string, std answer.Stdio) erro
 		return err
 	}
 	format := strings.ToLower(strings.TrimPrefix(filepath.Ext(*out), "."))
-	if !slices.Contains(sheet.Formats, format) {
-		return answer.Usagef("--out is a file whose name ends in .xlsx or .csv")
+	if !slices.Contains(tablewriter.Formats, format) {
+		return cliout.Usagef("--out is a file whose name ends in .xlsx or .csv")
 	}
 	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
 		persons, health, err := exportTo(ctx, c, *out, url.Values{"format": {format}, "as": {*as}, "health": {strconv.FormatBool(!*noHealth)}})
@@ -38,7 +38,7 @@ func runStationExport(ctx context.Context, args []string, std answer.Stdio) erro
 			return err
 		}
 		if *asJSON {
-			return answer.WriteJSON(std.Out, map[string]any{"file": *out, "persons": persons, "health": health})
+			return cliout.WriteJSON(std.Out, map[string]any{"file": *out, "persons": persons, "health": health})
 		}
 		_, err = fmt.Fprintf(std.Out, "%d persons are in %s\nhint: it shows their numbers in full; keep it as you keep the book\n", persons, *out)
 		if err == nil && health {

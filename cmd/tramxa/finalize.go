@@ -12,13 +12,13 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/localui/stationpages"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
@@ -38,7 +38,7 @@ type finalizeFlags struct {
 	asJSON   *bool
 }
 
-func newFinalizeFlags(name string, std answer.Stdio) finalizeFlags {
+func newFinalizeFlags(name string, std cliout.Stdio) finalizeFlags {
 	f := newFlags(name, std)
 	return finalizeFlags{flags: f,
 		to:       f.String("to", "", "folder for the backup; empty: before-level-N beside the nightly backups"),
@@ -47,21 +47,21 @@ func newFinalizeFlags(name string, std answer.Stdio) finalizeFlags {
 	}
 }
 
-func runUpdateFinalize(ctx context.Context, args []string, std answer.Stdio) error {
+func runUpdateFinalize(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFinalizeFlags("update finalize", std)
-	baseDir := f.String("base", string(place.Default()), "directory that holds data, slots and backups")
+	baseDir := f.String("base", string(installdir.Default()), "directory that holds data, slots and backups")
 	if _, err := f.parse(args, 0); err != nil {
 		return err
 	}
-	base := place.Base(*baseDir)
+	base := installdir.Base(*baseDir)
 	if _, err := os.Stat(filepath.Join(base.Hub(), config.Name)); err == nil {
 		return f.finalizeHub(ctx, base.Hub(), std)
 	}
 	if _, err := os.Stat(base.Station()); err != nil {
-		return answer.WithHint(fmt.Errorf("no installed station or hub: %w", err), "name its directory with --base; a program that is run by hand needs no finalizing")
+		return cliout.WithHint(fmt.Errorf("no installed station or hub: %w", err), "name its directory with --base; a program that is run by hand needs no finalizing")
 	}
 	if *f.stations {
-		return answer.Usagef("--stations is for a hub")
+		return cliout.Usagef("--stations is for a hub")
 	}
 	if err := hubnode.BecomeOwner(*baseDir); err != nil {
 		return err
@@ -78,7 +78,7 @@ func runUpdateFinalize(ctx context.Context, args []string, std answer.Stdio) err
 	})
 }
 
-func runHubFinalize(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubFinalize(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFinalizeFlags("hub finalize", std)
 	dir := dirFlag(f.flags, "hub node")
 	if _, err := f.parse(args, 0); err != nil {
@@ -87,7 +87,7 @@ func runHubFinalize(ctx context.Context, args []string, std answer.Stdio) error 
 	return f.finalizeHub(ctx, *dir, std)
 }
 
-func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std answer.Stdio) error {
+func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std cliout.Stdio) error {
 	return withControl(ctx, dir, hubOpener(dir), func(c *control.Client) error {
 		return postFinalize(ctx, f, c, std.Out, func(a hubnode.FinalizeAnswer) {
 			sayFinalized(std.Out, a.InForce, a.Backup)

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 )
 
 // inOwnMounts runs the test again where a file system may be mounted, and says
@@ -65,7 +65,7 @@ func TestFullDiskIsNoRestartLoop(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = syscall.Unmount(disk, syscall.MNT_DETACH) }()
-	base := place.Base(filepath.Join(disk, "tramxa"))
+	base := installdir.Base(filepath.Join(disk, "tramxa"))
 	c := config.Station{Key: base.StationKey(), Listen: "127.0.0.1:0", Name: "Xã Ia Grai", Reserve: 8}
 	for _, dir := range []string{base.Station(), filepath.Dir(c.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {

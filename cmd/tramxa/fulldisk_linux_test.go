@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/backups"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 )
 
 // heldStation is a station whose copying begins when the test says so.
@@ -35,8 +35,8 @@ func (h *heldStation) BackupTo(ctx context.Context, to store.Sink) (store.Manife
 // nothing reads the store of a station that is closed.
 func TestStopWhileACopyIsMade(t *testing.T) {
 	t.Parallel()
-	base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
-	r := &station.Running{Base: base, Out: io.Discard, Log: answer.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
+	r := &station.Running{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
 	r.AtBase(false)
 	if _, err := config.InitStation(r.Dir, config.Station{Key: r.Key, Listen: "127.0.0.1:0", Reserve: 1}, 7, 7, "23764"); err != nil {
 		t.Fatal(err)

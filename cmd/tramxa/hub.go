@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/circular"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
 )
 
 func hubVerb() verb {
@@ -61,7 +61,7 @@ func backupPlaces(folder string) ([]string, error) {
 	return []string{folder}, err
 }
 
-func runHubInit(_ context.Context, args []string, io answer.Stdio) error {
+func runHubInit(_ context.Context, args []string, io cliout.Stdio) error {
 	f := newFlags("hub init", io)
 	dir := dirFlag(f, "hub node")
 	id := f.String("id", "n1", "name of this node; never used again for another machine")
@@ -77,7 +77,7 @@ func runHubInit(_ context.Context, args []string, io answer.Stdio) error {
 		return err
 	}
 	if *ca == "" {
-		return answer.Usagef("--ca names the file of the hub's authority")
+		return cliout.Usagef("--ca names the file of the hub's authority")
 	}
 	c := config.Hub{ID: *id, Page: *page, Peers: peers}
 	for _, p := range peers {
@@ -86,7 +86,7 @@ func runHubInit(_ context.Context, args []string, io answer.Stdio) error {
 		}
 	}
 	if c.Raft == "" {
-		return answer.Usagef("this node, %s, must be among the --peer flags", *id)
+		return cliout.Usagef("this node, %s, must be among the --peer flags", *id)
 	}
 	var err error
 	if c.Backup, err = backupPlaces(*backup); err != nil {
@@ -103,8 +103,8 @@ func runHubInit(_ context.Context, args []string, io answer.Stdio) error {
 		return err
 	}
 	if *asJSON {
-		return answer.WriteJSON(io.Out, map[string]string{"id": *id, "dir": *dir, "pin": pin.String()})
+		return cliout.WriteJSON(io.Out, map[string]string{"id": *id, "dir": *dir, "pin": pin.String()})
 	}
 	_, err = fmt.Fprintf(io.Out, "hub node %s is ready in %s\npin %s\nhint: stations need the pin: 'tramxa station init --hub-pin %s --hub %s'\nhint: 'tramxa hub backup code --ca %s --dir %s' makes the recovery code for copies of the hub\n", *id, *dir, pin, pin, c.Link, *ca, *dir)
-	return errors.Join(err, hubnode.ShowSites(io.Out, hubnode.SitesOf(*dir, c, answer.NewLogger(nil, 0))))
+	return errors.Join(err, hubnode.ShowSites(io.Out, hubnode.SitesOf(*dir, c, cliout.NewLogger(nil, 0))))
 }

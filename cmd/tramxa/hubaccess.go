@@ -6,9 +6,9 @@ import (
 	"io"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/access"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 )
 
 func hubAccessVerb() verb {
@@ -16,7 +16,7 @@ func hubAccessVerb() verb {
 		about: "after a restore: list the suspended accounts, tokens, invitations and open data, and confirm or revoke them", run: runHubAccess}
 }
 
-func runHubAccess(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubAccess(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub access", std)
 	c := sharingCall{dirFlag(f, "hub node"), f.Bool("json", false, "answer as JSON"), std.Out}
 	why := f.String("why", "", "the reason, for the audit trail")
@@ -28,7 +28,7 @@ func runHubAccess(ctx context.Context, args []string, std answer.Stdio) error {
 	case len(words) >= 2 && (words[0] == "confirm" || words[0] == "revoke"):
 		_, err = tellSharing(ctx, c, "access/"+words[0], hubnode.AccessRequest{Kind: access.Kind(words[1]), Keys: words[2:], Why: *why}, showAccess)
 	default:
-		err = answer.Usagef("hub access takes: list, confirm KIND [KEY…], or revoke KIND KEY…; for example 'hub access confirm account lan'")
+		err = cliout.Usagef("hub access takes: list, confirm KIND [KEY…], or revoke KIND KEY…; for example 'hub access confirm account lan'")
 	}
 	return err
 }
@@ -57,7 +57,7 @@ var accessHints = map[access.Kind]string{
 }
 
 func restoredLine(s *access.Status) string {
-	return fmt.Sprintf("restored from backup %d of node %s, made %s\n", s.Backup.Number, s.Backup.Node, answer.ShortTime(s.Backup.Made.Local()))
+	return fmt.Sprintf("restored from backup %d of node %s, made %s\n", s.Backup.Number, s.Backup.Node, cliout.ShortTime(s.Backup.Made.Local()))
 }
 
 func groupTitle(g access.Group) string {

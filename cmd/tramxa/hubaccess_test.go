@@ -18,19 +18,19 @@ import (
 	"testing"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/letter"
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
 	"tramxa/localui/browsertest"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 )
 
 const (
@@ -86,7 +86,7 @@ func (n *testNode) says(pattern string, args ...string) {
 
 func (n *testNode) refuses(input, text string, args ...string) {
 	n.t.Helper()
-	if code, out := n.try(input, args...); code != answer.ExitRefused || !strings.Contains(out, text) {
+	if code, out := n.try(input, args...); code != cliout.ExitRefused || !strings.Contains(out, text) {
 		n.t.Errorf("hub %q: exit code %d, want a refusal with %q:\n%s", args, code, text, out)
 	}
 }
@@ -121,8 +121,8 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	n.json(&revoked, "token", "issue", "--agency", "Sở Nội vụ", "--purpose", "Bầu cử")
 	var invited struct{ Code string }
 	n.json(&invited, "invite", "--unit", "23764", "--station", "5")
-	noError(t, desk.Write(t.Context(), n.Hub, desk.Shelf[json.RawMessage](hub.OpenDataShelf).Set("2025", json.RawMessage(`{"year":2025}`)),
-		desk.Shelf[[]byte]("open-data-gzip").Set("2025", []byte("file"))))
+	noError(t, docstore.Write(t.Context(), n.Hub, docstore.Shelf[json.RawMessage](hub.OpenDataShelf).Set("2025", json.RawMessage(`{"year":2025}`)),
+		docstore.Shelf[[]byte]("open-data-gzip").Set("2025", []byte("file"))))
 	n.do("", "alerts", "webhook", "http://"+n.Config.Link+"/secret")
 	closePhone := withPhone(n)
 	n.says(`"restored": ?false`, "access", "--json")
@@ -141,7 +141,7 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	m.says(`suspended: account \(4\).*token \(2\).*invitation \(1\).*opendata \(1\).*to review: stations \(1\).*phones \(1\).*alerts \(1\)`, "status")
 	var joined bytes.Buffer
 	join := []string{"station", "join", invited.Code, "--hub", m.Config.Link, "--dir", filepath.Join(root, "xa")}
-	if code := run(t.Context(), join, answer.Stdio{Out: &joined, Err: &joined}); code != answer.ExitRefused || !strings.Contains(joined.String(), "restored") {
+	if code := run(t.Context(), join, cliout.Stdio{Out: &joined, Err: &joined}); code != cliout.ExitRefused || !strings.Contains(joined.String(), "restored") {
 		t.Errorf("joining by an invitation of the backup: exit code %d\n%s", code, &joined)
 	}
 	m.refuses("", "hub invite", "access", "confirm", "invitation", "5")
@@ -207,8 +207,8 @@ func withPhone(n *testNode) func(*testNode) {
 	t, s := n.t, replicationtest.NewStation(1, 1)
 	key, err := ecdh.P256().GenerateKey(rand.Reader)
 	noError(t, err)
-	public := [letter.PublicSize]byte(key.PublicKey().Bytes())
-	phone := letter.Phone{Box: letter.BoxID{7}, Seal: public, Sign: public}
+	public := [phonemsg.PublicSize]byte(key.PublicKey().Bytes())
+	phone := phonemsg.Phone{Box: phonemsg.BoxID{7}, Seal: public, Sign: public}
 	noError(t, n.RegisterStation(t.Context(), s.Registration(), "Ia Grai"))
 	noError(t, n.OpenBox(t.Context(), link.Peer{Station: 1, Key: s.Registration().PublicKey}, link.Box{ID: link.BoxID(phone.Box), Access: [32]byte{7}}))
 	return func(m *testNode) {

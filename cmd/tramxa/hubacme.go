@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
 	"tramxa/replication/province/acmecert"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 )
 
 func hubACMEVerb() verb {
@@ -19,7 +19,7 @@ func hubACMEVerb() verb {
 		about: "obtain and renew the public certificate for all nodes", run: runHubACME}
 }
 
-func runHubACME(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubACME(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub acme", std)
 	dir := dirFlag(f, "hub node")
 	var s acmecert.Settings
@@ -37,7 +37,7 @@ func runHubACME(ctx context.Context, args []string, std answer.Stdio) error {
 	switch command {
 	case "start":
 		if s.Directory == "" || !*agreed {
-			return answer.Usagef("name the CA with --directory URL, read its terms of service and accept them with --agree-tos")
+			return cliout.Usagef("name the CA with --directory URL, read its terms of service and accept them with --agree-tos")
 		}
 		if err := completeACME(&s, *dir, *names, *roots); err != nil {
 			return err
@@ -47,7 +47,7 @@ func runHubACME(ctx context.Context, args []string, std answer.Stdio) error {
 			return err
 		}
 	default:
-		return answer.Usagef("hub acme takes one of: status, start, renew, stop")
+		return cliout.Usagef("hub acme takes one of: status, start, renew, stop")
 	}
 	return postToHub(ctx, *dir, "/v1/acme/"+command, nil, s, *asJSON, std.Out, showACME)
 }
@@ -63,14 +63,14 @@ func completeACME(s *acmecert.Settings, dir, names, rootsFile string) error {
 		site = *c.Phones
 	}
 	if s.Names = site.Hosts(); len(s.Names) == 0 {
-		return answer.Usagef("this node has no phones' site: set it up with 'tramxa hub pages --phones … --phones-cert acme', or give --name")
+		return cliout.Usagef("this node has no phones' site: set it up with 'tramxa hub pages --phones … --phones-cert acme', or give --name")
 	}
 	if rootsFile == "" {
 		return nil
 	}
 	pem, err := journal.ReadFile(journal.OS, rootsFile, 64<<10)
 	if s.Roots = string(pem); err == nil && s.Roots == "" {
-		return answer.Usagef("%s is empty", rootsFile)
+		return cliout.Usagef("%s is empty", rootsFile)
 	}
 	return err
 }
@@ -83,19 +83,19 @@ func showACME(w io.Writer, s acmecert.Status) error {
 		fmt.Fprintf(&b, "ACME is on for %s at %s\n", strings.Join(s.Names, ", "), s.Directory)
 	}
 	if s.Serial != "" {
-		fmt.Fprintf(&b, "certificate %s is valid until %s\n", s.Serial, answer.ShortTime(s.Until.Local()))
+		fmt.Fprintf(&b, "certificate %s is valid until %s\n", s.Serial, cliout.ShortTime(s.Until.Local()))
 	}
 	switch s.State {
 	case acmecert.Valid:
-		fmt.Fprintf(&b, "next renewal: %s\n", answer.ShortTime(s.NextAttempt.Local()))
+		fmt.Fprintf(&b, "next renewal: %s\n", cliout.ShortTime(s.NextAttempt.Local()))
 	case acmecert.Ordering:
 		b.WriteString("a certificate is being ordered; this needs a leader that runs this version\n")
 	case acmecert.Failing:
-		fmt.Fprintf(&b, "failed attempts: %d; next attempt: %s\n", s.Failures, answer.ShortTime(s.NextAttempt.Local()))
+		fmt.Fprintf(&b, "failed attempts: %d; next attempt: %s\n", s.Failures, cliout.ShortTime(s.NextAttempt.Local()))
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil || s.State != acmecert.Failing {
 		return err
 	}
-	return answer.WithHint(errors.New(s.Error),
+	return cliout.WithHint(errors.New(s.Error),
 		"the nodes must reach the CA, and the CA must reach the site by its name on port 443 or 80; 'tramxa hub acme renew' retries now")
 }

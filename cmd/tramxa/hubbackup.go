@@ -16,15 +16,15 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/backups"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/copies"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/replication/hubcopy"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/restoresource"
 )
 
 func hubBackupVerb() verb {
@@ -32,7 +32,7 @@ func hubBackupVerb() verb {
 		about: "copy the whole hub into a folder on another disk, sealed, and prove the copy by restoring it; verify: prove a copy again; code: make the recovery code that opens the copies and show it once", run: runHubBackup}
 }
 
-func runHubBackup(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubBackup(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub backup", std)
 	dir := dirFlag(f, "hub node")
 	to := f.String("to", "", "folder on another disk")
@@ -52,15 +52,15 @@ func runHubBackup(ctx context.Context, args []string, std answer.Stdio) error {
 	case len(words) == 0 && *to != "" && *ca == "":
 		return hubBackupTo(ctx, *to, *dir, *asJSON, std)
 	}
-	return answer.Usagef("hub backup takes --to PLACE, 'verify FROM', or 'code'")
+	return cliout.Usagef("hub backup takes --to PLACE, 'verify FROM', or 'code'")
 }
 
-func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std answer.Stdio) error {
+func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio) error {
 	to, err := filepath.Abs(to)
 	if err != nil {
 		return err
 	}
-	return withControl(ctx, dir, hubnode.Stopped(dir, answer.NewLogger(std.Err, 0)), func(c *control.Client) error {
+	return withControl(ctx, dir, hubnode.Stopped(dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
 		var b bytes.Buffer
 		if err := c.Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, &b); err != nil {
 			return err
@@ -80,7 +80,7 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std answer.St
 
 // sayHubCopy prints what a copy holds.
 func sayHubCopy(w io.Writer, a hubnode.CopyAnswer) error {
-	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, answer.ShortTime(a.Made.Local()), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
+	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made.Local()), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
 	if a.SameDisk && err == nil {
 		_, err = fmt.Fprintln(w, "hint: it lies on the disk of the hub's own data and is lost with them: copy it to another one")
 	}
@@ -93,7 +93,7 @@ func sayHubCopy(w io.Writer, a hubnode.CopyAnswer) error {
 // newHubCode makes the key of a node's copies. The code before goes on opening
 // the copies made until now, and no later ones. The code is shown before the key
 // is kept: copies that open with a code nobody has seen are worth nothing.
-func newHubCode(dir, caFile string, asJSON bool, std answer.Stdio) error {
+func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
 	if _, err := config.HubPart(dir); err != nil {
 		return err
 	}
@@ -115,22 +115,22 @@ func newHubCode(dir, caFile string, asJSON bool, std answer.Stdio) error {
 	if err != nil {
 		return err
 	}
-	k, err := hubcopy.NewKeys(node.Pin, code, ca, rand.Reader)
+	k, err := hubbackup.NewKeys(node.Pin, code, ca, rand.Reader)
 	if err != nil {
 		return err
 	}
 	if err := showHubCode(code, ca != nil, asJSON, std.Out); err != nil {
-		return answer.WithHint(fmt.Errorf("show the recovery code: %w", err), "nothing was changed: the code before goes on opening the copies")
+		return cliout.WithHint(fmt.Errorf("show the recovery code: %w", err), "nothing was changed: the code before goes on opening the copies")
 	}
 	if err := k.Save(dir); err != nil {
-		return answer.WithHint(fmt.Errorf("keep the key of the copies: %w", err), "the code just shown opens nothing: strike it out; the code before goes on opening the copies")
+		return cliout.WithHint(fmt.Errorf("keep the key of the copies: %w", err), "the code just shown opens nothing: strike it out; the code before goes on opening the copies")
 	}
 	return hubnode.QueueAudit(dir, staff.Entry{At: time.Now(), Who: staff.Console, What: "hub.backup.code", From: node.ID})
 }
 
 func showHubCode(code backups.RecoveryCode, authority, asJSON bool, out io.Writer) error {
 	if asJSON {
-		return answer.WriteJSON(out, map[string]any{"recovery_code": code.Reveal(), "authority": authority})
+		return cliout.WriteJSON(out, map[string]any{"recovery_code": code.Reveal(), "authority": authority})
 	}
 	_, err := fmt.Fprintf(out, "recovery code: %s\nhint: write it on paper and lock it away; it is shown this once and kept nowhere. Make a copy now, so that the new code opens one\n", code.Reveal())
 	if !authority && err == nil {
@@ -148,61 +148,61 @@ type hubKeysWanted struct {
 	in     io.Reader
 }
 
-func hubKeyFlags(f *flags, std answer.Stdio) *hubKeysWanted {
+func hubKeyFlags(f *flags, std cliout.Stdio) *hubKeysWanted {
 	k := &hubKeysWanted{in: std.In}
 	f.IntVar(&k.number, "copy", 0, "number of the copy; 0: the newest")
-	f.StringVar(&k.file, "key", "", "the file "+hubcopy.KeyName+" of the node that made the copy")
+	f.StringVar(&k.file, "key", "", "the file "+hubbackup.KeyName+" of the node that made the copy")
 	f.BoolVar(&k.code, "code", false, "the recovery code opens the copy; it is read from the standard input")
 	return k
 }
 
 // open opens the copy at from.
-func (k hubKeysWanted) open(from string) (*hubcopy.Copy, error) {
+func (k hubKeysWanted) open(from string) (*hubbackup.Copy, error) {
 	if k.number < 0 {
-		return nil, answer.Usagef("--copy is the number of a copy")
+		return nil, cliout.Usagef("--copy is the number of a copy")
 	}
-	path, err := hubcopy.Find(from, uint64(k.number))
+	path, err := hubbackup.Find(from, uint64(k.number))
 	if err != nil {
 		return nil, err
 	}
 	if k.code {
 		s := bufio.NewScanner(io.LimitReader(k.in, 4<<10))
 		if !s.Scan() {
-			return nil, answer.Usagef("the recovery code is read from the standard input")
+			return nil, cliout.Usagef("the recovery code is read from the standard input")
 		}
 		code, err := backups.ParseRecoveryCode(s.Text())
 		if err != nil {
 			return nil, err
 		}
-		return hubcopy.OpenWithCode(path, code)
+		return hubbackup.OpenWithCode(path, code)
 	}
 	if k.file == "" {
-		k.file = filepath.Join(k.dir, hubcopy.KeyName)
+		k.file = filepath.Join(k.dir, hubbackup.KeyName)
 	}
-	keys, err := hubcopy.LoadKeys(k.file)
+	keys, err := hubbackup.LoadKeys(k.file)
 	if err != nil {
-		return nil, answer.WithHint(fmt.Errorf("key of the copy: %w", err), "give --key FILE, or --code and the recovery code")
+		return nil, cliout.WithHint(fmt.Errorf("key of the copy: %w", err), "give --key FILE, or --code and the recovery code")
 	}
-	return hubcopy.Open(path, keys)
+	return hubbackup.Open(path, keys)
 }
 
-func verifyHubCopy(ctx context.Context, from string, want hubKeysWanted, asJSON bool, std answer.Stdio) error {
+func verifyHubCopy(ctx context.Context, from string, want hubKeysWanted, asJSON bool, std cliout.Stdio) error {
 	c, err := want.open(from)
 	if err != nil {
 		return hubnode.ExplainCopy(err)
 	}
-	work, done, err := copies.VerifyFolder(os.TempDir(), time.Now())
+	work, done, err := restoresource.VerifyFolder(os.TempDir(), time.Now())
 	if err != nil {
 		return err
 	}
 	defer done()
-	if err := c.Prove(ctx, work, answer.NewLogger(std.Err, 0).For("proof", from)); err != nil {
+	if err := c.Prove(ctx, work, cliout.NewLogger(std.Err, 0).For("proof", from)); err != nil {
 		return hubnode.ExplainCopy(err)
 	}
 	a := hubnode.AnswerOf(c)
 	a.Proven = true
 	if asJSON {
-		return answer.WriteJSON(std.Out, a)
+		return cliout.WriteJSON(std.Out, a)
 	}
 	_, err = fmt.Fprintf(std.Out, "restored and compared, it is the state the hub had: %s\n", a.File)
 	return errors.Join(err, sayHubCopy(std.Out, a))

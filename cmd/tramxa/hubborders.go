@@ -9,14 +9,14 @@ import (
 	"net/http"
 	"os"
 
-	"tramxa/appliance/table"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/replication/province/borders"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
-func runHubBorders(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubBorders(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newMonthsCall("hub borders", std)
 	var o borders.Order
 	var station stationList
@@ -33,12 +33,12 @@ func runHubBorders(ctx context.Context, args []string, std answer.Stdio) error {
 	case len(words) == 0 || len(words) == 1 && words[0] == "list":
 		return askMonths(ctx, c, http.MethodGet, "/v1/borders", showBorders)
 	case words[0] == "remove" && *preview:
-		return answer.Usagef("--preview goes with merge, split and rename")
+		return cliout.Usagef("--preview goes with merge, split and rename")
 	case len(words) == 2 && words[0] == "remove":
 		c.query.Set("id", words[1])
 		return askMonths(ctx, c, http.MethodDelete, "/v1/borders", func(w io.Writer, _ any) { fmt.Fprintln(w, "taken back:", words[1]) })
 	case len(words) < 2 || o.To == "" || !c.query.Has("on") || len(station) > 1:
-		return answer.Usagef("hub borders takes: list, remove ID, or merge, split or rename with codes, --to and --on")
+		return cliout.Usagef("hub borders takes: list, remove ID, or merge, split or rename with codes, --to and --on")
 	}
 	if o.Kind, o.From, o.Day = borders.Kind(words[0]), words[1:], c.query.Get("on"); len(station) == 1 {
 		o.Station = station[0]
@@ -70,7 +70,7 @@ func runHubBorders(ctx context.Context, args []string, std answer.Stdio) error {
 		return err
 	}
 	if *c.asJSON {
-		return answer.WriteJSON(std.Out, result)
+		return cliout.WriteJSON(std.Out, result)
 	}
 	result.show(std.Out)
 	return nil
@@ -79,7 +79,7 @@ func runHubBorders(ctx context.Context, args []string, std answer.Stdio) error {
 func readBorderList(name string) (borders.List, error) {
 	file, err := os.Open(name)
 	if err != nil {
-		return borders.List{}, answer.Usagef("--list: %v", err)
+		return borders.List{}, cliout.Usagef("--list: %v", err)
 	}
 	defer file.Close()
 	return borders.ReadList(file)
@@ -88,8 +88,8 @@ func readBorderList(name string) (borders.List, error) {
 // borderResult is the output of merge, split and rename.
 type borderResult struct {
 	borders.Change
-	Preview bool          `json:"preview,omitempty"`
-	Review  *table.Review `json:"review,omitempty"` // of the list
+	Preview bool                `json:"preview,omitempty"`
+	Review  *tablereader.Review `json:"review,omitempty"` // of the list
 }
 
 func (r borderResult) show(w io.Writer) {

@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 // testNode is a hub node that runs in the test's process, with quick elections. It serves
@@ -58,7 +58,7 @@ func (n *testNode) start() error {
 	if err != nil {
 		return err
 	}
-	tuning, log := demoTuning, answer.NewLogger(nil, 0)
+	tuning, log := demoTuning, cliout.NewLogger(nil, 0)
 	if n.steady {
 		tuning.Times.Heartbeat, tuning.Times.Election, tuning.Times.Lease = 3*time.Second, 3*time.Second, 3*time.Second
 	}
@@ -118,8 +118,8 @@ func startNodes(t *testing.T, nodes ...*testNode) (leader *testNode) {
 func (n *testNode) try(input string, args ...string) (int, string) {
 	var out, errs bytes.Buffer
 	args = append(append([]string{"hub"}, args...), "--dir", n.dir)
-	code := run(n.t.Context(), args, answer.Stdio{In: strings.NewReader(input + "\n"), Out: &out, Err: &errs})
-	if code != answer.ExitDone {
+	code := run(n.t.Context(), args, cliout.Stdio{In: strings.NewReader(input + "\n"), Out: &out, Err: &errs})
+	if code != cliout.ExitDone {
 		out.Write(errs.Bytes())
 	}
 	return code, out.String()
@@ -128,7 +128,7 @@ func (n *testNode) try(input string, args ...string) (int, string) {
 func (n *testNode) do(input string, args ...string) string {
 	n.t.Helper()
 	code, out := n.try(input, args...)
-	if code != answer.ExitDone {
+	if code != cliout.ExitDone {
 		n.t.Fatalf("%s: hub %q: exit code %d\n%s", n.id, args, code, out)
 	}
 	return out

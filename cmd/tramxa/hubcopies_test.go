@@ -19,15 +19,15 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
-	"tramxa/replication/hubcopy"
+	"tramxa/replication/hubbackup"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 // oneHub is a hub of one node and a station, as processes.
@@ -139,7 +139,7 @@ func TestLostHubIsRestored(t *testing.T) {
 	p.station = p.start(p.dir, "station", "run")
 
 	first := p.write(in("tinh"), 6)
-	if code, _, errs := p.try("", "hub", "backup", "--to", in("disk"), "--dir", in("tinh")); code != answer.ExitFailed || !strings.Contains(errs, "hub backup code") {
+	if code, _, errs := p.try("", "hub", "backup", "--to", in("disk"), "--dir", in("tinh")); code != cliout.ExitFailed || !strings.Contains(errs, "hub backup code") {
 		t.Errorf("a copy without a key: %d, %s", code, errs)
 	}
 	var key struct {
@@ -170,7 +170,7 @@ func TestLostHubIsRestored(t *testing.T) {
 	if err := os.MkdirAll(in("tinh-moi.restoring/data/raft/leftover"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if code, _, errs := p.try("AAAAA-AAAAA-AAAAA-AAAAA-AAAAA\n", args...); code == answer.ExitDone || !strings.Contains(errs, "a restore that was cut off") {
+	if code, _, errs := p.try("AAAAA-AAAAA-AAAAA-AAAAA-AAAAA\n", args...); code == cliout.ExitDone || !strings.Contains(errs, "a restore that was cut off") {
 		t.Errorf("a wrong code: %s", errs)
 	}
 	if _, err := os.Stat(in("tinh-moi")); err == nil {
@@ -181,7 +181,7 @@ func TestLostHubIsRestored(t *testing.T) {
 	if restored.Pin != strings.TrimSpace(string(pin)) || restored.Copy.State != copied.State {
 		t.Errorf("%+v", restored)
 	}
-	if code, _, errs := p.try(key.Code+"\n", args...); code != answer.ExitFailed || !strings.Contains(errs, "is not empty") {
+	if code, _, errs := p.try(key.Code+"\n", args...); code != cliout.ExitFailed || !strings.Contains(errs, "is not empty") {
 		t.Errorf("over a node: %d, %s", code, errs)
 	}
 	if _, err := os.Stat(in("authority-again.key")); err != nil {
@@ -231,7 +231,7 @@ func (p *oneHub) untilLeads(dir string) {
 // try runs a verb that may fail.
 func (p *oneHub) try(in string, args ...string) (code int, out, errs string) {
 	var o, e bytes.Buffer
-	code = run(p.t.Context(), args, answer.Stdio{In: strings.NewReader(in), Out: &o, Err: &e})
+	code = run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &o, Err: &e})
 	return code, o.String(), e.String()
 }
 
@@ -268,7 +268,7 @@ func (p *oneHub) hubState(dir string) (hash journal.Hash, at journal.Seq) {
 // stationState is the register of the stopped station.
 func (p *oneHub) stationState() (hash journal.Hash) {
 	p.t.Helper()
-	n, err := station.Open(p.t.Context(), p.dir, answer.NewLogger(nil, 0), nil)
+	n, err := station.Open(p.t.Context(), p.dir, cliout.NewLogger(nil, 0), nil)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -377,13 +377,13 @@ func TestUnseenCodeIsNotTaken(t *testing.T) {
 	p.dir = t.TempDir()
 	p.answers(p.calls()[1]) // hub init, and serves
 	p.answers(call{verb: "hub backup", dir: "tinh", args: []string{"code"}})
-	name := filepath.Join(p.dir, "tinh", hubcopy.KeyName)
+	name := filepath.Join(p.dir, "tinh", hubbackup.KeyName)
 	before, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, asJSON := range []bool{false, true} {
-		if err := newHubCode(filepath.Join(p.dir, "tinh"), "", asJSON, answer.Stdio{Out: noPaper{}}); !errors.Is(err, io.ErrClosedPipe) {
+		if err := newHubCode(filepath.Join(p.dir, "tinh"), "", asJSON, cliout.Stdio{Out: noPaper{}}); !errors.Is(err, io.ErrClosedPipe) {
 			t.Errorf("%v", err)
 		}
 	}
@@ -416,7 +416,7 @@ func TestKilledCopiesAndRestores(t *testing.T) {
 	s.stop()
 	p.verb("", "hub", "backup", "code", "--ca", in("ca.key"), "--dir", in("tinh"))
 	p.verb("", "hub", "backup", "--to", in("disk"), "--dir", in("tinh"))
-	keys, err := hubcopy.LoadKeys(in("tinh/copies.key"))
+	keys, err := hubbackup.LoadKeys(in("tinh/copies.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -450,7 +450,7 @@ func TestKilledCopiesAndRestores(t *testing.T) {
 		if err != nil || len(names) == 0 {
 			t.Fatalf("%v, %v", names, err)
 		}
-		c, err := hubcopy.Open(names[len(names)-1], keys)
+		c, err := hubbackup.Open(names[len(names)-1], keys)
 		if err == nil {
 			err = c.Prove(t.Context(), t.TempDir(), nil)
 		}

@@ -7,12 +7,12 @@ import (
 	"os"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/dhis2"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 )
 
-func runHubDHIS2(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubDHIS2(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub dhis2", std)
 	c := sharingCall{dirFlag(f, "hub node"), f.Bool("json", false, "answer as JSON"), std.Out}
 	var p hubnode.PushOrder
@@ -33,7 +33,7 @@ func runHubDHIS2(ctx context.Context, args []string, std answer.Stdio) error {
 	case do == "push":
 		return pushValueSet(ctx, c, p, std)
 	}
-	return answer.Usagef("hub dhis2 takes: mapping, import FILE, file, or push")
+	return cliout.Usagef("hub dhis2 takes: mapping, import FILE, file, or push")
 }
 
 func importMapping(ctx context.Context, c sharingCall, name string) error {
@@ -54,7 +54,7 @@ func importMapping(ctx context.Context, c sharingCall, name string) error {
 	return err
 }
 
-func writeValueSet(ctx context.Context, c sharingCall, period string, std answer.Stdio) error {
+func writeValueSet(ctx context.Context, c sharingCall, period string, std cliout.Stdio) error {
 	set, err := askSharing[hubnode.ValueSet](ctx, c, "dhis2/file", period)
 	if err == nil {
 		err = showValueSet(std.Err, set.Export)
@@ -62,10 +62,10 @@ func writeValueSet(ctx context.Context, c sharingCall, period string, std answer
 	if err != nil {
 		return err
 	}
-	return answer.WriteJSON(std.Out, set.File)
+	return cliout.WriteJSON(std.Out, set.File)
 }
 
-func pushValueSet(ctx context.Context, c sharingCall, p hubnode.PushOrder, std answer.Stdio) (err error) {
+func pushValueSet(ctx context.Context, c sharingCall, p hubnode.PushOrder, std cliout.Stdio) (err error) {
 	if !*c.asJSON {
 		fmt.Fprintln(std.Err, "mã truy cập DHIS2 / token or user:password:")
 	}
@@ -74,7 +74,7 @@ func pushValueSet(ctx context.Context, c sharingCall, p hubnode.PushOrder, std a
 	}
 	e, err := tellSharing(ctx, c, "dhis2/push", p, showValueSet)
 	if err == nil && e.Outcome.Refused {
-		return answer.Refusedf("DHIS2 refuses values: mend what it names and push again")
+		return cliout.Refusedf("DHIS2 refuses values: mend what it names and push again")
 	}
 	return err
 }

@@ -12,9 +12,9 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/replication/province/feed"
+	"tramxa/replication/province/pgfeed"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 )
 
 func hubFeedVerbs() []verb {
@@ -22,7 +22,7 @@ func hubFeedVerbs() []verb {
 		about: "keep the province's registers in a PostgreSQL database; feed it once; count both sides; print its tables", run: runHubFeed}}
 }
 
-func runHubFeed(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubFeed(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub feed", std)
 	c := feedCall{dir: dirFlag(f, "hub node"), out: std.Out}
 	f.StringVar(&c.URL, "to", "", "postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full; - reads it from the standard input; none: as it was started")
@@ -47,7 +47,7 @@ func runHubFeed(ctx context.Context, args []string, std answer.Stdio) error {
 	case "schema":
 		return c.schema()
 	}
-	return answer.Usagef("hub feed takes one of: status, start, stop, run, check, schema")
+	return cliout.Usagef("hub feed takes one of: status, start, stop, run, check, schema")
 }
 
 // feedCall is the command line of 'hub feed'.
@@ -60,28 +60,28 @@ type feedCall struct {
 
 func (c *feedCall) read(province string, every time.Duration, in io.Reader) error {
 	if c.Province, _ = strconv.Atoi(province); province != "" && c.Province < 1 { // a flag for numbers would read 08 as octal
-		return answer.Usagef("--province is the code of the province, as 52 or 08")
+		return cliout.Usagef("--province is the code of the province, as 52 or 08")
 	}
 	if c.Every = int(every.Seconds()); every < time.Second || every > 7*24*time.Hour {
-		return answer.Usagef("--every is from 1s to 168h")
+		return cliout.Usagef("--every is from 1s to 168h")
 	}
 	if c.URL == "-" {
 		line := bufio.NewScanner(in)
 		line.Scan()
 		if c.URL = strings.TrimSpace(line.Text()); c.URL == "" {
-			return answer.Usagef("--to - wants the address as a line on the standard input")
+			return cliout.Usagef("--to - wants the address as a line on the standard input")
 		}
 	}
 	return nil
 }
 
 func (c feedCall) schema() error {
-	sql, err := feed.Schema(c.Province)
+	sql, err := pgfeed.Schema(c.Province)
 	if err != nil {
-		return answer.Usagef("--province is the code of the province, 1 to 99")
+		return cliout.Usagef("--province is the code of the province, 1 to 99")
 	}
 	if c.asJSON {
-		return answer.WriteJSON(c.out, map[string]string{"sql": sql})
+		return cliout.WriteJSON(c.out, map[string]string{"sql": sql})
 	}
 	_, err = io.WriteString(c.out, sql)
 	return err
@@ -91,27 +91,27 @@ func callFeed[T any](ctx context.Context, c feedCall, word string, show func(io.
 	return postToHub(ctx, *c.dir, "/v1/feed/"+word, nil, c.FeedRequest, c.asJSON, c.out, show)
 }
 
-func showFeed(w io.Writer, s feed.Status) error {
-	if s.State == feed.Off {
+func showFeed(w io.Writer, s pgfeed.Status) error {
+	if s.State == pgfeed.Off {
 		_, err := fmt.Fprintln(w, "the feed is off\nhint: 'tramxa hub feed start --to URL --province CODE' starts it")
 		return err
 	}
 	_, err := fmt.Fprintf(w, "the feed of province %02d to %s, every %v, is %s\n", s.Province, s.To, time.Duration(s.Every)*time.Second, s.State)
 	switch s.State {
-	case feed.Failing:
-		return answer.WithHint(fmt.Errorf("since %s: %s", answer.ShortTime(s.Since.Local()), s.Trouble), "it tries again by itself, and goes on where it was")
-	case feed.Held:
-		return answer.WithHint(errors.New("this hub was restored from a copy"), "when the stations have sent again, 'tramxa hub feed start' lets it go on")
+	case pgfeed.Failing:
+		return cliout.WithHint(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Trouble), "it tries again by itself, and goes on where it was")
+	case pgfeed.Held:
+		return cliout.WithHint(errors.New("this hub was restored from a copy"), "when the stations have sent again, 'tramxa hub feed start' lets it go on")
 	}
 	return err
 }
 
-func showFed(w io.Writer, f feed.Fed) error {
+func showFed(w io.Writer, f pgfeed.Fed) error {
 	_, err := fmt.Fprintf(w, "%d rows written for %d of %d stations; %d written anew, %d removed\n", f.Rows, f.Changed, f.Stations, f.Anew, f.Removed)
 	return err
 }
 
-func showFeedCounts(w io.Writer, c feed.Checked) error {
+func showFeedCounts(w io.Writer, c pgfeed.Checked) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "count\thub\tdatabase")
 	for _, n := range c.Counts {
@@ -123,9 +123,9 @@ func showFeedCounts(w io.Writer, c feed.Checked) error {
 	err := t.Flush()
 	switch {
 	case len(c.Differ) > 0:
-		return answer.WithHint(fmt.Errorf("rows of the stations %v were changed in the database", c.Differ), "'tramxa hub feed run --anew' writes them again")
+		return cliout.WithHint(fmt.Errorf("rows of the stations %v were changed in the database", c.Differ), "'tramxa hub feed run --anew' writes them again")
 	case len(c.Behind) > 0:
-		return answer.WithHint(fmt.Errorf("the database has not got the newest of the stations %v", c.Behind), "'tramxa hub feed run' sends it")
+		return cliout.WithHint(fmt.Errorf("the database has not got the newest of the stations %v", c.Behind), "'tramxa hub feed run' sends it")
 	}
 	return err
 }

@@ -12,9 +12,9 @@ import (
 	"text/tabwriter"
 
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubFiguresVerbs() []verb {
@@ -42,7 +42,7 @@ type figuresAsked struct {
 	asJSON bool
 }
 
-func askFigures(verb string, args []string, std answer.Stdio, words int, names ...string) (a figuresAsked, err error) {
+func askFigures(verb string, args []string, std cliout.Stdio, words int, names ...string) (a figuresAsked, err error) {
 	f := newFlags(verb, std)
 	dir := dirFlag(f, "hub node")
 	f.BoolVar(&a.asJSON, "json", false, "answer as JSON")
@@ -55,7 +55,7 @@ func askFigures(verb string, args []string, std answer.Stdio, words int, names .
 	return a, err
 }
 
-func runHubFigures(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubFigures(ctx context.Context, args []string, std cliout.Stdio) error {
 	a, err := askFigures("hub figures", args, std, 0, "period", "commune", "borders")
 	if err != nil {
 		return err
@@ -84,7 +84,7 @@ func showFigures(w io.Writer, a hubnode.FiguresAnswer) error {
 	return t.Flush()
 }
 
-func runHubForecast(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubForecast(ctx context.Context, args []string, std cliout.Stdio) error {
 	a, err := askFigures("hub forecast", args, std, 0, "commune", "borders")
 	if err != nil {
 		return err
@@ -103,7 +103,7 @@ func showForecast(w io.Writer, a hubnode.ForecastAnswer) error {
 	return t.Flush()
 }
 
-func runHubYearbook(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubYearbook(ctx context.Context, args []string, std cliout.Stdio) error {
 	a, err := askFigures("hub yearbook", args, std, 0, "out", "year", "commune", "borders")
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func runHubYearbook(ctx context.Context, args []string, std answer.Stdio) error 
 	name := a.query.Get("out")
 	ending := strings.ToLower(filepath.Ext(name))
 	if ending != ".pdf" && ending != ".xlsx" {
-		return answer.Usagef("--out names a file that ends with .pdf or .xlsx")
+		return cliout.Usagef("--out names a file that ends with .pdf or .xlsx")
 	}
 	a.query.Set("format", ending[1:])
 	var file bytes.Buffer
@@ -125,13 +125,13 @@ func runHubYearbook(ctx context.Context, args []string, std answer.Stdio) error 
 		return err
 	}
 	if a.asJSON {
-		return answer.WriteJSON(std.Out, map[string]any{"file": name, "bytes": file.Len()})
+		return cliout.WriteJSON(std.Out, map[string]any{"file": name, "bytes": file.Len()})
 	}
 	_, err = fmt.Fprintln(std.Out, "the yearbook is in", name)
 	return err
 }
 
-func runHubOutlines(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubOutlines(ctx context.Context, args []string, std cliout.Stdio) error {
 	a, err := askFigures("hub outlines", args, std, 1, "borders")
 	if err != nil {
 		return err

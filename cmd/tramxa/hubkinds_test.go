@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/inventory"
-	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/appliance/store/inventory"
+	"tramxa/service/node/hubnode"
 )
 
 // TestHubKindsCoverTheSource finds the tables and shelves that the code declares, also those that no test fills.
@@ -19,7 +19,7 @@ func TestHubKindsCoverTheSource(t *testing.T) {
 		"table/": regexp.MustCompile(`\btable[A-Z]\w+ +byte = '([^d])'`), // d holds the shelves
 	}
 	source, found := os.DirFS(moduleRoot(t)), 0
-	for _, dir := range []string{"replication", "cmd/tramxa/hubnode"} {
+	for _, dir := range []string{"replication", "service/node/hubnode"} {
 		noError(t, fs.WalkDir(source, dir, func(name string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 				return err

@@ -10,10 +10,10 @@ import (
 	"net/url"
 	"text/tabwriter"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/hub"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubMemberVerb() verb {
@@ -21,7 +21,7 @@ func hubMemberVerb() verb {
 		about: "the nodes of the hub: let a new one in, take one out, put a new one in the place of one whose disk is lost", run: runHubMember}
 }
 
-func runHubMember(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubMember(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub member", std)
 	dir := dirFlag(f, "hub node")
 	asJSON := f.Bool("json", false, "answer as JSON")
@@ -71,11 +71,11 @@ func memberQuery(words []string) (url.Values, error) {
 		q.Set("remove", words[1])
 		node = words[2]
 	default:
-		return nil, answer.Usagef("hub member takes: list, add ID=RAFT,LINK, remove ID, or replace OLD ID=RAFT,LINK")
+		return nil, cliout.Usagef("hub member takes: list, add ID=RAFT,LINK, remove ID, or replace OLD ID=RAFT,LINK")
 	}
 	var p peerList
 	if err := p.Set(node); err != nil {
-		return nil, answer.Usagef("%v", err)
+		return nil, cliout.Usagef("%v", err)
 	}
 	q.Set("id", p[0].ID)
 	q.Set("raft", p[0].Raft)

@@ -13,10 +13,10 @@ import (
 	"net/url"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/monitor"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubMonitorVerbs() []verb {
@@ -27,7 +27,7 @@ func hubMonitorVerbs() []verb {
 	}
 }
 
-func runHubMetrics(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubMetrics(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub metrics", std)
 	dir := dirFlag(f, "hub node")
 	listen := f.String("listen", "", "serve /metrics at this address on the internal network, such as 10.52.0.11:8493; none: turn them off")
@@ -58,7 +58,7 @@ func showMetrics(w io.Writer, m hubnode.MetricsAnswer) (err error) {
 	return err
 }
 
-func runHubAlerts(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubAlerts(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub alerts", std)
 	dir := dirFlag(f, "hub node")
 	var email monitor.Email
@@ -103,7 +103,7 @@ func runHubAlerts(ctx context.Context, args []string, std answer.Stdio) error {
 			receiver.Webhook = monitor.Webhook(strings.TrimSpace(line))
 		}
 	default:
-		return answer.Usagef("hub alerts takes one of: list, email, webhook URL, off email, off webhook, test, rules")
+		return cliout.Usagef("hub alerts takes one of: list, email, webhook URL, off email, off webhook, test, rules")
 	}
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func runHubAlerts(ctx context.Context, args []string, std answer.Stdio) error {
 func onlyFlags(f *flags, command string) (err error) {
 	f.Visit(func(g *flag.Flag) {
 		if g.Name != "dir" && g.Name != "json" {
-			err = answer.Usagef("%s does not take --%s", command, g.Name)
+			err = cliout.Usagef("%s does not take --%s", command, g.Name)
 		}
 	})
 	return err
@@ -133,7 +133,7 @@ func splitList(list string) (items []string) {
 
 func showRules(w io.Writer, asJSON bool) error {
 	if asJSON {
-		return answer.WriteJSON(w, map[string]string{"rules": monitor.PrometheusRules()})
+		return cliout.WriteJSON(w, map[string]string{"rules": monitor.PrometheusRules()})
 	}
 	_, err := io.WriteString(w, monitor.PrometheusRules())
 	return err
@@ -142,7 +142,7 @@ func showRules(w io.Writer, asJSON bool) error {
 func showAlerts(w io.Writer, a hubnode.AlertsAnswer) error {
 	var b strings.Builder
 	for _, alert := range a.Alerts {
-		fmt.Fprintf(&b, "%s %s since %s\n  %s\n  Cần làm: %s\n  %s %s\n", alert.Status, alert.Name, answer.ShortTime(alert.Since.Local()),
+		fmt.Fprintf(&b, "%s %s since %s\n  %s\n  Cần làm: %s\n  %s %s\n", alert.Status, alert.Name, cliout.ShortTime(alert.Since.Local()),
 			alert.Summary.Vi, alert.Action.Vi, alert.Summary.En, alert.Action.En)
 	}
 	_, err := io.WriteString(w, cmp.Or(b.String(), "no alerts\n"))
@@ -154,9 +154,9 @@ func showReceivers(w io.Writer, a hubnode.AlertsAnswer) error {
 	for _, d := range a.Receivers {
 		fmt.Fprintf(&b, "%s: %s\n", d.Channel, d.To)
 		if d.Error != "" {
-			fmt.Fprintf(&b, "problem: node %s could not send at %s: %s\n", d.Node, answer.ShortTime(d.Time.Local()), d.Error)
+			fmt.Fprintf(&b, "problem: node %s could not send at %s: %s\n", d.Node, cliout.ShortTime(d.Time.Local()), d.Error)
 		} else if !d.Time.IsZero() {
-			fmt.Fprintf(&b, "  last sent by node %s at %s\n", d.Node, answer.ShortTime(d.Time.Local()))
+			fmt.Fprintf(&b, "  last sent by node %s at %s\n", d.Node, cliout.ShortTime(d.Time.Local()))
 		}
 	}
 	_, err := io.WriteString(w, cmp.Or(b.String(), "alerts are not sent anywhere\nhint: see 'tramxa hub alerts email' and 'tramxa hub alerts webhook'\n"))
@@ -165,7 +165,7 @@ func showReceivers(w io.Writer, a hubnode.AlertsAnswer) error {
 
 func showAlertTest(w io.Writer, list []monitor.Delivery) (err error) {
 	if len(list) == 0 {
-		return answer.WithHint(errors.New("alerts have no receiver"), "set one with 'tramxa hub alerts email' or 'tramxa hub alerts webhook'")
+		return cliout.WithHint(errors.New("alerts have no receiver"), "set one with 'tramxa hub alerts email' or 'tramxa hub alerts webhook'")
 	}
 	for _, d := range list {
 		if d.Error != "" {
@@ -183,7 +183,7 @@ func postToHub[T any](ctx context.Context, dir, path string, query url.Values, r
 	return withControl(ctx, dir, hubOpener(dir), func(node *control.Client) error {
 		var body, response bytes.Buffer
 		var result T
-		if err := answer.WriteJSON(&body, request); err != nil {
+		if err := cliout.WriteJSON(&body, request); err != nil {
 			return err
 		}
 		if err := node.Call(ctx, http.MethodPost, path, query, &body, &response); err != nil {

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubMonthsVerbs() []verb {
@@ -36,7 +36,7 @@ type monthsCall struct {
 	body   io.Reader
 }
 
-func newMonthsCall(name string, std answer.Stdio) *monthsCall {
+func newMonthsCall(name string, std cliout.Stdio) *monthsCall {
 	f := newFlags(name, std)
 	return &monthsCall{flags: f, dir: dirFlag(f, "hub node"), asJSON: f.Bool("json", false, "answer as JSON"), query: url.Values{}}
 }
@@ -80,7 +80,7 @@ func askMonths[T any](ctx context.Context, c *monthsCall, method, path string, s
 
 const dueMonthUsage = "a month such as 2026-03; empty: the one before this"
 
-func runHubBoard(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubBoard(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newMonthsCall("hub board", std)
 	c.pass("period", dueMonthUsage)
 	if _, err := c.parse(args, 0); err != nil {
@@ -89,11 +89,11 @@ func runHubBoard(ctx context.Context, args []string, std answer.Stdio) error {
 	return askMonths(ctx, c, http.MethodGet, "/v1/board", showMonthBoard)
 }
 
-func showMonthBoard(w io.Writer, b months.Board) {
+func showMonthBoard(w io.Writer, b submissions.Board) {
 	fmt.Fprintf(w, "%s: %d of %d communes complete, due %s\ncode\tcommune\tstation\tmonth\tnotes\n", b.Month, b.Cover.Complete, b.Cover.Communes, b.Due)
 	for _, r := range b.Rows {
 		if len(r.Stations) != 1 {
-			fmt.Fprintf(w, "%s\t%s\t\t%s\t%s\n", r.Code, r.Title(), r.State, monthNotes(months.Station{Late: r.Late, Reasons: r.Reasons}))
+			fmt.Fprintf(w, "%s\t%s\t\t%s\t%s\n", r.Code, r.Title(), r.State, monthNotes(submissions.Station{Late: r.Late, Reasons: r.Reasons}))
 		}
 		for _, s := range r.Stations {
 			fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\n", r.Code, r.Title(), s.Station, s.State, monthNotes(s))
@@ -101,7 +101,7 @@ func showMonthBoard(w io.Writer, b months.Board) {
 	}
 }
 
-func monthNotes(s months.Station) string {
+func monthNotes(s submissions.Station) string {
 	var notes []string
 	if s.Late {
 		notes = append(notes, "late")
@@ -118,14 +118,14 @@ func monthNotes(s months.Station) string {
 	return strings.Join(notes, ", ")
 }
 
-func runHubRemind(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubRemind(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newMonthsCall("hub remind", std)
 	c.pass("period", dueMonthUsage)
 	communeFlag(c.flags, c.query)
 	if _, err := c.parse(args, 0); err != nil {
 		return err
 	}
-	return askMonths(ctx, c, http.MethodPost, "/v1/remind", func(w io.Writer, r months.Reminded) {
+	return askMonths(ctx, c, http.MethodPost, "/v1/remind", func(w io.Writer, r submissions.Reminded) {
 		fmt.Fprintf(w, "stations reminded: %v; each gets one reminder a day\n", r.Sent)
 		if len(r.Refused) > 0 {
 			fmt.Fprintf(w, "fenced, or their mailbox is full: %v\n", r.Refused)
@@ -133,7 +133,7 @@ func runHubRemind(ctx context.Context, args []string, std answer.Stdio) error {
 	})
 }
 
-func runHubDeadline(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubDeadline(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newMonthsCall("hub deadline", std)
 	c.pass("days", "working days after the end of a month")
 	c.pass("from", "from the report of "+dueMonthUsage)
@@ -156,14 +156,14 @@ func runHubDeadline(ctx context.Context, args []string, std answer.Stdio) error 
 	})
 }
 
-func runHubSigned(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubSigned(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newMonthsCall("hub signed", std)
 	c.pass("station", "its number")
 	c.pass("period", "a quarter, a year or "+dueMonthUsage)
 	if _, err := c.parse(args, 0); err != nil {
 		return err
 	}
-	return askMonths(ctx, c, http.MethodGet, "/v1/signed", func(w io.Writer, c months.Comparison) {
+	return askMonths(ctx, c, http.MethodGet, "/v1/signed", func(w io.Writer, c submissions.Comparison) {
 		if c.Unread {
 			fmt.Fprintln(w, "the signed rows make no sense here: ask the station to sign again")
 			return

@@ -12,10 +12,10 @@ import (
 	"text/tabwriter"
 
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/movers"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubMoversVerbs() []verb {
@@ -23,7 +23,7 @@ func hubMoversVerbs() []verb {
 		about: "the province's balance, origins and destinations; the persons in suspense, in two books, or paired", run: runHubMovers}}
 }
 
-func runHubMovers(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubMovers(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub movers", std)
 	dir := dirFlag(f, "hub node")
 	commune := f.String("commune", "", "only what concerns the commune with this code")
@@ -36,9 +36,9 @@ func runHubMovers(ctx context.Context, args []string, std answer.Stdio) error {
 	}
 	switch {
 	case *list != "" && !slices.Contains(movers.Lists(), *list):
-		return answer.Usagef("--list is one of %s", strings.Join(movers.Lists(), ", "))
+		return cliout.Usagef("--list is one of %s", strings.Join(movers.Lists(), ", "))
 	case *year != 0 && (*list != "" || *year < population.MinYear || *year > population.MaxYear):
-		return answer.Usagef("--year is written like 2026, and does not go with --list")
+		return cliout.Usagef("--year is written like 2026, and does not go with --list")
 	}
 	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
 		var a hubnode.MoversAnswer
@@ -47,7 +47,7 @@ func runHubMovers(ctx context.Context, args []string, std answer.Stdio) error {
 		}
 		switch {
 		case *asJSON:
-			return answer.WriteJSON(std.Out, a)
+			return cliout.WriteJSON(std.Out, a)
 		case *list != "":
 			return showMoverCases(std.Out, a)
 		}

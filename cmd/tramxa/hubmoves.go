@@ -6,16 +6,16 @@ import (
 	"io"
 	"text/tabwriter"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
 	"tramxa/replication/hub"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 func hubMovesVerb() verb {
 	return verb{name: "moves", args: "--dir D [--json]", about: "households that moved with a slip: who left where, who arrived where, who is still awaited", run: runHubMoves}
 }
 
-func runHubMoves(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubMoves(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub moves", std)
 	dir := dirFlag(f, "hub node")
 	asJSON := f.Bool("json", false, "answer as JSON")

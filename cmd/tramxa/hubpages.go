@@ -13,11 +13,11 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubPagesVerb() verb {
@@ -76,7 +76,7 @@ func (s *siteFlags) apply(before *config.Site, peers []config.Peer) (*config.Sit
 	case *s.listen == "none":
 		return nil, nil
 	case c.Listen == "":
-		return nil, answer.Usagef("--%s says at which address, such as :8443", s.name)
+		return nil, cliout.Usagef("--%s says at which address, such as :8443", s.name)
 	case c.Names == nil:
 		c.Names = hostsOf(peers)
 	}
@@ -93,7 +93,7 @@ func hostsOf(peers []config.Peer) (hosts []string) {
 	return hosts
 }
 
-func runHubPages(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubPages(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub pages", std)
 	dir := dirFlag(f, "hub node")
 	office := newSiteFlags(f, "office", "the office's pages")
@@ -123,7 +123,7 @@ func runHubPages(ctx context.Context, args []string, std answer.Stdio) error {
 		return err
 	}
 	var out bytes.Buffer
-	err = withControl(ctx, *dir, hubnode.StoppedPages(*dir, answer.NewLogger(std.Err, 0)), func(c *control.Client) error {
+	err = withControl(ctx, *dir, hubnode.StoppedPages(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
 		if !office.given() && !phones.given() && *ca == "" {
 			return c.Call(ctx, http.MethodGet, "/v1/pages", nil, nil, &out)
 		}
@@ -142,7 +142,7 @@ func runHubPages(ctx context.Context, args []string, std answer.Stdio) error {
 func showPages(w io.Writer, sites []hubnode.SiteAnswer, asJSON, root bool) error {
 	switch {
 	case asJSON:
-		return answer.WriteJSON(w, sites)
+		return cliout.WriteJSON(w, sites)
 	case !root:
 		return hubnode.ShowSites(w, sites)
 	}
@@ -151,7 +151,7 @@ func showPages(w io.Writer, sites []hubnode.SiteAnswer, asJSON, root bool) error
 			return pem.Encode(w, &pem.Block{Type: "CERTIFICATE", Bytes: s.Root})
 		}
 	}
-	return answer.WithHint(errors.New("no pages are served with a certificate of the hub's own authority"), "'tramxa hub pages --office :8443' serves some")
+	return cliout.WithHint(errors.New("no pages are served with a certificate of the hub's own authority"), "'tramxa hub pages --office :8443' serves some")
 }
 
 // takePageKey lets a node issue certificates for pages; caFile, "" for none, is perhaps
@@ -172,7 +172,7 @@ func takePageKey(dir, caFile string) error {
 		return fmt.Errorf("certificate of the node: %w", err)
 	}
 	if node.Pin != ca.Pin() {
-		return answer.Usagef("%s is the authority of another hub", caFile)
+		return cliout.Usagef("%s is the authority of another hub", caFile)
 	}
 	return ca.KeepPageKey(dir)
 }

@@ -19,13 +19,13 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/localui"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/identity"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 )
 
 // hubSite is a hub node that runs as a process of its own, and a machine that reaches it
@@ -281,7 +281,7 @@ func TestStationsHearWhereThePhonesSiteIs(t *testing.T) {
 	for _, c := range p.calls()[:2] { // the hub
 		p.answers(c)
 	}
-	pages, err := hubnode.ServePages(p.hub, p.node, false, nil, answer.NewLogger(nil, 0))
+	pages, err := hubnode.ServePages(p.hub, p.node, false, nil, cliout.NewLogger(nil, 0))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 )
 
 // TestAllNodesHaveOneRoot: people install one certificate for the three nodes.
@@ -17,7 +17,7 @@ func TestAllNodesHaveOneRoot(t *testing.T) {
 	verb := func(words ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer
-		if code := run(t.Context(), words, answer.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs}); code != answer.ExitDone {
+		if code := run(t.Context(), words, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs}); code != cliout.ExitDone {
 			t.Fatalf("tramxa %v: %d\n%s", words, code, errs.String())
 		}
 		return out.String()

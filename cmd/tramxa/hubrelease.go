@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"text/tabwriter"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 func hubReleaseVerb() verb {
@@ -21,7 +21,7 @@ func hubReleaseVerb() verb {
 		about: "releases of the program for the stations: which there are, let one go out ring by ring (1: one in a hundred, 2: one in ten, 3: all), stop it, let it go on", run: runHubRelease}
 }
 
-func runHubRelease(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubRelease(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub release", std)
 	dir := dirFlag(f, "hub node")
 	by := f.String("by", operatorName(), "who does it, for the others to see")
@@ -52,7 +52,7 @@ func runHubRelease(ctx context.Context, args []string, std answer.Stdio) error {
 			q.Set("ring", "resume")
 			return c.Call(ctx, http.MethodPost, "/v1/releases/ring", q, nil, std.Out)
 		}
-		return answer.Usagef("hub release takes: list, publish BUNDLE, ring NUMBER 1|2|3|stop, or resume NUMBER")
+		return cliout.Usagef("hub release takes: list, publish BUNDLE, ring NUMBER 1|2|3|stop, or resume NUMBER")
 	})
 }
 

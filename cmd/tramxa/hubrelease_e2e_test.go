@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 	"tramxa/service/update"
 )
 
@@ -25,7 +25,7 @@ func TestHubReleaseVerbs(t *testing.T) {
 	bundle, trust := signedRelease(t, 9)
 	dir, n, station := loneHub(t, trust)
 	foreign, _ := signedRelease(t, 9)
-	if got := typed(t, answer.ExitRefused, "hub", "release", "publish", foreign, "--dir", dir); !strings.Contains(got, "not signed by the keys") {
+	if got := typed(t, cliout.ExitRefused, "hub", "release", "publish", foreign, "--dir", dir); !strings.Contains(got, "not signed by the keys") {
 		t.Error(got)
 	}
 	raw, err := os.ReadFile(bundle)
@@ -37,16 +37,16 @@ func TestHubReleaseVerbs(t *testing.T) {
 	if err := os.WriteFile(altered, raw, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := typed(t, answer.ExitRefused, "hub", "release", "publish", altered, "--dir", dir); !strings.Contains(got, "copy it again") {
+	if got := typed(t, cliout.ExitRefused, "hub", "release", "publish", altered, "--dir", dir); !strings.Contains(got, "copy it again") {
 		t.Error(got)
 	}
-	if got := typed(t, answer.ExitDone, "hub", "release", "list", "--dir", dir, "--json"); strings.TrimSpace(got) != "[]" {
+	if got := typed(t, cliout.ExitDone, "hub", "release", "list", "--dir", dir, "--json"); strings.TrimSpace(got) != "[]" {
 		t.Error(got)
 	}
-	if got := typed(t, answer.ExitDone, "hub", "release", "publish", bundle, "--by", "lan", "--dir", dir); !strings.Contains(got, `"release":9`) {
+	if got := typed(t, cliout.ExitDone, "hub", "release", "publish", bundle, "--by", "lan", "--dir", dir); !strings.Contains(got, `"release":9`) {
 		t.Error(got)
 	}
-	typed(t, answer.ExitDone, "hub", "release", "publish", bundle, "--dir", dir) // again: nothing changes
+	typed(t, cliout.ExitDone, "hub", "release", "publish", bundle, "--dir", dir) // again: nothing changes
 
 	offer, err := station.Check(t.Context(), link.Asking{App: "1.8.2", Sequence: 8, Systems: []string{"linux/amd64"}})
 	if err != nil || offer == nil {
@@ -67,7 +67,7 @@ func TestHubReleaseVerbs(t *testing.T) {
 	if err := station.Report(t.Context(), link.Report{Sequence: 9, Stage: update.OutcomeRolledBack, Running: 8, Version: "1.8.2", Reason: "trang không trả lời"}); err != nil {
 		t.Fatal(err)
 	}
-	if got := typed(t, answer.ExitDone, "hub", "release", "list", "--dir", dir); !strings.Contains(got, "stopped: ring 1: 1 of 1") || !strings.Contains(got, "trang không trả lời") {
+	if got := typed(t, cliout.ExitDone, "hub", "release", "list", "--dir", dir); !strings.Contains(got, "stopped: ring 1: 1 of 1") || !strings.Contains(got, "trang không trả lời") {
 		t.Error(got)
 	}
 	if offer, err := station.Check(t.Context(), link.Asking{Sequence: 8, Systems: []string{"linux/amd64"}}); err != nil || offer != nil {
@@ -76,20 +76,20 @@ func TestHubReleaseVerbs(t *testing.T) {
 	if _, err := station.Fetch(t.Context(), offer.Parts[0], f, 0); !errors.Is(err, link.ErrNoPart) {
 		t.Errorf("a part of a stopped release: %v", err)
 	}
-	typed(t, answer.ExitDone, "hub", "release", "resume", "9", "--dir", dir, "--by", "lan")
-	typed(t, answer.ExitDone, "hub", "release", "ring", "9", "3", "--dir", dir)
-	typed(t, answer.ExitDone, "hub", "release", "ring", "9", "stop", "--reason", "chờ xem", "--by", "lan", "--dir", dir)
+	typed(t, cliout.ExitDone, "hub", "release", "resume", "9", "--dir", dir, "--by", "lan")
+	typed(t, cliout.ExitDone, "hub", "release", "ring", "9", "3", "--dir", dir)
+	typed(t, cliout.ExitDone, "hub", "release", "ring", "9", "stop", "--reason", "chờ xem", "--by", "lan", "--dir", dir)
 	var list []hub.ReleaseStatus
-	if err := json.Unmarshal([]byte(typed(t, answer.ExitDone, "hub", "release", "list", "--json", "--dir", dir)), &list); err != nil {
+	if err := json.Unmarshal([]byte(typed(t, cliout.ExitDone, "hub", "release", "list", "--json", "--dir", dir)), &list); err != nil {
 		t.Fatal(err)
 	}
 	if len(list) != 1 || list[0].Why != "stopped by lan: chờ xem" || list[0].Ring != 3 || list[0].Held != list[0].Parts || list[0].By != "lan" {
 		t.Errorf("%+v", list)
 	}
 	for _, words := range [][]string{{"ring", "9", "4"}, {"ring", "nine", "1"}, {"promote", "9"}, {"publish"}} {
-		typed(t, answer.ExitWrongUse, append(append([]string{"hub", "release"}, words...), "--dir", dir)...)
+		typed(t, cliout.ExitWrongUse, append(append([]string{"hub", "release"}, words...), "--dir", dir)...)
 	}
-	if got := typed(t, answer.ExitRefused, "hub", "release", "resume", "12", "--dir", dir); !strings.Contains(got, "release 12 is not known") {
+	if got := typed(t, cliout.ExitRefused, "hub", "release", "resume", "12", "--dir", dir); !strings.Contains(got, "release 12 is not known") {
 		t.Error(got)
 	}
 	lines, err := hubnode.Shelf{N: n}.List(t.Context())
@@ -100,7 +100,7 @@ func TestHubReleaseVerbs(t *testing.T) {
 	if err != nil || stations[0].Update == nil || stations[0].Update.Outcome != "rolled_back" || stations[0].Version != "1.8.2" {
 		t.Errorf("%+v %v", stations, err)
 	}
-	if got := typed(t, answer.ExitDone, "hub", "stations", "--json", "--dir", dir); !strings.Contains(got, `"outcome":"rolled_back"`) {
+	if got := typed(t, cliout.ExitDone, "hub", "stations", "--json", "--dir", dir); !strings.Contains(got, `"outcome":"rolled_back"`) {
 		t.Error(got)
 	}
 }

@@ -16,14 +16,14 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 	"tramxa/service/update"
 )
 
@@ -87,7 +87,7 @@ func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, cli
 	}
 	quick := hub.Times{Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond, Lease: 250 * time.Millisecond, Commit: 10 * time.Millisecond}
 	n, err = hubnode.Open(t.Context(), dir, c, hubnode.Tuning{Times: quick, BlockCache: 4 << 20, IndexCache: 4 << 20, LogSegment: 4 << 20, WatchDisk: -1, OpenBundle: hubnode.BundleFor(trust), Raft: raft, Links: links},
-		answer.NewLogger(io.Discard, slog.LevelError))
+		cliout.NewLogger(io.Discard, slog.LevelError))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,7 +130,7 @@ func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, cli
 func typed(t *testing.T, want int, words ...string) string {
 	t.Helper()
 	var out, errs bytes.Buffer
-	if code := run(t.Context(), words, answer.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs}); code != want {
+	if code := run(t.Context(), words, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs}); code != want {
 		t.Fatalf("%q: exit code %d, want %d\n%s%s", words, code, want, out.String(), errs.String())
 	}
 	return out.String() + errs.String()

@@ -14,12 +14,12 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/hub"
-	"tramxa/replication/hubcopy"
+	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
 )
 
 func hubRestoreVerb() verb {
@@ -32,12 +32,12 @@ type hubRestoring struct {
 	from, dir, ca string
 	config        config.Hub
 	want          hubKeysWanted
-	log           answer.Logger
+	log           cliout.Logger
 }
 
-func runHubRestore(_ context.Context, args []string, std answer.Stdio) error {
+func runHubRestore(_ context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub restore", std)
-	r := hubRestoring{log: answer.NewLogger(std.Err, 0)}
+	r := hubRestoring{log: cliout.NewLogger(std.Err, 0)}
 	dir := dirFlag(f, "node to be made")
 	f.StringVar(&r.from, "from", "", "a copy, or the place of copies: the newest is taken")
 	f.StringVar(&r.ca, "ca", "", "file with the hub's authority; when it is absent and the copy holds the authority, it is made")
@@ -52,10 +52,10 @@ func runHubRestore(_ context.Context, args []string, std answer.Stdio) error {
 	}
 	r.dir, r.want, r.config.Peers = *dir, *want, peers
 	if r.from == "" {
-		return answer.Usagef("--from names the copy, or the place of copies")
+		return cliout.Usagef("--from names the copy, or the place of copies")
 	}
 	if r.want.file == "" && !r.want.code {
-		return answer.Usagef("--code takes the recovery code from the paper, or --key names the file %s of the node that made the copy", hubcopy.KeyName)
+		return cliout.Usagef("--code takes the recovery code from the paper, or --key names the file %s of the node that made the copy", hubbackup.KeyName)
 	}
 	for _, p := range peers {
 		if p.ID == r.config.ID {
@@ -63,14 +63,14 @@ func runHubRestore(_ context.Context, args []string, std answer.Stdio) error {
 		}
 	}
 	if r.config.Raft == "" {
-		return answer.Usagef("this node, %s, must be among the --peer flags", r.config.ID)
+		return cliout.Usagef("this node, %s, must be among the --peer flags", r.config.ID)
 	}
 	a, err := r.run()
 	if err != nil {
 		return hubnode.ExplainCopy(err)
 	}
 	if *asJSON {
-		return answer.WriteJSON(std.Out, a)
+		return cliout.WriteJSON(std.Out, a)
 	}
 	_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\n", a.ID, r.dir, a.Pin)
 	if err := errors.Join(err, sayHubCopy(std.Out, a.Copy)); err != nil {
@@ -79,7 +79,7 @@ func runHubRestore(_ context.Context, args []string, std answer.Stdio) error {
 	_, err = fmt.Fprintf(std.Out, "hint: make every node of the new hub from this same copy, number %d, with the same --peer flags, then start them. Stations send again by themselves what is newer than the copy.\n"+
 		"hint: never restore one server alone beside a server of this hub that runs: it has forgotten what it promised, and records shown as received could be lost. Stop all of them, then restore all of them.\n"+
 		"hint: this node makes no copies of its own until 'tramxa hub backup code --dir %s' was run on it and backup = [\"/mnt/…\"] stands under [hub] in its %s\n"+
-		"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'fence' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.Name, answer.ShortTime(a.Copy.Made.Local()))
+		"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'fence' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.Name, cliout.ShortTime(a.Copy.Made.Local()))
 	if err != nil {
 		return err
 	}
@@ -136,7 +136,7 @@ const restoringExt = ".restoring"
 
 // tellLeftover says so when a restore into dir was cut off: what it left is the
 // state of the hub, in clear.
-func tellLeftover(dir, what string, log answer.Logger) {
+func tellLeftover(dir, what string, log cliout.Logger) {
 	left := filepath.Clean(dir) + restoringExt
 	if _, err := os.Stat(left); err == nil {
 		log.Warn("a restore that was cut off left the state of the hub behind, in clear", "folder", left, "hint", what)
@@ -147,7 +147,7 @@ func tellLeftover(dir, what string, log answer.Logger) {
 func emptyPlace(dir string) error {
 	names, err := os.ReadDir(dir)
 	if err == nil && len(names) > 0 {
-		return answer.WithHint(fmt.Errorf("%s is not empty", dir), "choose another --dir; a node is never restored over anything")
+		return cliout.WithHint(fmt.Errorf("%s is not empty", dir), "choose another --dir; a node is never restored over anything")
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -156,18 +156,18 @@ func emptyPlace(dir string) error {
 }
 
 // authority is the one whose pin the stations know.
-func (r hubRestoring) authority(c *hubcopy.Copy) (*identity.CA, error) {
+func (r hubRestoring) authority(c *hubbackup.Copy) (*identity.CA, error) {
 	if r.ca != "" {
 		ca, err := identity.LoadCA(r.ca)
 		switch {
 		case err == nil && ca.Pin() != c.Header.Pin:
-			return nil, answer.WithHint(fmt.Errorf("%s is the authority of another hub", r.ca), "the stations know the hub by "+c.Manifest.Pin)
+			return nil, cliout.WithHint(fmt.Errorf("%s is the authority of another hub", r.ca), "the stations know the hub by "+c.Manifest.Pin)
 		case err == nil || !errors.Is(err, os.ErrNotExist):
 			return ca, err
 		}
 	}
 	if c.CA == nil {
-		return nil, answer.WithHint(errors.New("the hub's authority is needed to make a server that the stations know"),
+		return nil, cliout.WithHint(errors.New("the hub's authority is needed to make a server that the stations know"),
 			"--ca names its file; or --code opens it out of the copy, when it was put in with 'hub backup code --ca'")
 	}
 	if r.ca != "" {
@@ -179,11 +179,11 @@ func (r hubRestoring) authority(c *hubcopy.Copy) (*identity.CA, error) {
 }
 
 // build makes the whole node in dir.
-func (r hubRestoring) build(dir string, c *hubcopy.Copy, ca *identity.CA) (a hubRestored, err error) {
+func (r hubRestoring) build(dir string, c *hubbackup.Copy, ca *identity.CA) (a hubRestored, err error) {
 	var peers []hub.Peer
 	for _, p := range r.config.Peers {
 		if slices.ContainsFunc(peers, func(q hub.Peer) bool { return q.ID == p.ID || q.Raft == p.Raft }) {
-			return a, answer.Usagef("peer %s: ids and raft addresses must differ", p.ID)
+			return a, cliout.Usagef("peer %s: ids and raft addresses must differ", p.ID)
 		}
 		peers = append(peers, hub.Peer{ID: p.ID, Raft: p.Raft, Link: p.Link})
 	}

@@ -14,15 +14,15 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"tramxa/appliance/diskroom"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/service"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 // hubOpener opens nothing by itself: a node alone cannot answer for its
@@ -32,18 +32,18 @@ func hubOpener(dir string) control.Opener {
 		if _, err := config.HubPart(dir); err != nil {
 			return nil, nil, err
 		}
-		return nil, nil, answer.Unreachable(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")
+		return nil, nil, cliout.Unreachable(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")
 	}
 }
 
-func runHubRun(ctx context.Context, args []string, io answer.Stdio) error {
+func runHubRun(ctx context.Context, args []string, io cliout.Stdio) error {
 	f := newFlags("hub run", io)
 	dir := dirFlag(f, "hub node")
 	if _, err := f.parse(args, 0); err != nil {
 		return err
 	}
 	hubnode.BeFit()
-	log := answer.NewLogger(io.Err, slog.LevelInfo)
+	log := cliout.NewLogger(io.Err, slog.LevelInfo)
 	tellLeftover(*dir, "remove it", log)
 	life, out := hubnode.Life{Report: service.Supervised()}, io.Out
 	if life.Report != nil {
@@ -55,7 +55,7 @@ func runHubRun(ctx context.Context, args []string, io answer.Stdio) error {
 		err := runNode(ctx, *dir, life, out, log)
 		wait := healPause
 		switch {
-		case errors.Is(err, diskroom.ErrFull):
+		case errors.Is(err, diskspace.ErrFull):
 			log.Error("the hub node waits for room on its disk", "error", err)
 			wait = fullPause
 		case errors.Is(err, fsm.ErrDamaged):
@@ -83,7 +83,7 @@ const (
 )
 
 // runNode is one life of a node.
-func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, log answer.Logger) error {
+func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, log cliout.Logger) error {
 	c, err := config.HubPart(dir)
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, 
 	case <-ctx.Done():
 		return nil
 	case <-again:
-		return answer.ErrRestart
+		return cliout.ErrRestart
 	case <-n.Failed():
 		return fmt.Errorf("hub node stopped: %w", n.Err())
 	}
@@ -141,13 +141,13 @@ func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, 
 // explainLost says what to do with a node that must not vote any more.
 func explainLost(id string, err error) error {
 	if errors.Is(err, hub.ErrLogLost) || errors.Is(err, hub.ErrStateLost) {
-		return answer.WithHint(err, "start the other nodes first, and this one again; if it says the same, make a new node under another name and run "+
+		return cliout.WithHint(err, "start the other nodes first, and this one again; if it says the same, make a new node under another name and run "+
 			"'tramxa hub member replace "+id+" NEW=RAFT,LINK' on the one that leads")
 	}
 	return err
 }
 
-func runHubStatus(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubStatus(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub status", std)
 	dir := dirFlag(f, "hub node")
 	asJSON := f.Bool("json", false, "answer as JSON")
@@ -178,7 +178,7 @@ func runHubStatus(ctx context.Context, args []string, std answer.Stdio) error {
 	})
 }
 
-func runHubStations(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubStations(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub stations", std)
 	dir := dirFlag(f, "hub node")
 	name := f.String("name", "", "what the board calls the station")
@@ -206,7 +206,7 @@ func runHubStations(ctx context.Context, args []string, std answer.Stdio) error 
 		case words[0] == "replace" && len(words) == 3:
 			return c.Call(ctx, http.MethodPost, "/v1/replace", url.Values{"station": {words[1]}, "epoch": {words[2]}}, nil, std.Out)
 		}
-		return answer.Usagef("hub stations takes: list, new, add FILE, fence STATION EPOCH, or replace STATION EPOCH")
+		return cliout.Usagef("hub stations takes: list, new, add FILE, fence STATION EPOCH, or replace STATION EPOCH")
 	})
 }
 
@@ -247,12 +247,12 @@ func showStations(w io.Writer, list []hub.StationStatus) error {
 		if name == "" {
 			name = s.UnitName
 		}
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, answer.ShortTime(s.LastContact.Local().Round(time.Second)), s.Watermark, s.Waiting, state)
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Local().Round(time.Second)), s.Watermark, s.Waiting, state)
 	}
 	return t.Flush()
 }
 
-func runHubReport(ctx context.Context, args []string, io answer.Stdio) error {
+func runHubReport(ctx context.Context, args []string, io cliout.Stdio) error {
 	return fetchReport(ctx, newReportFlags("hub report", "hub node", io), args, hubOpener)
 }
 

@@ -13,12 +13,12 @@ import (
 	"text/tabwriter"
 
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/opendata"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubSharingVerbs() []verb {
@@ -61,12 +61,12 @@ func tellSharing[T any](ctx context.Context, c sharingCall, verb string, order a
 	case err != nil:
 		return result, err
 	case *c.asJSON:
-		return result, answer.WriteJSON(c.out, result)
+		return result, cliout.WriteJSON(c.out, result)
 	}
 	return result, show(c.out, result)
 }
 
-func runHubToken(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubToken(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub token", std)
 	c := sharingCall{dirFlag(f, "hub node"), f.Bool("json", false, "answer as JSON"), std.Out}
 	var g agency.Grant
@@ -98,7 +98,7 @@ func runHubToken(ctx context.Context, args []string, std answer.Stdio) error {
 	case len(words) == 2 && words[0] == "confirm":
 		_, err = tellSharing(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Token, Keys: words[1:]}, showAccess)
 	default:
-		err = answer.Usagef("hub token takes: list, issue, revoke ID, or confirm ID")
+		err = cliout.Usagef("hub token takes: list, issue, revoke ID, or confirm ID")
 	}
 	return err
 }
@@ -113,7 +113,7 @@ func showTokens(w io.Writer, list []agency.Token) error {
 	return t.Flush()
 }
 
-func runHubOpenData(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubOpenData(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub opendata", std)
 	c := sharingCall{dirFlag(f, "hub node"), f.Bool("json", false, "answer as JSON"), std.Out}
 	var y hubnode.YearOrder
@@ -134,7 +134,7 @@ func runHubOpenData(ctx context.Context, args []string, std answer.Stdio) error 
 	case y.Year != 0 && (words[0] == "publish" || words[0] == "withdraw"):
 		_, err = tellSharing(ctx, c, "opendata/"+words[0], y, showEditions)
 	default:
-		err = answer.Usagef("hub opendata takes: list, draft YEAR, publish YEAR, or withdraw YEAR")
+		err = cliout.Usagef("hub opendata takes: list, draft YEAR, publish YEAR, or withdraw YEAR")
 	}
 	return err
 }

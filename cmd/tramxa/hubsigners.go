@@ -7,15 +7,15 @@ import (
 	"net/http"
 	"os"
 
-	"tramxa/appliance/signers"
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/appliance/exchange/signers"
+	"tramxa/service/node/cliout"
 )
 
 func hubSignersVerb() verb {
 	return verb{name: "signers", args: "list|import FILE|remove FINGERPRINT --dir D [--json]", about: "the certificate authorities by which stations check who signed a PDF or XML file", run: runHubSigners}
 }
 
-func runHubSigners(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubSigners(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newMonthsCall("hub signers", std)
 	words, err := c.parse(args, -1)
 	if err != nil {
@@ -35,7 +35,7 @@ func runHubSigners(ctx context.Context, args []string, std answer.Stdio) error {
 		method = http.MethodDelete
 		c.query.Set("fingerprint", words[1])
 	default:
-		return answer.Usagef("hub signers takes: list, import FILE, or remove FINGERPRINT")
+		return cliout.Usagef("hub signers takes: list, import FILE, or remove FINGERPRINT")
 	}
 	return askMonths(ctx, c, method, "/v1/signers", func(w io.Writer, list []signers.Authority) {
 		if len(list) == 0 {

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubStaffVerbs() []verb {
@@ -29,7 +29,7 @@ func hubStaffVerbs() []verb {
 	}
 }
 
-func runHubOperator(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubOperator(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub operator", std)
 	dir := dirFlag(f, "hub node")
 	var q hubnode.OperatorRequest
@@ -50,13 +50,13 @@ func runHubOperator(ctx context.Context, args []string, std answer.Stdio) error 
 	case len(words) == 3 && words[0] == "role":
 		q.Role = staff.Role(words[2])
 	case len(words) != 2 || !slices.Contains([]string{"add", "reset", "disable", "enable", "confirm"}, words[0]):
-		return answer.Usagef("hub operator takes: list, add LOGIN, reset LOGIN, role LOGIN ROLE, disable LOGIN, enable LOGIN, or confirm LOGIN")
+		return cliout.Usagef("hub operator takes: list, add LOGIN, reset LOGIN, role LOGIN ROLE, disable LOGIN, enable LOGIN, or confirm LOGIN")
 	}
 	q.Do, q.Login = words[0], words[1]
 	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error { return sendOperator(ctx, c, q, *asJSON, std) })
 }
 
-func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequest, asJSON bool, std answer.Stdio) (err error) {
+func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequest, asJSON bool, std cliout.Stdio) (err error) {
 	if q.Do == "add" || q.Do == "reset" {
 		if !asJSON {
 			fmt.Fprintln(std.Err, "mật khẩu mới / new password:")
@@ -78,7 +78,7 @@ func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequ
 		return err
 	}
 	if asJSON {
-		return answer.WriteJSON(std.Out, list)
+		return cliout.WriteJSON(std.Out, list)
 	}
 	return showOperators(std.Out, list)
 }
@@ -105,7 +105,7 @@ func showOperators(w io.Writer, list []hubnode.OperatorLine) error {
 	return t.Flush()
 }
 
-func runHubAudit(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubAudit(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub audit", std)
 	dir := dirFlag(f, "hub node")
 	who := f.String("who", "", "of this login only")

@@ -14,7 +14,7 @@ import (
 	"github.com/pquerna/otp"
 
 	"tramxa/localui/browsertest"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 )
 
 var staffShots = flag.String("staff-shots", "", "folder for pictures of the pages of servers and accounts")
@@ -127,7 +127,7 @@ func scannedKey(t *testing.T, h *browsertest.Hand, password string) string {
 	h.Shot(file)
 	picture, err := os.ReadFile(file)
 	noError(t, err)
-	text, err := paper.ReadQR(picture)
+	text, err := printout.ReadQR(picture)
 	noError(t, err)
 	key, err := otp.NewKeyFromURL(text)
 	if err != nil || key.Type() != "totp" || key.Secret() != fixed {

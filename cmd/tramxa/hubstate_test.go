@@ -19,15 +19,15 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/replication/desk"
+	"tramxa/appliance/store/inventory"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/replicationtest"
 	"tramxa/replication/stationfiles"
+	"tramxa/service/node/hubnode"
 )
 
 var hubStateRoot = flag.String("hub-state-child", "", "makes TestHubState the child process for the nodes in this folder")
@@ -152,7 +152,7 @@ func fillShelves(n *testNode) {
 				if shelf == "open-data" {
 					body = json.RawMessage(`{"year":2000}`)
 				}
-				noError(n.t, desk.Write(n.t.Context(), n.Hub, desk.Shelf[json.RawMessage](shelf).Set("0", body)))
+				noError(n.t, docstore.Write(n.t.Context(), n.Hub, docstore.Shelf[json.RawMessage](shelf).Set("0", body)))
 			}
 		}
 	}

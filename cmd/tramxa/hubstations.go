@@ -10,10 +10,10 @@ import (
 	"net/url"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/province/stations"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 func hubStationsVerbs() []verb {
@@ -25,7 +25,7 @@ func hubStationsVerbs() []verb {
 	}
 }
 
-func runHubInvite(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubInvite(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub invite", std)
 	dir := dirFlag(f, "hub node")
 	unit := f.String("unit", "", "code of the commune, five digits")
@@ -47,7 +47,7 @@ func runHubInvite(ctx context.Context, args []string, std answer.Stdio) error {
 		case len(words) == 2 && words[0] == "withdraw":
 			return postAndShow(ctx, c, "/v1/invitations/withdraw", url.Values{"station": {words[1]}}, *asJSON, std.Out, showInvited)
 		}
-		return answer.Usagef("hub invite takes --unit CODE, --succeeds STATION, list, or withdraw STATION")
+		return cliout.Usagef("hub invite takes --unit CODE, --succeeds STATION, list, or withdraw STATION")
 	})
 }
 
@@ -70,19 +70,19 @@ func postAndShow[T any](ctx context.Context, c *control.Client, path string, q u
 func showInvitation(w io.Writer, l stations.Letter) error {
 	_, err := fmt.Fprintf(w, "station %d of commune %s is invited until %s\ncode: %s\nhub:  %s\n"+
 		"hint: the code is shown this once; type both in the station's setup, or 'tramxa station join %[4]s --hub %[5]s --dir D'\n",
-		l.Station, l.Unit, answer.ShortTime(l.Until.Local()), l.Code, strings.Join(l.Hub, ","))
+		l.Station, l.Unit, cliout.ShortTime(l.Until.Local()), l.Code, strings.Join(l.Hub, ","))
 	return err
 }
 
 func showInvited(w io.Writer, list []stations.Invited) error {
 	for _, i := range list {
-		fmt.Fprintf(w, "station %d\t%s\tuntil %s\t%s\n", i.Station, i.Unit, answer.ShortTime(i.Until.Local()), i.Name)
+		fmt.Fprintf(w, "station %d\t%s\tuntil %s\t%s\n", i.Station, i.Unit, cliout.ShortTime(i.Until.Local()), i.Name)
 	}
 	_, err := fmt.Fprintf(w, "invitations not used: %d\n", len(list))
 	return err
 }
 
-func runHubStation(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubStation(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub station", std)
 	dir := dirFlag(f, "hub node")
 	anyway := f.Bool("anyway", false, "with succeed: also when persons or events drop out of the counts")
@@ -101,7 +101,7 @@ func runHubStation(ctx context.Context, args []string, std answer.Stdio) error {
 	case len(words) == 3 && words[1] == "succeed":
 		q = url.Values{"do": {words[1]}, "by": {words[2]}, "from": {*from}, "anyway": {fmt.Sprint(*anyway)}}
 	default:
-		return answer.Usagef("hub station takes a number, and then nothing, replace, readmit, close, or succeed NEW")
+		return cliout.Usagef("hub station takes a number, and then nothing, replace, readmit, close, or succeed NEW")
 	}
 	q.Set("station", words[0])
 	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {

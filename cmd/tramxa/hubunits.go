@@ -9,13 +9,13 @@ import (
 	"os"
 
 	"tramxa/appliance/codelist"
-	"tramxa/appliance/table"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/replication/fsm"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
-func runHubUnits(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubUnits(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub units", std)
 	dir := dirFlag(f, "hub node")
 	asJSON := f.Bool("json", false, "answer as JSON")
@@ -29,7 +29,7 @@ func runHubUnits(ctx context.Context, args []string, std answer.Stdio) error {
 			return printOrJSON(ctx, c, "/v1/units", *asJSON, std.Out, showUnits)
 		})
 	case len(words) != 2 || words[0] != "import":
-		return answer.Usagef("hub units takes: list, or import FILE")
+		return cliout.Usagef("hub units takes: list, or import FILE")
 	}
 	units, result, err := readUnitFile(words[1], std.In)
 	if err != nil {
@@ -37,7 +37,7 @@ func runHubUnits(ctx context.Context, args []string, std answer.Stdio) error {
 	}
 	if *preview {
 		if *asJSON {
-			return answer.WriteJSON(std.Out, result)
+			return cliout.WriteJSON(std.Out, result)
 		}
 		for _, u := range units.All() {
 			fmt.Fprintf(std.Out, "%s\t%s\t%s\t%s\n", u.Code, u.Kind, u.Name, u.ProvinceCode)
@@ -50,7 +50,7 @@ func runHubUnits(ctx context.Context, args []string, std answer.Stdio) error {
 		result.show(std.Err)
 	}
 	if n := len(result.Invalid); n > 0 {
-		return answer.WithHint(fmt.Errorf("%d lines are invalid, the first: %s", n, result.Invalid[0]),
+		return cliout.WithHint(fmt.Errorf("%d lines are invalid, the first: %s", n, result.Invalid[0]),
 			"nothing was taken; correct the file and import it again; --preview lists every invalid line")
 	}
 	var body bytes.Buffer
@@ -64,15 +64,15 @@ func runHubUnits(ctx context.Context, args []string, std answer.Stdio) error {
 		return err
 	}
 	result.Taken = units.Len()
-	return answer.WriteJSON(std.Out, result)
+	return cliout.WriteJSON(std.Out, result)
 }
 
 // unitImport is the output of hub units import.
 type unitImport struct {
-	Taken   int          `json:"taken"`
-	Valid   int          `json:"valid"`
-	Invalid []string     `json:"invalid,omitempty"`
-	Review  table.Review `json:"review"`
+	Taken   int                `json:"taken"`
+	Valid   int                `json:"valid"`
+	Invalid []string           `json:"invalid,omitempty"`
+	Review  tablereader.Review `json:"review"`
 }
 
 // readUnitFile reads a list of units from a file, or from stdin if name is "-".

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 )
 
 func TestUnitsPreviewAccountsForEveryRow(t *testing.T) {
@@ -26,7 +26,7 @@ line 5: unknown kind, want Xã, Phường or Đặc khu
 preview: nothing was written
 `
 	var out strings.Builder
-	err := runHubUnits(t.Context(), []string{"import", "-", "--preview", "--dir", t.TempDir()}, answer.Stdio{In: strings.NewReader(file), Out: &out, Err: &out})
+	err := runHubUnits(t.Context(), []string{"import", "-", "--preview", "--dir", t.TempDir()}, cliout.Stdio{In: strings.NewReader(file), Out: &out, Err: &out})
 	if err != nil || out.String() != want {
 		t.Errorf("%v\n%s", err, &out)
 	}

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/hub"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 // TestHubCopyGoesToTheNextVersion: a copy made by this version is proven, restored
@@ -33,7 +33,7 @@ func TestHubCopyGoesToTheNextVersion(t *testing.T) {
 	today := func(stdin string, v any, args ...string) []byte {
 		t.Helper()
 		var out, errs bytes.Buffer
-		if code := run(t.Context(), args, answer.Stdio{In: strings.NewReader(stdin), Out: &out, Err: &errs}); code != answer.ExitDone {
+		if code := run(t.Context(), args, cliout.Stdio{In: strings.NewReader(stdin), Out: &out, Err: &errs}); code != cliout.ExitDone {
 			t.Fatalf("tramxa %v: %d\n%s", args, code, errs.String())
 		}
 		if err := json.Unmarshal(out.Bytes(), v); err != nil {

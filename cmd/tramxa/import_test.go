@@ -13,13 +13,13 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
-	"tramxa/appliance/report"
-	"tramxa/appliance/testsize"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
 // TestImportedBookReachesTheHub brings a commune's book in, undoes it, does it
@@ -55,9 +55,9 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	commune := populationtest.New(populationtest.Options{Seed: int64(code), Persons: persons, Unit: uint32(code)})
+	commune := synthetic.New(synthetic.Options{Seed: int64(code), Persons: persons, Unit: uint32(code)})
 	var book bytes.Buffer
-	rows, broken, err := commune.WriteCSV(&book, populationtest.CSVOptions{BrokenShare: 0.01})
+	rows, broken, err := commune.WriteCSV(&book, synthetic.CSVOptions{BrokenShare: 0.01})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 // post sends body and decodes the last line of the answer.
 func post(t *testing.T, c *control.Client, path string, q url.Values, body io.Reader, last *station.ImportLine) {
 	t.Helper()
-	var lines answer.LineSplitter
+	var lines cliout.LineSplitter
 	err := c.Call(t.Context(), http.MethodPost, path, q, body, writerFunc(func(b []byte) {
 		lines.Add(b, func(line []byte) {
 			*last = station.ImportLine{}
@@ -125,19 +125,19 @@ type stock map[string]int
 
 // costsTheLine are the broken lines of which no person can be taken; the others
 // cost a value.
-func costsTheLine(r populationtest.Reason) bool {
-	return r == populationtest.ReasonNoName || r == populationtest.ReasonNoHead || r == populationtest.ReasonRelation
+func costsTheLine(r synthetic.Reason) bool {
+	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
 }
 
 // countLines counts the persons of the lines, by the words on them alone.
 // Ages are as of the report's last day, 2026-01-31.
-func countLines(t *testing.T, book []byte, broken []populationtest.Broken) stock {
+func countLines(t *testing.T, book []byte, broken []synthetic.Broken) stock {
 	t.Helper()
 	lines, err := csv.NewReader(bytes.NewReader(book)).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
-	bad := make(map[int]populationtest.Reason)
+	bad := make(map[int]synthetic.Reason)
 	for _, b := range broken {
 		bad[b.Row] = b.Reason
 	}
@@ -150,9 +150,9 @@ func countLines(t *testing.T, book []byte, broken []populationtest.Broken) stock
 		switch why := bad[i+1]; {
 		case costsTheLine(why):
 			continue
-		case why == populationtest.ReasonDate || why == populationtest.ReasonFuture:
+		case why == synthetic.ReasonDate || why == synthetic.ReasonFuture:
 			line[at["Ngày sinh"]] = ""
-		case why == populationtest.ReasonSex:
+		case why == synthetic.ReasonSex:
 			line[at["Giới tính"]] = ""
 		}
 		sex := map[string]string{"Nam": "m", "Nữ": "f"}[line[at["Giới tính"]]]

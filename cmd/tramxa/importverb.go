@@ -12,14 +12,14 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/roster"
-	"tramxa/appliance/table"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationImport(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationImport(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station import", std)
 	dir := dirFlag(f, "station")
 	as := f.String("as", "", "login of the user who imports")
@@ -29,10 +29,10 @@ func runStationImport(ctx context.Context, args []string, std answer.Stdio) erro
 	date := f.String("date", "", "the day that the file describes, such as 2026-01-01; empty: this month for an empty book, else the first open month")
 	lang := f.String("lang", "vi", "vi or en, of the reasons")
 	asJSON := f.Bool("json", false, "answer as JSON lines, progress among them")
-	var said roster.Mapping
+	var said columnmap.Mapping
 	f.Func("column", `what a column holds, such as "HoTenKS=name"; may be repeated`, func(s string) error {
 		i := strings.LastIndexByte(s, '=')
-		return said.SetColumn(s[:max(i, 0)], roster.Column(s[i+1:]))
+		return said.SetColumn(s[:max(i, 0)], columnmap.Column(s[i+1:]))
 	})
 	f.Func("answer", "answer to a question about the file, such as month-first=yes; may be repeated", pair(said.SetAnswer))
 	f.Func("value", `what a value of the file means, such as "Jarai=Gia Rai" or "sex:1=Nam"; may be repeated`,
@@ -43,7 +43,7 @@ func runStationImport(ctx context.Context, args []string, std answer.Stdio) erro
 	if err != nil {
 		return err
 	}
-	show := &importShow{asJSON: *asJSON, out: std.Out, progress: &answer.ProgressPrinter{W: std.Err}}
+	show := &importShow{asJSON: *asJSON, out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
 	if f.given("lang") {
 		show.in = station.Tongue(*lang)
 	}
@@ -54,7 +54,7 @@ func runStationImport(ctx context.Context, args []string, std answer.Stdio) erro
 		})
 	}
 	if len(words) != 1 {
-		return answer.Usagef("station import takes an Excel or CSV file, or: undo OPERATION")
+		return cliout.Usagef("station import takes an Excel or CSV file, or: undo OPERATION")
 	}
 	q := url.Values{"as": {*as}, "source": {filepath.Base(words[0])}, "date": {*date}, "lang": {*lang},
 		"preview": {strconv.FormatBool(*preview)}, "known": {strconv.FormatBool(*known)}}
@@ -66,7 +66,7 @@ func runStationImport(ctx context.Context, args []string, std answer.Stdio) erro
 		return err
 	}
 	defer file.Close()
-	if tooLarge, ok := errors.AsType[*table.Error](table.CheckSize(file)); ok {
+	if tooLarge, ok := errors.AsType[*tablereader.Error](tablereader.CheckSize(file)); ok {
 		return errors.New(tooLarge.Text(*lang))
 	}
 	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
@@ -87,13 +87,13 @@ func pair(set func(what, meaning string)) func(string) error {
 }
 
 // sayMapping puts a mapping file, and what the flags say over it, into a query.
-func sayMapping(q url.Values, name string, said roster.Mapping) error {
+func sayMapping(q url.Values, name string, said columnmap.Mapping) error {
 	if name != "" {
 		b, err := os.ReadFile(name)
 		if err != nil {
 			return err
 		}
-		m, err := roster.ParseMapping(b)
+		m, err := columnmap.ParseMapping(b)
 		if err != nil {
 			return err
 		}
@@ -108,9 +108,9 @@ func sayMapping(q url.Values, name string, said roster.Mapping) error {
 type importShow struct {
 	asJSON   bool
 	out      io.Writer
-	progress *answer.ProgressPrinter
+	progress *cliout.ProgressPrinter
 	in       station.Tongue
-	lines    answer.LineSplitter
+	lines    cliout.LineSplitter
 	last     station.ImportLine
 }
 
@@ -151,7 +151,7 @@ func (s *importShow) finish(err error) error {
 			o.Show(s.out, s.in)
 		}
 		if o.Taken+o.Known == 0 {
-			return answer.Refusedf("no line of the file can be taken")
+			return cliout.Refusedf("no line of the file can be taken")
 		}
 		return nil
 	}

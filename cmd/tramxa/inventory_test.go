@@ -20,10 +20,10 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/inventory"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/store/inventory"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 )
 
 // A sample is one saved item of a durable kind. Both functions use only pages and commands.
@@ -142,7 +142,7 @@ func (u *usedStation) wantSamples(after string) {
 // run runs a command that may fail, and returns its exit code and all that it printed.
 func (u *usedStation) run(args ...string) (int, string) {
 	var out, errs bytes.Buffer
-	code := run(u.t.Context(), args, answer.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs})
+	code := run(u.t.Context(), args, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs})
 	return int(code), out.String() + errs.String()
 }
 

@@ -14,14 +14,14 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/rescue"
-	"tramxa/appliance/texts"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/enrol"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/lib/textenc"
+	"tramxa/appliance/recovery/rescue"
 	"tramxa/replication/fsm"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/enrol"
+	"tramxa/service/node/station"
 )
 
 // gateFlags are those of the two verbs that make a station by way of the hub's gate.
@@ -33,7 +33,7 @@ type gateFlags struct {
 	config config.Station
 }
 
-func newGateFlags(name string, std answer.Stdio) *gateFlags {
+func newGateFlags(name string, std cliout.Stdio) *gateFlags {
 	f := &gateFlags{flags: newFlags(name, std)}
 	f.dir = dirFlag(f.flags, "station")
 	f.StringVar(&f.hub, "hub", "", "host:port of a server of the province")
@@ -45,13 +45,13 @@ func newGateFlags(name string, std answer.Stdio) *gateFlags {
 }
 
 // typedLine is the first line of the standard input.
-func typedLine(std answer.Stdio) string {
-	s := bufio.NewScanner(texts.Reader(io.LimitReader(std.In, 8<<10)))
+func typedLine(std cliout.Stdio) string {
+	s := bufio.NewScanner(textenc.Reader(io.LimitReader(std.In, 8<<10)))
 	s.Scan()
 	return s.Text()
 }
 
-func runStationJoin(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationJoin(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newGateFlags("station join", std)
 	words, err := f.parse(args, 1)
 	if err != nil {
@@ -73,7 +73,7 @@ func runStationJoin(ctx context.Context, args []string, std answer.Stdio) error 
 	case err != nil:
 		return enrol.Say(err)
 	case f.asJSON:
-		return answer.WriteJSON(std.Out, j)
+		return cliout.WriteJSON(std.Out, j)
 	case j.Registered:
 		fmt.Fprintf(std.Out, "station %d of commune %s is in %s, and the province knows it\n", j.Station, j.Unit, j.Dir)
 	default:
@@ -126,7 +126,7 @@ func (f *gateFlags) joinExisting(ctx context.Context, text string) (j station.Jo
 	return j, err
 }
 
-func runStationReturn(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationReturn(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newGateFlags("station return", std)
 	number := f.Uint("station", 0, "the station's number, as its recovery sheet has it")
 	aside := f.Bool("set-aside", false, "rename the station that is in --dir; nothing is deleted")
@@ -134,7 +134,7 @@ func runStationReturn(ctx context.Context, args []string, std answer.Stdio) erro
 		return err
 	}
 	if *number == 0 || *number > uint(fsm.MaxStation) || f.hub == "" {
-		return answer.Usagef("--station and --hub are as the recovery sheet has them; its code is read from the standard input")
+		return cliout.Usagef("--station and --hub are as the recovery sheet has them; its code is read from the standard input")
 	}
 	dir, err1 := filepath.Abs(*f.dir)
 	key, err2 := filepath.Abs(cmp.Or(f.config.Key, dir+".key"))
@@ -143,14 +143,14 @@ func runStationReturn(ctx context.Context, args []string, std answer.Stdio) erro
 	}
 	fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
 	sheet := enrol.Sheet{Station: journal.Station(*number), Code: typedLine(std), Addresses: f.hub}
-	t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: answer.ShowStore(&answer.ProgressPrinter{W: std.Err})}
-	s, err := sheet.Return(ctx, f.config, t, answer.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
+	t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
+	s, err := sheet.Return(ctx, f.config, t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
 	if err != nil {
 		return enrol.Say(err)
 	}
-	files := station.FetchFiles(ctx, dir, answer.NewLogger(std.Err, slog.LevelWarn))
+	files := station.FetchFiles(ctx, dir, cliout.NewLogger(std.Err, slog.LevelWarn))
 	if f.asJSON {
-		return answer.WriteJSON(std.Out, map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
+		return cliout.WriteJSON(std.Out, map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
 			"state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "from_hub": files})
 	}
 	for _, a := range s.Aside {

@@ -19,9 +19,9 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
 // TestKilledStationKeepsWhatItAnswered kills the real program while clerks write
@@ -119,7 +119,7 @@ func (k *killing) settle(flags ...string) {
 func (k *killing) verb(in string, args ...string) []byte {
 	k.t.Helper()
 	var out, errs bytes.Buffer
-	if code := run(k.t.Context(), args, answer.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != answer.ExitDone {
+	if code := run(k.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != cliout.ExitDone {
 		k.t.Fatalf("tramxa %s: exit code %d\n%s%s", strings.Join(args, " "), code, out.String(), errs.String())
 	}
 	return out.Bytes()
@@ -177,7 +177,7 @@ func (k *killing) reach(cmd *exec.Cmd) *control.Client {
 // reckon starts the station for the last time and compares it with the clerks'
 // ledgers.
 func (k *killing) reckon(kills int) {
-	h, closeStation, err := station.Opener(k.dir, answer.NewLogger(&k.logs, 0))(k.t.Context())
+	h, closeStation, err := station.Opener(k.dir, cliout.NewLogger(&k.logs, 0))(k.t.Context())
 	if err != nil {
 		k.t.Fatal(err)
 	}

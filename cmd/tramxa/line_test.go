@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
@@ -38,7 +38,7 @@ func TestALineThatCostsIsRemembered(t *testing.T) {
 	// life is one process of the station; it returns the bytes of its contacts.
 	life := func(live func(n *station.Node)) int64 {
 		t.Helper()
-		n, err := station.Open(t.Context(), dir, answer.NewLogger(t.Output(), 0), nil)
+		n, err := station.Open(t.Context(), dir, cliout.NewLogger(t.Output(), 0), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

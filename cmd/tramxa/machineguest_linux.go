@@ -13,11 +13,11 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/images/guest"
-	"tramxa/service/place"
+	"tramxa/service/boot/guest"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
 )
 
 // machineGuestVerbs are what units of the image start; on other systems they
@@ -33,7 +33,7 @@ func machineGuestVerbs() []verb {
 	}
 }
 
-func runMachinePrepare(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachinePrepare(ctx context.Context, args []string, io cliout.Stdio) error {
 	if _, err := newFlags("machine prepare", io).parse(args, 0); err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func runMachinePrepare(ctx context.Context, args []string, io answer.Stdio) erro
 	return nil
 }
 
-func runMachineStick(_ context.Context, args []string, io answer.Stdio) error {
+func runMachineStick(_ context.Context, args []string, io cliout.Stdio) error {
 	words, err := newFlags("machine stick", io).parse(args, 1)
 	if err != nil {
 		return err
@@ -56,7 +56,7 @@ func runMachineStick(_ context.Context, args []string, io answer.Stdio) error {
 	return notAnImage(guest.MountStick(words[0]))
 }
 
-func runMachineClock(_ context.Context, args []string, io answer.Stdio) error {
+func runMachineClock(_ context.Context, args []string, io cliout.Stdio) error {
 	if _, err := newFlags("machine clock", io).parse(args, 0); err != nil {
 		return err
 	}
@@ -64,12 +64,12 @@ func runMachineClock(_ context.Context, args []string, io answer.Stdio) error {
 		return notAnImage(err)
 	}
 	// The directory belongs to the station's user: no link may lead out of it.
-	root, err := os.OpenRoot(string(place.Default()))
+	root, err := os.OpenRoot(string(installdir.Default()))
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	_, err = os.Stat(filepath.Join(place.Default().Station(), config.Name))
+	_, err = os.Stat(filepath.Join(installdir.Default().Station(), config.Name))
 	if err := guest.SetClock(root, err == nil); err != nil {
 		return err
 	}
@@ -79,13 +79,13 @@ func runMachineClock(_ context.Context, args []string, io answer.Stdio) error {
 
 func notAnImage(err error) error {
 	if errors.Is(err, guest.ErrNoImage) {
-		return answer.WithHint(err, "these verbs are for machines started from a tramxa stick or disk")
+		return cliout.WithHint(err, "these verbs are for machines started from a tramxa stick or disk")
 	}
 	return err
 }
 
 // runMachineScreen draws the screen anew whenever it changes.
-func runMachineScreen(ctx context.Context, args []string, std answer.Stdio) error {
+func runMachineScreen(ctx context.Context, args []string, std cliout.Stdio) error {
 	if _, err := newFlags("machine screen", std).parse(args, 0); err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func runMachineScreen(ctx context.Context, args []string, std answer.Stdio) erro
 	}
 }
 
-func runMachineFont(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachineFont(ctx context.Context, args []string, io cliout.Stdio) error {
 	if _, err := newFlags("machine font", io).parse(args, 0); err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func askStation(ctx context.Context) guest.Station {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	var s guest.Station
-	c, err := control.Dial(ctx, place.Default().Station())
+	c, err := control.Dial(ctx, installdir.Default().Station())
 	if err != nil || c == nil {
 		return s
 	}

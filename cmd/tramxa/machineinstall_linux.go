@@ -7,15 +7,15 @@ import (
 	"fmt"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/rescuedialog"
-	"tramxa/images/guest"
+	"tramxa/service/boot/guest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/rescuedialog"
 	"tramxa/service/seed"
 )
 
 // runMachineInstall puts the running stick's system on an internal disk: by a
 // dialog on the screen, or as the seed says.
-func runMachineInstall(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachineInstall(ctx context.Context, args []string, io cliout.Stdio) error {
 	f := newFlags("machine install", io)
 	unattended := f.Bool("unattended", false, "do what the stick's seed says, without questions")
 	if _, err := f.parse(args, 0); err != nil {
@@ -48,7 +48,7 @@ func runMachineInstall(ctx context.Context, args []string, io answer.Stdio) erro
 	return rescuedialog.RestartMachine(ctx, "poweroff")
 }
 
-func installTo(ctx context.Context, state guest.State, t guest.Target, take bool, io answer.Stdio) error {
+func installTo(ctx context.Context, state guest.State, t guest.Target, take bool, io cliout.Stdio) error {
 	job, err := guest.NewJob(state, t)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func installTo(ctx context.Context, state guest.State, t guest.Target, take bool
 
 // installUnattended does what the seed says. What it refuses is no failure of
 // the start: the stick then runs as it does without the order.
-func installUnattended(ctx context.Context, state guest.State, io answer.Stdio) error {
+func installUnattended(ctx context.Context, state guest.State, io cliout.Stdio) error {
 	s, err := guest.BootSeed()
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ func installUnattended(ctx context.Context, state guest.State, io answer.Stdio) 
 		return nil
 	}
 	fmt.Fprintf(io.Out, "tramxa: install: %s %s\n", t.Device(), t.Model)
-	quiet := answer.Stdio{In: io.In, Out: discard{}, Err: io.Err}
+	quiet := cliout.Stdio{In: io.In, Out: discard{}, Err: io.Err}
 	if err := installTo(ctx, state, t, false, quiet); err != nil {
 		return err
 	}

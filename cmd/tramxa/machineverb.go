@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/installdir"
 	"tramxa/service/machine"
-	"tramxa/service/place"
+	"tramxa/service/node/cliout"
 )
 
 // machineVerb is what this PC is and can do. None of it needs a station.
@@ -32,10 +32,10 @@ type machineFlags struct {
 	json      *bool
 }
 
-func newMachineFlags(name string, io answer.Stdio) machineFlags {
+func newMachineFlags(name string, io cliout.Stdio) machineFlags {
 	f := newFlags("machine "+name, io)
 	return machineFlags{flags: f,
-		dir:  f.String("dir", string(place.Default()), "directory on the disk that is meant"),
+		dir:  f.String("dir", string(installdir.Default()), "directory on the disk that is meant"),
 		lang: f.String("lang", "vi", "language, vi or en"),
 		json: f.Bool("json", false, "answer as JSON"),
 	}
@@ -46,12 +46,12 @@ func (f machineFlags) parse(args []string) error {
 		return err
 	}
 	if *f.lang != "vi" && *f.lang != "en" {
-		return answer.Usagef("--lang is vi or en")
+		return cliout.Usagef("--lang is vi or en")
 	}
 	return nil
 }
 
-func runMachineLook(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachineLook(ctx context.Context, args []string, io cliout.Stdio) error {
 	f := newMachineFlags("look", io)
 	if err := f.parse(args); err != nil {
 		return err
@@ -59,12 +59,12 @@ func runMachineLook(ctx context.Context, args []string, io answer.Stdio) error {
 	facts := machine.Look(ctx, *f.dir)
 	profile := machine.NewProfile(facts)
 	if *f.json {
-		return answer.WriteJSON(io.Out, map[string]any{"facts": facts, "profile": profile, "print": machine.PrintOf(facts)})
+		return cliout.WriteJSON(io.Out, map[string]any{"facts": facts, "profile": profile, "print": machine.PrintOf(facts)})
 	}
 	return machine.LookSheet(facts, profile).Write(io.Out, *f.lang)
 }
 
-func runMachineDisks(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachineDisks(ctx context.Context, args []string, io cliout.Stdio) error {
 	f := newMachineFlags("disks", io)
 	if err := f.parse(args); err != nil {
 		return err
@@ -78,7 +78,7 @@ func runMachineDisks(ctx context.Context, args []string, io answer.Stdio) error 
 		return err
 	}
 	if *f.json {
-		return answer.WriteJSON(io.Out, map[string]any{"disks": disks, "removable": volumes})
+		return cliout.WriteJSON(io.Out, map[string]any{"disks": disks, "removable": volumes})
 	}
 	size := func(n uint64) string {
 		return machine.Say(*f.lang, "sheet.measure", map[string]string{"value": machine.Bytes(n)})
@@ -100,7 +100,7 @@ func runMachineDisks(ctx context.Context, args []string, io answer.Stdio) error 
 }
 
 // runMachineDiskTest judges a test that the power has ended, else it tests.
-func runMachineDiskTest(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachineDiskTest(ctx context.Context, args []string, io cliout.Stdio) error {
 	f := newMachineFlags("disktest", io)
 	length := f.Duration("for", 40*time.Second, "how long to write; give yourself time to pull the plug")
 	witness := f.String("witness", "", "folder on a stick, which notes what the disk has confirmed")
@@ -109,7 +109,7 @@ func runMachineDiskTest(ctx context.Context, args []string, io answer.Stdio) err
 		return err
 	}
 	if *length < time.Second || *length > time.Hour {
-		return answer.Usagef("--for is between 1s and 1h")
+		return cliout.Usagef("--for is between 1s and 1h")
 	}
 	o := machine.TestOptions{Facts: machine.Look(ctx, *f.dir), Duration: *length, Witness: *witness, Seen: *seen}
 	result, found, err := machine.DiskTestAfter(*f.dir, o)
@@ -119,11 +119,11 @@ func runMachineDiskTest(ctx context.Context, args []string, io answer.Stdio) err
 	if !found {
 		o.Progress = showDiskTest(io.Err)
 		if result, err = machine.DiskTest(ctx, *f.dir, o); err != nil {
-			return answer.WithHint(err, "ổ đĩa không ghi được đúng / the disk does not write as it should: choose another, or free some room")
+			return cliout.WithHint(err, "ổ đĩa không ghi được đúng / the disk does not write as it should: choose another, or free some room")
 		}
 	}
 	if *f.json {
-		return answer.WriteJSON(io.Out, result)
+		return cliout.WriteJSON(io.Out, result)
 	}
 	return machine.DiskSheet(o.Facts, result).Write(io.Out, *f.lang)
 }
@@ -144,7 +144,7 @@ func showDiskTest(w io.Writer) func(machine.TestProgress) {
 	}
 }
 
-func runMachineSmart(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachineSmart(ctx context.Context, args []string, io cliout.Stdio) error {
 	f := newMachineFlags("smart", io)
 	out := f.String("out", "", "file to leave the answer in, for a service without rights ("+machine.SmartPath+")")
 	if err := f.parse(args); err != nil {
@@ -158,12 +158,12 @@ func runMachineSmart(ctx context.Context, args []string, io answer.Stdio) error 
 		return machine.SaveSmart(journal.OS, *out, s)
 	}
 	if *f.json {
-		return answer.WriteJSON(io.Out, s)
+		return cliout.WriteJSON(io.Out, s)
 	}
 	return machine.SmartSheet(s).Write(io.Out, *f.lang)
 }
 
-func runMachineSheet(ctx context.Context, args []string, io answer.Stdio) error {
+func runMachineSheet(ctx context.Context, args []string, io cliout.Stdio) error {
 	f := newMachineFlags("sheet", io)
 	if err := f.parse(args); err != nil {
 		return err
@@ -173,7 +173,7 @@ func runMachineSheet(ctx context.Context, args []string, io answer.Stdio) error 
 		return err
 	}
 	if *f.json {
-		return answer.WriteJSON(io.Out, sheet)
+		return cliout.WriteJSON(io.Out, sheet)
 	}
 	return sheet.Write(io.Out, *f.lang)
 }
@@ -184,7 +184,7 @@ func machineSheet(ctx context.Context, base string) (machine.Sheet, error) {
 	facts := machine.Look(ctx, base)
 	history, err := machine.ReadHistory(journal.OS, filepath.Join(base, machine.WatchFile))
 	if err != nil {
-		return machine.Sheet{}, answer.WithHint(err, "nothing of the station is in it; the station sets it aside at its next start")
+		return machine.Sheet{}, cliout.WithHint(err, "nothing of the station is in it; the station sets it aside at its next start")
 	}
 	left, _ := machine.LoadSmart(journal.OS, machine.SmartPath) // damaged is as not asked
 	s := machine.Truer(machine.AskSmart(ctx, facts.Disk.Device), left)

@@ -15,14 +15,14 @@ import (
 	"os/signal"
 	"syscall"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 )
 
 func main() {
 	runActive(os.Args[1:], os.Stderr)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	os.Exit(run(ctx, os.Args[1:], answer.Stdio{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
+	os.Exit(run(ctx, os.Args[1:], cliout.Stdio{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
 }
 
 // verb is one word of the command line: either a leaf that runs, or a word
@@ -31,7 +31,7 @@ type verb struct {
 	name  string
 	args  string // shown in the usage
 	about string
-	run   func(ctx context.Context, args []string, io answer.Stdio) error
+	run   func(ctx context.Context, args []string, io cliout.Stdio) error
 	sub   []verb
 }
 
@@ -55,28 +55,28 @@ func verbs() []verb {
 
 // run finds the verb, runs it and turns its error into a sentence and an exit
 // code.
-func run(ctx context.Context, args []string, io answer.Stdio) int {
+func run(ctx context.Context, args []string, io cliout.Stdio) int {
 	err := dispatch(ctx, "tramxa", verbs(), args, io)
 	if err == nil {
-		return answer.ExitDone
+		return cliout.ExitDone
 	}
-	if errors.Is(err, answer.ErrHelp) {
-		return answer.ExitDone
+	if errors.Is(err, cliout.ErrHelp) {
+		return cliout.ExitDone
 	}
 	fmt.Fprintf(io.Err, "tramxa: %v\n", err)
-	if h := answer.Hint(err); h != "" {
+	if h := cliout.Hint(err); h != "" {
 		fmt.Fprintf(io.Err, "hint: %s\n", h)
 	}
-	return answer.Code(err)
+	return cliout.Code(err)
 }
 
-func dispatch(ctx context.Context, path string, vs []verb, args []string, io answer.Stdio) error {
+func dispatch(ctx context.Context, path string, vs []verb, args []string, io cliout.Stdio) error {
 	if len(args) == 0 || args[0] == "help" || args[0] == "-h" || args[0] == "--help" {
 		usage(io.Out, path, vs)
 		if len(args) == 0 {
-			return answer.Usagef("which verb? see the list above")
+			return cliout.Usagef("which verb? see the list above")
 		}
-		return answer.ErrHelp
+		return cliout.ErrHelp
 	}
 	for _, v := range vs {
 		if v.name != args[0] {
@@ -87,7 +87,7 @@ func dispatch(ctx context.Context, path string, vs []verb, args []string, io ans
 		}
 		return v.run(ctx, args[1:], io)
 	}
-	return answer.Usagef("unknown verb %q after %q; '%s help' lists them", args[0], path, path)
+	return cliout.Usagef("unknown verb %q after %q; '%s help' lists them", args[0], path, path)
 }
 
 func usage(w io.Writer, path string, vs []verb) {

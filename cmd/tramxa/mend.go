@@ -12,15 +12,15 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/backups"
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/copies"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/store/inventory"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+	"tramxa/service/node/station"
 )
 
 // What the doctor does to a station that is not running: --heal, --rejoin and
@@ -30,16 +30,16 @@ import (
 type mending struct {
 	c store.Options
 	s config.Station
-	l answer.Logger
+	l cliout.Logger
 }
 
-func openMending(dir string, std answer.Stdio) (*mending, error) {
+func openMending(dir string, std cliout.Stdio) (*mending, error) {
 	c, err := config.StationPart(dir)
 	if err != nil {
 		return nil, err
 	}
-	l := answer.NewLogger(std.Err, slog.LevelWarn)
-	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: l.For("station", dir), Progress: answer.ShowStore(&answer.ProgressPrinter{W: std.Err})}
+	l := cliout.NewLogger(std.Err, slog.LevelWarn)
+	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: l.For("station", dir), Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
 	return &mending{c: o, s: c, l: l}, nil
 }
 
@@ -57,11 +57,11 @@ func (m *mending) hub() (store.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	return copies.HubRecords(m.s, keys, id, m.l.For("fetch", m.c.Dir))
+	return restoresource.HubRecords(m.s, keys, id, m.l.For("fetch", m.c.Dir))
 }
 
 // runHeal repairs damaged journals and inventory items from a backup, the province, or both.
-func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSON bool, std answer.Stdio) error {
+func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSON bool, std cliout.Stdio) error {
 	m, err := openMending(dir, std)
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 	o := store.HealOptions{Options: m.c, AcceptEnd: acceptEnd}
 	var list []backups.Copy
 	if from != "" {
-		found, err := copies.Find(from, 0)
+		found, err := restoresource.Find(from, 0)
 		if err != nil {
 			return err
 		}
@@ -92,7 +92,7 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 	}
 	healed, err := store.HealJournal(ctx, o)
 	if err != nil {
-		return copies.ExplainMending(err)
+		return restoresource.ExplainMending(err)
 	}
 	if len(healed) == 0 && !asJSON {
 		fmt.Fprintln(std.Out, "no journal is damaged")
@@ -107,7 +107,7 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 		return err
 	}
 	if asJSON {
-		err = answer.WriteJSON(std.Out, struct {
+		err = cliout.WriteJSON(std.Out, struct {
 			Healed int `json:"healed"`
 			itemRepairs
 		}{len(healed), items})
@@ -161,7 +161,7 @@ func (r itemRepairs) show(w io.Writer) {
 
 // runRejoin leads a station that was put back to an older state to the history
 // the province holds.
-func runRejoin(ctx context.Context, dir string, asJSON bool, std answer.Stdio) error {
+func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) error {
 	m, err := openMending(dir, std)
 	if err != nil {
 		return err
@@ -171,21 +171,21 @@ func runRejoin(ctx context.Context, dir string, asJSON bool, std answer.Stdio) e
 		return err
 	}
 	if h == nil {
-		return answer.WithHint(answer.Usagef("this station has no hub"), "put hub and hub_pin into "+config.Name+" of its directory")
+		return cliout.WithHint(cliout.Usagef("this station has no hub"), "put hub and hub_pin into "+config.Name+" of its directory")
 	}
 	if err := station.BeforeRejoin(m.c); err != nil {
 		return err
 	}
 	done, err := store.Rejoin(ctx, store.RejoinOptions{Options: m.c, Hub: h})
 	if err != nil {
-		return copies.ExplainMending(err)
+		return restoresource.ExplainMending(err)
 	}
 	var taken, branched uint64
 	for _, l := range done {
 		taken, branched = taken+l.Taken, branched+l.Branched
 	}
 	if asJSON {
-		return answer.WriteJSON(std.Out, map[string]any{"taken": taken, "branched": branched})
+		return cliout.WriteJSON(std.Out, map[string]any{"taken": taken, "branched": branched})
 	}
 	if taken == 0 {
 		_, err := fmt.Fprintln(std.Out, "nothing to do: the province has nothing this station has not")
@@ -209,7 +209,7 @@ type branchLine struct {
 
 // runBranch prints what was written on a copy of the past before it rejoined, a
 // line each.
-func runBranch(ctx context.Context, dir string, std answer.Stdio) error {
+func runBranch(ctx context.Context, dir string, std cliout.Stdio) error {
 	m, err := openMending(dir, std)
 	if err != nil {
 		return err

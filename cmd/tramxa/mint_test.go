@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
 	"tramxa/service/update"
 )
 
@@ -38,14 +38,14 @@ func TestNumbersForANewStation(t *testing.T) {
 	dir, n, _ := loneHub(t, update.Trust{})
 	risen(t, n)
 	var first hub.Granted
-	if err := json.Unmarshal([]byte(typed(t, answer.ExitDone, "hub", "stations", "new", "--json", "--dir", dir)), &first); err != nil {
+	if err := json.Unmarshal([]byte(typed(t, cliout.ExitDone, "hub", "stations", "new", "--json", "--dir", dir)), &first); err != nil {
 		t.Fatal(err)
 	}
 	if first.Station == 0 || first.Epoch != 1 || first.Mint < 100_000_000 { // the hub does not know its province
 		t.Fatalf("%+v", first)
 	}
 	want := fmt.Sprintf("tramxa station init --station %d --mint ", first.Station+1)
-	if got := typed(t, answer.ExitDone, "hub", "stations", "new", "--dir", dir); !strings.Contains(got, want) || strings.Contains(got, fmt.Sprint(first.Mint)) {
+	if got := typed(t, cliout.ExitDone, "hub", "stations", "new", "--dir", dir); !strings.Contains(got, want) || strings.Contains(got, fmt.Sprint(first.Mint)) {
 		t.Fatal(got)
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 )
 
 // TestFilesSavedByNotepadAreRead saves the configuration and a file of commands as
@@ -27,13 +27,13 @@ func TestFilesSavedByNotepadAreRead(t *testing.T) {
 	tramxa := func(in []byte, want int, args ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer
-		if code := run(t.Context(), args, answer.Stdio{In: bytes.NewReader(in), Out: &out, Err: &errs}); code != want {
+		if code := run(t.Context(), args, cliout.Stdio{In: bytes.NewReader(in), Out: &out, Err: &errs}); code != want {
 			t.Fatalf("%q ends with %d, not %d: %s%s", args, code, want, &out, &errs)
 		}
 		return out.String()
 	}
-	tramxa(nil, answer.ExitDone, "station", "init", "--dir", dir, "--station", "1", "--unit", "23764")
-	tramxa([]byte("mot-mat-khau\n"), answer.ExitDone, "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", dir)
+	tramxa(nil, cliout.ExitDone, "station", "init", "--dir", dir, "--station", "1", "--unit", "23764")
+	tramxa([]byte("mot-mat-khau\n"), cliout.ExitDone, "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", dir)
 	name := filepath.Join(dir, config.Name)
 	plain, err := os.ReadFile(name)
 	if err != nil {
@@ -46,7 +46,7 @@ func TestFilesSavedByNotepadAreRead(t *testing.T) {
 		if err := os.WriteFile(name, saved[0], 0o600); err != nil {
 			t.Fatal(err)
 		}
-		answers := tramxa(saved[1], answer.ExitDone, "station", "record", "--dir", dir)
+		answers := tramxa(saved[1], cliout.ExitDone, "station", "record", "--dir", dir)
 		if n := strings.Count(answers, `"status":"recorded"`); n != 2 {
 			t.Errorf("file %d: %d of 2 commands recorded: %s", i, n, answers)
 		}

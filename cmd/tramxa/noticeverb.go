@@ -9,11 +9,11 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/notice"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 // stationList collects --station N.
@@ -31,7 +31,7 @@ func (l *stationList) Set(s string) error {
 }
 
 // runHubNotice puts a notice on the first page of one, some or all stations.
-func runHubNotice(ctx context.Context, args []string, std answer.Stdio) error {
+func runHubNotice(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("hub notice", std)
 	dir := dirFlag(f, "hub node")
 	var o hubnode.NoticeOrder
@@ -52,7 +52,7 @@ func runHubNotice(ctx context.Context, args []string, std answer.Stdio) error {
 		o.Text = string(bytes.TrimSpace(b))
 	}
 	if _, err := o.Marshal(); err != nil {
-		return answer.Usagef("%v", err)
+		return cliout.Usagef("%v", err)
 	}
 	b, err := json.Marshal(o)
 	if err != nil {

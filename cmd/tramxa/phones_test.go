@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/letter/lettertest"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/localui/phonesite"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 )
 
 // tell runs a verb on the station and reads its JSON answer, unless into is nil.
@@ -21,7 +21,7 @@ func (p *scene) tell(into any, in string, words ...string) {
 	p.t.Helper()
 	var out, errs bytes.Buffer
 	args := append(words, "--dir", filepath.Join(p.dir, "xa"), "--json")
-	if code := run(p.t.Context(), args, answer.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != answer.ExitDone {
+	if code := run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != cliout.ExitDone {
 		p.t.Fatalf("tramxa %s: exit code %d\n%s%s", strings.Join(args, " "), code, out.String(), errs.String())
 	}
 	if into != nil {
@@ -53,7 +53,7 @@ func TestAPhoneByTheProvince(t *testing.T) {
 	}
 	srv := httptest.NewServer(pages)
 	defer srv.Close()
-	site := lettertest.Site{Client: srv.Client(), URL: srv.URL}
+	site := phonetest.Site{Client: srv.Client(), URL: srv.URL}
 	const password = "gạo trắng nước trong\n"
 	p.tell(nil, password, "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head")
 	p.tell(nil, password, "station", "user", "add", "blin", "--name", "Siu H'Blin", "--role", "collaborator")
@@ -67,7 +67,7 @@ func TestAPhoneByTheProvince(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	phone, err := lettertest.New(i)
+	phone, err := phonetest.New(i)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,12 +9,12 @@ import (
 	"os"
 	"text/tabwriter"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationPhone(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationPhone(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station phone", std)
 	dir := dirFlag(f, "station")
 	as := f.String("as", "", "login of the officer who invites or closes")
@@ -48,7 +48,7 @@ func runStationPhone(ctx context.Context, args []string, std answer.Stdio) error
 			defer file.Close()
 			return c.Call(ctx, http.MethodPost, "/v1/phones/letters", nil, file, std.Out)
 		}
-		return answer.Usagef("station phone takes: list, invite LOGIN, close ID, or take FILE")
+		return cliout.Usagef("station phone takes: list, invite LOGIN, close ID, or take FILE")
 	})
 }
 
@@ -56,7 +56,7 @@ func showPhones(w io.Writer, list []station.PhoneLine) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "id\tcollaborator\tphone\tstate\tlast letter\trows that came late")
 	for _, p := range list {
-		fmt.Fprintf(t, "%.8s\t%s\t%s\t%s\t%s\t%d\n", p.ID, p.User, p.Device, p.State, answer.ShortTime(p.Heard.Local()), p.Late)
+		fmt.Fprintf(t, "%.8s\t%s\t%s\t%s\t%s\t%d\n", p.ID, p.User, p.Device, p.State, cliout.ShortTime(p.Heard.Local()), p.Late)
 	}
 	return t.Flush()
 }

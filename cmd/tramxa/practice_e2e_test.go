@@ -18,10 +18,10 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/doors"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/station"
 )
 
 // websocket opens one as a page does.
@@ -73,7 +73,7 @@ func TestPracticeCommuneTouchesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	n, err := station.Open(ctx, dir, answer.NewLogger(nil, 0), func(o *appliance.Options) { o.Ballast = -1 })
+	n, err := station.Open(ctx, dir, cliout.NewLogger(nil, 0), func(o *appliance.Options) { o.Ballast = -1 })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,8 +83,8 @@ func TestPracticeCommuneTouchesNothing(t *testing.T) {
 	if err := n.Auth.Add(ctx, 1, "lan", "gạo trắng nước trong"); err != nil {
 		t.Fatal(err)
 	}
-	n.Trying = &station.Practice{Dir: filepath.Join(dir, config.PracticeDir), Unit: "23764", Log: answer.NewLogger(nil, 0)}
-	d, err := doors.Open(n.Config, dir, "Xã Ia Grai", answer.NewLogger(nil, 0), io.Discard)
+	n.Trying = &station.Practice{Dir: filepath.Join(dir, config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
+	d, err := httpserver.Open(n.Config, dir, "Xã Ia Grai", cliout.NewLogger(nil, 0), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/localui/stationpages"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 )
 
 // clerkAtPC is a browser at the station's own PC.
@@ -79,7 +79,7 @@ func (c *clerkAtPC) read(resp *http.Response, err error) string {
 // files away from under it.
 func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
 	t.Parallel()
-	p := &station.Practice{Dir: filepath.Join(t.TempDir(), config.PracticeDir), Unit: "23764", Log: answer.NewLogger(nil, 0)}
+	p := &station.Practice{Dir: filepath.Join(t.TempDir(), config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
 	old, err := p.Book(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -115,7 +115,7 @@ func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
 func TestPracticeThatDoesNotOpen(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	p := &station.Practice{Dir: filepath.Join(dir, "none"), Unit: "23764", Log: answer.NewLogger(nil, 0)}
+	p := &station.Practice{Dir: filepath.Join(dir, "none"), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
 	reached := ""
 	h := stationpages.WithPractice(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { reached = r.Method + " " + r.URL.Path }), p.Handler)
 	ctx, stop := context.WithCancel(t.Context())

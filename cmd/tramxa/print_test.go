@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 )
 
 // TestPaperProvesItsBook: the code on a sheet is known by the book it was printed
@@ -21,30 +21,30 @@ func TestPaperProvesItsBook(t *testing.T) {
 	write := func(dir, login string) {
 		var out, errs strings.Builder
 		if code := run(t.Context(), []string{"station", "user", "add", login, "--name", "Trần Thị Lan", "--role", "head", "--dir", dir},
-			answer.Stdio{In: strings.NewReader("gạo trắng nước trong\n"), Out: &out, Err: &errs}); code != answer.ExitDone {
+			cliout.Stdio{In: strings.NewReader("gạo trắng nước trong\n"), Out: &out, Err: &errs}); code != cliout.ExitDone {
 			t.Fatalf("%s%s", &out, &errs)
 		}
 	}
 	for _, d := range []string{dir, other} {
-		typed(t, answer.ExitDone, "station", "init", "--dir", d, "--station", "1", "--unit", "23764")
+		typed(t, cliout.ExitDone, "station", "init", "--dir", d, "--station", "1", "--unit", "23764")
 		write(d, "lan")
 	}
 	var printed struct{ Code string }
-	if err := json.Unmarshal([]byte(typed(t, answer.ExitDone, "station", "print", "a0", "--dir", dir, "--out", out, "--blank", "2", "--json")), &printed); err != nil {
+	if err := json.Unmarshal([]byte(typed(t, cliout.ExitDone, "station", "print", "a0", "--dir", dir, "--out", out, "--blank", "2", "--json")), &printed); err != nil {
 		t.Fatal(err)
 	}
-	if said := typed(t, answer.ExitDone, "station", "print", "check", printed.Code, "--dir", dir); !strings.Contains(said, "0 records came since") {
+	if said := typed(t, cliout.ExitDone, "station", "print", "check", printed.Code, "--dir", dir); !strings.Contains(said, "0 records came since") {
 		t.Error(said)
 	}
 	write(dir, "mai")
 	var a station.HeadAnswer
-	if err := json.Unmarshal([]byte(typed(t, answer.ExitDone, "station", "print", "check", strings.ToLower(printed.Code), "--dir", dir, "--json")), &a); err != nil {
+	if err := json.Unmarshal([]byte(typed(t, cliout.ExitDone, "station", "print", "check", strings.ToLower(printed.Code), "--dir", dir, "--json")), &a); err != nil {
 		t.Fatal(err)
 	}
 	if !a.Known || a.Since == 0 || a.At.IsZero() {
 		t.Errorf("%+v", a)
 	}
-	if said := typed(t, answer.ExitRefused, "station", "print", "check", printed.Code, "--dir", other); !strings.Contains(said, "never stood") {
+	if said := typed(t, cliout.ExitRefused, "station", "print", "check", printed.Code, "--dir", other); !strings.Contains(said, "never stood") {
 		t.Error(said)
 	}
 }

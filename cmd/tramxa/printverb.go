@@ -14,12 +14,12 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationPrint(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationPrint(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station print", std)
 	dir := dirFlag(f, "station")
 	p := printA0{std: std}
@@ -38,9 +38,9 @@ func runStationPrint(ctx context.Context, args []string, std answer.Stdio) error
 	case len(words) == 2 && words[0] == "check":
 		return stationVerbControl(ctx, *dir, std, func(c *control.Client) error { return checkPaper(ctx, c, words[1], p.asJSON, std.Out) })
 	case len(words) != 1 || words[0] != "a0":
-		return answer.Usagef("station print takes: a0, or check CODE")
+		return cliout.Usagef("station print takes: a0, or check CODE")
 	case f.given("blank") && (p.blank == 0 || p.blank > station.MaxBlank):
-		return answer.Usagef("--blank is a number of sheets from 1 to %d", station.MaxBlank)
+		return cliout.Usagef("--blank is a number of sheets from 1 to %d", station.MaxBlank)
 	}
 	if err := p.check(); err != nil {
 		return err
@@ -50,7 +50,7 @@ func runStationPrint(ctx context.Context, args []string, std answer.Stdio) error
 
 // printA0 is what 'station print a0' was asked for.
 type printA0 struct {
-	std                                               answer.Stdio
+	std                                               cliout.Stdio
 	out, hamlet, area, collaborator, household, since string
 	blank                                             uint
 	asJSON                                            bool
@@ -59,12 +59,12 @@ type printA0 struct {
 func (p *printA0) check() error {
 	switch {
 	case !strings.EqualFold(filepath.Ext(p.out), ".pdf"):
-		return answer.Usagef("--out is a file whose name ends in .pdf")
+		return cliout.Usagef("--out is a file whose name ends in .pdf")
 	case p.blank > 0 && (p.since != "" || p.household != ""):
-		return answer.Usagef("empty sheets are of no household: leave --blank out, or --household and --changed-since")
+		return cliout.Usagef("empty sheets are of no household: leave --blank out, or --household and --changed-since")
 	}
 	if d, err := population.ParseDate(p.since); p.since != "" && (err != nil || !d.Exact()) {
-		return answer.Usagef("--changed-since is a day such as 2026-03-31")
+		return cliout.Usagef("--changed-since is a day such as 2026-03-31")
 	}
 	return nil
 }
@@ -74,14 +74,14 @@ func (p *printA0) run(ctx context.Context, c *control.Client) error {
 		"since": {p.since}, "blank": {strconv.FormatUint(uint64(p.blank), 10)}}
 	var last station.A0Line
 	err := journal.WriteOutput(p.out, 0o600, func(w io.Writer) (err error) {
-		last, err = fetchA0(ctx, c, q, w, &answer.ProgressPrinter{W: p.std.Err})
+		last, err = fetchA0(ctx, c, q, w, &cliout.ProgressPrinter{W: p.std.Err})
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	if p.asJSON {
-		return answer.WriteJSON(p.std.Out, map[string]any{"file": p.out, "sheets": last.Sheets, "code": last.Code, "seconds": last.Seconds, "rss_mb": last.RSS})
+		return cliout.WriteJSON(p.std.Out, map[string]any{"file": p.out, "sheets": last.Sheets, "code": last.Code, "seconds": last.Seconds, "rss_mb": last.RSS})
 	}
 	_, err = fmt.Fprintf(p.std.Out, "%d sheets are in %s\n", last.Sheets, p.out)
 	if err == nil && p.blank == 0 {
@@ -91,7 +91,7 @@ func (p *printA0) run(ctx context.Context, c *control.Client) error {
 }
 
 // fetchA0 copies the document to w.
-func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, progress *answer.ProgressPrinter) (last station.A0Line, err error) {
+func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, progress *cliout.ProgressPrinter) (last station.A0Line, err error) {
 	pr, pw := io.Pipe()
 	go func() { pw.CloseWithError(c.Call(ctx, http.MethodGet, "/v1/print/a0", q, nil, pw)) }()
 	defer func() { _ = pr.Close() }()
@@ -120,17 +120,17 @@ func checkPaper(ctx context.Context, c *control.Client, code string, asJSON bool
 		return err
 	}
 	if asJSON {
-		if err := answer.WriteJSON(out, a); err != nil {
+		if err := cliout.WriteJSON(out, a); err != nil {
 			return err
 		}
 	}
 	if !a.Known {
-		return &answer.Coded{Err: fmt.Errorf("this book never stood as %s says", code), Code: answer.ExitRefused,
+		return &cliout.Coded{Err: fmt.Errorf("this book never stood as %s says", code), Code: cliout.ExitRefused,
 			Hint: "look at the code again; else the sheet is of another station, or of records that a restored copy did not have"}
 	}
 	if asJSON {
 		return nil
 	}
-	_, err := fmt.Fprintf(out, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, answer.ShortTime(a.At.Local()), a.Since)
+	_, err := fmt.Fprintf(out, "the sheet is of this book: record %d, written %s; %d records came since\n", a.Record, cliout.ShortTime(a.At.Local()), a.Since)
 	return err
 }

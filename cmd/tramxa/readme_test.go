@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/outline"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
+	"tramxa/appliance/reporting/geo"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
 )
 
 // manual returns the README and the pages under docs/ by path.
@@ -241,7 +241,7 @@ func (p *scene) calls() []call {
 	p.hub = in("tinh")
 	p.file("so.csv", "Thôn,Hộ số,Họ và tên,Quan hệ,Ngày sinh\nLàng Kép,8,Rah Lan Phin,Chủ hộ,15/03/1962\nLàng Kép,9,Rah Lan Phin,Chủ hộ,15/03/1962\n")
 	p.file("nua.csv", "Thôn,Hộ số,Họ và tên,Quan hệ,Giới tính,Ngày sinh\nLàng Kép,20,Siu Thị Mây,Chủ hộ,Nữ,02/05/1990\n")
-	p.file("xa.geojson", string(outline.Invent([]string{"23764"})))
+	p.file("xa.geojson", string(geo.Invent([]string{"23764"})))
 	p.file("units.csv", "province_code,province,commune_code,kind,name\n52,Gia Lai,23764,Xã,Ia Grai\n")
 	p.file("tt.json", `{"version":1,"name":"Thông tư thử","codes":{"marital":[{"code":90,"vi":"thử","en":"trial"}]}}`)
 	const password = "gạo trắng nước trong\n"
@@ -333,7 +333,7 @@ func (p *scene) answers(c call) {
 	}
 	args = append(args, "--json")
 	var out, errs bytes.Buffer
-	if code := run(p.t.Context(), args, answer.Stdio{In: strings.NewReader(c.in), Out: &out, Err: &errs}); code != answer.ExitDone {
+	if code := run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(c.in), Out: &out, Err: &errs}); code != cliout.ExitDone {
 		p.t.Fatalf("tramxa %s: exit code %d\n%s%s", strings.Join(args, " "), code, out.String(), errs.String())
 	}
 	n, dec := 0, json.NewDecoder(&out)
@@ -363,7 +363,7 @@ func (p *scene) serveHub() {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	n, err := hubnode.Open(p.t.Context(), p.hub, c, demoTuning, answer.NewLogger(nil, 0))
+	n, err := hubnode.Open(p.t.Context(), p.hub, c, demoTuning, cliout.NewLogger(nil, 0))
 	if err != nil {
 		p.t.Fatal(err)
 	}

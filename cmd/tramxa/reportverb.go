@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"net/url"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // reportFlags are the flags of 'station report' and 'hub report'.
@@ -22,7 +22,7 @@ type reportFlags struct {
 	place                         url.Values // of the hub
 }
 
-func newReportFlags(name, what string, io answer.Stdio) *reportFlags {
+func newReportFlags(name, what string, io cliout.Stdio) *reportFlags {
 	f := newFlags(name, io)
 	r := &reportFlags{flags: f, dir: dirFlag(f, what)}
 	r.period = f.String("period", "", "month (2026-03), quarter (2026-Q1), year (2026) or span of months (2026-01..2026-05)")
@@ -65,7 +65,7 @@ func fetchReport(ctx context.Context, r *reportFlags, args []string, open func(d
 		return err
 	}
 	if *r.period == "" {
-		return answer.Usagef("--period is needed, for example --period 2026-03")
+		return cliout.Usagef("--period is needed, for example --period 2026-03")
 	}
 	return withControl(ctx, *r.dir, open(*r.dir), func(c *control.Client) error {
 		return c.Call(ctx, http.MethodGet, "/v1/report", r.query(), nil, r.io.Out)

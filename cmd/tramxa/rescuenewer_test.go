@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 )
 
 // newerStation makes a station's directory below a new folder, its keys beside it,
@@ -24,7 +24,7 @@ func newerStation(t *testing.T) (root, dir string) {
 	if _, err := config.InitStation(dir, config.Station{Reserve: 1, Key: filepath.Join(root, "tramxa-keys", "station.key")}, 7, 7, "23764"); err != nil {
 		t.Fatal(err)
 	}
-	n, err := station.Open(t.Context(), dir, answer.NewLogger(io.Discard, 0), nil)
+	n, err := station.Open(t.Context(), dir, cliout.NewLogger(io.Discard, 0), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,22 +60,22 @@ func TestRescueNamesTheNewerProgram(t *testing.T) {
 		words       []string
 		code        int
 	}{
-		{"dialog: check", "1\n\n0\n", nil, answer.ExitDone},
-		{"dialog: mend", "2\n1\n\n0\n", nil, answer.ExitDone},
-		{"dialog: move", "3\n1\n1\n\n0\n", nil, answer.ExitDone},
-		{"dialog: from the province", "4\n2\n1\n\n0\n", nil, answer.ExitDone},
-		{"check", "", []string{"check", dir}, answer.ExitFailed},
-		{"rebuild", "", []string{"rebuild", dir}, answer.ExitFailed},
-		{"move", "", []string{"move", dir, "--dir", filepath.Join(root, "new")}, answer.ExitFailed},
+		{"dialog: check", "1\n\n0\n", nil, cliout.ExitDone},
+		{"dialog: mend", "2\n1\n\n0\n", nil, cliout.ExitDone},
+		{"dialog: move", "3\n1\n1\n\n0\n", nil, cliout.ExitDone},
+		{"dialog: from the province", "4\n2\n1\n\n0\n", nil, cliout.ExitDone},
+		{"check", "", []string{"check", dir}, cliout.ExitFailed},
+		{"rebuild", "", []string{"rebuild", dir}, cliout.ExitFailed},
+		{"move", "", []string{"move", dir, "--dir", filepath.Join(root, "new")}, cliout.ExitFailed},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var out bytes.Buffer
 			args := append([]string{"rescue", "--base", filepath.Join(root, "pc"), "--roots", root, "--lang", "en", "--to", filepath.Join(root, "usb")}, c.words...)
-			if code := run(t.Context(), args, answer.Stdio{In: strings.NewReader(c.typed), Out: &out, Err: &out}); code != c.code {
+			if code := run(t.Context(), args, cliout.Stdio{In: strings.NewReader(c.typed), Out: &out, Err: &out}); code != c.code {
 				t.Errorf("exit code %d", code)
 			}
 			t.Log(out.String())
-			for _, want := range []string{"written by a newer version of the program", "newer than this version (" + answer.Version + ")"} {
+			for _, want := range []string{"written by a newer version of the program", "newer than this version (" + cliout.Version + ")"} {
 				if !strings.Contains(out.String(), want) {
 					t.Errorf("does not say %q", want)
 				}

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/rescue"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/copies"
-	"tramxa/cmd/tramxa/rescuedialog"
-	"tramxa/service/place"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/rescuedialog"
+	"tramxa/service/node/restoresource"
 )
 
 func rescueVerb() verb {
@@ -18,10 +18,10 @@ func rescueVerb() verb {
 		about: "find stations and copies on all disks, check them, save them, move them here; without a word: a dialog on the screen", run: runRescue}
 }
 
-func runRescue(ctx context.Context, args []string, std answer.Stdio) error {
+func runRescue(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("rescue", std)
-	c := rescuedialog.Call{Std: std, Log: &rescue.Log{}, Now: time.Now, Keys: copies.KeysWanted{In: std.In}, Volume: rescuedialog.RemovableVolumes}
-	base := f.String("base", string(place.Default()), "directory of the installed tramxa on this PC")
+	c := rescuedialog.Call{Std: std, Log: &rescue.Log{}, Now: time.Now, Keys: restoresource.KeysWanted{In: std.In}, Volume: rescuedialog.RemovableVolumes}
+	base := f.String("base", string(installdir.Default()), "directory of the installed tramxa on this PC")
 	roots := f.String("roots", "", "folders to look in, with commas between; empty: all disks")
 	f.StringVar(&c.Lang, "lang", "vi", "vi or en")
 	f.BoolVar(&c.JSON, "json", false, "answer as JSON")
@@ -38,13 +38,13 @@ func runRescue(ctx context.Context, args []string, std answer.Stdio) error {
 		return err
 	}
 	if c.Lang != "vi" && c.Lang != "en" {
-		return answer.Usagef("--lang is vi or en")
+		return cliout.Usagef("--lang is vi or en")
 	}
 	abs, err := filepath.Abs(*base)
 	if err != nil {
 		return err
 	}
-	c.Base = place.Base(abs)
+	c.Base = installdir.Base(abs)
 	if *to != "" {
 		c.Volume = func(context.Context) []rescuedialog.Volume { return []rescuedialog.Volume{{Dir: *to}} }
 	}

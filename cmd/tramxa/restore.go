@@ -10,16 +10,16 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tramxa/appliance/backups"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/rescue"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/copies"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/localui"
 	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+	"tramxa/service/node/station"
 )
 
 func restoreVerb() verb {
@@ -37,13 +37,13 @@ type restoring struct {
 	hub     string
 	pin     string
 	aside   bool
-	keys    copies.KeysWanted
+	keys    restoresource.KeysWanted
 }
 
-func runRestore(ctx context.Context, args []string, std answer.Stdio) error {
+func runRestore(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("restore", std)
 	dir := dirFlag(f, "station to be made")
-	r := restoring{keys: copies.KeysWanted{In: std.In}}
+	r := restoring{keys: restoresource.KeysWanted{In: std.In}}
 	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code: where it is to be made")
 	f.BoolVar(&r.keys.Code, "code", false, "the recovery code opens the keys that lie with the copy; it is read from the standard input")
 	f.IntVar(&r.copy, "copy", 0, "number of the copy; 0: the newest")
@@ -58,7 +58,7 @@ func runRestore(ctx context.Context, args []string, std answer.Stdio) error {
 	}
 	r.from, r.dir, r.shown = words[0], *dir, *dir
 	if r.keys.File == "" && !r.keys.Code {
-		return answer.Usagef("--key names the station's key file, or --code takes the code from the recovery sheet")
+		return cliout.Usagef("--key names the station's key file, or --code takes the code from the recovery sheet")
 	}
 	s, files, err := r.run(ctx, std)
 	if err != nil {
@@ -71,7 +71,7 @@ func runRestore(ctx context.Context, args []string, std answer.Stdio) error {
 	}
 	var fetched *station.ReturnedFiles
 	if r.fromHub {
-		fetched = new(station.FetchFiles(ctx, r.dir, answer.NewLogger(std.Err, slog.LevelWarn)))
+		fetched = new(station.FetchFiles(ctx, r.dir, cliout.NewLogger(std.Err, slog.LevelWarn)))
 	}
 	if *asJSON {
 		out := map[string]any{"files": files, "sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]),
@@ -79,7 +79,7 @@ func runRestore(ctx context.Context, args []string, std answer.Stdio) error {
 		if incomplete != nil {
 			out["damaged_items"] = s.Items
 		}
-		return cmp.Or(answer.WriteJSON(std.Out, out), incomplete)
+		return cmp.Or(cliout.WriteJSON(std.Out, out), incomplete)
 	}
 	for _, a := range s.Aside {
 		fmt.Fprintf(std.Out, "set aside: %s\n", a)
@@ -98,7 +98,7 @@ func runRestore(ctx context.Context, args []string, std answer.Stdio) error {
 	return cmp.Or(err, incomplete)
 }
 
-func (r *restoring) run(ctx context.Context, std answer.Stdio) (s rescue.Settled, files int, err error) {
+func (r *restoring) run(ctx context.Context, std cliout.Stdio) (s rescue.Settled, files int, err error) {
 	src, err := r.source()
 	if err != nil {
 		return s, 0, err
@@ -117,14 +117,14 @@ func (r *restoring) run(ctx context.Context, std answer.Stdio) (s rescue.Settled
 		return s, 0, err
 	}
 	c := config.From(src.info, r.keys.File)
-	t := rescue.Target{Dir: r.dir, KeyFile: r.keys.File, SetAside: r.aside, Progress: answer.ShowStore(&answer.ProgressPrinter{W: std.Err})}
+	t := rescue.Target{Dir: r.dir, KeyFile: r.keys.File, SetAside: r.aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
 	if r.fromHub {
 		s, err = r.takeFromHub(ctx, src, c, keys, t, std)
-		return s, 0, copies.ExplainMending(err)
+		return s, 0, restoresource.ExplainMending(err)
 	}
 	t.Finish = config.Furnisher(c, keys, nil)
 	s, err = rescue.Restore(ctx, src.found, keys, t)
-	return s, len(src.found.Backup.Manifest.Files), copies.ExplainCopy(err, src.found.Backup)
+	return s, len(src.found.Backup.Manifest.Files), restoresource.ExplainCopy(err, src.found.Backup)
 }
 
 // restoreSource is what FROM says of a station.
@@ -143,7 +143,7 @@ func (r *restoring) source() (restoreSource, error) {
 		g, err := journal.ParseGenesis(reg.Genesis)
 		return restoreSource{g: g}, err
 	}
-	found, err := copies.Find(r.from, r.copy)
+	found, err := restoresource.Find(r.from, r.copy)
 	if err != nil {
 		return restoreSource{}, err
 	}
@@ -159,7 +159,7 @@ const maxRegistration = 64 << 10
 
 // takeFromHub makes the station from the province's records. The number of the
 // installation is a new one, so the province decides whether this copy may speak.
-func (r *restoring) takeFromHub(ctx context.Context, src restoreSource, c config.Station, keys store.Keys, t rescue.Target, std answer.Stdio) (rescue.Settled, error) {
+func (r *restoring) takeFromHub(ctx context.Context, src restoreSource, c config.Station, keys store.Keys, t rescue.Target, std cliout.Stdio) (rescue.Settled, error) {
 	if r.hub != "" {
 		c.Hub = strings.Split(r.hub, ",")
 	}
@@ -167,13 +167,13 @@ func (r *restoring) takeFromHub(ctx context.Context, src restoreSource, c config
 		c.HubPin = r.pin
 	}
 	if len(c.Hub) == 0 {
-		return rescue.Settled{}, answer.Usagef("--hub and --hub-pin say where the province is; the copy does not")
+		return rescue.Settled{}, cliout.Usagef("--hub and --hub-pin say where the province is; the copy does not")
 	}
 	id, err := config.KeptInstall(t.Dir + ".install")
 	if err != nil {
 		return rescue.Settled{}, err
 	}
-	hub, err := copies.HubRecords(c, keys, id, answer.NewLogger(std.Err, 0).For("fetch", t.Dir))
+	hub, err := restoresource.HubRecords(c, keys, id, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
 	if err != nil {
 		return rescue.Settled{}, err
 	}

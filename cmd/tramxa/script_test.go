@@ -21,8 +21,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"tramxa/cmd/tramxa/control"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/control"
 )
 
 // patience bounds every waiting of a script: two elections of a hub on a machine

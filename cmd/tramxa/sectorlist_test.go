@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"tramxa/appliance"
+	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/sector"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 )
 
 // TestAListIsNotHandedOutUnseen: the access log has each list with what it was for,
@@ -20,14 +20,14 @@ import (
 func TestAListIsNotHandedOutUnseen(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "xa")
-	typed(t, answer.ExitDone, "station", "init", "--dir", dir, "--station", "1", "--unit", "23764")
+	typed(t, cliout.ExitDone, "station", "init", "--dir", dir, "--station", "1", "--unit", "23764")
 	var want []string
-	for _, l := range sector.Lists() {
-		typed(t, answer.ExitDone, "station", "list", l.Name, "--date", "2026-12-31", "--purpose", "office", "--format", "xlsx", "--dir", dir)
-		typed(t, answer.ExitWrongUse, "station", "list", l.Name, "--date", "2026-12-31", "--purpose", "curiosity", "--dir", dir)
+	for _, l := range agencylist.Lists() {
+		typed(t, cliout.ExitDone, "station", "list", l.Name, "--date", "2026-12-31", "--purpose", "office", "--format", "xlsx", "--dir", dir)
+		typed(t, cliout.ExitWrongUse, "station", "list", l.Name, "--date", "2026-12-31", "--purpose", "curiosity", "--dir", dir)
 		want = append(want, "export:"+l.Name+":office")
 	}
-	n, err := station.Open(t.Context(), dir, answer.NewLogger(nil, 0), nil)
+	n, err := station.Open(t.Context(), dir, cliout.NewLogger(nil, 0), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

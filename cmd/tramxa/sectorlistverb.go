@@ -6,12 +6,12 @@ import (
 	"net/http"
 	"net/url"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationList(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationList(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station list", std)
 	dir := dirFlag(f, "station")
 	date := f.String("date", "", "day on which ages count, such as 2026-12-31; it may lie ahead")
@@ -23,7 +23,7 @@ func runStationList(ctx context.Context, args []string, std answer.Stdio) error 
 		return err
 	}
 	if len(words) > 1 {
-		return answer.Usagef("station list takes the name of one list")
+		return cliout.Usagef("station list takes the name of one list")
 	}
 	if *asJSON {
 		*format = "json"

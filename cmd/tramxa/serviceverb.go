@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
 	"tramxa/service"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
 )
 
 func serviceVerb() verb {
@@ -33,11 +33,11 @@ type serviceFlags struct {
 	asJSON *bool
 }
 
-func newServiceFlags(name string, std answer.Stdio) serviceFlags {
+func newServiceFlags(name string, std cliout.Stdio) serviceFlags {
 	f := newFlags("service "+name, std)
 	return serviceFlags{flags: f,
 		hub:    f.Bool("hub", false, "the hub node, not the station"),
-		base:   f.String("base", string(place.Default()), "directory that holds data, slots and backups"),
+		base:   f.String("base", string(installdir.Default()), "directory that holds data, slots and backups"),
 		asJSON: f.Bool("json", false, "answer as JSON"),
 	}
 }
@@ -46,7 +46,7 @@ func newServiceFlags(name string, std answer.Stdio) serviceFlags {
 // directory of its own.
 func (f serviceFlags) config() (service.Config, error) {
 	base, err := filepath.Abs(*f.base)
-	return service.Config{Hub: *f.hub, Base: place.Base(base)}, err
+	return service.Config{Hub: *f.hub, Base: installdir.Base(base)}, err
 }
 
 // manager reads the flags and finds the service manager.
@@ -62,7 +62,7 @@ func (f serviceFlags) manager(args []string) (*service.Manager, error) {
 	return m, explainService(err, *f.hub)
 }
 
-func runServiceInstall(ctx context.Context, args []string, std answer.Stdio) error {
+func runServiceInstall(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newServiceFlags("install", std)
 	show := f.Bool("print", false, "only show what would be installed")
 	m, err := f.manager(args)
@@ -75,7 +75,7 @@ func runServiceInstall(ctx context.Context, args []string, std answer.Stdio) err
 			return explainService(err, *f.hub)
 		}
 		if *f.asJSON {
-			return answer.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "text": text})
+			return cliout.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "text": text})
 		}
 		_, err = io.WriteString(std.Out, text)
 		return err
@@ -85,7 +85,7 @@ func runServiceInstall(ctx context.Context, args []string, std answer.Stdio) err
 		return explainService(err, *f.hub)
 	}
 	if *f.asJSON {
-		return answer.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "change": change, "base": m.Config().Base})
+		return cliout.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "change": change, "base": m.Config().Base})
 	}
 	said := map[service.Change]string{
 		service.Installed: "đã cài, chạy cùng máy / installed, starts with the machine",
@@ -104,7 +104,7 @@ func hubWord(hub bool) string {
 	return ""
 }
 
-func runServiceUninstall(ctx context.Context, args []string, std answer.Stdio) error {
+func runServiceUninstall(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newServiceFlags("uninstall", std)
 	m, err := f.manager(args)
 	if err != nil {
@@ -115,7 +115,7 @@ func runServiceUninstall(ctx context.Context, args []string, std answer.Stdio) e
 	}
 	c := m.Config()
 	if *f.asJSON {
-		return answer.WriteJSON(std.Out, map[string]any{"name": c.Name(), "change": "uninstalled", "base": c.Base, "keys": c.Base.Keys()})
+		return cliout.WriteJSON(std.Out, map[string]any{"name": c.Name(), "change": "uninstalled", "base": c.Base, "keys": c.Base.Keys()})
 	}
 	_, err = fmt.Fprintf(std.Out, "%s: đã gỡ, dữ liệu còn nguyên / removed, the data stays\n%s: %s\n%s: %s\n", c.Name(),
 		"dữ liệu / data", c.Base, "khóa / keys", c.Base.Keys())
@@ -123,8 +123,8 @@ func runServiceUninstall(ctx context.Context, args []string, std answer.Stdio) e
 }
 
 // serviceControl is start, stop or restart.
-func serviceControl(word string) func(context.Context, []string, answer.Stdio) error {
-	return func(ctx context.Context, args []string, std answer.Stdio) error {
+func serviceControl(word string) func(context.Context, []string, cliout.Stdio) error {
+	return func(ctx context.Context, args []string, std cliout.Stdio) error {
 		f := newServiceFlags(word, std)
 		m, err := f.manager(args)
 		if err != nil {
@@ -150,7 +150,7 @@ func serviceControl(word string) func(context.Context, []string, answer.Stdio) e
 	}
 }
 
-func runServiceStatus(ctx context.Context, args []string, std answer.Stdio) error {
+func runServiceStatus(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newServiceFlags("status", std)
 	m, err := f.manager(args)
 	if err != nil {
@@ -167,7 +167,7 @@ func sayServiceStatus(ctx context.Context, m *service.Manager, asJSON bool, out 
 		return err
 	}
 	if asJSON {
-		return answer.WriteJSON(out, s)
+		return cliout.WriteJSON(out, s)
 	}
 	words := map[service.State]string{
 		service.StateAbsent:   "chưa cài / not installed",
@@ -195,7 +195,7 @@ func sayServiceStatus(ctx context.Context, m *service.Manager, asJSON bool, out 
 	return err
 }
 
-func runServiceRun(ctx context.Context, args []string, std answer.Stdio) error {
+func runServiceRun(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newServiceFlags("run", std)
 	managed := f.Bool("service", false, "started by the service manager of Windows")
 	if _, err := f.parse(args, 0); err != nil {
@@ -214,24 +214,24 @@ func runServiceRun(ctx context.Context, args []string, std answer.Stdio) error {
 
 // explainService says what to do about a service that cannot be set up.
 func explainService(err error, hub bool) error {
-	var c *answer.Coded
+	var c *cliout.Coded
 	if err == nil || errors.As(err, &c) {
 		return err
 	}
-	refused := func(hint string) error { return &answer.Coded{Err: err, Code: answer.ExitRefused, Hint: hint} }
+	refused := func(hint string) error { return &cliout.Coded{Err: err, Code: cliout.ExitRefused, Hint: hint} }
 	switch {
 	case errors.Is(err, service.ErrBadConfig):
-		return &answer.Coded{Err: err, Code: answer.ExitWrongUse, Hint: "--base and the program must lie where a service may reach them"}
+		return &cliout.Coded{Err: err, Code: cliout.ExitWrongUse, Hint: "--base and the program must lie where a service may reach them"}
 	case errors.Is(err, service.ErrNoRights):
-		return answer.WithHint(err, "chạy lại với quyền quản trị / run it again with sudo, or on Windows from a prompt opened as administrator")
+		return cliout.WithHint(err, "chạy lại với quyền quản trị / run it again with sudo, or on Windows from a prompt opened as administrator")
 	case errors.Is(err, service.ErrPackaged):
 		return refused("gói cài đặt lo việc này / the package does this: install or remove the package; 'tramxa service start" + hubWord(hub) + "' works")
 	case errors.Is(err, service.ErrForeign):
 		return refused("nothing was changed; rename or remove that file first if it is not wanted")
 	case errors.Is(err, service.ErrNotInstalled):
-		return answer.WithHint(err, "tramxa service install"+hubWord(hub))
+		return cliout.WithHint(err, "tramxa service install"+hubWord(hub))
 	case errors.Is(err, service.ErrNoManager):
-		return answer.WithHint(err, "tramxa service run"+hubWord(hub)+" runs it in the foreground; or use the image, which brings its own system")
+		return cliout.WithHint(err, "tramxa service run"+hubWord(hub)+" runs it in the foreground; or use the image, which brings its own system")
 	case errors.Is(err, service.ErrOldWindows):
 		return refused("chưa thay đổi gì trên máy; hãy dùng USB cài đặt (ảnh đĩa tramxa) để biến máy này thành trạm / nothing was changed; use the tramxa stick (the image) to make this PC a station")
 	}

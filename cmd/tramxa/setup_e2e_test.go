@@ -12,13 +12,13 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/store"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 )
 
 // TestFirstStartBringsAStationBack makes a station, copies it, loses the machine,
 // and restores it through the setup pages of another with the code of the sheet.
 func TestFirstStartBringsAStationBack(t *testing.T) {
-	lost := place.Base(filepath.Join(t.TempDir(), "lost"))
+	lost := installdir.Base(filepath.Join(t.TempDir(), "lost"))
 	f := startFirst(t, lost)
 	c := newClerkAtPC(t, f.page)
 	c.waitFor("/cai-dat/ngon-ngu")
@@ -31,7 +31,7 @@ func TestFirstStartBringsAStationBack(t *testing.T) {
 	c.waitForText("/ky-thuat", "đã thử phục hồi, khớp với sổ")
 	f.end()
 
-	base := place.Base(filepath.Join(t.TempDir(), "new"))
+	base := installdir.Base(filepath.Join(t.TempDir(), "new"))
 	if err := os.CopyFS(base.Backups(), os.DirFS(lost.Backups())); err != nil {
 		t.Fatal(err)
 	}

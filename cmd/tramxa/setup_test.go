@@ -19,17 +19,17 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
 // firstStart runs the program over an empty base until stop.
 type firstStart struct {
 	t    *testing.T
-	base place.Base
+	base installdir.Base
 	stop context.CancelFunc
 	done chan error
 	page string
@@ -37,7 +37,7 @@ type firstStart struct {
 	setupCode string // for other machines
 }
 
-func startFirst(t *testing.T, base place.Base) *firstStart {
+func startFirst(t *testing.T, base installdir.Base) *firstStart {
 	t.Helper()
 	t.Setenv("TRAMXA_LISTEN", "127.0.0.1:0")
 	t.Setenv("TRAMXA_LAN", "127.0.0.1:0")
@@ -45,7 +45,7 @@ func startFirst(t *testing.T, base place.Base) *firstStart {
 	ctx, stop := context.WithCancel(context.Background())
 	said, say := io.Pipe()
 	recent := station.NewRecentLog()
-	r := &station.Running{Base: base, Out: say, Log: answer.NewLogger(recent, slog.LevelInfo), Recent: recent}
+	r := &station.Running{Base: base, Out: say, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
 	r.AtBase(false)
 	if err := r.LookAround(ctx); err != nil {
 		t.Fatal(err)
@@ -75,7 +75,7 @@ func startFirst(t *testing.T, base place.Base) *firstStart {
 }
 
 // secretsOf are the secrets of a station that runs, as they could be written.
-func secretsOf(t *testing.T, base place.Base) (list []string) {
+func secretsOf(t *testing.T, base installdir.Base) (list []string) {
 	t.Helper()
 	keys, err := store.ReadKeys(journal.OS, base.StationKey())
 	if err != nil {
@@ -178,7 +178,7 @@ func (f *firstStart) untilData(c *clerkAtPC) (code string) {
 // TestFirstStartMakesTheStation goes from an empty directory to the first page
 // of a station, stops, and finds it there at the next start.
 func TestFirstStartMakesTheStation(t *testing.T) {
-	base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	f := startFirst(t, base)
 	c := newClerkAtPC(t, f.page)
 	c.waitFor("/cai-dat/ngon-ngu")

@@ -18,12 +18,12 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 )
 
 // realStart runs the real program over a base, to be killed.
@@ -32,7 +32,7 @@ type realStart struct {
 	cmd *exec.Cmd
 }
 
-func startReal(t *testing.T, program string, base place.Base) *realStart {
+func startReal(t *testing.T, program string, base installdir.Base) *realStart {
 	t.Helper()
 	cmd := exec.Command(program, "station", "run", "--base", string(base))
 	cmd.Env = append(os.Environ(), "TRAMXA_LISTEN=127.0.0.1:0", "TRAMXA_LAN=127.0.0.1:0", "TRAMXA_LAN_HELP=127.0.0.1:0")
@@ -74,7 +74,7 @@ func TestKilledWhileTheStationIsMade(t *testing.T) {
 	}
 	resumed, opened := 0, 0
 	for i := range kills {
-		base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+		base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 		r := startReal(t, program, base)
 		c := newClerkAtPC(t, r.page)
 		c.waitFor("/cai-dat/ngon-ngu")
@@ -116,7 +116,7 @@ func TestKilledWhileTheStationIsMade(t *testing.T) {
 // founder is a setup without its pages, over an empty base.
 func founder(t *testing.T) *station.Founding {
 	t.Helper()
-	r := &station.Running{Base: place.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: answer.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r := &station.Running{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
 	r.AtBase(false)
 	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -246,7 +246,7 @@ func TestKilledWhileAStationComesBack(t *testing.T) {
 		kills = 60
 	}
 	for i := range kills {
-		base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+		base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 		if err := os.CopyFS(base.Backups(), os.DirFS(lost.Base.Backups())); err != nil {
 			t.Fatal(err)
 		}
@@ -271,7 +271,7 @@ func TestKilledWhileAStationComesBack(t *testing.T) {
 			t.Errorf("kill %d: not its keys: %v", i, err)
 		}
 		sheetOpens(t, base, s.Code)
-		n, err := station.Open(t.Context(), base.Station(), answer.NewLogger(nil, 0), nil)
+		n, err := station.Open(t.Context(), base.Station(), cliout.NewLogger(nil, 0), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

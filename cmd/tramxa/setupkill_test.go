@@ -5,16 +5,16 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tramxa/appliance/backups"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/station"
 )
 
 // sheetOpens wants the recovery code to open the station's keys, and nothing of
 // the setup to be left.
-func sheetOpens(t *testing.T, base place.Base, typed string) {
+func sheetOpens(t *testing.T, base installdir.Base, typed string) {
 	t.Helper()
 	code, err := backups.ParseRecoveryCode(typed)
 	if err != nil {

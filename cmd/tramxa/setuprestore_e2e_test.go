@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/backups"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 )
 
 // frozenCode opens the sealed keys of the frozen place of backups.
@@ -60,7 +60,7 @@ func TestARestoredRegisterThatDiffersIsSaid(t *testing.T) {
 	addCopy(t, frozenPlace(t, stick), "000002.json", map[string]any{"number": 2, "fold": 1, "state": strings.Repeat("ab", 32)})
 	for copy, want := range map[string]bool{"1": false, "2": true} {
 		var out strings.Builder
-		std := answer.Stdio{In: strings.NewReader(frozenCode(t) + "\n"), Out: &out, Err: io.Discard}
+		std := cliout.Stdio{In: strings.NewReader(frozenCode(t) + "\n"), Out: &out, Err: io.Discard}
 		if err := runRestore(t.Context(), []string{stick, "--dir", filepath.Join(t.TempDir(), "station"), "--code", "--copy", copy}, std); err != nil {
 			t.Fatal(err)
 		}

@@ -10,16 +10,16 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/backups"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/rescue"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/rescuedialog"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/rescuedialog"
+	"tramxa/service/node/station"
 )
 
 // frozenPlace copies the frozen place of backups into dir and returns the folder
@@ -58,9 +58,9 @@ func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 // emptyPC is a setup on a PC with nothing but backups on it.
 func emptyPC(t *testing.T) *station.Founding {
 	t.Helper()
-	base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	recent := station.NewRecentLog()
-	r := &station.Running{Base: base, Log: answer.NewLogger(recent, slog.LevelInfo), Recent: recent}
+	r := &station.Running{Base: base, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
 	r.AtBase(false)
 	return &station.Founding{Running: r}
 }
@@ -142,7 +142,7 @@ func TestTheRescueDialogTakesAnOlderCopyOnlyKnowingly(t *testing.T) {
 	if err := os.Remove(filepath.Join(folder, "copies", "000001.json")); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := ask("ban cu"); !errors.Is(err, journal.ErrNewer) || !strings.Contains(answer.Hint(err), "USB") {
-		t.Errorf("newer ones alone: %v; hint: %s", err, answer.Hint(err))
+	if _, _, err := ask("ban cu"); !errors.Is(err, journal.ErrNewer) || !strings.Contains(cliout.Hint(err), "USB") {
+		t.Errorf("newer ones alone: %v; hint: %s", err, cliout.Hint(err))
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/circular"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
 )
 
 func stationVerb() verb {
@@ -37,7 +37,7 @@ func stationVerb() verb {
 	}}
 }
 
-func runStationInit(_ context.Context, args []string, io answer.Stdio) error {
+func runStationInit(_ context.Context, args []string, io cliout.Stdio) error {
 	f := newFlags("station init", io)
 	dir := dirFlag(f, "station")
 	key := f.String("key", "", "file for the station's keys, outside the directory; empty: beside it")
@@ -53,10 +53,10 @@ func runStationInit(_ context.Context, args []string, io answer.Stdio) error {
 		return err
 	}
 	if *number == 0 || *number > 1<<31 {
-		return answer.Usagef("--station is the number the hub granted, from 1")
+		return cliout.Usagef("--station is the number the hub granted, from 1")
 	}
 	if code, err := strconv.ParseUint(*unit, 10, 32); err != nil || code == 0 || len(*unit) != 5 {
-		return answer.Usagef("--unit is the code of the commune, five digits")
+		return cliout.Usagef("--unit is the code of the commune, five digits")
 	}
 	c := config.Station{Key: *key, Listen: *listen, Name: *name, HubPin: *pin}
 	if *hubAddr != "" {
@@ -66,7 +66,7 @@ func runStationInit(_ context.Context, args []string, io answer.Stdio) error {
 		return err
 	}
 	if *asJSON {
-		return answer.WriteJSON(io.Out, map[string]any{"station": *number, "dir": *dir, "registration": filepath.Join(*dir, config.RegistrationFile)})
+		return cliout.WriteJSON(io.Out, map[string]any{"station": *number, "dir": *dir, "registration": filepath.Join(*dir, config.RegistrationFile)})
 	}
 	_, err := fmt.Fprintf(io.Out, "station %d is ready in %s\nhint: give %s to the province, then 'tramxa station run --dir %s'\n",
 		*number, *dir, filepath.Join(*dir, config.RegistrationFile), *dir)

@@ -5,14 +5,14 @@ import (
 	"io"
 	"log/slog"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/service"
+	"tramxa/service/installdir"
 	"tramxa/service/machine"
-	"tramxa/service/place"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 )
 
-func runStationRun(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationRun(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station run", std)
 	dir := dirFlag(f, "station")
 	key := f.String("key", "", "file for the keys of a station that is set up now; empty: beside the directory")
@@ -20,14 +20,14 @@ func runStationRun(ctx context.Context, args []string, std answer.Stdio) error {
 	if _, err := f.parse(args, 0); err != nil {
 		return err
 	}
-	r := &station.Running{Dir: *dir, Key: *key, Base: place.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
+	r := &station.Running{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
 	if r.Report != nil {
 		r.Out = std.Err // the standard output is the launcher's
 	}
 	if r.Base != "" {
 		r.AtBase(f.given("dir"))
 	}
-	r.Log = answer.NewLogger(io.MultiWriter(std.Err, r.Recent), slog.LevelInfo)
+	r.Log = cliout.NewLogger(io.MultiWriter(std.Err, r.Recent), slog.LevelInfo)
 	if err := r.LookAround(ctx); err != nil {
 		return err
 	}

@@ -11,17 +11,17 @@ import (
 	"net/http"
 	"net/url"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/localui/stationpages"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func stationVerbControl(ctx context.Context, dir string, std answer.Stdio, fn func(*control.Client) error) error {
-	return withControl(ctx, dir, station.Opener(dir, answer.NewLogger(std.Err, slog.LevelWarn)), fn)
+func stationVerbControl(ctx context.Context, dir string, std cliout.Stdio, fn func(*control.Client) error) error {
+	return withControl(ctx, dir, station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn)), fn)
 }
 
-func runStationStatus(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationStatus(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station status", std)
 	dir := dirFlag(f, "station")
 	asJSON := f.Bool("json", false, "answer as JSON")
@@ -35,12 +35,12 @@ func runStationStatus(ctx context.Context, args []string, std answer.Stdio) erro
 
 func showStatus(w io.Writer, s station.Status) error {
 	fmt.Fprintf(w, "station %d, epoch %d, unit %s\nsaved: %d\nprovince has: %d (%s)\npending: %d\nline: %s\nfree: %d MB\n",
-		s.Station, s.Epoch, s.Unit, s.Saved, s.Acked, answer.ShortTime(s.AckedAt.Local()), s.Waiting, s.Line, s.FreeMB)
+		s.Station, s.Epoch, s.Unit, s.Saved, s.Acked, cliout.ShortTime(s.AckedAt.Local()), s.Waiting, s.Line, s.FreeMB)
 	if s.Files != nil && s.Files.Unsent() > 0 && s.Acked > 0 {
 		fmt.Fprintf(w, "files pending: %d\n", s.Files.Unsent())
 	}
 	if !s.Leaves.IsZero() {
-		fmt.Fprintf(w, "leaves by itself: %s\n", answer.ShortTime(s.Leaves.Local()))
+		fmt.Fprintf(w, "leaves by itself: %s\n", cliout.ShortTime(s.Leaves.Local()))
 	}
 	if !s.Trusted {
 		fmt.Fprint(w, "clock: cannot be trusted; type full dates; no month can be closed until 'tramxa station clock --confirm' or the hub confirms it\n")
@@ -60,7 +60,7 @@ func showStatus(w io.Writer, s station.Status) error {
 	return nil
 }
 
-func runStationRecord(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationRecord(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station record", std)
 	dir := dirFlag(f, "station")
 	as := f.String("as", "", "login of the user who writes")
@@ -79,7 +79,7 @@ func runStationRecord(ctx context.Context, args []string, std answer.Stdio) erro
 // answerTally passes answers on and counts those that were not recorded.
 type answerTally struct {
 	out                      io.Writer
-	lines                    answer.LineSplitter
+	lines                    cliout.LineSplitter
 	recorded, refused, wrong int
 }
 
@@ -104,23 +104,23 @@ func (t *answerTally) verdict(lang string) error {
 	all := t.wrong + t.refused + t.recorded
 	switch {
 	case t.wrong > 0 && lang == "en":
-		return answer.WithHint(fmt.Errorf("%d of %d commands were not understood or not taken", t.wrong, all), "each answer line says why")
+		return cliout.WithHint(fmt.Errorf("%d of %d commands were not understood or not taken", t.wrong, all), "each answer line says why")
 	case t.wrong > 0:
-		return answer.WithHint(fmt.Errorf("%d trên %d lệnh không đọc được hoặc không ghi được", t.wrong, all), "mỗi dòng trả lời nói rõ vì sao")
+		return cliout.WithHint(fmt.Errorf("%d trên %d lệnh không đọc được hoặc không ghi được", t.wrong, all), "mỗi dòng trả lời nói rõ vì sao")
 	case t.refused > 0 && lang == "en":
-		return answer.Refusedf("%d of %d commands were not recorded; each answer line says which rule", t.refused, all)
+		return cliout.Refusedf("%d of %d commands were not recorded; each answer line says which rule", t.refused, all)
 	case t.refused > 0:
-		return answer.Refusedf("%d trên %d lệnh không được ghi vào sổ; mỗi dòng trả lời nói rõ quy tắc nào", t.refused, all)
+		return cliout.Refusedf("%d trên %d lệnh không được ghi vào sổ; mỗi dòng trả lời nói rõ quy tắc nào", t.refused, all)
 	}
 	return nil
 }
 
-func runStationReport(ctx context.Context, args []string, std answer.Stdio) error {
-	log := answer.NewLogger(std.Err, slog.LevelWarn)
+func runStationReport(ctx context.Context, args []string, std cliout.Stdio) error {
+	log := cliout.NewLogger(std.Err, slog.LevelWarn)
 	return fetchReport(ctx, newReportFlags("station report", "station", std), args, func(dir string) control.Opener { return station.Opener(dir, log) })
 }
 
-func runStationSync(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationSync(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station sync", std)
 	dir := dirFlag(f, "station")
 	asJSON := f.Bool("json", false, "answer as JSON")
@@ -156,7 +156,7 @@ func runStationSync(ctx context.Context, args []string, std answer.Stdio) error 
 func readSecret(in io.Reader) (string, error) {
 	s := bufio.NewScanner(io.LimitReader(in, 1<<10))
 	if !s.Scan() {
-		return "", answer.Usagef("a password is read from the standard input")
+		return "", cliout.Usagef("a password is read from the standard input")
 	}
 	return s.Text(), s.Err()
 }

@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/config"
 	"tramxa/replication/hub"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/config"
 )
 
 // province is a real hub node of the installed program, and the line to it,

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/hub"
+	"tramxa/service/node/hubnode"
 )
 
 // cutWhileFinalizing kills all nodes at each step of finalizing, starting from the same disks

@@ -12,7 +12,7 @@ import (
 
 	"tramxa/replication/hub"
 	"tramxa/replication/replicationtest"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 )
 
 // TestHubNodeUpdates: a node of the hub is a service like a station. A bad
@@ -21,7 +21,7 @@ import (
 func TestHubNodeUpdates(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
-	base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	noError(t, os.MkdirAll(string(base), 0o755))
 	s := &installed{releases: r, base: base, hub: true, log: &lockedBuffer{},
 		killing: &killing{t: t, dir: base.Hub(), program: filepath.Join(r.dir, "one"), random: rand.New(rand.NewPCG(20260701, 8))}}

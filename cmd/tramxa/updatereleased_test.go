@@ -19,11 +19,11 @@ import (
 	"time"
 
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/replicationtest"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 // TestUpdateOfReleasedPrograms installs a hub of three nodes and three stations with a
@@ -222,7 +222,7 @@ type releasedProvince struct {
 func installProvince(t *testing.T, r *releases, program string, invite bool) (p releasedProvince) {
 	p.authority = filepath.Join(t.TempDir(), "authority.key")
 	machine := func(hub bool) *installed {
-		base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+		base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 		noError(t, os.MkdirAll(string(base), 0o755))
 		s := &installed{releases: r, base: base, hub: hub, log: &lockedBuffer{},
 			killing: &killing{t: t, dir: base.Station(), program: program, random: rand.New(rand.NewPCG(1, 2))}}
@@ -329,7 +329,7 @@ func (s *installed) renameHamlet() string {
 func (s *installed) refuses(text string, words ...string) {
 	s.t.Helper()
 	out, err := s.inSlot(words...).CombinedOutput()
-	if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || exit.ExitCode() != answer.ExitRefused {
+	if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || exit.ExitCode() != cliout.ExitRefused {
 		s.t.Fatalf("%v: %v\n%s", words, err, out)
 	}
 	wantText(s.t, string(out), text)

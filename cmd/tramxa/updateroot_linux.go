@@ -13,12 +13,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
-	"tramxa/images/disk"
-	"tramxa/images/grubenv"
-	"tramxa/images/guest"
-	"tramxa/service/place"
+	"tramxa/service/boot/disk"
+	"tramxa/service/boot/grubenv"
+	"tramxa/service/boot/guest"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
@@ -48,21 +48,21 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (updat
 
 // rootMachine reads what a unit of the image machine asks for. Its directory
 // wants closing.
-func rootMachine(name string, args []string, std answer.Stdio) (update.RootMachine, io.Closer, error) {
+func rootMachine(name string, args []string, std cliout.Stdio) (update.RootMachine, io.Closer, error) {
 	f := newFlags("update "+name, std)
-	base := f.String("base", string(place.Default()), "directory that holds data, slots and backups")
+	base := f.String("base", string(installdir.Default()), "directory that holds data, slots and backups")
 	if _, err := f.parse(args, 0); err != nil {
 		return update.RootMachine{}, nil, err
 	}
 	st, err := guest.ReadState()
 	if err != nil {
-		return update.RootMachine{}, nil, answer.WithHint(err, "elsewhere the system is not tramxa's to update")
+		return update.RootMachine{}, nil, cliout.WithHint(err, "elsewhere the system is not tramxa's to update")
 	}
 	if len(st.Slot) != 1 || len(st.Parts) <= disk.RootB {
 		return update.RootMachine{}, nil, fmt.Errorf("this machine's slot is %q with %d partitions", st.Slot, len(st.Parts))
 	}
 	// The directory belongs to the station's user: no link may lead out of it.
-	dir := filepath.Join(place.Base(*base).App(), "root")
+	dir := filepath.Join(installdir.Base(*base).App(), "root")
 	inside, err := update.Inside(*base)
 	if err != nil {
 		return update.RootMachine{}, nil, err
@@ -73,7 +73,7 @@ func rootMachine(name string, args []string, std answer.Stdio) (update.RootMachi
 
 // rootCall is rootMachine with a boot partition that may be written until the
 // returned function is called.
-func rootCall(name string, args []string, std answer.Stdio) (update.RootMachine, func() error, error) {
+func rootCall(name string, args []string, std cliout.Stdio) (update.RootMachine, func() error, error) {
 	m, inside, err := rootMachine(name, args, std)
 	if err != nil {
 		return m, nil, err
@@ -88,7 +88,7 @@ func rootCall(name string, args []string, std answer.Stdio) (update.RootMachine,
 	}, nil
 }
 
-func runRootApply(ctx context.Context, args []string, std answer.Stdio) error {
+func runRootApply(ctx context.Context, args []string, std cliout.Stdio) error {
 	m, done, err := rootCall("root-apply", args, std)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func runRootApply(ctx context.Context, args []string, std answer.Stdio) error {
 	return err
 }
 
-func runRootConfirm(_ context.Context, args []string, std answer.Stdio) error {
+func runRootConfirm(_ context.Context, args []string, std cliout.Stdio) error {
 	m, done, err := rootCall("root-confirm", args, std)
 	if err != nil {
 		return err
@@ -118,7 +118,7 @@ func runRootConfirm(_ context.Context, args []string, std answer.Stdio) error {
 // station is not up: the boot loader counts, and after the last try goes back to
 // the one before. A station that serves, or is still opening its book, is never
 // disturbed: the proof is on its way.
-func runRootLeave(ctx context.Context, args []string, std answer.Stdio) error {
+func runRootLeave(ctx context.Context, args []string, std cliout.Stdio) error {
 	m, inside, err := rootMachine("root-leave", args, std)
 	if err != nil {
 		return err
@@ -127,7 +127,7 @@ func runRootLeave(ctx context.Context, args []string, std answer.Stdio) error {
 	if err = errors.Join(err, inside.Close()); err != nil || !trial {
 		return err
 	}
-	state, err := exec.CommandContext(ctx, "systemctl", "show", "--property=SubState", "--value", place.StationService+".service").Output()
+	state, err := exec.CommandContext(ctx, "systemctl", "show", "--property=SubState", "--value", installdir.StationService+".service").Output()
 	if err != nil {
 		return fmt.Errorf("state of the station's unit: %w", err)
 	}

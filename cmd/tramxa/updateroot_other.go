@@ -6,7 +6,7 @@ import (
 	"context"
 	"errors"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
@@ -16,8 +16,8 @@ func (c *updateCall) applyRoot(context.Context, []update.Found) (update.Text, er
 	return update.Text{}, nil
 }
 
-func runRootApply(context.Context, []string, answer.Stdio) error { return errNoImage }
+func runRootApply(context.Context, []string, cliout.Stdio) error { return errNoImage }
 
-func runRootConfirm(context.Context, []string, answer.Stdio) error { return errNoImage }
+func runRootConfirm(context.Context, []string, cliout.Stdio) error { return errNoImage }
 
-func runRootLeave(context.Context, []string, answer.Stdio) error { return errNoImage }
+func runRootLeave(context.Context, []string, cliout.Stdio) error { return errNoImage }

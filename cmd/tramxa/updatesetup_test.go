@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/service/place"
+	"tramxa/service/installdir"
 )
 
 // TestUpdateBeforeTheSetup: a technician installs an old package, brings a newer
@@ -19,7 +19,7 @@ import (
 func TestUpdateBeforeTheSetup(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
-	base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	noError(t, os.MkdirAll(string(base), 0o755))
 	s := &installed{releases: r, base: base, log: &lockedBuffer{}, env: []string{"TRAMXA_LISTEN=127.0.0.1:0", "TRAMXA_LAN=127.0.0.1:0", "TRAMXA_LAN_HELP=127.0.0.1:0"},
 		killing: &killing{t: t, dir: base.Station(), program: filepath.Join(r.dir, "one"), random: rand.New(rand.NewPCG(20260701, 9))}}

@@ -6,25 +6,25 @@ import (
 	"log/slog"
 	"os"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/service"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
 // programSource says which program the launcher starts: what the slots below
 // base hold, or the launcher itself. When the slots cannot even be opened, on a
 // disk that refuses to be written, the launcher's own program is what is left.
-func programSource(base place.Base) (service.Source, error) {
-	self, err := update.Self(answer.Version)
+func programSource(base installdir.Base) (service.Source, error) {
+	self, err := update.Self(cliout.Version)
 	if err != nil {
 		return nil, err
 	}
 	s, err := update.Open(update.Options{Dir: base.App(), Self: self, Small: station.LauncherFiles(base), Log: slog.New(slog.NewTextHandler(os.Stderr, nil))})
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "tramxa: %v; the installed program is started\n", err)
-		return factoryOnly{service.Program{Path: self.Path, Label: answer.Version}}, nil
+		return factoryOnly{service.Program{Path: self.Path, Label: cliout.Version}}, nil
 	}
 	return slotSource{s}, nil
 }

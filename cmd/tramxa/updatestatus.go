@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
-func runUpdateStatus(ctx context.Context, args []string, std answer.Stdio) error {
+func runUpdateStatus(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newUpdateCall("status", std)
 	if err := c.open(ctx, args); err != nil {
 		return err
@@ -19,7 +19,7 @@ func runUpdateStatus(ctx context.Context, args []string, std answer.Stdio) error
 		return err
 	}
 	if *c.asJSON {
-		return answer.WriteJSON(std.Out, st)
+		return cliout.WriteJSON(std.Out, st)
 	}
 	showUpdateStatus(std.Out, st)
 	return nil

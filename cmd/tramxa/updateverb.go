@@ -11,12 +11,12 @@ import (
 	"os"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/installdir"
 	"tramxa/service/machine"
-	"tramxa/service/place"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
@@ -41,16 +41,16 @@ type updateCall struct {
 	asJSON *bool
 	from   *string
 	again  *bool
-	std    answer.Stdio
+	std    cliout.Stdio
 	slots  *update.Store
 
 	bundles *update.Collection // of verbs that look for one
 }
 
-func newUpdateCall(name string, std answer.Stdio) *updateCall {
+func newUpdateCall(name string, std cliout.Stdio) *updateCall {
 	f := newFlags("update "+name, std)
 	c := &updateCall{flags: f, std: std,
-		base:   f.String("base", string(place.Default()), "directory that holds data, slots and backups"),
+		base:   f.String("base", string(installdir.Default()), "directory that holds data, slots and backups"),
 		asJSON: f.Bool("json", false, "answer as JSON"),
 	}
 	return c
@@ -75,9 +75,9 @@ func (c *updateCall) open(ctx context.Context, args []string) error {
 		}
 		c.bundles = update.Collect(places...)
 	}
-	base := place.Base(*c.base)
+	base := installdir.Base(*c.base)
 	if _, err := os.Stat(*c.base); err != nil {
-		return answer.WithHint(fmt.Errorf("no installed tramxa: %w", err), "install the package first, or name its directory with --base")
+		return cliout.WithHint(fmt.Errorf("no installed tramxa: %w", err), "install the package first, or name its directory with --base")
 	}
 	if err := hubnode.BecomeOwner(*c.base); err != nil {
 		return err
@@ -87,7 +87,7 @@ func (c *updateCall) open(ctx context.Context, args []string) error {
 		return err
 	}
 	if _, err = c.slots.State(); errors.Is(err, update.ErrNoState) {
-		self, err := update.Self(answer.Version)
+		self, err := update.Self(cliout.Version)
 		if err != nil {
 			return err
 		}
@@ -124,7 +124,7 @@ type foundBundle struct {
 	Warnings []update.Text `json:"warnings,omitempty"`
 }
 
-func runUpdateCheck(ctx context.Context, args []string, std answer.Stdio) error {
+func runUpdateCheck(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newUpdateCall("check", std).choosing()
 	if err := c.open(ctx, args); err != nil {
 		return err
@@ -144,7 +144,7 @@ func runUpdateCheck(ctx context.Context, args []string, std answer.Stdio) error 
 		if noBest == nil {
 			out["best"] = best.Path
 		}
-		return errors.Join(answer.WriteJSON(std.Out, out), explainUpdate(noBest))
+		return errors.Join(cliout.WriteJSON(std.Out, out), explainUpdate(noBest))
 	}
 	for _, b := range list {
 		showFound(std.Out, b)
@@ -194,13 +194,13 @@ func explainUpdate(err error) error {
 	if !errors.As(err, &no) {
 		return err
 	}
-	return &answer.Coded{Err: fmt.Errorf("%s\n%s", no.Text.VI, no.Text.EN), Code: answer.ExitRefused}
+	return &cliout.Coded{Err: fmt.Errorf("%s\n%s", no.Text.VI, no.Text.EN), Code: cliout.ExitRefused}
 }
 
 // restarted lets the running service start again with what was changed. It says
 // what happens next.
 func (c *updateCall) restarted(ctx context.Context) update.Text {
-	base := place.Base(*c.base)
+	base := installdir.Base(*c.base)
 	for _, dir := range []string{base.Station(), base.Hub()} {
 		running, err := control.Dial(ctx, dir)
 		if err != nil || running == nil {
@@ -230,14 +230,14 @@ func (c *updateCall) restarted(ctx context.Context) update.Text {
 // settled refuses while a restart waits with what was decided before: the slots
 // say already what starts then, and another decision would turn it round.
 func (c *updateCall) settled(ctx context.Context) error {
-	running, err := control.Dial(ctx, place.Base(*c.base).Station())
+	running, err := control.Dial(ctx, installdir.Base(*c.base).Station())
 	if err != nil || running == nil {
 		return nil // nobody waits
 	}
 	var r station.RestartWaiting
 	err = errors.Join(running.Get(ctx, "/v1/restart", nil, &r), running.Close())
 	if err == nil && r.Waiting {
-		return &answer.Coded{Err: fmt.Errorf("%s\n%s", station.ErrRestartWaits.Text.Vi, station.ErrRestartWaits.Text.En), Code: answer.ExitRefused}
+		return &cliout.Coded{Err: fmt.Errorf("%s\n%s", station.ErrRestartWaits.Text.Vi, station.ErrRestartWaits.Text.En), Code: cliout.ExitRefused}
 	}
 	return nil // a station of before, which does not wait
 }
@@ -250,14 +250,14 @@ func (c *updateCall) done(ctx context.Context, outcome string, what update.Text)
 		if err != nil {
 			return err
 		}
-		return answer.WriteJSON(c.std.Out, map[string]any{"outcome": outcome, "text": what, "next": next, "status": st})
+		return cliout.WriteJSON(c.std.Out, map[string]any{"outcome": outcome, "text": what, "next": next, "status": st})
 	}
 	say(c.std.Out, what)
 	say(c.std.Out, next)
 	return nil
 }
 
-func runUpdateApply(ctx context.Context, args []string, std answer.Stdio) error {
+func runUpdateApply(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newUpdateCall("apply", std).choosing()
 	c.again = c.Bool("again", false, "also a version that failed on this machine before")
 	if err := c.open(ctx, args); err != nil {
@@ -296,7 +296,7 @@ func runUpdateApply(ctx context.Context, args []string, std answer.Stdio) error 
 	}))
 }
 
-func runUpdateConfirm(ctx context.Context, args []string, std answer.Stdio) error {
+func runUpdateConfirm(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newUpdateCall("confirm", std)
 	if err := c.open(ctx, args); err != nil {
 		return err
@@ -309,14 +309,14 @@ func runUpdateConfirm(ctx context.Context, args []string, std answer.Stdio) erro
 		return err
 	}
 	if *c.asJSON {
-		return answer.WriteJSON(std.Out, map[string]any{"outcome": update.OutcomeConfirmed, "status": st})
+		return cliout.WriteJSON(std.Out, map[string]any{"outcome": update.OutcomeConfirmed, "status": st})
 	}
 	say(std.Out, update.Text{VI: "Đã giữ phiên bản " + st.Current.Version + ".", EN: "version " + st.Current.Version + " is kept."})
 	sayFinalizeNext(std.Out, st)
 	return nil
 }
 
-func runUpdateRollback(ctx context.Context, args []string, std answer.Stdio) error {
+func runUpdateRollback(ctx context.Context, args []string, std cliout.Stdio) error {
 	c := newUpdateCall("rollback", std)
 	if err := c.open(ctx, args); err != nil {
 		return err

@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/control"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/control"
 	"tramxa/service/update"
 )
 
@@ -92,7 +92,7 @@ func (r *releases) bundle(t *testing.T, sequence uint64, program string, older .
 type installed struct {
 	*killing // its clerks, and their ledgers
 	releases *releases
-	base     place.Base
+	base     installdir.Base
 	hub      bool // a hub node instead
 	env      []string
 	launcher *exec.Cmd
@@ -102,7 +102,7 @@ type installed struct {
 // install makes a station below a new base, and does not start it.
 func install(t *testing.T, r *releases, flags ...string) *installed {
 	t.Helper()
-	base := place.Base(filepath.Join(t.TempDir(), "tramxa"))
+	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	noError(t, os.MkdirAll(string(base), 0o755))
 	s := &installed{releases: r, base: base, log: &lockedBuffer{},
 		killing: &killing{t: t, dir: base.Station(), program: filepath.Join(r.dir, "one"), random: rand.New(rand.NewPCG(20260701, 7))}}

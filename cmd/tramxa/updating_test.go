@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/station"
 	"tramxa/localui"
+	"tramxa/service/node/station"
 )
 
 func TestUpdatesComeAtNight(t *testing.T) {

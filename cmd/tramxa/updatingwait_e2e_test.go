@@ -13,9 +13,9 @@ import (
 	"slices"
 	"testing"
 
-	"tramxa/appliance/population/populationtest"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/synthetic"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 )
 
 // TestRestartWaitsForImportAndUndo: an import is cut off by no restart, be its
@@ -50,7 +50,7 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	}
 
 	var book bytes.Buffer
-	rows, _, err := populationtest.New(populationtest.Options{Seed: 1, Persons: 200, Unit: 23764}).WriteCSV(&book, populationtest.CSVOptions{})
+	rows, _, err := synthetic.New(synthetic.Options{Seed: 1, Persons: 200, Unit: 23764}).WriteCSV(&book, synthetic.CSVOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	follow := func(path string, q url.Values, body io.Reader, why, work string) (last station.ImportLine) {
 		t.Helper()
 		asked := false
-		var lines answer.LineSplitter
+		var lines cliout.LineSplitter
 		if err := c.Call(t.Context(), http.MethodPost, path, q, body, writerFunc(func(b []byte) {
 			lines.Add(b, func(line []byte) {
 				last = station.ImportLine{}
@@ -106,7 +106,7 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	undo(undo(in.Outcome.Operation, "while it is undone"), "while it is redone")
 
 	ask("when nothing runs", station.RestartAnswer{Restarting: true})
-	if err := c.Call(t.Context(), http.MethodPost, "/v1/import", nil, bytes.NewReader(nil), io.Discard); err == nil || answer.Hint(err) == "" {
+	if err := c.Call(t.Context(), http.MethodPost, "/v1/import", nil, bytes.NewReader(nil), io.Discard); err == nil || cliout.Hint(err) == "" {
 		t.Errorf("an import began while the station starts again: %v", err)
 	}
 	came("when nothing runs")

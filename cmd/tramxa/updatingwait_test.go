@@ -11,14 +11,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tramxa/appliance/backups"
 	"tramxa/appliance/population"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/service"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
 // waitingStation is a real station with a user, the way other verbs reach it in
@@ -29,7 +29,7 @@ func waitingStation(t *testing.T) (*station.Node, *control.Client, *[]string) {
 	if _, err := config.InitStation(dir, config.Station{Listen: "127.0.0.1:0", Reserve: 1}, 7, 7, "23764"); err != nil {
 		t.Fatal(err)
 	}
-	n, err := station.Open(t.Context(), dir, answer.NewLogger(io.Discard, 0), nil)
+	n, err := station.Open(t.Context(), dir, cliout.NewLogger(io.Discard, 0), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func waitingStation(t *testing.T) (*station.Node, *control.Client, *[]string) {
 func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)
-	base := place.Base(t.TempDir())
+	base := installdir.Base(t.TempDir())
 	if err := os.Mkdir(base.Station(), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stop()
-	c := newUpdateCall("rollback", answer.Stdio{Out: io.Discard, Err: io.Discard})
+	c := newUpdateCall("rollback", cliout.Stdio{Out: io.Discard, Err: io.Discard})
 	*c.base = string(base)
 	if err := c.settled(t.Context()); err != nil {
 		t.Errorf("nothing waits: %v", err)
@@ -70,7 +70,7 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.RestartWhenIdle("update")
-	if err := c.settled(t.Context()); err == nil || answer.Code(err) != answer.ExitRefused {
+	if err := c.settled(t.Context()); err == nil || cliout.Code(err) != cliout.ExitRefused {
 		t.Errorf("while the restart waits: %v", err)
 	}
 	end()
@@ -136,7 +136,7 @@ func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 		if !reflect.DeepEqual(calls, [][]string{{"import"}}) || l.Waiting() {
 			t.Fatalf("when the import has run for %v: %q", station.WorkPatience, calls)
 		}
-		if _, err := l.Begin("undo"); err == nil || answer.Hint(err) == "" {
+		if _, err := l.Begin("undo"); err == nil || cliout.Hint(err) == "" {
 			t.Errorf("a work began while the station starts again: %v", err)
 		}
 		hangs()

@@ -10,12 +10,12 @@ import (
 	"net/url"
 	"text/tabwriter"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationUser(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationUser(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station user", std)
 	dir := dirFlag(f, "station")
 	name := f.String("name", "", "name of the user, as on paper")
@@ -45,7 +45,7 @@ func runStationUser(ctx context.Context, args []string, std answer.Stdio) error 
 			path := map[string]string{"add": "/v1/users", "reset": "/v1/password"}[words[0]]
 			return c.Call(ctx, http.MethodPost, path, url.Values{}, bytes.NewReader(b), std.Out)
 		}
-		return answer.Usagef("station user takes: list, add LOGIN, or reset LOGIN")
+		return cliout.Usagef("station user takes: list, add LOGIN, or reset LOGIN")
 	})
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 )
 
 // The release build sets them (-ldflags "-X main.version=… -X main.commit=…"). It does
@@ -14,20 +14,20 @@ import (
 // same program.
 var version, commit = "dev", ""
 
-func init() { answer.Version, answer.Commit = version, commit }
+func init() { cliout.Version, cliout.Commit = version, commit }
 
 func versionVerb() verb {
 	return verb{name: "version", args: "[--is SHA256] [--json]", about: "say which program this is; with --is, whether its bytes have that hash", run: runVersion}
 }
 
-func runVersion(_ context.Context, args []string, io answer.Stdio) error {
+func runVersion(_ context.Context, args []string, io cliout.Stdio) error {
 	f := newFlags("version", io)
 	asJSON := f.Bool("json", false, "answer as JSON")
 	is := f.String("is", "", "refuse unless the SHA-256 of this program is `HASH`")
 	if _, err := f.parse(args, 0); err != nil {
 		return err
 	}
-	v, err := answer.ReadBuild()
+	v, err := cliout.ReadBuild()
 	if err != nil && *is != "" {
 		return err
 	}
@@ -37,10 +37,10 @@ func runVersion(_ context.Context, args []string, io answer.Stdio) error {
 		fmt.Fprintf(io.Err, "tramxa: %v\n", err)
 	}
 	if *is != "" && !strings.EqualFold(*is, v.Build) {
-		return answer.Refusedf("this program has the hash %s, not %s", v.Build, *is)
+		return cliout.Refusedf("this program has the hash %s, not %s", v.Build, *is)
 	}
 	if *asJSON {
-		return answer.WriteJSON(io.Out, v)
+		return cliout.WriteJSON(io.Out, v)
 	}
 	words := []string{"tramxa", v.Version, v.Commit, v.Go, v.System, v.Build}
 	_, err = fmt.Fprintln(io.Out, strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " "))

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/cmd/tramxa/answer"
+	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
@@ -23,19 +23,19 @@ func TestAProgramKnowsItsOwnBytes(t *testing.T) {
 	}
 	ask := func(args ...string) (string, int) {
 		var out, errs bytes.Buffer
-		code := run(t.Context(), append([]string{"version"}, args...), answer.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs})
+		code := run(t.Context(), append([]string{"version"}, args...), cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs})
 		return out.String() + errs.String(), code
 	}
 	said, code := ask("--json", "--is", strings.ToUpper(want.String()))
-	var v answer.VersionInfo
-	if err := json.Unmarshal([]byte(said), &v); err != nil || code != answer.ExitDone || v.Build != want.String() || v.Version == "" {
+	var v cliout.VersionInfo
+	if err := json.Unmarshal([]byte(said), &v); err != nil || code != cliout.ExitDone || v.Build != want.String() || v.Version == "" {
 		t.Errorf("version --json: %d, %v, %s", code, err, said)
 	}
-	if said, code := ask(); code != answer.ExitDone || !strings.HasPrefix(said, "tramxa "+answer.Version) || !strings.Contains(said, want.String()) {
+	if said, code := ask(); code != cliout.ExitDone || !strings.HasPrefix(said, "tramxa "+cliout.Version) || !strings.Contains(said, want.String()) {
 		t.Errorf("version: %d %s", code, said)
 	}
 	for _, other := range []string{"0", strings.Repeat("0", 64), want.String() + "0"} {
-		if said, code := ask("--is", other); code != answer.ExitRefused || !strings.Contains(said, want.String()) {
+		if said, code := ask("--is", other); code != cliout.ExitRefused || !strings.Contains(said, want.String()) {
 			t.Errorf("--is %q: %d %s", other, code, said)
 		}
 	}

@@ -16,15 +16,15 @@ import (
 	"sync"
 	"testing"
 
-	"tramxa/appliance/backups"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/synthetic"
 	"tramxa/localui"
-	"tramxa/service/place"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/station"
 	"tramxa/service/update"
 )
 
@@ -106,11 +106,11 @@ func newVersionsOf(t *testing.T, next string) *versions {
 		place: filepath.Join(root, "stick", backups.StickFolder), copy: filepath.Join(root, "stick", "copy")}
 	v.today("", "station", "init", "--dir", v.dir, "--station", "12", "--unit", "23764", "--name", "Xã Ia Grai", "--listen", "127.0.0.1:0")
 	v.code = regexp.MustCompile(`[A-Z2-9]{5}(-[A-Z2-9]{5}){4}`).FindString(string(v.today("", "backup", "code", "--dir", v.dir)))
-	n, err := station.Open(t.Context(), v.dir, answer.NewLogger(nil, 0), nil)
+	n, err := station.Open(t.Context(), v.dir, cliout.NewLogger(nil, 0), nil)
 	noError(t, err)
-	c := populationtest.New(populationtest.Options{Seed: 5, Persons: 300, Mint: 12, Unit: 23764})
+	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 300, Mint: 12, Unit: 23764})
 	v.login = c.Users[0].Login
-	noError(t, n.Settle(t.Context(), c, &answer.ProgressPrinter{W: new(bytes.Buffer)}))
+	noError(t, n.Settle(t.Context(), c, &cliout.ProgressPrinter{W: new(bytes.Buffer)}))
 	for p := population.MonthPeriod(2026, 1); p < population.MonthPeriod(2026, 4); p++ {
 		for _, act := range acts(c.Month(p)) {
 			noError(t, n.Invent(t.Context(), act...))
@@ -197,7 +197,7 @@ func TestCopiesGoFromVersionToVersion(t *testing.T) {
 // throughSetup restores the nightly copy on the setup pages of the next version.
 func (v *versions) throughSetup(records uint64) {
 	v.t.Helper()
-	base := place.Base(filepath.Join(v.root, "pc", "tramxa"))
+	base := installdir.Base(filepath.Join(v.root, "pc", "tramxa"))
 	noError(v.t, os.CopyFS(base.Backups(), os.DirFS(v.place)))
 	r := startReal(v.t, v.next, base)
 	c := r.bringBack(v.code)
@@ -231,8 +231,8 @@ func (v *versions) refuses(dir string) {
 		{"rescue", "rebuild", dir, "--key", dir + ".key"},
 	} {
 		var out, errs bytes.Buffer
-		code := run(t.Context(), words, answer.Stdio{In: strings.NewReader(v.code + "\n"), Out: &out, Err: &errs})
-		if said := errs.String(); code != answer.ExitFailed || !strings.Contains(said, "written by a newer version") || !strings.Contains(said, "nothing was changed") {
+		code := run(t.Context(), words, cliout.Stdio{In: strings.NewReader(v.code + "\n"), Out: &out, Err: &errs})
+		if said := errs.String(); code != cliout.ExitFailed || !strings.Contains(said, "written by a newer version") || !strings.Contains(said, "nothing was changed") {
 			t.Errorf("tramxa %s: exit code %d\n%s", strings.Join(words, " "), code, said)
 		} else if words[0] != "rescue" && words[0] != "station" && !strings.Contains(said, nextVersion) {
 			t.Errorf("tramxa %s does not name the version:\n%s", strings.Join(words, " "), said)

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/backups"
+	"tramxa/appliance/recovery/backups"
 )
 
 // wine runs the Windows program in a prefix of its own, in the Debian that

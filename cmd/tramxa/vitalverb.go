@@ -13,15 +13,15 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/vital"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/control"
-	"tramxa/cmd/tramxa/station"
+	"tramxa/appliance/exchange/vitalcert"
 	"tramxa/localui"
-	"tramxa/localui/vitalacts"
+	"tramxa/localui/vitalforms"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
-func runStationCertificates(ctx context.Context, args []string, std answer.Stdio) error {
+func runStationCertificates(ctx context.Context, args []string, std cliout.Stdio) error {
 	f := newFlags("station certificates", std)
 	dir := dirFlag(f, "station")
 	var q station.VitalRequest
@@ -35,8 +35,8 @@ func runStationCertificates(ctx context.Context, args []string, std answer.Stdio
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	if len(files) == 0 || locales[q.Lang] == nil || q.Reason != "" && (*confirm == "" || *confirm == vitalacts.Ready) {
-		return answer.Usagef("station certificates takes XML or ZIP files; --lang is vi or en; --reason goes with --confirm ID")
+	if len(files) == 0 || locales[q.Lang] == nil || q.Reason != "" && (*confirm == "" || *confirm == vitalforms.Ready) {
+		return cliout.Usagef("station certificates takes XML or ZIP files; --lang is vi or en; --reason goes with --confirm ID")
 	}
 	words := localui.Words{Locale: locales[q.Lang], Lang: q.Lang}
 	q.Papers, err1 = readCertificates(words, files)
@@ -49,52 +49,52 @@ func runStationCertificates(ctx context.Context, args []string, std answer.Stdio
 		return err
 	}
 	if *asJSON {
-		err = answer.WriteJSON(std.Out, acts)
+		err = cliout.WriteJSON(std.Out, acts)
 	} else {
 		err = showCertificates(std.Out, words, acts)
 	}
 	for _, a := range acts {
-		if strings.Contains(*confirm, a.ID) && a.State != vitalacts.Recorded && a.State != vitalacts.Known {
-			return answer.WithHint(answer.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
+		if strings.Contains(*confirm, a.ID) && a.State != vitalforms.Recorded && a.State != vitalforms.Known {
+			return cliout.WithHint(cliout.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
 		}
 	}
 	return err
 }
 
-func readCertificates(w localui.Words, files []string) (papers []vital.Paper, _ error) {
+func readCertificates(w localui.Words, files []string) (papers []vitalcert.Paper, _ error) {
 	for _, name := range files {
 		f, err := os.Open(name)
 		if err != nil {
 			return nil, err
 		}
-		more, err := vital.Read(f)
+		more, err := vitalcert.Read(f)
 		if err = cmp.Or(err, f.Close()); err == nil {
-			papers, err = vital.Add(papers, more)
+			papers, err = vitalcert.Add(papers, more)
 		}
 		if err != nil {
-			return nil, errors.New(vitalacts.Unreadable(w, name, err))
+			return nil, errors.New(vitalforms.Unreadable(w, name, err))
 		}
 	}
 	return papers, nil
 }
 
-func chosenCertificates(papers []vital.Paper, confirm string) (all []string, _ error) {
+func chosenCertificates(papers []vitalcert.Paper, confirm string) (all []string, _ error) {
 	for _, p := range papers {
 		all = append(all, p.ID())
 	}
-	if confirm == vitalacts.Ready {
+	if confirm == vitalforms.Ready {
 		return all, nil
 	}
 	chosen := strings.Fields(strings.ReplaceAll(confirm, ",", " "))
 	for _, id := range chosen {
 		if !slices.Contains(all, id) {
-			return nil, answer.Usagef("--confirm takes 'ready' or ids from the list, and these files have no %q", id)
+			return nil, cliout.Usagef("--confirm takes 'ready' or ids from the list, and these files have no %q", id)
 		}
 	}
 	return chosen, nil
 }
 
-func askAboutCertificates(ctx context.Context, dir string, std answer.Stdio, q station.VitalRequest) (acts []vitalacts.Act, _ error) {
+func askAboutCertificates(ctx context.Context, dir string, std cliout.Stdio, q station.VitalRequest) (acts []vitalforms.Act, _ error) {
 	request, err := json.Marshal(q)
 	if err != nil {
 		return nil, err
@@ -109,18 +109,18 @@ func askAboutCertificates(ctx context.Context, dir string, std answer.Stdio, q s
 	return acts, err
 }
 
-func showCertificates(out io.Writer, w localui.Words, acts []vitalacts.Act) error {
+func showCertificates(out io.Writer, w localui.Words, acts []vitalforms.Act) error {
 	for _, a := range acts {
 		p, who := a.Paper, a.Paper.Person.Name
-		if p.Kind == vital.Birth {
+		if p.Kind == vitalcert.Birth {
 			who = fmt.Sprintf("%s (%s: %s)", cmp.Or(p.Child.Name, w.Text("vital.unnamed")), w.Text("f.mother"), who)
 		}
 		fmt.Fprintf(out, "%s  %-8s  %s %s  %s\n", a.ID, a.State, p.Kind, p.Date, who)
-		for _, line := range append([]string{vitalacts.Signed(w, p.Signature)}, a.Doubts...) {
+		for _, line := range append([]string{vitalforms.Signed(w, p.Signature)}, a.Doubts...) {
 			fmt.Fprintf(out, "    %s\n", line)
 		}
 	}
-	if slices.ContainsFunc(acts, vitalacts.Act.Open) {
+	if slices.ContainsFunc(acts, vitalforms.Act.Open) {
 		fmt.Fprintln(out, "hint: '--confirm ready' writes those that are; '--confirm ID --reason WHY' one that was checked")
 	}
 	_, err := fmt.Fprintln(out, w.Text("vital.trust"))

@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/images/disk"
-	"tramxa/images/grubenv"
+	"tramxa/service/boot/disk"
+	"tramxa/service/boot/grubenv"
 )
 
 // patience is for one start; a loaded machine emulates slowly.

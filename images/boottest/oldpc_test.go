@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/images/disk"
+	"tramxa/service/boot/disk"
 )
 
 // TestOldMachines starts the image on PCs that communes really have.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/paulmach/orb"
 
-	"tramxa/localui/paper/pdf"
+	"tramxa/localui/printout/pdf"
 )
 
 // Bar is a named value. Goal, where above 0, is marked on it.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/paulmach/orb"
 
-	"tramxa/appliance/outline"
+	"tramxa/appliance/reporting/geo"
 )
 
 func plain(v float64, decimals int) string { return strconv.FormatFloat(v, 'f', decimals, 64) }
@@ -49,7 +49,7 @@ func TestTheMainlandFillsTheMapAndTheIslandsHaveBoxes(t *testing.T) {
 		if err != nil {
 			t.Skip("skipped: the maps are not beside the repository")
 		}
-		shapes, err := outline.Read(bytes.NewReader(file), regexp.MustCompile(`\b\d{5}\b`).FindAllString(string(file), -1))
+		shapes, err := geo.Read(bytes.NewReader(file), regexp.MustCompile(`\b\d{5}\b`).FindAllString(string(file), -1))
 		if err != nil {
 			t.Fatal(err)
 		}

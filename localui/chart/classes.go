@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"tramxa/localui/paper/pdf"
+	"tramxa/localui/printout/pdf"
 )
 
 // shades go from pale to dark, and all carry black letters.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/paulmach/orb"
 
-	"tramxa/localui/paper/pdf"
+	"tramxa/localui/printout/pdf"
 )
 
 // Colours of the drawings.

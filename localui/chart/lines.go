@@ -6,7 +6,7 @@ import (
 
 	"github.com/paulmach/orb"
 
-	"tramxa/localui/paper/pdf"
+	"tramxa/localui/printout/pdf"
 )
 
 // Number writes a number with some decimals.

@@ -8,7 +8,7 @@ import (
 	"github.com/paulmach/orb"
 	"github.com/paulmach/orb/planar"
 
-	"tramxa/localui/paper/pdf"
+	"tramxa/localui/printout/pdf"
 )
 
 // Area is a commune or a hamlet on a map. It is drawn by its rings, else as a point. With

@@ -7,7 +7,7 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 	"tramxa/replication/province/staff"
 )
 
@@ -40,7 +40,7 @@ func (h *hubPages) ownAccountShow(w http.ResponseWriter, r *http.Request, v *loc
 		for group := range slices.Chunk([]byte(b.Key), 4) {
 			b.Groups = append(b.Groups, string(group))
 		}
-		if b.QR, err = paper.QrSVG(staff.KeyURL(a.Login, b.Key)); err != nil {
+		if b.QR, err = printout.QrSVG(staff.KeyURL(a.Login, b.Key)); err != nil {
 			return err
 		}
 	}

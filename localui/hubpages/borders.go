@@ -10,20 +10,20 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/table"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/localui"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // borderBody is the changes of borders, with the form for one more as typed.
 type borderBody struct {
 	Order     borders.Order
 	Station   string
-	Plan      *borders.Change // what the order would do; it waits for a yes
-	Review    *table.Review   // of the list
-	Notes     []string        // Review in the user's language
+	Plan      *borders.Change     // what the order would do; it waits for a yes
+	Review    *tablereader.Review // of the list
+	Notes     []string            // Review in the user's language
 	Changes   []borders.Change
 	Map       *borders.Map
 	Error     string
@@ -37,7 +37,7 @@ func (h *hubPages) borderPage(w http.ResponseWriter, r *http.Request, v *localui
 func (h *hubPages) borderShow(w http.ResponseWriter, v *localui.Visit, status int, b borderBody) error {
 	err := h.o.Hub.View(func(view *fsm.View) (err error) {
 		if b.Changes, err = borders.Changes(view); err == nil {
-			b.Map, err = borders.On(h.o.Hub, view, months.DayOf(h.o.Now()))
+			b.Map, err = borders.On(h.o.Hub, view, submissions.DayOf(h.o.Now()))
 		}
 		return err
 	})
@@ -79,7 +79,7 @@ func (b *borderBody) readList(r *http.Request, lang string) error {
 // borderPost shows what an order would do, enters it when that was agreed to, or takes a change back.
 func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
 	// The limit keeps an uploaded list in memory instead of a temporary file.
-	if err := r.ParseMultipartForm(table.MaxFile + localui.MaxBody); errors.As(err, new(*http.MaxBytesError)) {
+	if err := r.ParseMultipartForm(tablereader.MaxFile + localui.MaxBody); errors.As(err, new(*http.MaxBytesError)) {
 		return localui.ErrTooLarge
 	} else if err != nil && !errors.Is(err, http.ErrNotMultipart) {
 		return localui.ErrBadInput
@@ -91,7 +91,7 @@ func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui
 	b.Order.Station = journal.Station(n)
 	if err := b.readList(r, v.Lang); err != nil {
 		status := http.StatusUnprocessableEntity
-		if e, ok := errors.AsType[*table.Error](err); ok {
+		if e, ok := errors.AsType[*tablereader.Error](err); ok {
 			b.Error = v.Text("border.unreadable", "why", e.Text(v.Lang))
 		} else {
 			b.Error, status = h.notEntered(v, err)

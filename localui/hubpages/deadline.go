@@ -7,18 +7,18 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/calendar"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/calendar"
 	"tramxa/localui"
 	"tramxa/localui/reports"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // deadlineBody is the province's calendar, with its form as typed.
 type deadlineBody struct {
 	Days, From, Holidays, Workdays string
-	Coming                         []months.Deadline
+	Coming                         []submissions.Deadline
 	Error                          string
 	Done, May                      bool
 }
@@ -26,7 +26,7 @@ type deadlineBody struct {
 const deadlinesShown = 6
 
 func (h *hubPages) deadline(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	c, err := months.ReadCalendar(h.o.Hub)
+	c, err := submissions.ReadCalendar(h.o.Hub)
 	if err != nil {
 		return err
 	}
@@ -38,13 +38,13 @@ func (h *hubPages) deadline(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	b := deadlineBody{Holidays: lines(c.Holidays), Workdays: lines(c.Workdays), Done: r.URL.Query().Has("xong")}
 	if n := len(c.Rules); n > 0 {
-		b.Days, b.From = strconv.Itoa(c.Rules[n-1].Days), max(c.Rules[n-1].From, months.DueMonth(h.o.Now())).Vi()
+		b.Days, b.From = strconv.Itoa(c.Rules[n-1].Days), max(c.Rules[n-1].From, submissions.DueMonth(h.o.Now())).Vi()
 	}
 	return h.deadlineShow(w, v, http.StatusOK, b)
 }
 
 func (h *hubPages) deadlineShow(w http.ResponseWriter, v *localui.Visit, status int, b deadlineBody) (err error) {
-	if b.Coming, err = months.Deadlines(h.o.Hub, months.DueMonth(h.o.Now()), deadlinesShown); err != nil {
+	if b.Coming, err = submissions.Deadlines(h.o.Hub, submissions.DueMonth(h.o.Now()), deadlinesShown); err != nil {
 		return err
 	}
 	b.Days, b.From, b.May = cmp.Or(b.Days, strconv.Itoa(b.Coming[0].Days)), cmp.Or(b.From, b.Coming[0].Month.Vi()), h.may(v, manage)
@@ -55,11 +55,11 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 	f := r.PostForm
 	b := deadlineBody{Days: f.Get("ngay"), From: f.Get("tu"), Holidays: f.Get("nghi"), Workdays: f.Get("bu")}
 	days, _ := strconv.Atoi(strings.TrimSpace(b.Days)) // 0 is refused
-	holidays, err1 := months.ParseDays(b.Holidays)
-	workdays, err2 := months.ParseDays(b.Workdays)
+	holidays, err1 := submissions.ParseDays(b.Holidays)
+	workdays, err2 := submissions.ParseDays(b.Workdays)
 	err := cmp.Or(err1, err2)
 	if err == nil {
-		err = months.ChangeCalendar(r.Context(), h.o.Hub, func(c *calendar.Calendar) {
+		err = submissions.ChangeCalendar(r.Context(), h.o.Hub, func(c *calendar.Calendar) {
 			c.Set(calendar.Rule{From: reports.TypedMonth(b.From), Days: days})
 			c.Holidays, c.Workdays = holidays, workdays
 		})

@@ -6,25 +6,25 @@ import (
 	"net/http"
 	"strings"
 
-	"tramxa/appliance/outline"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/geo"
 	"tramxa/localui"
-	"tramxa/localui/atlas"
+	"tramxa/localui/dashboard"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 func (h *hubPages) addFigures() {
 	if h.o.Hub == nil {
 		return
 	}
-	read := func(ctx context.Context, day population.Date, show func(atlas.Land) error) error {
-		return figures.Read(ctx, h.o.Hub, months.DayOf(h.o.Now()), day, func(l figures.Land) error {
-			return show(atlas.Land{Region: l.Region, Shapes: l.Shapes, Cover: l.Cover})
+	read := func(ctx context.Context, day population.Date, show func(dashboard.Land) error) error {
+		return figures.Read(ctx, h.o.Hub, submissions.DayOf(h.o.Now()), day, func(l figures.Land) error {
+			return show(dashboard.Land{Region: l.Region, Shapes: l.Shapes, Cover: l.Cover})
 		})
 	}
-	pages := atlas.Pages(atlas.Options{Site: h.Site, Read: read, PlacesAt: localui.OutlinesAt,
+	pages := dashboard.Pages(dashboard.Options{Site: h.Site, Read: read, PlacesAt: localui.OutlinesAt,
 		MayPlace: func(v *localui.Visit) bool { return h.may(v, manage) },
 		Outsider: func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
 	for pattern, page := range pages {
@@ -32,7 +32,7 @@ func (h *hubPages) addFigures() {
 	}
 	h.handle("GET "+localui.OutlinesAt, manage, h.outlines)
 	h.handle("POST "+localui.OutlinesAt, manage, h.outlines)
-	h.offer(atlas.DashboardAt, "menu.atlas", seeFigures)
+	h.offer(dashboard.DashboardAt, "menu.atlas", seeFigures)
 }
 
 // outlinesBody is the page that takes the province's map.
@@ -42,7 +42,7 @@ type outlinesBody struct {
 }
 
 func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b, status := outlinesBody{Day: months.DayOf(h.o.Now()).Vi()}, http.StatusOK
+	b, status := outlinesBody{Day: submissions.DayOf(h.o.Now()).Vi()}, http.StatusOK
 	if r.Method == http.MethodPost {
 		if err := h.takeOutlines(r, v, &b); err != nil {
 			return err
@@ -54,7 +54,7 @@ func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.V
 	return h.Show(w, v, status, "outlines", v.Text("atlas.outlines"), b)
 }
 
-var outlineFaults = map[error]string{outline.ErrFormat: "outlines.format", outline.ErrLarge: "outlines.large", outline.ErrCodes: "outlines.codes", outline.ErrDegrees: "outlines.degrees"}
+var outlineFaults = map[error]string{geo.ErrFormat: "outlines.format", geo.ErrLarge: "outlines.large", geo.ErrCodes: "outlines.codes", geo.ErrDegrees: "outlines.degrees"}
 
 func (h *hubPages) takeOutlines(r *http.Request, v *localui.Visit, b *outlinesBody) error {
 	file, _, err := r.FormFile("tep")

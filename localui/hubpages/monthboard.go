@@ -12,12 +12,12 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // dueBody is the board of a month.
 type dueBody struct {
-	*months.Board
+	*submissions.Board
 	Query, Filter string
 	Chips         []dueChip
 	Lines         []dueLine
@@ -32,7 +32,7 @@ type dueChip struct {
 
 // dueLine is a commune with its only station, or a commune or one of its several stations alone.
 type dueLine struct {
-	months.Station
+	submissions.Station
 	Code, Title string
 	Sub, Remind bool
 	Tag         localui.Check
@@ -43,20 +43,20 @@ type dueLine struct {
 
 var dueFilters = []struct {
 	key, label string
-	has        func(months.Row) bool
+	has        func(submissions.Row) bool
 }{
-	{"", "events.all", func(months.Row) bool { return true }},
-	{"late", "due.late", func(r months.Row) bool { return r.Late }},
-	{"open", "state.station.month.open", func(r months.Row) bool { return r.State == months.Open }},
-	{"closed", "state.station.month.closed", func(r months.Row) bool { return r.State == months.Closed }},
-	{"ails", "due.ails", months.Row.Ails},
-	{"odd", "due.odd", months.Row.Odd},
-	{"signed", "state.station.month.signed", func(r months.Row) bool { return r.State == months.Signed }},
+	{"", "events.all", func(submissions.Row) bool { return true }},
+	{"late", "due.late", func(r submissions.Row) bool { return r.Late }},
+	{"open", "state.station.month.open", func(r submissions.Row) bool { return r.State == submissions.Open }},
+	{"closed", "state.station.month.closed", func(r submissions.Row) bool { return r.State == submissions.Closed }},
+	{"ails", "due.ails", submissions.Row.Ails},
+	{"odd", "due.odd", submissions.Row.Odd},
+	{"signed", "state.station.month.signed", func(r submissions.Row) bool { return r.State == submissions.Signed }},
 }
 
 // askedMonth is the month of the address, or that whose reports are due.
 func (h *hubPages) askedMonth(r *http.Request) (population.Period, error) {
-	p, err := population.ParsePeriod(cmp.Or(r.FormValue("ky"), months.DueMonth(h.o.Now()).String()))
+	p, err := population.ParsePeriod(cmp.Or(r.FormValue("ky"), submissions.DueMonth(h.o.Now()).String()))
 	if err != nil || p == 0 {
 		return 0, localui.ErrNotFound
 	}
@@ -73,7 +73,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		return err
 	}
 	b := dueBody{Query: strings.TrimSpace(q.Get("q")), Filter: q.Get("loc")}
-	if b.Board, err = months.ReadBoard(r.Context(), h.o.Hub, month, h.o.Now()); err != nil {
+	if b.Board, err = submissions.ReadBoard(r.Context(), h.o.Hub, month, h.o.Now()); err != nil {
 		return err
 	}
 	b.Sent, _ = strconv.Atoi(q.Get("nhac"))
@@ -88,10 +88,10 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 }
 
 // filter counts the chips and returns the rows that were asked for.
-func (b *dueBody) filter(w localui.Words) []months.Row {
+func (b *dueBody) filter(w localui.Words) []submissions.Row {
 	shown := slices.Clone(b.Rows)
 	for _, f := range dueFilters {
-		rows := slices.DeleteFunc(slices.Clone(b.Rows), func(r months.Row) bool { return !f.has(r) })
+		rows := slices.DeleteFunc(slices.Clone(b.Rows), func(r submissions.Row) bool { return !f.has(r) })
 		if f.key == b.Filter {
 			shown = rows
 		}
@@ -99,7 +99,7 @@ func (b *dueBody) filter(w localui.Words) []months.Row {
 			b.Chips = append(b.Chips, dueChip{f.key, w.Text(f.label), len(rows)})
 		}
 	}
-	return slices.DeleteFunc(shown, func(r months.Row) bool {
+	return slices.DeleteFunc(shown, func(r submissions.Row) bool {
 		text := r.Title() + " " + r.Code
 		for _, s := range r.Stations {
 			text += " " + s.Name + " " + w.Text("board.station", "n", uint32(s.Station))
@@ -108,7 +108,7 @@ func (b *dueBody) filter(w localui.Words) []months.Row {
 	})
 }
 
-func (h *hubPages) dueLines(v *localui.Visit, b *months.Board, row months.Row) []dueLine {
+func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissions.Row) []dueLine {
 	var lines []dueLine
 	if len(row.Stations) != 1 {
 		lines = []dueLine{{Tag: monthTag(v.Words, row.State, row.Late)}}
@@ -125,10 +125,10 @@ func (h *hubPages) dueLines(v *localui.Visit, b *months.Board, row months.Row) [
 	return lines
 }
 
-func monthTag(w localui.Words, s months.State, late bool) localui.Check {
+func monthTag(w localui.Words, s submissions.State, late bool) localui.Check {
 	c := localui.Check{Class: "info", Sign: "●", Text: w.Text("state.station.month." + string(s))}
 	switch {
-	case s == months.Signed:
+	case s == submissions.Signed:
 		c.Class, c.Sign = "good", "✓"
 	case late:
 		c.Class, c.Sign, c.Label = "bad", "⚠", w.Text("due.late")
@@ -136,13 +136,13 @@ func monthTag(w localui.Words, s months.State, late bool) localui.Check {
 	return c
 }
 
-func reasonTags(w localui.Words, list []months.Reason) (tags []localui.Check) {
+func reasonTags(w localui.Words, list []submissions.Reason) (tags []localui.Check) {
 	for _, why := range list {
 		c := localui.Check{Class: "warn", Text: w.Text("state.station.why." + string(why)), Label: w.Text("state.station.do." + string(why))}
 		switch why {
-		case months.Stopped, months.Other, months.Disk:
+		case submissions.Stopped, submissions.Other, submissions.Disk:
 			c.Class = "bad"
-		case months.NoStation, months.NotStarted:
+		case submissions.NoStation, submissions.NotStarted:
 			c.Class = "off"
 		}
 		tags = append(tags, c)
@@ -150,7 +150,7 @@ func reasonTags(w localui.Words, list []months.Reason) (tags []localui.Check) {
 	return tags
 }
 
-func dueNotes(w localui.Words, b *months.Board, s months.Station) (notes []string) {
+func dueNotes(w localui.Words, b *submissions.Board, s submissions.Station) (notes []string) {
 	if s.Late && len(s.Reasons) == 0 {
 		notes = append(notes, w.Text("due.people"))
 	}
@@ -160,8 +160,8 @@ func dueNotes(w localui.Words, b *months.Board, s months.Station) (notes []strin
 	for _, o := range s.Odd {
 		notes = append(notes, "⚠ "+w.Text("state.station.odd."+o.Term, "n", w.Num(o.Count))+w.Text("due.usual", "n", w.Num(int(math.Round(o.Usual))), "months", o.Months))
 	}
-	if !s.Reminded.IsZero() && s.State != months.Signed {
-		notes = append(notes, w.Text("due.reminded", "date", w.Date(months.DayOf(s.Reminded))))
+	if !s.Reminded.IsZero() && s.State != submissions.Signed {
+		notes = append(notes, w.Text("due.reminded", "date", w.Date(submissions.DayOf(s.Reminded))))
 	}
 	return notes
 }
@@ -171,8 +171,8 @@ func (h *hubPages) remind(w http.ResponseWriter, r *http.Request, _ *localui.Vis
 	if err != nil {
 		return err
 	}
-	done, err := months.Remind(r.Context(), h.o.Hub, month, h.o.Now(), r.PostForm["xa"]...)
-	if errors.Is(err, months.ErrCommune) {
+	done, err := submissions.Remind(r.Context(), h.o.Hub, month, h.o.Now(), r.PostForm["xa"]...)
+	if errors.Is(err, submissions.ErrCommune) {
 		return localui.ErrNotFound
 	}
 	if err != nil {

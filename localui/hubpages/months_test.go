@@ -19,10 +19,10 @@ import (
 	"testing"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
-	"tramxa/appliance/table"
+	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/fsm"
@@ -46,7 +46,7 @@ func (leadingNode) Status() hubpages.Status { return hubpages.Status{Leader: "n1
 const monthPassword = "mot hai ba bon nam sau"
 
 func newMonthOfficer(t *testing.T) *monthOfficer {
-	o := &monthOfficer{World: provincetest.New(t, populationtest.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1}), t: t}
+	o := &monthOfficer{World: provincetest.New(t, synthetic.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1}), t: t}
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
 	o.must(err)
 	o.must(a.Add(t.Context(), 1, "lan", monthPassword))
@@ -109,7 +109,7 @@ func TestTheFifthWorkingDay(t *testing.T) {
 	}
 	var units []fsm.UnitRow
 	for i := range 160 {
-		units = append(units, fsm.UnitRow{Code: fmt.Sprint(99100 + i), Kind: "phuong", Name: fmt.Sprint("Tân Thành ", i), Province: populationtest.ProvinceCode})
+		units = append(units, fsm.UnitRow{Code: fmt.Sprint(99100 + i), Kind: "phuong", Name: fmt.Sprint("Tân Thành ", i), Province: synthetic.ProvinceCode})
 	}
 	o.must(o.Hub.AddUnits(t.Context(), units))
 	if page := o.open("/", nil, 200, "5/167 xã"); len(page) > 100_000 {
@@ -161,7 +161,7 @@ func (o *monthOfficer) looksAtDifferences() {
 func (o *monthOfficer) importsRoots() {
 	upload := func(name string, status int, texts ...string) string {
 		o.t.Helper()
-		data, err := os.ReadFile("../../appliance/signers/testdata/" + name)
+		data, err := os.ReadFile("../../appliance/exchange/signers/testdata/" + name)
 		o.must(err)
 		var body bytes.Buffer
 		form := multipart.NewWriter(&body)
@@ -215,7 +215,7 @@ func (o *monthOfficer) entersAMerger() {
 func (o *monthOfficer) takesFiles() {
 	const ask = "?tu=2/2026&den=6/2026&mau=03-DSX&xa=99001&xa=99050"
 	o.open("/tong-hop.csv"+ask, nil, 200, "Biểu 03-DSX, từ 01/02/2026 đến 30/06/2026", "1/2 xã", "tạm tính: Phường <Mới>")
-	book, err := table.Read(strings.NewReader(o.open("/tong-hop.xlsx"+ask, nil, 200)))
+	book, err := tablereader.Read(strings.NewReader(o.open("/tong-hop.xlsx"+ask, nil, 200)))
 	o.must(err)
 	text := ""
 	for row := range book.Sheets[0].Rows() {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/population"
-	"tramxa/appliance/suspense"
 	"tramxa/localui"
 	"tramxa/replication/province/movers"
 )
@@ -122,8 +122,8 @@ func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui
 }
 
 func (a moversAsk) row(w localui.Words, n movers.Named) moverRow {
-	end := func(e movers.End, p suspense.Person) moverEnd {
-		said := map[population.Code]string{suspense.LivesHere: w.Text("movers.said_here"), suspense.NotSo: w.Text("movers.said_no")}
+	end := func(e movers.End, p unmatched.Person) moverEnd {
+		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.NotSo: w.Text("movers.said_no")}
 		return moverEnd{a.Title(e.Commune), p.Name, w.Date(p.Born), localui.MaskEnd(p.Number), said[e.Said]}
 	}
 	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, n.AtFrom), end(n.To, n.AtTo)}}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/localui"
 )
 
@@ -95,11 +95,11 @@ func (h *hubPages) waysFile(w http.ResponseWriter, r *http.Request, v *localui.V
 	if a.Year != 0 {
 		period, name = strconv.Itoa(a.Year), strconv.Itoa(a.Year)
 	}
-	out, err := sheet.New(format, &b, v.Text("movers.ways"))
+	out, err := tablewriter.New(format, &b, v.Text("movers.ways"))
 	if err != nil {
 		return localui.ErrNotFound
 	}
-	if n, ok := out.(sheet.Numbers); ok {
+	if n, ok := out.(tablewriter.Numbers); ok {
 		columns := make([]int, len(t.Heads))
 		for i := range columns {
 			columns[i] = i + 1
@@ -117,7 +117,7 @@ func (h *hubPages) waysFile(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err = errors.Join(err, out.Close()); err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", sheet.Type(format))
+	w.Header().Set("Content-Type", tablewriter.Type(format))
 	w.Header().Set("Content-Disposition", `attachment; filename="noi-di-noi-den_`+name+"."+format+`"`)
 	_, err = w.Write(b.Bytes())
 	return err

@@ -7,7 +7,7 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/monitor"

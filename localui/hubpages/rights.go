@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"tramxa/localui"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 )
@@ -113,7 +113,7 @@ func hindrance(err error) (status int, key string) {
 		return http.StatusServiceUnavailable, "hindrance.unrecorded"
 	case errors.Is(err, hub.ErrUnknownOutcome), errors.Is(err, hub.ErrNotLeader), errors.Is(err, hub.ErrBusy):
 		return http.StatusServiceUnavailable, "hindrance.unknown"
-	case errors.Is(err, desk.ErrStale):
+	case errors.Is(err, docstore.ErrStale):
 		return http.StatusConflict, "hindrance.stale"
 	case errors.Is(err, errNarrow):
 		return http.StatusForbidden, "hindrance.narrow"

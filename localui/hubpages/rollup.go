@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/reports"
 )

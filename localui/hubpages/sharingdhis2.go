@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/localui"
 	"tramxa/localui/sharesite"
 	"tramxa/replication/province/dhis2"
@@ -61,7 +61,7 @@ func (h *hubPages) dhis2Mapping(w http.ResponseWriter, _ *http.Request, _ *local
 	if err != nil {
 		return err
 	}
-	asSharedFile(w, sheet.Type("xlsx"), "bang-ma-dhis2.xlsx")
+	asSharedFile(w, tablewriter.Type("xlsx"), "bang-ma-dhis2.xlsx")
 	return m.Write(w, "xlsx")
 }
 

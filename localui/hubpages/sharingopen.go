@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/localui"
 	"tramxa/replication/province/opendata"
 )
@@ -39,7 +39,7 @@ func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *local
 	default:
 		var csv []byte
 		if _, csv, err = opendata.Draft(r.Context(), o, year); err == nil {
-			asSharedFile(w, sheet.Type("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
+			asSharedFile(w, tablewriter.Type("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
 			_, err = w.Write(csv)
 			return err
 		}

@@ -10,10 +10,10 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 	"tramxa/localui/sharesite"
 	"tramxa/replication/province/agency"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // tokenLine is a token with the names of what it opens.
@@ -36,7 +36,7 @@ func (h *hubPages) tokensShow(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	var lines []tokenLine
 	for _, t := range list {
-		l := tokenLine{Token: t, LastDay: months.DayOf(t.Used)}
+		l := tokenLine{Token: t, LastDay: submissions.DayOf(t.Used)}
 		for _, code := range t.Communes {
 			c, _ := land.Commune(code)
 			l.Places = append(l.Places, cmp.Or(c.Name, code))
@@ -113,7 +113,7 @@ func (h *hubPages) tokenIssue(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	for _, a := range appsOf(b.Grant) {
 		l := appLink{Title: a.Title.In(v.Lang), Href: h.sharingSite(r) + a.Path + "#" + b.Secret}
-		if l.Code, err = paper.QrSVG(l.Href); err != nil {
+		if l.Code, err = printout.QrSVG(l.Href); err != nil {
 			return err
 		}
 		b.Links = append(b.Links, l)

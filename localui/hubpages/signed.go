@@ -10,16 +10,16 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/reports"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // signedBody is a station's signed report beside the hub's count.
 type signedBody struct {
-	months.Comparison
+	submissions.Comparison
 	Station     journal.Station
 	Months      report.Months
 	Title       string
@@ -38,12 +38,12 @@ const differingShown = 500
 
 func (h *hubPages) signedOf(r *http.Request, v *localui.Visit) (b signedBody, err error) {
 	n, wrong := strconv.ParseUint(r.PathValue("n"), 10, 24)
-	if b.Months, err = report.ParseMonths(cmp.Or(r.URL.Query().Get("ky"), months.DueMonth(h.o.Now()).String())); err != nil || wrong != nil {
+	if b.Months, err = report.ParseMonths(cmp.Or(r.URL.Query().Get("ky"), submissions.DueMonth(h.o.Now()).String())); err != nil || wrong != nil {
 		return b, localui.ErrNotFound
 	}
 	b.Station, b.May = journal.Station(n), h.may(v, seePersons)
-	b.Comparison, err = months.Compare(h.o.Hub, b.Station, b.Months)
-	if errors.Is(err, hub.ErrUnknownStation) || errors.Is(err, months.ErrUnsigned) {
+	b.Comparison, err = submissions.Compare(h.o.Hub, b.Station, b.Months)
+	if errors.Is(err, hub.ErrUnknownStation) || errors.Is(err, submissions.ErrUnsigned) {
 		return b, localui.ErrNotFound
 	}
 	list, unread := h.o.Hub.Stations()
@@ -68,7 +68,7 @@ func (h *hubPages) signedPersons(w http.ResponseWriter, r *http.Request, v *loca
 	if err != nil {
 		return err
 	}
-	list, health, err := months.WhoDiffers(h.o.Hub, b.Station, b.Months)
+	list, health, err := submissions.WhoDiffers(h.o.Hub, b.Station, b.Months)
 	if err != nil {
 		return err
 	}

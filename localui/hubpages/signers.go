@@ -5,7 +5,7 @@ import (
 	"io"
 	"net/http"
 
-	"tramxa/appliance/signers"
+	"tramxa/appliance/exchange/signers"
 	"tramxa/localui"
 	"tramxa/replication/hub"
 )

@@ -8,10 +8,10 @@ import (
 	"net/http"
 	"slices"
 
-	"tramxa/appliance/export"
+	"tramxa/appliance/exchange/export"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/sheet"
 	"tramxa/localui"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/stations"
@@ -169,7 +169,7 @@ func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *l
 		return cmp.Or(err, localui.ErrForbidden)
 	}
 	var file bytes.Buffer
-	table, err := sheet.New("xlsx", &file, "Sổ A0")
+	table, err := tablewriter.New("xlsx", &file, "Sổ A0")
 	if err := cmp.Or(err, h.record(r, v, "station.book", fmt.Sprint(s.Station))); err != nil {
 		return err
 	}
@@ -180,7 +180,7 @@ func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *l
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", sheet.Type("xlsx"))
+	w.Header().Set("Content-Type", tablewriter.Type("xlsx"))
 	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="so-a0-tram-%d.xlsx"`, s.Station))
 	_, _ = file.WriteTo(w) // the browser asks again
 	return nil

@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/stations"
@@ -133,7 +133,7 @@ func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui
 	if err != nil {
 		return h.stationsShow(w, r, v, err)
 	}
-	qr, err := paper.QrSVG(l.Text)
+	qr, err := printout.QrSVG(l.Text)
 	if err := cmp.Or(err, h.record(r, v, "station.invite", fmt.Sprint(l.Station))); err != nil {
 		return err
 	}

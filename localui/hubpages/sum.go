@@ -12,15 +12,15 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/paper/dsx"
+	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // sumBody is a form of some communes, with what can be asked instead.
@@ -29,7 +29,7 @@ type sumBody struct {
 	Asked                    url.Values
 	Periods, Borders, Places []localui.OptionView
 	Forms                    []string
-	Sum                      *months.Sum // nil: Error says why
+	Sum                      *submissions.Sum // nil: Error says why
 	Error                    string
 }
 
@@ -44,10 +44,10 @@ func (b sumBody) At(page, key, value string) string {
 }
 
 // sumOf adds up what the address asks for. The Ask is fit for the page also after an error.
-func (h *hubPages) sumOf(r *http.Request) (months.Ask, *months.Sum, error) {
+func (h *hubPages) sumOf(r *http.Request) (submissions.Ask, *submissions.Sum, error) {
 	q := r.URL.Query()
-	m, err := reports.AskedMonths(q, months.DueMonth(h.o.Now()).Next())
-	a := months.Ask{Form: q.Get("mau"), Months: m, Communes: q["xa"]}
+	m, err := reports.AskedMonths(q, submissions.DueMonth(h.o.Now()).Next())
+	a := submissions.Ask{Form: q.Get("mau"), Months: m, Communes: q["xa"]}
 	if day := q.Get("diagioi"); day != "" && err == nil {
 		a.Borders, err = borders.ParseDay(day)
 	}
@@ -57,7 +57,7 @@ func (h *hubPages) sumOf(r *http.Request) (months.Ask, *months.Sum, error) {
 	if err != nil {
 		return a, nil, err
 	}
-	sum, err := months.Form(r.Context(), h.o.Hub, a)
+	sum, err := submissions.Form(r.Context(), h.o.Hub, a)
 	return a, sum, err
 }
 
@@ -75,7 +75,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Error = v.Text("months.no_form")
 	case errors.Is(err, report.ErrOptions):
 		b.Error = v.Text("sum.wrong_months")
-	case errors.Is(err, months.ErrCommune):
+	case errors.Is(err, submissions.ErrCommune):
 		b.Error = v.Text("sum.wrong_commune")
 	case wrongDay:
 		b.Error = v.Text("problem.border.day", "what", fault.What)
@@ -84,7 +84,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	b.Ky, b.Period = a.Months.String(), reports.MonthsName(v.Words, a.Months)
 	b.Prev, b.Next = b.At("/tong-hop", "ky", a.Months.Step(-1).String()), b.At("/tong-hop", "ky", a.Months.Step(1).String())
-	b.Periods = periodsOffered(v.Words, a.Months, months.DueMonth(h.o.Now()).Next())
+	b.Periods = periodsOffered(v.Words, a.Months, submissions.DueMonth(h.o.Now()).Next())
 	if err := h.o.Hub.View(func(view *fsm.View) error { return h.placesOffered(view, v.Words, a, &b) }); err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func periodsOffered(w localui.Words, asked report.Months, now population.Period)
 }
 
 // placesOffered lists the communes to choose from, and the days before and after each change of borders.
-func (h *hubPages) placesOffered(view *fsm.View, w localui.Words, a months.Ask, b *sumBody) error {
+func (h *hubPages) placesOffered(view *fsm.View, w localui.Words, a submissions.Ask, b *sumBody) error {
 	land, err1 := borders.On(h.o.Hub, view, cmp.Or(a.Borders, a.Months.To.Last()))
 	changes, err2 := borders.Changes(view)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -155,12 +155,12 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	case "csv":
 		return reports.SendCSV(w, sum.Report, name)
 	case "xlsx":
-		w.Header().Set("Content-Type", sheet.Type(ending))
+		w.Header().Set("Content-Type", tablewriter.Type(ending))
 		w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
 		return sum.WriteXLSX(w)
 	}
 	var out bytes.Buffer
-	if err := dsx.OfProvince(sum.Report, months.Office).Write(&out); err != nil {
+	if err := dsx.OfProvince(sum.Report, submissions.Office).Write(&out); err != nil {
 		return err
 	}
 	localui.ServePDF(w, name, out.Bytes())

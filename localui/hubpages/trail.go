@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/clock"
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/localui"
 	"tramxa/replication/province/staff"
 )
@@ -88,9 +88,9 @@ func (h *hubPages) trailFile(w http.ResponseWriter, r *http.Request, v *localui.
 		return localui.ErrBadInput
 	}
 	h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, "trail.file", ""))
-	w.Header().Set("Content-Type", sheet.Type("csv"))
+	w.Header().Set("Content-Type", tablewriter.Type("csv"))
 	w.Header().Set("Content-Disposition", `attachment; filename="nhat-ky-`+h.o.Now().In(clock.Country).Format("2006-01-02")+`.csv"`)
-	out, err := sheet.New("csv", w, "")
+	out, err := tablewriter.New("csv", w, "")
 	if err != nil {
 		return err
 	}

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/letter"
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/localui/browsertest"
-	"tramxa/localui/paper"
-	"tramxa/localui/phonepost"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/printout"
 )
 
 // receive hands letters to the station that came without the hub.
@@ -23,7 +23,7 @@ func (w *world) receive(letters [][]byte, err error) {
 		w.t.Fatal(err)
 	}
 	for _, l := range letters {
-		if got, err := w.post.Receive(context.Background(), l); err != nil || got.Outcome == phonepost.Strange || got.Outcome == phonepost.Unknown {
+		if got, err := w.post.Receive(context.Background(), l); err != nil || got.Outcome == phonesync.Strange || got.Outcome == phonesync.Unknown {
 			w.t.Fatalf("%+v, %v", got, err)
 		}
 	}
@@ -43,7 +43,7 @@ func (w *world) byFile(h *thumb) {
 	if !strings.Contains(h.text(), nothingToCarry) {
 		file := h.browser.Downloaded(files)
 		w.t.Logf("a file of %d bytes", len(file))
-		w.receive(letter.ParseText(file))
+		w.receive(phonemsg.ParseText(file))
 	}
 	w.giveFile(h)
 }
@@ -54,7 +54,7 @@ func (w *world) giveFile(h *thumb) {
 		w.t.Fatal(err)
 	}
 	book := filepath.Join(w.t.TempDir(), "so.txt")
-	if err := os.WriteFile(book, []byte(letter.Text("Sổ của trạm", sealed)), 0o600); err != nil {
+	if err := os.WriteFile(book, []byte(phonemsg.Text("Sổ của trạm", sealed)), 0o600); err != nil {
 		w.t.Fatal(err)
 	}
 	h.Choose("#letterfile", book)
@@ -74,7 +74,7 @@ func (w *world) byCodes(h *thumb) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	codes, err := letter.Codes(sealed)
+	codes, err := phonemsg.Codes(sealed)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func TestWithoutTheHub(t *testing.T) {
 	h.tap("Mở sổ")
 	h.shows("Chưa có mạng")
 	h.tap("Đưa tệp")
-	w.receive(letter.ParseText(b.Downloaded(files)))
+	w.receive(phonemsg.ParseText(b.Downloaded(files)))
 	w.giveFile(h)
 	h.title("Hộ dân")
 
@@ -149,7 +149,7 @@ func TestWithoutTheHub(t *testing.T) {
 	h.Reload()
 	h.tap("Quên mã PIN?")
 	h.tap("Đưa tệp việc đã lưu")
-	w.receive(letter.ParseText(b.Downloaded(files)))
+	w.receive(phonemsg.ParseText(b.Downloaded(files)))
 	if rows := w.slip().Rows; len(rows) != 2 || rows[1].Values["value"][0] != "7" {
 		t.Errorf("the station has %+v", rows)
 	}
@@ -164,7 +164,7 @@ func (h *thumb) scan() ([][]byte, error) {
 	var texts []string
 	for {
 		texts = append(texts, h.code())
-		letters, missing, err := letter.Scan(texts...)
+		letters, missing, err := phonemsg.Scan(texts...)
 		if err != nil || missing == nil {
 			h.t.Logf("%d QR codes", len(texts))
 			return letters, err
@@ -186,7 +186,7 @@ func (h *thumb) code() string {
 		if err != nil {
 			h.t.Fatal(err)
 		}
-		if text, err := paper.ReadQR(picture); err == nil {
+		if text, err := printout.ReadQR(picture); err == nil {
 			return text
 		}
 	}

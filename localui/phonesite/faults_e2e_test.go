@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/letter"
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -122,7 +122,7 @@ func TestAClosedPhoneKeepsOnlyUnsentRows(t *testing.T) {
 	files := t.TempDir()
 	h.browser.Downloads(files)
 	h.tap("Đưa tệp")
-	w.receive(letter.ParseText(h.browser.Downloaded(files)))
+	w.receive(phonemsg.ParseText(h.browser.Downloaded(files)))
 	if h.shows("Xem thư mục Tải xuống"); strings.Contains(h.text(), "Đã lưu tệp") {
 		t.Error("the app claims to have saved the file")
 	}
@@ -160,7 +160,7 @@ func TestAReassignedPhoneErasesTheArea(t *testing.T) {
 		t.Fatal(err)
 	}
 	book := filepath.Join(t.TempDir(), "so.txt")
-	if err := os.WriteFile(book, []byte(letter.Text("", sealed)), 0o600); err != nil {
+	if err := os.WriteFile(book, []byte(phonemsg.Text("", sealed)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	h.Choose("#letterfile", book)

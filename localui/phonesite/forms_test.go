@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/forms"
-	"tramxa/localui/p0"
 )
 
 var update = flag.Bool("update", false, "write app/forms.json anew")
@@ -35,7 +35,7 @@ type formTable struct {
 
 type formColumn struct {
 	Name    string                `json:"name,omitempty"`
-	Kind    p0.Kind               `json:"kind"`
+	Kind    slipentry.Kind        `json:"kind"`
 	Label   string                `json:"label,omitempty"`
 	Must    bool                  `json:"must,omitempty"`
 	Choices string                `json:"choices,omitempty"` // key of the file's choices
@@ -56,7 +56,7 @@ func TestForms(t *testing.T) {
 		t.Fatal(err)
 	}
 	f := &formsFile{words: all["vi"]}
-	for _, pt := range p0.Tables() {
+	for _, pt := range slipentry.Tables() {
 		ft := formTable{No: pt.No, Label: f.word(t, pt.Label), Health: pt.Health()}
 		for _, c := range pt.Columns {
 			ft.Columns = append(ft.Columns, f.column(t, pt, c))
@@ -83,7 +83,7 @@ func (f *formsFile) word(t *testing.T, key string) string {
 	return f.words[key]
 }
 
-func (f *formsFile) column(t *testing.T, of p0.Table, c p0.Column) formColumn {
+func (f *formsFile) column(t *testing.T, of slipentry.Table, c slipentry.Column) formColumn {
 	out := formColumn{Name: c.Name, Kind: c.Kind, Must: c.Must, Choices: f.choose(t, c)}
 	if c.Of != 0 {
 		out.Label = codelist.Label(codelist.Disease, c.Of, "vi")
@@ -94,7 +94,7 @@ func (f *formsFile) column(t *testing.T, of p0.Table, c p0.Column) formColumn {
 		out.By = make(map[string]formColumn)
 		what, _ := of.Column("what")
 		for _, w := range what.Words {
-			v := p0.NewValue(w.Value)
+			v := slipentry.NewValue(w.Value)
 			if v.Kind == "" {
 				continue
 			}
@@ -105,7 +105,7 @@ func (f *formsFile) column(t *testing.T, of p0.Table, c p0.Column) formColumn {
 }
 
 // choose keeps what a column offers, once for all columns that offer the same.
-func (f *formsFile) choose(t *testing.T, c p0.Column) string {
+func (f *formsFile) choose(t *testing.T, c slipentry.Column) string {
 	var list [][2]string
 	for _, w := range c.Words {
 		list = append(list, [2]string{w.Value, f.word(t, w.Label)})

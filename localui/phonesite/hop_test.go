@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/letter"
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/localui/phonesite"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
@@ -26,7 +26,7 @@ type province struct {
 	t *testing.T
 	*replicationtest.World
 	site http.Handler
-	keys *letter.Station
+	keys *phonemsg.Station
 }
 
 func newProvince(t *testing.T) *province {
@@ -36,7 +36,7 @@ func newProvince(t *testing.T) *province {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys, err := letter.NewStation(w.Stations[0].Key)
+	keys, err := phonemsg.NewStation(w.Stations[0].Key)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func b64(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 // token invites phone n.
 func (p *province) token(n byte, good time.Duration) []byte {
 	o := p.Stations[0].Origin
-	return p.keys.Sign(letter.Token{Station: uint32(o.Station), Epoch: uint32(o.Epoch), Box: letter.BoxID{1, n}, Until: letter.Day(time.Now().Add(good))}).Marshal()
+	return p.keys.Sign(phonemsg.Token{Station: uint32(o.Station), Epoch: uint32(o.Epoch), Box: phonemsg.BoxID{1, n}, Until: phonemsg.Day(time.Now().Add(good))}).Marshal()
 }
 
 func (p *province) ask(method, path string, body []byte, head ...string) *http.Response {

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/slip"
 	"tramxa/localui/browsertest"
-	"tramxa/localui/p0"
 )
 
 // told finds households for the entries of a month; none is in two stories.
@@ -254,7 +254,7 @@ func (w *world) appraise(h *thumb, rows int, carry func(*world, *thumb)) {
 		w.t.Fatalf("the slip is %s, with %d rows", now.State(), len(now.Rows))
 	}
 	w.readable(now)
-	if _, err := w.desk.Slips.Put(now.Key, officer, p0.Return(now.Rows[0], "Bé trai hay bé gái?")); err != nil {
+	if _, err := w.desk.Slips.Put(now.Key, officer, slipentry.Return(now.Rows[0], "Bé trai hay bé gái?")); err != nil {
 		w.t.Fatal(err)
 	}
 	w.approve(now.Key)
@@ -287,12 +287,12 @@ func (w *world) approve(k slip.Key) slip.Slip {
 // readable fails the test when the station does not understand a row or its rules refuse it.
 func (w *world) readable(now slip.Slip) {
 	w.t.Helper()
-	judged, _, err := w.desk.Judge(context.Background(), officer, now, p0.Found{})
+	judged, _, err := w.desk.Judge(context.Background(), officer, now, slipentry.Found{})
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	for _, r := range now.Rows {
-		if r.Table == 1 && len(r.Values[p0.ColPerson]) == 0 {
+		if r.Table == 1 && len(r.Values[slipentry.ColPerson]) == 0 {
 			w.t.Errorf("the mother she touched is not in %v", r.Values)
 		}
 		j := judged[r.Seen]

@@ -11,15 +11,15 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
-	"tramxa/appliance/slip"
-	"tramxa/localui/phonepost"
+	"tramxa/localui/phonesync"
 )
 
 const pin = "285714"
 
 // pair opens an invitation and waits for the book.
-func (h *thumb) pair(w *world, i phonepost.Invitation) {
+func (h *thumb) pair(w *world, i phonesync.Invitation) {
 	h.t.Helper()
 	h.pairAt(w, i.Link(w.url))
 }
@@ -199,7 +199,7 @@ func TestLettersThatWereLostGoAgain(t *testing.T) {
 
 // losing is a mailbox whose letters never reach the station.
 type losing struct {
-	phonepost.Mail
+	phonesync.Mail
 	passed func(uint64) error
 }
 

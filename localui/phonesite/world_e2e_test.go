@@ -16,19 +16,19 @@ import (
 	"time"
 
 	"tramxa/appliance"
-	"tramxa/appliance/letter"
-	"tramxa/appliance/phones"
-	"tramxa/appliance/pocket"
+	"tramxa/appliance/fieldwork/offlinebook"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/slip"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic"
 	"tramxa/localui"
-	"tramxa/localui/p0"
-	"tramxa/localui/phonepost"
 	"tramxa/localui/phonesite"
+	"tramxa/localui/phonesync"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
@@ -39,11 +39,11 @@ type world struct {
 	url     string
 	dir     string // of the station
 	station *appliance.Station
-	hub     phonesite.Post  // the phones' side of the mailboxes
-	mail    phonepost.Mail  // the station's
-	keys    *letter.Station // that the hub knows
-	desk    p0.Desk
-	post    *phonepost.Post
+	hub     phonesite.Post    // the phones' side of the mailboxes
+	mail    phonesync.Mail    // the station's
+	keys    *phonemsg.Station // that the hub knows
+	desk    slipentry.Desk
+	post    *phonesync.Post
 	number  uint32 // of the station at the hub
 	user    uint32 // the collaborator
 	area    population.ID
@@ -68,18 +68,18 @@ func newWorld(t *testing.T) *world {
 // linked is the station's way to the hub.
 type linked struct{ *spoke.Mail }
 
-func (l linked) Open(ctx context.Context, id letter.BoxID, access [32]byte, until time.Time) error {
+func (l linked) Open(ctx context.Context, id phonemsg.BoxID, access [32]byte, until time.Time) error {
 	return l.Mail.Open(ctx, link.Box{ID: link.BoxID(id), Access: access, Until: until})
 }
 
-func (l linked) Shut(ctx context.Context, id letter.BoxID) error {
+func (l linked) Shut(ctx context.Context, id phonemsg.BoxID) error {
 	return l.Mail.Shut(ctx, link.BoxID(id))
 }
 
-func (l linked) Put(ctx context.Context, to letter.BoxID, number uint64, sealed []byte) error {
+func (l linked) Put(ctx context.Context, to phonemsg.BoxID, number uint64, sealed []byte) error {
 	err := l.Mail.Put(ctx, link.BoxID(to), number, sealed)
 	if errors.Is(err, link.ErrNoBox) {
-		return phonepost.ErrNoBox // the phone was not there yet
+		return phonesync.ErrNoBox // the phone was not there yet
 	}
 	return err
 }
@@ -113,7 +113,7 @@ func (w *world) open() {
 	}
 	w.t.Cleanup(func() { _ = s.Close() })
 	start := population.Date{Year: uint16(now.Year() - 1), Month: 1, Day: 1}
-	c := populationtest.New(populationtest.Options{Seed: 4, Persons: 500, Mint: 12, Start: start, Unit: 23764})
+	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 500, Mint: 12, Start: start, Unit: 23764})
 	record := func(actor uint32, es ...population.Entry) {
 		a, err := s.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
 		if err != nil || a.Status != registrar.StatusRecorded {
@@ -153,11 +153,11 @@ func (w *world) restart() {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	w.desk = p0.Desk{View: s.View, Registrar: s.Registrar(), Slips: slips, Today: func() population.Date { return s.Status().Today }}
-	w.post, err = phonepost.New(phonepost.Options{Desk: w.desk, Phones: known, Keys: w.keys, Station: w.number, Epoch: 1, Commune: "Xã Ia Grai", Now: time.Now,
+	w.desk = slipentry.Desk{View: s.View, Registrar: s.Registrar(), Slips: slips, Today: func() population.Date { return s.Status().Today }}
+	w.post, err = phonesync.New(phonesync.Options{Desk: w.desk, Phones: known, Keys: w.keys, Station: w.number, Epoch: 1, Commune: "Xã Ia Grai", Now: time.Now,
 		Words: localui.Words{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true },
 		Entries: func(v *register.View, areas []population.ID, health bool) ([]byte, error) {
-			return pocket.Cut(v, pocket.Areas{IDs: areas, Health: health, Today: w.desk.Today()})
+			return offlinebook.Cut(v, offlinebook.Areas{IDs: areas, Health: health, Today: w.desk.Today()})
 		}})
 	if err != nil {
 		w.t.Fatal(err)
@@ -200,7 +200,7 @@ func (w *world) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 }
 
 // invite makes an invitation as the station prints it.
-func (w *world) invite() phonepost.Invitation {
+func (w *world) invite() phonesync.Invitation {
 	w.t.Helper()
 	one, err := w.post.Invite(context.Background(), officer, w.user, true)
 	if err != nil {

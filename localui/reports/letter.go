@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 )
 
 // Section is a part of the letter that goes with a report. It is drafted in Vietnamese,

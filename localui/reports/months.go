@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
 

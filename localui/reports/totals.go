@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
-	"tramxa/appliance/table"
+	"tramxa/appliance/reporting/report"
 )
 
 // TotalRow is a row of the monthly form, the quarterly form or both.
@@ -83,7 +83,7 @@ type TotalsFile struct {
 
 // ReadTotals reads a table with one line for each row of a form, and either a column for each
 // period or the form's own column "Số lượng". Values are returned as written.
-func (f TotalsFile) ReadTotals(t *table.Table) (values map[TotalCell]string, skipped []Skipped) {
+func (f TotalsFile) ReadTotals(t *tablereader.Table) (values map[TotalCell]string, skipped []Skipped) {
 	values = make(map[TotalCell]string)
 	for _, sheet := range t.Sheets {
 		s := totalsSheet{TotalsFile: f, name: sheet.Name, code: -1, label: -1}

@@ -6,7 +6,7 @@ import (
 	"unicode"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
 

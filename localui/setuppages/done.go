@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 )
 
 var setupData = []string{DataEmpty, DataPractice, DataImport}
@@ -117,7 +117,7 @@ func addressesOf(list func() []string, most int) (out []addressView) {
 		if len(out) == most {
 			break
 		}
-		svg, err := paper.QrSVG(a)
+		svg, err := printout.QrSVG(a)
 		if err != nil {
 			svg = ""
 		}
@@ -131,11 +131,11 @@ func (s *setup) posterPDF(v *setupVisit) error {
 	if s.o.Addresses == nil || len(s.o.Addresses()) == 0 {
 		return localui.ErrNotFound
 	}
-	f := paper.PosterFacts{Place: s.state.Place, Address: s.o.Addresses()[0]}
+	f := printout.PosterFacts{Place: s.state.Place, Address: s.o.Addresses()[0]}
 	if s.o.Fingerprint != nil {
 		f.Fingerprint = s.o.Fingerprint()
 	}
-	b, err := paper.Poster(f)
+	b, err := printout.Poster(f)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 )
 
 // Sheet is what was typed from a recovery sheet.
@@ -59,7 +59,7 @@ func (s *setup) invitationPost(v *setupVisit) error {
 		defer f.Close()
 		picture, err := io.ReadAll(f)
 		if err == nil {
-			text, err = paper.ReadQR(picture)
+			text, err = printout.ReadQR(picture)
 		}
 		if err != nil {
 			v.fault("picture", "gate.picture_wrong")

@@ -2,7 +2,7 @@ package setuppages
 
 import (
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 )
 
 // machineView is the page about this PC.
@@ -50,7 +50,7 @@ func (s *setup) testPost(v *setupVisit) error {
 
 // machinePDF is the health sheet.
 func (s *setup) machinePDF(v *setupVisit) error {
-	b, err := paper.HealthSheet(paper.HealthFacts{Place: s.state.Place, Date: s.today(), Version: s.o.Version, Sections: s.machine()})
+	b, err := printout.HealthSheet(printout.HealthFacts{Place: s.state.Place, Date: s.today(), Version: s.o.Version, Sections: s.machine()})
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 )
 
 // sheetView is the page of the recovery sheet.
@@ -26,7 +26,7 @@ type groupView struct {
 // askedGroups picks two groups of a code that are typed from the paper. Which
 // ones follows from the code, so that sheet and page agree without keeping it.
 func askedGroups(code string) (a, b int) {
-	n := len(paper.CodeGroups(code))
+	n := len(printout.CodeGroups(code))
 	if n < 2 {
 		return 0, 0
 	}
@@ -51,7 +51,7 @@ func viewSheet(s *setup, v *setupVisit) (any, error) {
 	}
 	b := sheetView{Proved: sheetDone(s, v.r.Context())}
 	one, two := askedGroups(r.Code)
-	for i, g := range paper.CodeGroups(r.Code) {
+	for i, g := range printout.CodeGroups(r.Code) {
 		b.Length = max(b.Length, len(g))
 		b.Groups = append(b.Groups, groupView{i + 1, i == one || i == two})
 	}
@@ -66,7 +66,7 @@ func postSheet(s *setup, v *setupVisit) error {
 	if err != nil {
 		return err
 	}
-	groups := paper.CodeGroups(r.Code)
+	groups := printout.CodeGroups(r.Code)
 	one, two := askedGroups(r.Code)
 	if v.sent("group1") == "" && v.sent("group2") == "" && sheetDone(s, v.r.Context()) {
 		return nil // shown before; the page was only passed through
@@ -99,7 +99,7 @@ func (s *setup) sheetPDF(v *setupVisit) error {
 		return err
 	}
 	one, two := askedGroups(r.Code)
-	b, err := paper.RecoverySheet(paper.SheetFacts{Place: s.state.Place, Unit: s.state.UnitName, Province: s.state.Province, UnitCode: s.state.Unit, Station: s.state.Station,
+	b, err := printout.RecoverySheet(printout.SheetFacts{Place: s.state.Place, Unit: s.state.UnitName, Province: s.state.Province, UnitCode: s.state.Unit, Station: s.state.Station,
 		Hub: s.state.Hub, Date: s.today(), Code: r.Code, Asked: []int{one, two}, Fingerprint: r.Fingerprint})
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"tramxa/appliance/indicator"
+	"tramxa/appliance/reporting/indicator"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
 )

@@ -13,11 +13,11 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/indicator"
+	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/sector"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/opendata"
@@ -85,8 +85,8 @@ type rows [][]string
 func (r *rows) Row(cells ...string) error { *r = append(*r, cells); return nil }
 
 // atStation is a list as the first station makes it.
-func (w *world) atStation(t *testing.T, name string, day population.Date) (table rows, found sector.Found) {
-	list, _ := sector.Named(name)
+func (w *world) atStation(t *testing.T, name string, day population.Date) (table rows, found agencylist.Found) {
+	list, _ := agencylist.Named(name)
 	must(t, w.Hub.Register(1, func(v *register.View) (err error) {
 		found, err = list.Write(v, day, &table)
 		return err

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
-	"tramxa/appliance/sector"
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/replication/province/opendata"
 )
@@ -30,7 +30,7 @@ type App struct {
 // Apps are the indicators and then the lists.
 func Apps() []App {
 	all := []App{{Path: At + "so-lieu/", Title: localui.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
-	for _, l := range sector.Lists() {
+	for _, l := range agencylist.Lists() {
 		all = append(all, App{At + "danh-sach/" + l.Name + "/", l.Name, localui.Text{Vi: l.Vi, En: l.En}})
 	}
 	return all
@@ -133,7 +133,7 @@ func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Words)
 	} else if body, err = gzip.NewReader(body); err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", sheet.Type("csv"))
+	w.Header().Set("Content-Type", tablewriter.Type("csv"))
 	w.Header().Set("Content-Disposition", `attachment; filename="dan-so-`+strconv.Itoa(year)+`.csv"`)
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	_, _ = io.Copy(w, body) // the reader left

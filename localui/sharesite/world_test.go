@@ -8,7 +8,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/localui/sharesite"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/provincetest"
@@ -23,7 +23,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	p := provincetest.New(t, populationtest.ProvinceOptions{Seed: 1, Communes: 4, Persons: 300, Months: 14, Signed: -1})
+	p := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 300, Months: 14, Signed: -1})
 	w := &world{World: p, office: agency.Office{Hub: p.Hub, Now: p.Now}}
 	var err error
 	w.site, err = sharesite.New(w.office, slog.New(slog.NewTextHandler(t.Output(), nil)))

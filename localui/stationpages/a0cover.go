@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/population"
-	"tramxa/localui/paper/a0"
+	"tramxa/localui/printout/a0"
 )
 
 // cover is what stands before the households of an area, which are all of it.

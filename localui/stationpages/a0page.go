@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/export"
+	"tramxa/appliance/exchange/export"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"

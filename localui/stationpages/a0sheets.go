@@ -10,14 +10,14 @@ import (
 	"strings"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/review"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/paper"
-	"tramxa/localui/paper/a0"
+	"tramxa/localui/printout"
+	"tramxa/localui/printout/a0"
 )
 
 // A0Options say which sheets of the A0 book are wanted. The zero Scope is the whole
@@ -41,7 +41,7 @@ var ErrNoSheets = errors.New("no household fits")
 // WriteA0 writes the sheets as a PDF and returns how many. Numbers of persons are
 // in full: whoever asks keeps the look in the access log.
 func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options) (sheets int, err error) {
-	all, err := paper.PaperLocales()
+	all, err := printout.PaperLocales()
 	if err != nil {
 		return 0, err
 	}

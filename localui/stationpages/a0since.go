@@ -2,9 +2,9 @@ package stationpages
 
 import (
 	"tramxa/appliance/clock"
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/review"
 )
 
 // written is what was written in the book since a day: the records, and whom and

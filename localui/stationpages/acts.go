@@ -3,10 +3,10 @@ package stationpages
 import (
 	"slices"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // An act is what one command wrote: a death with the new head and the widow. The

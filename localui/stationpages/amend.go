@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // target reads the sequence in the path and the entry it names: the form it is

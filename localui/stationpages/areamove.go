@@ -6,12 +6,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // newArea is the value of the target field that opens an area.

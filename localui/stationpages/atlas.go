@@ -5,14 +5,14 @@ import (
 	"slices"
 	"sync"
 
-	"tramxa/appliance/indicator"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/atlas"
+	"tramxa/localui/dashboard"
 )
 
 // keptSums are the monthly sums of the book until its next record.
@@ -24,20 +24,20 @@ type keptSums struct {
 
 func (s *station) atlasRoutes() {
 	var kept keptSums
-	read := func(ctx context.Context, _ population.Date, show func(atlas.Land) error) error {
+	read := func(ctx context.Context, _ population.Date, show func(dashboard.Land) error) error {
 		today, points := s.today(), s.points()
 		return s.view(ctx, func(book *register.View) error {
 			region, err := kept.of(book, s.o.Place, today)
 			if err != nil {
 				return err
 			}
-			return show(atlas.Land{Region: region, Points: pointsByCode(book.Territory(), points), PartsIn: hamletsIn(book.Territory(), region), Cover: func(m report.Months, _ string) (report.Cover, error) {
+			return show(dashboard.Land{Region: region, Points: pointsByCode(book.Territory(), points), PartsIn: hamletsIn(book.Territory(), region), Cover: func(m report.Months, _ string) (report.Cover, error) {
 				return *report.CoverOf(book, &report.Report{From: m.From, To: m.To}, s.o.Place), nil
 			}})
 		})
 	}
 	mayPlace := func(v *localui.Visit) bool { return s.o.Papers != nil && mayWrite(v.User) }
-	for pattern, page := range atlas.Pages(atlas.Options{Site: s.Site, Hamlets: true, Read: read, PlacesAt: pointsAt, MayPlace: mayPlace}) {
+	for pattern, page := range dashboard.Pages(dashboard.Options{Site: s.Site, Hamlets: true, Read: read, PlacesAt: pointsAt, MayPlace: mayPlace}) {
 		s.Handle(pattern, rolesAll, page)
 	}
 	if s.o.Papers != nil {

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"tramxa/appliance/inventory"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
 )
 

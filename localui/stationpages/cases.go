@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/calendar"
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/calendar"
 	"tramxa/localui"
 )
 

@@ -11,12 +11,12 @@ import (
 	"net/url"
 	"strings"
 
-	"tramxa/appliance/adopt"
-	"tramxa/appliance/circular"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/circular/adopt"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
 

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"time"
 
-	"tramxa/appliance/calendar"
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/calendar"
 	"tramxa/localui"
 )
 

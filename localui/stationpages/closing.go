@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/circular"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/reports"
 )

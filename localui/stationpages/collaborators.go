@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // collaboratorsAt lists the collaborators and their areas.

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"sync"
 
+	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/roster"
 	"tramxa/localui"
 )
 
@@ -40,7 +40,7 @@ type namedBorn struct {
 
 // listLine is one line of the list.
 type listLine struct {
-	roster.Person
+	columnmap.Person
 	who  population.ID      // who it is; 0: nobody in the book
 	gone bool               // who was in the book, and is not any more
 	says []population.Field // what the list says otherwise than the book, or in addition

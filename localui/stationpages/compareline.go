@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // lineBody is one line for which the household is to be found.

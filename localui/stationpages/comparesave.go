@@ -7,13 +7,13 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/register"
-	"tramxa/appliance/sheet"
 	"tramxa/localui"
 )
 
 // writeCompared writes one part of the comparison.
-func (s *station) writeCompared(r *http.Request, v *localui.Visit, out sheet.Writer) (string, error) {
+func (s *station) writeCompared(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	now := s.compares.look()
 	c, _ := now.Found.(*compared)
 	if c == nil {

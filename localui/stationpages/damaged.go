@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/inventory"
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/slip"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
 )
 

@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"sync"
 
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/review"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 const entriesPerPage = 100

@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/export"
+	"tramxa/appliance/exchange/export"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
 
@@ -47,7 +47,7 @@ func (s *station) downloadView(w localui.Words, list string, of url.Values) *dow
 }
 
 // listWriter writes a list that was asked for and names the file, without ending.
-type listWriter func(r *http.Request, v *localui.Visit, out sheet.Writer) (name string, err error)
+type listWriter func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (name string, err error)
 
 // download answers a list as a file.
 func (s *station) download(list, title string, write listWriter) localui.Handler {
@@ -64,7 +64,7 @@ func (s *station) handOut(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return localui.ErrBadInput
 	}
 	var b bytes.Buffer
-	out, err := sheet.New(format, &b, title)
+	out, err := tablewriter.New(format, &b, title)
 	if err != nil {
 		return localui.ErrBadInput
 	}
@@ -78,7 +78,7 @@ func (s *station) handOut(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err := s.looked(r.Context(), v, LookExport+":"+list+":"+purpose, 0); err != nil {
 		return err
 	}
-	sendFile(w, name+"."+format, sheet.Type(format), b.Bytes())
+	sendFile(w, name+"."+format, tablewriter.Type(format), b.Bytes())
 	return nil
 }
 
@@ -92,7 +92,7 @@ func sendFile(w http.ResponseWriter, name, kind string, b []byte) {
 
 // writeRegister writes the whole book. Mục II goes with it only for the station's own work and
 // for a move to another machine, and is then logged as a reading of health data.
-func (s *station) writeRegister(r *http.Request, v *localui.Visit, out sheet.Writer) (string, error) {
+func (s *station) writeRegister(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	health := slices.Contains([]string{"work", "move"}, r.PostForm.Get("muc-dich"))
 	err := s.view(r.Context(), func(book *register.View) (err error) {
 		if health {
@@ -109,7 +109,7 @@ func (s *station) writeRegister(r *http.Request, v *localui.Visit, out sheet.Wri
 }
 
 // writeMonth writes who stands behind a number of the month.
-func (s *station) writeMonth(r *http.Request, v *localui.Visit, out sheet.Writer) (string, error) {
+func (s *station) writeMonth(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	o, err := s.monthOptions(r.PostForm)
 	if err != nil {
 		return "", err
@@ -137,7 +137,7 @@ func (s *station) writeMonth(r *http.Request, v *localui.Visit, out sheet.Writer
 }
 
 // writeSearch writes all that a search finds, not only the page that is shown.
-func (s *station) writeSearch(r *http.Request, v *localui.Visit, out sheet.Writer) (string, error) {
+func (s *station) writeSearch(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	text := strings.TrimSpace(r.PostForm.Get("q"))
 	areas := []population.ID{0}
 	if v.User.Role == population.RoleCollaborator {
@@ -172,11 +172,11 @@ type people struct {
 	localui.Words
 	book  *register.View
 	today population.Date
-	out   sheet.Writer
+	out   tablewriter.Writer
 	err   error
 }
 
-func (s *station) newPeople(book *register.View, v *localui.Visit, out sheet.Writer) *people {
+func (s *station) newPeople(book *register.View, v *localui.Visit, out tablewriter.Writer) *people {
 	l := &people{Words: v.Words, book: book, today: s.o.Status().Today, out: out}
 	var heads []string
 	for _, key := range []string{"f.name", "f.born", "col.age", "f.sex", "f.relation", "f.area", "f.hamlet", "f.household_number", "f.address", "f.number", "col.state"} {

@@ -10,7 +10,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 	"tramxa/localui"
 )
 

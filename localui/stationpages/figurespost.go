@@ -6,12 +6,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // maxTyped bounds a figure that is typed: a thousand billion.

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"slices"
 
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/register"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
 	"tramxa/replication/stationfiles/mirror"
 )

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // said words a finding for the page: whom it is about, what is wrong, and the way

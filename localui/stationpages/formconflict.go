@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"sync"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/localui/forms"
 )
 
 // seenField is the hidden input with the newest record whose changes the user was told of.

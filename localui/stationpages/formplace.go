@@ -3,11 +3,11 @@ package stationpages
 import (
 	"fmt"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // findingView is what is wrong, or odd, beside a field.

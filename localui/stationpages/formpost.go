@@ -10,12 +10,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // formPage shows an empty form, or asks first whom it is about.

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // formBody is a form on the page.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
 )
 

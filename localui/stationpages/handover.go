@@ -11,16 +11,16 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/handover"
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
-	"tramxa/appliance/suspense"
-	"tramxa/appliance/timeline"
 	"tramxa/localui"
-	"tramxa/localui/forms"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 )
 
 const (
@@ -140,7 +140,7 @@ func (s *station) drawSlip(book *register.View, d population.Departure, given po
 		return nil
 	}
 	b.Number, b.Lines = given.ID.String(), handover.Lines(handover.Text(signed))
-	b.Code, err = paper.QrSVG(handover.Text(signed))
+	b.Code, err = printout.QrSVG(handover.Text(signed))
 	return err
 }
 
@@ -249,7 +249,7 @@ func (s *station) signerNote(w localui.Words, text string) string {
 	}
 	if s.o.Suspense != nil {
 		items, _ := s.o.Suspense.Items()
-		if slices.ContainsFunc(items, func(it suspense.Item) bool { return bytes.Equal(it.Digest, handover.Digest(signed)) }) {
+		if slices.ContainsFunc(items, func(it unmatched.Item) bool { return bytes.Equal(it.Digest, handover.Digest(signed)) }) {
 			return w.Text("take.confirmed")
 		}
 	}

@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 func (s *station) healthRoutes() {

@@ -7,7 +7,7 @@ import (
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 	"tramxa/localui"
 )
 

@@ -3,10 +3,10 @@ package stationpages
 import (
 	"context"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // What is known of somebody's health is for who works with it: head and officer, and a

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"sync"
 
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/review"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 	"tramxa/localui/reports"
 )
 

@@ -5,11 +5,11 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/review"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // householdBody is a household as the sheet of the A0 book.

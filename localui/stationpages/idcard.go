@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
-	"tramxa/localui/forms"
 )
 
 var errCard = errors.New("unreadable identity card text")

@@ -7,11 +7,11 @@ import (
 	"strconv"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/registrar/importer"
-	"tramxa/appliance/roster"
 	"tramxa/localui"
 )
 
@@ -85,7 +85,7 @@ func (s *station) importOptions(v intakeView, stage localui.Text, say localui.Pr
 }
 
 // readingOptions says that households are wanted, whether there is a book, and the date that was given.
-func (s *station) readingOptions(ctx context.Context, o *roster.Options, said roster.Mapping) error {
+func (s *station) readingOptions(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error {
 	o.House, o.Date = true, answeredDate(said)
 	return s.view(ctx, func(b *register.View) error {
 		o.Book = b.Opening().Period != 0
@@ -93,14 +93,14 @@ func (s *station) readingOptions(ctx context.Context, o *roster.Options, said ro
 	})
 }
 
-func answeredDate(m roster.Mapping) population.Date {
-	d, _ := population.ParseDate(m.Answers[roster.AskDate]) // zero if none was given
+func answeredDate(m columnmap.Mapping) population.Date {
+	d, _ := population.ParseDate(m.Answers[columnmap.AskDate]) // zero if none was given
 	return d
 }
 
 // foresee finds out what would become of the list.
 func (s *station) foresee(ctx context.Context, v intakeView, say localui.Progress) (any, error) {
-	o, first := roster.Options{Today: s.today()}, false
+	o, first := columnmap.Options{Today: s.today()}, false
 	err := s.view(ctx, func(b *register.View) error {
 		o.Date, first = cmp.Or(answeredDate(v.Mapping), importer.ProposeDate(b, o.Today, v.Plan.LastBorn, v.Plan.TitleDate)), b.Opening().Period == 0
 		return nil
@@ -125,7 +125,7 @@ func (s *station) foresee(ctx context.Context, v intakeView, say localui.Progres
 }
 
 // outcomeOf puts a result into words that stay when the file is gone.
-func outcomeOf(book *register.View, p *roster.Plan, res *importer.Result) outcome {
+func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
 		Aside: asideOf(p), Unused: unusedOf(p), Health: res.Health}
 	names := make(map[int]string)
@@ -143,7 +143,7 @@ func outcomeOf(book *register.View, p *roster.Plan, res *importer.Result) outcom
 			names[x.At] = x.Member.Name
 		}
 	}
-	at := func(line int, c roster.Column, why localui.Text) heldLine {
+	at := func(line int, c columnmap.Column, why localui.Text) heldLine {
 		h := heldLine{Name: names[line], Why: why}
 		h.Sheet, h.Line = p.Where(line)
 		if c != "" {
@@ -209,9 +209,9 @@ func (s *station) bring(by uint32, date population.Date) error {
 	if date.IsZero() || now.Begun {
 		date = f.Date
 	}
-	var said roster.Mapping
-	said.SetAnswer(roster.AskDate, date.String())
-	said.SetAnswer(roster.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyLists()]) // a resumed import finds a book where there was none
+	var said columnmap.Mapping
+	said.SetAnswer(columnmap.AskDate, date.String())
+	said.SetAnswer(columnmap.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyLists()]) // a resumed import finds a book where there was none
 	if date != f.Date && (date.Before(now.Plan.LastBorn) == population.Yes || !answeredDate(now.Mapping).IsZero()) {
 		return s.imports.correct(said)
 	}

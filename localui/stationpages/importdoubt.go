@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/registrar/importer"
-	"tramxa/appliance/roster"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/localui"
 )
 
@@ -20,7 +20,7 @@ type listDoubt struct {
 }
 
 // doubtsOf describes the rows, those that nobody gets first and those that were answered last.
-func doubtsOf(p *roster.Plan, list []importer.Doubt) []listDoubt {
+func doubtsOf(p *columnmap.Plan, list []importer.Doubt) []listDoubt {
 	out := make([]listDoubt, 0, len(list))
 	for x := range p.People() {
 		if len(out) == len(list) {
@@ -57,7 +57,7 @@ const maxListDoubts = 100
 func listDoubtViews(w localui.Words, list []listDoubt) []listDoubtView {
 	var out []listDoubtView
 	for _, d := range list[:min(len(list), maxListDoubts)] {
-		v := listDoubtView{listDoubt: d, Field: "hoi." + roster.AskLine + strconv.Itoa(d.Line), Why: importer.ReasonText(d.Reason, w.Lang),
+		v := listDoubtView{listDoubt: d, Field: "hoi." + columnmap.AskLine + strconv.Itoa(d.Line), Why: importer.ReasonText(d.Reason, w.Lang),
 			Open: d.Chosen == "" && d.Reason != importer.Skipped}
 		for _, c := range d.Candidates {
 			house := ""

@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/registrar/importer"
-	"tramxa/appliance/sheet"
 	"tramxa/localui"
 )
 
@@ -158,7 +158,7 @@ func (s *station) takeBackPost(w http.ResponseWriter, r *http.Request, v *localu
 }
 
 // writeHeld writes the lines of the file that somebody should look at.
-func (s *station) writeHeld(_ *http.Request, v *localui.Visit, out sheet.Writer) (string, error) {
+func (s *station) writeHeld(_ *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	now := s.imports.look()
 	var o outcome
 	if f, ok := now.Found.(*foreseen); ok {

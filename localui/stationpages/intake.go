@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/drawer"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
-	"tramxa/appliance/roster"
-	"tramxa/appliance/table"
 	"tramxa/localui"
 )
 
@@ -28,7 +28,7 @@ type intake struct {
 	today func() population.Date
 	log   *slog.Logger
 	// options adds to the options of reading what the book and the answers say; nil adds nothing.
-	options func(ctx context.Context, o *roster.Options, said roster.Mapping) error
+	options func(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error
 	// study finds out what the page shows beside the plan, once nothing must be asked.
 	study func(ctx context.Context, v intakeView, say localui.Progress) (any, error)
 
@@ -37,25 +37,25 @@ type intake struct {
 	mu     sync.Mutex
 	loaded bool // kept was read from the drawer
 	kept   kept
-	plan   *roster.Plan
+	plan   *columnmap.Plan
 	found  any // by study
 	seen   time.Time
 }
 
 // kept is what the drawer has beside the file.
 type kept struct {
-	File    string          `json:"file,omitempty"` // its name; "" when there is none
-	By      uint32          `json:"by,omitempty"`   // who handed it in
-	Mapping roster.Mapping  `json:"mapping"`        // what was said of it on the page
-	Begun   bool            `json:"begun,omitempty"`
-	Aside   []int           `json:"aside,omitempty"`  // lines that need nothing more
-	Result  json.RawMessage `json:"result,omitempty"` // then the file is gone
+	File    string            `json:"file,omitempty"` // its name; "" when there is none
+	By      uint32            `json:"by,omitempty"`   // who handed it in
+	Mapping columnmap.Mapping `json:"mapping"`        // what was said of it on the page
+	Begun   bool              `json:"begun,omitempty"`
+	Aside   []int             `json:"aside,omitempty"`  // lines that need nothing more
+	Result  json.RawMessage   `json:"result,omitempty"` // then the file is gone
 }
 
 // intakeView is an intake at one moment.
 type intakeView struct {
 	kept
-	Plan  *roster.Plan
+	Plan  *columnmap.Plan
 	Found any
 }
 
@@ -93,7 +93,7 @@ func (in *intake) load() {
 
 func (in *intake) keep() error { return toDrawer(in.o.Drawer, in.kind+"-state", in.kept) }
 
-func toDrawer(d *drawer.Drawer, name string, v any) error {
+func toDrawer(d *cryptfile.Drawer, name string, v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func toDrawer(d *drawer.Drawer, name string, v any) error {
 	return d.Put(name, strings.NewReader(string(b)), maxKept)
 }
 
-func fromDrawer(d *drawer.Drawer, name string, v any) error {
+func fromDrawer(d *cryptfile.Drawer, name string, v any) error {
 	r, err := d.Get(name)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func (in *intake) take(name string, r io.Reader, by uint32) error {
 	if running, _ := in.task.State(); running {
 		return errBusy
 	}
-	if err := in.o.Drawer.Put(in.kind, r, table.MaxFile); err != nil {
+	if err := in.o.Drawer.Put(in.kind, r, tablereader.MaxFile); err != nil {
 		return err
 	}
 	if err := in.change(func(k *kept) { *k = kept{File: name, By: by} }); err != nil {
@@ -126,7 +126,7 @@ func (in *intake) take(name string, r io.Reader, by uint32) error {
 }
 
 // correct reads the list again with what a person has said of it.
-func (in *intake) correct(said roster.Mapping) error {
+func (in *intake) correct(said columnmap.Mapping) error {
 	if err := in.change(func(k *kept) { k.Mapping = k.Mapping.With(said) }); err != nil {
 		return err
 	}
@@ -197,12 +197,12 @@ func (in *intake) read() {
 		if err != nil {
 			return err
 		}
-		t, err := table.Read(f)
+		t, err := tablereader.Read(f)
 		_ = f.Close()
 		if err != nil {
 			return err
 		}
-		o := roster.Options{Today: in.today()}
+		o := columnmap.Options{Today: in.today()}
 		if in.options != nil {
 			if err := in.options(ctx, &o, v.Mapping); err != nil {
 				return err

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"tramxa/appliance/codelist"
-	"tramxa/appliance/drawer"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
-	"tramxa/appliance/roster"
 	"tramxa/localui"
 )
 
@@ -30,7 +30,7 @@ func (s *station) intakeRoutes(at string, in *intake) {
 	s.Handle("POST "+at+"/tep", rolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadPatience)) // where it cannot be set, the server's holds
 		name, err := takeFile(r, in, v.User.Number)
-		if errors.Is(err, drawer.ErrTooLarge) {
+		if errors.Is(err, cryptfile.ErrTooLarge) {
 			return localui.ErrTooLarge
 		}
 		if name == "" && err == nil {
@@ -66,12 +66,12 @@ func takeFile(r *http.Request, in *intake, by uint32) (name string, err error) {
 		}
 		name = path.Base(strings.ReplaceAll(part.FileName(), `\`, "/"))
 		err = in.take(name, part, by)
-		if errors.Is(err, drawer.ErrEmpty) {
+		if errors.Is(err, cryptfile.ErrEmpty) {
 			return "", nil
 		}
 		var large *http.MaxBytesError
 		if errors.As(err, &large) {
-			err = drawer.ErrTooLarge
+			err = cryptfile.ErrTooLarge
 		}
 		return name, err
 	}
@@ -107,7 +107,7 @@ type columnView struct {
 	Name, Header string
 	Means        []localui.OptionView
 	Read         bool
-	Examples     []roster.Example
+	Examples     []columnmap.Example
 	Notes        []string
 	Filled       int
 	Unread       int
@@ -127,7 +127,7 @@ const nameColumn = "name-column"
 // maxValues bounds the values of one column that are asked about.
 const maxValues = 12
 
-func viewOfPlan(w localui.Words, at, file string, p *roster.Plan) *planView {
+func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
 	b := &planView{At: at, File: file, Lines: p.Lines, Shape: p.Shape, Unused: unusedOf(p), Aside: asideOf(p), Complete: p.Complete()}
 	for _, x := range p.Warnings {
 		b.Warnings = append(b.Warnings, x.Text(w.Lang))
@@ -153,8 +153,8 @@ func viewOfPlan(w localui.Words, at, file string, p *roster.Plan) *planView {
 		}
 		b.Questions = append(b.Questions, v)
 	}
-	asked := func(c roster.Column) bool {
-		return slices.ContainsFunc(p.Questions, func(q roster.Question) bool { return q.Column == c && len(q.Values) > 0 })
+	asked := func(c columnmap.Column) bool {
+		return slices.ContainsFunc(p.Questions, func(q columnmap.Question) bool { return q.Column == c && len(q.Values) > 0 })
 	}
 	for _, c := range p.Columns {
 		v := columnView{Name: "cot." + c.Header, Header: c.Header, Means: meanings(w, c.Means), Read: c.Used(),
@@ -173,18 +173,18 @@ func viewOfPlan(w localui.Words, at, file string, p *roster.Plan) *planView {
 	return b
 }
 
-func meanings(w localui.Words, now roster.Column) []localui.OptionView {
+func meanings(w localui.Words, now columnmap.Column) []localui.OptionView {
 	if now == "" {
-		now = roster.ColSkip
+		now = columnmap.ColSkip
 	}
 	var out []localui.OptionView
-	for _, c := range append([]roster.Column{roster.ColSkip}, roster.Columns()...) {
+	for _, c := range append([]columnmap.Column{columnmap.ColSkip}, columnmap.Columns()...) {
 		out = append(out, localui.OptionView{Value: string(c), Label: c.Label(w.Lang), On: c == now})
 	}
 	return out
 }
 
-func unusedOf(p *roster.Plan) (headings []string) {
+func unusedOf(p *columnmap.Plan) (headings []string) {
 	for _, c := range p.Unused() {
 		headings = append(headings, c.Header)
 	}
@@ -192,7 +192,7 @@ func unusedOf(p *roster.Plan) (headings []string) {
 }
 
 // asideOf lists the rows that are no persons, the doubtful ones first.
-func asideOf(p *roster.Plan) (list held) {
+func asideOf(p *columnmap.Plan) (list held) {
 	places := p.Places()
 	for _, doubtful := range []bool{true, false} {
 		for _, a := range p.Aside {
@@ -209,9 +209,9 @@ func asideOf(p *roster.Plan) (list held) {
 	return list
 }
 
-func valueViews(w localui.Words, c roster.Column, values []roster.Value) []valueView {
+func valueViews(w localui.Words, c columnmap.Column, values []columnmap.Value) []valueView {
 	var options []localui.OptionView
-	if c == roster.ColSex {
+	if c == columnmap.ColSex {
 		options = []localui.OptionView{{Value: "Nam", Label: w.Text("sex.male")}, {Value: "Nữ", Label: w.Text("sex.female")}}
 	}
 	for _, it := range codelist.Items(c.List(), population.Date{}) {
@@ -228,8 +228,8 @@ func valueViews(w localui.Words, c roster.Column, values []roster.Value) []value
 }
 
 // corrections are what a form says differently from the plan it was made of.
-func corrections(form map[string][]string, p *roster.Plan) roster.Mapping {
-	var m roster.Mapping
+func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping {
+	var m columnmap.Mapping
 	for name, values := range form {
 		kind, rest, _ := strings.Cut(name, ".")
 		said := strings.TrimSpace(cmp.Or(values...))
@@ -239,20 +239,20 @@ func corrections(form map[string][]string, p *roster.Plan) roster.Mapping {
 		switch kind {
 		case "cot":
 			for _, c := range p.Columns {
-				if c.Header == rest && string(c.Means) != said && !(c.Means == "" && said == string(roster.ColSkip)) {
-					_ = m.SetColumn(rest, roster.Column(said)) // one that is none changes nothing
+				if c.Header == rest && string(c.Means) != said && !(c.Means == "" && said == string(columnmap.ColSkip)) {
+					_ = m.SetColumn(rest, columnmap.Column(said)) // one that is none changes nothing
 				}
 			}
 		case "tu":
 			if c, written, ok := strings.Cut(rest, "."); ok {
-				m.SetValue(roster.Column(c), written, said)
+				m.SetValue(columnmap.Column(c), written, said)
 			}
 		case "hoi":
 			if rest == nameColumn {
-				_ = m.SetColumn(said, roster.ColName) // it is a column
+				_ = m.SetColumn(said, columnmap.ColName) // it is a column
 				continue
 			}
-			if roster.ValidAnswer(rest, said) && rest != roster.AskDate {
+			if columnmap.ValidAnswer(rest, said) && rest != columnmap.AskDate {
 				m.SetAnswer(rest, said)
 			}
 		}
@@ -275,7 +275,7 @@ func fileProblem(w localui.Words, err error) string {
 		return ""
 	case errors.As(err, &said):
 		return said.Text(w.Lang)
-	case errors.Is(err, drawer.ErrNone), errors.Is(err, drawer.ErrDamaged):
+	case errors.Is(err, cryptfile.ErrNone), errors.Is(err, cryptfile.ErrDamaged):
 		return w.Text("intake.gone")
 	}
 	return w.Text("intake.broken")

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strconv"
 
-	"tramxa/appliance/kin"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/localui"

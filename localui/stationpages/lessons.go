@@ -3,11 +3,11 @@ package stationpages
 import (
 	"strconv"
 
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 // lesson is a task of the first month in the practice commune. The program sees by the
@@ -30,7 +30,7 @@ var lessons = []lesson{
 	{name: "method", href: "/ghi/tranh-thai", kind: population.KindContraceptionStarted},
 	{name: "amend", href: "/bien-dong", kind: population.KindAmendment},
 	{name: "annul", href: "/bien-dong", kind: population.KindAnnulment},
-	{name: "slip", href: slipAt, kind: population.KindOperationBegun, what: p0.Operation},
+	{name: "slip", href: slipAt, kind: population.KindOperationBegun, what: slipentry.Operation},
 	{name: "close", kind: population.KindPeriodClosed, next: population.KindReportSigned},
 }
 

@@ -6,11 +6,11 @@ import (
 	"net/url"
 	"strings"
 
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
-	"tramxa/localui/paper/dsx"
+	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
 )
 

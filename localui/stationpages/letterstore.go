@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
-	"tramxa/appliance/drawer"
-	"tramxa/appliance/inventory"
-	"tramxa/appliance/report"
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
 	"tramxa/localui/reports"
 )
@@ -56,7 +56,7 @@ func (s *station) editedSections(m report.Months) map[string]editedSection {
 		defer file.Close()
 		err = json.NewDecoder(file).Decode(&l)
 	}
-	if err != nil && !errors.Is(err, drawer.ErrNone) {
+	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
 		s.Log.Error("localui: a cover letter cannot be read", "months", m.String(), "error", err)
 	}
 	return l.Sections

@@ -5,12 +5,12 @@ import (
 	"strconv"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
-	"tramxa/localui/forms"
-	"tramxa/localui/p0"
 )
 
 // entryLine is one entry in words.
@@ -43,7 +43,7 @@ type entryLine struct {
 // programReasons maps the reasons that the program itself stores for soft findings to locale
 // keys. They are in existing journals, so they are translated when shown.
 var programReasons = map[string]string{"import": "reason.import", "undo": "reason.undo", "renewal": "reason.renewal",
-	"phone": "reason.phone", "demo": "reason.demo", p0.NoReason: "reason.slip"}
+	"phone": "reason.phone", "demo": "reason.demo", slipentry.NoReason: "reason.slip"}
 
 // entryLine words an entry. about is the person whose page it stands on, who is
 // then not named again.

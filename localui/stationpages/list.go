@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
-	"tramxa/appliance/sheet"
 	"tramxa/localui"
 )
 
@@ -104,7 +104,7 @@ func (l *list) names() []string {
 }
 
 // write puts the rows that q asks for into a file, with the columns that have a heading.
-func (l *list) write(w localui.Words, q url.Values, out sheet.Writer) error {
+func (l *list) write(w localui.Words, q url.Values, out tablewriter.Writer) error {
 	row := make([]string, 0, len(l.Columns))
 	for _, c := range l.Columns {
 		if c.Label != "" {

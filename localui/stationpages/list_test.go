@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/localui"
 )
 
@@ -78,7 +78,7 @@ func TestTheFileHasTheRowsOfAllPages(t *testing.T) {
 		t.Fatal(err)
 	}
 	var b bytes.Buffer
-	out, err := sheet.New("csv", &b, "")
+	out, err := tablewriter.New("csv", &b, "")
 	if err != nil {
 		t.Fatal(err)
 	}

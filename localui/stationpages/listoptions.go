@@ -3,17 +3,17 @@ package stationpages
 import (
 	"context"
 
-	"tramxa/appliance/drawer"
-	"tramxa/appliance/registrar/importer"
-	"tramxa/appliance/roster"
-	"tramxa/appliance/table"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/tablereader"
 )
 
 // ListOptions are what the pages need that take in lists of persons: a book to be
 // imported, a list to be compared with the book.
 type ListOptions struct {
 	// Drawer keeps what was handed in until it is done with.
-	Drawer *drawer.Drawer
+	Drawer *cryptfile.Drawer
 	// Memory remembers what was said of lists with the same header.
 	Memory ListMemory
 	// Work does fn beside the pages: a restart for another version waits for it, the
@@ -26,6 +26,6 @@ type ListOptions struct {
 // ListMemory understands lists, with what was said of earlier ones. *importer.Memory
 // is one.
 type ListMemory interface {
-	Understand(t *table.Table, now roster.Mapping, o roster.Options) (p *roster.Plan, remembered bool, err error)
-	Keep(shape string, what roster.Mapping) error
+	Understand(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error)
+	Keep(shape string, what columnmap.Mapping) error
 }

@@ -5,9 +5,9 @@ import (
 	"net/url"
 	"path"
 
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/sheet"
 	"tramxa/localui"
 )
 
@@ -57,7 +57,7 @@ func (s *station) handleList(p listPage, roles []population.Role) {
 		}
 		return s.Show(w, v, http.StatusOK, "list", b.Title, b)
 	})
-	s.Handle("POST /tai-ve/"+file, roles, s.download(p.Log, p.Sheet, func(r *http.Request, v *localui.Visit, out sheet.Writer) (string, error) {
+	s.Handle("POST /tai-ve/"+file, roles, s.download(p.Log, p.Sheet, func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 		err := s.view(r.Context(), func(book *register.View) error {
 			l, err := p.List(book, v.Words)
 			if err != nil {

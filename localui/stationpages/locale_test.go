@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 var (

@@ -5,7 +5,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/atlas"
+	"tramxa/localui/dashboard"
 )
 
 // frameOf returns the menu and the sync status for a user. A group links to its first page;
@@ -60,7 +60,7 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 		page(writes, reviewAt, "review.title"))
 	group("menu.month", true,
 		page(reads, "/thang", "menu.reports", figuresAt, targetsAt),
-		page(reads, atlas.DashboardAt, "menu.atlas", atlas.MapAt),
+		page(reads, dashboard.DashboardAt, "menu.atlas", dashboard.MapAt),
 		page(writes, openingAt, "opening.title", totalsAt),
 		page(writes, signerAt, "signer.title"),
 		page(writes && s.o.Circulars != nil, circularAt, "menu.circular"))

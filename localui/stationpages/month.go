@@ -9,7 +9,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/reports"
 )

@@ -8,9 +8,9 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
 

@@ -6,16 +6,16 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/calendar"
-	"tramxa/appliance/drawer"
-	"tramxa/appliance/handover"
-	"tramxa/appliance/notice"
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/exchange/signers"
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/signers"
-	"tramxa/appliance/slip"
-	"tramxa/appliance/suspense"
+	"tramxa/appliance/reporting/calendar"
 )
 
 // Book is the register of a station, read. *appliance.Station is one.
@@ -112,7 +112,7 @@ type Options struct {
 	Lists *ListOptions
 	// Papers holds signed papers that are too large for an entry; it is never swept. nil:
 	// none are taken back.
-	Papers *drawer.Drawer
+	Papers *cryptfile.Drawer
 	// SignerRoots returns the certificate authorities that the province trusts; nil: none.
 	SignerRoots func() signers.Roots
 	Slips       *slip.Slips // what collaborators hand in is typed here; nil: it is not
@@ -121,8 +121,8 @@ type Options struct {
 	// SignSlip signs the slips that families take to another commune; nil: there are none,
 	// for an invented book must not reach a real one.
 	SignSlip func(handover.Slip) ([]byte, error)
-	Notices  *notice.Board  // of the province, for the first page; nil: none come
-	Suspense *suspense.List // movers and doubles between communes; nil: there is no province
+	Notices  *notice.Board   // of the province, for the first page; nil: none come
+	Suspense *unmatched.List // movers and doubles between communes; nil: there is no province
 	// Courier carries records and receipts as files; nil: it does not.
 	Courier Courier
 	Files   Files // nil: no files are replicated

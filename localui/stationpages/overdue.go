@@ -6,8 +6,8 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
 	"tramxa/appliance/rules"
-	"tramxa/appliance/timeline"
 	"tramxa/localui"
 )
 

@@ -3,8 +3,8 @@ package stationpages
 import (
 	"slices"
 
+	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/population"
-	"tramxa/appliance/signers"
 	"tramxa/localui"
 )
 

@@ -8,11 +8,11 @@ import (
 	"net/url"
 	"slices"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // personBody is a person with the life line.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/phones"
-	"tramxa/localui/paper"
-	"tramxa/localui/phonepost"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/printout"
 )
 
 // phoneInvitation is the slip of paper by which a phone is paired.
@@ -25,7 +25,7 @@ type phoneInvitation struct {
 // phoneInvitation makes the slip; nil: the phone has been heard of, or it is over.
 func (s *station) phoneInvitation(ctx context.Context, one phones.Phone, site string) (*phoneInvitation, error) {
 	i, err := s.o.Phones.Post.Invitation(ctx, one.ID())
-	if errors.Is(err, phonepost.ErrOver) || err == nil && site == "" {
+	if errors.Is(err, phonesync.ErrOver) || err == nil && site == "" {
 		return nil, nil
 	}
 	if err != nil {
@@ -34,6 +34,6 @@ func (s *station) phoneInvitation(ctx context.Context, one phones.Phone, site st
 	const day = 24 * 60 * 60
 	out := &phoneInvitation{Link: i.Link(site), Code: i.Code.String(), Typed: one.Waits, Host: strings.TrimPrefix(site, "https://"),
 		Until: time.Unix(int64(one.Until)*day, 0).UTC().Format("02/01/2006")}
-	out.QR, err = paper.QrSVG(out.Link)
+	out.QR, err = printout.QrSVG(out.Link)
 	return out, err
 }

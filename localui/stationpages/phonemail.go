@@ -11,15 +11,15 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/letter"
-	"tramxa/appliance/phones"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/slip"
 	"tramxa/localui"
-	"tramxa/localui/p0"
-	"tramxa/localui/paper"
-	"tramxa/localui/phonepost"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/printout"
 )
 
 // carried is what somebody hands in: a file, a text that was copied, or the texts of QR
@@ -73,7 +73,7 @@ func (s *station) phoneLetters(w http.ResponseWriter, r *http.Request, v *localu
 	b := phonesBody{}
 	if strings.TrimSpace(c.codes) != "" {
 		var missing []int
-		if list, missing, err = letter.Scan(strings.Split(c.codes, "\n")...); missing != nil {
+		if list, missing, err = phonemsg.Scan(strings.Split(c.codes, "\n")...); missing != nil {
 			var parts []string
 			for _, n := range missing {
 				parts = append(parts, strconv.Itoa(n))
@@ -82,7 +82,7 @@ func (s *station) phoneLetters(w http.ResponseWriter, r *http.Request, v *localu
 			return s.phonesShow(w, r, v, b)
 		}
 	} else {
-		list, err = letter.ParseText([]byte(c.file + "\n" + c.text))
+		list, err = phonemsg.ParseText([]byte(c.file + "\n" + c.text))
 	}
 	if err != nil {
 		b.Wrong = v.Text("phone.no_letter")
@@ -105,13 +105,13 @@ func (s *station) phoneLetters(w http.ResponseWriter, r *http.Request, v *localu
 }
 
 // phoneTook words what a letter brought.
-func (s *station) phoneTook(ctx context.Context, w localui.Words, t phonepost.Taken) (said string, err error) {
+func (s *station) phoneTook(ctx context.Context, w localui.Words, t phonesync.Taken) (said string, err error) {
 	said = w.Text("phone.took." + string(t.Outcome))
 	err = s.view(ctx, func(book *register.View) error {
 		if u := book.User(t.User); u != nil && t.User != 0 {
 			said = u.Name + ": " + said
 		}
-		if a := book.Area(t.Slip.Area); a != nil && t.Outcome == phonepost.Filled {
+		if a := book.Area(t.Slip.Area); a != nil && t.Outcome == phonesync.Filled {
 			said += " " + w.AreaName(a) + ", " + w.Period(t.Slip.Month)
 		}
 		return nil
@@ -145,7 +145,7 @@ func (s *station) phoneFile(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Content-Disposition", `attachment; filename="so-tramxa-`+s.today().String()+`.txt"`)
-	_, _ = io.WriteString(w, letter.Text(v.Text("phone.file_says"), b))
+	_, _ = io.WriteString(w, phonemsg.Text(v.Text("phone.file_says"), b))
 	return nil
 }
 
@@ -174,8 +174,8 @@ func (s *station) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *loca
 	if err != nil {
 		return err
 	}
-	texts, err := letter.Codes(sealed)
-	if errors.Is(err, letter.ErrLarge) {
+	texts, err := phonemsg.Codes(sealed)
+	if errors.Is(err, phonemsg.ErrLarge) {
 		return s.phoneShow(w, r, v, v.Text("phone.codes_large"))
 	}
 	if err != nil {
@@ -187,7 +187,7 @@ func (s *station) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *loca
 		return err
 	}
 	for i, text := range texts {
-		code, err := paper.QrSVG(text)
+		code, err := printout.QrSVG(text)
 		if err != nil {
 			return err
 		}
@@ -198,28 +198,28 @@ func (s *station) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *loca
 
 // phoneLate is a row that came late, as the officer reads it.
 func (s *station) phoneLate(w localui.Words, book *register.View, one phones.Phone, l phones.Late) phoneLate {
-	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(l.Why), "month", w.Period(l.Month)), Movable: phonepost.Movable(l), Slip: w.Period(l.Month)}
+	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(l.Why), "month", w.Period(l.Month)), Movable: phonesync.Movable(l), Slip: w.Period(l.Month)}
 	if u := book.User(one.User); u != nil {
 		out.Who = u.Name
 	}
 	if a := book.Area(l.Area); a != nil {
 		out.Slip = w.AreaName(a) + " · " + out.Slip
 	}
-	t, ok := p0.ByNo(l.Row.Table)
+	t, ok := slipentry.ByNo(l.Row.Table)
 	if !ok {
 		return out
 	}
 	row := s.o.Phones.Post.Settled(book, l)
 	out.Table = w.Text(t.Label)
 	out.Cells = slipView{Words: w, book: s.beside(book, slip.Slip{})}.cells(t, row)
-	if id, err := population.ParseID(strings.Join(row.Values[p0.ColHome], "")); err == nil && book.Household(id) != nil {
+	if id, err := population.ParseID(strings.Join(row.Values[slipentry.ColHome], "")); err == nil && book.Household(id) != nil {
 		out.Home = "/ho/" + id.String()
 	}
 	return out
 }
 
 // cells are the columns of a row that say something, each with its name.
-func (sv slipView) cells(t p0.Table, r slip.Row) (out []string) {
+func (sv slipView) cells(t slipentry.Table, r slip.Row) (out []string) {
 	shown := sv.book.Shown(r)
 	for _, c := range t.Columns {
 		value := shown[c.Name]
@@ -230,7 +230,7 @@ func (sv slipView) cells(t p0.Table, r slip.Row) (out []string) {
 		if i := slices.IndexFunc(options, func(o localui.OptionView) bool { return o.Value == value }); i >= 0 {
 			_, value, _ = strings.Cut(options[i].Label, " ")
 		}
-		if c.Kind == p0.Persons && value == p0.All {
+		if c.Kind == slipentry.Persons && value == slipentry.All {
 			value = sv.Text("slip.whole")
 		}
 		out = append(out, sv.label(c)+": "+value)

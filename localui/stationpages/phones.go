@@ -12,13 +12,13 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
-	"tramxa/appliance/letter"
-	"tramxa/appliance/phones"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
-	"tramxa/localui/phonepost"
+	"tramxa/localui/phonesync"
 )
 
 const phonesAt = "/dien-thoai"
@@ -28,7 +28,7 @@ const invitePatience = 8 * time.Second
 
 // Phones are the collaborators' phones behind the pages.
 type Phones struct {
-	Post *phonepost.Post
+	Post *phonesync.Post
 	// Site is the address of the province's site for phones, "" when it has none or has
 	// not said so yet.
 	Site func() string
@@ -118,7 +118,7 @@ func (s *station) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.
 			}
 			p := phonePerson{Number: u.Number, Name: u.Name}
 			var areas []string
-			for _, a := range phonepost.Areas(book, u.Number) {
+			for _, a := range phonesync.Areas(book, u.Number) {
 				areas = append(areas, v.AreaName(a))
 			}
 			p.Areas = strings.Join(areas, ", ")
@@ -170,7 +170,7 @@ func (s *station) phoneLine(v *localui.Visit, book *register.View, one phones.Ph
 		}
 	}
 	const quiet = 35 // days: she has missed a meeting
-	left, silent := int(one.Until)-int(letter.Day(now)), int(now.Sub(one.Heard).Hours()/24)
+	left, silent := int(one.Until)-int(phonemsg.Day(now)), int(now.Sub(one.Heard).Hours()/24)
 	switch {
 	case one.Closed:
 		l.State = slipState{"off", v.Text("phone.closed")}
@@ -216,11 +216,11 @@ func (s *station) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	one, err := s.o.Phones.Post.Invite(r.Context(), v.User.Number, uint32(user), r.PostForm.Get("suc-khoe") != "")
 	switch {
-	case errors.Is(err, phonepost.ErrNoAreas):
+	case errors.Is(err, phonesync.ErrNoAreas):
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_areas")})
-	case errors.Is(err, phonepost.ErrTooMany):
+	case errors.Is(err, phonesync.ErrTooMany):
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.too_many")})
-	case errors.Is(err, phonepost.ErrNoCollaborator):
+	case errors.Is(err, phonesync.ErrNoCollaborator):
 		return localui.ErrBadInput
 	case err != nil:
 		return err
@@ -247,7 +247,7 @@ func (s *station) phoneFetch(w http.ResponseWriter, r *http.Request, v *localui.
 
 // phoneOf reads which phone an address names.
 func (s *station) phoneOf(r *http.Request) (one phones.Phone, err error) {
-	var id letter.BoxID
+	var id phonemsg.BoxID
 	b, err := hex.DecodeString(r.PathValue("id"))
 	if err != nil || copy(id[:], b) != len(b) || len(b) != len(id) {
 		return one, localui.ErrNotFound
@@ -280,11 +280,11 @@ func (s *station) phonePost(w http.ResponseWriter, r *http.Request, v *localui.V
 	default:
 		err = localui.ErrBadInput
 	}
-	if key, _ := slipProblem(err); err != nil && key != "" && !errors.Is(err, phonepost.ErrDecided) {
+	if key, _ := slipProblem(err); err != nil && key != "" && !errors.Is(err, phonesync.ErrDecided) {
 		s.Log.Error("localui: a phone's row was not put in its place", "error", err)
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text(key)})
 	}
-	if err != nil && !errors.Is(err, phonepost.ErrDecided) {
+	if err != nil && !errors.Is(err, phonesync.ErrDecided) {
 		return err
 	}
 	http.Redirect(w, r, phonesAt, http.StatusSeeOther)
@@ -339,7 +339,7 @@ func (s *station) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	err = s.view(r.Context(), func(book *register.View) error {
 		b.phoneLine = s.phoneLine(v, book, one)
 		var areas []string
-		for _, a := range phonepost.Areas(book, one.User) {
+		for _, a := range phonesync.Areas(book, one.User) {
 			areas = append(areas, v.AreaName(a))
 		}
 		b.Areas = strings.Join(areas, ", ")

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"tramxa/localui"
-	"tramxa/localui/paper"
+	"tramxa/localui/printout"
 )
 
 const maxPicture = 4 << 20
@@ -26,8 +26,8 @@ func readPicture(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error
 	if err != nil || len(picture) > maxPicture {
 		return localui.ErrTooLarge
 	}
-	text, err := paper.ReadQR(picture)
-	if err != nil && !errors.Is(err, paper.ErrNoQR) {
+	text, err := printout.ReadQR(picture)
+	if err != nil && !errors.Is(err, printout.ErrNoQR) {
 		return localui.ErrBadInput
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")

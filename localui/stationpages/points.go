@@ -12,13 +12,13 @@ import (
 
 	"github.com/paulmach/orb"
 
-	"tramxa/appliance/drawer"
-	"tramxa/appliance/inventory"
-	"tramxa/appliance/outline"
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
-	"tramxa/localui/atlas"
+	"tramxa/localui/dashboard"
 )
 
 const (
@@ -50,7 +50,7 @@ func (s *station) points() (points map[string]orb.Point) {
 		defer file.Close()
 		err = json.NewDecoder(file).Decode(&points)
 	}
-	if err != nil && !errors.Is(err, drawer.ErrNone) {
+	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
 		s.Log.Warn("the places of the hamlets cannot be read", "error", err)
 	}
 	return points
@@ -115,7 +115,7 @@ func (s *station) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.
 	maps.Copy(points, s.points()) // hamlets of earlier years keep theirs
 	for i, l := range lines {
 		points[l.key] = orb.Point{} // cleared
-		if p, ok := outline.ParsePoint(l.Typed); ok {
+		if p, ok := geo.ParsePoint(l.Typed); ok {
 			points[l.key] = p
 		} else if l.Typed != "" {
 			lines[i].Wrong, wrong = true, true
@@ -127,7 +127,7 @@ func (s *station) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.
 	if err := s.keepPoints(points); err != nil {
 		return err
 	}
-	http.Redirect(w, r, atlas.MapAt, http.StatusSeeOther)
+	http.Redirect(w, r, dashboard.MapAt, http.StatusSeeOther)
 	return nil
 }
 

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/circular"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/paper/dsx"
+	"tramxa/localui/printout/dsx"
 )
 
 // PaperOptions are what stands on a report beside its numbers.

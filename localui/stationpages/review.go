@@ -7,12 +7,12 @@ import (
 	"sync"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/review"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
-	"tramxa/localui/paper/a0"
+	"tramxa/localui/printout/a0"
 )
 
 const reviewAt = "/ra-soat"

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"slices"
 
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/review"
 	"tramxa/localui"
 )
 

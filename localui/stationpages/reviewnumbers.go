@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"strings"
 
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/review"
 	"tramxa/localui"
 )
 

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // savedBody says that an entry is durable, with all that was written with it, and

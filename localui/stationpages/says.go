@@ -4,13 +4,13 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/review"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
-	"tramxa/localui/forms"
-	"tramxa/localui/paper/dsx"
+	"tramxa/localui/printout/dsx"
 )
 
 // says words what an entry says beside whom, when and where.

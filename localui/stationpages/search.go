@@ -8,10 +8,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 const hitsPerPage = 50

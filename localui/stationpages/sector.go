@@ -6,10 +6,10 @@ import (
 	"net/url"
 	"strings"
 
+	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/sector"
-	"tramxa/appliance/sheet"
 	"tramxa/localui"
 )
 
@@ -49,8 +49,8 @@ func (s *station) sectorPage(w http.ResponseWriter, r *http.Request, v *localui.
 	b.Date = day.Vi()
 	var doubts *listBody
 	err := s.view(r.Context(), func(book *register.View) error {
-		lists := sector.Lists()
-		found, err := sector.Find(book, day, lists...)
+		lists := agencylist.Lists()
+		found, err := agencylist.Find(book, day, lists...)
 		if err != nil {
 			return err
 		}
@@ -74,7 +74,7 @@ func (s *station) sectorPage(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.Show(w, v, http.StatusOK, "sector", v.Text("sector.title"), b)
 }
 
-func (s *station) sectorLine(w localui.Words, l sector.List, day population.Date, f sector.Found) sectorLine {
+func (s *station) sectorLine(w localui.Words, l agencylist.List, day population.Date, f agencylist.Found) sectorLine {
 	of := url.Values{"ds": {l.Name}, "ngay": {day.String()}}
 	line := sectorLine{Title: localui.Text{Vi: l.Vi, En: l.En}.In(w.Lang), Form: l.Form, Blank: strings.Join(l.Blank(), " · "),
 		Persons: len(f.Persons), Unsure: len(f.Unsure), Doubts: sectorAt + "?" + url.Values{"ngay": {day.Vi()}, "chua-ro": {l.Name}}.Encode()}
@@ -89,7 +89,7 @@ func (s *station) sectorLine(w localui.Words, l sector.List, day population.Date
 
 // sectorDoubts is the page of those who may belong on a list and are not on it, so that
 // the book can be completed.
-func (s *station) sectorDoubts(book *register.View, w localui.Words, l sector.List, day population.Date, unsure []sector.Unsure, q url.Values) *listBody {
+func (s *station) sectorDoubts(book *register.View, w localui.Words, l agencylist.List, day population.Date, unsure []agencylist.Unsure, q url.Values) *listBody {
 	person := func(i int) *population.Person { return cmp.Or(book.Person(unsure[i].Person), new(population.Person)) }
 	missing := func(i int) string { return localui.Text{Vi: unsure[i].Missing.Vi, En: unsure[i].Missing.En}.In(w.Lang) }
 	doubts := &list{Count: len(unsure), Columns: []listColumn{
@@ -113,12 +113,12 @@ func (s *station) sectorDoubts(book *register.View, w localui.Words, l sector.Li
 
 // sectorFile answers a list as a file.
 func (s *station) sectorFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	l, ok := sector.Named(r.PostForm.Get("ds"))
+	l, ok := agencylist.Named(r.PostForm.Get("ds"))
 	day, err := population.ParseDate(r.PostForm.Get("ngay"))
 	if !ok || err != nil || !day.Exact() {
 		return localui.ErrBadInput
 	}
-	return s.handOut(w, r, v, l.Name, l.Vi, func(r *http.Request, _ *localui.Visit, out sheet.Writer) (string, error) {
+	return s.handOut(w, r, v, l.Name, l.Vi, func(r *http.Request, _ *localui.Visit, out tablewriter.Writer) (string, error) {
 		err := s.view(r.Context(), func(book *register.View) error {
 			_, err := l.Write(book, day, out)
 			return err

@@ -13,14 +13,14 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/drawer"
-	"tramxa/appliance/inventory"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
-	"tramxa/localui/paper/pdf"
+	"tramxa/localui/printout/pdf"
 )
 
 // The office signs the PDF of a report with its own software and gives it back here. It is
@@ -192,7 +192,7 @@ func (s *station) readPaper(e population.DocumentKept) ([]byte, error) {
 		}
 	}
 	if sum := sha256.Sum256(file); !bytes.Equal(sum[:], e.Digest) {
-		return nil, drawer.ErrDamaged
+		return nil, cryptfile.ErrDamaged
 	}
 	return file, nil
 }
@@ -218,7 +218,7 @@ func (s *station) paperGet(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil && s.isDamaged(inventory.PapersDir+"/"+hex.EncodeToString(e.Digest)) && mayWrite(v.User) {
 		return s.showDamaged(w, r, v, http.StatusConflict, damagedBody{Note: v.Text("damaged.pdf"), NoteClass: "bad"})
 	}
-	if errors.Is(err, drawer.ErrNone) {
+	if errors.Is(err, cryptfile.ErrNone) {
 		return localui.ErrNotFound
 	}
 	if err != nil {

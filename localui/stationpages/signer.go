@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/paper/dsx"
+	"tramxa/localui/printout/dsx"
 )
 
 const (

@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/appliance/slip"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 const slipAt = "/phieu-thu-tin"
@@ -23,7 +23,7 @@ func (s *station) slipRoutes() {
 	if s.o.Slips == nil {
 		return
 	}
-	s.slips.Desk = p0.Desk{View: s.view, Registrar: s.o.Registrar, Slips: s.o.Slips, Today: s.today}
+	s.slips.Desk = slipentry.Desk{View: s.view, Registrar: s.o.Registrar, Slips: s.o.Slips, Today: s.today}
 	s.Handle("GET "+slipAt, rolesWrite, s.slipList)
 	s.Handle("GET "+slipAt+"/{ky}/giao-ban", rolesWrite, s.slipRound)
 	s.Handle("GET "+slipAt+"/{ky}/in", rolesWrite, s.blankSlips)
@@ -36,15 +36,15 @@ func (s *station) slipRoutes() {
 
 // slipping is what the pages of slips remember while the station runs.
 type slipping struct {
-	p0.Desk
+	slipentry.Desk
 
 	mu    sync.Mutex
 	here  map[slip.Key]map[uint32]time.Time // who has a slip before her, and since when last
-	found map[slip.Key]p0.Found
+	found map[slip.Key]slipentry.Found
 }
 
 // judge reads the rows that are not in the book yet, with what the rules say.
-func (p *slipping) judge(ctx context.Context, user uint32, now slip.Slip) (map[int]p0.Judged, error) {
+func (p *slipping) judge(ctx context.Context, user uint32, now slip.Slip) (map[int]slipentry.Judged, error) {
 	p.mu.Lock()
 	was := p.found[now.Key]
 	p.mu.Unlock()
@@ -55,7 +55,7 @@ func (p *slipping) judge(ctx context.Context, user uint32, now slip.Slip) (map[i
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.found == nil {
-		p.found = make(map[slip.Key]p0.Found)
+		p.found = make(map[slip.Key]slipentry.Found)
 	}
 	p.found[now.Key] = is
 	return rows, nil

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/register"
 	"tramxa/appliance/rules"
-	"tramxa/appliance/slip"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 // slipBody is a slip on the page.
@@ -56,7 +56,7 @@ type slipTable struct {
 }
 
 type slipColumn struct {
-	p0.Column
+	slipentry.Column
 	Label   string
 	Value   string
 	Options []localui.OptionView
@@ -107,7 +107,7 @@ func (s *station) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	others, first := s.slips.meet(k, v.User.Number, time.Now())
 	if first {
 		look := LookList
-		if slices.ContainsFunc(now.Rows, func(row slip.Row) bool { t, _ := p0.ByNo(row.Table); return t.Form != "" && t.Health() }) {
+		if slices.ContainsFunc(now.Rows, func(row slip.Row) bool { t, _ := slipentry.ByNo(row.Table); return t.Form != "" && t.Health() }) {
 			look = LookHealth
 		}
 		if err := s.looked(r.Context(), v, look, 0); err != nil {
@@ -118,7 +118,7 @@ func (s *station) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
-	b := slipBody{At: slipHref(k), Round: slipAt + "/" + k.Month.String() + "/giao-ban?diaban=" + k.Area.String(), Month: v.Period(k.Month), State: stateOf(v.Words, now), Lines: now.Lines, Torn: now.Torn, Lost: now.Lost, Held: p0.Waiting(now)}
+	b := slipBody{At: slipHref(k), Round: slipAt + "/" + k.Month.String() + "/giao-ban?diaban=" + k.Area.String(), Month: v.Period(k.Month), State: stateOf(v.Words, now), Lines: now.Lines, Torn: now.Torn, Lost: now.Lost, Held: slipentry.Waiting(now)}
 	state := now.State()
 	b.Open = state != slip.Approved && state != slip.Approving
 	b.HandIn = (state == slip.Draft || state == slip.Returned) && len(now.Rows) > 0
@@ -134,12 +134,12 @@ func (s *station) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Area = areaNameOn(v.Words, book, a.ID, k.Month.Last())
 		b.By = collaboratorName(book, a.ID, k.Month.Last())
 		b.Others = slipUsers(book, others)
-		if b.Restored = b.Open && p0.InBook(book, now) != 0; b.Restored {
+		if b.Restored = b.Open && slipentry.InBook(book, now) != 0; b.Restored {
 			b.Approve, b.Undo = false, true
 		}
 		b.steps(v.Words, book, now)
 		sv := slipView{Words: v.Words, view: book, book: s.beside(book, now), now: now}
-		for _, t := range p0.Tables() {
+		for _, t := range slipentry.Tables() {
 			if s.offers(s.forms[t.Form]) {
 				b.Tables = append(b.Tables, sv.table(t, judged))
 			}
@@ -219,7 +219,7 @@ func (s *station) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	err = s.view(r.Context(), func(book *register.View) error {
 		sv := slipView{Words: v.Words, view: book, book: s.beside(book, now)}
 		no, _ := strconv.Atoi(r.FormValue("bang")) // none: no table
-		home, fill := sv.book.Propose(k, p0.Keyed(slip.Row{Table: no, Values: map[string][]string{p0.ColHome: {r.FormValue("so")}, p0.ColPerson: {r.FormValue("ai")}}}))
+		home, fill := sv.book.Propose(k, slipentry.Keyed(slip.Row{Table: no, Values: map[string][]string{slipentry.ColHome: {r.FormValue("so")}, slipentry.ColPerson: {r.FormValue("ai")}}}))
 		out.Says, out.Members = sv.home(home)
 		if out.Fill = fill; home == nil {
 			out.Says = v.Text("slip.no_home", "n", r.FormValue("so"))

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"net/http"
 
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/slip"
 	"tramxa/localui"
-	"tramxa/localui/p0"
-	"tramxa/localui/paper/p0form"
+	"tramxa/localui/printout/p0form"
 )
 
 // linesOfTable are how many lines a blank slip has for a table, by what happens in a month
@@ -17,7 +17,7 @@ import (
 var linesOfTable = map[int]int{1: 5, 2: 4, 3: 4, 4: 8, 5: 6, 6: 8, 7: 6, 8: 5, 9: 6, 10: 4, 11: 10, 12: 3}
 
 // shares are how wide the columns are beside each other; those of a disease and of codes 2.
-var shares = map[p0.Kind]float64{p0.Home: 1.3, p0.Day: 2, p0.Number: 2.2, p0.Choice: 2, p0.Text: 3.5, p0.Person: 4, p0.Persons: 4}
+var shares = map[slipentry.Kind]float64{slipentry.Home: 1.3, slipentry.Day: 2, slipentry.Number: 2.2, slipentry.Choice: 2, slipentry.Text: 3.5, slipentry.Person: 4, slipentry.Persons: 4}
 
 // slipPaper prints a slip as it was typed.
 func (s *station) slipPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -88,7 +88,7 @@ func (s *station) slipOnPaper(sv slipView, blank bool) p0form.Slip {
 	a := sv.book.V.Area(sv.now.Key.Area)
 	paper := p0form.Slip{Commune: s.o.Place, Area: areaNameOn(sv.Words, sv.view, a.ID, sv.now.Key.Month.Last()), Month: "Tháng " + sv.Period(sv.now.Key.Month)}
 	paper.Collaborator = collaboratorName(sv.view, a.ID, sv.now.Key.Month.Last())
-	for _, t := range p0.Tables() {
+	for _, t := range slipentry.Tables() {
 		if !s.offers(s.forms[t.Form]) {
 			continue
 		}

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
-	"tramxa/appliance/slip"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 // slipRowsPending lists the unapproved slips that hold rows which would count in the month m.
@@ -52,7 +52,7 @@ func (s *station) slipRowsPending(v *localui.Visit, book *register.View, m repor
 
 // rowMonth returns the month in which a row would count if it were approved now, or 0 if the
 // book has the event already. A row with faults goes by its date, or else by the slip's month.
-func rowMonth(book *register.View, reader p0.Book, k slip.Key, r slip.Row) population.Period {
+func rowMonth(book *register.View, reader slipentry.Book, k slip.Key, r slip.Row) population.Period {
 	read := reader.Read(k, r)
 	if read.Recorded {
 		return 0

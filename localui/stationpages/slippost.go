@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
-	"tramxa/appliance/slip"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 // slipPost does what a form of the slip's page asks for.
@@ -29,9 +29,9 @@ func (s *station) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	case "ve":
 		err = s.slipAnswer(k, user, r)
 	case "tra-dong":
-		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return p0.Return(row, note) })
+		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.Return(row, note) })
 	case "chon":
-		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return p0.Decide(row, r.PostForm.Get("ban") == "dien-thoai") })
+		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.Decide(row, r.PostForm.Get("ban") == "dien-thoai") })
 	case "xoa":
 		seen, _ := strconv.Atoi(r.PostForm.Get("thay"))
 		_, err = s.o.Slips.Remove(k, user, r.PostForm.Get("ten"), seen)
@@ -84,9 +84,9 @@ func slipProblem(err error) (key string, status int) {
 		return "slip.taken", http.StatusConflict
 	case errors.Is(err, slip.ErrClosed), errors.Is(err, slip.ErrState):
 		return "slip.closed", http.StatusConflict
-	case errors.Is(err, p0.ErrInBook):
+	case errors.Is(err, slipentry.ErrInBook):
 		return "slip.restored", http.StatusConflict
-	case errors.Is(err, p0.ErrRelied):
+	case errors.Is(err, slipentry.ErrRelied):
 		return "slip.relied", http.StatusConflict
 	case errors.Is(err, slip.ErrFull):
 		return "slip.full", http.StatusUnprocessableEntity
@@ -103,7 +103,7 @@ func slipProblem(err error) (key string, status int) {
 // slipRow keeps a row. One with nothing but a household comes back with what the book
 // proposes: so it goes without script.
 func (s *station) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *http.Request, table int) (*typing, error) {
-	t, ok := p0.ByNo(table)
+	t, ok := slipentry.ByNo(table)
 	if !ok || !s.offers(s.forms[t.Form]) {
 		return nil, localui.ErrBadInput
 	}
@@ -117,7 +117,7 @@ func (s *station) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *
 	if len(row.Values) == 0 {
 		return nil, nil
 	}
-	_, home := row.Values[p0.ColHome]
+	_, home := row.Values[slipentry.ColHome]
 	alone := home && len(row.Values) == 1 && r.PostForm.Get("du") == "" // the script has asked already
 	now, err := s.o.Slips.Get(k)
 	if err != nil {
@@ -128,11 +128,11 @@ func (s *station) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *
 		if old, ok := now.Row(row.Ref); ok {
 			row = b.Corrected(old, row)
 		}
-		row = p0.Keyed(row)
+		row = slipentry.Keyed(row)
 		if alone {
 			_, fill := b.Propose(k, row)
 			for name, value := range fill {
-				if name != p0.ColHome {
+				if name != slipentry.ColHome {
 					row.Values[name] = []string{value}
 				}
 			}
@@ -147,7 +147,7 @@ func (s *station) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *
 		return &typing{row: row, message: v.Text("slip.proposed")}, nil
 	}
 	if old, ok := now.Row(row.Ref); ok {
-		row = p0.Kept(old, row)
+		row = slipentry.Kept(old, row)
 	}
 	if _, err = s.o.Slips.Put(k, v.User.Number, row); err != nil {
 		return &typing{row: row}, err
@@ -180,7 +180,7 @@ func (s *station) slipAnswer(k slip.Key, user uint32, r *http.Request) error {
 		return slip.ErrChanged
 	}
 	err = s.view(r.Context(), func(book *register.View) error {
-		for _, column := range []string{p0.ColReturns, p0.ColHome, p0.ColSpouse} {
+		for _, column := range []string{slipentry.ColReturns, slipentry.ColHome, slipentry.ColSpouse} {
 			if r.PostForm.Has(column) {
 				row = s.beside(book, now).Answer(k, row, column, r.PostForm.Get(column))
 			}

@@ -4,26 +4,26 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
-	"tramxa/appliance/slip"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 // answers returns the buttons that answer a question about a row.
-func (sv slipView) answers(r slip.Row, f p0.Fault) (buttons []answerButton) {
+func (sv slipView) answers(r slip.Row, f slipentry.Fault) (buttons []answerButton) {
 	for _, id := range f.Choices {
 		b := answerButton{Name: f.Asks, Value: id.String()}
-		if f.Asks == p0.ColHome {
+		if f.Asks == slipentry.ColHome {
 			b.Label = sv.household(r, id)
 		} else {
 			b.Label = sv.candidate(id)
 		}
 		buttons = append(buttons, b)
 	}
-	if f.Asks == p0.ColSpouse && !strings.Contains(sv.book.Typed(r)[f.Column], "/") { // typed by name
+	if f.Asks == slipentry.ColSpouse && !strings.Contains(sv.book.Typed(r)[f.Column], "/") { // typed by name
 		buttons = append(buttons, sv.outside())
 	}
 	return buttons
@@ -33,7 +33,7 @@ func (sv slipView) answers(r slip.Row, f p0.Fault) (buttons []answerButton) {
 func (sv slipView) unanswered(entries []population.Entry) (notes []slipDoubt) {
 	for _, e := range entries {
 		for _, c := range e.Extra().Confirmed {
-			if c.Reason == p0.NoReason {
+			if c.Reason == slipentry.NoReason {
 				notes = append(notes, slipDoubt{"waits", findingView{Text: sv.Text("slip.unanswered", "what", rules.Asked(c.Rule, sv.Lang))}})
 			}
 		}
@@ -71,7 +71,7 @@ func (sv slipView) otherMonth(entries []population.Entry) []slipDoubt {
 }
 
 func (sv slipView) outside() answerButton {
-	return answerButton{p0.ColSpouse, p0.Outside, sv.Text("slip.outside")}
+	return answerButton{slipentry.ColSpouse, slipentry.Outside, sv.Text("slip.outside")}
 }
 
 // candidate describes a person well enough to tell namesakes apart.
@@ -95,9 +95,9 @@ func (sv slipView) household(r slip.Row, id population.ID) string {
 	if h.Closed {
 		text = sv.Text("slip.home_closed", "head", name)
 	}
-	there := sv.book.Answer(sv.now.Key, r, p0.ColHome, id.String())
-	if !slices.Equal(there.Values[p0.ColPerson], r.Values[p0.ColPerson]) {
-		text += " (" + sv.book.Shown(there)[p0.ColPerson] + ")"
+	there := sv.book.Answer(sv.now.Key, r, slipentry.ColHome, id.String())
+	if !slices.Equal(there.Values[slipentry.ColPerson], r.Values[slipentry.ColPerson]) {
+		text += " (" + sv.book.Shown(there)[slipentry.ColPerson] + ")"
 	}
 	return text
 }

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/visits"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/review"
-	"tramxa/appliance/slip"
 	"tramxa/localui"
-	"tramxa/localui/phonepost"
-	"tramxa/localui/visits"
+	"tramxa/localui/phonesync"
 )
 
 // roundBody is the sheets for the monthly meeting, one for each area: what went into the
@@ -84,7 +84,7 @@ func (s *station) slipRound(w http.ResponseWriter, r *http.Request, v *localui.V
 				return err
 			}
 			for _, ask := range asks {
-				line := askLine{Home: ask.Household.Number.String(), Who: ask.Person.Name, Born: ask.Person.Born.Year, Text: phonepost.Question(v.Words, month.Next(), ask)}
+				line := askLine{Home: ask.Household.Number.String(), Who: ask.Person.Name, Born: ask.Person.Born.Year, Text: phonesync.Question(v.Words, month.Next(), ask)}
 				if ask.Topic == visits.Unchecked {
 					sh.Old = append(sh.Old, line)
 				} else {

@@ -8,27 +8,27 @@ import (
 	"time"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/slip"
 	"tramxa/localui"
-	"tramxa/localui/p0"
 )
 
 // beside reads the rows of a slip beside the book.
-func (s *station) beside(book *register.View, now slip.Slip) p0.Book {
-	return p0.Book{V: book, Today: s.today(), Rows: now.Rows}
+func (s *station) beside(book *register.View, now slip.Slip) slipentry.Book {
+	return slipentry.Book{V: book, Today: s.today(), Rows: now.Rows}
 }
 
 // slipView makes the view of a slip's tables.
 type slipView struct {
 	localui.Words
 	view *register.View
-	book p0.Book
+	book slipentry.Book
 	now  slip.Slip
 }
 
-func (sv slipView) table(t p0.Table, judged map[int]p0.Judged) slipTable {
+func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.Judged) slipTable {
 	out := slipTable{No: t.No, Title: sv.Text(t.Label)}
 	for _, c := range t.Columns {
 		out.Columns = append(out.Columns, slipColumn{Column: c, Label: sv.label(c), Options: sv.options(c)})
@@ -44,22 +44,22 @@ func (sv slipView) table(t p0.Table, judged map[int]p0.Judged) slipTable {
 			if i := slices.IndexFunc(c.Options, func(o localui.OptionView) bool { return o.Value == value }); i >= 0 && value != "" {
 				_, value, _ = strings.Cut(c.Options[i].Label, " ")
 			}
-			if c.Kind == p0.Persons && value == p0.All {
+			if c.Kind == slipentry.Persons && value == slipentry.All {
 				value = sv.Text("slip.whole")
 			}
 			row.Cells = append(row.Cells, value)
 		}
-		_, _, row.Phone = p0.FromPhone(r)
-		if row.Back = p0.Back(r); row.Back == p0.RemovedByHer {
+		_, _, row.Phone = slipentry.FromPhone(r)
+		if row.Back = slipentry.Back(r); row.Back == slipentry.RemovedByHer {
 			row.Back, row.Gone = "", true
 		}
-		if newer, ok := p0.Offered(r); ok {
+		if newer, ok := slipentry.Offered(r); ok {
 			row.Newer = strings.Join(sv.cells(t, newer), " · ")
 		}
 		if j, open := judged[r.Seen]; open {
 			row.Doubts = append(sv.doubts(r, j), sv.otherMonth(j.Entries)...)
 		} else if row.Taken {
-			written := p0.Written(sv.view, sv.now, r)
+			written := slipentry.Written(sv.view, sv.now, r)
 			row.Doubts = append(sv.unanswered(written), sv.otherMonth(written)...)
 		}
 		out.Rows = append(out.Rows, row)
@@ -71,7 +71,7 @@ func (sv slipView) table(t p0.Table, judged map[int]p0.Judged) slipTable {
 }
 
 // label is the head of a column.
-func (sv slipView) label(c p0.Column) string {
+func (sv slipView) label(c slipentry.Column) string {
 	if c.Of != 0 {
 		return sv.Code(string(codelist.Disease), c.Of)
 	}
@@ -80,7 +80,7 @@ func (sv slipView) label(c p0.Column) string {
 
 // options are the answers of a column, each with the digits that choose it: of a list
 // its code, behind words the next number.
-func (sv slipView) options(c p0.Column) (out []localui.OptionView) {
+func (sv slipView) options(c slipentry.Column) (out []localui.OptionView) {
 	add := func(n int, value, label string) {
 		out = append(out, localui.OptionView{Value: value, Label: strconv.Itoa(n) + " " + label})
 	}
@@ -97,9 +97,9 @@ func (sv slipView) options(c p0.Column) (out []localui.OptionView) {
 }
 
 // doubts words what stands beside a row.
-func (sv slipView) doubts(r slip.Row, j p0.Judged) (out []slipDoubt) {
+func (sv slipView) doubts(r slip.Row, j slipentry.Judged) (out []slipDoubt) {
 	add := func(class, text string) { out = append(out, slipDoubt{class, findingView{Text: text}}) }
-	if id, err := population.ParseID(strings.Join(r.Values[p0.ColReturns], "")); err == nil && sv.book.V.Person(id) != nil {
+	if id, err := population.ParseID(strings.Join(r.Values[slipentry.ColReturns], "")); err == nil && sv.book.V.Person(id) != nil {
 		p := sv.book.V.Person(id)
 		add("waits", sv.Text("finding.returns", "name", p.Name, "born", p.Born.Vi()))
 	}
@@ -122,8 +122,8 @@ func (sv slipView) doubts(r slip.Row, j p0.Judged) (out []slipDoubt) {
 	}
 	if p := j.Spouse; p != nil {
 		out = append(out, slipDoubt{"waits", findingView{Text: sv.Text("slip.spouse", "who", sv.candidate(p.ID)), Returns: []answerButton{sv.outside()}}})
-	} else if slices.Equal(r.Values[p0.ColSpouse], []string{p0.Outside}) {
-		out = append(out, slipDoubt{"waits", findingView{Text: sv.Text("slip.outside"), Returns: []answerButton{{p0.ColSpouse, "", sv.Text("slip.ask_again")}}}})
+	} else if slices.Equal(r.Values[slipentry.ColSpouse], []string{slipentry.Outside}) {
+		out = append(out, slipDoubt{"waits", findingView{Text: sv.Text("slip.outside"), Returns: []answerButton{{slipentry.ColSpouse, "", sv.Text("slip.ask_again")}}}})
 	}
 	if j.Unchecked != nil {
 		add("hard", sv.Text("slip.unchecked"))

@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/stafflist"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/table"
-	"tramxa/appliance/territory"
-	"tramxa/appliance/territory/stafflist"
 	"tramxa/localui"
 )
 
@@ -108,8 +108,8 @@ func (b *staffListBody) upload(r *http.Request, v *localui.Visit) (*stafflist.Li
 		if err = next; err != nil || part.FormName() != "tep" {
 			continue
 		}
-		t, err := table.Read(part)
-		if bad, ok := errors.AsType[*table.Error](err); ok {
+		t, err := tablereader.Read(part)
+		if bad, ok := errors.AsType[*tablereader.Error](err); ok {
 			return nil, bad.Text(v.Lang)
 		} else if err != nil {
 			break

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"sync"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // station is the pages of a station.

@@ -6,9 +6,9 @@ import (
 	"net/url"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/register"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // suggestions are offered at most at once: more than fit beside a field help nobody.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/suspense"
 	"tramxa/localui"
 )
 
@@ -19,14 +19,14 @@ const suspenseAt = "/di-den"
 func (s *station) suspenseRoutes() {
 	if s.o.Suspense != nil {
 		s.Handle("GET "+suspenseAt, rolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-			return s.suspenseShow(w, r, v, suspense.Kind(r.URL.Query().Get("loai")), nil)
+			return s.suspenseShow(w, r, v, unmatched.Kind(r.URL.Query().Get("loai")), nil)
 		})
 		s.Handle("POST "+suspenseAt, rolesWrite, s.suspensePost)
 	}
 }
 
 type suspenseBody struct {
-	Kind  suspense.Kind
+	Kind  unmatched.Kind
 	Tabs  []suspenseTab
 	Cards []suspenseCard
 	By    uint32
@@ -37,13 +37,13 @@ type suspenseBody struct {
 }
 
 type suspenseTab struct {
-	Kind suspense.Kind
+	Kind unmatched.Kind
 	Open int
 }
 
 // suspenseCard is an item with what the book says about it.
 type suspenseCard struct {
-	suspense.Item
+	unmatched.Item
 	Day, Key     string
 	People       []suspensePerson
 	For, Against []string
@@ -64,7 +64,7 @@ func (s *station) suspenseCards(book *register.View) (cards []suspenseCard, more
 	for _, it := range items {
 		if rest, open := it.Rest(book); open {
 			c := suspenseCard{Item: rest}
-			c.Answer, c.AnswerAt = suspense.Answered(book, it.Number)
+			c.Answer, c.AnswerAt = unmatched.Answered(book, it.Number)
 			cards = append(cards, c)
 		}
 	}
@@ -86,7 +86,7 @@ func (s *station) suspenseCardOf(book *register.View, number string) (suspenseCa
 // suspenseWaiting tells the first page what waits for this commune, not what waits for others.
 func suspenseWaiting(s *station, v *localui.Visit, book *register.View) (lines []todoLine, err error) {
 	cards, _ := s.suspenseCards(book)
-	for _, kind := range suspense.Kinds() {
+	for _, kind := range unmatched.Kinds() {
 		n := 0
 		for _, c := range cards {
 			if c.Kind == kind && c.Answer == 0 && (c.Entry == 0 || c.Said != 0) {
@@ -101,8 +101,8 @@ func suspenseWaiting(s *station, v *localui.Visit, book *register.View) (lines [
 }
 
 // suspenseShow writes the items of a kind, or after a problem the one that has it.
-func (s *station) suspenseShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, kind suspense.Kind, problem *suspenseProblem) error {
-	if kind != "" && !slices.Contains(suspense.Kinds(), kind) {
+func (s *station) suspenseShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, kind unmatched.Kind, problem *suspenseProblem) error {
+	if kind != "" && !slices.Contains(unmatched.Kinds(), kind) {
 		return localui.ErrNotFound
 	}
 	b, status := suspenseBody{Kind: kind, By: v.User.Number, Gone: r.URL.Query().Has("het")}, http.StatusOK
@@ -149,7 +149,7 @@ func (b *suspenseBody) confirm(book *register.View, of uint64) {
 
 // tabs counts the persons who wait, and chooses the first kind that has some when none is chosen.
 func (b *suspenseBody) tabs() {
-	for _, kind := range suspense.Kinds() {
+	for _, kind := range unmatched.Kinds() {
 		tab := suspenseTab{Kind: kind}
 		for _, c := range b.Cards {
 			if c.Kind == kind && c.Answer == 0 {
@@ -159,7 +159,7 @@ func (b *suspenseBody) tabs() {
 		}
 		b.Tabs = append(b.Tabs, tab)
 	}
-	b.Kind = cmp.Or(b.Kind, suspense.Coming)
+	b.Kind = cmp.Or(b.Kind, unmatched.Coming)
 }
 
 func (c *suspenseCard) describe(w localui.Words, book *register.View, typed url.Values, today population.Date) {
@@ -176,7 +176,7 @@ func (c *suspenseCard) describe(w localui.Words, book *register.View, typed url.
 	for _, p := range c.Theirs {
 		c.People = append(c.People, suspensePerson{c.Place, "", p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.MaskEnd(p.Number), p.Hamlet})
 	}
-	if c.Kind == suspense.Coming && c.Answer == 0 {
+	if c.Kind == unmatched.Coming && c.Answer == 0 {
 		c.Welcome = welcomeOf(w, book, c.Item, typed, today)
 	}
 }
@@ -187,10 +187,10 @@ func (s *station) fillFromSuspense(w localui.Words, book *register.View, number 
 		return
 	}
 	switch c, _ := s.suspenseCardOf(book, number); c.Kind {
-	case suspense.Claimed:
+	case unmatched.Claimed:
 		values.Set("to", c.Place)
 		values.Set("date", c.Date.Vi())
-	case suspense.Doubt:
+	case unmatched.Doubt:
 		values.Set("note", w.Text("suspense.note", "place", c.Place))
 		values.Set("date", s.today().Vi())
 	}

@@ -10,12 +10,12 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/suspense"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // suspenseProblem is why a press wrote nothing.
@@ -33,10 +33,10 @@ type welcomeForm struct {
 	Relations       [][]localui.OptionView // as the item's Theirs
 }
 
-func relationField(p suspense.Person) string { return "qh." + p.ID.String() }
+func relationField(p unmatched.Person) string { return "qh." + p.ID.String() }
 
 // welcomeOf is the form as it was typed, or as the hand-over proposes it.
-func welcomeOf(w localui.Words, book *register.View, it suspense.Item, typed url.Values, today population.Date) *welcomeForm {
+func welcomeOf(w localui.Words, book *register.View, it unmatched.Item, typed url.Values, today population.Date) *welcomeForm {
 	areas := slices.DeleteFunc(book.Areas(), func(a *population.Area) bool { return a.Closed })
 	if len(typed) == 0 {
 		typed = url.Values{"ngay": {cmp.Or(it.Date, today).Vi()}, "diaban": {areaNamed(areas, it.To).String()}}
@@ -71,7 +71,7 @@ func areaNamed(areas []*population.Area, address string) population.ID {
 }
 
 // readWelcome reads the form; fault is the key of what is wrong with it.
-func readWelcome(book *register.View, it suspense.Item, f url.Values, today population.Date) (w suspense.Welcome, fault string) {
+func readWelcome(book *register.View, it unmatched.Item, f url.Values, today population.Date) (w unmatched.Welcome, fault string) {
 	w.Relations = make(map[population.ID]population.Code)
 	heads := 0
 	for _, p := range it.Theirs {
@@ -153,11 +153,11 @@ func arrivals(list []population.Entry) (n int) {
 	return n
 }
 
-func (s *station) suspenseEntries(w localui.Words, book *register.View, it suspense.Item, f url.Values) (list []population.Entry, faults []string, err error) {
+func (s *station) suspenseEntries(w localui.Words, book *register.View, it unmatched.Item, f url.Values) (list []population.Entry, faults []string, err error) {
 	if s.o.Status().Level < levelOfSlips {
 		return nil, []string{w.Text("suspense.bad_level") + " " + s.levelWait(w)}, nil
 	}
-	if f.Get("la") == "nhan" && it.Kind == suspense.Coming {
+	if f.Get("la") == "nhan" && it.Kind == unmatched.Coming {
 		welcome, fault := readWelcome(book, it, f, s.today())
 		if fault != "" {
 			return nil, []string{w.Text(fault)}, nil

@@ -7,13 +7,13 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 // targetsAt is the page of what the commune and its hamlets are to reach in a year.

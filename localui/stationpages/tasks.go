@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
-	"tramxa/appliance/slip"
-	"tramxa/appliance/territory"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 )
 

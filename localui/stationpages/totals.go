@@ -11,13 +11,13 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/report"
-	"tramxa/appliance/table"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 	"tramxa/localui/reports"
 )
 
@@ -294,7 +294,7 @@ func (s *station) totalsFilePost(w http.ResponseWriter, r *http.Request, v *loca
 		return s.noForm(w, v, v.Text("totals.title"), err)
 	}
 	t, period, err := totalsUpload(r)
-	if bad, ok := errors.AsType[*table.Error](err); ok {
+	if bad, ok := errors.AsType[*tablereader.Error](err); ok {
 		return s.totalsShow(w, r, v, http.StatusUnprocessableEntity, totalsBody{Message: bad.Text(v.Lang)}, totalsInput{})
 	} else if err != nil {
 		return err
@@ -326,7 +326,7 @@ func (s *station) totalsFilePost(w http.ResponseWriter, r *http.Request, v *loca
 }
 
 // totalsUpload reads the upload form: the file, and the period chosen for it if any.
-func totalsUpload(r *http.Request) (t *table.Table, period report.Months, err error) {
+func totalsUpload(r *http.Request) (t *tablereader.Table, period report.Months, err error) {
 	parts, err := r.MultipartReader()
 	if err != nil {
 		return nil, period, localui.ErrBadInput
@@ -339,7 +339,7 @@ func totalsUpload(r *http.Request) (t *table.Table, period report.Months, err er
 		case err != nil:
 			return nil, period, localui.ErrBadInput
 		case part.FormName() == "tep":
-			if t, err = table.Read(part); err != nil {
+			if t, err = tablereader.Read(part); err != nil {
 				return nil, period, err
 			}
 		case part.FormName() == "ky":

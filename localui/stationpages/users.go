@@ -9,9 +9,9 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/territory"
 	"tramxa/localui"
 )
 

@@ -13,12 +13,12 @@ import (
 	"slices"
 	"strconv"
 
-	"tramxa/appliance/drawer"
+	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/register"
-	"tramxa/appliance/vital"
 	"tramxa/localui"
-	"tramxa/localui/forms"
-	"tramxa/localui/vitalacts"
+	"tramxa/localui/vitalforms"
 )
 
 // The certificates that were handed in last lie in the drawer, sealed, for a day. The files
@@ -40,18 +40,18 @@ func (s *station) vitalRoutes() {
 	s.Handle("POST "+vitalAt+"/bo", rolesWrite, s.vitalDrop)
 }
 
-func (s *station) vitalClerk(v *localui.Visit) vitalacts.Clerk {
-	return vitalacts.Clerk{Words: v.Words, View: s.view, Registrar: s.o.Registrar, User: v.User.Number, Today: s.o.Status().Today, Roots: s.signerRoots()}
+func (s *station) vitalClerk(v *localui.Visit) vitalforms.Clerk {
+	return vitalforms.Clerk{Words: v.Words, View: s.view, Registrar: s.o.Registrar, User: v.User.Number, Today: s.o.Status().Today, Roots: s.signerRoots()}
 }
 
 // vitalPapers are those in the drawer. What cannot be read there is handed in again.
-func (s *station) vitalPapers() (papers []vital.Paper) {
+func (s *station) vitalPapers() (papers []vitalcert.Paper) {
 	f, err := s.o.Lists.Drawer.Get(vitalFile)
 	if err == nil {
 		defer f.Close()
 		err = json.NewDecoder(f).Decode(&papers)
 	}
-	if err != nil && !errors.Is(err, drawer.ErrNone) {
+	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
 		s.Log.Warn("localui: the certificates that were handed in cannot be read", "error", err)
 		return nil
 	}
@@ -67,22 +67,22 @@ func (s *station) vitalTake(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	papers, wrong := s.vitalPapers(), []string(nil)
 	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
-		if err != nil || len(wrong) > vital.MaxPapers {
+		if err != nil || len(wrong) > vitalcert.MaxPapers {
 			return localui.ErrTooLarge
 		}
-		more, err := vital.Read(part)
+		more, err := vitalcert.Read(part)
 		if err == nil {
-			papers, err = vital.Add(papers, more)
+			papers, err = vitalcert.Add(papers, more)
 		}
 		if err != nil {
-			wrong = append(wrong, vitalacts.Unreadable(v.Words, part.FileName(), err))
+			wrong = append(wrong, vitalforms.Unreadable(v.Words, part.FileName(), err))
 		}
 	}
 	b, err := json.Marshal(papers)
 	if err != nil {
 		return err
 	}
-	if err := s.o.Lists.Drawer.Put(vitalFile, bytes.NewReader(b), vital.MaxFile); err != nil {
+	if err := s.o.Lists.Drawer.Put(vitalFile, bytes.NewReader(b), vitalcert.MaxFile); err != nil {
 		return err
 	}
 	if wrong != nil {
@@ -99,7 +99,7 @@ type vitalBody struct {
 }
 
 type vitalLine struct {
-	vitalacts.Act
+	vitalforms.Act
 	Signed string
 }
 
@@ -110,16 +110,16 @@ func (s *station) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		if err != nil {
 			return err
 		}
-		if a.State == vitalacts.Ready {
+		if a.State == vitalforms.Ready {
 			b.Ready++
 		} else if a.Seq != 0 {
 			written++
 		}
-		b.Lines = append(b.Lines, vitalLine{a, vitalacts.Signed(v.Words, a.Paper.Signature)})
+		b.Lines = append(b.Lines, vitalLine{a, vitalforms.Signed(v.Words, a.Paper.Signature)})
 	}
 	saved, _ := strconv.Atoi(r.Form.Get("saved"))
 	b.Saved = min(max(saved, 0), written) // never "saved" of what is not in the book
-	order := []string{vitalacts.Ready, vitalacts.Check, vitalacts.Altered, vitalacts.Stranger, vitalacts.Known}
+	order := []string{vitalforms.Ready, vitalforms.Check, vitalforms.Altered, vitalforms.Stranger, vitalforms.Known}
 	slices.SortStableFunc(b.Lines, func(x, y vitalLine) int {
 		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
 	})
@@ -145,7 +145,7 @@ func (s *station) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localu
 		if err != nil {
 			return err
 		}
-		if a.State == vitalacts.Recorded {
+		if a.State == vitalforms.Recorded {
 			saved++
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
 	"tramxa/localui"
-	"tramxa/localui/forms"
 )
 
 func TestPillSaysWhereTheDataIs(t *testing.T) {

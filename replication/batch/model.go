@@ -4,7 +4,7 @@ import (
 	"math/bits"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // model codes values: numbers and byte strings, each in the column of its place.

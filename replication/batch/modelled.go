@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Forms of a record: what of it is not of the known grammar and goes as it is.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Packing says how the records of a batch are packed. The numbers are part of

@@ -7,8 +7,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/rowsum"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/rowsum"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Applied names the newest command the state contains.

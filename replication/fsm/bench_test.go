@@ -6,8 +6,8 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
 	"tramxa/replication/replicationtest"
 )
@@ -92,7 +92,7 @@ func BenchmarkSumOfAnApply(b *testing.B) {
 func BenchmarkRaise(b *testing.B) {
 	defer register.Pretend(2, laterAt(2))()
 	s := replicationtest.NewStation(7, 1)
-	c := populationtest.New(populationtest.Options{Seed: 5, Persons: 27_000, Mint: population.Mint(s.Origin.Mint), Unit: 23764})
+	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 27_000, Mint: population.Mint(s.Origin.Mint), Unit: 23764})
 	entries := c.Setup()
 	for _, h := range c.Households {
 		entries = append(entries, h)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Circulars are files that the province signed with new forms and code lists. Stations

@@ -9,7 +9,7 @@ import (
 	"math"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Encoded command, version 1, frozen:

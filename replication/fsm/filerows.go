@@ -7,7 +7,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 	"tramxa/replication/stationfiles"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 	"tramxa/replication/stationfiles"
 )
 

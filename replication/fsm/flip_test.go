@@ -16,8 +16,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/badblocks"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/badblocks"
 	"tramxa/replication/fsm"
 	"tramxa/replication/replicationtest"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/badblocks"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/badblocks"
 	"tramxa/appliance/register"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Mailboxes carry sealed letters between collaborators' phones, stations and the hub.

@@ -8,7 +8,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // BoxRow is what the hub keeps of a mailbox.

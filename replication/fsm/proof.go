@@ -7,8 +7,8 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 
-	"tramxa/appliance/badblocks"
-	"tramxa/appliance/rowsum"
+	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/rowsum"
 )
 
 // badger takes a block that it cannot read for the end of its table: rows are

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // A release is a signed update of the program, as the state machine knows it: a

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // ReleaseRow is what the hub keeps of a release, for ever; its manifest and its

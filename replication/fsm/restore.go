@@ -11,8 +11,8 @@ import (
 	"github.com/dgraph-io/ristretto/v2/z"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
 	"tramxa/appliance/register"
-	"tramxa/appliance/rowsum"
 )
 
 // Restore puts the state of a snapshot in place of the present one. It is built

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"tramxa/appliance/diskroom"
+	"tramxa/appliance/lib/diskspace"
 )
 
 // badger writes through mappings of sparse files, and on a full disk the system kills
@@ -23,7 +23,7 @@ func (f *FSM) waitRoom() error {
 	}
 	for told := false; ; told = true {
 		err := f.o.Room()
-		if !errors.Is(err, diskroom.ErrFull) {
+		if !errors.Is(err, diskspace.ErrFull) {
 			return err
 		}
 		if !told {

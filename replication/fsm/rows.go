@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Rows are canonical tuples; a field added later goes to the end, where older

@@ -1,8 +1,8 @@
 package fsm
 
 import (
-	"tramxa/appliance/badblocks"
-	"tramxa/appliance/rowsum"
+	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/rowsum"
 )
 
 // work is one transaction of the applying goroutine. Its View sees the parts of

@@ -3,7 +3,7 @@ package hub
 import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
@@ -18,7 +18,7 @@ type Succession struct {
 }
 
 // Successions is one document, so that a change is checked against all others.
-const Successions desk.Shelf[[]Succession] = "successions"
+const Successions docstore.Shelf[[]Succession] = "successions"
 
 // SuccessionsKey is the key of that document.
 const SuccessionsKey = "all"

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"tramxa/appliance/circular"
+	"tramxa/appliance/reporting/circular"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/circular"
+	"tramxa/appliance/reporting/circular"
 	"tramxa/replication/hub"
 	"tramxa/replication/replicationtest"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/register"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
@@ -24,7 +24,7 @@ type Slots interface {
 const finalizeTimeout = 5 * time.Minute
 
 // stationOrders holds, under orderKey, the level to which stations must finalize.
-const stationOrders desk.Shelf[uint8] = "finalize"
+const stationOrders docstore.Shelf[uint8] = "finalize"
 
 const orderKey = "stations"
 
@@ -239,5 +239,5 @@ func (h *Hub) OrderStations(ctx context.Context) error {
 	if !l.Final() {
 		return ErrOldNodes
 	}
-	return desk.Write(ctx, h, stationOrders.Set(orderKey, l.InForce))
+	return docstore.Write(ctx, h, stationOrders.Set(orderKey, l.InForce))
 }

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/diskroom"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -110,10 +110,10 @@ func TestFullDisk(t *testing.T) {
 		t.Errorf("with room again: %v", v)
 	}
 	fillUp(t, film)
-	if err := h.Close(); err != nil && !errors.Is(err, diskroom.ErrFull) {
+	if err := h.Close(); err != nil && !errors.Is(err, diskspace.ErrFull) {
 		t.Fatal(err)
 	}
-	if _, err := hub.Open(o); !errors.Is(err, diskroom.ErrFull) {
+	if _, err := hub.Open(o); !errors.Is(err, diskspace.ErrFull) {
 		t.Fatalf("a start on a full disk: %v", err)
 	}
 }

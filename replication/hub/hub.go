@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/diskroom"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/replication/fsm"
 )
 
@@ -47,7 +47,7 @@ type Hub struct {
 	raft  *raft.Raft
 	trans *raft.NetworkTransport
 
-	room    diskroom.Guard
+	room    diskspace.Guard
 	stream  *stream
 	members members
 	fresh   bool // raft had nothing on the disk at the start
@@ -101,7 +101,7 @@ func prepare(o Options) (*Hub, error) {
 	}
 	h := &Hub{o: o, slots: make(chan struct{}, o.MaxUnderWay), leads: make(chan bool, 16), office: make(chan struct{}, 1), stop: make(chan struct{}),
 		down: make(chan struct{}), wake: make(chan struct{}, 1), contacts: map[journal.Station]contact{}, post: newPost()}
-	h.room = diskroom.Guard{FS: journal.OS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
+	h.room = diskspace.Guard{FS: journal.OS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
 	h.members.set(o.Peers)
 	h.members.changed(o.Peers)
 	if err := h.open(); err != nil {

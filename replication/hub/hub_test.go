@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"tramxa/appliance/testsize"
+	"tramxa/appliance/lib/testsize"
 	"tramxa/replication/replicationtest"
 )
 

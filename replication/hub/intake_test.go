@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/replicationtest"

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"fmt"
 
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/letter"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 )
@@ -20,7 +20,7 @@ const letterBytes = 1 << 20
 // access is the SHA-256. fresh is false when that was done before: then the invitation's
 // time does not matter.
 func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error) {
-	t, err := letter.ParseToken(token)
+	t, err := phonemsg.ParseToken(token)
 	if err != nil {
 		return false, link.ErrInvitation
 	}
@@ -35,7 +35,7 @@ func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bo
 		return false, nil
 	case b.Opened != 0:
 		return false, link.ErrTaken
-	case !good || letter.Day(h.o.Now()) > t.Until:
+	case !good || phonemsg.Day(h.o.Now()) > t.Until:
 		return false, link.ErrInvitation
 	}
 	v, index, err := h.orderMail(ctx, c)
@@ -52,7 +52,7 @@ func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bo
 }
 
 // invited returns the mailbox of an invitation as it is, and whether its station signed it.
-func (h *Hub) invited(ctx context.Context, t letter.Token) (b fsm.BoxRow, good bool, err error) {
+func (h *Hub) invited(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good bool, err error) {
 	look := func(v *fsm.View) error {
 		if err := mailThere(v); err != nil {
 			return err

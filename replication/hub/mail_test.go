@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/letter"
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 	"tramxa/replication/replicationtest"
@@ -16,11 +16,11 @@ import (
 // invite signs the invitation of a station for phone n.
 func invite(t *testing.T, s *replicationtest.Station, n byte, until time.Time) []byte {
 	t.Helper()
-	keys, err := letter.NewStation(s.Key)
+	keys, err := phonemsg.NewStation(s.Key)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return keys.Sign(letter.Token{Station: uint32(s.Origin.Station), Epoch: uint32(s.Origin.Epoch), Box: letter.BoxID{1, n}, Until: letter.Day(until)}).Marshal()
+	return keys.Sign(phonemsg.Token{Station: uint32(s.Origin.Station), Epoch: uint32(s.Origin.Epoch), Box: phonemsg.BoxID{1, n}, Until: phonemsg.Day(until)}).Marshal()
 }
 
 func phoneKey(n byte) (k link.BoxKey, access [32]byte) {

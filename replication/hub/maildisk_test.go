@@ -18,10 +18,10 @@ import (
 	"github.com/dgraph-io/badger/v4"
 	"github.com/klauspost/compress/zstd"
 
-	"tramxa/appliance/letter"
-	"tramxa/appliance/letter/lettertest"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phonetest"
+	"tramxa/appliance/lib/tuple"
 	"tramxa/appliance/population"
-	"tramxa/appliance/tuple"
 	"tramxa/localui/phonesite"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
@@ -35,16 +35,16 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, func(o *hub.Options) { o.SnapshotEvery, o.SnapshotCheck = 8, 50*time.Millisecond })
 	s := w.Stations[0]
-	keys, err := letter.NewStation(s.Key)
+	keys, err := phonemsg.NewStation(s.Key)
 	if err != nil {
 		t.Fatal(err)
 	}
-	token := keys.Sign(letter.Token{Station: uint32(s.Origin.Station), Epoch: 1, Box: letter.BoxID{1, 1}, Until: letter.Day(time.Now()) + 7})
+	token := keys.Sign(phonemsg.Token{Station: uint32(s.Origin.Station), Epoch: 1, Box: phonemsg.BoxID{1, 1}, Until: phonemsg.Day(time.Now()) + 7})
 	invitation, err := keys.Invite(token, true, []uint16{3}, "Xã Ia Grai")
 	if err != nil {
 		t.Fatal(err)
 	}
-	phone, err := lettertest.New(invitation)
+	phone, err := phonetest.New(invitation)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		head, err := letter.ParseHead(b)
+		head, err := phonemsg.ParseHead(b)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,7 +9,7 @@ import (
 	"math/rand/v2"
 	"strconv"
 
-	"tramxa/appliance/handover"
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/replication/fsm"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"tramxa/appliance/handover"
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/replication/fsm"

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/provincetest"
 	"tramxa/replication/replicationtest"
@@ -68,7 +68,7 @@ func TestBothSidesOfAMove(t *testing.T) {
 // TestSlipsWithOneNumber has a station of the hub and two of other provinces give slips the same number.
 func TestSlipsWithOneNumber(t *testing.T) {
 	t.Parallel()
-	w := provincetest.Open(t, populationtest.NewProvince(populationtest.ProvinceOptions{Communes: 2, Persons: 20, Months: 1}))
+	w := provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 2, Persons: 20, Months: 1}))
 	slip, on := population.NewID(1, 9), population.Date{Year: 2026, Month: 3, Day: 5}
 	persons := []population.ID{population.NewID(1, 3)}
 	take := func(unit uint32, digest byte) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 	"tramxa/replication/province/provincetest"
@@ -15,8 +15,8 @@ import (
 
 func TestMintsAreNational(t *testing.T) {
 	t.Parallel()
-	w := provincetest.Open(t, populationtest.NewProvince(populationtest.ProvinceOptions{Communes: 1, Persons: 20, Months: 1}))
-	code, _ := strconv.Atoi(populationtest.ProvinceCode)
+	w := provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 1, Persons: 20, Months: 1}))
+	code, _ := strconv.Atoi(synthetic.ProvinceCode)
 	base, s := uint32(code)*1_000_000, w.Stations[0]
 	// The end of a copy's name is where the hub starts to search.
 	named := func(tag byte, start uint64) (name [16]byte) {

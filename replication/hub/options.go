@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/diskroom"
+	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/register"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hubclock"
@@ -123,7 +123,7 @@ func (o Options) withDefaults() (Options, error) {
 	t.Lease = or(t.Lease, t.Heartbeat)
 	t.Commit = or(t.Commit, 50*time.Millisecond)
 	o.Level = min(or(o.Level, register.Newest()), register.Newest())
-	o.Reserve = or(o.Reserve, max(1<<30, diskroom.Reserve(o.Dir)))
+	o.Reserve = or(o.Reserve, max(1<<30, diskspace.Reserve(o.Dir)))
 	o.Ballast = or(o.Ballast, 256<<20)
 	o.LogSegment = or(o.LogSegment, 64<<20)
 	o.SnapshotEvery = or(o.SnapshotEvery, 16384)

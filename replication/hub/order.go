@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
@@ -88,7 +88,7 @@ func (h *Hub) orderOnce(ctx context.Context, c fsm.Command) error {
 		if h.fsm.Applied().Index < index { // deciding anew would read the same
 			return ErrBusy
 		}
-		return desk.ErrStale
+		return docstore.ErrStale
 	}
 	return fmt.Errorf("%w: %s", ErrRefused, or(v.Reason, v.Outcome.String()))
 }

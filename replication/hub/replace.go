@@ -9,12 +9,12 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/replication/batch"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
 // replacements holds a replacement for each station that had one, by station number.
-const replacements desk.Shelf[replacement] = "replaced-installations"
+const replacements docstore.Shelf[replacement] = "replaced-installations"
 
 // replacement lists the installations of a station that must not bind again.
 type replacement struct {
@@ -24,7 +24,7 @@ type replacement struct {
 	Unknown bool `json:"unknown,omitempty"`
 }
 
-func replacementOf(v *fsm.View, s journal.Station) (desk.Doc[replacement], error) {
+func replacementOf(v *fsm.View, s journal.Station) (docstore.Doc[replacement], error) {
 	return replacements.Get(v, strconv.FormatUint(uint64(s), 10))
 }
 
@@ -42,7 +42,7 @@ func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journa
 		return h.order(ctx, release)
 	}
 	h.CatchUp(ctx)
-	err := desk.Change(ctx, h, func(v *fsm.View) ([]desk.Edit, error) {
+	err := docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		st, ok, err := v.Station(station)
 		if err != nil || !ok || st.Epoch != epoch || st.Fenced {
 			return nil, err // the command's verdict gives the reason
@@ -54,7 +54,7 @@ func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journa
 		case !r.has(st.Install):
 			r.Installs, r.Unknown = append(r.Installs, hex.EncodeToString(st.Install[:])), false
 		}
-		return []desk.Edit{replacements.Put(doc)}, err
+		return []docstore.Edit{replacements.Put(doc)}, err
 	})
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journa
 // Readmit forgets which installations of a station were replaced. It undoes a Release made by
 // mistake, and leaves a bound installation in place.
 func (h *Hub) Readmit(ctx context.Context, station journal.Station) error {
-	return desk.Write(ctx, h, replacements.Set(strconv.FormatUint(uint64(station), 10), replacement{}))
+	return docstore.Write(ctx, h, replacements.Set(strconv.FormatUint(uint64(station), 10), replacement{}))
 }
 
 // missing counts the register records in batches that the hub does not have.

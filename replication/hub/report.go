@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
@@ -31,7 +31,7 @@ type Restore struct {
 }
 
 // Restores holds the latest restore under RestoreKey. A hub that was never restored has none.
-const Restores desk.Shelf[Restore] = "restore"
+const Restores docstore.Shelf[Restore] = "restore"
 
 // RestoreKey is the only key of Restores.
 const RestoreKey = "latest"

@@ -7,15 +7,15 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/signers"
-	"tramxa/replication/desk"
+	"tramxa/appliance/exchange/signers"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 )
 
 // signerRoots holds one document: the concatenated DER certificates of the authorities that the
 // province trusts to identify signers of PDF and XML files.
-const signerRoots desk.Shelf[[]byte] = "signer-roots"
+const signerRoots docstore.Shelf[[]byte] = "signer-roots"
 
 const signerRootsKey = "all"
 
@@ -72,7 +72,7 @@ func (h *Hub) RemoveSignerRoot(ctx context.Context, prefix string) (removed *x50
 }
 
 func (h *Hub) changeSignerRoots(ctx context.Context, change func(signers.Roots) (signers.Roots, error)) error {
-	return desk.Change(ctx, h, func(v *fsm.View) ([]desk.Edit, error) {
+	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := signerRoots.Get(v, signerRootsKey)
 		if err != nil {
 			return nil, err
@@ -85,6 +85,6 @@ func (h *Hub) changeSignerRoots(ctx context.Context, change func(signers.Roots) 
 			return nil, err
 		}
 		d.Value = roots.DER()
-		return []desk.Edit{signerRoots.Put(d)}, nil
+		return []docstore.Edit{signerRoots.Put(d)}, nil
 	})
 }

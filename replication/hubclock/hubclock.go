@@ -8,7 +8,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/sealed"
+	"tramxa/appliance/lib/crcjson"
 	"tramxa/replication/link"
 )
 
@@ -49,7 +49,7 @@ type Keeper struct {
 func Open(dir string, o clock.Options) *Keeper {
 	k := &Keeper{name: filepath.Join(dir, File)}
 	var f file
-	if b, err := journal.ReadFile(journal.OS, k.name, 4096); err == nil && sealed.Decode(b, &f) == nil && f.Version == fileVersion {
+	if b, err := journal.ReadFile(journal.OS, k.name, 4096); err == nil && crcjson.Decode(b, &f) == nil && f.Version == fileVersion {
 		o.State = f.State
 	}
 	if o.Uptime == nil {
@@ -65,7 +65,7 @@ func Open(dir string, o clock.Options) *Keeper {
 func (k *Keeper) Save() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	b, err := sealed.Encode(file{fileVersion, k.clock.State()})
+	b, err := crcjson.Encode(file{fileVersion, k.clock.State()})
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/link/linktest"

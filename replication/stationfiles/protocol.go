@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"math"
 
-	"tramxa/appliance/tuple"
+	"tramxa/appliance/lib/tuple"
 )
 
 // Limits of the protocol.

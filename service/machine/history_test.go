@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/service/machine"
 )
 

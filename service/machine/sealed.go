@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"tramxa/appliance/sealed"
+	"tramxa/appliance/lib/crcjson"
 )
 
 // maxSealed bounds a file of this package, in bytes.
@@ -20,7 +20,7 @@ func unseal(b []byte, v any) error {
 	if len(b) > maxSealed {
 		return fmt.Errorf("%w: %d bytes", ErrDamaged, len(b))
 	}
-	if err := sealed.Decode(b, v); err != nil {
+	if err := crcjson.Decode(b, v); err != nil {
 		return fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return nil

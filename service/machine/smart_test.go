@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/journal/crashfs"
+	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/service/machine"
 )
 

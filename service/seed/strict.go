@@ -8,7 +8,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"tramxa/appliance/texts"
+	"tramxa/appliance/lib/textenc"
 )
 
 const (
@@ -22,7 +22,7 @@ const (
 // counted before it begins, and a file full of them costs no more than another.
 // The text may be as Notepad saves it.
 func DecodeStrict(b []byte, v any) error {
-	b = texts.UTF8(b)
+	b = textenc.UTF8(b)
 	var all map[string]any
 	if err := toml.Unmarshal(b, &all); err != nil {
 		return err

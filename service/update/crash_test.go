@@ -8,8 +8,8 @@ import (
 	"os"
 	"testing"
 
-	"tramxa/appliance/journal/crashfs"
-	"tramxa/appliance/testsize"
+	"tramxa/appliance/lib/testsize"
+	"tramxa/appliance/lib/vfs/crashfs"
 )
 
 // answered is what the machine was told before the power went.

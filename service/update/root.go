@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/journal"
-	"tramxa/images/grubenv"
+	"tramxa/service/boot/grubenv"
 )
 
 // An image machine has two roots, A and B: each a squashfs on a partition of its

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/journal/crashfs"
-	"tramxa/images/grubenv"
+	"tramxa/appliance/lib/vfs/crashfs"
+	"tramxa/service/boot/grubenv"
 )
 
 const (

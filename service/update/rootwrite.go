@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/journal"
-	"tramxa/images/grubenv"
+	"tramxa/service/boot/grubenv"
 )
 
 // writeRoot writes a squashfs over a partition and reads it back.

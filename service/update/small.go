@@ -13,8 +13,8 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/sealed"
-	"tramxa/appliance/texts"
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/textenc"
 )
 
 // The small files of the data (configuration, accounts, cursor …) are copied
@@ -99,10 +99,10 @@ func readable(name string, b []byte) bool {
 	}
 	switch filepath.Ext(name) {
 	case ".json":
-		_, err := sealed.Body(b)
+		_, err := crcjson.Body(b)
 		return err == nil || json.Valid(b)
 	case ".toml":
-		return toml.Unmarshal(texts.UTF8(b), new(map[string]any)) == nil
+		return toml.Unmarshal(textenc.UTF8(b), new(map[string]any)) == nil
 	}
 	return true
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"tramxa/appliance/sealed"
+	"tramxa/appliance/lib/crcjson"
 )
 
 const (
@@ -180,12 +180,12 @@ func (s State) marshal() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sealed.Sum(b), nil
+	return crcjson.Sum(b), nil
 }
 
 // parseState reads what marshal wrote.
 func parseState(b []byte) (State, error) {
-	body, err := sealed.Body(b)
+	body, err := crcjson.Body(b)
 	if err != nil {
 		return State{}, fmt.Errorf("%w: state of the slots: %w", ErrFormat, err)
 	}

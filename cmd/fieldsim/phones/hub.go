@@ -20,9 +20,9 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/replication/identity"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
 )
 
 const (

@@ -13,12 +13,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/localui/phonesite"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
 )
 
 // stationsFile has the registrations of all stations.
@@ -32,7 +32,7 @@ func Node(ctx context.Context, dir, site string, in io.Reader, out io.Writer) er
 		return err
 	}
 	hubnode.BeFit()
-	n, err := hubnode.Open(ctx, dir, c, hubnode.Tuning{}, answer.NewLogger(os.Stderr, slog.LevelWarn))
+	n, err := hubnode.Open(ctx, dir, c, hubnode.Tuning{}, cliout.NewLogger(os.Stderr, slog.LevelWarn))
 	if err != nil {
 		return err
 	}

@@ -19,8 +19,8 @@ import (
 	"strconv"
 	"time"
 
+	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/letter"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -101,11 +101,11 @@ func b64(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 
 // join shows the invitation.
 func (p *phone) join(ctx context.Context) error {
-	keys, err := letter.NewStation(p.of.key)
+	keys, err := phonemsg.NewStation(p.of.key)
 	if err != nil {
 		return err
 	}
-	token := keys.Sign(letter.Token{Station: uint32(p.of.number), Epoch: 1, Box: letter.BoxID(p.box), Until: letter.Day(time.Now()) + 7}).Marshal()
+	token := keys.Sign(phonemsg.Token{Station: uint32(p.of.number), Epoch: 1, Box: phonemsg.BoxID(p.box), Until: phonemsg.Day(time.Now()) + 7}).Marshal()
 	access := sha256.Sum256(p.secret[:])
 	body, err := json.Marshal(map[string]string{"token": b64(token), "access": b64(access[:])})
 	if err != nil {

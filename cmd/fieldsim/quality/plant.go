@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
-	"tramxa/appliance/table"
 )
 
 // write puts the errors into the book, several on one person where it happens.
@@ -192,7 +192,7 @@ func tcvn3(s string) (string, bool) {
 var oldLetters = func() map[rune]rune {
 	m := make(map[rune]rune)
 	for c := rune(0xA1); c <= 0xFF; c++ {
-		if r := []rune(table.FromTCVN3(string(c))); len(r) == 1 && r[0] != c {
+		if r := []rune(tablereader.FromTCVN3(string(c))); len(r) == 1 && r[0] != c {
 			m[r[0]] = c
 		}
 	}

@@ -11,12 +11,12 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/clock"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/registrar/importer"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic"
 )
 
 // book is a station that took the book in.
@@ -67,7 +67,7 @@ func (b *book) write(ctx context.Context, actor uint32, e population.Entry) erro
 
 func (b *book) load(ctx context.Context, w *world) error {
 	var csv bytes.Buffer
-	if _, _, err := w.commune.WriteCSV(&csv, populationtest.CSVOptions{}); err != nil {
+	if _, _, err := w.commune.WriteCSV(&csv, synthetic.CSVOptions{}); err != nil {
 		return err
 	}
 	day, _ := b.Clock().Today()

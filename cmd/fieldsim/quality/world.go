@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 )
 
 // Fault is a kind of error, as the results name it.
@@ -51,7 +51,7 @@ type written struct {
 // world is a commune and the book about it.
 type world struct {
 	hand
-	commune *populationtest.Commune
+	commune *synthetic.Commune
 	souls   []soul
 	lines   [][]written // by household and member of commune.Households
 	twice   map[int]int // household → the one written again
@@ -62,7 +62,7 @@ type world struct {
 
 // newWorld makes a commune without errors and then its book with them.
 func newWorld(seed int64, persons int) *world {
-	c := populationtest.New(populationtest.Options{Seed: seed, Persons: persons, Flavour: populationtest.Flavour((seed + 2) % 3)})
+	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: synthetic.Flavour((seed + 2) % 3)})
 	w := &world{hand: hand{rand.New(rand.NewPCG(uint64(seed), 77))}, commune: c, twice: make(map[int]int), alike: make(map[[2]int]bool), numbers: make(map[string]bool)}
 	w.read()
 	w.lookAlikes()

@@ -13,7 +13,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 )
 
 // months are those of the books that are over, January at least.

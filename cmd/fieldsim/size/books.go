@@ -12,7 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/replicationtest"
 )
 
@@ -61,7 +61,7 @@ func (b Books) Make(ctx context.Context, stations int) error {
 
 func (b Books) write(n int) error {
 	s := sender(n)
-	c := populationtest.New(populationtest.Options{Seed: int64(n), Persons: b.Persons, Mint: population.Mint(s.Origin.Mint), Unit: unitOf(n)})
+	c := synthetic.New(synthetic.Options{Seed: int64(n), Persons: b.Persons, Mint: population.Mint(s.Origin.Mint), Unit: unitOf(n)})
 	var made book
 	var sent journal.Seq
 	for _, entries := range contacts(c, b.Months) {
@@ -85,7 +85,7 @@ func (b Books) write(n int) error {
 }
 
 // contacts is what a station sends at a time: first its whole book, then each month.
-func contacts(c *populationtest.Commune, months int) [][]population.Entry {
+func contacts(c *synthetic.Commune, months int) [][]population.Entry {
 	first := c.Setup()
 	for _, h := range c.Households {
 		first = append(first, h)

@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/control"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
 )
 
 // node is a running 'tramxa hub run'.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"tramxa/appliance/indicator"
-	"tramxa/replication/province/feed"
-	"tramxa/replication/province/feed/feedtest"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/replication/province/pgfeed"
+	"tramxa/replication/province/pgfeed/feedtest"
 )
 
 // Beside is an indicator as the hub and as SQL count it.
@@ -91,7 +91,7 @@ func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
 	if f.Kills == 0 {
 		return f.pass(ctx, db, r)
 	}
-	var s feed.Status
+	var s pgfeed.Status
 	if err := f.order(ctx, &s, "start"); err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
 		}
 	}
 	err := again(ctx, func() error {
-		if err := f.order(ctx, &s, "status"); err != nil || s.State != feed.Running {
+		if err := f.order(ctx, &s, "status"); err != nil || s.State != pgfeed.Running {
 			return errors.Join(err, errors.New("the pass does not end"))
 		}
 		return nil

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/cmd/tramxa/control"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
+	"tramxa/service/node/control"
 )
 
 // loading is the step in which stations send their books.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"slices"
 
-	"tramxa/replication/province/feed"
+	"tramxa/replication/province/pgfeed"
 )
 
 // province is the code of Gia Lai, in which the invented communes lie.
@@ -37,10 +37,10 @@ type Row struct {
 	Pause     float64 `json:"pause_seconds,omitempty"`  // the longest time without an acknowledgement
 	Behind    float64 `json:"behind_seconds,omitempty"` // from the last one until all nodes had applied it
 
-	Kills      int           `json:"kills,omitempty"`
-	Fed        *feed.Fed     `json:"fed,omitempty"`
-	Checked    *feed.Checked `json:"checked,omitempty"`
-	Indicators []Beside      `json:"indicators,omitempty"`
+	Kills      int             `json:"kills,omitempty"`
+	Fed        *pgfeed.Fed     `json:"fed,omitempty"`
+	Checked    *pgfeed.Checked `json:"checked,omitempty"`
+	Indicators []Beside        `json:"indicators,omitempty"`
 
 	Nodes    []Usage `json:"nodes"`
 	Database *Usage  `json:"database,omitempty"` // its sessions; its tables and indexes

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/control"
 	"tramxa/cmd/tramxa/rehearsal/families"
 	"tramxa/replication/replicationtest"
+	"tramxa/service/node/control"
 )
 
 // startProgram builds the program and runs an empty station without a hub.

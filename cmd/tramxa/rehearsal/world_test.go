@@ -20,12 +20,12 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
-	"tramxa/cmd/tramxa/answer"
-	"tramxa/cmd/tramxa/config"
-	"tramxa/cmd/tramxa/doors"
-	"tramxa/cmd/tramxa/hubnode"
-	"tramxa/cmd/tramxa/station"
 	"tramxa/replication/fsm"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
 )
 
 const (
@@ -52,7 +52,7 @@ func (w *world) travel(day time.Time) {
 }
 
 func newWorld(t *testing.T, day time.Time) *world {
-	w, log, dir := &world{year: day.Year()}, answer.NewLogger(nil, 0), t.TempDir()
+	w, log, dir := &world{year: day.Year()}, cliout.NewLogger(nil, 0), t.TempDir()
 	w.travel(day)
 
 	raft, links := must(net.Listen("tcp", "127.0.0.1:0")), must(net.Listen("tcp", "127.0.0.1:0"))
@@ -69,7 +69,7 @@ func newWorld(t *testing.T, day time.Time) *world {
 	c := config.Station{Listen: "127.0.0.1:0", Name: "Trạm y tế xã Ia Grai", Hub: []string{peer.Link}, HubPin: pin.String(), Key: filepath.Join(dir, "station.key"), Reserve: 1, Gather: "1s"}
 	must(0, w.hub.RegisterStation(t.Context(), must(config.InitStation(stationDir, c, 1, 1, unit)), ""))
 	w.station = must(station.Open(t.Context(), stationDir, log, func(o *appliance.Options) { o.Ballast, o.Now, o.Built = -1, w.now, day }))
-	listeners := must(doors.Open(w.station.Config, stationDir, c.Name, log, io.Discard))
+	listeners := must(httpserver.Open(w.station.Config, stationDir, c.Name, log, io.Discard))
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 	served := make(chan error)
 	go func() { served <- station.Serve(ctx, w.station, listeners, io.Discard) }()

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/cmd/tramxa/hubnode"
 	"tramxa/cmd/tramxa/rehearsal/families"
+	"tramxa/service/node/hubnode"
 )
 
 // year is in the future because a station distrusts a clock that is older than its program.

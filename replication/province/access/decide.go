@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
@@ -28,7 +28,7 @@ var (
 	errNotRestored = agency.Faultf("Máy chủ tỉnh chưa từng khôi phục.", "the hub was never restored, so nothing is suspended")
 )
 
-var shelves = map[Kind]desk.Shelf[map[string]json.RawMessage]{Token: hub.TokenShelf, OpenData: hub.OpenDataShelf}
+var shelves = map[Kind]docstore.Shelf[map[string]json.RawMessage]{Token: hub.TokenShelf, OpenData: hub.OpenDataShelf}
 
 // Confirm gives suspended items their access back or, for a kind that is not suspended, records
 // its review. Wrong input is an *agency.Fault and changes nothing.
@@ -43,13 +43,13 @@ func (o *Office) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []
 		if kind == Account {
 			return office.Confirm(ctx, by, key)
 		}
-		return desk.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+		return docstore.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 			d, err := shelves[kind].Get(v, key)
 			if d.Value["suspended"] == nil {
 				return nil, err
 			}
 			delete(d.Value, "suspended")
-			return []desk.Edit{shelves[kind].Put(d), o.entry(by, "access.confirm", string(kind)+" "+key).Edit()}, err
+			return []docstore.Edit{shelves[kind].Put(d), o.entry(by, "access.confirm", string(kind)+" "+key).Edit()}, err
 		})
 	})
 }
@@ -107,7 +107,7 @@ func (o *Office) each(ctx context.Context, kind Kind, keys []string, do func(*st
 }
 
 func (o *Office) review(ctx context.Context, by staff.Actor, kind Kind) error {
-	return desk.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	return docstore.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := hub.Restores.Get(v, hub.RestoreKey)
 		switch {
 		case err != nil || slices.Contains(d.Value.Reviewed, string(kind)):
@@ -116,7 +116,7 @@ func (o *Office) review(ctx context.Context, by staff.Actor, kind Kind) error {
 			return nil, errNotRestored
 		}
 		d.Value.Reviewed = append(d.Value.Reviewed, string(kind))
-		return []desk.Edit{hub.Restores.Put(d), o.entry(by, "access.confirm", string(kind)).Edit()}, nil
+		return []docstore.Edit{hub.Restores.Put(d), o.entry(by, "access.confirm", string(kind)).Edit()}, nil
 	})
 }
 

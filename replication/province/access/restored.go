@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
-	"tramxa/appliance/letter"
-	"tramxa/replication/desk"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
@@ -17,7 +17,7 @@ import (
 
 // AuditRestore writes the latest restore to the audit log, once. Any node may call it.
 func (o *Office) AuditRestore(ctx context.Context) error {
-	return desk.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	return docstore.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := hub.Restores.Get(v, hub.RestoreKey)
 		if err != nil || !d.Found() || !d.Value.Started.IsZero() {
 			return nil, err
@@ -26,7 +26,7 @@ func (o *Office) AuditRestore(ctx context.Context) error {
 		about := fmt.Sprintf("%s #%d, %s", b.Node, b.Number, b.Made.In(clock.Country).Format(time.DateTime))
 		e := o.entry(staff.Actor{Login: staff.Console}, "hub.restore", about)
 		d.Value.Started = e.At.UTC()
-		return []desk.Edit{hub.Restores.Put(d), e.Edit()}, nil
+		return []docstore.Edit{hub.Restores.Put(d), e.Edit()}, nil
 	})
 }
 
@@ -71,7 +71,7 @@ func findReopened(v *fsm.View, s fsm.StationRow, reopened map[link.BoxID]link.Pe
 		if !phone.Closed {
 			continue
 		}
-		keys, err := letter.ParsePhone(phone.Keys)
+		keys, err := phonemsg.ParsePhone(phone.Keys)
 		if err != nil {
 			continue // such a phone has no mailbox
 		}

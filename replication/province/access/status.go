@@ -8,15 +8,15 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/signers"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/dhis2"
-	"tramxa/replication/province/feed"
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 )
@@ -78,7 +78,7 @@ type Office struct {
 	Staff    func() (*staff.Office, error)
 	Agency   agency.Office
 	Stations *stations.Office
-	Feed     feed.Feed
+	Feed     pgfeed.Feed
 }
 
 // Status returns what waits as this node knows it, or nil if the hub was never restored.
@@ -129,7 +129,7 @@ func (o *Office) items(kind Kind) (items []Item, err error) {
 		return items, err
 	case Feed:
 		s, err := o.Feed.Status()
-		if s.State == feed.Held {
+		if s.State == pgfeed.Held {
 			items = []Item{{Key: s.To}}
 		}
 		return items, err

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 )
 
@@ -43,7 +43,7 @@ func (m *Manager) share(ctx context.Context, list []challenge) error {
 	if len(list) == 0 {
 		return nil
 	}
-	if err := desk.Write(ctx, m.hub, challenges.Set(challengesKey, list)); err != nil {
+	if err := docstore.Write(ctx, m.hub, challenges.Set(challengesKey, list)); err != nil {
 		return err
 	}
 	index := m.hub.Status().Applied

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -113,7 +113,7 @@ func (m *Manager) attempt(ctx context.Context, s state) error {
 	cert, err := m.obtain(limited, s.request.Value)
 	if err == nil {
 		m.log.Info("obtained a certificate", "names", cert.Names)
-		return desk.Write(ctx, m.hub, certificates.Set(certificateKey, cert), failures.Set(failureKey, failure{}), challenges.Set(challengesKey, nil))
+		return docstore.Write(ctx, m.hub, certificates.Set(certificateKey, cert), failures.Set(failureKey, failure{}), challenges.Set(challengesKey, nil))
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -125,7 +125,7 @@ func (m *Manager) attempt(ctx context.Context, s state) error {
 		f.Delay = max(f.Delay, min(wait, 24*time.Hour))
 	}
 	m.log.Error("cannot obtain a certificate", "names", s.request.Value.Names, "retry_in", f.Delay, "error", err)
-	return desk.Write(ctx, m.hub, failures.Set(failureKey, f), challenges.Set(challengesKey, nil))
+	return docstore.Write(ctx, m.hub, failures.Set(failureKey, f), challenges.Set(challengesKey, nil))
 }
 
 // The states in a Status.

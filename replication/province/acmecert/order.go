@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
@@ -46,7 +46,7 @@ func (m *Manager) register(ctx context.Context, s Settings) (*acme.Client, error
 		return nil, ErrOff
 	}
 	var key *ecdsa.PrivateKey
-	err := desk.Change(ctx, m.hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err := docstore.Change(ctx, m.hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := accountKeys.Get(v, accountKey)
 		if err != nil {
 			return nil, err
@@ -56,7 +56,7 @@ func (m *Manager) register(ctx context.Context, s Settings) (*acme.Client, error
 			return nil, err
 		}
 		key, d.Value, err = newKey()
-		return []desk.Edit{accountKeys.Put(d)}, err
+		return []docstore.Edit{accountKeys.Put(d)}, err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("account key: %w", err)

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/net/idna"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/staff"
 )
@@ -81,7 +81,7 @@ func (m *Manager) Start(ctx context.Context, who string, s Settings) error {
 	if err != nil {
 		return err
 	}
-	return m.change(ctx, who, "acme.start", func(st state) (desk.Edit, error) {
+	return m.change(ctx, who, "acme.start", func(st state) (docstore.Edit, error) {
 		r := request{s, rand.Text()}
 		if old := st.certificate.Value; old.Directory == s.Directory && slices.Equal(old.Names, s.Names) {
 			r.ID = old.Request
@@ -92,9 +92,9 @@ func (m *Manager) Start(ctx context.Context, who string, s Settings) error {
 
 // Renew asks for a new certificate now.
 func (m *Manager) Renew(ctx context.Context, who string) error {
-	return m.change(ctx, who, "acme.renew", func(st state) (desk.Edit, error) {
+	return m.change(ctx, who, "acme.renew", func(st state) (docstore.Edit, error) {
 		if !st.request.Found() {
-			return desk.Edit{}, ErrOff
+			return docstore.Edit{}, ErrOff
 		}
 		st.request.Value.ID = rand.Text()
 		return requests.Put(st.request), nil
@@ -103,19 +103,19 @@ func (m *Manager) Renew(ctx context.Context, who string) error {
 
 // Stop ends renewals. The stored certificate remains.
 func (m *Manager) Stop(ctx context.Context, who string) error {
-	return m.change(ctx, who, "acme.stop", func(st state) (desk.Edit, error) { return requests.Remove(st.request), nil })
+	return m.change(ctx, who, "acme.stop", func(st state) (docstore.Edit, error) { return requests.Remove(st.request), nil })
 }
 
 // change makes an edit together with its audit entry.
-func (m *Manager) change(ctx context.Context, who, what string, decide func(state) (desk.Edit, error)) error {
+func (m *Manager) change(ctx context.Context, who, what string, decide func(state) (docstore.Edit, error)) error {
 	m.hub.CatchUp(ctx)
-	err := desk.Change(ctx, m.hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err := docstore.Change(ctx, m.hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		st, err := readState(v)
 		if err != nil {
 			return nil, err
 		}
 		edit, err := decide(st)
-		return []desk.Edit{edit, staff.Entry{Who: who, What: what}.Edit()}, err
+		return []docstore.Edit{edit, staff.Entry{Who: who, What: what}.Edit()}, err
 	})
 	if err != nil {
 		return err

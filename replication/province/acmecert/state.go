@@ -5,17 +5,17 @@ import (
 	"errors"
 	"time"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
 // The documents share one shelf and differ by key.
 const (
-	requests     desk.Shelf[request]     = "acme"
-	accountKeys  desk.Shelf[[]byte]      = "acme" // SEC 1, DER
-	challenges   desk.Shelf[[]challenge] = "acme"
-	certificates desk.Shelf[certificate] = "acme"
-	failures     desk.Shelf[failure]     = "acme"
+	requests     docstore.Shelf[request]     = "acme"
+	accountKeys  docstore.Shelf[[]byte]      = "acme" // SEC 1, DER
+	challenges   docstore.Shelf[[]challenge] = "acme"
+	certificates docstore.Shelf[certificate] = "acme"
+	failures     docstore.Shelf[failure]     = "acme"
 
 	requestKey     = "settings"
 	accountKey     = "account"
@@ -43,8 +43,8 @@ type failure struct {
 }
 
 type state struct {
-	request     desk.Doc[request]
-	certificate desk.Doc[certificate]
+	request     docstore.Doc[request]
+	certificate docstore.Doc[certificate]
 	failure     failure           // zero unless it belongs to the current request
 	leaf        *x509.Certificate // nil without a certificate
 }

@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"tramxa/appliance/indicator"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // Commune names one.
@@ -137,7 +137,7 @@ func (o Office) choose(g Grant, code string, m report.Months) (list []Commune, c
 		if len(list) == 0 && (code != "" || len(g.Communes) > 0) {
 			return ErrScope
 		}
-		cover, err = months.Complete(o.Hub, v, land, m, codes...)
+		cover, err = submissions.Complete(o.Hub, v, land, m, codes...)
 		return err
 	})
 	return list, cover, err

@@ -7,8 +7,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/population"
-	"tramxa/appliance/sector"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
 )
@@ -87,7 +87,7 @@ func (g Grant) check(land *borders.Map) error {
 		return Faultf("Cột dân tộc chỉ có khi cho xem họ tên.", "the ethnic group comes only with persons")
 	}
 	for _, name := range g.Lists {
-		if _, ok := sector.Named(name); !ok {
+		if _, ok := agencylist.Named(name); !ok {
 			return Faultf("Không có danh sách %.40q. Có: %s.", "there is no list %.40q; there are %s", name, strings.Join(ListNames(), ", "))
 		}
 	}
@@ -101,7 +101,7 @@ func (g Grant) check(land *borders.Map) error {
 
 // ListNames are the names of all lists.
 func ListNames() (names []string) {
-	for _, l := range sector.Lists() {
+	for _, l := range agencylist.Lists() {
 		names = append(names, l.Name)
 	}
 	return names

@@ -8,14 +8,14 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/sector"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // ListCount says how long a sector's list is in one commune.
@@ -64,7 +64,7 @@ func (o Office) ReadList(t Token, name, commune, after string, limit int) (p Lis
 	if !t.Persons {
 		return p, ErrScope
 	}
-	list, _ := sector.Named(name)
+	list, _ := agencylist.Named(name)
 	if !t.Ethnicity {
 		list = list.WithoutEthnicity()
 	}
@@ -127,7 +127,7 @@ func (o Office) find(v *fsm.View, g Grant, name, code string) (c ListCount, all 
 		return c, nil, err
 	}
 	commune, there := land.Commune(code)
-	list, known := sector.Named(name)
+	list, known := agencylist.Named(name)
 	if !there || !known || !g.Covers(code) || !slices.Contains(g.Lists, name) {
 		return c, nil, ErrScope
 	}
@@ -143,7 +143,7 @@ func (o Office) find(v *fsm.View, g Grant, name, code string) (c ListCount, all 
 		c.Unsure += len(found.Unsure)
 	}
 	last, _ := o.Months("")
-	cover, err := months.Complete(o.Hub, v, land, last, code)
+	cover, err := submissions.Complete(o.Hub, v, land, last, code)
 	c.Total, c.Complete = len(all), cover.Complete == 1
 	return c, all, err
 }
@@ -154,15 +154,15 @@ type listKey struct {
 }
 
 // findIn finds those of one book who live in the commune.
-func (o Office) findIn(v *fsm.View, s journal.Station, share borders.Share, list sector.List, c ListCount) (sector.Found, error) {
+func (o Office) findIn(v *fsm.View, s journal.Station, share borders.Share, list agencylist.List, c ListCount) (agencylist.Found, error) {
 	row, _, err := v.Station(s)
 	if err != nil {
-		return sector.Found{}, err
+		return agencylist.Found{}, err
 	}
-	return hub.Keep(o.Hub, v, row, listKey{c.List, c.Commune.Code, share.Stamp, c.Day}, func(book *register.View) (sector.Found, error) {
-		found, err := sector.Find(book, c.Day, list)
+	return hub.Keep(o.Hub, v, row, listKey{c.List, c.Commune.Code, share.Stamp, c.Day}, func(book *register.View) (agencylist.Found, error) {
+		found, err := agencylist.Find(book, c.Day, list)
 		if err != nil {
-			return sector.Found{}, err
+			return agencylist.Found{}, err
 		}
 		f := found[0]
 		if share.Commune == "" {
@@ -171,7 +171,7 @@ func (o Office) findIn(v *fsm.View, s journal.Station, share borders.Share, list
 				return p == nil || share.Household(p.Household()) != c.Commune.Code
 			}
 			f.Persons = slices.DeleteFunc(f.Persons, outside)
-			f.Unsure = slices.DeleteFunc(f.Unsure, func(u sector.Unsure) bool { return outside(u.Person) })
+			f.Unsure = slices.DeleteFunc(f.Unsure, func(u agencylist.Unsure) bool { return outside(u.Person) })
 		}
 		return f, nil
 	})

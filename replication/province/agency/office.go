@@ -4,12 +4,12 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 )
 
 // Office is a node of the hub with its clock. It is safe for use by several goroutines.
@@ -21,7 +21,7 @@ type Office struct {
 }
 
 // Today is the day in Vietnam.
-func (o Office) Today() population.Date { return months.DayOf(o.Now()) }
+func (o Office) Today() population.Date { return submissions.DayOf(o.Now()) }
 
 // Map returns the communes of a day.
 func (o Office) Map(day population.Date) (m *borders.Map, err error) {

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/months"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 )
 
 // Token is a grant that was issued. It does not hold the secret.
@@ -52,7 +52,7 @@ type kept struct {
 // PersonsADay is what one token reads of all nodes together: the largest ward, and no province.
 const PersonsADay = 200_000
 
-const tokens desk.Shelf[kept] = hub.TokenShelf
+const tokens docstore.Shelf[kept] = hub.TokenShelf
 
 var secretForm = regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
 
@@ -105,7 +105,7 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 	secret := "txa1-" + id + "-" + rand.Text()[:26]
 	k := kept{Token: Token{ID: id, Grant: g, By: by, Issued: o.Now().UTC()}, Hash: hash(secret)}
 	line := staff.Entry{At: k.Issued, Who: by, What: "token.issue", About: id + " " + g.Agency, Why: g.Purpose}
-	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := tokens.Get(v, id)
 		if d.Found() || !secretForm.MatchString(secret) {
 			return nil, Faultf("Mã %.8s đã cấp rồi và không hiện lại được. Nếu chưa kịp chép, hãy thu hồi nó rồi cấp mã mới.",
@@ -115,7 +115,7 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 			k.Borders, err = g.gains(v, land.Day)
 		}
 		d.Value = k
-		return []desk.Edit{tokens.Put(d), line.Edit()}, err
+		return []docstore.Edit{tokens.Put(d), line.Edit()}, err
 	})
 	if err != nil {
 		return Issued{}, err
@@ -126,7 +126,7 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 // Revoke ends a token for ever. When it returns, Note fails for it on every node.
 func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) {
 	o.Hub.CatchUp(ctx)
-	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := tokens.Get(v, strings.ToUpper(id))
 		if !d.Found() {
 			return nil, cmp.Or[error](err, Faultf("Không có mã này. Số hiệu của mã có 8 ký tự.", "there is no such token; its id has 8 characters"))
@@ -136,7 +136,7 @@ func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) 
 		}
 		d.Value.Revoked = o.Now().UTC()
 		t = d.Value.on(o.Today())
-		return []desk.Edit{tokens.Put(d), staff.Entry{At: t.Revoked, Who: by, What: "token.revoke", About: t.ID + " " + t.Agency}.Edit()}, err
+		return []docstore.Edit{tokens.Put(d), staff.Entry{At: t.Revoked, Who: by, What: "token.revoke", About: t.ID + " " + t.Agency}.Edit()}, err
 	})
 	return t, err
 }
@@ -145,7 +145,7 @@ func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) 
 func (o Office) Tokens() ([]Token, error) {
 	list := []Token{}
 	err := o.Hub.View(func(v *fsm.View) error {
-		docs, err := tokens.List(v, desk.Range{})
+		docs, err := tokens.List(v, docstore.Range{})
 		for _, d := range docs {
 			list = append(list, d.Value.on(o.Today()))
 		}
@@ -190,12 +190,12 @@ func (t Token) Who() string { return "token:" + t.ID }
 func (o Office) Note(ctx context.Context, t Token, e staff.Entry, persons int) error {
 	e.At, e.Who, e.Why = o.Now().UTC(), t.Who(), t.Agency+": "+t.Purpose
 	line := e.Edit()
-	err := desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := tokens.Get(v, t.ID)
 		if err == nil {
 			err = d.Value.use(e.At, persons)
 		}
-		return []desk.Edit{tokens.Put(d), line}, err
+		return []docstore.Edit{tokens.Put(d), line}, err
 	})
 	if err != nil && !errors.As(err, new(*Fault)) {
 		return fmt.Errorf("%w: %w", staff.ErrUnrecorded, err)
@@ -204,11 +204,11 @@ func (o Office) Note(ctx context.Context, t Token, e staff.Entry, persons int) e
 }
 
 func (k *kept) use(at time.Time, persons int) error {
-	day := months.DayOf(at)
+	day := submissions.DayOf(at)
 	if k.on(day).State != Valid {
 		return ErrToken
 	}
-	if day != months.DayOf(k.Used) {
+	if day != submissions.DayOf(k.Used) {
 		k.Shown = 0
 	}
 	if k.Used, k.Requests, k.Shown = at, k.Requests+1, k.Shown+persons; k.Shown > PersonsADay {

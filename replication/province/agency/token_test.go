@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/provincetest"
 )
 
 func TestGrantsAreCheckedAndSecretsNotKept(t *testing.T) {
-	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 2, Persons: 50, Months: 2, Signed: -1, Clean: true})
+	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 2, Persons: 50, Months: 2, Signed: -1, Clean: true})
 	o, id := agency.Office{Hub: w.Hub, Now: w.Now}, agency.NewID()
 	good := agency.Grant{Agency: " Sở\nNội vụ", Purpose: "Bầu cử", Lists: []string{"voters"}, Persons: true, Ground: "Công văn 12"}
 	for name, spoil := range map[string]func(*agency.Grant){

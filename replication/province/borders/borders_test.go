@@ -8,9 +8,9 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
-	"tramxa/replication/desk"
+	"tramxa/appliance/synthetic"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
@@ -23,7 +23,7 @@ type world struct {
 }
 
 func newWorld(t testing.TB) world {
-	return world{provincetest.New(t, populationtest.ProvinceOptions{Communes: 3, Persons: 200, Months: 8, Signed: -1}), t}
+	return world{provincetest.New(t, synthetic.ProvinceOptions{Communes: 3, Persons: 200, Months: 8, Signed: -1}), t}
 }
 
 func (w world) must(err error) {
@@ -139,7 +139,7 @@ func TestAListHoldsForASuccessor(t *testing.T) {
 	listed, number := w.home(2, 0)
 	stays, _ := w.home(2, 1)
 	w.enter(order(borders.Split, "2026-03-01", "99001", "99060 Xã Mới", number))
-	w.must(desk.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: 1, New: 2, From: w.Last}})))
+	w.must(docstore.Write(t.Context(), w.Hub, hub.Successions.Set(hub.SuccessionsKey, []hub.Succession{{Old: 1, New: 2, From: w.Last}})))
 	if s := w.on("2026-06-30").Of(2); s.Household(listed) != "99060" || s.Household(stays) == "99060" {
 		t.Errorf("%+v", s)
 	}

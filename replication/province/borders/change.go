@@ -8,7 +8,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -42,16 +42,16 @@ type Change struct {
 }
 
 const (
-	shelf desk.Shelf[Change] = "border"
+	shelf docstore.Shelf[Change] = "border"
 	// counter has one document, the newest Number. Each edit writes it, so none is decided on an old state.
-	counter desk.Shelf[int] = "border-number"
+	counter docstore.Shelf[int] = "border-number"
 
 	counterKey = "last"
 )
 
 // Changes lists all changes in the order in which they take effect.
 func Changes(v *fsm.View) ([]Change, error) {
-	docs, err := shelf.List(v, desk.Range{})
+	docs, err := shelf.List(v, docstore.Range{})
 	list := make([]Change, len(docs))
 	for i, d := range docs {
 		list[i] = d.Value
@@ -85,21 +85,21 @@ func (c Change) leaves(code string) bool {
 
 // Enter checks an order and puts it in force. Repeating it changes nothing. What is wrong with it is a *Fault.
 func Enter(ctx context.Context, h *hub.Hub, o Order) (c Change, err error) {
-	err = desk.Change(ctx, h, func(v *fsm.View) ([]desk.Edit, error) {
+	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		if c, err = Plan(h, v, o); err != nil || c.Number != 0 {
 			return nil, err
 		}
 		last, err := counter.Get(v, counterKey)
 		last.Value++
 		c.Number = last.Value
-		return []desk.Edit{counter.Put(last), shelf.Set(c.ID, c)}, err
+		return []docstore.Edit{counter.Put(last), shelf.Set(c.ID, c)}, err
 	})
 	return c, err
 }
 
 // Remove takes a change back, unless a later one rests on the commune that it founded.
 func Remove(ctx context.Context, h *hub.Hub, id string) error {
-	return desk.Change(ctx, h, func(v *fsm.View) ([]desk.Edit, error) {
+	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := shelf.Get(v, id)
 		if err != nil {
 			return nil, err
@@ -117,6 +117,6 @@ func Remove(ctx context.Context, h *hub.Hub, id string) error {
 			}
 		}
 		last, err := counter.Get(v, counterKey)
-		return []desk.Edit{counter.Put(last), shelf.Remove(d)}, err
+		return []docstore.Edit{counter.Put(last), shelf.Remove(d)}, err
 	})
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
-	"tramxa/appliance/table"
-	"tramxa/appliance/territory"
 	"tramxa/replication/fsm"
 )
 
@@ -21,7 +21,7 @@ const (
 // readList finds the areas and households of an order in the book that has them.
 func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
 	list, err := ReadList(strings.NewReader(o.List))
-	if _, ok := errors.AsType[*table.Error](err); ok {
+	if _, ok := errors.AsType[*tablereader.Error](err); ok {
 		return &Fault{Key: "list"}
 	} else if err != nil {
 		return err

@@ -8,15 +8,15 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
-	"tramxa/appliance/table"
 )
 
 // List is the part of a commune that a change moves.
 type List struct {
 	// Items are hamlets ("Thôn An"), areas ("3") and households ("3-12", "Thôn An: 12").
 	Items  []string
-	Review table.Review
+	Review tablereader.Review
 }
 
 // String returns the list in the form of Order.List.
@@ -42,7 +42,7 @@ var harmlessHeadings = []string{"stt", "tt", "so tt", "so thu tu", "ghi chu", "n
 
 func headingKey(s string) string { return population.Key2(strings.ReplaceAll(s, "/", " ")) }
 
-var listLayout = table.Layout{
+var listLayout = tablereader.Layout{
 	Field: func(heading string) string {
 		for field, keys := range listHeadings {
 			if slices.Contains(keys, headingKey(heading)) && population.Key1(heading) != population.Key1("họ") {
@@ -51,7 +51,7 @@ var listLayout = table.Layout{
 		}
 		return ""
 	},
-	Complete: func(c table.Columns) bool { return len(c) > 0 },
+	Complete: func(c tablereader.Columns) bool { return len(c) > 0 },
 	Optional: true,
 }
 
@@ -60,8 +60,8 @@ var listLayout = table.Layout{
 // ReadList refuses a list that could mean either households or whole areas. An
 // error caused by the content is a *Fault or a *table.Error.
 func ReadList(r io.Reader) (List, error) {
-	t, err := table.Read(r)
-	if e, ok := errors.AsType[*table.Error](err); ok && e.Reason == table.Empty {
+	t, err := tablereader.Read(r)
+	if e, ok := errors.AsType[*tablereader.Error](err); ok && e.Reason == tablereader.Empty {
 		return List{}, &Fault{Key: "list"}
 	} else if err != nil {
 		return List{}, err
@@ -101,7 +101,7 @@ func (p *listParser) fail(key string, where any) {
 	p.faults[key] = append(p.faults[key], fmt.Sprint(where))
 }
 
-func (p *listParser) add(r table.Record) {
+func (p *listParser) add(r tablereader.Record) {
 	if !slices.Contains(p.sheets, r.Sheet) {
 		p.sheets = append(p.sheets, r.Sheet)
 	}
@@ -118,7 +118,7 @@ func (p *listParser) add(r table.Record) {
 	}
 	p.wholeAreas = p.wholeAreas || !r.Columns.Has(householdField)
 	switch {
-	case r.Get(areaField).Kind == table.KindDate || r.Get(householdField).Kind == table.KindDate:
+	case r.Get(areaField).Kind == tablereader.KindDate || r.Get(householdField).Kind == tablereader.KindDate:
 		p.fail("date", r.Line)
 	case strings.Contains(household, " "), strings.Contains(area, " ") && isNumber(area[:1]): // several numbers
 		p.fail("incomplete", r.Line)
@@ -138,14 +138,14 @@ func (p *listParser) add(r table.Record) {
 // addItems adds a row of a list without headings. A number next to another cell
 // may be an area or a household, so the row is refused, except for a list that is
 // a single line of three or more different numbers.
-func (p *listParser) addItems(r table.Record) {
+func (p *listParser) addItems(r tablereader.Record) {
 	var items []string
 	numbers := make(map[string]bool)
 	for _, c := range r.Cells {
 		if c.Merged {
 			continue
 		}
-		if c.Kind == table.KindDate {
+		if c.Kind == tablereader.KindDate {
 			p.fail("date", r.Line)
 			return
 		}
@@ -166,7 +166,7 @@ func (p *listParser) addItems(r table.Record) {
 }
 
 // oneLine returns a cell's text with spaces in place of the separators of a list.
-func oneLine(c table.Cell) string {
+func oneLine(c tablereader.Cell) string {
 	return strings.Join(strings.FieldsFunc(c.Text, func(r rune) bool { return strings.ContainsRune(" \r\n\t,;|", r) }), " ")
 }
 

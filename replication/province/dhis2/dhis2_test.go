@@ -16,12 +16,12 @@ import (
 	"sync"
 	"testing"
 
-	"tramxa/appliance/population/populationtest"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/submissions"
 )
 
 // The properties of type string in DataValueSet.json and DataValue.json of DHIS2 40.2.2:
@@ -63,10 +63,10 @@ func must(t *testing.T, err error) {
 // of DHIS2's developer guide.
 func TestThePublishedExample(t *testing.T) {
 	m := Mapping{{Kind: kindUnit, Key: "1", ID: "DiszpKrYNg8"}, {Kind: kindUnit, Key: "2", ID: "FNnj3jKGS7i"}, {Kind: kindRow, Key: "L 1", ID: "f7n9E0hX8qk"}}
-	sum := new(months.Sum)
+	sum := new(submissions.Sum)
 	for i, n := range []int{12, 14} {
 		sum.Report = &report.Report{Layout: "L", Rows: []report.Row{{Heading: true}, {Code: "1", Value: n}}}
-		sum.Lines = append(sum.Lines, months.Line{Commune: borders.Commune{Unit: borders.Unit{Code: strconv.Itoa(i + 1)}}, Complete: true, Report: sum.Report})
+		sum.Lines = append(sum.Lines, submissions.Line{Commune: borders.Commune{Unit: borders.Unit{Code: strconv.Itoa(i + 1)}}, Complete: true, Report: sum.Report})
 	}
 	golden, err := os.ReadFile("testdata/bulk.json")
 	must(t, err)
@@ -134,7 +134,7 @@ func fill(t *testing.T, o agency.Office, format, second string) Mapping {
 }
 
 func TestPush(t *testing.T) {
-	w := provincetest.New(t, populationtest.ProvinceOptions{Seed: 1, Communes: 4, Persons: 200, Months: 5, Signed: 1})
+	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 200, Months: 5, Signed: 1})
 	o, there := agency.Office{Hub: w.Hub, Now: w.Now}, &standIn{t: t}
 	server := httptest.NewServer(there)
 	defer server.Close()

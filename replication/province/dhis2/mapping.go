@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/sheet"
-	"tramxa/appliance/table"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/lib/tablewriter"
 	"tramxa/replication/province/agency"
 )
 
@@ -75,7 +75,7 @@ func (m Mapping) Filled() (units, rows int) {
 
 // Write writes the table in one of sheet.Formats.
 func (m Mapping) Write(w io.Writer, format string) error {
-	out, err := sheet.New(format, w, "DHIS2")
+	out, err := tablewriter.New(format, w, "DHIS2")
 	if err != nil {
 		return err
 	}
@@ -96,8 +96,8 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 	if len(file) > MaxFile {
 		return nil, ErrTooLarge
 	}
-	t, err := table.Read(bytes.NewReader(file))
-	if e, ok := errors.AsType[*table.Error](err); ok && e.Reason != table.Empty {
+	t, err := tablereader.Read(bytes.NewReader(file))
+	if e, ok := errors.AsType[*tablereader.Error](err); ok && e.Reason != tablereader.Empty {
 		return nil, agency.Faultf("Không đọc được bảng mã: %[1]s.", "this file is no mapping: %[2]s", e.Text("vi"), e.Text("en"))
 	} else if err != nil {
 		return nil, errNoMapping
@@ -108,7 +108,7 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 	for row := range t.Sheets[0].Rows() {
 		c := make([]string, len(heads))
 		for i := range min(len(c), len(row.Cells)) {
-			c[i] = strings.TrimSpace(sheet.Plain(row.Cells[i].Text))
+			c[i] = strings.TrimSpace(tablewriter.Plain(row.Cells[i].Text))
 		}
 		if !headed {
 			headed = slices.Equal(c, heads)

@@ -8,20 +8,20 @@ import (
 	"slices"
 
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
-	"tramxa/replication/desk"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 )
 
 const (
-	mappings  desk.Shelf[Mapping] = "dhis2"
-	addresses desk.Shelf[string]  = "dhis2-address"
-	only                          = "province" // the key on both
+	mappings  docstore.Shelf[Mapping] = "dhis2"
+	addresses docstore.Shelf[string]  = "dhis2-address"
+	only                              = "province" // the key on both
 )
 
 // Table returns a line for each commune of today and of a year ago and for each row of a form,
@@ -103,7 +103,7 @@ func Import(ctx context.Context, o agency.Office, by string, file []byte) (Mappi
 	if units, rows := m.Filled(); units+rows == 0 {
 		return nil, agency.Faultf("Cột dhis2_id còn trống. Hãy điền, lưu tệp rồi nạp lại.", "the column dhis2_id is empty: fill it in, save the file and import it again")
 	}
-	return m, desk.Write(ctx, o.Hub, mappings.Set(only, m), staff.Entry{At: o.Now(), Who: by, What: "dhis2.mapping"}.Edit())
+	return m, docstore.Write(ctx, o.Hub, mappings.Set(only, m), staff.Entry{At: o.Now(), Who: by, What: "dhis2.mapping"}.Edit())
 }
 
 // Make returns the set of a month, a quarter or a year by its form; "" is last month. A set
@@ -118,7 +118,7 @@ func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 	if m.Form() == "" {
 		return Export{}, noForm
 	}
-	sum, err := months.Form(ctx, o.Hub, months.Ask{Form: m.Form(), Months: m})
+	sum, err := submissions.Form(ctx, o.Hub, submissions.Ask{Form: m.Form(), Months: m})
 	if errors.Is(err, report.ErrLayout) {
 		err = noForm
 	}
@@ -134,7 +134,7 @@ func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 }
 
 // Address is that of the DHIS2 that answered last; "" when none has.
-func Address(h desk.Hub) (string, error) {
+func Address(h docstore.Hub) (string, error) {
 	d, err := addresses.Read(h, only)
 	return d.Value, err
 }
@@ -161,7 +161,7 @@ func Push(ctx context.Context, o agency.Office, by, period string, s Server, dry
 		return e, err
 	}
 	if e.Outcome = &outcome; s.Address != before {
-		_ = desk.Write(ctx, o.Hub, addresses.Set(only, s.Address)) // at worst it is typed again
+		_ = docstore.Write(ctx, o.Hub, addresses.Set(only, s.Address)) // at worst it is typed again
 	}
 	return e, nil
 }

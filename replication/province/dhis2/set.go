@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/report"
-	"tramxa/replication/province/months"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/province/submissions"
 )
 
 // Set is a DataValueSet.
@@ -41,7 +41,7 @@ type Export struct {
 
 // export takes the communes that have closed a month, a quarter or a year. Zeros go too: one
 // may correct a value that was sent before. Blank rows do not.
-func (m Mapping) export(period report.Months, sum *months.Sum) Export {
+func (m Mapping) export(period report.Months, sum *submissions.Sum) Export {
 	e := Export{Period: period.String(), Layout: sum.Layout, Communes: len(sum.Lines),
 		Set: Set{DataSet: m.find(kindSet, sum.Layout).ID, IDScheme: m.scheme(kindRow), OrgUnitScheme: m.scheme(kindUnit)}}
 	rows := make(map[string]Line)

@@ -13,15 +13,15 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/indicator"
-	"tramxa/appliance/outline"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // Province returns the sums up to today of the province and of the communes that it has on a day.
@@ -40,7 +40,7 @@ func Province(ctx context.Context, h *hub.Hub, today, day population.Date) (r *i
 // Land is the province with what a page says beside its figures.
 type Land struct {
 	*indicator.Region
-	Shapes []outline.Shape
+	Shapes []geo.Shape
 	// Cover says how complete some months are, of a commune or of all ("").
 	Cover func(m report.Months, code string) (report.Cover, error)
 }
@@ -53,7 +53,7 @@ func Read(ctx context.Context, h *hub.Hub, today, day population.Date, fn func(L
 			return err
 		}
 		land := Land{Cover: func(m report.Months, code string) (report.Cover, error) {
-			return months.Complete(h, v, communes, m, strings.Fields(code)...)
+			return submissions.Complete(h, v, communes, m, strings.Fields(code)...)
 		}}
 		if land.Region, err = regionOf(ctx, h, v, communes, today); err != nil {
 			return err

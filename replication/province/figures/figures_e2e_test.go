@@ -7,15 +7,15 @@ import (
 	"os"
 	"testing"
 
-	"tramxa/appliance/forecast"
-	"tramxa/appliance/indicator"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/reporting/forecast"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/province/provincetest"
 )
 
 // TestFiveYearsHeldBack forecasts the tenth year of an invented province from its first five.
 func TestFiveYearsHeldBack(t *testing.T) {
-	o := populationtest.ProvinceOptions{Seed: 1, Communes: 3, Persons: 700, Months: 120, Signed: -1, Punctual: true, Clean: true}
+	o := synthetic.ProvinceOptions{Seed: 1, Communes: 3, Persons: 700, Months: 120, Signed: -1, Punctual: true, Clean: true}
 	if os.Getenv("TRAMXA_LONG") != "" {
 		o.Communes, o.Persons = 12, 4000
 	}

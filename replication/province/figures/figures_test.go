@@ -5,15 +5,15 @@ import (
 	"reflect"
 	"testing"
 
-	"tramxa/appliance/indicator"
-	"tramxa/appliance/outline"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
-	"tramxa/replication/province/months"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/submissions"
 )
 
 func landOf(t *testing.T, w *provincetest.World, day population.Date) (land figures.Land) {
@@ -25,8 +25,8 @@ func landOf(t *testing.T, w *provincetest.World, day population.Date) (land figu
 }
 
 func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
-	w := provincetest.New(t, populationtest.ProvinceOptions{Communes: 4, Persons: 400, Months: 8, Signed: -1})
-	if _, err := figures.ImportOutlines(t.Context(), w.Hub, bytes.NewReader(outline.Invent([]string{"99001", "99002", "99003", "99004"})), w.First.Last()); err != nil {
+	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 4, Persons: 400, Months: 8, Signed: -1})
+	if _, err := figures.ImportOutlines(t.Context(), w.Hub, bytes.NewReader(geo.Invent([]string{"99001", "99002", "99003", "99004"})), w.First.Last()); err != nil {
 		t.Fatal(err)
 	}
 	was := landOf(t, w, w.Today)
@@ -47,7 +47,7 @@ func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
 		t.Errorf("%d old outlines, %d that still hold, %d communes; want 4, 1, 4", len(old.Shapes), len(now.Shapes), len(now.Parts))
 	}
 	for _, p := range now.Parts {
-		form, err := months.Form(t.Context(), w.Hub, months.Ask{Months: report.Months{From: w.First, To: w.Last}, Communes: []string{p.Code}, Borders: w.Today})
+		form, err := submissions.Form(t.Context(), w.Hub, submissions.Ask{Months: report.Months{From: w.First, To: w.Last}, Communes: []string{p.Code}, Borders: w.Today})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,16 +6,16 @@ import (
 	"io"
 	"slices"
 
-	"tramxa/appliance/outline"
 	"tramxa/appliance/population"
-	"tramxa/replication/desk"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
 )
 
 // outlines holds maps under a day on which the borders were as they show.
-const outlines desk.Shelf[[]outline.Shape] = "outlines"
+const outlines docstore.Shelf[[]geo.Shape] = "outlines"
 
 // Imported says what a file gave.
 type Imported struct {
@@ -27,7 +27,7 @@ type Imported struct {
 // What is wrong with the file is an error of package outline.
 func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day population.Date) (Imported, error) {
 	var land *borders.Map
-	var edits []desk.Edit
+	var edits []docstore.Edit
 	err := h.View(func(v *fsm.View) (err error) {
 		if land, err = borders.On(h, v, day); err != nil {
 			return err
@@ -47,22 +47,22 @@ func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day populat
 	for _, c := range land.Communes {
 		codes = append(codes, c.Code)
 	}
-	shapes, err := outline.Read(file, codes)
+	shapes, err := geo.Read(file, codes)
 	if err != nil {
 		return Imported{}, err
 	}
 	done := Imported{Outlines: len(shapes), Missing: []string{}}
 	for _, c := range land.Communes {
-		if !slices.ContainsFunc(shapes, func(s outline.Shape) bool { return s.Code == c.Code }) {
+		if !slices.ContainsFunc(shapes, func(s geo.Shape) bool { return s.Code == c.Code }) {
 			done.Missing = append(done.Missing, c.Title())
 		}
 	}
-	return done, desk.Write(ctx, h, append(edits, outlines.Set(day.String(), shapes))...)
+	return done, docstore.Write(ctx, h, append(edits, outlines.Set(day.String(), shapes))...)
 }
 
 // keptMap is a map with the communes whose borders are others on the day asked for.
 type keptMap struct {
-	desk.Doc[[]outline.Shape]
+	docstore.Doc[[]geo.Shape]
 	changed []string
 }
 
@@ -71,7 +71,7 @@ func mapsFor(v *fsm.View, day population.Date) (maps []keptMap, err error) {
 	if err != nil {
 		return nil, err
 	}
-	docs, err := outlines.List(v, desk.Range{Backward: true})
+	docs, err := outlines.List(v, docstore.Range{Backward: true})
 	for _, d := range docs {
 		m := keptMap{Doc: d}
 		for _, c := range changes {
@@ -89,11 +89,11 @@ func mapsFor(v *fsm.View, day population.Date) (maps []keptMap, err error) {
 
 // outlinesOn returns the shapes of a day, from the map that is nearest to its borders. A commune
 // that was merged or split between the two has none.
-func outlinesOn(v *fsm.View, day population.Date) ([]outline.Shape, error) {
+func outlinesOn(v *fsm.View, day population.Date) ([]geo.Shape, error) {
 	maps, err := mapsFor(v, day)
 	if err != nil || len(maps) == 0 {
 		return nil, err
 	}
 	best := slices.MinFunc(maps, func(a, b keptMap) int { return cmp.Compare(len(a.changed), len(b.changed)) })
-	return slices.DeleteFunc(best.Value, func(s outline.Shape) bool { return slices.Contains(best.changed, s.Code) }), nil
+	return slices.DeleteFunc(best.Value, func(s geo.Shape) bool { return slices.Contains(best.changed, s.Code) }), nil
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/province/servers"
 )
 
@@ -25,7 +25,7 @@ const (
 
 // Options configure a Monitor.
 type Options struct {
-	Hub      desk.Hub
+	Hub      docstore.Hub
 	Node     string
 	File     string                // this node's copy of the ledger
 	Snapshot func() Snapshot       // must not block on other nodes

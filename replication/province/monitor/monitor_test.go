@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/population/populationtest"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/provincetest"
 	"tramxa/replication/province/servers"
@@ -131,7 +131,7 @@ func (c *cluster) expect(d time.Duration, want ...string) {
 }
 
 func TestAlerts(t *testing.T) {
-	h := provincetest.Open(t, populationtest.NewProvince(populationtest.ProvinceOptions{Communes: 1, Persons: 10, Months: 1})).Hub
+	h := provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 1, Persons: 10, Months: 1})).Hub
 	run := func(name string, test func(t *testing.T, c *cluster, n1, n2, n3 *node)) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, h)

@@ -5,7 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/staff"
 )
@@ -27,7 +27,7 @@ type Receiver struct {
 }
 
 // receivers is keyed by channel. Every node can read it without a quorum.
-const receivers desk.Shelf[Receiver] = "alert-receivers"
+const receivers docstore.Shelf[Receiver] = "alert-receivers"
 
 // Channel returns EmailChannel or WebhookChannel.
 func (r Receiver) Channel() string {
@@ -62,7 +62,7 @@ func (r Receiver) send(ctx context.Context, m message) error {
 }
 
 // Receivers returns the receivers of alerts as this node knows them.
-func Receivers(h desk.Hub) (list []Receiver, err error) {
+func Receivers(h docstore.Hub) (list []Receiver, err error) {
 	err = h.View(func(v *fsm.View) error {
 		for _, channel := range []string{EmailChannel, WebhookChannel} {
 			d, err := receivers.Get(v, channel)
@@ -79,21 +79,21 @@ func Receivers(h desk.Hub) (list []Receiver, err error) {
 }
 
 // SetReceiver replaces the receiver of a channel on all nodes.
-func SetReceiver(ctx context.Context, h desk.Hub, who string, r Receiver) error {
+func SetReceiver(ctx context.Context, h docstore.Hub, who string, r Receiver) error {
 	if err := r.validate(); err != nil {
 		return err
 	}
 	r.ID = rand.Text()
-	return desk.Write(ctx, h, receivers.Set(r.Channel(), r), staff.Entry{Who: who, What: "alerts.set", About: r.String()}.Edit())
+	return docstore.Write(ctx, h, receivers.Set(r.Channel(), r), staff.Entry{Who: who, What: "alerts.set", About: r.String()}.Edit())
 }
 
 // RemoveReceiver stops alerts on a channel.
-func RemoveReceiver(ctx context.Context, h desk.Hub, who, channel string) error {
-	return desk.Change(ctx, h, func(v *fsm.View) ([]desk.Edit, error) {
+func RemoveReceiver(ctx context.Context, h docstore.Hub, who, channel string) error {
+	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := receivers.Get(v, channel)
 		if !d.Found() {
 			return nil, err
 		}
-		return []desk.Edit{receivers.Remove(d), staff.Entry{Who: who, What: "alerts.remove", About: d.Value.String()}.Edit()}, err
+		return []docstore.Edit{receivers.Remove(d), staff.Entry{Who: who, What: "alerts.remove", About: d.Value.String()}.Edit()}, err
 	})
 }

@@ -3,8 +3,8 @@ package movers
 import (
 	"slices"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/suspense"
 )
 
 // stations are those that hear of a case at one end: the one that has the person, else all
@@ -80,7 +80,7 @@ func (s *settlement) arrival(c *Case, g *leg) {
 	switch {
 	case wentBack || s.line(x).until == 0 || c.From.Station != 0 && s.line(c.From.Line).until != stillHere:
 		b.Settled++
-	case s.said(c.To, c.From, c.number) != 0 || s.said(c.From, c.To, c.number) == suspense.NotSo:
+	case s.said(c.To, c.From, c.number) != 0 || s.said(c.From, c.To, c.number) == unmatched.NotSo:
 		b.In++
 		c.From = End{}
 	case c.From.Station == 0: // one book alone is known to count the person

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"unique"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/suspense"
 	"tramxa/replication/fsm"
 )
 
@@ -86,7 +86,7 @@ func (b *book) legsOf(id population.ID) []leg {
 func (b *book) answer(r *register.View, number uint64) population.Code {
 	a, known := b.answers[number]
 	if !known {
-		a, _ = suspense.Answered(r, number)
+		a, _ = unmatched.Answered(r, number)
 		b.answers[number] = a
 	}
 	return a

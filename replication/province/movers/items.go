@@ -6,17 +6,17 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/handover"
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/suspense"
-	"tramxa/appliance/timeline"
+	"tramxa/appliance/register/timeline"
 	"tramxa/replication/fsm"
 )
 
 // matter is the cases of one item, as one station is to hear of them.
 type matter struct {
-	kind        suspense.Kind
+	kind        unmatched.Kind
 	here, there End
 	cases       []*Case
 }
@@ -28,7 +28,7 @@ func (r *Result) matters() map[journal.Station][]*matter {
 		number  uint64
 	}
 	all, known := make(map[journal.Station][]*matter), make(map[key]*matter)
-	tell := func(c *Case, kind suspense.Kind, here, there End) {
+	tell := func(c *Case, kind unmatched.Kind, here, there End) {
 		for _, s := range r.stations(here) {
 			k := key{s, c.number}
 			if s == there.Station {
@@ -43,12 +43,12 @@ func (r *Result) matters() map[journal.Station][]*matter {
 			}
 		}
 	}
-	ends := map[Kind][2]suspense.Kind{Departure: {suspense.Left, suspense.Coming}, Arrival: {suspense.Claimed, suspense.Came}, Double: {suspense.Doubt, suspense.Doubt}}
+	ends := map[Kind][2]unmatched.Kind{Departure: {unmatched.Left, unmatched.Coming}, Arrival: {unmatched.Claimed, unmatched.Came}, Double: {unmatched.Doubt, unmatched.Doubt}}
 	for _, list := range [][]Case{r.Waiting, r.Doubts} {
 		for i := range list {
 			c := &list[i]
 			tell(c, ends[c.Kind][0], c.From, c.To)
-			if c.To.Said != suspense.NotSo { // a commune to which they did not come keeps nothing of them
+			if c.To.Said != unmatched.NotSo { // a commune to which they did not come keeps nothing of them
 				tell(c, ends[c.Kind][1], c.To, c.From)
 			}
 		}
@@ -58,14 +58,14 @@ func (r *Result) matters() map[journal.Station][]*matter {
 
 // letter writes the whole list of a station. Each kind has its share of the room, and what the
 // station has answered gives way.
-func (r *Result) letter(regs registers, matters []*matter) (suspense.Letter, error) {
-	l, count := suspense.Letter{Pages: make(map[int][]suspense.Item)}, make(map[suspense.Kind]int)
-	for page := range suspense.Pages {
-		l.Pages[page] = []suspense.Item{}
+func (r *Result) letter(regs registers, matters []*matter) (unmatched.Letter, error) {
+	l, count := unmatched.Letter{Pages: make(map[int][]unmatched.Item)}, make(map[unmatched.Kind]int)
+	for page := range unmatched.Pages {
+		l.Pages[page] = []unmatched.Item{}
 	}
 	slices.SortStableFunc(matters, func(a, b *matter) int { return cmp.Compare(a.here.Said, b.here.Said) })
 	for _, m := range matters {
-		if count[m.kind]++; count[m.kind] > suspense.MaxItems/len(suspense.Kinds()) {
+		if count[m.kind]++; count[m.kind] > unmatched.MaxItems/len(unmatched.Kinds()) {
 			l.More = true
 			continue
 		}
@@ -73,32 +73,32 @@ func (r *Result) letter(regs registers, matters []*matter) (suspense.Letter, err
 		if err != nil {
 			return l, err
 		}
-		page := int(it.Number % suspense.Pages)
+		page := int(it.Number % unmatched.Pages)
 		l.Pages[page] = append(l.Pages[page], it)
 	}
 	for _, items := range l.Pages {
-		slices.SortFunc(items, func(a, b suspense.Item) int { return cmp.Compare(a.Number, b.Number) })
+		slices.SortFunc(items, func(a, b unmatched.Item) int { return cmp.Compare(a.Number, b.Number) })
 	}
 	return l, regs.err()
 }
 
-func (r *Result) item(regs registers, m *matter) (suspense.Item, error) {
+func (r *Result) item(regs registers, m *matter) (unmatched.Item, error) {
 	c := m.cases[0]
 	unit, _ := strconv.ParseUint(m.there.Commune, 10, 32)
-	it := suspense.Item{Number: c.number, Kind: m.kind, Unit: uint32(unit), Place: r.Title(m.there.Commune), Date: c.Date, Said: m.there.Said}
+	it := unmatched.Item{Number: c.number, Kind: m.kind, Unit: uint32(unit), Place: r.Title(m.there.Commune), Date: c.Date, Said: m.there.Said}
 	switch m.kind {
-	case suspense.Coming:
+	case unmatched.Coming:
 		return handOver(regs, it, m.cases)
-	case suspense.Left:
+	case unmatched.Left:
 		it.Entry = c.seq
 		for _, c := range m.cases {
 			it.Ours = append(it.Ours, c.From.Person)
 		}
 		return it, nil
-	case suspense.Came:
+	case unmatched.Came:
 		it.Entry = c.seq
 	default:
-		it.Theirs, it.Reasons = []suspense.Person{regs.glimpse(m.there.Line)}, c.Reasons
+		it.Theirs, it.Reasons = []unmatched.Person{regs.glimpse(m.there.Line)}, c.Reasons
 	}
 	if m.here.Person != 0 {
 		it.Ours = []population.ID{m.here.Person}
@@ -107,7 +107,7 @@ func (r *Result) item(regs registers, m *matter) (suspense.Item, error) {
 }
 
 // handOver adds what a moving slip would carry.
-func handOver(regs registers, it suspense.Item, cases []*Case) (suspense.Item, error) {
+func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item, error) {
 	book, seq := regs.of(cases[0].From.Station), cases[0].seq
 	e, _ := book.Entry(seq)
 	d, _ := e.(population.Departure)
@@ -122,12 +122,12 @@ func handOver(regs registers, it suspense.Item, cases []*Case) (suspense.Item, e
 		}
 	}
 	slip, err := handover.New(handover.Slip{}, people, timeline.NewReader(book).Methods(d.Date))
-	it.Theirs = suspense.Handed(slip)
+	it.Theirs = unmatched.Handed(slip)
 	return it, err
 }
 
 // glimpse is enough of a person to tell who it is, and no more.
-func (r registers) glimpse(x Line) (g suspense.Person) {
+func (r registers) glimpse(x Line) (g unmatched.Person) {
 	if x.Station == 0 {
 		return g
 	}
@@ -136,7 +136,7 @@ func (r registers) glimpse(x Line) (g suspense.Person) {
 	if p == nil || !p.Exists() {
 		return g
 	}
-	g = suspense.Person{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number[max(len(p.Number)-3, 0):]}
+	g = unmatched.Person{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number[max(len(p.Number)-3, 0):]}
 	if h := book.Household(p.Stays[len(p.Stays)-1].Household); h != nil {
 		if a := book.Area(h.Area); a != nil {
 			g.Hamlet = a.Hamlet
@@ -148,8 +148,8 @@ func (r registers) glimpse(x Line) (g suspense.Person) {
 // Named is a case with the person as each end has it. Numbers are cut to their last digits.
 type Named struct {
 	Case
-	AtFrom suspense.Person `json:"at_from,omitzero"`
-	AtTo   suspense.Person `json:"at_to,omitzero"`
+	AtFrom unmatched.Person `json:"at_from,omitzero"`
+	AtTo   unmatched.Person `json:"at_to,omitzero"`
 }
 
 // Name looks up the persons of cases. It first calls record with their ids, some at a time, and

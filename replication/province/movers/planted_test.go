@@ -15,7 +15,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	pt "tramxa/appliance/population/populationtest"
+	pt "tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/provincetest"
 )

@@ -10,22 +10,22 @@ import (
 	"hash/fnv"
 	"time"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/suspense"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
 
 // sent is what a station has been told, by its number. It holds no person.
-const sent desk.Shelf[told] = "movers-sent"
+const sent docstore.Shelf[told] = "movers-sent"
 
 type told struct {
-	Pages [suspense.Pages]string `json:"pages"` // a hash of each; "": it is empty
-	More  bool                   `json:"more,omitempty"`
-	To    reader                 `json:"to"`
-	At    int64                  `json:"at"`
-	Whole int64                  `json:"whole"` // when all pages were last sent
+	Pages [unmatched.Pages]string `json:"pages"` // a hash of each; "": it is empty
+	More  bool                    `json:"more,omitempty"`
+	To    reader                  `json:"to"`
+	At    int64                   `json:"at"`
+	Whole int64                   `json:"whole"` // when all pages were last sent
 
 	Read   uint64 `json:"read"`   // how far the station had read its mailbox then
 	Unread int    `json:"unread"` // letters since that last moved
@@ -58,7 +58,7 @@ const (
 type draft struct {
 	to     journal.Station
 	letter []byte
-	note   desk.Doc[told]
+	note   docstore.Doc[told]
 }
 
 // Post sends each station the pages of its list that have changed, and returns how many letters
@@ -74,7 +74,7 @@ func (l *Ledger) Post(ctx context.Context) (letters int, err error) {
 		_, failed := l.hub.Notify(ctx, d.letter, d.to)
 		if failed == nil {
 			letters++
-			failed = desk.Write(ctx, l.hub, sent.Put(d.note))
+			failed = docstore.Write(ctx, l.hub, sent.Put(d.note))
 		}
 		if err = errors.Join(err, failed); failed != nil && !errors.Is(failed, hub.ErrRefused) {
 			break // one station's full mailbox holds up nobody; all else concerns all
@@ -183,7 +183,7 @@ func (t told) waits(was told) bool {
 	return t.Unread > unreadIfSilent && t.Life == was.Life || t.Unread > unreadAtMost && t.At-was.At < week
 }
 
-func hashes(l suspense.Letter) (pages [suspense.Pages]string, err error) {
+func hashes(l unmatched.Letter) (pages [unmatched.Pages]string, err error) {
 	for page, items := range l.Pages {
 		if len(items) == 0 {
 			continue

@@ -8,10 +8,10 @@ import (
 	"math/bits"
 	"slices"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
-	"tramxa/appliance/suspense"
 	"tramxa/replication/province/borders"
 )
 
@@ -222,7 +222,7 @@ func (s *settlement) doubt() {
 		c := Case{Kind: Double, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons,
 			number: numberOf(Double, uint64(p[0].Person), uint64(p[1].Person), fmt.Sprintf("%d %d", p[0].Station, p[1].Station))}
 		c.From.Said, c.To.Said = s.said(c.From, c.To, c.number), s.said(c.To, c.From, c.number)
-		if c.From.Said != suspense.NotSo && c.To.Said != suspense.NotSo {
+		if c.From.Said != unmatched.NotSo && c.To.Said != unmatched.NotSo {
 			s.Doubts = append(s.Doubts, c)
 		}
 	}
@@ -231,7 +231,7 @@ func (s *settlement) doubt() {
 // numberOf numbers an item by what it is about. Answers in journals name these numbers: frozen.
 func numberOf(kind Kind, a, b uint64, where string) uint64 {
 	sum := sha256.Sum256(fmt.Appendf(nil, "tramxa movers v1 %s %d %d %s", kind, a, b, where))
-	return max(binary.BigEndian.Uint64(sum[:])&suspense.MaxNumber, 1)
+	return max(binary.BigEndian.Uint64(sum[:])&unmatched.MaxNumber, 1)
 }
 
 // said is what an end answered. Where several stations were asked, all must say the same.

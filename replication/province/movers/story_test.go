@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
-	"tramxa/appliance/notice"
 	"tramxa/appliance/population"
-	pt "tramxa/appliance/population/populationtest"
-	"tramxa/appliance/suspense"
+	pt "tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/borders"
@@ -23,7 +23,7 @@ type story struct {
 	t      *testing.T
 	l      *Ledger
 	serial uint32
-	lists  [4]*suspense.List
+	lists  [4]*unmatched.List
 	read   [4]uint64
 	size   int // of the last letter, sealed
 }
@@ -32,7 +32,7 @@ func newStory(t *testing.T) *story {
 	w := provincetest.New(t, pt.ProvinceOptions{Communes: 3, Persons: 60, Months: 1, Signed: -1, Clean: true})
 	s := &story{World: w, t: t, l: New(w.Hub, w.Now), serial: 9000}
 	for i := range s.lists {
-		s.lists[i] = suspense.Open(t.TempDir(), []byte("key"))
+		s.lists[i] = unmatched.Open(t.TempDir(), []byte("key"))
 	}
 	return s
 }
@@ -75,7 +75,7 @@ func (s *story) expect(waiting, doubts, letters int) *Result {
 }
 
 // items reads a station's mailbox into its list.
-func (s *story) items(at journal.Station) []suspense.Item {
+func (s *story) items(at journal.Station) []unmatched.Item {
 	err := s.Hub.View(func(v *fsm.View) (err error) {
 		for _, l := range must(v.Letters(fsm.StationBox(at), s.read[at], 1<<20)) {
 			plain := must(identity.Unseal(s.Stations[at-1].Key, l.Sealed))
@@ -90,7 +90,7 @@ func (s *story) items(at journal.Station) []suspense.Item {
 	return must(items, err)
 }
 
-func (s *story) only(at journal.Station, kind suspense.Kind) suspense.Item {
+func (s *story) only(at journal.Station, kind unmatched.Kind) unmatched.Item {
 	s.t.Helper()
 	items := s.items(at)
 	if len(items) != 1 || items[0].Kind != kind {
@@ -115,10 +115,10 @@ func TestADepartureWaits(t *testing.T) {
 	if r := s.expect(1, 0, 2); r.Balance.Total != total {
 		t.Errorf("she is on her way: %+v", r.Balance)
 	}
-	coming := s.only(2, suspense.Coming)
+	coming := s.only(2, unmatched.Coming)
 	t.Logf("the letter with one hand-over has %d bytes", s.size)
-	want := suspense.Person{ID: id, Relation: population.RelHead, Name: facts.Name, Sex: facts.Sex, Born: facts.Born, Number: facts.Number, Marital: facts.Marital, Method: 5, Since: since}
-	if !reflect.DeepEqual(coming.Theirs, []suspense.Person{want}) || len(s.items(3)) > 0 {
+	want := unmatched.Person{ID: id, Relation: population.RelHead, Name: facts.Name, Sex: facts.Sex, Born: facts.Born, Number: facts.Number, Marital: facts.Marital, Method: 5, Since: since}
+	if !reflect.DeepEqual(coming.Theirs, []unmatched.Person{want}) || len(s.items(3)) > 0 {
 		t.Errorf("handed over: %+v; the third commune has %+v", coming.Theirs, s.items(3))
 	}
 
@@ -129,13 +129,13 @@ func TestADepartureWaits(t *testing.T) {
 		t.Error("a pass without news wrote to the hub")
 	}
 
-	s.Write(2, coming.Answer(suspense.NotSo, s.Today))
+	s.Write(2, coming.Answer(unmatched.NotSo, s.Today))
 	if s.expect(1, 0, 2); len(s.items(2)) > 0 {
 		t.Error("the commune to which she did not come keeps her data")
 	}
-	left := s.only(1, suspense.Left)
-	s.Write(1, left.Answer(suspense.Unknown, s.Today))
-	if s.expect(0, 0, 1); left.Said != suspense.NotSo || len(s.items(1))+len(s.items(2)) > 0 {
+	left := s.only(1, unmatched.Left)
+	s.Write(1, left.Answer(unmatched.Unknown, s.Today))
+	if s.expect(0, 0, 1); left.Said != unmatched.NotSo || len(s.items(1))+len(s.items(2)) > 0 {
 		t.Errorf("the old commune heard %d; left over: %v %v", left.Said, s.items(1), s.items(2))
 	}
 	s.takeBack(1)
@@ -153,7 +153,7 @@ func TestADepartureWaits(t *testing.T) {
 	s.SetDay(s.Today.AddDays(1))
 	s.Hello(1)
 	s.expect(1, 0, 1)
-	s.only(1, suspense.Claimed)
+	s.only(1, unmatched.Claimed)
 }
 
 func TestADoubtIsAnswered(t *testing.T) {
@@ -161,7 +161,7 @@ func TestADoubtIsAnswered(t *testing.T) {
 	s.enter(1, woman("Lò Thị Mận", "064195000111"), "")
 	second := s.enter(2, woman("Lò Thị Mân", ""), "")
 	r := s.expect(0, 1, 2)
-	doubt := s.only(2, suspense.Doubt)
+	doubt := s.only(2, unmatched.Doubt)
 	if p := doubt.Theirs[0]; p.Number != "111" || p.ID != 0 || len(doubt.Reasons) < 2 {
 		t.Errorf("the doubt says %+v", doubt)
 	}
@@ -169,20 +169,20 @@ func TestADoubtIsAnswered(t *testing.T) {
 	if named, err := s.l.Name(r.Doubts, func(ids string) error { recorded = ids; return errors.New("no trail") }); err == nil || named != nil || !strings.Contains(recorded, second.String()) {
 		t.Errorf("without a record of %q it names %v", recorded, named)
 	}
-	s.Write(2, doubt.Answer(suspense.NotSo, s.Today))
+	s.Write(2, doubt.Answer(unmatched.NotSo, s.Today))
 	s.expect(0, 0, 2)
 	s.takeBack(2)
-	s.Write(1, doubt.Answer(suspense.LivesHere, s.Today))
-	if s.expect(0, 1, 2); s.only(2, suspense.Doubt).Said != suspense.LivesHere {
+	s.Write(1, doubt.Answer(unmatched.LivesHere, s.Today))
+	if s.expect(0, 1, 2); s.only(2, unmatched.Doubt).Said != unmatched.LivesHere {
 		t.Error("the second commune does not hear the answer of the first")
 	}
 
 	if err := s.Hub.Release(t.Context(), 2, 1); err != nil { // its disk is lost, and the list with it
 		t.Fatal(err)
 	}
-	s.lists[2] = suspense.Open(t.TempDir(), []byte("key"))
+	s.lists[2] = unmatched.Open(t.TempDir(), []byte("key"))
 	s.expect(0, 1, 1)
-	s.only(2, suspense.Doubt)
+	s.only(2, unmatched.Doubt)
 
 	s.leave(2, second, "Suối Mơ") // where she has been counted all along
 	if after := s.expect(0, 0, 2); after.Balance.Total != r.Balance.Total-1 {
@@ -195,7 +195,7 @@ func TestAnArrivalWaitsForItsDeparture(t *testing.T) {
 	id := s.enter(1, woman("Lò Thị Mận", ""), "")
 	total := s.expect(0, 0, 0).Balance.Total
 	s.enter(2, woman("Lò Mận", ""), "xã Suối Mơ")
-	if r := s.expect(1, 0, 2); r.Balance.Total != total || s.only(1, suspense.Claimed).Ours[0] != id || s.only(2, suspense.Came).Entry == 0 {
+	if r := s.expect(1, 0, 2); r.Balance.Total != total || s.only(1, unmatched.Claimed).Ours[0] != id || s.only(2, unmatched.Came).Entry == 0 {
 		t.Errorf("%+v", r.Balance)
 	}
 	s.Today = s.Today.AddDays(500)
@@ -210,15 +210,15 @@ func TestAllStationsOfAMergedCommuneAreAsked(t *testing.T) {
 	must(borders.Enter(t.Context(), s.Hub, borders.Order{Kind: borders.Merge, Day: "2026-07-01", From: []string{"99002", "99003"}, To: "99002"}))
 	s.leave(1, s.enter(1, woman("Lò Thị Mận", ""), ""), "xã Đồi Sim")
 	s.expect(1, 0, 3)
-	s.Write(2, s.only(2, suspense.Coming).Answer(suspense.NotSo, s.Today))
+	s.Write(2, s.only(2, unmatched.Coming).Answer(unmatched.NotSo, s.Today))
 	s.expect(1, 0, 0)
-	s.Write(3, s.only(3, suspense.Coming).Answer(suspense.NotSo, s.Today))
-	if r := s.expect(1, 0, 3); r.Waiting[0].To != (End{Commune: "99002", Said: suspense.NotSo}) {
+	s.Write(3, s.only(3, unmatched.Coming).Answer(unmatched.NotSo, s.Today))
+	if r := s.expect(1, 0, 3); r.Waiting[0].To != (End{Commune: "99002", Said: unmatched.NotSo}) {
 		t.Errorf("%+v", r.Waiting)
 	}
 	s.enter(2, woman("Vi Xoan", ""), "xã Đồi Sim") // the writer is not asked
 	s.expect(2, 0, 2)
-	s.Write(3, s.only(3, suspense.Claimed).Answer(suspense.NotSo, s.Today))
+	s.Write(3, s.only(3, unmatched.Claimed).Answer(unmatched.NotSo, s.Today))
 	s.expect(1, 0, 2)
 }
 

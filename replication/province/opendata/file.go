@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"tramxa/appliance/sheet"
+	"tramxa/appliance/lib/tablewriter"
 )
 
 // The axes of the tables, each with its total first.
@@ -107,7 +107,7 @@ func write(year int, province unit, list []commune) (f file, err error) {
 
 func asCSV(rows [][]string) ([]byte, error) {
 	var b bytes.Buffer
-	out, err := sheet.New("csv", &b, "")
+	out, err := tablewriter.New("csv", &b, "")
 	if err != nil {
 		return nil, err
 	}

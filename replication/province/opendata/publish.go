@@ -11,13 +11,13 @@ import (
 	"strconv"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
-	"tramxa/replication/desk"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
-	"tramxa/replication/province/months"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 )
 
 // Edition describes the file of a year.
@@ -35,8 +35,8 @@ type Edition struct {
 }
 
 const (
-	editions desk.Shelf[Edition] = hub.OpenDataShelf
-	files    desk.Shelf[[]byte]  = "open-data-gzip"
+	editions docstore.Shelf[Edition] = hub.OpenDataShelf
+	files    docstore.Shelf[[]byte]  = "open-data-gzip"
 )
 
 // ErrUnpublished means that a year has no file.
@@ -48,7 +48,7 @@ func Draft(ctx context.Context, o agency.Office, year int) (Edition, []byte, err
 		return Edition{}, nil, agency.Faultf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
 	}
 	m := report.YearOf(population.MonthPeriod(year, 1))
-	sum, err1 := months.Form(ctx, o.Hub, months.Ask{Form: report.Overview, Months: m})
+	sum, err1 := submissions.Form(ctx, o.Hub, submissions.Ask{Form: report.Overview, Months: m})
 	land, err2 := o.Map(m.To.Last())
 	if err := cmp.Or(err1, err2); err != nil {
 		return Edition{}, nil, err
@@ -67,7 +67,7 @@ func Draft(ctx context.Context, o agency.Office, year int) (Edition, []byte, err
 	return Edition{year, o.Today(), c.Place, c.Communes, c.Complete, f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv)), false}, f.csv, err
 }
 
-func communeOf(l months.Line) commune {
+func communeOf(l submissions.Line) commune {
 	bySex := func(c report.Count) [3]int { return [3]int{c.Male, c.Female, c.Unknown} }
 	c := commune{unit: unit{l.Code, l.Title(), l.Complete}, households: l.Report.Households}
 	for i, a := range l.Report.Ages {
@@ -99,9 +99,9 @@ func Publish(ctx context.Context, o agency.Office, by string, year int, incomple
 			"only %d of %d communes have closed the whole year: wait, or publish it as incomplete", e.Complete, e.Communes)
 	}
 	key := strconv.Itoa(year)
-	err = desk.Write(ctx, o.Hub, editions.Put(desk.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)),
+	err = docstore.Write(ctx, o.Hub, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)),
 		staff.Entry{At: o.Now(), Who: by, What: "open.publish", About: key + " " + e.SHA256}.Edit())
-	if errors.Is(err, desk.ErrStale) {
+	if errors.Is(err, docstore.ErrStale) {
 		if d, _ := editions.Read(o.Hub, key); d.Value.Suspended {
 			return e, agency.Faultf("Năm %d đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
 				"%d is published and suspended since the restore; see 'tramxa hub access'", year)
@@ -123,26 +123,26 @@ func pack(csv []byte) []byte {
 func Withdraw(ctx context.Context, o agency.Office, by string, year int) error {
 	key := strconv.Itoa(year)
 	o.Hub.CatchUp(ctx)
-	return desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		e, err1 := editions.Get(v, key)
 		f, err2 := files.Get(v, key)
 		if err1 != nil || err2 != nil || !e.Found() {
 			return nil, cmp.Or[error](err1, err2, ErrUnpublished)
 		}
-		return []desk.Edit{editions.Remove(e), files.Remove(f), staff.Entry{At: o.Now(), Who: by, What: "open.withdraw", About: key}.Edit()}, nil
+		return []docstore.Edit{editions.Remove(e), files.Remove(f), staff.Entry{At: o.Now(), Who: by, What: "open.withdraw", About: key}.Edit()}, nil
 	})
 }
 
 // Editions lists the published years, the newest first.
-func Editions(h desk.Hub) ([]Edition, error) { return listEditions(h, false) }
+func Editions(h docstore.Hub) ([]Edition, error) { return listEditions(h, false) }
 
 // Suspended lists the years that are hidden since a restore of the hub.
-func Suspended(h desk.Hub) ([]Edition, error) { return listEditions(h, true) }
+func Suspended(h docstore.Hub) ([]Edition, error) { return listEditions(h, true) }
 
-func listEditions(h desk.Hub, suspended bool) ([]Edition, error) {
+func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {
 	list := []Edition{}
 	err := h.View(func(v *fsm.View) error {
-		docs, err := editions.List(v, desk.Range{Backward: true})
+		docs, err := editions.List(v, docstore.Range{Backward: true})
 		for _, d := range docs {
 			if d.Value.Suspended == suspended {
 				list = append(list, d.Value)
@@ -154,7 +154,7 @@ func listEditions(h desk.Hub, suspended bool) ([]Edition, error) {
 }
 
 // Packed returns the file of a published year in gzip.
-func Packed(h desk.Hub, year int) ([]byte, error) {
+func Packed(h docstore.Hub, year int) ([]byte, error) {
 	e, err1 := editions.Read(h, strconv.Itoa(year))
 	d, err2 := files.Read(h, strconv.Itoa(year))
 	err := cmp.Or(err1, err2)

@@ -14,8 +14,8 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -25,7 +25,7 @@ import (
 
 // World is a province and its hub. It ends with the test.
 type World struct {
-	*populationtest.Province
+	*synthetic.Province
 	Hub      *hub.Hub
 	Stations []*replicationtest.Station // as Places
 
@@ -39,15 +39,15 @@ type World struct {
 }
 
 // New returns a hub that has all that the stations of a province wrote.
-func New(t testing.TB, o populationtest.ProvinceOptions) *World {
+func New(t testing.TB, o synthetic.ProvinceOptions) *World {
 	t.Helper()
-	w := Open(t, populationtest.NewProvince(o))
+	w := Open(t, synthetic.NewProvince(o))
 	w.Play(w.Today)
 	return w
 }
 
 // Open returns a hub at the newest level that knows units and stations, and has no record.
-func Open(t testing.TB, p *populationtest.Province) *World {
+func Open(t testing.TB, p *synthetic.Province) *World {
 	t.Helper()
 	w := &World{Province: p, t: t, next: make([]int, len(p.Places)), sent: make([]journal.Seq, len(p.Places))}
 	w.SetDay(p.First.First())
@@ -58,7 +58,7 @@ func Open(t testing.TB, p *populationtest.Province) *World {
 		s.Settle(place.Station, place.Code(), w.Now())
 		w.must(w.Hub.RegisterStation(t.Context(), s.Registration(), "Trạm y tế "+place.Name))
 		w.Stations = append(w.Stations, s)
-		units = append(units, fsm.UnitRow{Code: place.Code(), Kind: place.Kind, Name: place.Name, Province: populationtest.ProvinceCode, From: p.First.First().String()})
+		units = append(units, fsm.UnitRow{Code: place.Code(), Kind: place.Kind, Name: place.Name, Province: synthetic.ProvinceCode, From: p.First.First().String()})
 	}
 	w.must(w.Hub.AddUnits(t.Context(), units))
 	return w
@@ -124,7 +124,7 @@ func (w *World) Play(until population.Date) {
 			w.send(i)
 			w.Hello(station)
 		}
-		if w.SetDay(until); p.Conduct != populationtest.Silent {
+		if w.SetDay(until); p.Conduct != synthetic.Silent {
 			w.Hello(station)
 		}
 	}

@@ -6,17 +6,17 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
 	"tramxa/appliance/register"
+	"tramxa/appliance/synthetic"
 )
 
 func TestTheHubHasWhatTheProvinceSays(t *testing.T) {
-	o := populationtest.ProvinceOptions{Communes: 6, Persons: 400, Months: 14, Signed: 2}
+	o := synthetic.ProvinceOptions{Communes: 6, Persons: 400, Months: 14, Signed: 2}
 	w := New(t, o)
-	if !reflect.DeepEqual(w.Province, populationtest.NewProvince(o)) {
+	if !reflect.DeepEqual(w.Province, synthetic.NewProvince(o)) {
 		t.Error("the same options give another province")
 	}
-	behind := map[populationtest.Conduct]population.Period{populationtest.Late: 1, populationtest.Silent: 2}
+	behind := map[synthetic.Conduct]population.Period{synthetic.Late: 1, synthetic.Silent: 2}
 	for _, p := range w.Places {
 		w.must(w.Hub.Register(journal.Station(p.Station), func(book *register.View) error {
 			persons := 0
@@ -30,7 +30,7 @@ func TestTheHubHasWhatTheProvinceSays(t *testing.T) {
 				t.Errorf("%s: %d persons of %d, %d records outside", p.Name, persons, p.Persons, odd+pending)
 			}
 			signed := len(book.Month(w.Last).Reports) > 0
-			if book.LastClosed() != w.Last-behind[p.Conduct] || signed != (p.Conduct == populationtest.OnTime) {
+			if book.LastClosed() != w.Last-behind[p.Conduct] || signed != (p.Conduct == synthetic.OnTime) {
 				t.Errorf("%s is %s: closed %s, signed %t", p.Name, p.Conduct, book.LastClosed(), signed)
 			}
 			return err

@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 
 	"tramxa/appliance/auth"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 )
 
@@ -40,10 +40,10 @@ type roster struct {
 }
 
 const (
-	accounts  desk.Shelf[Account] = hub.AccountShelf
-	usedCodes desk.Shelf[int64]   = "staff-code"
-	rosters   desk.Shelf[roster]  = "staff-roster"
-	rosterKey                     = "all"
+	accounts  docstore.Shelf[Account] = hub.AccountShelf
+	usedCodes docstore.Shelf[int64]   = "staff-code"
+	rosters   docstore.Shelf[roster]  = "staff-roster"
+	rosterKey                         = "all"
 )
 
 // Refusal is a change that is not made. Pages word it by its Key.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/auth"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -135,7 +135,7 @@ func (o *Office) renew(ctx context.Context, by Actor, login, password string, fa
 type decision func(*Account) (what string, err error)
 
 // change is write for an account that is there.
-func (o *Office) change(ctx context.Context, by Actor, login string, decide decision, more ...desk.Edit) error {
+func (o *Office) change(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
 	return o.write(ctx, by, auth.Plain(login), func(a *Account) (string, error) {
 		if a.Login == "" {
 			return "", ErrUnknown
@@ -145,7 +145,7 @@ func (o *Office) change(ctx context.Context, by Actor, login string, decide deci
 }
 
 // write commits an account with its line of the trail, if the actor still may and an operator is left.
-func (o *Office) write(ctx context.Context, by Actor, login string, decide decision, more ...desk.Edit) error {
+func (o *Office) write(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
 	if o.hub == nil {
 		return hub.ErrOldNodes
 	}
@@ -153,7 +153,7 @@ func (o *Office) write(ctx context.Context, by Actor, login string, decide decis
 		return err
 	}
 	o.catchUp(ctx)
-	return desk.Change(ctx, o.hub, func(v *fsm.View) ([]desk.Edit, error) {
+	return docstore.Change(ctx, o.hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := accounts.Get(v, login)
 		if err != nil {
 			return nil, err
@@ -168,7 +168,7 @@ func (o *Office) write(ctx context.Context, by Actor, login string, decide decis
 		}
 		r, err := o.roster(v)
 		line := Entry{At: o.now(), Who: by.Login, What: what, About: login + " (" + string(d.Value.Role) + ")", Why: by.Why, From: by.From}
-		edits := append([]desk.Edit{rosters.Put(r), accounts.Put(d)}, more...)
+		edits := append([]docstore.Edit{rosters.Put(r), accounts.Put(d)}, more...)
 		if what != "" {
 			edits = append(edits, line.Edit())
 		}
@@ -181,12 +181,12 @@ func (o *Office) write(ctx context.Context, by Actor, login string, decide decis
 }
 
 func allowed(v *fsm.View, by Actor, changed Account) error {
-	all, err := accounts.List(v, desk.Range{})
-	others := slices.DeleteFunc(all, func(d desk.Doc[Account]) bool { return d.Key == changed.Login || !d.Value.operates() })
+	all, err := accounts.List(v, docstore.Range{})
+	others := slices.DeleteFunc(all, func(d docstore.Doc[Account]) bool { return d.Key == changed.Login || !d.Value.operates() })
 	switch {
 	case err != nil:
 		return err
-	case by.Login != Console && by.Login != changed.Login && !slices.ContainsFunc(others, func(d desk.Doc[Account]) bool { return d.Key == by.Login }):
+	case by.Login != Console && by.Login != changed.Login && !slices.ContainsFunc(others, func(d docstore.Doc[Account]) bool { return d.Key == by.Login }):
 		return ErrRight
 	case len(others) == 0 && !changed.operates():
 		return ErrLast

@@ -13,7 +13,7 @@ import (
 	"github.com/pquerna/otp/hotp"
 
 	"tramxa/appliance/auth"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
@@ -88,13 +88,13 @@ func (o *Office) spend(ctx context.Context, a Account, code string) (narrow bool
 	if !ok {
 		return false, auth.ErrWrong
 	}
-	decide := func(v *fsm.View) ([]desk.Edit, error) {
+	decide := func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := usedCodes.Get(v, a.Login)
 		if err == nil && step <= d.Value {
 			err = ErrCodeUsed
 		}
 		d.Value = step
-		return []desk.Edit{usedCodes.Put(d)}, err
+		return []docstore.Edit{usedCodes.Put(d)}, err
 	}
 	if err := o.hub.View(func(v *fsm.View) error { _, err := decide(v); return err }); err != nil {
 		return false, err
@@ -107,7 +107,7 @@ func (o *Office) spend(ctx context.Context, a Account, code string) (narrow bool
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*notePatience) // other logins wait meanwhile
 	defer cancel()
-	if err = desk.Change(ctx, o.hub, decide); errors.Is(err, ErrCodeUsed) {
+	if err = docstore.Change(ctx, o.hub, decide); errors.Is(err, ErrCodeUsed) {
 		return false, err
 	}
 	return err != nil, nil

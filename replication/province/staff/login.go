@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 
 	"tramxa/appliance/auth"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 )
 
 // numberOf is the user number of a login's sessions.
@@ -88,7 +88,7 @@ func (o *Office) OwnPassword(ctx context.Context, by Actor, old, password string
 
 // confirm changes the actor's own account if she knows its password. Guesses count towards
 // the lockout, as at the login.
-func (o *Office) confirm(ctx context.Context, by Actor, password string, decide decision, more ...desk.Edit) (string, error) {
+func (o *Office) confirm(ctx context.Context, by Actor, password string, decide decision, more ...docstore.Edit) (string, error) {
 	was, err := o.Account(by.Login)
 	if err != nil {
 		return "", err

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -28,7 +28,7 @@ type Office struct {
 
 	mu       sync.Mutex
 	steps    map[string]int64 // of the last code that this node took, by key
-	waiting  []desk.Edit      // for the trail
+	waiting  []docstore.Edit  // for the trail
 	refusals refusals
 }
 
@@ -80,12 +80,12 @@ func (o *Office) Accounts() ([]Account, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b Account) int { return strings.Compare(a.Login, b.Login) }), err
 }
 
-func (o *Office) shared(limit int) (list []desk.Doc[Account], err error) {
+func (o *Office) shared(limit int) (list []docstore.Doc[Account], err error) {
 	if o.hub == nil {
 		return nil, nil
 	}
 	err = o.hub.View(func(v *fsm.View) error {
-		list, err = accounts.List(v, desk.Range{Limit: limit})
+		list, err = accounts.List(v, docstore.Range{Limit: limit})
 		return err
 	})
 	return list, err
@@ -110,19 +110,19 @@ const (
 func (o *Office) Note(ctx context.Context, e Entry) {
 	e.At = o.now()
 	edit := e.Edit()
-	if o.briefly(ctx, func(ctx context.Context) error { return desk.Write(ctx, o.hub, edit) }) != nil {
+	if o.briefly(ctx, func(ctx context.Context) error { return docstore.Write(ctx, o.hub, edit) }) != nil {
 		o.later(edit)
 	}
 }
 
-func (o *Office) later(edit desk.Edit) {
+func (o *Office) later(edit docstore.Edit) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.queue(edit)
 }
 
 // queue keeps an entry for Tend. The caller holds mu.
-func (o *Office) queue(edit desk.Edit) {
+func (o *Office) queue(edit docstore.Edit) {
 	if len(o.waiting) < maxWaiting {
 		o.waiting = append(o.waiting, edit)
 	}
@@ -178,7 +178,7 @@ func (o *Office) writeWaiting(ctx context.Context) error {
 		o.mu.Lock()
 		edits := o.waiting[:min(len(o.waiting), 20)]
 		o.mu.Unlock()
-		if err := desk.Write(ctx, o.hub, edits...); err != nil || len(edits) == 0 {
+		if err := docstore.Write(ctx, o.hub, edits...); err != nil || len(edits) == 0 {
 			return err
 		}
 		o.mu.Lock()

@@ -7,12 +7,12 @@ import (
 	"slices"
 
 	"tramxa/appliance/auth"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
 // roster returns the roster, or the one to write first.
-func (o *Office) roster(v *fsm.View) (desk.Doc[roster], error) {
+func (o *Office) roster(v *fsm.View) (docstore.Doc[roster], error) {
 	r, err := rosters.Get(v, rosterKey)
 	if !r.Found() {
 		for _, p := range o.hub.Peers() {
@@ -23,7 +23,7 @@ func (o *Office) roster(v *fsm.View) (desk.Doc[roster], error) {
 }
 
 // read returns an account as it is when this node's own one of that login has moved in.
-func (o *Office) read(v *fsm.View, login string, own auth.Account) (desk.Doc[Account], error) {
+func (o *Office) read(v *fsm.View, login string, own auth.Account) (docstore.Doc[Account], error) {
 	d, err := accounts.Get(v, login)
 	if err != nil || own.Login == "" {
 		return d, err
@@ -63,7 +63,7 @@ func (o *Office) moveIn(ctx context.Context) error {
 	defer o.moving.Unlock()
 	for login := range o.auth.Logins() {
 		own, _ := o.auth.Account(login)
-		if err := desk.Change(ctx, o.hub, func(v *fsm.View) ([]desk.Edit, error) { return o.move(v, own) }); err != nil {
+		if err := docstore.Change(ctx, o.hub, func(v *fsm.View) ([]docstore.Edit, error) { return o.move(v, own) }); err != nil {
 			return err
 		}
 		if err := o.auth.Forget(login); err != nil {
@@ -73,7 +73,7 @@ func (o *Office) moveIn(ctx context.Context) error {
 	return nil
 }
 
-func (o *Office) move(v *fsm.View, own auth.Account) ([]desk.Edit, error) {
+func (o *Office) move(v *fsm.View, own auth.Account) ([]docstore.Edit, error) {
 	r, err := o.roster(v)
 	if err != nil || !slices.Contains(r.Value.Nodes, o.node) {
 		o.auth.EndSessions(numberOf(own.Login))
@@ -81,7 +81,7 @@ func (o *Office) move(v *fsm.View, own auth.Account) ([]desk.Edit, error) {
 	}
 	d, err := o.read(v, own.Login, own)
 	line := Entry{At: o.now(), Who: Console, What: "operator.move", About: own.Login, From: o.node}
-	return []desk.Edit{rosters.Put(r), accounts.Put(d), line.Edit()}, err
+	return []docstore.Edit{rosters.Put(r), accounts.Put(d), line.Edit()}, err
 }
 
 // setOwn gives an account of this node alone a password, and makes it if need be.

@@ -12,7 +12,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"tramxa/appliance/auth"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
@@ -143,11 +143,11 @@ func TestACodeOpensOneLoginInTheWholeHub(t *testing.T) {
 
 func TestTrailIsReadByPagesAndDays(t *testing.T) {
 	p := newProvince(t, fsm.DeskFold)
-	var edits []desk.Edit
+	var edits []docstore.Edit
 	for i := range 480 { // two in the same moment, every hour
 		edits = append(edits, staff.Entry{At: p.now.Add(time.Duration(i/2) * time.Hour), Who: fmt.Sprint("u", i%2), About: fmt.Sprintf("<%d>", i), Why: "a\nb\x1b", Person: i%4 == 0}.Edit())
 	}
-	p.want(desk.Write(t.Context(), p.Follower().Hub(), edits...), nil)
+	p.want(docstore.Write(t.Context(), p.Follower().Hub(), edits...), nil)
 	p.WaitSame(replicationtest.Patience)
 	keys, list := p.trail(staff.Query{})
 	if len(list) != 480 || list[0].Why != "a b" || !slices.IsSortedFunc(list, func(a, b staff.Entry) int { return b.At.Compare(a.At) }) {

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode"
 
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
@@ -35,7 +35,7 @@ type Entry struct {
 var ErrUnrecorded = errors.New("the audit trail cannot be written")
 
 const (
-	trail desk.Shelf[Entry] = "staff-trail"
+	trail docstore.Shelf[Entry] = "staff-trail"
 
 	keyTime = "20060102T150405.000000000"
 	maxText = 300 // runes of every text but About, which is never cut
@@ -43,8 +43,8 @@ const (
 
 // Record writes an entry, from any node, and returns when a majority has it. Call it before
 // a person is shown. Every error is an ErrUnrecorded.
-func Record(ctx context.Context, h desk.Hub, e Entry) error {
-	if err := desk.Write(ctx, h, e.Edit()); err != nil {
+func Record(ctx context.Context, h docstore.Hub, e Entry) error {
+	if err := docstore.Write(ctx, h, e.Edit()); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnrecorded, err)
 	}
 	return nil
@@ -52,11 +52,11 @@ func Record(ctx context.Context, h desk.Hub, e Entry) error {
 
 // Edit is the entry for desk.Write, so that an act and its line are written both or neither.
 // The same Edit written twice makes one line.
-func (e Entry) Edit() desk.Edit { return e.EditAs(rand.Text()[:10]) }
+func (e Entry) Edit() docstore.Edit { return e.EditAs(rand.Text()[:10]) }
 
 // EditAs is Edit for an entry that may be written again after a restart: entries with the same
 // time and id make one line.
-func (e Entry) EditAs(id string) desk.Edit {
+func (e Entry) EditAs(id string) docstore.Edit {
 	if e.At.IsZero() {
 		e.At = time.Now()
 	}
@@ -101,15 +101,15 @@ const walkStep = 200
 
 // Walk hands over entries with their keys, the newest first, until yield returns false.
 // It holds no view meanwhile, so yield may be slow.
-func Walk(ctx context.Context, h desk.Hub, q Query, yield func(key string, e Entry) bool) error {
+func Walk(ctx context.Context, h docstore.Hub, q Query, yield func(key string, e Entry) bool) error {
 	before := q.Before
 	if until := q.Until.UTC().Format(keyTime); !q.Until.IsZero() && (before == "" || until < before) {
 		before = until
 	}
 	for ctx.Err() == nil {
-		var list []desk.Doc[Entry]
+		var list []docstore.Doc[Entry]
 		err := h.View(func(v *fsm.View) (err error) {
-			list, err = trail.List(v, desk.Range{From: before, Backward: true, Limit: walkStep})
+			list, err = trail.List(v, docstore.Range{From: before, Backward: true, Limit: walkStep})
 			return err
 		})
 		if err != nil {

@@ -12,9 +12,9 @@ import (
 	"unicode/utf8"
 
 	"tramxa/appliance/journal"
-	"tramxa/replication/desk"
+	"tramxa/replication/docstore"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
-	"tramxa/replication/gate"
 	"tramxa/replication/hub"
 )
 
@@ -22,7 +22,7 @@ import (
 const Life = 72 * time.Hour
 
 const (
-	invitations desk.Shelf[invitation] = hub.InvitationShelf
+	invitations docstore.Shelf[invitation] = hub.InvitationShelf
 
 	maxName = 120 // bytes
 )
@@ -74,23 +74,23 @@ var (
 func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
 	o.Hub.CatchUp(ctx)
 	var mint uint32
-	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		doc, err := o.place(v, wish)
 		if err != nil {
 			return nil, err
 		}
 		w := doc.Value.Wish
-		code := gate.NewInvitation(w.Station, o.Addresses(), o.Pin)
+		code := enrolment.NewInvitation(w.Station, o.Addresses(), o.Pin)
 		l = Letter{Invited{w, o.Now().Add(Life).UTC().Truncate(time.Second)}, code.Code(), code.Text(), code.Hub}
 		if mint, err = o.mintFor(v, w.Unit); err != nil {
 			return nil, err
 		}
 		doc.Value = invitation{Invited: l.Invited, Mint: mint}
 		if doc.Value.Key, err = code.Key(o.Pin); err != nil || w.Succeeds == 0 {
-			return []desk.Edit{invitations.Put(doc)}, err
+			return []docstore.Edit{invitations.Put(doc)}, err
 		}
 		waits, err := succession(v, hub.Succession{Old: w.Succeeds, New: w.Station})
-		return []desk.Edit{invitations.Put(doc), waits}, err
+		return []docstore.Edit{invitations.Put(doc), waits}, err
 	})
 	if err != nil {
 		return l, err
@@ -109,7 +109,7 @@ func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
 }
 
 // place finds the document for a wish and puts the completed wish into it.
-func (o *Office) place(v *fsm.View, w Wish) (doc desk.Doc[invitation], err error) {
+func (o *Office) place(v *fsm.View, w Wish) (doc docstore.Doc[invitation], err error) {
 	if w.Station == 0 {
 		if w.Station, err = o.freeNumber(v); err != nil {
 			return doc, err
@@ -172,7 +172,7 @@ func (o *Office) Suspended() ([]Invited, error) {
 func (o *Office) waiting(keep func(invitation) bool) ([]Invited, error) {
 	list := []Invited{}
 	err := o.Hub.View(func(v *fsm.View) error {
-		docs, err := invitations.List(v, desk.Range{})
+		docs, err := invitations.List(v, docstore.Range{})
 		for _, d := range docs {
 			_, known, wrong := v.Station(d.Value.Station)
 			if err = cmp.Or(err, wrong); !known && d.Value.Key != nil && keep(d.Value) {
@@ -189,7 +189,7 @@ func (o *Office) waiting(keep func(invitation) bool) ([]Invited, error) {
 // joined as a successor and still waits counts on its own from now on.
 func (o *Office) Withdraw(ctx context.Context, s journal.Station) error {
 	o.Hub.CatchUp(ctx)
-	return desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		doc, err1 := invitations.Get(v, keyOf(s))
 		_, known, err2 := v.Station(s)
 		all, err3 := hub.Successions.Get(v, hub.SuccessionsKey)
@@ -199,6 +199,6 @@ func (o *Office) Withdraw(ctx context.Context, s journal.Station) error {
 		}
 		doc.Value = invitation{}
 		all.Value = slices.DeleteFunc(all.Value, waits)
-		return []desk.Edit{invitations.Put(doc), hub.Successions.Put(all)}, nil
+		return []docstore.Edit{invitations.Put(doc), hub.Successions.Put(all)}, nil
 	})
 }

@@ -8,15 +8,15 @@ import (
 	"errors"
 	"time"
 
-	"tramxa/appliance/backups"
-	"tramxa/replication/desk"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/docstore"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
-	"tramxa/replication/gate"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 )
 
-const sealedKeys desk.Shelf[deposit] = "sealed-keys"
+const sealedKeys docstore.Shelf[deposit] = "sealed-keys"
 
 // deposit is a station's keys under its recovery code.
 type deposit struct {
@@ -26,40 +26,40 @@ type deposit struct {
 
 // Gate answers a visit; see link.HubOptions.
 func (o *Office) Gate(ctx context.Context, c *tls.Conn) error {
-	return gate.Serve(ctx, c, o.Pin, o.admit)
+	return enrolment.Serve(ctx, c, o.Pin, o.admit)
 }
 
-func (o *Office) admit(ctx context.Context, k gate.Knock) (a gate.Admission, err error) {
+func (o *Office) admit(ctx context.Context, k enrolment.Knock) (a enrolment.Admission, err error) {
 	if err := o.Hub.Current(ctx); err != nil { // a node that is cut off may not know that a station was closed
 		return a, err
 	}
 	err = o.Hub.View(func(v *fsm.View) error {
 		switch k.Errand {
-		case gate.Look, gate.Join:
+		case enrolment.Look, enrolment.Join:
 			a, err = o.admitInvited(ctx, v, k)
-		case gate.Deposit, gate.Return:
+		case enrolment.Deposit, enrolment.Return:
 			a, err = o.admitStation(ctx, v, k)
 		default:
-			err = gate.ErrOld
+			err = enrolment.ErrOld
 		}
 		return err
 	})
 	return a, err
 }
 
-func (o *Office) admitInvited(ctx context.Context, v *fsm.View, k gate.Knock) (gate.Admission, error) {
+func (o *Office) admitInvited(ctx context.Context, v *fsm.View, k enrolment.Knock) (enrolment.Admission, error) {
 	doc, err := invitations.Get(v, keyOf(k.Station))
 	i := doc.Value
 	if err != nil || i.Key == nil {
-		return gate.Admission{}, cmp.Or[error](err, gate.ErrNotInvited)
+		return enrolment.Admission{}, cmp.Or[error](err, enrolment.ErrNotInvited)
 	}
 	unit, _, err := v.Unit(i.Unit)
-	return gate.Admission{Secret: i.Key, Do: func(load []byte) (gate.Particulars, error) {
-		p := gate.Particulars{Station: i.Station, Mint: i.mint(), Unit: i.Unit, Commune: UnitName(unit), Name: i.Name, Hub: o.Addresses()}
-		if k.Errand == gate.Look {
+	return enrolment.Admission{Secret: i.Key, Do: func(load []byte) (enrolment.Particulars, error) {
+		p := enrolment.Particulars{Station: i.Station, Mint: i.mint(), Unit: i.Unit, Commune: UnitName(unit), Name: i.Name, Hub: o.Addresses()}
+		if k.Errand == enrolment.Look {
 			err := i.usable(o.Now())
 			if err == nil && o.Hub.Restored() && o.Hub.Claimed(i.Station) {
-				err = gate.ErrUsed // only a new station looks, and a forgotten one has this number
+				err = enrolment.ErrUsed // only a new station looks, and a forgotten one has this number
 			}
 			return p, err
 		}
@@ -78,11 +78,11 @@ func (i Invited) Expired(now time.Time) bool { return now.After(i.Until) || i.Un
 func (i invitation) usable(now time.Time) error {
 	switch {
 	case i.Used != nil:
-		return gate.ErrUsed
+		return enrolment.ErrUsed
 	case i.Expired(now):
-		return gate.ErrExpired
+		return enrolment.ErrExpired
 	case i.Suspended:
-		return gate.ErrSuspended
+		return enrolment.ErrSuspended
 	}
 	return nil
 }
@@ -92,67 +92,67 @@ func (i invitation) usable(now time.Time) error {
 func (o *Office) join(ctx context.Context, i invitation, load []byte) error {
 	r, err := identity.ParseRegistration(load)
 	if err != nil || r.Station != i.Station || r.Epoch != 1 || r.Unit != i.Unit { // a station that exists already keeps its mint
-		return gate.ErrOther
+		return enrolment.ErrOther
 	}
-	err = desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		doc, err := invitations.Get(v, keyOf(i.Station))
 		switch {
 		case err != nil || bytes.Equal(doc.Value.Used, r.GenesisHash[:]):
 			return nil, err
 		case !bytes.Equal(doc.Value.Key, i.Key):
-			return nil, gate.ErrNotInvited
+			return nil, enrolment.ErrNotInvited
 		}
 		err = doc.Value.usable(o.Now())
 		doc.Value.Used = r.GenesisHash[:]
-		return []desk.Edit{invitations.Put(doc)}, err
+		return []docstore.Edit{invitations.Put(doc)}, err
 	})
 	if err != nil {
 		return err
 	}
 	err = o.Hub.Order(ctx, fsm.RegisterStation{At: o.Now().Unix(), Name: i.Name, Secret: r.Secret, Genesis: r.Genesis})
 	if errors.Is(err, hub.ErrRefused) { // a registration file had the number first
-		return errors.Join(gate.ErrUsed, err)
+		return errors.Join(enrolment.ErrUsed, err)
 	}
 	return err
 }
 
-func (o *Office) admitStation(ctx context.Context, v *fsm.View, k gate.Knock) (a gate.Admission, err error) {
+func (o *Office) admitStation(ctx context.Context, v *fsm.View, k enrolment.Knock) (a enrolment.Admission, err error) {
 	row, known, err1 := v.Station(k.Station)
 	epoch, _, err2 := v.Epoch(k.Station, row.Epoch)
 	kept, err3 := sealedKeys.Get(v, keyOf(k.Station))
-	returns, free := k.Errand == gate.Return, row.Install == [16]byte{}
+	returns, free := k.Errand == enrolment.Return, row.Install == [16]byte{}
 	switch err := cmp.Or(err1, err2, err3); {
 	case err != nil:
 		return a, err
 	case !known:
-		return a, gate.ErrUnknown
+		return a, enrolment.ErrUnknown
 	case row.Fenced:
-		return a, gate.ErrClosed
+		return a, enrolment.ErrClosed
 	case returns && !kept.Found():
-		return a, gate.ErrNoKeys
+		return a, enrolment.ErrNoKeys
 	case free && !returns, !free && !k.From(row.Install): // only the PC that is the station changes its keys
-		return a, gate.ErrWait
+		return a, enrolment.ErrWait
 	}
 	a.Secret = epoch.Secret[:]
 	if !returns {
-		a.Do = func(load []byte) (gate.Particulars, error) {
-			return gate.Particulars{}, o.keep(ctx, row, kept.Value, load)
+		a.Do = func(load []byte) (enrolment.Particulars, error) {
+			return enrolment.Particulars{}, o.keep(ctx, row, kept.Value, load)
 		}
 		return a, nil
 	}
 	a.Sealed = kept.Value.Sealed
-	a.Do = func([]byte) (gate.Particulars, error) {
-		return gate.Particulars{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis}, nil
+	a.Do = func([]byte) (enrolment.Particulars, error) {
+		return enrolment.Particulars{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis}, nil
 	}
 	return a, nil
 }
 
 func (o *Office) keep(ctx context.Context, row fsm.StationRow, was deposit, sealed []byte) error {
 	if of, err := backups.ReadSealed(sealed); err != nil || of.Station != row.Station || of.Epoch != row.Epoch {
-		return gate.ErrOther
+		return enrolment.ErrOther
 	}
 	if bytes.Equal(was.Sealed, sealed) {
 		return nil
 	}
-	return desk.Write(ctx, o.Hub, sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.Now().UTC().Truncate(time.Second)}))
+	return docstore.Write(ctx, o.Hub, sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.Now().UTC().Truncate(time.Second)}))
 }

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/months"
+	"tramxa/replication/province/submissions"
 )
 
 // SilentAfter is the time without contact after which a station counts as silent.
@@ -83,7 +83,7 @@ func (o *Office) Persons(s journal.Station) (n int, err error) {
 func (o *Office) standing(v *fsm.View, line hub.StationStatus, all []hub.Succession) (Standing, error) {
 	row, err1 := rowOf(v, line.Station)
 	keys, err2 := sealedKeys.Get(v, keyOf(line.Station))
-	word, err3 := months.WordOf(v, line.Station)
+	word, err3 := submissions.WordOf(v, line.Station)
 	s := Standing{StationStatus: line, KeysAt: keys.Value.At}
 	for _, x := range all {
 		switch s.Station {

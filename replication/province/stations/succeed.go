@@ -10,8 +10,8 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/report"
-	"tramxa/replication/desk"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -85,7 +85,7 @@ func (o *Office) Succeed(ctx context.Context, s hub.Succession, anyway bool) err
 		return errMonth
 	}
 	o.Hub.CatchUp(ctx)
-	err := desk.Change(ctx, o.Hub, func(v *fsm.View) ([]desk.Edit, error) {
+	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		old, err1 := rowOf(v, s.Old)
 		next, err2 := rowOf(v, s.New)
 		if err := cmp.Or(err1, err2); err != nil {
@@ -98,7 +98,7 @@ func (o *Office) Succeed(ctx context.Context, s hub.Succession, anyway bool) err
 		if err == nil {
 			err = o.checkBooks(v, s, anyway)
 		}
-		return []desk.Edit{edit}, err
+		return []docstore.Edit{edit}, err
 	})
 	if err != nil {
 		return err
@@ -136,7 +136,7 @@ func (o *Office) checkBooks(v *fsm.View, s hub.Succession, anyway bool) error {
 
 // succession adds one or changes its month. Those in force form lines without branches or
 // circles; several stations may wait for the same place.
-func succession(v *fsm.View, s hub.Succession) (desk.Edit, error) {
+func succession(v *fsm.View, s hub.Succession) (docstore.Edit, error) {
 	doc, err := hub.Successions.Get(v, hub.SuccessionsKey)
 	doc.Value = slices.DeleteFunc(doc.Value, func(x hub.Succession) bool { return x.Old == s.Old && x.New == s.New })
 	for _, x := range doc.Value {

@@ -6,11 +6,11 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/population/populationtest"
-	"tramxa/appliance/report"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/months"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/submissions"
 	"tramxa/replication/replicationtest"
 )
 
@@ -23,12 +23,12 @@ func must[T any](v T, err error) T {
 
 // TestEachMonthCountsOneBook: the successor has one person, so the sums show whose book counts.
 func TestEachMonthCountsOneBook(t *testing.T) {
-	w := provincetest.New(t, populationtest.ProvinceOptions{Seed: 1, Communes: 2, Persons: 80, Months: 3, Signed: -1, Clean: true, Punctual: true})
+	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 2, Persons: 80, Months: 3, Signed: -1, Clean: true, Punctual: true})
 	o, ctx := &Office{Hub: w.Hub, Now: w.Now}, t.Context()
 	now, before := o.Month(), o.Month().Prev()
 	total := func(p population.Period) int {
 		t.Helper()
-		n := must(months.Form(ctx, w.Hub, months.Ask{Months: report.Months{From: p, To: p}})).Line("end").Total
+		n := must(submissions.Form(ctx, w.Hub, submissions.Ask{Months: report.Months{From: p, To: p}})).Line("end").Total
 		if rolled := must(w.Hub.RollUp(ctx, report.Options{From: p})).Line("end").Total; rolled != n {
 			t.Errorf("%s: the form counts %d, the roll-up %d", p, n, rolled)
 		}

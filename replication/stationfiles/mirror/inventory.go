@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"tramxa/appliance/inventory"
+	"tramxa/appliance/store/inventory"
 )
 
 // InventoryStore returns the Store of the replicated items in inv, the inventory of the

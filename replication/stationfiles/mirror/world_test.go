@@ -18,8 +18,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/inventory"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/store/inventory"
 	"tramxa/replication/fsm"
 	"tramxa/replication/stationfiles"
 )

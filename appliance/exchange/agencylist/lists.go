@@ -1,0 +1,109 @@
+package agencylist
+
+import "tramxa/appliance/population"
+
+// Lists returns all lists, in the order in which they are offered. Of the forms that
+// the schools and the insurance use today, and of that of the next election, the
+// columns are not known for certain: an earlier form, or one program, has these.
+func Lists() []List {
+	return []List{
+		{
+			Name: "first-grade", Vi: "Trẻ vào lớp 1 trong năm", En: "Children who begin school in the year",
+			Form: "danh sách DCX16 của phần mềm MIS",
+			who:  []condition{turns(6)},
+			columns: []column{
+				{head: "Số nhà, hộ số", cell: home},
+				{head: "Họ và tên", cell: name},
+				{head: "Ngày sinh", cell: born},
+				{head: "Giới tính", cell: sex},
+				{head: "Dân tộc", cell: ethnicity, ethnic: true},
+				{head: "Tên chủ hộ", cell: head},
+				{head: "Ghi chú", remark: true},
+			},
+		},
+		{
+			Name: "military", Vi: "Công dân nam đủ 17 tuổi trong năm", En: "Men who turn 17 in the year",
+			Form: "Biểu 01/GNN-2025",
+			who:  []condition{male, citizen, turns(17)},
+			columns: []column{
+				{head: "TT", cell: place},
+				{head: "Họ tên khai sinh, tên thường dùng, ngày sinh, số CCCD", cell: joined(name, born, number)},
+				{head: "Trình độ văn hoá, đang học", cell: education},
+				{head: "Nơi thường trú, nơi ở, nơi làm việc, nơi đăng ký NVQS", cell: lives},
+				{head: "Thành phần gia đình, bản thân, dân tộc, tôn giáo", cell: titled("Dân tộc", ethnicity), ethnic: true},
+				{head: "Chuyên môn kỹ thuật, số anh chị em, con thứ"},
+				{head: "Cha, mẹ: năm sinh, nghề nghiệp", cell: joined(titled("Cha", father), titled("Mẹ", mother))},
+				{head: "Ghi chú", remark: true},
+			},
+		},
+		{
+			// There are no districts any more, so their column is left out. Who may
+			// vote for what is for the committee to mark.
+			Name: "voters", Vi: "Cử tri", En: "Voters",
+			Form: "Mẫu 33/HĐBC (2021)",
+			who:  []condition{citizen, aged(18)},
+			columns: []column{
+				{head: "STT", cell: place},
+				{head: "Họ và tên", cell: name},
+				{head: "Ngày tháng năm sinh", cell: born},
+				{head: "Nam", cell: marked(population.Male)},
+				{head: "Nữ", cell: marked(population.Female)},
+				{head: "Dân tộc", cell: ethnicity, ethnic: true},
+				{head: "Nghề nghiệp"},
+				{head: "Nơi cư trú: thường trú", cell: resident},
+				{head: "Nơi cư trú: tạm trú", cell: lodger},
+				{head: "Bầu ĐBQH"},
+				{head: "Bầu ĐB HĐND tỉnh"},
+				{head: "Bầu ĐB HĐND xã"},
+				{head: "Ghi chú", remark: true},
+			},
+		},
+		{
+			// The names of the fields that programs of the insurance read, of those
+			// fields that the book can fill. The sex stays a word: programs do not
+			// agree on its code, and a wrong one would stand on every card.
+			Name: "insurance", Vi: "Trẻ dưới 6 tuổi, thẻ BHYT", En: "Children under 6, health insurance",
+			Form: "D03-TS",
+			who:  []condition{under(6)},
+			columns: []column{
+				{head: "STT", cell: place},
+				{head: "HoTen", cell: name},
+				{head: "MasoBHXH", cell: insurance},
+				{head: "NgaySinh", cell: born},
+				{head: "GioiTinh", cell: sex},
+				{head: "Ghichu", remark: true},
+				{head: "Maxa_DangSS", cell: unit},
+				{head: "Diachi_DangSS", cell: address},
+				{head: "SoCCCD", cell: number},
+			},
+		},
+		{
+			Name: "elderly", Vi: "Người tròn 70, 80, 90, 100 tuổi trong năm", En: "Birthdays of 70, 80, 90 and 100 in the year",
+			who: []condition{turns(70, 80, 90, 100)},
+			columns: []column{
+				{head: "STT", cell: place},
+				{head: "Họ và tên", cell: name},
+				{head: "Ngày sinh", cell: born},
+				{head: "Giới tính", cell: sex},
+				{head: "Tròn tuổi", cell: years},
+				{head: "Địa chỉ", cell: address},
+				{head: "Ghi chú", remark: true},
+			},
+		},
+		{
+			Name: "support", Vi: "Phụ nữ sinh con trong năm được hỗ trợ", En: "Women who gave birth in the year and have a right to support",
+			Form: "Luật Dân số 113/2025/QH15",
+			who:  []condition{female, supported},
+			columns: []column{
+				{head: "STT", cell: place},
+				{head: "Họ và tên", cell: name},
+				{head: "Ngày sinh", cell: born},
+				{head: "Số định danh", cell: number},
+				{head: "Địa chỉ", cell: address},
+				{head: "Ngày sinh con", cell: childBorn},
+				{head: "Thuộc diện", cell: ground, ethnic: true},
+				{head: "Ghi chú", remark: true},
+			},
+		},
+	}
+}

@@ -1,0 +1,237 @@
+package agencylist
+
+import (
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/population"
+)
+
+// row is the person of a row, and where he lives.
+type row struct {
+	asker
+	n         int // from 1
+	person    *population.Person
+	household *population.Household
+	area      *population.Area
+	lacks     []string
+}
+
+// of goes on to a person who is in the book, and returns the cells of his row.
+func (r *row) of(id population.ID, columns []column) []string {
+	r.n, r.person, r.lacks = r.n+1, r.v.Person(id), nil
+	if r.person == nil {
+		return nil // the view has the error
+	}
+	if home := r.person.Household(); r.household == nil || r.household.ID != home {
+		if r.household = r.v.Household(home); r.household == nil {
+			return nil
+		}
+		if r.area == nil || r.area.ID != r.household.Area {
+			r.area = r.v.Area(r.household.Area)
+		}
+	}
+	cells, remark := make([]string, len(columns)), -1
+	for i, c := range columns {
+		if c.cell != nil {
+			cells[i] = c.cell(r)
+		} else if c.remark {
+			remark = i
+		}
+	}
+	if remark >= 0 {
+		cells[remark] = r.remark()
+	}
+	return cells
+}
+
+func (r *row) lack(what Lack) { r.lacks = append(r.lacks, what.Vi) }
+
+// remark says what the cells of the row lack.
+func (r *row) remark() string {
+	if len(r.lacks) == 0 {
+		return ""
+	}
+	return "Chưa rõ: " + strings.Join(r.lacks, ", ")
+}
+
+// The cells.
+
+func place(r *row) string { return strconv.Itoa(r.n) }
+func name(r *row) string  { return r.person.Name }
+
+func born(r *row) string {
+	if !r.person.Born.Exact() {
+		r.lack(lackBorn)
+	}
+	return r.person.Born.Vi()
+}
+
+func sex(r *row) string {
+	switch r.person.Sex {
+	case population.Male:
+		return "Nam"
+	case population.Female:
+		return "Nữ"
+	}
+	r.lack(lackSex)
+	return ""
+}
+
+// marked is a cross in the column of one sex.
+func marked(s population.Sex) func(*row) string {
+	return func(r *row) string {
+		if r.person.Sex == s {
+			return "x"
+		}
+		if r.person.Sex == population.SexUnknown && s == population.Male { // said once
+			r.lack(lackSex)
+		}
+		return ""
+	}
+}
+
+func number(r *row) string {
+	if r.person.Number == "" {
+		r.lack(lackNumber)
+	}
+	return r.person.Number
+}
+
+// insurance is the number of ten digits, which the longer one ends with.
+func insurance(r *row) string {
+	if core := population.InsuranceCore(r.person.Insurance); len(core) == 10 {
+		return core
+	}
+	return ""
+}
+
+func ethnicity(r *row) string {
+	return codelist.Label(codelist.Ethnicity, r.person.Ethnicity, "vi")
+}
+
+func education(r *row) string {
+	return codelist.Label(codelist.Education, r.person.Education, "vi")
+}
+
+func years(r *row) string { return strconv.Itoa(turning(r.asker, r.person)) }
+
+// address ends with the hamlet, which often stands in the book's address already.
+func address(r *row) string {
+	s := r.household.Address
+	if r.area == nil {
+		return s
+	}
+	if last := s[strings.LastIndex(s, ",")+1:]; strings.EqualFold(strings.TrimSpace(last), r.area.Hamlet) {
+		return s
+	}
+	return join(", ", s, r.area.Hamlet)
+}
+
+// home is the address with the number of the household in the A0 book.
+func home(r *row) string {
+	number := r.household.Number.String()
+	if r.area != nil && number != "" {
+		number = strconv.FormatUint(uint64(r.area.Number), 10) + "-" + number
+	}
+	if number != "" {
+		number = "hộ " + number
+	}
+	return join(", ", address(r), number)
+}
+
+func unit(r *row) string {
+	if r.area == nil || r.area.Unit == 0 {
+		return ""
+	}
+	s := strconv.FormatUint(uint64(r.area.Unit), 10)
+	return strings.Repeat("0", max(0, 5-len(s))) + s
+}
+
+func resident(r *row) string {
+	if r.person.Residence == population.ResLongTerm {
+		return ""
+	}
+	return address(r)
+}
+
+func lodger(r *row) string {
+	if r.person.Residence != population.ResLongTerm {
+		return ""
+	}
+	return address(r)
+}
+
+func lives(r *row) string {
+	if s := lodger(r); s != "" {
+		return "Tạm trú: " + s
+	}
+	return "Thường trú: " + resident(r)
+}
+
+func head(r *row) string {
+	if p := r.v.Person(r.household.Head); p != nil {
+		return p.Name
+	}
+	return ""
+}
+
+func father(r *row) string { return parent(r, r.person.Father, population.Male, lackFather) }
+func mother(r *row) string {
+	return parent(r, r.v.WithKin(r.person).Mother, population.Female, lackMother)
+}
+
+// parent is name and year of birth of a parent. Where the book names none, a child of
+// the head has the head.
+func parent(r *row, id population.ID, sex population.Sex, lack Lack) string {
+	p := r.v.Person(id)
+	if p == nil && r.person.Relation == population.RelChild {
+		if h := r.v.Person(r.household.Head); h != nil && h.Sex == sex {
+			p = h
+		}
+	}
+	switch {
+	case p == nil:
+		r.lack(lack)
+		return ""
+	case p.Born.Year == 0:
+		return p.Name
+	}
+	return p.Name + ", " + strconv.Itoa(int(p.Born.Year))
+}
+
+func childBorn(r *row) string { return r.support(r.person).born.Vi() }
+func ground(r *row) string    { return r.support(r.person).ground }
+
+// joined puts several cells into one, as forms with few columns have them.
+func joined(cells ...func(*row) string) func(*row) string {
+	return func(r *row) string {
+		parts := make([]string, len(cells))
+		for i, cell := range cells {
+			parts[i] = cell(r)
+		}
+		return join("; ", parts...)
+	}
+}
+
+// titled says what a part of a cell is.
+func titled(title string, cell func(*row) string) func(*row) string {
+	return func(r *row) string {
+		if s := cell(r); s != "" {
+			return title + ": " + s
+		}
+		return ""
+	}
+}
+
+// join puts a sign between the parts that are there.
+func join(sign string, parts ...string) string {
+	var there []string
+	for _, p := range parts {
+		if p != "" {
+			there = append(there, p)
+		}
+	}
+	return strings.Join(there, sign)
+}

@@ -1,0 +1,80 @@
+package agencylist
+
+import (
+	"cmp"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register/timeline"
+)
+
+// What the law of 2025 gives a woman who gives birth a right to support by. That of
+// provinces where few are born is not here: which they are is not known to the book.
+const (
+	groundSecond = "Sinh con thứ hai trước 35 tuổi"
+	groundFew    = "Dân tộc rất ít người"
+)
+
+// supportSince is when the law came into force.
+var supportSince = population.Date{Year: 2026, Month: 7, Day: 1}
+
+// fewest are the ethnic groups that had fewer than 10,000 persons in 2019: Ngái, Lự,
+// Lô Lô, Chứt, Mảng, Pà Thẻn, Cơ Lao, Cống, Bố Y, Si La, Pu Péo, Brâu, Ơ Đu, Rơ Măm.
+var fewest = []population.Code{11, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52, 53, 54}
+
+var supported = condition{lackBirths, func(at asker, p *population.Person) population.Tri { return at.support(p).sure }}
+
+// claim is a birth that gives a mother a right to support.
+type claim struct {
+	born   population.Date
+	ground string
+	sure   population.Tri
+}
+
+// support returns the surest claim of a woman by a birth in the year of the day, up
+// to the day.
+func (at asker) support(mother *population.Person) claim {
+	best := claim{sure: population.No}
+	if mother.Born.Year != 0 && turning(at, mother) > 60 {
+		return best
+	}
+	from := population.Date{Year: at.day.Year, Month: 1, Day: 1}
+	if supportSince.After(from) == population.Yes {
+		from = supportSince
+	}
+	for i, c := range at.children(mother.ID) {
+		in := min(-c.Born.Before(from), -c.Born.After(at.day))
+		if in == population.No {
+			continue
+		}
+		next := claim{c.Born, groundFew, in}
+		if !slices.Contains(fewest, mother.Ethnicity) {
+			order := at.order(c.ID)
+			if order == 0 {
+				order = i + 1
+			}
+			next.ground, next.sure = groundSecond, min(in, truth(order == 2), -reached(mother.Born, c.Born, 35))
+		}
+		if next.sure > best.sure {
+			best = next
+		}
+	}
+	return best
+}
+
+// children returns the children of a mother, the eldest first, each once.
+func (at asker) children(mother population.ID) []*population.Person {
+	list := timeline.Children(at.v, mother)
+	slices.SortStableFunc(list, func(a, b *population.Person) int { return cmp.Compare(a.Born.Days(), b.Born.Days()) })
+	return list
+}
+
+// order is the birth order that was written with a birth, 0 when none was.
+func (at asker) order(child population.ID) int {
+	for _, l := range timeline.Live(at.v, population.TypePerson, child) {
+		if b, ok := l.Entry.(population.Birth); ok && b.Order != 0 {
+			return int(b.Order)
+		}
+	}
+	return 0
+}

@@ -1,0 +1,293 @@
+package columnmap
+
+import (
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// dateText is a written date, cut into its numbers.
+type dateText struct {
+	n       [3]int
+	digits  [3]int // how many each has
+	parts   int
+	named   int  // which part is the name of a month, from 1; 0 none
+	slashes bool // 3/4/1980
+	short   bool // a part of one digit
+	filled  bool // a part filled up with a zero, 05, as an English Windows never does
+}
+
+// cutDate cuts a date out of its text; ok is false when it has no such shape. A
+// time behind it is dropped, words around the numbers are not looked at: “ngày
+// 05 tháng 3 năm 1980”.
+func cutDate(s string) (d dateText, ok bool) {
+	if i := strings.IndexByte(s, ':'); i > 0 { // a time
+		i = strings.LastIndexAny(s[:i], " T")
+		if i < 0 {
+			return d, false
+		}
+		s = s[:i]
+	}
+	d.slashes = strings.Contains(s, "/")
+	for i := 0; i < len(s); {
+		switch c := s[i]; {
+		case c >= '0' && c <= '9':
+			from := i
+			for i < len(s) && s[i] >= '0' && s[i] <= '9' {
+				i++
+			}
+			if !d.add(s[from:i]) {
+				return d, false
+			}
+		case c|0x20 >= 'a' && c|0x20 <= 'z':
+			from := i
+			for i < len(s) && s[i]|0x20 >= 'a' && s[i]|0x20 <= 'z' {
+				i++
+			}
+			if m := month(s[from:i]); m > 0 {
+				d.add(strconv.Itoa(m))
+				d.named = d.parts
+			}
+		default:
+			i++
+		}
+	}
+	return d, d.parts > 0
+}
+
+func (d *dateText) add(digits string) bool {
+	n, err := strconv.Atoi(digits)
+	if d.parts == 3 || err != nil || len(digits) > 8 {
+		return false
+	}
+	d.n[d.parts], d.digits[d.parts] = n, len(digits)
+	d.short = d.short || len(digits) == 1
+	d.filled = d.filled || len(digits) == 2 && digits[0] == '0' && d.parts < 2
+	d.parts++
+	return true
+}
+
+// month reads the English name of a month, as Excel writes 5-Mar-80.
+func month(s string) int {
+	if len(s) < 3 {
+		return 0
+	}
+	i := strings.Index("janfebmaraprmayjunjulaugsepoctnovdec", strings.ToLower(s[:3]))
+	if i < 0 || i%3 != 0 {
+		return 0
+	}
+	return i/3 + 1
+}
+
+// yearFirst reports 1980-03-05 and 1980/3/5.
+func (d dateText) yearFirst() bool { return d.parts > 1 && d.digits[0] == 4 }
+
+// dateVotes judges how a column writes its dates.
+type dateVotes struct {
+	day, month int // dates that only day/month, only month/day can be
+	open       int // that may be either
+	openShort  int // of these, written as an English Windows does: 3/4/1980
+	filled     int // dates it never writes: 03/04/1980
+	serials    int // plain numbers that may be days since 1900
+	texts      int // all that are written as text
+	typed      int // date cells that may have day and month swapped
+	typedSure  int // that cannot
+	packed8    int // 05031980
+	packedISO  int // 19800305
+}
+
+func (v *dateVotes) add(c tablereader.Cell) {
+	if c.Text == "" {
+		return
+	}
+	d, ok := cutDate(c.Text)
+	if !ok {
+		return
+	}
+	if c.Kind == tablereader.KindDate {
+		switch {
+		case d.parts == 3 && d.n[2] > 12:
+			v.typedSure++
+		case d.parts == 3 && d.n[2] != d.n[1]:
+			v.typed++
+		}
+		return
+	}
+	v.texts++
+	if d.filled {
+		v.filled++
+	}
+	switch {
+	case d.parts == 1 && d.digits[0] == 5 && d.n[0] < 60000:
+		v.serials++
+	case d.parts == 1 && d.digits[0] == 8:
+		switch {
+		case d.n[0]/10000 >= 1880 && d.n[0]/10000 < 2100 && d.n[0]%10000/100 <= 12:
+			v.packedISO++
+		default:
+			v.packed8++
+		}
+	case d.parts < 3 || d.yearFirst() || d.named > 0:
+	case d.n[0] > 12:
+		v.day++
+	case d.n[1] > 12:
+		v.month++
+	case d.n[0] != d.n[1] && d.n[0] > 0 && d.n[1] > 0:
+		v.open++
+		if d.slashes && d.short {
+			v.openShort++
+		}
+	}
+}
+
+// dateHow is how a column writes its dates.
+type dateHow struct {
+	monthFirst bool
+	serial     bool // days since 1900
+	swapped    bool // Excel took the day of typed dates for the month
+	iso8       bool // 19800305
+}
+
+// Rare is how few of a hundred may contradict the rest of a column and be taken
+// for slips.
+const rare = 3
+
+// judge decides what the votes tell; ask is true when they leave open whether
+// the month stands first.
+func (v *dateVotes) judge(answer string) (how dateHow, ask bool) {
+	how.serial = v.serials*2 > v.texts
+	how.iso8 = v.packedISO > v.packed8
+	switch {
+	case answer != "":
+		how.monthFirst = answer == "yes"
+	case v.month*100 <= v.day*rare && v.day > 0:
+	case v.day*100 <= v.month*rare && v.month > 0:
+		how.monthFirst = true
+	case v.day > 0 && v.month > 0:
+		ask = true
+	default:
+		ask = v.openShort > 0 && v.filled == 0
+	}
+	// Typed as 05/03/1980 into an English Excel, a date becomes 3 May; one like
+	// 25/03/1980 stays a text. So all date cells have a small day, and all texts
+	// have a large one.
+	how.swapped = v.typed >= 5 && v.typedSure == 0 && v.day > 0 && v.open == 0 && v.month == 0
+	return how, ask
+}
+
+// read reads a date. why is set when it is written and cannot be read.
+func (how dateHow) read(c tablereader.Cell, today population.Date) (d population.Date, twoDigits bool, why Reason) {
+	if none(c.Text) {
+		return d, false, ""
+	}
+	if strings.HasPrefix(c.Text, "##") {
+		return d, false, DateHidden
+	}
+	x, ok := cutDate(c.Text)
+	if !ok || c.Kind == tablereader.KindError {
+		return d, false, BadDate
+	}
+	if c.Kind == tablereader.KindDate {
+		return how.typed(x)
+	}
+	if x.parts == 1 {
+		return how.one(x, c.Text)
+	}
+	if x.parts == 3 || x.parts == 2 {
+		var ok bool
+		if d, twoDigits, ok = how.parts(x, c.Text, today); ok && d.Valid() {
+			return d, twoDigits, ""
+		}
+	}
+	if d, err := population.ParseViDate(c.Text); err == nil { // --/03/1980 and the like
+		return d, false, ""
+	}
+	return population.Date{}, false, BadDate
+}
+
+// typed reads a date cell.
+func (how dateHow) typed(x dateText) (population.Date, bool, Reason) {
+	d := population.Date{Year: uint16(x.n[0]), Month: uint8(x.n[1]), Day: uint8(x.n[2])}
+	if d.Year == 1905 { // a year typed into a cell for dates: 1980 is a day of 1905
+		if s, ok := yearOfSerial(d); ok {
+			return s, false, ""
+		}
+	}
+	if how.swapped && d.Day <= 12 {
+		d.Day, d.Month = d.Month, d.Day
+	}
+	if !d.Valid() {
+		return population.Date{}, false, BadDate
+	}
+	return d, false, ""
+}
+
+// yearOfSerial turns a day of 1905 back into the year that was typed.
+func yearOfSerial(d population.Date) (population.Date, bool) {
+	for year := 1890; year <= 2100; year++ {
+		if s, _ := tablereader.SerialDate(float64(year), false); s == d.String() {
+			return population.Date{Year: uint16(year)}, true
+		}
+	}
+	return d, false
+}
+
+// one reads a date of a single number.
+func (how dateHow) one(x dateText, text string) (population.Date, bool, Reason) {
+	n, digits := x.n[0], x.digits[0]
+	switch {
+	case digits == 4:
+		return population.Date{Year: uint16(n)}, false, ""
+	case digits == 5 && how.serial:
+		s, _ := tablereader.SerialDate(float64(n), false)
+		d, err := population.ParseDate(s)
+		if err == nil {
+			return d, false, ""
+		}
+	case digits == 8 && how.iso8:
+		n = n%100*1000000 + n/100%100*10000 + n/10000
+		fallthrough
+	case digits == 7 || digits == 8:
+		d := population.Date{Year: uint16(n % 10000), Month: uint8(n / 10000 % 100), Day: uint8(n / 1000000)}
+		if d.Valid() && d.Year != 0 {
+			return d, false, ""
+		}
+	}
+	return population.Date{}, false, BadDate
+}
+
+// parts reads a date of two or three numbers.
+func (how dateHow) parts(x dateText, text string, today population.Date) (d population.Date, twoDigits, ok bool) {
+	a, b, year, digits := x.n[0], x.n[1], x.n[2], x.digits[2]
+	switch {
+	case x.yearFirst() && x.parts == 3:
+		year, b, a, digits = x.n[0], x.n[1], x.n[2], 4
+	case x.yearFirst():
+		year, b, a, digits = x.n[0], x.n[1], 0, 4
+		if x.digits[1] == 1 && strings.Contains(text, ".") { // 1980.0
+			b = 0
+		}
+	case x.parts == 2:
+		a, b, year, digits = 0, x.n[0], x.n[1], x.digits[1]
+		if strings.ContainsAny(text, "-?xX") && x.named == 0 && strings.Count(text, "/") == 2 {
+			return d, false, false // --/03/1980
+		}
+	case x.named == 1, how.monthFirst && x.named == 0:
+		a, b = b, a
+	}
+	if digits == 2 && x.parts == 3 {
+		twoDigits = true
+		year += int(today.Year) / 100 * 100
+		if year > int(today.Year) {
+			year -= 100
+		}
+	} else if digits != 4 {
+		return d, false, false
+	}
+	if a > 31 || b > 12 || year > 9999 || a != 0 && b == 0 {
+		return d, false, false
+	}
+	return population.Date{Year: uint16(year), Month: uint8(b), Day: uint8(a)}, twoDigits, year != 0
+}

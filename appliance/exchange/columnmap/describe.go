@@ -1,0 +1,194 @@
+package columnmap
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// ColumnPlan is a column as a page shows it.
+type ColumnPlan struct {
+	Header   string // as written; what a mapping knows it by
+	Means    Column // "": not known, and not read
+	Reading  []Note // how its values are read, where that is not plain
+	Examples []Example
+	Filled   int     // lines with a value
+	Unread   int     // of these, not understood
+	Values   []Value // of a column of words: those not understood, the most frequent first
+
+	blank bool
+}
+
+// Used reports whether the column is read.
+func (c ColumnPlan) Used() bool { return c.Means != "" && c.Means != ColSkip }
+
+// Example is a value and what it is taken for.
+type Example struct {
+	Written, Read string
+}
+
+// Note is a remark in words.
+type Note string
+
+// Text words the note in a language ("en", otherwise Vietnamese).
+func (n Note) Text(lang string) string {
+	text, _ := say("note "+string(n), lang)
+	return text
+}
+
+const maxExamples = 3
+
+// describe reads all lines once and tells of every column.
+func (p *Plan) describe() {
+	type key struct {
+		header string
+		means  Column
+	}
+	index := make(map[key]int)
+	places := make(map[*sheet][]int)
+	for _, s := range p.sheets {
+		for _, c := range s.cols {
+			k := key{c.header, c.means}
+			if _, ok := index[k]; !ok {
+				index[k] = len(p.Columns)
+				p.Columns = append(p.Columns, ColumnPlan{Header: c.header, Means: c.means, Reading: s.notes(c), blank: c.blank})
+			}
+			places[s] = append(places[s], index[k])
+		}
+	}
+	p.read(func(x *Person, s *sheet, row tablereader.Row, why Reason) bool {
+		if x == nil {
+			p.Aside = append(p.Aside, asideOf(s, row, why))
+			if (why == Title || why == AboveHeader) && p.TitleDate.IsZero() {
+				p.TitleDate = titleDate(strings.Join(distinct(row.Cells), " "))
+			}
+			return true
+		}
+		p.Lines++
+		p.tally(x, row)
+		for i, c := range s.cols {
+			if c.at < len(row.Cells) && row.Cells[c.at].Text != "" {
+				p.Columns[places[s][i]].add(c, row.Cells[c.at].Text, x)
+			}
+		}
+		return true
+	})
+	p.Columns = slices.DeleteFunc(p.Columns, func(c ColumnPlan) bool { return c.blank && c.Filled == 0 })
+	for i := range p.Columns {
+		p.Columns[i].Values = p.unread(p.Columns[i].Means)
+	}
+	slices.SortStableFunc(p.Aside, func(a, b Aside) int { return a.At - b.At })
+}
+
+// tally notes what must be asked about a person, once for the file.
+func (p *Plan) tally(x *Person, row tablereader.Row) {
+	count := func(why Reason, q Question) {
+		if p.marked[why] == nil {
+			p.marked[why] = &q
+		}
+		m := p.marked[why]
+		if m.Rows++; len(m.Examples) < maxExamples || p.options.Unattended {
+			m.Examples = append(m.Examples, x.Member.Name+" ("+itoa(row.Line)+")")
+		}
+	}
+	if x.Mark != "" {
+		count(x.Mark, Question{ID: markQuestions[x.Mark], Choices: skipOrTake})
+	}
+	if x.Skip || x.Listed {
+		return
+	}
+	if x.Member.Residence == population.ResTemporary {
+		count(AskTemporary, Question{ID: AskTemporary, Column: ColResidence, Choices: choices[AskTemporary]})
+	}
+	if born := x.Member.Born; !born.IsZero() && (p.LastBorn.IsZero() || born.First().Days() > p.LastBorn.Days()) {
+		p.LastBorn = born.First()
+	}
+}
+
+func (c *ColumnPlan) add(col column, written string, x *Person) {
+	c.Filled++
+	lost := false
+	for _, l := range x.Lost {
+		lost = lost || l.Column == col.means
+	}
+	if lost {
+		c.Unread++
+	}
+	if len(c.Examples) < maxExamples && !slices.ContainsFunc(c.Examples, func(e Example) bool { return e.Written == written }) {
+		c.Examples = append(c.Examples, Example{Written: strings.Clone(written), Read: strings.Clone(x.Value(col.means, "vi"))})
+	}
+}
+
+// unread lists the values of a column of words that are not understood.
+func (p *Plan) unread(c Column) []Value {
+	var out []Value
+	if v := p.words[c]; v != nil {
+		for _, x := range v.seen {
+			if x.Why != "" {
+				out = append(out, *x)
+			}
+		}
+	}
+	if c == ColSex {
+		for _, s := range p.sheets {
+			for written, v := range s.sexSeen {
+				if _, said := p.said(c, written); !said && s.sexes[written] == 0 {
+					out = append(out, Value{Written: written, Count: v.count, Why: UnknownWord})
+				}
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b Value) int {
+		if a.Count != b.Count {
+			return b.Count - a.Count
+		}
+		return strings.Compare(a.Written, b.Written)
+	})
+	return out
+}
+
+// notes says how a column is read.
+func (s *sheet) notes(c column) []Note {
+	var out []Note
+	add := func(is bool, n Note) {
+		if is {
+			out = append(out, n)
+		}
+	}
+	add(c.font != unicodeFont, Note(c.font))
+	add(c.guessed, "by-content")
+	add(c.joined, "joined")
+	add(c.duplicate, "duplicate")
+	i, spare := s.spare[c.means]
+	add(spare && i == c.at, "spare")
+	switch c.means {
+	case ColMethodMonth:
+		add(s.of[c.means] == c.at, "months")
+	case ColWedding:
+		add(true, "wedding")
+	case ColMale, ColFemale:
+		add(s.uncrossed != population.SexUnknown, "uncrossed")
+	case ColBorn:
+		add(s.dateOrder && s.dates.monthFirst, "month-first")
+		add(s.dateOrder && !s.dates.monthFirst, "day-first")
+		add(s.dates.serial, "serial")
+		add(s.dates.swapped, "swapped")
+	case ColSex:
+		add(len(s.sexSeen) > 0, "sex-by-others")
+	case ColID:
+		add(s.idLost, "zeros-lost")
+	case ColInsurance:
+		add(s.idInCard, "personal-numbers")
+	case ColNumber:
+		add(s.codes, "codes")
+		add(s.ordinals, "in-order")
+	case ColAddress:
+		add(s.hamletOf, "hamlet-in-address")
+	case ColHead:
+		_, ok := s.of[ColRelation]
+		add(!ok, "head-by-name")
+	}
+	return out
+}

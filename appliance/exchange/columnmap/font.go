@@ -1,0 +1,154 @@
+package columnmap
+
+import (
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+)
+
+// font is what the letters of a column were typed in.
+type font string
+
+const (
+	unicodeFont font = ""
+	tcvn3Font   font = "tcvn3"
+	vniFont     font = "vni"
+	mixedFonts  font = "mixed" // Unicode, with some cells in an old font
+)
+
+var fonts = []font{unicodeFont, tcvn3Font, vniFont}
+
+// decode reads a text of a column. In a column of one old font every text is in
+// it, but for those with letters that only Unicode has. In a mixed one, only
+// texts with letters that Vietnamese does not have are in an old font: “Lê Minh
+// Anh” is right as it stands.
+func (f font) decode(s string) string {
+	switch f {
+	case unicodeFont:
+		return s
+	case mixedFonts:
+		if kindOf(s) != oldText {
+			return s
+		}
+		return likeliest(s).turn(s)
+	}
+	if k := kindOf(s); k == asciiText || k == unicodeText {
+		return s
+	}
+	return f.turn(s)
+}
+
+// likeliest is the old font in which a text reads as Vietnamese; Unicode when it
+// does in none: Müller is no name in TCVN3.
+func likeliest(s string) font {
+	if hasSign(s) {
+		return tcvn3Font
+	}
+	best, most := unicodeFont, tablereader.Vietnamese(s)
+	for _, f := range fonts[1:] {
+		if n := tablereader.Vietnamese(f.turn(s)); n > most && n >= 0 {
+			best, most = f, n
+		}
+	}
+	return best
+}
+
+func (f font) turn(s string) string {
+	switch f {
+	case tcvn3Font:
+		return tablereader.FromTCVN3(s)
+	case vniFont:
+		return tablereader.FromVNI(s)
+	}
+	return s
+}
+
+// hasSign reports signs that are letters only in TCVN3: ¨ © ª « ¬ ® µ ¶ · ¸ ¹ …
+func hasSign(s string) bool {
+	return strings.ContainsFunc(s, func(r rune) bool { return r >= 0xA1 && r < 0xC0 })
+}
+
+// textKind says what the letters of a text tell of its font.
+type textKind uint8
+
+const (
+	asciiText   textKind = iota
+	latinText            // letters that Unicode and old fonts have: à, ê, ó
+	oldText              // letters below U+0100 that Vietnamese does not have: ø, ®
+	unicodeText          // letters that only Unicode has: ễ, ư, ạ
+)
+
+func kindOf(s string) textKind {
+	k := asciiText
+	before := rune(0)
+	for _, r := range s {
+		switch {
+		case r < 0xA1:
+		case r > 0xFF:
+			return unicodeText
+		case !isVietnameseLatin(r), marks(before|0x20, r|0x20):
+			k = oldText
+		case k == asciiText:
+			k = latinText
+		}
+		before = r
+	}
+	return k
+}
+
+// marks reports a letter that only marks the one before it, as in VNI fonts:
+// “aê” is ă there, and nothing in Unicode.
+func marks(before, r rune) bool {
+	switch before {
+	case 'a', 'e':
+		return true
+	case 'o':
+		return r == 'â' || r == 'ù' || r == 'õ'
+	case 'u', 'y', 'ô':
+		return r == 'ù' || r == 'õ'
+	}
+	return false
+}
+
+func isVietnameseLatin(r rune) bool {
+	switch r | 0x20 { // small and capital letters
+	case 'à', 'á', 'â', 'ã', 'è', 'é', 'ê', 'ì', 'í', 'ò', 'ó', 'ô', 'õ', 'ù', 'ú', 'ý', 'ð':
+		return r >= 0xC0
+	}
+	return false
+}
+
+// fontVotes judges the font of a column by its texts.
+type fontVotes struct {
+	count [4]int // by textKind
+	sum   [3]int
+}
+
+// enoughVotes is how many texts in foreign letters tell a font.
+const enoughVotes = 500
+
+func (v *fontVotes) add(s string) {
+	k := kindOf(s)
+	if v.count[k]++; k != oldText || v.count[k] > enoughVotes {
+		return
+	}
+	if hasSign(s) {
+		v.sum[1]++
+	}
+	for i, f := range fonts {
+		v.sum[i] += tablereader.Vietnamese(f.turn(s))
+	}
+}
+
+func (v *fontVotes) font() font {
+	best := 0
+	for i := range v.sum {
+		if v.sum[i] > v.sum[best] {
+			best = i
+		}
+	}
+	if best > 0 && (v.count[unicodeText] > 0 || v.count[latinText] > v.count[oldText]) {
+		return mixedFonts
+	}
+	return fonts[best]
+}

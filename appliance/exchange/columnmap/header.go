@@ -1,0 +1,334 @@
+package columnmap
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// headerRows is how far down a header is looked for.
+const headerRows = 60
+
+// column is a column of one sheet as it is read.
+type column struct {
+	at     int    // place in the row
+	header string // as written; the second of a name has " (2)" behind it
+	means  Column
+	font   font
+
+	blank     bool // it has no heading
+	said      bool // a mapping gives the meaning
+	guessed   bool // the values give the meaning
+	joined    bool // it continues the name in the column before
+	duplicate bool // another column with its meaning is read
+	foreign   bool // it is about somebody else
+}
+
+// sheet is a table with its header: a whole sheet, or the part up to another header.
+type sheet struct {
+	*tablereader.Sheet
+	index  int
+	titles []string // what stands above the header
+	first  int      // line of the header
+	last   int      // of its last row
+	cols   []column
+	of     map[Column]int    // places in cols; one each, but skip
+	spare  map[Column]int    // read where the column in of is empty
+	known  map[string]Column // the mapping's columns, by folded heading
+	seen   map[string]int    // how often each folded heading occurs
+	from   int               // first line of the part
+	until  int               // first line of the next part; 0 if there is none
+	shape  string            // the folded headings
+
+	topic     Column         // what the title says all rows are about
+	uncrossed population.Sex // of a row that has no sex
+	list      bool           // a list of mục II about persons who are in the book
+	hasKin    bool
+	hasHealth bool
+	judged
+}
+
+func (s *sheet) has(c Column) bool {
+	_, ok := s.of[c]
+	return ok
+}
+
+// means reports whether any column has the meaning, read or not.
+func (s *sheet) means(c Column) bool {
+	return slices.ContainsFunc(s.cols, func(x column) bool { return x.means == c })
+}
+
+// rows returns the rows of the part.
+func (s *sheet) rows() iter.Seq[tablereader.Row] {
+	return func(yield func(tablereader.Row) bool) {
+		for r := range s.Rows() {
+			if s.until != 0 && r.Line >= s.until || r.Line >= s.from && !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// maxParts bounds the tables of one sheet.
+const maxParts = 50
+
+// split returns the sheet in parts: a new one begins at each header that differs from the one before.
+func (s *sheet) split() []*sheet {
+	parts := []*sheet{s}
+	for r := range s.Rows() {
+		last := parts[len(parts)-1]
+		if r.Line <= last.last+1 || len(parts) == maxParts || !isHeader(r.Cells) {
+			continue
+		}
+		next := newSheet(s.Sheet, []headRow{{r.Line, r.Cells}}, s.known)
+		moved := slices.ContainsFunc(next.cols, func(c column) bool {
+			return c.means != "" && (c.at >= len(last.cols) || last.cols[c.at].means != c.means && !strings.Contains(last.cols[c.at].header, cellAt(r.Cells, c.at).Text))
+		})
+		if moved && len(next.of) > 2 && (next.hasName() || next.has(ColWife)) {
+			next.index, next.from, last.until = s.index, r.Line, r.Line
+			parts = append(parts, next)
+		}
+	}
+	return parts
+}
+
+// headRow is a row that may be part of a header.
+type headRow struct {
+	line  int
+	cells []tablereader.Cell
+}
+
+// findHeader finds the header of a sheet: the row, or the two rows, that name
+// the most columns. Where none names two, it is the first row with the most
+// texts, or none if that row holds values; nil when there is none with two.
+func findHeader(s *tablereader.Sheet, m Mapping) *sheet {
+	var best *sheet
+	var rows []headRow
+	for r := range s.Rows() {
+		if len(rows) == headerRows {
+			break
+		}
+		rows = append(rows, headRow{r.Line, append([]tablereader.Cell(nil), r.Cells...)})
+	}
+	known := make(map[string]Column, len(m.Columns))
+	for h, c := range m.Columns {
+		known[foldHeader(h)] = c
+	}
+	score := 0
+	for i := range rows {
+		if best != nil && best.hasName() && len(best.of) > 2 && rows[i].line > best.last+1 {
+			break // a header further down begins another table
+		}
+		for _, two := range []bool{false, true} {
+			if two && (i+1 == len(rows) || !isSecond(rows[i], rows[i+1])) {
+				continue
+			}
+			last := i
+			if two {
+				last++
+			}
+			try := newSheet(s, rows[i:last+1], known)
+			n := 2 * len(try.of)
+			if two {
+				n-- // a title above the header is no part of it
+			}
+			if n > score {
+				best, score = try, n
+				for _, r := range rows[:i] {
+					best.titles = append(best.titles, strings.Join(distinct(r.cells), " "))
+				}
+			}
+		}
+	}
+	if score >= 3 && !slices.ContainsFunc(rows, func(r headRow) bool { return r.line == best.first && holdsValues(r.cells) }) {
+		for _, r := range slices.Backward(rows) {
+			if r.line == best.first-1 && isUpperHeader(r.cells) {
+				best.first = r.line
+			}
+		}
+		return best
+	}
+	if i := slices.IndexFunc(rows, func(r headRow) bool { return len(distinct(r.cells)) > 2 }); i >= 0 && holdsValues(rows[i].cells) {
+		out := newSheet(s, []headRow{{line: rows[i].line}}, known)
+		out.last--
+		for _, r := range rows[:i] {
+			out.titles = append(out.titles, strings.Join(distinct(r.cells), " "))
+		}
+		return out
+	}
+	widest, wide := 0, 1
+	for i, r := range rows {
+		if n := len(distinct(r.cells)); n > wide {
+			widest, wide = i, n
+		}
+	}
+	if wide < 2 {
+		return nil
+	}
+	return newSheet(s, rows[widest:widest+1], known)
+}
+
+// isUpperHeader reports whether a row directly above the header is part of it: it has several
+// headings, or names groups of columns in merged cells.
+func isUpperHeader(cells []tablereader.Cell) bool {
+	texts := distinct(cells)
+	if len(texts) <= 2 || holdsValues(cells) {
+		return false
+	}
+	headings := 0
+	for _, text := range texts {
+		if meaning(text) != "" {
+			headings++
+		}
+	}
+	groups := slices.ContainsFunc(cells, func(c tablereader.Cell) bool { return c.Merged }) && !strings.ContainsAny(strings.Join(texts, ""), "0123456789:")
+	return headings*2 > len(texts) || groups
+}
+
+// holdsValues reports whether a row has a date or a personal number, as no header has.
+func holdsValues(cells []tablereader.Cell) bool {
+	return !slices.ContainsFunc(cells, func(c tablereader.Cell) bool { return meaning(c.Text) == ColName }) &&
+		slices.ContainsFunc(cells, func(c tablereader.Cell) bool { return isFullDate(c) || isPersonalNumber(c) })
+}
+
+// isSecond reports that a row goes on with the header above: it has texts under
+// merged or empty cells, and its long words are no values.
+func isSecond(top, row headRow) bool {
+	if len(distinct(top.cells)) < 2 {
+		return false
+	}
+	fresh, free := 0, 0
+	for i, c := range row.cells {
+		if c.Text == "" || c.Merged {
+			continue
+		}
+		if c.Kind != tablereader.KindText || strings.ContainsAny(c.Text, "0123456789") && !meaning(c.Text).IsHealth() {
+			return false
+		}
+		fresh++
+		if i >= len(top.cells) || top.cells[i].Text == "" || top.cells[i].Merged || i+1 >= len(top.cells) || top.cells[i+1].Text == "" || top.cells[i+1].Merged {
+			free++
+		}
+	}
+	return fresh > 0 && free*2 > fresh && fresh < 40
+}
+
+// distinct returns the texts of a row, those of merged cells once.
+func distinct(cells []tablereader.Cell) []string {
+	var out []string
+	for _, c := range cells {
+		if c.Text != "" && !c.Merged {
+			out = append(out, c.Text)
+		}
+	}
+	return out
+}
+
+func newSheet(s *tablereader.Sheet, head []headRow, known map[string]Column) *sheet {
+	out := &sheet{Sheet: s, first: head[0].line, last: head[len(head)-1].line, of: make(map[Column]int), known: known, seen: make(map[string]int)}
+	wide := 0
+	for _, r := range head {
+		wide = max(wide, len(r.cells))
+	}
+	group := ""
+	for i := range wide {
+		var parts []string
+		for k, r := range head {
+			text := ""
+			if i < len(r.cells) {
+				text = strings.Join(strings.Fields(r.cells[i].Text), " ")
+			}
+			if k == 0 && len(head) == 2 { // a group name may stand over the first of its columns only
+				if text != "" {
+					group = text
+				} else if i < len(head[1].cells) && head[1].cells[i].Text != "" {
+					text = group
+				}
+			}
+			if text != "" && (len(parts) == 0 || parts[len(parts)-1] != text) {
+				parts = append(parts, text)
+			}
+		}
+		out.addColumn(parts)
+		out.shape += foldHeader(out.cols[i].header) + "\n"
+	}
+	return out
+}
+
+// addColumn appends the column under the given rows of the header.
+func (s *sheet) addColumn(parts []string) {
+	c := column{at: len(s.cols), blank: len(parts) == 0}
+	if c.blank {
+		parts = []string{"Cột " + tablereader.ColumnName(c.at)}
+	}
+	c.header, c.means, c.said = nameColumn(parts, s.known)
+	fold := foldHeader(c.header)
+	if s.seen[fold]++; s.seen[fold] > 1 {
+		c.header = fmt.Sprintf("%s (%d)", c.header, s.seen[fold])
+		m, said := s.known[foldHeader(c.header)]
+		if c.said = said; said {
+			c.means = m
+		}
+	}
+	c.foreign = c.means == colForeign
+	if c.means == ColName && s.has(ColSurname) && population.Key2(c.header) == "ten" {
+		c.means = ColGiven
+	}
+	if c.means != "" && c.means != ColSkip && !c.foreign && !s.has(c.means) {
+		s.of[c.means] = c.at
+	}
+	s.cols = append(s.cols, c)
+}
+
+// nameColumn makes one header of the rows above a column and says what it means:
+// by the mapping, by both rows, by the lower, by the upper.
+func nameColumn(parts []string, known map[string]Column) (header string, means Column, said bool) {
+	header = strings.Join(parts, " ")
+	tries := []string{header}
+	for i := len(parts) - 1; i >= 0 && len(parts) > 1; i-- {
+		tries = append(tries, parts[i])
+	}
+	for _, h := range tries {
+		if c, ok := known[foldHeader(h)]; ok {
+			return header, c, true
+		}
+	}
+	for _, h := range tries {
+		for _, f := range fonts {
+			if text := f.decode(h); f == unicodeFont || text != h {
+				if c := meaning(text); c != "" {
+					return strings.ReplaceAll(header, h, text), c, false
+				}
+			}
+		}
+	}
+	return header, "", false
+}
+
+// numbered reports a row that only numbers the columns: 1 2 3, (1) (2) (3), A B 1.
+func numbered(cells []tablereader.Cell) bool {
+	n, last := 0, 0
+	for _, c := range cells {
+		text := strings.Trim(c.Text, "() []")
+		if text == "" {
+			continue
+		}
+		v, err := strconv.Atoi(text)
+		if err != nil {
+			if len(text) == 1 && last == 0 {
+				continue
+			}
+			return false
+		}
+		if v <= last || v > last+3 {
+			return false
+		}
+		n, last = n+1, v
+	}
+	return n > 2
+}

@@ -1,0 +1,306 @@
+package columnmap
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/population"
+)
+
+// Columns of mục II of the A0 book. Each method and each disease may also have a column of its own.
+const (
+	ColMethod      Column = "method"       // biện pháp tránh thai, as a word or a code
+	ColMethodMonth Column = "method_month" // one of several columns, each with the code of a month
+	ColNoMethod    Column = "method_none"  // a cross: no method is used
+	ColSince       Column = "method_since" // when the method was started
+	ColUntil       Column = "method_until" // when it was stopped
+	ColHow         Column = "method_how"   // new, replaced, or in use before
+	ColPlace       Column = "method_place" // nơi thực hiện
+	ColChildren    Column = "children"     // số con hiện có
+	ColSons        Column = "sons"
+	ColDaughters   Column = "daughters"
+	ColWedding     Column = "wedding" // ngày kết hôn
+
+	ColPregnant  Column = "pregnant" // a cross, or when the pregnancy was noticed
+	ColDue       Column = "due"
+	ColLMP       Column = "last_period" // first day of the last menstrual period
+	ColGravidity Column = "pregnancy_order"
+
+	// Each check has a date or a cross, and companions for its result and follow-up.
+	ColPrenatal   Column = "prenatal"
+	ColNewborn    Column = "newborn"
+	ColPremarital Column = "premarital"
+	ColElderly    Column = "elderly"
+)
+
+// Headings that get their meaning from the columns beside them or from the title.
+const (
+	colDate     Column = "?date"
+	colResult   Column = "?result"
+	colFollowUp Column = "?follow_up"
+	colOther    Column = "?other" // "Khác"
+	colForeign  Column = "?foreign"
+)
+
+const resultSuffix, followUpSuffix = "_result", "_follow_up"
+
+func (c Column) result() Column   { return c + resultSuffix }
+func (c Column) followUp() Column { return c + followUpSuffix }
+
+// These are indexed by code - 1 of the lists health_check, contraception and disease.
+var (
+	checks        = []Column{ColPrenatal, ColNewborn, ColPremarital, ColElderly}
+	methodColumns = []Column{"method_coil", "method_vasectomy", "method_tubal", "method_condom", "method_pill", "method_injection", "method_implant", "method_other"}
+	diseases      = []Column{"down", "edwards", "patau", "thalassemia", "hypothyroidism", "g6pd", "adrenal", "deafness", "heart"}
+)
+
+// prenatalDiseases is the number of diseases that belong to prenatal screening. They come first.
+const prenatalDiseases = 4
+
+var healthColumns = func() []Column {
+	out := slices.Concat([]Column{ColMethod, ColMethodMonth, ColSince, ColUntil, ColHow, ColPlace, ColNoMethod}, methodColumns,
+		[]Column{ColChildren, ColSons, ColDaughters, ColWedding, ColPregnant, ColDue, ColLMP, ColGravidity})
+	for _, c := range checks {
+		out = append(out, c, c.result(), c.followUp())
+	}
+	return append(out, diseases...)
+}()
+
+// IsHealth reports whether the column belongs to mục II.
+func (c Column) IsHealth() bool { return slices.Contains(healthColumns, c) }
+
+// CheckColumns returns the columns of the checks, in the order of their codes.
+func CheckColumns() []Column { return slices.Clone(checks) }
+
+// CheckColumn returns the column that holds the date of a kind of check.
+func CheckColumn(what population.Code) Column { return checks[what-1] }
+
+// Codes of the list contraception.
+const (
+	coil, vasectomy, tubal, condom, pill, injection, implant, otherMethod population.Code = 1, 2, 3, 4, 5, 6, 7, 8
+
+	sterilised population.Code = 254 // the word does not say whether he or she is
+	noMethod   population.Code = 255
+)
+
+// methodWords maps a method's name, without filler words and spaces, to its code.
+var methodWords = func() map[string]population.Code {
+	m := make(map[string]population.Code)
+	for code, list := range map[population.Code]string{
+		coil:        "vong vtt dv dctc cutucung cutc iud tcu tcu380a multiload coil",
+		vasectomy:   "trietsannam dinhsannam tsnam dsnam trietnam trietsanchong chongtrietsan thatongdantinh",
+		tubal:       "trietsannu dinhsannu tsnu dsnu trietnu thatongdantrung thatvoitrung",
+		sterilised:  "trietsan dinhsan ts",
+		condom:      "baocaosu bcs bao condom",
+		pill:        "uong vienuong vien vu vutt tutt tu thuocvien uonghangngay pill",
+		injection:   "tiem ttiem dmpa injection",
+		implant:     "cay quecay cayque que tcay implanon implant",
+		otherMethod: "khac tunhien truyenthong tinhvongkinh vongkinh tinhkinh xuattinhngoai xuattinhngoaiamdao xtn miengdan",
+		noMethod:    "khong chua ko k ksd kosd kad khongco chuaco khongnao chuanao",
+	} {
+		for _, w := range strings.Fields(list) {
+			m[w] = code
+		}
+	}
+	return m
+}()
+
+// methodOf returns the method that a folded heading or value names, or 0.
+func methodOf(words string) population.Code {
+	if code := methodWords[squash(words)]; code != 0 {
+		return code
+	}
+	return methodWords[squash(without(words, "bien phap", "tranh thai", "su dung", "ap dung", "hien dai", "bptt", "khhgd", "dang", "da", "dung",
+		"dat", "thay", "thuoc", "bp", "tt", "sd"))]
+}
+
+// without removes whole words and phrases from a folded text.
+func without(words string, drop ...string) string {
+	words = " " + words + " "
+	for _, d := range drop {
+		words = strings.ReplaceAll(words, " "+d+" ", " ")
+	}
+	return strings.Join(strings.Fields(words), " ")
+}
+
+// says reports whether a folded text contains any of the phrases as whole words.
+func says(words string, phrases ...string) bool {
+	words = " " + words + " "
+	return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(words, " "+p+" ") })
+}
+
+var diseaseWords = [][]string{{"down", "t21"}, {"edwards", "edward", "t18"}, {"patau", "t13"}, {"thalassemia", "thalassaemia", "thalasemia", "tan mau"},
+	{"suy giap"}, {"g6pd"}, {"thuong than", "cah"}, {"khiem thinh", "thinh luc"}, {"tim bam sinh", "benh tim"}}
+
+// diseaseOf returns the code of the first disease that a folded text names, or 0.
+func diseaseOf(words string) population.Code {
+	return population.Code(1 + slices.IndexFunc(diseaseWords, func(w []string) bool { return says(words, w...) }))
+}
+
+// checkOf returns the check that a folded heading or title is about, or "".
+func checkOf(words string) Column {
+	switch {
+	case says(words, "slts", "sang loc truoc sinh", "sl truoc sinh", "chan doan truoc sinh"):
+		return ColPrenatal
+	case says(words, "slss", "sang loc so sinh", "sl so sinh", "got chan"):
+		return ColNewborn
+	case says(words, "tien hon nhan", "truoc khi ket hon", "truoc ket hon", "truoc hon nhan"):
+		return ColPremarital
+	case says(words, "kham", "ksk") && says(words, "nct", "cao tuoi", "dinh ky", "dinh ki"):
+		return ColElderly
+	}
+	return ""
+}
+
+// healthMeaning returns the meaning of a folded heading of mục II, or "".
+func healthMeaning(words string) Column {
+	when := says(words, "ngay", "thang", "nam", "thoi gian", "thoi diem", "tu")
+	method := says(words, "bptt", "tranh thai", "khhgd", "bien phap", "ke hoach hoa")
+	result, followUp := says(words, "ket qua", "kq"), says(words, "theo doi", "quan ly", "quan li")
+	if d := diseaseOf(words); d != 0 {
+		return diseases[d-1]
+	}
+	if c := checkOf(words); c != "" {
+		switch {
+		case result:
+			return c.result()
+		case followUp:
+			return c.followUp()
+		case says(words, "noi", "dia diem", "co so"):
+			return colForeign
+		}
+		return c
+	}
+	named := methodOf(words)
+	if named == 0 {
+		named = methodOf(without(words, "ngay", "thang", "bat dau", "thoi gian"))
+	}
+	switch {
+	case says(words, "du kien sinh", "du sinh", "dks", "sinh du kien", "du kien de", "du kien ngay sinh"):
+		return ColDue
+	case says(words, "kinh cuoi", "kcc"):
+		return ColLMP
+	case says(words, "thai lan", "lan mang thai", "lan co thai", "thai thu", "lan thai"):
+		return ColGravidity
+	case says(words, "mang thai", "co thai", "thai san", "phat hien thai", "mang bau", "pnmt"):
+		return ColPregnant
+	case when && says(words, "ket hon", "cuoi") && !says(words, "cuoi nam", "cuoi thang", "cuoi ky", "cuoi cung", "tuoi"):
+		return ColWedding
+	case says(words, "so con trai"):
+		return ColSons
+	case says(words, "so con gai"):
+		return ColDaughters
+	case says(words, "so con", "con hien co", "con con song") && !says(words, "chet", "mong muon"), words == "socon":
+		return ColChildren
+	case says(without(words, "thoi gian", "thoi diem"), "thoi", "ngung", "thao") && (method || says(words, "ngay", "thang", "su dung", "dung", "vong")):
+		if says(words, "ly do", "li do") {
+			return colForeign
+		}
+		return ColUntil
+	case words == "khac":
+		return colOther
+	case named == noMethod && (method || says(words, "dung")):
+		return ColNoMethod
+	case named != 0 && named <= otherMethod && !slices.Contains([]string{"tu", "vu", "dv", "bao", "que", "vien"}, words):
+		return methodColumns[named-1]
+	case says(words, "moi hay thay", "moi thay"):
+		return ColHow
+	case says(words, "noi thuc hien", "noi cung cap", "noi dat"), method && says(words, "noi"):
+		return ColPlace
+	case when && (method || says(words, "su dung", "ap dung", "dat", "sd")) && !says(words, "the", "bhyt", "cccd", "dat dai"), words == "bat dau":
+		return ColSince
+	case method && !says(words, "ly do", "li do"), named == sterilised && words != "ts":
+		return ColMethod
+	case when && says(words, "kham", "sang loc", "lay mau", "xet nghiem", "thuc hien", "bat dau", "phat hien", "ksk") && !says(words, "the", "bhyt"):
+		return colDate
+	case result:
+		return colResult
+	case followUp && says(words, "can", "cong dong"):
+		return colFollowUp
+	}
+	return ""
+}
+
+// topicOf returns the column that holds the date of what c is about, or "".
+func topicOf(c Column) Column {
+	for _, check := range checks {
+		if c == check || c == check.result() || c == check.followUp() {
+			return check
+		}
+	}
+	switch i := slices.Index(diseases, c); {
+	case i >= prenatalDiseases:
+		return ColNewborn
+	case i >= 0:
+		return ColPrenatal
+	case c == ColMethod, c == ColMethodMonth, c == ColNoMethod, slices.Contains(methodColumns, c):
+		return ColSince
+	case c == ColDue, c == ColLMP, c == ColGravidity, c == ColPregnant:
+		return ColPregnant
+	}
+	return ""
+}
+
+// readTitle finds what the title or the name of a sheet says that all its rows are about.
+func (s *sheet) readTitle() {
+	words := foldHeader(strings.Join(append(slices.Clone(s.titles), s.Name), " "))
+	switch s.topic = checkOf(words); {
+	case s.topic != "":
+	case says(words, "thoi su dung", "ngung su dung", "thoi dung", "thao vong"):
+		s.topic = ColUntil
+	case says(words, "mang thai", "co thai", "thai phu"):
+		s.topic = ColPregnant
+	case says(words, "dat vong", "dctc", "dung cu tu cung"):
+		s.topic = methodColumns[coil-1]
+	case says(words, "que cay", "thuoc cay"):
+		s.topic = methodColumns[implant-1]
+	}
+}
+
+// placeHealth gives a meaning to headings such as "Ngày khám" and "Kết quả": that of the
+// nearest column of mục II before them, else of the title, else of the first after them.
+func (s *sheet) placeHealth(in *sample) {
+	for i := range s.cols {
+		c := &s.cols[i]
+		if c.means == colOther && i > 0 && slices.Contains(methodColumns, s.cols[i-1].means) {
+			c.means = methodColumns[otherMethod-1]
+		}
+		if c.means == ColSince && s.topic == ColUntil && !s.means(ColUntil) && !says(foldHeader(c.header), "bat dau") {
+			c.means = ColUntil
+		}
+		if c.means == ColPlace && !c.said && !slices.ContainsFunc(s.cols, func(o column) bool { return topicOf(o.means) == ColSince }) {
+			c.means = colForeign
+		}
+		if c.means != colDate && c.means != colResult && c.means != colFollowUp {
+			continue
+		}
+		examined := c.means != colDate || says(foldHeader(c.header), "kham", "ksk", "sang loc", "lay mau", "xet nghiem")
+		var topics []Column
+		for _, o := range slices.Backward(s.cols[:i]) {
+			topics = append(topics, topicOf(o.means))
+		}
+		if s.topic == ColUntil {
+			topics = nil
+		}
+		topics = append(topics, s.topic)
+		for _, o := range s.cols[i+1:] {
+			topics = append(topics, topicOf(o.means))
+		}
+		if examined && c.means == colDate && in.allOld(s, i) {
+			topics = append(topics, ColElderly)
+		}
+		at := slices.IndexFunc(topics, func(t Column) bool { return t != "" && (!examined || slices.Contains(checks, t)) })
+		switch {
+		case at < 0:
+			c.means = colForeign
+		case c.means == colResult:
+			c.means = topics[at].result()
+		case c.means == colFollowUp:
+			c.means = topics[at].followUp()
+		case slices.Contains(methodColumns, topics[at]):
+			c.means = ColSince
+		default:
+			c.means = topics[at]
+		}
+	}
+}

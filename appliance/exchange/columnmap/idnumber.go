@@ -1,0 +1,133 @@
+package columnmap
+
+import (
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// Personal numbers have twelve digits and begin with 0. A spreadsheet that takes
+// them for numbers drops the first zeros, adds .0, or keeps only the first six
+// digits and an exponent.
+
+// wholeNumber undoes what spreadsheets do to a long number written as text: the
+// point with zeros behind it, an exponent that has kept all digits, separators
+// of thousands.
+func wholeNumber(s string) (text string, why Reason) {
+	s = strings.TrimPrefix(strings.TrimSpace(s), "'")
+	if i := strings.IndexAny(s, "eE"); i > 0 && i < len(s)-1 && strings.Trim(s[:i], "0123456789.,") == "" {
+		digits := strings.NewReplacer(".", "", ",", "").Replace(s[:i])
+		size, ok := atoi(strings.TrimPrefix(s[i+1:], "+"))
+		if !ok || len(digits) != size+1 {
+			return s, DigitsLost
+		}
+		return digits, ""
+	}
+	if i := strings.LastIndexAny(s, ".,"); i >= 8 && i < len(s)-1 && strings.Trim(s[i+1:], "0") == "" && strings.Trim(s[:i], "0123456789") == "" {
+		return s[:i], ""
+	}
+	return strings.ReplaceAll(s, ",", ""), ""
+}
+
+func atoi(s string) (n int, ok bool) {
+	for _, c := range []byte(s) {
+		if c < '0' || c > '9' || n > 1<<20 {
+			return 0, false
+		}
+		n = n*10 + int(c-'0')
+	}
+	return n, s != ""
+}
+
+// idVotes judges whether a column of personal numbers has lost its first zeros.
+type idVotes struct {
+	full  int // twelve digits that begin with 0
+	short int // ten or eleven that do not
+}
+
+func (v *idVotes) add(c tablereader.Cell) {
+	s, why := wholeNumber(c.Text)
+	if why != "" || s == "" {
+		return
+	}
+	switch {
+	case len(s) == 12 && s[0] == '0':
+		v.full++
+	case (len(s) == 11 || len(s) == 10) && s[0] != '0':
+		v.short++
+	}
+}
+
+// lost reports that the column as a whole has no first zeros.
+func (v idVotes) lost() bool { return v.short > 0 && v.full == 0 }
+
+// readID reads a personal number. What the person is known by decides whether a
+// short one has only lost its zeros; where that is not known, the column does.
+func readID(c tablereader.Cell, sex population.Sex, born population.Date, lost bool) (norm string, why Reason) {
+	if none(c.Text) {
+		return "", ""
+	}
+	s, why := wholeNumber(c.Text)
+	if why != "" {
+		return "", why
+	}
+	norm, ok := population.NormNumber(s)
+	if ok {
+		return norm, ""
+	}
+	norm = strings.ReplaceAll(norm, " ", "")
+	if norm == "" || norm[0] == '0' || strings.Trim(norm, "0123456789") != "" {
+		return "", BadIDNumber
+	}
+	full := strings.Repeat("0", max(0, 12-len(norm))) + norm
+	fits, known := fitsPerson(full, sex, born)
+	switch {
+	case len(norm) == 11 && (lost || known && fits),
+		len(norm) == 10 && fits && (lost || known):
+		return full, ""
+	case len(norm) == 8 && lost:
+		return "0" + norm, "" // a card of nine digits
+	}
+	return "", BadIDNumber
+}
+
+// fitsPerson compares a number with sex and year of birth; known is false when
+// neither is known.
+func fitsPerson(number string, sex population.Sex, born population.Date) (fits, known bool) {
+	m, ok := population.NumberFacts(number)
+	if !ok {
+		return false, true
+	}
+	fits = (sex == population.SexUnknown || m.Sex == sex) && (born.Year == 0 || m.Year == int(born.Year))
+	return fits, sex != population.SexUnknown && born.Year != 0
+}
+
+// readInsurance reads an insurance number. Ten digits are the number of social
+// insurance, or a personal number without its first two zeros: the person tells.
+func readInsurance(c tablereader.Cell, sex population.Sex, born population.Date, personal bool) (norm string, why Reason) {
+	if none(c.Text) {
+		return "", ""
+	}
+	s, why := wholeNumber(c.Text)
+	if why != "" {
+		return "", why
+	}
+	norm, ok := population.NormInsurance(s)
+	short := len(norm) == 10 || len(norm) == 11
+	if short && strings.Trim(norm, "0123456789") == "" && norm[0] != '0' {
+		full := strings.Repeat("0", 12-len(norm)) + norm
+		switch fits, known := fitsPerson(full, sex, born); {
+		case known && fits:
+			return full, ""
+		case !known && personal && len(norm) == 11:
+			return full, ""
+		case !known && personal:
+			return "", BadInsurance // one or the other
+		}
+	}
+	if ok {
+		return norm, ""
+	}
+	return "", BadInsurance
+}

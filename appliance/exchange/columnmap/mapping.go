@@ -1,0 +1,180 @@
+package columnmap
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"tramxa/appliance/lib/textenc"
+)
+
+// Mapping is what a person has said about files of one shape. It is kept as
+// JSON or TOML:
+//
+//	"Mã hộ khẩu" = "number"      a column
+//	[values]
+//	"Jarai" = "Gia Rai"          a value, in whatever column it stands
+//	"sex:1" = "Nam"              a value of one column
+//	[answers]
+//	"month-first" = "yes"        a question
+type Mapping struct {
+	Columns map[string]Column // by header, as written in the file
+	Values  map[string]string
+	Answers map[string]string
+}
+
+// ErrMapping is wrapped by errors about mapping files.
+var ErrMapping = errors.New("mapping file is not understood")
+
+// maxMapping bounds a mapping file, in bytes.
+const maxMapping = 64 << 10
+
+// ParseMapping reads a mapping: JSON when it begins with "{", else TOML.
+func ParseMapping(b []byte) (Mapping, error) {
+	var m Mapping
+	if len(b) > maxMapping {
+		return m, fmt.Errorf("%w: larger than %d bytes", ErrMapping, maxMapping)
+	}
+	b = textenc.UTF8(b)
+	raw := make(map[string]any)
+	var err error
+	if strings.HasPrefix(strings.TrimSpace(string(b)), "{") {
+		err = json.Unmarshal(b, &raw)
+	} else {
+		err = toml.Unmarshal(b, &raw)
+	}
+	if err != nil {
+		return m, fmt.Errorf(`%w: it is a list of "header" = "column": %w`, ErrMapping, err)
+	}
+	for key, v := range raw {
+		switch v := v.(type) {
+		case string:
+			if err := m.SetColumn(key, Column(v)); err != nil {
+				return Mapping{}, err
+			}
+			continue
+		case map[string]any:
+			into := map[string]*map[string]string{"values": &m.Values, "answers": &m.Answers}[key]
+			if into != nil && allStrings(v, into) {
+				continue
+			}
+		}
+		return Mapping{}, fmt.Errorf(`%w: it is a list of "header" = "column", with [values] and [answers] below`, ErrMapping)
+	}
+	return m, m.check()
+}
+
+func allStrings(from map[string]any, into *map[string]string) bool {
+	*into = make(map[string]string, len(from))
+	for k, v := range from {
+		s, ok := v.(string)
+		if !ok {
+			return false
+		}
+		(*into)[k] = s
+	}
+	return true
+}
+
+// SetColumn says what the column under a header holds.
+func (m *Mapping) SetColumn(header string, c Column) error {
+	if c != ColSkip && !slices.Contains(Columns(), c) {
+		return fmt.Errorf("%w: %q is no column; hint: one of %s, skip", ErrMapping, c, columnNames())
+	}
+	if m.Columns == nil {
+		m.Columns = make(map[string]Column)
+	}
+	m.Columns[header] = c
+	return nil
+}
+
+// SetValue says what a written value means, in words of the code list; c may be
+// "" for any column.
+func (m *Mapping) SetValue(c Column, written, meant string) {
+	if m.Values == nil {
+		m.Values = make(map[string]string)
+	}
+	if c != "" {
+		written = string(c) + ":" + written
+	}
+	m.Values[written] = meant
+}
+
+// SetAnswer answers a question.
+func (m *Mapping) SetAnswer(question, answer string) {
+	if m.Answers == nil {
+		m.Answers = make(map[string]string)
+	}
+	m.Answers[question] = answer
+}
+
+// With returns the mapping with what another says over it.
+func (m Mapping) With(over Mapping) Mapping {
+	out := Mapping{Columns: make(map[string]Column), Values: make(map[string]string), Answers: make(map[string]string)}
+	maps.Copy(out.Columns, m.Columns)
+	for header, c := range over.Columns {
+		for was := range out.Columns {
+			if foldHeader(was) == foldHeader(header) {
+				delete(out.Columns, was)
+			}
+		}
+		out.Columns[header] = c
+	}
+	for _, x := range []Mapping{m, over} {
+		maps.Copy(out.Values, x.Values)
+		maps.Copy(out.Answers, x.Answers)
+	}
+	return out
+}
+
+// MarshalJSON writes what ParseMapping reads.
+func (m Mapping) MarshalJSON() ([]byte, error) {
+	out := make(map[string]any, len(m.Columns)+2)
+	for h, c := range m.Columns {
+		out[h] = string(c)
+	}
+	if len(m.Values) > 0 {
+		out["values"] = m.Values
+	}
+	if len(m.Answers) > 0 {
+		out["answers"] = m.Answers
+	}
+	return json.Marshal(out)
+}
+
+// UnmarshalJSON reads what ParseMapping reads.
+func (m *Mapping) UnmarshalJSON(b []byte) error {
+	got, err := ParseMapping(b)
+	if err == nil {
+		*m = got
+	}
+	return err
+}
+
+// check refuses two headers that are one and the same in a file but shall be
+// different columns: which of them held would be chance.
+func (m Mapping) check() error {
+	known := make(map[string]Column, len(m.Columns))
+	for header, c := range m.Columns {
+		fold := foldHeader(header)
+		if other, twice := known[fold]; twice && other != c {
+			return fmt.Errorf("%w: one header is both %s and %s; hint: case, marks and signs do not tell headers apart", ErrMapping, min(c, other), max(c, other))
+		}
+		known[fold] = c
+	}
+	return nil
+}
+
+func columnNames() string {
+	var out []string
+	for _, c := range Columns() {
+		out = append(out, string(c))
+	}
+	slices.Sort(out)
+	return strings.Join(out, ", ")
+}

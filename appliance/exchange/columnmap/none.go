@@ -1,0 +1,29 @@
+package columnmap
+
+import "strings"
+
+// none reports what people write where there is nothing to write.
+func none(s string) bool {
+	if s == "" {
+		return true
+	}
+	if len(s) > 40 {
+		return false
+	}
+	switch s[0] | 0x20 {
+	case 'c', 'k', 't', 'n':
+		for _, w := range nothing {
+			if strings.EqualFold(s, w) {
+				return true
+			}
+		}
+		return false
+	}
+	return strings.Trim(s, "0-–—_.…/\\? ") == ""
+}
+
+var nothing = []string{
+	"chưa có", "chua co", "không", "khong", "không có", "khong co", "ko", "ko có", "ko co", "k", "k có", "kg", "chưa cấp", "chua cap", "chưa làm",
+	"chưa", "chưa rõ", "chua ro", "không rõ", "khong ro", "ko rõ", "ko ro", "k rõ", "kr", "không nhớ", "khong nho", "ko nhớ", "k nhớ", "không biết",
+	"khong biet", "ko biết", "trống", "null", "none", "n/a", "na", "nan", "nil", "kxđ", "không xác định", "khong xac dinh",
+}

@@ -1,0 +1,390 @@
+package columnmap
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// maxCell bounds the texts that are kept of a person, in bytes.
+const maxCell = 1000
+
+// Person is one line of the list, as the plan reads it.
+type Person struct {
+	At       int // the line; see Plan.Where
+	Area     uint32
+	Hamlet   string
+	House    string                     // the household as written
+	Number   population.HouseholdNumber // zero: House is a code, the households are to be numbered in order
+	Same     bool                       // no household is written: it is that of the line above
+	Address  string
+	Kind     population.HouseholdKind
+	Order    int
+	Member   population.Member // without ids; relation 0 when it is not known
+	Head     string            // name of the head, where the list has it
+	Relation string            // to the head, as written
+	Kin      Kin
+	Health   *Health // nil if the row says nothing about mục II
+	Listed   bool    // the row is in a list of mục II: the person is to be found, not added
+	Mark     Reason  // MarkedGone, Struck or Hidden; "" if the row is not marked
+	Skip     bool    // the row is marked, and such rows are to be left out
+	Lost     []Lost
+}
+
+// Lost is a written value that is not taken.
+type Lost struct {
+	Column  Column
+	Reason  Reason
+	Written string
+}
+
+// reader reads the lines of a plan.
+type reader struct {
+	plan  *Plan
+	sheet *sheet
+	words map[Column]*values
+	house string // of the line above
+	num   population.HouseholdNumber
+	any   bool   // a household has begun
+	place string // hamlet by a heading between the lines
+	p     Person
+}
+
+// lose notes a value that is not taken.
+func (r *reader) lose(c Column, why Reason, written string) {
+	if len(written) > maxCell {
+		written = strings.ToValidUTF8(written[:maxCell], "")
+	}
+	r.p.Lost = append(r.p.Lost, Lost{Column: c, Reason: why, Written: written})
+}
+
+// lost reports whether a value of the column was not taken.
+func (r *reader) lost(c Column) bool {
+	return slices.ContainsFunc(r.p.Lost, func(l Lost) bool { return l.Column == c })
+}
+
+// text is the text of a column, without what stands for nothing.
+func (r *reader) text(row tablereader.Row, c Column) string {
+	s := r.sheet.cell(row, c).Text
+	switch {
+	case none(s):
+		return ""
+	case len(s) > maxCell:
+		r.lose(c, TooLong, s)
+		return ""
+	}
+	return s
+}
+
+func (r *reader) read(row tablereader.Row) *Person {
+	s := r.sheet
+	r.p = Person{At: s.index<<lineBits | row.Line, Lost: r.p.Lost[:0], Kind: population.KindFamily}
+	p := &r.p
+	p.Address = r.text(row, ColAddress)
+	p.Head, p.Listed = r.text(row, ColHead), s.list
+	if r.plan.options.House {
+		p.Mark = s.mark(row)
+		p.Skip = p.Mark != "" && r.plan.answer(markQuestions[p.Mark]) != "take"
+	}
+	p.Order, _ = strconv.Atoi(strings.TrimSuffix(r.text(row, ColOrder), ".0"))
+	if kind, ok := kinds.of(r.text(row, ColType)); ok {
+		p.Kind = kind
+	} else {
+		r.lose(ColType, UnknownWord, r.text(row, ColType))
+	}
+	r.name(row)
+	r.relation(row)
+	r.where(row)
+	r.household(row)
+	r.sex(row)
+	r.born(row)
+	m := &p.Member
+	m.Ethnicity, m.Education = r.word(row, ColEthnicity), r.word(row, ColEducation)
+	m.Marital, m.Residence = r.word(row, ColMarital), r.residence(row)
+	r.numbers(row)
+	r.kin(row)
+	r.health(row)
+	return p
+}
+
+func (r *reader) name(row tablereader.Row) {
+	text := r.sheet.name(row)
+	if text == "" {
+		r.lose(ColName, NoName, "")
+		return
+	}
+	name, err := population.CleanName(text)
+	if err != nil {
+		r.lose(ColName, BadName, text)
+	}
+	r.p.Member.Name = name
+}
+
+// relation reads the relation; a list may have the head's name in its place,
+// which tells the head and nobody else.
+func (r *reader) relation(row tablereader.Row) {
+	m := &r.p.Member
+	r.p.Relation = r.text(row, ColRelation)
+	if m.Relation = r.coded(ColRelation, r.p.Relation); m.Relation != 0 || r.p.Head == "" {
+		return
+	}
+	if crossed(r.p.Head) || population.Key1(r.p.Head) == population.Key1(m.Name) {
+		m.Relation = population.RelHead
+	}
+}
+
+func (r *reader) where(row tablereader.Row) {
+	p := &r.p
+	p.Hamlet = strings.Join(strings.Fields(r.text(row, ColHamlet)), " ")
+	if p.Hamlet == "" && r.sheet.hamletOf {
+		p.Hamlet = hamletOf(p.Address)
+	}
+	if p.Hamlet == "" {
+		p.Hamlet = r.place
+	}
+	area := strings.TrimSuffix(r.text(row, ColArea), ".0")
+	if area == "" {
+		area = r.plan.mapping.Answers["area"]
+	}
+	if area != "" {
+		n, err := strconv.ParseUint(area, 10, 31)
+		if err != nil || n == 0 {
+			if n = uint64(lastDigits(area)); n == 0 {
+				r.lose(ColArea, BadArea, area)
+			}
+		}
+		p.Area = uint32(n)
+	}
+}
+
+// household reads the household's number; where it is written once, the lines
+// below belong to it up to the next head.
+func (r *reader) household(row tablereader.Row) {
+	p, s := &r.p, r.sheet
+	p.House = r.text(row, ColNumber)
+	if s.list { // the number only helps to find the person
+		if p.Number, _ = plainHouse(p.House); p.Number.Number == 0 {
+			p.Number = population.HouseholdNumber{Number: lastDigits(p.House)}
+		}
+		return
+	}
+	if p.House == "" {
+		if _, has := s.of[ColNumber]; !has || r.any && p.Member.Relation != population.RelHead {
+			p.House, p.Number, p.Same = r.house, r.num, true
+			return
+		}
+		r.lose(ColNumber, BadHousehold, "")
+		r.house, r.num, r.any = "", population.HouseholdNumber{}, true
+		return
+	}
+	n, ok := plainHouse(p.House)
+	switch {
+	case s.ordinals:
+		n, ok = population.HouseholdNumber{}, true
+	case !ok && s.codes:
+		n.Number = lastDigits(p.House)
+		n.Sheet = 0
+		ok = n.Number > 0
+	}
+	if !ok {
+		r.lose(ColNumber, BadHousehold, p.House)
+		n = population.HouseholdNumber{}
+	}
+	p.Number = n
+	r.house, r.num, r.any = p.House, n, true
+}
+
+func (r *reader) sex(row tablereader.Row) {
+	m := &r.p.Member
+	if crossedOrDate(r.sheet.cell(row, ColMale)) {
+		m.Sex = population.Male
+	}
+	if crossedOrDate(r.sheet.cell(row, ColFemale)) {
+		if m.Sex != population.SexUnknown {
+			r.lose(ColSex, AmbiguousWord, r.sheet.cell(row, ColMale).Text)
+			m.Sex = population.SexUnknown
+			return
+		}
+		m.Sex = population.Female
+	}
+	text := r.sheet.cell(row, ColSex).Text
+	if text == "" || none(text) && text != "0" {
+		if m.Sex == population.SexUnknown {
+			m.Sex = r.sheet.uncrossed
+		}
+		return
+	}
+	if meant, ok := r.plan.said(ColSex, text); ok {
+		text = meant
+	}
+	sex, ok := sexWord(text)
+	if !ok {
+		sex = r.sheet.sexes[text]
+	}
+	if sex == population.SexUnknown && !none(text) {
+		r.lose(ColSex, UnknownWord, text)
+	}
+	m.Sex = sex
+}
+
+func crossedOrDate(c tablereader.Cell) bool {
+	if c.Text == "" {
+		return false
+	}
+	return crossed(c.Text) || !none(c.Text)
+}
+
+func (r *reader) born(row tablereader.Row) {
+	c, col := r.sheet.cell(row, ColBorn), ColBorn
+	if c.Text == "" || r.sheet.has(ColDay) && !isFullDate(c) && r.text(row, ColYear) != "" {
+		c = r.apart(row)
+	}
+	for _, x := range []Column{ColMale, ColFemale} {
+		if d := r.sheet.cell(row, x); c.Text == "" && !crossed(d.Text) {
+			c = d
+		}
+	}
+	o := r.plan.options
+	d, twoDigits, why := r.sheet.dates.read(c, o.Today)
+	if why != "" {
+		r.lose(col, why, c.Text)
+		return
+	}
+	m := &r.p.Member
+	if twoDigits && o.Today.Year > 0 {
+		d.Year = r.century(row, d)
+	}
+	switch {
+	case !o.Today.IsZero() && o.Today.Before(d) == population.Yes:
+		r.lose(col, Future, c.Text)
+	case !r.sheet.list && !o.Date.IsZero() && o.Date.Before(d) == population.Yes:
+		r.lose(col, AfterBook, c.Text)
+	default:
+		m.Born = d
+	}
+}
+
+// apart joins day, month and year that stand in columns of their own.
+func (r *reader) apart(row tablereader.Row) tablereader.Cell {
+	var parts []string
+	for _, x := range []Column{ColDay, ColMonth, ColYear} {
+		if s := r.text(row, x); s != "" {
+			parts = append(parts, strings.TrimSuffix(s, ".0"))
+		}
+	}
+	if r.sheet.dates.monthFirst && len(parts) == 3 {
+		parts[0], parts[1] = parts[1], parts[0]
+	}
+	return tablereader.Cell{Text: strings.Join(parts, "/")}
+}
+
+// century tells 1920 from 2020 where only 20 is written: by the personal number,
+// or because a head, a spouse or a parent is no child.
+func (r *reader) century(row tablereader.Row, d population.Date) uint16 {
+	if s, why := wholeNumber(r.sheet.cell(row, ColID).Text); why == "" && len(s) >= 10 && len(s) <= 12 {
+		if m, ok := population.NumberFacts(strings.Repeat("0", 12-len(s)) + s); ok && m.Year%100 == int(d.Year)%100 && m.Year <= int(r.plan.options.Today.Year) {
+			return uint16(m.Year)
+		}
+	}
+	const grown = 15
+	switch r.p.Member.Relation {
+	case population.RelHead, population.RelSpouse, population.RelParent, population.RelInLaw:
+		if int(r.plan.options.Today.Year)-int(d.Year) < grown {
+			return d.Year - 100
+		}
+	}
+	return d.Year
+}
+
+// word finds the code of a written word.
+func (r *reader) word(row tablereader.Row, c Column) population.Code {
+	return r.coded(c, r.text(row, c))
+}
+
+// residence reads the residence. The answer for the file says how long a bare "Tạm trú" lasts.
+func (r *reader) residence(row tablereader.Row) population.Code {
+	text := r.text(row, ColResidence)
+	if r.p.Mark == MarkedGone && saysGone(text) {
+		return 0
+	}
+	code := r.coded(ColResidence, text)
+	if code == population.ResTemporary {
+		switch r.plan.mapping.Answers[AskTemporary] {
+		case "long":
+			return population.ResLongTerm
+		case "short":
+			return population.ResVisitor
+		}
+	}
+	return code
+}
+
+func (r *reader) coded(c Column, text string) population.Code {
+	if text == "" {
+		return 0
+	}
+	v := r.words[c].find(text)
+	v.Count++
+	if v.Why != "" {
+		r.lose(c, v.Why, text)
+	}
+	return v.Code
+}
+
+func (r *reader) numbers(row tablereader.Row) {
+	m := &r.p.Member
+	var why Reason
+	c := r.sheet.cell(row, ColID)
+	if m.Number, why = readID(c, m.Sex, m.Born, r.sheet.idLost); why != "" {
+		r.lose(ColID, why, c.Text)
+	}
+	c = r.sheet.cell(row, ColInsurance)
+	if m.Insurance, why = readInsurance(c, m.Sex, m.Born, r.sheet.idInCard); why != "" {
+		r.lose(ColInsurance, why, c.Text)
+	}
+}
+
+// Value is what a column says of the person, in words.
+func (p *Person) Value(c Column, lang string) string {
+	m := p.Member
+	if c.IsHealth() {
+		return p.Health.value(c, lang)
+	}
+	if list, ok := coded[c]; ok {
+		return codelist.Label(list, map[Column]population.Code{ColRelation: m.Relation, ColEthnicity: m.Ethnicity, ColEducation: m.Education,
+			ColMarital: m.Marital, ColResidence: m.Residence}[c], lang)
+	}
+	switch c {
+	case ColArea:
+		if p.Area > 0 {
+			return itoa(int(p.Area))
+		}
+	case ColHamlet:
+		return p.Hamlet
+	case ColNumber:
+		if p.Number.Number > 0 {
+			return p.Number.String()
+		}
+		return p.House
+	case ColAddress:
+		return p.Address
+	case ColName, ColSurname, ColGiven:
+		return m.Name
+	case ColSex, ColMale, ColFemale:
+		text, _ := say("sex "+itoa(int(m.Sex)), lang)
+		return text
+	case ColBorn, ColDay, ColMonth, ColYear:
+		return m.Born.Vi()
+	case ColID:
+		return m.Number
+	case ColInsurance:
+		return m.Insurance
+	case ColHead:
+		return p.Head
+	}
+	return p.Kin.value(c)
+}

@@ -1,0 +1,179 @@
+package columnmap
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// IDs of questions whose answers hold for one file only.
+const (
+	AskGone         = "gone-rows"
+	AskStruck       = "struck-rows"
+	AskHidden       = "hidden-rows"
+	AskHiddenSheets = "hidden-sheets"
+	AskTemporary    = "temporary"
+	AskMethodCodes  = "method-codes"
+	AskKind         = "kind"
+	AskDate         = "date"  // the date that the file describes
+	AskLine         = "line-" // followed by Person.At: who the person of that row is
+
+	diseasesSuffix = "-diseases" // after "prenatal" or "newborn"
+)
+
+// PerFile reports whether the answer to a question must not be reused for another file.
+func PerFile(id string) bool {
+	_, closed := choices[id]
+	return closed || id == "hamlet" || id == "area" || id == AskDate || strings.HasPrefix(id, AskLine)
+}
+
+var (
+	skipOrTake    = []string{"skip", "take"}
+	markQuestions = map[Reason]string{MarkedGone: AskGone, Struck: AskStruck, Hidden: AskHidden}
+	choices       = map[string][]string{
+		AskGone: skipOrTake, AskStruck: skipOrTake, AskHidden: skipOrTake, AskHiddenSheets: skipOrTake,
+		AskTemporary: {"long", "short", "unknown"}, AskMethodCodes: {"circular", "mis", "unknown"}, AskKind: {"book", "list"},
+		string(ColPrenatal) + diseasesSuffix: {"4", "3", "unknown"}, string(ColNewborn) + diseasesSuffix: {"5", "3", "unknown"},
+	}
+)
+
+// safeDefaults are the answers of an unattended import. Hidden rows are taken because a filter
+// hides living persons.
+var safeDefaults = map[string]string{AskGone: "skip", AskStruck: "skip", AskHidden: "take", AskTemporary: "unknown",
+	AskMethodCodes: "unknown", "values-" + string(ColMethod): "empty"}
+
+// answer returns the answer in force for a question, or "" if there is none.
+func (p *Plan) answer(id string) string {
+	if a := p.mapping.Answers[id]; a != "" || !p.options.Unattended {
+		return a
+	}
+	return safeDefaults[id]
+}
+
+// ValidAnswer reports whether a question admits the answer.
+func ValidAnswer(id, answer string) bool {
+	list, closed := choices[id]
+	return !closed || slices.Contains(list, answer)
+}
+
+// checkAnswers rejects an answer that is not among the choices of its question.
+func (m Mapping) checkAnswers() error {
+	for id, answer := range m.Answers {
+		if !ValidAnswer(id, answer) {
+			return fmt.Errorf("%w: the answer to %s is one of %s", ErrMapping, id, strings.Join(choices[id], ", "))
+		}
+	}
+	return nil
+}
+
+// Question is something the list does not tell. It is answered once for the
+// file, in Mapping.Answers under its ID; "name-column" by Mapping.SetColumn.
+type Question struct {
+	ID       string
+	Column   Column
+	Choices  []string // the answers; none: a text
+	Examples []string // values of the file it is about; all its rows if the import is unattended
+	Values   []Value  // what each of these means is asked: answered in Mapping.Values
+	Headers  []string // of the columns of methods that it is about
+	Rows     int      // how many rows it is about; 0 if it is about a column
+	Default  string   // in Plan.Defaults: the answer in force
+}
+
+// Text words the question in a language ("en", otherwise Vietnamese).
+func (q Question) Text(lang string) string {
+	text, _ := say("ask "+q.ID, lang)
+	return text
+}
+
+// Choice words an answer.
+func (q Question) Choice(answer, lang string) string {
+	if text, ok := say("ask "+q.ID+" "+answer, lang); ok {
+		return text
+	}
+	text, _ := say("answer "+answer, lang)
+	return text
+}
+
+var yesNo = []string{"yes", "no"}
+
+// ask notes what must be known before the list can be taken.
+func (p *Plan) ask() {
+	add := func(open bool, q Question) {
+		if _, answered := p.mapping.Answers[q.ID]; !open || answered {
+			return
+		}
+		if q.Default = cmp.Or(q.Default, p.answer(q.ID)); q.Default != "" {
+			p.Defaults = append(p.Defaults, q)
+		} else {
+			p.Questions = append(p.Questions, q)
+		}
+	}
+	if !slices.ContainsFunc(p.sheets, (*sheet).hasName) {
+		p.Questions = []Question{{ID: "name-column", Column: ColName}}
+		return
+	}
+	if i := slices.IndexFunc(p.sheets, func(s *sheet) bool { return s.askMonth }); i >= 0 {
+		q := Question{ID: "month-first", Column: ColBorn, Choices: yesNo, Examples: p.sheets[i].dateOpen}
+		if p.options.Unattended && !slices.ContainsFunc(p.sheets, func(s *sheet) bool { return s.askMonth && s.dateOrder }) {
+			q.Default = "no" // only dates of mục II are in doubt
+		}
+		add(true, q)
+	}
+	for _, c := range p.Columns {
+		words := c.Means == ColSex || c.Means == ColRelation && !p.OnlyLists() || c.Means == ColMethod && len(c.Values) > 0 && c.Unread > 2
+		if words && c.Unread*5 > c.Filled {
+			add(true, Question{ID: "values-" + string(c.Means), Column: c.Means, Choices: []string{"empty"}, Values: c.Values})
+		}
+	}
+	if !p.options.House {
+		return
+	}
+	for _, why := range []Reason{MarkedGone, Struck, Hidden, AskTemporary} {
+		if q := p.marked[why]; q != nil {
+			add(true, *q)
+		}
+	}
+	codes := Question{ID: AskMethodCodes, Column: ColMethod, Choices: choices[AskMethodCodes]}
+	for _, c := range p.Columns {
+		if (c.Means == ColMethod || c.Means == ColMethodMonth) && c.Filled > 0 {
+			codes.Headers = append(codes.Headers, c.Header)
+		}
+	}
+	add(p.codes.all > 0 && p.methodCodes() == "", codes)
+	p.assume()
+	if p.OnlyLists() {
+		return
+	}
+	add(!p.Has(ColRelation) && !p.Has(ColHead), Question{ID: "first-head", Column: ColRelation, Choices: yesNo})
+	add(!p.Has(ColRelation) && p.Has(ColHead), Question{ID: "relation-later", Column: ColRelation, Choices: []string{"yes"}})
+	ordinals := !p.Has(ColNumber)
+	for _, s := range p.sheets {
+		ordinals = ordinals || s.ordinals && !s.list
+	}
+	add(ordinals, Question{ID: "number-in-order", Column: ColNumber, Choices: yesNo})
+	if !p.Has(ColHamlet) && !p.Has(ColArea) {
+		placed := true
+		for x := range p.People() {
+			if placed = x.Listed || x.Hamlet != "" || x.Area != 0; !placed {
+				break
+			}
+		}
+		add(!placed, Question{ID: "hamlet", Column: ColHamlet})
+	}
+}
+
+// assume notes the questions that have a safe default, with the answers in force.
+func (p *Plan) assume() {
+	if p.hidden {
+		p.Defaults = append(p.Defaults, Question{ID: AskHiddenSheets, Choices: skipOrTake, Default: "skip"})
+	}
+	for _, c := range []Column{ColPrenatal, ColNewborn} {
+		if id := string(c) + diseasesSuffix; p.bare[c] {
+			p.Defaults = append(p.Defaults, Question{ID: id, Column: c, Choices: choices[id], Default: "unknown"})
+		}
+	}
+	for i, q := range p.Defaults {
+		p.Defaults[i].Default = cmp.Or(p.mapping.Answers[q.ID], q.Default)
+	}
+}

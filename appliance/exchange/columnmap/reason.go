@@ -1,0 +1,121 @@
+package columnmap
+
+import (
+	_ "embed"
+	"encoding/json"
+	"slices"
+	"strings"
+	"sync"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/population"
+)
+
+// Reason says why a value or a line is not taken; the values are the keys of
+// words.json.
+type Reason string
+
+// The reasons of values.
+const (
+	NoName          Reason = "no_name"
+	BadName         Reason = "bad_name"
+	BadDate         Reason = "bad_date"
+	DateHidden      Reason = "date_hidden" // ########
+	Future          Reason = "future"
+	AfterBook       Reason = "after_book"
+	UnknownWord     Reason = "unknown_word"
+	UnknownCodeList Reason = "unknown_code_list"
+	AmbiguousWord   Reason = "ambiguous_word"
+	NoRelation      Reason = "no_relation"
+	BadIDNumber     Reason = "bad_id_number"
+	DigitsLost      Reason = "digits_lost" // 6.6179E+10
+	BadInsurance    Reason = "bad_insurance"
+	BadHousehold    Reason = "bad_household"
+	BadArea         Reason = "bad_area"
+	TooLong         Reason = "too_long"
+	DateAhead       Reason = "date_ahead"
+	BadCount        Reason = "bad_count"
+	TwoMethods      Reason = "two_methods"
+	NoMethodNamed   Reason = "no_method_named"
+	NotPregnant     Reason = "not_pregnant"
+	NoDisease       Reason = "no_disease"
+	MethodChanged   Reason = "method_changed"
+	NotKept         Reason = "not_kept"
+)
+
+// The reasons of rows that hold no person.
+const (
+	Title       Reason = "title"
+	AboveHeader Reason = "above_header"
+	Header      Reason = "header"
+	Heading     Reason = "heading" // names the hamlet of the rows below
+	Sum         Reason = "sum"
+	LoneText    Reason = "lone_text"
+	NoListHere  Reason = "no_list_here"
+	HiddenSheet Reason = "hidden_sheet"
+)
+
+// The marks of rows whose person may not belong in the book.
+const (
+	MarkedGone Reason = "marked_gone"
+	Struck     Reason = "struck"
+	Hidden     Reason = "hidden"
+)
+
+//go:embed words.json
+var wordsJSON []byte
+
+type wording struct{ Vi, En string }
+
+var words = sync.OnceValue(func() map[string]wording {
+	m := make(map[string]wording)
+	if err := json.Unmarshal(wordsJSON, &m); err != nil {
+		panic("roster: internal error: words.json: " + err.Error())
+	}
+	return m
+})
+
+// say words a key, with {} for each argument; ok is false when there are none.
+func say(key, lang string, args ...string) (string, bool) {
+	w, ok := words()[key]
+	text := w.Vi
+	if lang == "en" {
+		text = w.En
+	}
+	for _, a := range args {
+		text = strings.Replace(text, "{}", a, 1)
+	}
+	return text, ok
+}
+
+// Text words the reason in a language ("en", otherwise Vietnamese).
+func (r Reason) Text(lang string) string {
+	text, _ := say(string(r), lang)
+	return text
+}
+
+// Label is what the book calls the column.
+func (c Column) Label(lang string) string {
+	if text, ok := say("column "+string(c), lang); ok {
+		return text
+	}
+	if i := slices.Index(methodColumns, c); i >= 0 {
+		text, _ := say("column of method", lang, codelist.Label(codelist.Contraception, population.Code(i+1), lang))
+		return text
+	}
+	if i := slices.Index(diseases, c); i >= 0 {
+		text, _ := say("column of disease", lang, codelist.Label(codelist.Disease, population.Code(i+1), lang))
+		return text
+	}
+	for _, suffix := range []string{bornSuffix, idSuffix, resultSuffix, followUpSuffix} {
+		if of, ok := strings.CutSuffix(string(c), suffix); ok {
+			whose, named := say("role "+of, lang)
+			if !named {
+				whose = Column(of).Label(lang)
+			}
+			text, _ := say("column "+suffix, lang, whose)
+			return text
+		}
+	}
+	return ""
+}

@@ -1,0 +1,191 @@
+package columnmap
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// Aside is a row that holds no person, or a whole sheet that is not read.
+type Aside struct {
+	At     int // see Plan.Where; line 0 is the whole sheet
+	Rows   int // 1, or the rows of the sheet
+	Reason Reason
+	Text   string // the start of the row
+}
+
+// Doubtful reports whether somebody should verify that the row holds no person.
+func (a Aside) Doubtful() bool {
+	return slices.Contains([]Reason{AboveHeader, LoneText, NoName, NoListHere, HiddenSheet}, a.Reason)
+}
+
+func asideOf(s *sheet, row tablereader.Row, why Reason) Aside {
+	const most = 80
+	var b strings.Builder
+	for _, text := range distinct(row.Cells) {
+		if b.Len() > 0 {
+			b.WriteString(" · ")
+		}
+		if b.Len()+len(text) > most {
+			b.WriteString(strings.ToValidUTF8(text[:max(0, most-b.Len())], "") + "…")
+			break
+		}
+		b.WriteString(text)
+	}
+	return Aside{At: s.index<<lineBits | row.Line, Rows: 1, Reason: why, Text: strings.Join(strings.Fields(b.String()), " ")}
+}
+
+// facts are the columns of which a person has some.
+var facts = []Column{ColRelation, ColSex, ColMale, ColFemale, ColBorn, ColYear, ColEthnicity, ColID, ColInsurance, ColNumber}
+
+// classify returns why a row is no person, or "" if it is one.
+func (s *sheet) classify(r tablereader.Row) Reason {
+	switch {
+	case r.Line < s.first && len(distinct(r.Cells)) > 2:
+		return AboveHeader
+	case r.Line < s.first:
+		return Title
+	case r.Line <= s.last, numbered(r.Cells) && !strings.ContainsFunc(s.name(r), func(c rune) bool { return c > 'Z' }):
+		return Header
+	}
+	filled, known := 0, 0
+	for _, c := range r.Cells {
+		if c.Text != "" && !c.Merged {
+			filled++
+		}
+	}
+	for _, c := range facts {
+		if x := s.cell(r, c); x.Text != "" && !x.Merged {
+			known++
+		}
+	}
+	name := s.name(r)
+	sure := s.hasFact(r)
+	switch {
+	case sure && (name != "" || known > 2):
+		return ""
+	case !sure && (isSum(firstText(r.Cells)) || isSum(name)),
+		!sure && (name == "" || name[0] <= '9') && slices.ContainsFunc(r.Cells, func(c tablereader.Cell) bool { return isSum(c.Text) }):
+		return Sum
+	case isHeader(r.Cells):
+		return Header
+	case filled < 2 && heading(r) != "":
+		return Heading
+	case filled < 2 && len(s.of) > 1:
+		return LoneText
+	case name == "" && known <= 2:
+		return NoName
+	}
+	if i, ok := s.of[ColName]; ok && strings.EqualFold(name, s.cols[i].header) {
+		return Header
+	}
+	return ""
+}
+
+// hasFact reports whether a row has a value that only a person has.
+func (s *sheet) hasFact(r tablereader.Row) bool {
+	if c := s.cell(r, ColSex); !c.Merged && c.Text != "" {
+		if _, ok := sexWord(c.Text); ok {
+			return true
+		}
+	}
+	for _, c := range []Column{ColBorn, ColMale, ColFemale} {
+		if x := s.cell(r, c); !x.Merged && x.Text != "" && x.Text[0] <= '9' && isFullDate(x) {
+			return true
+		}
+	}
+	c := s.cell(r, ColRelation)
+	return !c.Merged && relationOf(c.Text) != 0 && meaning(s.name(r)) == ""
+}
+
+func firstText(cells []tablereader.Cell) string {
+	for _, c := range cells {
+		if c.Text != "" && !c.Merged {
+			return c.Text
+		}
+	}
+	return ""
+}
+
+// sums matches the folded start of a row of totals or signatures. A word such as "tong" is not
+// enough: Tòng, Tống and Công are surnames.
+var sums = regexp.MustCompile(`^((tong|cong|total|sum)( \d|$)|(tong|cong) (cong|so|hop|thon|ho|lang|ban|xa|dia ban|toan|nhan khau|trang|chung|cuoi|luy ke)\b` +
+	`|nguoi (lap|ghi|bao cao)\b|xac nhan\b|cong tac vien\b|(truong|pho) (tram|thon)\b|can bo dan so\b|ky (va )?ghi ro\b|ngay( \d+)? thang\b|ngay \d)`)
+
+// isSum reports whether a text begins a row of totals or signatures.
+func isSum(s string) bool {
+	if s == "" || len(s) > 200 || !sums.MatchString(population.Key2(s)) {
+		return false
+	}
+	first, rest, _ := strings.Cut(population.Key1(s), " ")
+	return !surnames[first] || strings.HasPrefix(population.Key2(rest), "tac vien")
+}
+
+var surnames = keyed(map[string]bool{"tòng": true, "tống": true, "tông": true, "công": true, "cống": true})
+
+// isHeader reports whether nearly all texts of a row are headings.
+func isHeader(cells []tablereader.Cell) bool {
+	texts := distinct(cells)
+	if len(texts) < 2 || slices.ContainsFunc(cells, func(c tablereader.Cell) bool { return c.Text != "" && c.Text[0] >= '0' && c.Text[0] <= '9' }) {
+		return false
+	}
+	n, name := 0, false
+	for _, text := range texts {
+		if c := meaning(text); c != "" && c != colForeign {
+			n++
+			name = name || c == ColName || c == ColSurname || c == ColWife && len(text) > len("Vợ ")
+		}
+	}
+	return n == len(texts) || name && n*2 > len(texts)
+}
+
+// gone matches a folded remark that says the person has died or moved away. It does not match
+// "chồng đã chết" or "mất thẻ".
+var gone = regexp.MustCompile(`^(da )?((chet|tu vong|qua doi|tu tran|khai tu|chuyen di|chuyen khau|cat khau|xoa khau|xoa dktt|xoa thuong tru|xoa ten|di khoi|khong con o)\b` +
+	`|(mat|xoa|chuyen|di)($| \d| ngay| thang| nam \d| t\d))`)
+
+func saysGone(text string) bool {
+	if text == "" || len(text) > maxCell || text[0] >= '0' && text[0] <= '9' {
+		return false
+	}
+	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == ';' || r == '(' }) {
+		if k := population.Key2(part); gone.MatchString(k) && (k != "mat" && k != "di" && k != "chuyen" && k != "xoa" || goneWords[population.Key1(strings.Trim(part, " )."))]) {
+			return true
+		}
+	}
+	return false
+}
+
+// goneWords are given names too, but for their marks.
+var goneWords = keyed(map[string]bool{"mất": true, "đi": true, "xóa": true, "chuyển": true})
+
+// mark returns how a row is marked as not belonging in the book, or "".
+func (s *sheet) mark(r tablereader.Row) Reason {
+	for _, c := range s.cols {
+		text := cellAt(r.Cells, c.at).Text
+		switch c.means {
+		case ColGone:
+			if !no(text) {
+				return MarkedGone
+			}
+		case ColName, ColGiven:
+			if _, remark, ok := strings.Cut(text, "("); ok && saysGone(c.font.decode(remark)) {
+				return MarkedGone
+			}
+		case "", ColStatus, ColResidence:
+			if !c.foreign && saysGone(c.font.decode(text)) {
+				return MarkedGone
+			}
+		}
+	}
+	switch {
+	case r.Struck() || s.cell(r, ColName).Struck || s.cell(r, ColGiven).Struck:
+		return Struck
+	case r.Hidden:
+		return Hidden
+	}
+	return ""
+}

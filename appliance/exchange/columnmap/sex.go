@@ -1,0 +1,81 @@
+package columnmap
+
+import (
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// sexWord reads the words for a sex.
+func sexWord(s string) (population.Sex, bool) {
+	sex, ok := sexWords.of(s)
+	return sex, ok
+}
+
+// sexWords and kinds remember what the few values of a column mean.
+var (
+	sexWords = vocabulary[population.Sex]{list: map[string]population.Sex{
+		"nam": population.Male, "m": population.Male, "trai": population.Male, "male": population.Male, "ong": population.Male,
+		"con trai": population.Male, "nam gioi": population.Male, "dan ong": population.Male,
+		"nu": population.Female, "f": population.Female, "gai": population.Female, "female": population.Female, "ba": population.Female,
+		"con gai": population.Female, "nu gioi": population.Female, "dan ba": population.Female, "phu nu": population.Female,
+	}}
+	kinds = vocabulary[population.HouseholdKind]{list: map[string]population.HouseholdKind{
+		"": population.KindFamily, "ho gia dinh": population.KindFamily, "gia dinh": population.KindFamily, "gd": population.KindFamily, "ho gd": population.KindFamily,
+		"ho tap the": population.KindCollective, "tap the": population.KindCollective, "tt": population.KindCollective,
+	}}
+)
+
+// sexVotes are what other columns say of the persons who have one value in the
+// column for the sex.
+type sexVotes struct {
+	count        int
+	male, female int
+}
+
+// meant is the sex a value stands for, when the persons who have it agree.
+func (v *sexVotes) meant() population.Sex {
+	const agree = 20 // one in twenty may be a slip
+	switch {
+	case v.male >= 2 && v.female*agree <= v.male:
+		return population.Male
+	case v.female >= 2 && v.male*agree <= v.female:
+		return population.Female
+	}
+	return population.SexUnknown
+}
+
+// sexByOthers is what number, relation and name say of a person's sex.
+func sexByOthers(number tablereader.Cell, relation, name string) population.Sex {
+	if s, why := wholeNumber(number.Text); why == "" && len(s) >= 10 && len(s) <= 12 {
+		if m, ok := population.NumberFacts(strings.Repeat("0", 12-len(s)) + s); ok && m.Year < 2100 {
+			return m.Sex
+		}
+	}
+	if sex := relationSex[population.Key1(relation)]; sex != population.SexUnknown {
+		return sex
+	}
+	if words := strings.Fields(population.Key1(name)); len(words) > 2 {
+		return middleSex[words[1]]
+	}
+	return population.SexUnknown
+}
+
+// relationSex are the relations only one sex has, middleSex the middle names.
+var (
+	relationSex = keyed(map[string]population.Sex{
+		"vợ": population.Female, "con gái": population.Female, "mẹ": population.Female, "con dâu": population.Female, "bà": population.Female,
+		"chồng": population.Male, "con trai": population.Male, "bố": population.Male, "cha": population.Male, "con rể": population.Male, "ông": population.Male,
+	})
+	middleSex = keyed(map[string]population.Sex{"thị": population.Female, "văn": population.Male})
+)
+
+// crossed reports a cross in a column "Nam" or "Nữ".
+func crossed(s string) bool {
+	switch strings.ToLower(strings.TrimSpace(s)) {
+	case "x", "×", "✓", "✔", "v", "1", "+", "có", "nam", "nữ", "true":
+		return true
+	}
+	return false
+}

@@ -1,0 +1,92 @@
+package export
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// healthHeads returns the columns of mục II, as the import knows them.
+func healthHeads() []string {
+	heads := []string{"Biện pháp tránh thai", "Ngày bắt đầu sử dụng", "Mới hay thay", "Nơi thực hiện", "Số con hiện có", "Số con trai", "Số con gái",
+		"Ngày kết hôn", "Ngày phát hiện mang thai", "Ngày dự kiến sinh", "Mang thai lần thứ"}
+	for _, c := range columnmap.CheckColumns() {
+		name := c.Label("vi")
+		heads = append(heads, name, name+": kết quả", name+": cần theo dõi")
+	}
+	return heads
+}
+
+// healthOf returns the cells under healthHeads: the method and pregnancy of today, the number of
+// children if it was ever reported, and all checks.
+func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today population.Date) []string {
+	cells := make([]string, 11, 23)
+	entries := timeline.Live(v, population.TypeHealth, p.ID)
+	var status timeline.Status
+	if p.Sex != population.Male && (len(entries) > 0 || p.Marital != population.NeverMarried) {
+		status = r.On(p, today)
+	} else if len(entries) > 0 { // a husband's method stands on his wife's line
+		if wife := v.Person(v.WithKin(p).Spouse); wife == nil || !wife.Active() {
+			status = r.On(p, today)
+		}
+	}
+	if m := status.Method; m != nil {
+		copy(cells, []string{codelist.Label(codelist.Contraception, m.Method, "vi"), m.From.Vi(),
+			codelist.Label(codelist.ContraceptionStart, m.How, "vi"), codelist.Label(codelist.ServicePlace, m.Place, "vi")})
+	}
+	reported := len(timeline.Live(v, population.TypeChildren, p.ID)) > 0 || slices.ContainsFunc(entries, func(l population.Located) bool {
+		e, ok := l.Entry.(population.ContraceptionStarted)
+		return ok && e.Children != 0
+	})
+	childless := true
+	if reported {
+		n := r.Children(p, population.PeriodOf(today))
+		copy(cells[4:], []string{strconv.Itoa(n.Total), count(n.Sons), count(n.Daughters)})
+		childless = n.Total == 0
+	}
+	if p.Sex == population.Female && p.Marital == population.Married && childless && (reported || len(entries) > 0 || status.Method != nil) {
+		for _, l := range population.InOrder(v.Live(population.Ref{Type: population.TypePerson, ID: p.ID})) {
+			if e, ok := l.Entry.(population.Marriage); ok {
+				cells[7] = e.Date.Vi()
+			}
+		}
+	}
+	if g := status.Pregnancy; g != nil {
+		copy(cells[8:], []string{g.From.Vi(), g.Due.Vi(), count(int(g.Order))})
+	}
+	for i := range columnmap.CheckColumns() {
+		var dates, results, followUps []string
+		for _, l := range population.InOrder(entries) {
+			if e, ok := l.Entry.(population.HealthChecked); ok && int(e.What) == i+1 {
+				dates, results = append(dates, e.Date.Vi()), append(results, columnmap.FormatResults(e.Results))
+				followUps = append(followUps, map[bool]string{true: "x"}[e.FollowUp])
+			}
+		}
+		cells = append(cells, join(dates), join(results), join(followUps))
+	}
+	return cells
+}
+
+func count(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.Itoa(n)
+}
+
+func join(parts []string) string {
+	if !filled(parts) {
+		return ""
+	}
+	return strings.TrimSpace(strings.Join(parts, columnmap.Separator))
+}
+
+func filled(cells []string) bool {
+	return slices.ContainsFunc(cells, func(s string) bool { return s != "" })
+}

@@ -1,0 +1,116 @@
+// Package export writes the register as the table that the import reads, and knows
+// what lists are taken out of the book for.
+package export
+
+import (
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// Heads are the columns of Register: mục I of the A0 book, and where the household
+// is. The import knows them by these words.
+func Heads() []string {
+	return []string{"Địa bàn", "Thôn", "Hộ số", "Địa chỉ", "Loại hộ", "Số TT", "Họ và tên", "Quan hệ với chủ hộ", "Giới tính", "Ngày sinh",
+		"Dân tộc", "Số định danh", "Số thẻ BHYT", "Trình độ học vấn", "Tình trạng hôn nhân", "Tình trạng cư trú", "Họ tên mẹ", "Họ tên cha"}
+}
+
+// Register writes a line for everybody who is in the book now, by area and
+// household, as on the sheets, and returns how many. Words are Vietnamese, numbers
+// are in full. Of parents the table has the names. Who left and what happened have
+// no column in a table: for those there are backups.
+//
+// Register writes no health data; see WithHealth.
+func Register(v *register.View, out tablewriter.Writer) (persons int, err error) {
+	persons, _, err = write(v, out, spouses(v))
+	return persons, err
+}
+
+// WithHealth is Register with the columns of mục II as of today. It reports whether the book has
+// any. It is for the roles that may see health data.
+func WithHealth(v *register.View, out tablewriter.Writer, today population.Date) (persons int, health bool, err error) {
+	r := timeline.NewReader(v)
+	persons, heads, err := write(v, out, spouses(v), extra{healthHeads(), func(p *population.Person) []string { return healthOf(v, r, p, today) }})
+	return persons, slices.Contains(heads, healthHeads()[0]), err
+}
+
+// extra is a group of columns that is written only if somebody has a value in it.
+type extra struct {
+	heads []string
+	cells func(*population.Person) []string
+}
+
+// spouses names the recorded spouses that the relation to the head does not imply.
+func spouses(v *register.View) extra {
+	return extra{[]string{"Họ tên vợ/chồng"}, func(p *population.Person) []string {
+		s := v.Person(p.Spouse)
+		if s == nil || !s.Active() || s.Household() == p.Household() && p.Relation+s.Relation == population.RelHead+population.RelSpouse {
+			return []string{""}
+		}
+		return []string{s.Name}
+	}}
+}
+
+func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons int, heads []string, err error) {
+	heads = Heads()
+	var used []extra
+	for _, x := range extras {
+		some := false
+		err := v.Persons(func(p *population.Person) bool {
+			some = p.Active() && filled(x.cells(p))
+			return !some
+		})
+		if err != nil {
+			return 0, nil, err
+		}
+		if some {
+			heads, used = append(heads, x.heads...), append(used, x)
+		}
+	}
+	if err := out.Row(heads...); err != nil {
+		return 0, nil, err
+	}
+	for _, a := range v.Areas() {
+		for _, h := range v.HouseholdsOf(a.ID) {
+			for i, id := range v.Members(h.ID) {
+				p := v.Person(id)
+				if err := v.Err(); err != nil {
+					return persons, nil, err
+				}
+				cells := append(line(a, h, i+1, p), nameOf(v, p.Mother), nameOf(v, p.Father))
+				for _, x := range used {
+					cells = append(cells, x.cells(p)...)
+				}
+				if err := out.Row(cells...); err != nil {
+					return persons, nil, err
+				}
+				persons++
+			}
+		}
+	}
+	return persons, heads, v.Err()
+}
+
+func nameOf(v *register.View, id population.ID) string {
+	if p := v.Person(id); id != 0 && p != nil {
+		return p.Name
+	}
+	return ""
+}
+
+func line(a *population.Area, h *population.Household, place int, p *population.Person) []string {
+	word := func(l codelist.List, c population.Code) string { return codelist.Label(l, c, "vi") }
+	kind := "Hộ gia đình"
+	if h.Type == population.KindCollective {
+		kind = "Hộ tập thể"
+	}
+	sex := map[population.Sex]string{population.Male: "Nam", population.Female: "Nữ"}[p.Sex]
+	return []string{strconv.FormatUint(uint64(a.Number), 10), a.Hamlet, h.Number.String(), h.Address, kind, strconv.Itoa(place),
+		p.Name, word(codelist.Relation, p.Relation), sex, p.Born.Vi(), word(codelist.Ethnicity, p.Ethnicity), p.Number, p.Insurance,
+		word(codelist.Education, p.Education), word(codelist.Marital, p.Marital), word(codelist.Residence, p.Residence)}
+}

@@ -1,0 +1,239 @@
+package handover
+
+import (
+	"crypto/ed25519"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"tramxa/appliance/lib/tuple"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register/timeline"
+)
+
+// The bytes of a slip, version 1, frozen:
+//
+//	u8 1 ‖ tuple {mint and serial of the slip, code and name of the old commune, code of
+//	the new one, household, list of methods} ‖ 32 key ‖ 64 signature
+//
+// The household and each method are bodies of entries as the journal has them, under the
+// mint of the slip. The Ed25519 signature covers context and all before it. As text the
+// bytes are one decimal number: a hand scanner types the text, and digits are all that an
+// input method for Vietnamese leaves alone.
+const (
+	version = 1
+	layout  = 1 // of the bodies
+	context = "tramxa handover v1\x00"
+	tail    = ed25519.PublicKeySize + ed25519.SignatureSize
+
+	// MaxPersons bounds a slip: they arrive by one command, with what goes beside them.
+	MaxPersons = 9
+	maxBytes   = 1200 // what one QR code holds, still read by an old camera
+	maxPlace   = 80
+)
+
+// Errors of Parse and New.
+var (
+	// ErrText: not the text of a slip, or not all of it.
+	ErrText = errors.New("this is not a moving slip, or a part of it is missing")
+	// ErrNewer: a later program made it.
+	ErrNewer = errors.New("a newer version of tramxa made this slip")
+	// ErrSignature: what it says is not what the old commune signed.
+	ErrSignature = errors.New("the slip was changed after it was signed")
+	// ErrPersons: nobody goes, or more than one slip has room for.
+	ErrPersons = errors.New("a slip is for 1 to 9 persons")
+)
+
+// Slip is what a family takes along.
+type Slip struct {
+	ID       population.ID // of the handover, under the mint of the old commune
+	Unit     uint32        // the old commune's code as a number
+	Place    string        // its name
+	To       uint32        // the new one's, 0 unknown
+	Date     population.Date
+	Kind     population.HouseholdKind
+	Members  []population.Member // the head first
+	Methods  []population.ContraceptionStarted
+	Verified ed25519.PublicKey // who signed it; set by Parse
+}
+
+// New puts those who leave on a slip that says the rest. method returns nil for who uses none. Relatives
+// who do not leave with them are left out, for the new commune does not know them.
+func New(s Slip, people []*population.Person, method func(*population.Person) *timeline.Spell) (Slip, error) {
+	if len(people) == 0 || len(people) > MaxPersons {
+		return s, ErrPersons
+	}
+	leaves := func(id population.ID) population.ID {
+		if slices.ContainsFunc(people, func(p *population.Person) bool { return p.ID == id }) {
+			return id
+		}
+		return 0
+	}
+	for _, p := range people {
+		m := population.Member{ID: p.ID, Relation: p.Relation, Facts: p.Facts}
+		m.Mother, m.Father, m.Spouse = leaves(m.Mother), leaves(m.Father), leaves(m.Spouse)
+		s.Members = append(s.Members, m)
+		if now := method(p); now != nil {
+			s.Methods = append(s.Methods, population.ContraceptionStarted{Person: p.ID, Date: now.From, Method: now.Method, How: timeline.HowInUse})
+		}
+	}
+	s.lead()
+	return s, nil
+}
+
+// ByHub is the mint of the ids of hand-overs that came through the hub, without a slip. It lies
+// between the numbers that a hub grants and those that copies draw.
+const ByHub population.Mint = 1<<31 - 1
+
+// lead puts a head first: the old one, else the oldest, who leads the household until
+// the officer says otherwise.
+func (s *Slip) lead() {
+	at := slices.IndexFunc(s.Members, func(m population.Member) bool { return m.Relation == population.RelHead })
+	if at < 0 {
+		at = 0
+		for i, m := range s.Members {
+			if m.Born.Before(s.Members[at].Born) == population.Yes || s.Members[at].Born.IsZero() {
+				at = i
+			}
+		}
+	}
+	head := s.Members[at]
+	s.Members = slices.Insert(slices.Delete(s.Members, at, at+1), 0, head)
+	if head.Relation != population.RelHead {
+		for i, m := range s.Members {
+			s.Members[i].Relation = relation(m, head)
+		}
+	}
+}
+
+// relation is what somebody is to a new head; 0: the officer has to ask.
+func relation(m, head population.Member) population.Code {
+	switch {
+	case m.ID == head.ID:
+		return population.RelHead
+	case m.Spouse == head.ID || head.Spouse == m.ID:
+		return population.RelSpouse
+	case m.Mother == head.ID || m.Father == head.ID, head.Relation == population.RelSpouse && m.Relation == population.RelChild:
+		return population.RelChild
+	}
+	return 0
+}
+
+func (s Slip) household() population.HouseholdOpened {
+	return population.HouseholdOpened{ID: s.ID, Type: s.Kind, Date: s.Date, Members: s.Members}
+}
+
+// Sign returns the bytes of the slip.
+func (s Slip) Sign(key ed25519.PrivateKey) ([]byte, error) {
+	mint := s.ID.Mint()
+	var w tuple.Writer
+	w.Uint(uint64(mint))
+	w.Uint(uint64(s.ID.Serial()))
+	w.Uint(uint64(s.Unit))
+	w.String(strings.ToValidUTF8(s.Place[:min(len(s.Place), maxPlace)], ""))
+	w.Uint(uint64(s.To))
+	put := func(e population.Entry) error {
+		_, _, body, err := population.EncodeBody(mint, e)
+		w.Bytes(body)
+		return err
+	}
+	err := put(s.household())
+	w.List(len(s.Methods))
+	for _, m := range s.Methods {
+		err = errors.Join(err, put(m))
+	}
+	if err != nil {
+		return nil, err
+	}
+	b := append([]byte{version}, w.Tuple()...)
+	b = append(b, key.Public().(ed25519.PublicKey)...)
+	b = append(b, ed25519.Sign(key, append([]byte(context), b...))...)
+	if len(b) > maxBytes {
+		return nil, ErrPersons
+	}
+	return b, nil
+}
+
+// Digest is by what entries name a signed slip.
+func Digest(signed []byte) []byte {
+	sum := sha256.Sum256(signed)
+	return sum[:]
+}
+
+// Text is the text of the QR code: digits alone.
+func Text(signed []byte) string { return new(big.Int).SetBytes(signed).String() }
+
+// Parse reads the text of a slip, with spaces and lines that a scanner or a messenger put
+// into it, and returns the signed bytes too.
+func Parse(text string) (Slip, []byte, error) {
+	text = strings.Join(strings.Fields(text), "")
+	if len(text) < 2*tail || len(text) > 3*maxBytes || strings.Trim(text, "0123456789") != "" {
+		return Slip{}, nil, ErrText
+	}
+	n, _ := new(big.Int).SetString(text, 10)
+	s, err := open(n.Bytes())
+	return s, n.Bytes(), err
+}
+
+func open(b []byte) (Slip, error) {
+	if len(b) <= tail+1 || len(b) > maxBytes {
+		return Slip{}, ErrText
+	}
+	signed, signature := b[:len(b)-ed25519.SignatureSize], b[len(b)-ed25519.SignatureSize:]
+	key := ed25519.PublicKey(signed[len(signed)-ed25519.PublicKeySize:])
+	if !ed25519.Verify(key, append([]byte(context), signed...), signature) {
+		// A digit that is missing or wrong changes every byte.
+		if b[0] != version {
+			return Slip{}, ErrText
+		}
+		return Slip{}, ErrSignature
+	}
+	if b[0] != version {
+		return Slip{}, ErrNewer
+	}
+	s, err := read(b[1 : len(b)-tail])
+	s.Verified = slices.Clone(key)
+	return s, err
+}
+
+func read(b []byte) (s Slip, err error) {
+	r := tuple.NewReader(b)
+	mint, serial := r.Uint(math.MaxUint32), r.Uint(math.MaxUint32)
+	s.ID = population.NewID(population.Mint(mint), uint32(serial))
+	s.Unit, s.Place, s.To = uint32(r.Uint(math.MaxUint32)), r.String(maxPlace), uint32(r.Uint(math.MaxUint32))
+	home := r.Bytes(maxBytes)
+	methods := make([][]byte, r.List(MaxPersons))
+	for i := range methods {
+		methods[i] = r.Bytes(maxBytes)
+	}
+	r.End()
+	if err := r.Close(); err != nil {
+		return s, fmt.Errorf("%w: %w", ErrText, err)
+	}
+	e, err := population.DecodeBody(s.ID.Mint(), population.KindHouseholdOpened, layout, home)
+	if err != nil {
+		return s, fmt.Errorf("%w: %w", ErrText, err)
+	}
+	h := e.(population.HouseholdOpened)
+	if !s.ID.Valid() || !utf8.ValidString(s.Place) || h.ID != s.ID || len(h.Members) == 0 || len(h.Members) > MaxPersons {
+		return s, ErrText
+	}
+	s.Date, s.Kind, s.Members = h.Date, h.Type, h.Members
+	for _, body := range methods {
+		e, err := population.DecodeBody(s.ID.Mint(), population.KindContraceptionStarted, layout, body)
+		if err != nil {
+			return s, fmt.Errorf("%w: %w", ErrText, err)
+		}
+		m := e.(population.ContraceptionStarted)
+		if m.How != timeline.HowInUse || !slices.ContainsFunc(s.Members, func(p population.Member) bool { return p.ID == m.Person }) {
+			return s, ErrText
+		}
+		s.Methods = append(s.Methods, m)
+	}
+	return s, nil
+}

@@ -1,0 +1,199 @@
+package handover
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"flag"
+	"os"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register/timeline"
+)
+
+var update = flag.Bool("update", false, "write the golden file anew")
+
+const mint = population.Mint(12)
+
+func id(n uint32) population.ID { return population.NewID(mint, n) }
+
+func person(n uint32, name string, relation population.Code, year uint16, kin population.Facts) *population.Person {
+	p := &population.Person{ID: id(n), Relation: relation, Facts: kin}
+	p.Name, p.Born, p.Ethnicity = name, population.Date{Year: year, Month: 3, Day: 5}, 1
+	p.Number, p.Residence = "052090001234"[:10]+string(rune('0'+n/10%10))+string(rune('0'+n%10)), 1
+	return p
+}
+
+// family is five invented persons; the mother of the head stays behind.
+func family() []*population.Person {
+	return []*population.Person{
+		person(11, "Rơ Châm Thị Blơm", population.RelSpouse, 1991, population.Facts{Sex: population.Female, Marital: population.Married, Spouse: id(10)}),
+		person(10, "Nguyễn Văn Thử", population.RelHead, 1990, population.Facts{Sex: population.Male, Marital: population.Married, Spouse: id(11), Mother: id(9)}),
+		person(12, "Nguyễn Văn Mẫu", population.RelChild, 2015, population.Facts{Sex: population.Male, Mother: id(11), Father: id(10)}),
+		person(13, "Nguyễn Thị Ví Dụ", population.RelChild, 2018, population.Facts{Sex: population.Female, Mother: id(11), Father: id(10)}),
+		person(14, "Nguyễn Văn Giả", population.RelChild, 2022, population.Facts{Sex: population.Male, Mother: id(11), Father: id(10)}),
+	}
+}
+
+func health(p *population.Person) *timeline.Spell {
+	if p.ID != id(11) {
+		return nil
+	}
+	return &timeline.Spell{Method: 1, From: population.Date{Year: 2022, Month: 9, Day: 1}, Seq: 90}
+}
+
+func signed(t testing.TB) (Slip, []byte) {
+	t.Helper()
+	s, err := New(Slip{ID: id(900), Unit: 23764, Place: "Xã Ia Grai", To: 22834, Date: population.Date{Year: 2027, Month: 3, Day: 1}, Kind: population.KindFamily}, family(), health)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := s.Sign(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{7}, 32)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, b
+}
+
+// TestAFamilyOfFiveFitsOneCode: what was signed comes back, with kin of the family alone,
+// the head first and the method in use.
+func TestAFamilyOfFiveFitsOneCode(t *testing.T) {
+	_, b := signed(t)
+	text := Text(b)
+	t.Logf("%d bytes, %d digits", len(b), len(text))
+	if len(text) > 1300 {
+		t.Errorf("%d digits are many for an old camera", len(text))
+	}
+	got, again, err := Parse(text[:200] + "\r\n" + text[200:] + " ")
+	if err != nil || !bytes.Equal(again, b) {
+		t.Fatal(err)
+	}
+	if len(got.Members) != 5 || got.Members[0].Name != "Nguyễn Văn Thử" || got.Members[0].Mother != 0 || got.Members[2].Mother != id(11) {
+		t.Errorf("%+v", got.Members)
+	}
+	if len(got.Methods) != 1 || got.Methods[0].Method != 1 || got.Methods[0].Person != id(11) {
+		t.Errorf("%+v", got.Methods)
+	}
+	if len(got.Verified) != ed25519.PublicKeySize || got.Unit != 23764 || got.To != 22834 {
+		t.Errorf("%+v", got)
+	}
+}
+
+// TestAChangedSlipIsRefused: a digit that was read wrong, left out or made up never gives
+// another family.
+func TestAChangedSlipIsRefused(t *testing.T) {
+	_, b := signed(t)
+	text := []byte(Text(b))
+	for i := range text {
+		was := text[i]
+		text[i] = '0' + (was-'0'+1)%10
+		if _, _, err := Parse(string(text)); err == nil {
+			t.Fatalf("digit %d can be changed", i)
+		}
+		text[i] = was
+	}
+	for _, bad := range []string{"", "84", string(text[1:]), string(text[:len(text)-1]), string(text) + "0", "A" + string(text), strings.Repeat("9", 5000)} {
+		if _, _, err := Parse(bad); !errors.Is(err, ErrText) && !errors.Is(err, ErrSignature) {
+			t.Errorf("%.20q: %v", bad, err)
+		}
+	}
+}
+
+// TestOldSlipsAreRead: paper lives long; what version 1 wrote stays readable.
+func TestOldSlipsAreRead(t *testing.T) {
+	const name = "testdata/v1.json"
+	type golden struct {
+		Text string
+		Slip Slip
+	}
+	_, b := signed(t)
+	if *update {
+		s, _, err := Parse(Text(b))
+		if err != nil {
+			t.Fatal(err)
+		}
+		out, err := json.MarshalIndent(golden{Text(b), s}, "", " ")
+		if err == nil {
+			err = errors.Join(os.MkdirAll("testdata", 0o755), os.WriteFile(name, append(out, '\n'), 0o644))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	raw, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want golden
+	if err := json.Unmarshal(raw, &want); err != nil {
+		t.Fatal(err)
+	}
+	got, _, err := Parse(want.Text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a, b := mustJSON(t, got), mustJSON(t, want.Slip); a != b {
+		t.Errorf("read %s, was %s", a, b)
+	}
+	if Text(b) != want.Text {
+		t.Error("the same slip is written another way")
+	}
+}
+
+func mustJSON(t *testing.T, v any) string {
+	t.Helper()
+	b, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+func FuzzSlip(f *testing.F) {
+	_, b := signed(f)
+	f.Add(b[1 : len(b)-tail])
+	f.Fuzz(func(t *testing.T, b []byte) {
+		s, err := read(b)
+		if err != nil {
+			return
+		}
+		again, err := s.Sign(ed25519.NewKeyFromSeed(make([]byte, 32)))
+		if err != nil {
+			t.Fatalf("what was read cannot be written: %v", err)
+		}
+		if !bytes.Equal(again[1:len(again)-tail], b) {
+			t.Fatal("one slip has two forms")
+		}
+	})
+}
+
+// TestALongNameOfThePlace is cut: the slip stays one that can be read.
+func TestALongNameOfThePlace(t *testing.T) {
+	s, _ := signed(t)
+	s.Place = strings.Repeat("ộ", 40)
+	b, err := s.Sign(ed25519.NewKeyFromSeed(make([]byte, 32)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _, err := Parse(Text(b)); err != nil || got.Place != strings.Repeat("ộ", 26) {
+		t.Errorf("%q, %v", got.Place, err)
+	}
+}
+
+// TestChildrenLeaveAlone: the oldest leads, and what the others are to him is not guessed.
+func TestChildrenLeaveAlone(t *testing.T) {
+	s, err := New(Slip{ID: id(900), Kind: population.KindFamily}, family()[2:], health)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := s.Sign(ed25519.NewKeyFromSeed(make([]byte, 32)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _, err := Parse(Text(b)); err != nil || got.Members[0].Relation != population.RelHead || got.Members[1].Relation != 0 {
+		t.Errorf("%+v, %v", got.Members, err)
+	}
+}

@@ -1,0 +1,381 @@
+package importer
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/population"
+)
+
+// place is where a household stands in the file: its hamlet and its number as
+// written.
+type place struct {
+	hamlet string // Key2
+	house  string
+}
+
+// group is a household under way.
+type group struct {
+	Household
+	area     uint32
+	hamlet   string
+	written  bool // the hamlet stands on one of its lines
+	orders   []int
+	head     bool
+	headGone bool // the line of its head is left out
+	unread   bool // the household number of its first line cannot be read
+}
+
+// assembly puts lines together into households.
+type assembly struct {
+	book    *Book
+	groups  []group
+	index   map[place][]int32 // the newest last
+	numbers map[uint64]int    // personal and insurance numbers: the line
+	last    int               // the group of the line above, −1 none
+	mixed   bool              // the lines of a household do not all stand together
+	keys    map[string]string // Key2 of the hamlets
+	texts   keeper
+	answers map[string]string
+}
+
+// key is Key2 of a hamlet; a file has few, on many lines.
+func (a *assembly) key(hamlet string) string {
+	k, ok := a.keys[hamlet]
+	if !ok {
+		hamlet = strings.Clone(hamlet)
+		k = population.Key2(hamlet)
+		a.keys[hamlet] = k
+	}
+	return k
+}
+
+// Assemble puts the lines of a plan together into households and areas.
+func Assemble(p *columnmap.Plan, o columnmap.Options) *Book {
+	defer beLean(p.Lines)()
+	a := &assembly{book: &Book{Lines: p.Places(), Digest: p.Digest(), options: o}, index: make(map[place][]int32), numbers: make(map[uint64]int), last: -1, keys: make(map[string]string),
+		answers: p.Mapping().Answers}
+	for x := range p.People() {
+		a.add(x)
+	}
+	a.groups = slices.DeleteFunc(a.groups, func(g group) bool { return len(g.Members) == 0 })
+	a.places()
+	firstHead := p.Mapping().Answers["first-head"] == "yes"
+	for i := range a.groups {
+		a.finish(&a.groups[i], firstHead)
+	}
+	a.book.number()
+	sortRefused(a.book.Refused)
+	return a.book
+}
+
+func (b *Book) refuse(line int, c columnmap.Column, why Reason) {
+	b.Refused = append(b.Refused, Refusal{Line: line, Column: c, Reason: why})
+}
+
+// add puts a line into its household.
+func (a *assembly) add(x *columnmap.Person) {
+	b := a.book
+	b.Count++
+	for _, l := range x.Lost {
+		if l.Column == columnmap.ColName {
+			b.refuse(x.At, l.Column, l.Reason)
+			return
+		}
+	}
+	if x.Skip {
+		b.refuse(x.At, "", x.Mark)
+		if !x.Listed {
+			b.marked = append(b.marked, markedRow{x.At, a.texts.keep(x.Member.Name), x.Member.Born, x.Number})
+		}
+		a.skip(x)
+		return
+	}
+	if a.takeHealth(x); x.Listed {
+		return
+	}
+	i := a.find(x)
+	g := &a.groups[i]
+	if a.repeated(g, x) {
+		b.refuse(x.At, columnmap.ColName, SamePerson)
+		return
+	}
+	a.last = i
+	m := x.Member
+	m.Name, m.Number, m.Insurance = a.texts.keep(m.Name), a.texts.keep(m.Number), a.texts.keep(m.Insurance)
+	a.twice(g, x.At, columnmap.ColID, &m.Number, m.Number, 0)
+	a.twice(g, x.At, columnmap.ColInsurance, &m.Insurance, population.InsuranceCore(m.Insurance), 1)
+	g.Members = append(g.Members, m)
+	g.Lines = append(g.Lines, x.At)
+	g.orders = append(g.orders, x.Order)
+	g.head = g.head || m.Relation == population.RelHead
+	a.locate(g, x)
+	if n, ok := a.named(x); ok {
+		g.Named = append(g.Named, n)
+	}
+	for _, l := range x.Lost {
+		if !l.Column.IsHealth() {
+			g.Lost = append(g.Lost, a.lost(x, l))
+		}
+	}
+	if m.Relation == 0 && !slices.ContainsFunc(x.Lost, func(l columnmap.Lost) bool { return l.Column == columnmap.ColRelation }) {
+		g.Lost = append(g.Lost, Lost{Line: x.At, Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
+	}
+}
+
+func (a *assembly) lost(x *columnmap.Person, l columnmap.Lost) Lost {
+	return Lost{Line: x.At, Column: l.Column, Written: a.texts.keep(l.Written), Reason: l.Reason}
+}
+
+// locate fills in what a line says about where its household is.
+func (a *assembly) locate(g *group, x *columnmap.Person) {
+	if g.area == 0 {
+		g.area = x.Area
+	}
+	if x.Hamlet != "" && !g.written {
+		g.hamlet, g.written = a.texts.keep(x.Hamlet), true
+	}
+	if g.Address == "" {
+		g.Address = a.texts.keep(x.Address)
+	}
+}
+
+// skip passes over a line that is left out. It may still begin the household of the lines below.
+func (a *assembly) skip(x *columnmap.Person) {
+	head := x.Member.Relation == population.RelHead
+	if x.Listed || head && x.House != "" && a.last >= 0 && a.isAt(a.last, x.House) && a.groups[a.last].head {
+		return
+	}
+	a.last = a.find(x)
+	g := &a.groups[a.last]
+	g.headGone = g.headGone || head
+	a.locate(g, x)
+}
+
+// takeHealth keeps what a line says about mục II.
+func (a *assembly) takeHealth(x *columnmap.Person) {
+	row := healthRow{line: x.At, Health: x.Health, sex: x.Member.Sex, born: x.Member.Born, wed: x.Member.Marital == population.Married}
+	for _, l := range x.Lost {
+		if x.Listed || l.Column.IsHealth() {
+			row.lost = append(row.lost, a.lost(x, l))
+		}
+	}
+	if x.Listed {
+		row.who = a.listed(x)
+	}
+	if x.Listed || row.Health != nil || row.lost != nil {
+		a.book.health = append(a.book.health, row)
+	}
+}
+
+// succeed makes the spouse, or else the first member, the head of a household whose head is left
+// out, and returns the new head's place in order. Relations to the old head are translated where
+// they can be, and listed to be filled in where they cannot.
+func (g *group) succeed(order []int) int {
+	head := max(0, slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelSpouse }))
+	was := g.Members[order[head]].Relation
+	for at, i := range order {
+		switch m := &g.Members[i]; {
+		case at == head:
+			m.Relation = population.RelHead
+			g.Lost = append(g.Lost, Lost{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: NewHead})
+		case was == population.RelSpouse:
+		case was == population.RelChild && m.Relation == population.RelChild:
+			m.Relation = population.RelSibling
+		default:
+			m.Relation = 0
+			g.Lost = append(g.Lost, Lost{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
+		}
+	}
+	return head
+}
+
+// find returns the household of a line, a new one for a new head: a number that
+// comes again is another family's.
+func (a *assembly) find(x *columnmap.Person) int {
+	head := x.Member.Relation == population.RelHead
+	if x.Same && a.last >= 0 && !head {
+		return a.last
+	}
+	hamlet := x.Hamlet
+	if hamlet == "" && a.last >= 0 {
+		hamlet = a.groups[a.last].hamlet
+	}
+	at := place{a.key(hamlet), x.House}
+	again := false
+	if a.last >= 0 { // the line above has the same number, and no hamlet of its own
+		if g := &a.groups[a.last]; !g.written && x.Hamlet != "" && !head && a.isAt(a.last, x.House) {
+			a.index[at] = append(a.index[at], int32(a.last))
+		}
+	}
+	list := a.index[at]
+	if x.House == "" { // a head without a number
+		list = nil
+	}
+	for i := len(list) - 1; i >= 0; i-- {
+		g := &a.groups[list[i]]
+		if x.Area != 0 && g.area != 0 && x.Area != g.area {
+			continue
+		}
+		if !head || !g.head || a.repeated(g, x) {
+			a.mixed = a.mixed || int(list[i]) != a.last
+			return int(list[i])
+		}
+		again = true
+		break
+	}
+	if a.slip(x, at) {
+		return a.last
+	}
+	g := group{Household: Household{Number: x.Number, Type: x.Kind, Renumber: again || x.Number.Number == 0}, area: x.Area, hamlet: hamlet, written: x.Hamlet != "", unread: unread(x)}
+	if again {
+		g.Lost = append(g.Lost, Lost{Line: x.At, Column: columnmap.ColNumber, Written: a.texts.keep(x.House), Reason: NumberAgain})
+	}
+	g.hamlet = a.texts.keep(hamlet)
+	at.house = a.texts.keep(x.House)
+	a.groups = append(a.groups, g)
+	a.index[at] = append(list, int32(len(a.groups)-1))
+	return len(a.groups) - 1
+}
+
+// unread reports that a household number is written and cannot be read.
+func unread(x *columnmap.Person) bool {
+	return slices.ContainsFunc(x.Lost, func(l columnmap.Lost) bool { return l.Column == columnmap.ColNumber && l.Written != "" })
+}
+
+// slip reports that a line belongs to the household above though its number is
+// another: one of the two cannot be read. Where it is the head's, the household
+// gets the number of this line.
+func (a *assembly) slip(x *columnmap.Person, at place) bool {
+	if a.last < 0 || a.mixed || x.Member.Relation == 0 || x.Member.Relation == population.RelHead {
+		return false
+	}
+	g := &a.groups[a.last]
+	if a.key(g.hamlet) != at.hamlet || x.Area != 0 && g.area != 0 && x.Area != g.area {
+		return false
+	}
+	if unread(x) {
+		return true
+	}
+	if !g.unread || !g.head || len(g.Members) != 1 || x.Number.Number == 0 {
+		return false
+	}
+	g.Number, g.Renumber, g.unread = x.Number, false, false
+	g.Lost = slices.DeleteFunc(g.Lost, func(l Lost) bool { return l.Column == columnmap.ColNumber })
+	at.house = a.texts.keep(x.House)
+	a.index[at] = append(a.index[at], int32(a.last))
+	return true
+}
+
+// isAt reports that a group was opened under a household number.
+func (a *assembly) isAt(group int, house string) bool {
+	list := a.index[place{a.key(a.groups[group].hamlet), house}]
+	return slices.Contains(list, int32(group))
+}
+
+// repeated reports that a person stands in the household already, line for line.
+func (a *assembly) repeated(g *group, x *columnmap.Person) bool {
+	m := x.Member
+	return slices.ContainsFunc(g.Members, func(o population.Member) bool {
+		return o.Relation == m.Relation && o.Born == m.Born && o.Sex == m.Sex && (m.Born.Day != 0 || m.Number != "") &&
+			population.Key1(o.Name) == population.Key1(m.Name) && (o.Number == m.Number || o.Number == "" || m.Number == "")
+	})
+}
+
+// twice takes a number away that stands on a line above.
+func (a *assembly) twice(g *group, line int, c columnmap.Column, field *string, core string, kind uint64) {
+	if core == "" {
+		return
+	}
+	n, err := strconv.ParseUint(core, 10, 62)
+	if err != nil {
+		return
+	}
+	key := n<<6 | uint64(len(core))<<1 | kind
+	if _, seen := a.numbers[key]; !seen {
+		a.numbers[key] = line
+		return
+	}
+	g.Lost = append(g.Lost, Lost{Line: line, Column: c, Written: *field, Reason: SameNumber})
+	*field = ""
+}
+
+// finish puts the lines of a household in order, the head first.
+func (a *assembly) finish(g *group, firstHead bool) {
+	b := a.book
+	order := make([]int, len(g.Members))
+	for i := range order {
+		order[i] = i
+	}
+	if !slices.Contains(g.orders, 0) {
+		slices.SortStableFunc(order, func(x, y int) int { return g.orders[x] - g.orders[y] })
+	}
+	head := slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelHead })
+	if head < 0 && g.headGone {
+		head, g.succeeded = g.succeed(order), true
+	}
+	if head < 0 && firstHead && len(order) > 0 {
+		head = 0
+		g.Members[order[0]].Relation = population.RelHead
+		g.Lost = slices.DeleteFunc(g.Lost, func(l Lost) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[order[0]] })
+	}
+	if head < 0 {
+		for _, line := range g.Lines {
+			b.refuse(line, columnmap.ColRelation, NoHead)
+		}
+		return
+	}
+	for i := range g.Members {
+		if g.Members[i].Relation == 0 {
+			g.Members[i].Relation = population.RelOther // listed to be filled in
+		}
+	}
+	first := order[head]
+	copy(order[1:], order[:head])
+	order[0] = first
+	h := g.Household
+	h.Members, h.Lines = make([]population.Member, len(order)), make([]int, len(order))
+	for i, from := range order {
+		h.Members[i], h.Lines[i] = g.Members[from], g.Lines[from]
+	}
+	*g = group{}
+	b.Areas[h.Area].Households++
+	b.Areas[h.Area].Persons += len(h.Members)
+	b.Households = append(b.Households, h)
+}
+
+// number gives numbers to the households that have none of their own: those
+// above all of their area, or 1, 2, 3 … where none has one. Who was moved to
+// another area gives way to who has the number there.
+func (b *Book) number() {
+	type key struct {
+		area int
+		n    population.HouseholdNumber
+	}
+	used := make(map[key]bool, len(b.Households))
+	highest := make([]uint32, len(b.Areas))
+	for _, moved := range []bool{false, true} {
+		for i := range b.Households {
+			h := &b.Households[i]
+			if h.Renumber || h.moved != moved {
+				continue
+			}
+			k := key{h.Area, h.Number}
+			if used[k] {
+				h.Renumber = true
+				h.Lost = append(h.Lost, Lost{Line: h.Lines[0], Column: columnmap.ColNumber, Written: h.Number.String(), Reason: NumberAgain})
+				continue
+			}
+			used[k] = true
+			highest[h.Area] = max(highest[h.Area], h.Number.Number)
+		}
+	}
+	for i := range b.Households {
+		if h := &b.Households[i]; h.Renumber {
+			highest[h.Area]++
+			h.Number = population.HouseholdNumber{Number: highest[h.Area]}
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package importer
+
+import (
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/population"
+)
+
+// field is a column a person may do without.
+type field struct {
+	name   string // in the findings of the rules
+	column columnmap.Column
+	number population.Field
+	text   func(m *population.Member) string // "" when nothing is written
+	copy   func(to, from *population.Member)
+}
+
+func coded(name string, c columnmap.Column, f population.Field, list codelist.List, at func(m *population.Member) *population.Code) field {
+	return field{name, c, f,
+		func(m *population.Member) string { return codelist.Label(list, *at(m), "vi") },
+		func(to, from *population.Member) { *at(to) = *at(from) }}
+}
+
+var fields = []field{
+	{"sex", columnmap.ColSex, population.FieldSex,
+		func(m *population.Member) string {
+			return map[population.Sex]string{population.Male: "Nam", population.Female: "Nữ"}[m.Sex]
+		},
+		func(to, from *population.Member) { to.Sex = from.Sex }},
+	{"born", columnmap.ColBorn, population.FieldBorn,
+		func(m *population.Member) string { return m.Born.Vi() },
+		func(to, from *population.Member) { to.Born = from.Born }},
+	{"number", columnmap.ColID, population.FieldNumber,
+		func(m *population.Member) string { return m.Number },
+		func(to, from *population.Member) { to.Number = from.Number }},
+	{"insurance", columnmap.ColInsurance, population.FieldInsurance,
+		func(m *population.Member) string { return m.Insurance },
+		func(to, from *population.Member) { to.Insurance = from.Insurance }},
+	coded("ethnicity", columnmap.ColEthnicity, population.FieldEthnicity, codelist.Ethnicity, func(m *population.Member) *population.Code { return &m.Ethnicity }),
+	coded("education", columnmap.ColEducation, population.FieldEducation, codelist.Education, func(m *population.Member) *population.Code { return &m.Education }),
+	coded("marital", columnmap.ColMarital, population.FieldMarital, codelist.Marital, func(m *population.Member) *population.Code { return &m.Marital }),
+	coded("residence", columnmap.ColResidence, population.FieldResidence, codelist.Residence, func(m *population.Member) *population.Code { return &m.Residence }),
+	coded("relation", columnmap.ColRelation, population.FieldRelation, codelist.Relation, func(m *population.Member) *population.Code { return &m.Relation }),
+}
+
+// without takes the value away that a finding points at. ok is false when the
+// person cannot do without it. A relation nobody knows is written “Khác”: the
+// book demands one.
+func without(m *population.Member, name string) (c columnmap.Column, written string, ok bool) {
+	for _, f := range fields {
+		if f.name != name {
+			continue
+		}
+		written = f.text(m)
+		if f.number == population.FieldRelation {
+			if m.Relation == population.RelHead || m.Relation == population.RelOther {
+				return f.column, "", false
+			}
+			m.Relation = population.RelOther
+			return f.column, written, true
+		}
+		if written == "" {
+			return f.column, "", false
+		}
+		f.copy(m, &population.Member{})
+		return f.column, written, true
+	}
+	return "", "", false
+}
+
+// lacks reports that a person still has no value in a column.
+func lacks(m *population.Member, c columnmap.Column) bool {
+	for _, f := range fields {
+		if f.column == c {
+			return f.text(m) == "" || f.number == population.FieldRelation && m.Relation == population.RelOther
+		}
+	}
+	return false
+}

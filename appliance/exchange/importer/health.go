@@ -1,0 +1,455 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/rules"
+)
+
+// HealthCounts counts the facts of mục II in a file.
+type HealthCounts struct {
+	Methods     int `json:"methods"`
+	NewMethods  int `json:"new_methods"` // of these, started after the book opened
+	Pregnancies int `json:"pregnancies"`
+	Children    int `json:"children"` // women whose number of children is recorded
+	Checks      int `json:"checks"`
+	Known       int `json:"known"` // facts that the book has already; the others are new
+}
+
+// healthRow is a line that says something about mục II, or any line of a list.
+type healthRow struct {
+	line int
+	*columnmap.Health
+	lost []Lost // kept out of the household's note, which is not protected as health data is
+	sex  population.Sex
+	born population.Date
+	wed  bool    // the line says that the person is married
+	who  *listed // nil for a line of a household
+}
+
+// ofMen reports whether a method can be a man's: vasectomy, condom or other.
+func ofMen(method population.Code) bool { return method == 2 || method == 4 || method == 8 }
+
+// patient is a person with the rows about them. In a preview, id is the line of one who is
+// not in the book yet.
+type patient struct {
+	id   population.ID
+	sex  population.Sex
+	born population.Date
+	rows []healthRow
+}
+
+// health records mục II.
+func (r *run) health(ctx context.Context) error {
+	if len(r.book.health) == 0 {
+		return nil
+	}
+	found, err := r.findListed(ctx)
+	if err != nil {
+		return err
+	}
+	patients := make(map[population.ID]*patient)
+	add := func(p match.Person, row healthRow) {
+		id := population.ID(p.Ref)
+		if patients[id] == nil {
+			patients[id] = &patient{id: id, sex: p.Sex, born: p.Born}
+		}
+		patients[id].rows = append(patients[id].rows, row)
+	}
+	for _, row := range r.book.health {
+		p, ok := found[row.line]
+		if id, taken := r.ids[row.line]; taken {
+			p, ok = match.Person{Ref: uint64(cmp.Or(id, population.ID(row.line))), Sex: row.sex, Born: row.born}, true
+		}
+		if ok {
+			r.res.Lost = append(r.res.Lost, row.lost...)
+		}
+		if ok && row.Health != nil {
+			add(p, row)
+		}
+	}
+	err = r.o.Store.View(ctx, func(v *register.View) error {
+		r.opened = cmp.Or(v.Opening().Date, r.book.options.Date.First(), population.PeriodOf(r.book.options.Today).First())
+		r.toWives(v, patients, add)
+		return v.Err()
+	})
+	if err != nil {
+		return err
+	}
+	list := slices.SortedFunc(maps.Values(patients), func(a, b *patient) int { return cmp.Compare(a.id, b.id) })
+	return inParallel(ctx, func(yield func(*patient) bool) {
+		for i, p := range list {
+			if r.o.Progress(StageHealth, i, len(list)); !yield(p) {
+				return
+			}
+		}
+	}, r.patient)
+}
+
+// toWives moves to the wife what a man's row says about the couple: the number of children, a
+// method that only she can use, and one that her own row has too.
+func (r *run) toWives(v *register.View, patients map[population.ID]*patient, add func(match.Person, healthRow)) {
+	wives := r.newWives()
+	for _, id := range slices.Sorted(maps.Keys(patients)) {
+		man := patients[id]
+		if man.sex != population.Male {
+			continue
+		}
+		wife, ok := wives[id]
+		if p := v.Person(id); p != nil {
+			if w := v.Person(v.WithKin(p).Spouse); w != nil && w.Active() {
+				wife, ok = match.Of(w, 0), true
+			}
+		}
+		for i := 0; ok && i < len(man.rows); i++ {
+			his, hers := *man.rows[i].Health, columnmap.Health{}
+			shared := patients[population.ID(wife.Ref)] != nil && slices.ContainsFunc(patients[population.ID(wife.Ref)].rows, func(o healthRow) bool { return o.Method == his.Method })
+			if his.Method != 0 && (shared || !ofMen(his.Method)) {
+				hers.Method, hers.How, hers.Place, hers.Since, hers.Stopped, hers.Until = his.Method, his.How, his.Place, his.Since, his.Stopped, his.Until
+				his.Method = 0
+			}
+			hers.Told, hers.Children, hers.Sons, hers.Daughters, his.Told = his.Told, his.Children, his.Sons, his.Daughters, false
+			man.rows[i].Health = &his
+			add(wife, healthRow{line: man.rows[i].line, Health: &hers})
+		}
+	}
+}
+
+// newWives returns the wives of the heads and the heads who are wives in the households that a
+// preview would add, by the line of the husband.
+func (r *run) newWives() map[population.ID]match.Person {
+	out := make(map[population.ID]match.Person)
+	for _, h := range r.book.Households {
+		if i := spouseOf(h.Members); i > 0 {
+			for _, pair := range [][2]int{{0, i}, {i, 0}} {
+				wife := h.Members[pair[1]]
+				out[population.ID(h.Lines[pair[0]])] = match.Person{Ref: uint64(h.Lines[pair[1]]), Sex: wife.Sex, Born: wife.Born}
+			}
+		}
+	}
+	return out
+}
+
+// chart is what the book has of a person's health, with what the import has added so far.
+type chart struct {
+	*patient
+	run        *run
+	entries    []population.Located
+	spouse     *population.HealthState
+	count      timeline.Count      // children now
+	wed, dated bool                // she is married; the book has the date of her wedding
+	marriage   population.Marriage // to be written with that date
+	todo       []fact
+}
+
+// fact is an entry to be written, with its origin.
+type fact struct {
+	line    int
+	key     uint64
+	column  columnmap.Column
+	written string
+	entries []population.Entry
+}
+
+// patient records the facts about one person that the book lacks.
+func (r *run) patient(ctx context.Context, p *patient) error {
+	c := &chart{patient: p, run: r, wed: p.rows[0].wed || p.rows[0].who != nil, marriage: population.Marriage{A: p.id}}
+	err := r.o.Store.View(ctx, func(v *register.View) error {
+		if person := v.Person(p.id); person != nil {
+			c.sex, c.born = person.Sex, person.Born
+			c.entries = slices.Concat(timeline.Live(v, population.TypeHealth, p.id), timeline.Live(v, population.TypeChildren, p.id))
+			if len(c.entries) > 0 {
+				c.count = timeline.NewReader(v).Children(person, population.PeriodOf(r.book.options.Today))
+			}
+			c.wed, c.dated = person.Marital == population.Married, slices.ContainsFunc(timeline.Live(v, population.TypePerson, p.id), isMarriage)
+			if s := v.Person(person.Spouse); s != nil && (s.Marital == population.Married || person.Stays[0].From.IsZero()) {
+				c.marriage.B = s.ID
+			}
+			c.spouse = v.Health(v.WithKin(person).Spouse)
+		}
+		return v.Err()
+	})
+	if err != nil {
+		return err
+	}
+	// Dated methods come first, in their order: a row without a date says what is used now.
+	slices.SortStableFunc(p.rows, func(a, b healthRow) int {
+		far := population.Date{Year: population.MaxYear}
+		return cmp.Or(a.Since, far).First().Days() - cmp.Or(b.Since, far).First().Days()
+	})
+	for _, row := range p.rows {
+		c.children(row, c.method(row))
+		c.wedding(row)
+		c.pregnancy(row)
+		c.checks(row)
+	}
+	for _, f := range c.todo {
+		var fs []rules.Finding
+		if p.id.Valid() {
+			ans, err := r.submit(ctx, f.key, f.entries...)
+			if err != nil {
+				return err
+			}
+			fs = ans.Findings
+		}
+		if i := slices.IndexFunc(fs, func(f rules.Finding) bool { return f.Hard }); i >= 0 {
+			r.lose(Lost{Line: f.line, Column: f.column, Written: f.written, Reason: RuleRefused, Finding: fs[i].Rule})
+			continue
+		}
+		r.counted(f, fs)
+	}
+	return nil
+}
+
+func (r *run) lose(l Lost) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.res.Lost = append(r.res.Lost, l)
+}
+
+func (r *run) counted(f fact, fs []rules.Finding) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.markChanged(f.line)
+	for _, f := range fs {
+		r.res.Confirmed[f.Rule]++
+	}
+	switch n := &r.res.Health; e := f.entries[0].(type) {
+	case population.ContraceptionStarted:
+		if n.Methods++; e.How != columnmap.HowBefore {
+			n.NewMethods++
+		}
+		if e.Children != 0 {
+			n.Children++
+		}
+	case population.PregnancyNoticed:
+		n.Pregnancies++
+	case population.ChildrenReported:
+		n.Children++
+	case population.HealthChecked:
+		n.Checks++
+	}
+}
+
+// plan adds a fact unless it cannot be written, and reports whether it did.
+func (c *chart) plan(row healthRow, column columnmap.Column, written string, entries ...population.Entry) bool {
+	e := entries[0]
+	switch {
+	case e.Kind().Level() > int(c.run.o.Store.Level()):
+		return c.lose(row, column, written, NeedsUpdate)
+	case e.When().Before(c.born) == population.Yes:
+		return c.lose(row, column, written, BeforeBirth)
+	}
+	// A resumed import plans fewer facts, so the key must not depend on how many came before.
+	slot := uint64(e.Kind()) << 9
+	if k, ok := e.(population.HealthChecked); ok {
+		slot += uint64(slices.IndexFunc(row.Checks, func(o columnmap.Check) bool { return o.What == k.What && (o.Date == k.Date || o.Date.IsZero()) }))
+	}
+	c.todo = append(c.todo, fact{row.line, firstFact + uint64(row.line)<<16 + slot&0xffff, column, written, entries})
+	for _, e := range entries {
+		c.entries = append(c.entries, population.Located{Seq: 1<<60 + uint64(len(c.entries)), Entry: e})
+	}
+	return true
+}
+
+func (c *chart) lose(row healthRow, column columnmap.Column, written string, why Reason) bool {
+	c.run.lose(Lost{Line: row.line, Column: column, Written: written, Reason: why})
+	return false
+}
+
+func (c *chart) known() bool {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.run.res.Health.Known++
+	return false
+}
+
+// asOf is the date of what a file states without a date.
+func (r *run) asOf() population.Date {
+	if d := r.book.options.Date; r.opened.Before(d) == population.Yes {
+		return d.First()
+	}
+	return r.opened
+}
+
+func overlap(a, b population.Date) bool {
+	return a.Before(b) != population.Yes && b.Before(a) != population.Yes
+}
+
+// method plans the method of a row, and reports whether it did.
+func (c *chart) method(row healthRow) bool {
+	if row.Method == 0 {
+		return false
+	}
+	r, written := c.run, codelist.Label(codelist.Contraception, row.Method, "vi")
+	e := population.ContraceptionStarted{Person: c.id, Method: row.Method, Place: row.Place, How: columnmap.HowBefore, Date: row.Since}
+	switch {
+	case e.Date.IsZero() && row.Stopped:
+		e.Date = r.opened
+	case e.Date.IsZero():
+		e.Date = r.asOf()
+	case r.opened.Before(e.Date) == population.Yes:
+		e.How = cmp.Or(row.How, columnmap.HowNew)
+	}
+	if r.o.Store.Level() < uint8(population.KindChildrenReported.Level()) {
+		e.Children = row.Children
+	}
+	has, differs := false, false
+	state := population.FoldHealth(c.id, c.entries)
+	for _, m := range state.Methods {
+		ended := m.ToSeq != 0 && m.To.Before(e.Date) == population.Yes
+		later := m.From.Before(row.Since) == population.Yes // the row's start is after that of m
+		has = has || m.Method == e.Method && !ended && !(later && e.How == columnmap.HowReplaced)
+		differs = differs || m.Method != e.Method && !ended && (row.Since.IsZero() || overlap(m.From, e.Date) || m.How == columnmap.HowBefore && !later)
+	}
+	if c.spouse != nil && c.spouse.Method() != nil && c.spouse.Method().Method == e.Method {
+		has = true
+	}
+	stop := population.ContraceptionStopped{Person: c.id, Method: row.Method, Date: row.Until}
+	switch {
+	case c.sex == population.Male && !ofMen(row.Method):
+		return c.lose(row, columnmap.ColMethod, written, NotForMen)
+	case row.Stopped && (r.opened.Before(row.Until) != population.Yes || row.Until.Before(e.Date) == population.Yes):
+		return c.lose(row, columnmap.ColMethod, written, StoppedBefore)
+	case row.Stopped && has && state.Method() != nil && state.Method().Method == row.Method && row.Until.Before(state.Method().From) != population.Yes:
+		c.plan(row, columnmap.ColUntil, row.Until.Vi(), stop)
+		return false
+	case has:
+		return c.known()
+	case differs:
+		return c.lose(row, columnmap.ColMethod, written, OtherInBook)
+	case row.Pregnant && row.Since.IsZero():
+		return c.lose(row, columnmap.ColMethod, written, PregnantUser)
+	case row.Stopped:
+		return c.plan(row, columnmap.ColMethod, written, e, stop)
+	}
+	return c.plan(row, columnmap.ColMethod, written, e)
+}
+
+// children plans the number of children. Below the level that has an entry for it, the entry
+// of a method carries it.
+func (c *chart) children(row healthRow, withMethod bool) {
+	r := c.run
+	const adult = 15
+	child := c.born.Year != 0 && int(r.asOf().Year)-int(c.born.Year) < adult
+	switch {
+	case !row.Told, row.Children == 0 && (child || c.sex == population.Male):
+		return
+	case withMethod && row.Children != 0 && r.o.Store.Level() < uint8(population.KindChildrenReported.Level()):
+		return
+	}
+	e := population.ChildrenReported{Person: c.id, Date: r.asOf(), Total: row.Children, Sons: row.Sons, Daughters: row.Daughters}
+	written, told, differs := strconv.Itoa(int(row.Children)), false, false
+	for _, l := range c.entries {
+		var total uint8
+		switch was := l.Entry.(type) {
+		case population.ChildrenReported:
+			total, differs = was.Total, differs || overlap(was.Date, e.Date)
+		case population.ContraceptionStarted:
+			if total = was.Children; total == 0 {
+				continue
+			}
+		default:
+			continue
+		}
+		told = told || total == e.Total || c.count.Known && c.count.Total == int(e.Total)
+	}
+	switch {
+	case c.sex == population.Male:
+		c.lose(row, columnmap.ColChildren, written, NotForMen)
+	case told:
+		c.known()
+	case differs:
+		c.lose(row, columnmap.ColChildren, written, OtherInBook)
+	default:
+		c.plan(row, columnmap.ColChildren, written, e)
+	}
+}
+
+func isMarriage(l population.Located) bool { return l.Entry.Kind() == population.KindMarriage }
+
+// wedding plans the marriage of a wife without children, which the yearly report counts by its
+// length. A wedding after the opening is an event, and comes with a slip.
+func (c *chart) wedding(row healthRow) {
+	switch {
+	case row.Wedding.IsZero() || row.Children > 0 || c.sex != population.Female || c.dated:
+	case !c.wed:
+		c.lose(row, columnmap.ColWedding, row.Wedding.Vi(), NotMarried)
+	case row.Wedding.Before(c.run.opened) != population.Yes:
+		c.lose(row, columnmap.ColWedding, row.Wedding.Vi(), AfterOpening)
+	default:
+		c.marriage.Date = row.Wedding
+		c.dated = c.plan(row, columnmap.ColWedding, row.Wedding.Vi(), c.marriage)
+	}
+}
+
+// pregnancy plans a pregnancy. One without a date of its own is dated by its due date, or else
+// so that it is no event of the book's first month.
+func (c *chart) pregnancy(row healthRow) {
+	if !row.Pregnant {
+		return
+	}
+	r := c.run
+	e := population.PregnancyNoticed{Person: c.id, Date: row.Noticed, Due: row.Due, Order: row.Order}
+	switch {
+	case e.Date.Month != 0:
+	case row.Due.Month != 0:
+		e.Date = row.Due.First().AddDays(-columnmap.PregnancyDays)
+		if today := r.book.options.Today; today.Before(e.Date) == population.Yes {
+			e.Date = today
+		}
+	case r.asOf() == r.opened:
+		e.Date = r.opened.AddDays(-1)
+	default:
+		e.Date = r.asOf()
+	}
+	same := func(g population.Pregnancy) bool {
+		apart := g.From.First().Days() - e.Date.First().Days()
+		if g.ToSeq != 0 && g.To.Before(e.Date) == population.Yes {
+			return false
+		}
+		return !g.From.IsZero() && max(apart, -apart) <= columnmap.PregnancyDays
+	}
+	switch written := row.Due.Vi(); {
+	case c.sex == population.Male:
+		c.lose(row, columnmap.ColPregnant, written, NotForMen)
+	case slices.ContainsFunc(population.FoldHealth(c.id, c.entries).Pregnancies, same):
+		c.known()
+	default:
+		c.plan(row, columnmap.ColPregnant, written, e)
+	}
+}
+
+// checks plans screenings and examinations. One without a date is dated before the book opened,
+// so that no month counts it; that of a newborn is dated by the birth.
+func (c *chart) checks(row healthRow) {
+	for _, k := range row.Checks {
+		column := columnmap.CheckColumn(k.What)
+		e := population.HealthChecked{Person: c.id, What: k.What, Date: k.Date, Results: k.Results, FollowUp: k.FollowUp}
+		if column == columnmap.ColNewborn {
+			e.Date = cmp.Or(e.Date, c.born)
+		}
+		e.Date = cmp.Or(e.Date, c.run.opened.AddDays(-1))
+		switch {
+		case c.sex == population.Male && column == columnmap.ColPrenatal:
+			c.lose(row, column, k.Date.Vi(), NotForMen)
+		case slices.ContainsFunc(c.entries, func(l population.Located) bool {
+			was, ok := l.Entry.(population.HealthChecked)
+			return ok && was.What == k.What && (k.Date.IsZero() || overlap(was.Date, k.Date))
+		}):
+			c.known()
+		default:
+			c.plan(row, column, k.Date.Vi(), e)
+		}
+	}
+}

@@ -1,0 +1,113 @@
+package importer
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/store/inventory"
+)
+
+// Memory keeps mappings by the shape of the files they were made for, in a
+// station's directory. They hold headers, words of lists and answers, nothing of
+// persons.
+type Memory struct {
+	Dir string // of the station
+	// Inventory, if not nil, records each save.
+	Inventory *inventory.Inventory
+
+	mu sync.Mutex
+}
+
+// maxShapes bounds how many mappings are kept.
+const maxShapes = 200
+
+func (m *Memory) name() string { return filepath.Join(m.Dir, inventory.ImportsName) }
+
+func (m *Memory) read() (map[string]columnmap.Mapping, error) {
+	all := make(map[string]columnmap.Mapping)
+	b, err := os.ReadFile(m.name())
+	if errors.Is(err, fs.ErrNotExist) {
+		return all, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if crcjson.CheckJSON(b) != nil || json.Unmarshal(b, &all) != nil {
+		return make(map[string]columnmap.Mapping), nil // a damaged memory is none
+	}
+	return all, nil
+}
+
+// Recall returns the mapping of a shape; ok is false when none is kept.
+func (m *Memory) Recall(shape string) (got columnmap.Mapping, ok bool, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	all, err := m.read()
+	got, ok = all[shape]
+	return got, ok, err
+}
+
+// Understand is roster.Understand with the mapping kept for files of this shape,
+// and what is said now over it. remembered is true when there was one.
+func (m *Memory) Understand(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error) {
+	defer beLean(t.Rows())()
+	p, err = columnmap.Understand(t, now, o)
+	if err == nil {
+		was, ok, err := m.Recall(p.Shape)
+		if !ok || err != nil {
+			return p, false, err
+		}
+		p, err = columnmap.Understand(t, was.With(now), o)
+		return p, err == nil, err
+	}
+	m.mu.Lock()
+	all, bad := m.read()
+	m.mu.Unlock()
+	if bad != nil {
+		return nil, false, bad
+	}
+	for shape, was := range all { // the header may be known by a mapping only
+		if again, err := columnmap.Understand(t, was.With(now), o); err == nil && again.Shape == shape {
+			return again, true, nil
+		}
+	}
+	return nil, false, err
+}
+
+// Keep remembers a mapping. Answers that are true of one file only, such as its
+// hamlet and its date, are left out.
+func (m *Memory) Keep(shape string, what columnmap.Mapping) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	all, err := m.read()
+	if err != nil {
+		return err
+	}
+	what = what.With(columnmap.Mapping{})
+	maps.DeleteFunc(what.Answers, func(id, _ string) bool { return columnmap.PerFile(id) })
+	if len(what.Columns)+len(what.Values)+len(what.Answers) == 0 || len(all) >= maxShapes {
+		return nil
+	}
+	all[shape] = what
+	b, err := json.MarshalIndent(all, "", "  ")
+	if err != nil {
+		return err
+	}
+	if b = crcjson.AppendTrailer(b); len(b) > inventory.MaxSize {
+		return nil // like maxShapes: the questions are asked again next time
+	}
+	write := func() error { return journal.WriteFileAtomic(journal.OS, m.name(), b, 0o600) }
+	if m.Inventory == nil {
+		return write()
+	}
+	return m.Inventory.Update(inventory.ImportsName, write)
+}

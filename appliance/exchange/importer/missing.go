@@ -1,0 +1,128 @@
+package importer
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// What could not be taken of a household's members stands in the note of its
+// entry, in words anybody can read in the history, and is read back from there:
+//
+//	Cần bổ sung: người 2: Ngày sinh “31/02/1970”; người 3: Dân tộc “Mán”
+const noteBegins = "Cần bổ sung: "
+
+// maxNote bounds a note, in bytes.
+const maxNote = 500
+
+// note lists what is to be filled in.
+func note(h Household) string {
+	var b strings.Builder
+	for _, l := range h.Lost {
+		who := slices.Index(h.Lines, l.Line)
+		if who < 0 || l.Reason == BookDiffers {
+			continue
+		}
+		written := strings.Map(func(r rune) rune {
+			if r < ' ' || r == '“' || r == '”' {
+				return ' '
+			}
+			return r
+		}, cut(l.Written, 60))
+		item := fmt.Sprintf("người %d: %s “%s”", who+1, l.Column.Label("vi"), written)
+		if b.Len() == 0 {
+			b.WriteString(noteBegins)
+		} else {
+			item = "; " + item
+		}
+		if b.Len()+len(item) > maxNote-5 {
+			b.WriteString("; …")
+			break
+		}
+		b.WriteString(item)
+	}
+	return b.String()
+}
+
+// cut shortens a text to so many bytes, between letters.
+func cut(s string, n int) string {
+	if len(s) <= n {
+		return s
+	}
+	return strings.ToValidUTF8(s[:n], "") + "…"
+}
+
+var noteItem = regexp.MustCompile(`người (\d+): ([^“]+) “([^”]*)”`)
+
+// Missing is a value that an import could not take and that nobody has filled in
+// since.
+type Missing struct {
+	Person    population.ID
+	Household population.ID
+	Column    columnmap.Column
+	Written   string // in the file
+}
+
+// ListMissing lists what is still to be filled in after all imports, in the order of
+// the book.
+func ListMissing(v *register.View) ([]Missing, error) {
+	var out []Missing
+	for _, o := range v.Operations() {
+		if o.What != "import" || v.Undone(o.ID) {
+			continue
+		}
+		err := v.Series(o.ID, func(seq uint64) bool {
+			switch e, live := v.Entry(seq); e := e.(type) {
+			case population.HouseholdOpened:
+				if live && strings.HasPrefix(e.Note, noteBegins) {
+					out = append(out, open(v, e.Note, e.Members)...)
+				}
+			case population.PersonRegistered:
+				if live && strings.HasPrefix(e.Note, noteBegins) {
+					out = append(out, open(v, e.Note, []population.Member{e.Member})...)
+				}
+			}
+			return true
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return out, v.Err()
+}
+
+// open reads a note and returns what the persons still lack.
+func open(v *register.View, note string, members []population.Member) []Missing {
+	var out []Missing
+	for _, found := range noteItem.FindAllStringSubmatch(note, -1) {
+		i, err := strconv.Atoi(found[1])
+		if err != nil || i < 1 || i > len(members) {
+			continue
+		}
+		p := v.Person(members[i-1].ID)
+		if p == nil || !p.Active() {
+			continue
+		}
+		c := columnOf(found[2])
+		m := population.Member{Relation: p.Relation, Facts: p.Facts}
+		if lacks(&m, c) {
+			out = append(out, Missing{Person: p.ID, Household: p.Household(), Column: c, Written: found[3]})
+		}
+	}
+	return out
+}
+
+func columnOf(label string) columnmap.Column {
+	for _, c := range columnmap.Columns() {
+		if c.Label("vi") == label {
+			return c
+		}
+	}
+	return ""
+}

@@ -1,0 +1,88 @@
+package stafflist
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+)
+
+// parseDate reads a day, month or year. An empty cell is the zero Date.
+func parseDate(s string) (population.Date, bool) {
+	if s == "" {
+		return population.Date{}, true
+	}
+	s, _, _ = strings.Cut(s, " 00:00")
+	d, err := population.ParseDate(s)
+	if err != nil {
+		d, err = population.ParseViDate(s)
+	}
+	return d, err == nil
+}
+
+// parseAnswer reads a cell of a yes/no column. Offices tick such a column, so in a column
+// that has any answer an empty cell means no.
+func parseAnswer(s string, answered bool) (population.Tri, bool) {
+	switch strings.TrimSpace(words(s)) {
+	case "x", "co", "c", "1", "v", "dung", "yes", "true":
+		return population.Yes, true
+	case "khong", "k", "ko", "0", "no", "false":
+		return population.No, true
+	case "":
+		switch {
+		case strings.ContainsAny(s, "✓✔☑"):
+			return population.Yes, true
+		case answered:
+			return population.No, true
+		}
+		return population.Maybe, true
+	}
+	return population.Maybe, false
+}
+
+var (
+	areaWords = regexp.MustCompile(`(?i)(địa|dia) (bàn|ban)|đb|db|số|so|và|va|[.:]`)
+	areaDash  = regexp.MustCompile(`\s*[-–]\s*`)
+)
+
+// parseNumbers reads area numbers: "3", "ĐB 3", "1, 2 và 5", "4-6". It returns nil for other text.
+func parseNumbers(s string) []uint32 {
+	s = areaDash.ReplaceAllString(areaWords.ReplaceAllString(s, " "), "-")
+	var list []uint32
+	for _, item := range strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune(" ,;+&", r) }) {
+		from, to, span := strings.Cut(item, "-")
+		if !span {
+			to = from
+		}
+		first, err1 := strconv.ParseUint(from, 10, 31)
+		last, err2 := strconv.ParseUint(to, 10, 31)
+		if err1 != nil || err2 != nil || last < first || last-first > 50 || len(list) > 100 {
+			return nil
+		}
+		for n := uint32(first); n <= uint32(last); n++ {
+			if !slices.Contains(list, n) {
+				list = append(list, n)
+			}
+		}
+	}
+	return list
+}
+
+var hamletWord = regexp.MustCompile(`^ (thon|lang|buon|ban|ap|khom|xom|to dan pho|tdp|to|khu pho) `)
+
+// findHamlet returns the hamlet with a name, if need be without tones and without a word
+// such as "thôn", provided that only one matches.
+func findHamlet(m *territory.Map, name string) *territory.Hamlet {
+	if h := m.Find(name, territory.Now); h != nil {
+		return h
+	}
+	bare := func(s string) string { return hamletWord.ReplaceAllString(words(s), " ") }
+	list := slices.DeleteFunc(m.Hamlets(territory.Now), func(h *territory.Hamlet) bool { return bare(h.Name(territory.Now)) != bare(name) })
+	if len(list) != 1 {
+		return nil
+	}
+	return list[0]
+}

@@ -1,0 +1,311 @@
+package stafflist
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+)
+
+// Reason says why a row is not taken.
+type Reason string
+
+// The reasons.
+const (
+	NotData      Reason = "not_data"      // a title, a note or a repeated heading
+	Hidden       Reason = "hidden"        // hidden or struck through
+	NoName       Reason = "no_name"       // missing or unreadable
+	NoPlace      Reason = "no_place"      // neither area nor hamlet
+	UnknownPlace Reason = "unknown_place" // no such open area or hamlet
+	OtherHamlet  Reason = "other_hamlet"  // the area is in another hamlet
+	WhichArea    Reason = "which_area"    // several rows name a hamlet that has several areas
+	AreaTaken    Reason = "area_taken"    // an earlier row gives the area to somebody else
+	BadDate      Reason = "bad_date"      // unreadable, in the future, or the end before the start
+	BadAnswer    Reason = "bad_answer"    // neither yes nor no
+	WhichPerson  Reason = "which_person"  // the book has several collaborators of that name
+)
+
+// Options are the user's answers.
+type Options struct {
+	Today    population.Date
+	From     population.Date // for rows without a date
+	Separate []int           // indexes of rows that are not the namesake of an earlier row
+}
+
+// Outcome is what becomes of a row.
+type Outcome struct {
+	Row
+	Name   string
+	Areas  []population.ID
+	From   population.Date
+	Reason Reason // empty if the row is taken
+	Detail string // the cell or line that Reason refers to
+
+	New      bool // adds a collaborator
+	Known    bool // the book has it already
+	Past     bool // the area has another collaborator today
+	Namesake int  // line of an earlier row with the same name that nothing tells apart from this one
+
+	until, joined  population.Date
+	health, family population.Tri
+	who            *territory.Collaborator
+}
+
+// Plan is what importing a list would do.
+type Plan struct {
+	Rows    []Outcome
+	Entries []population.Entry
+}
+
+// NewPlan compares a list with the book.
+func NewPlan(l *List, m *territory.Map, o Options) *Plan {
+	p := &Plan{Rows: make([]Outcome, len(l.Rows))}
+	for i, row := range l.Rows {
+		r := &p.Rows[i]
+		*r = Outcome{Row: row, Name: strings.TrimSpace(row.Cells[colName] + " " + row.Cells[colGivenName]), Reason: row.Skip}
+		if r.Reason == "" {
+			r.Reason, r.Detail = r.parse(l, o)
+		}
+		if r.Reason == "" {
+			r.Reason, r.Detail = r.locate(l, m)
+		}
+		if r.Reason == "" {
+			r.Reason, r.Detail = p.conflict(i)
+		}
+	}
+	p.identify(m, o)
+	p.write(m, o)
+	return p
+}
+
+func (r *Outcome) parse(l *List, o Options) (Reason, string) {
+	name, err := population.CleanName(r.Name)
+	if err != nil || name == "" {
+		return NoName, ""
+	}
+	r.Name = name
+	for i, d := range []*population.Date{&r.From, &r.until, &r.joined} {
+		cell, ok := r.Cells[colFrom+column(i)], false
+		if *d, ok = parseDate(cell); !ok || d != &r.until && !d.IsZero() && d.After(o.Today) == population.Yes {
+			return BadDate, cell
+		}
+	}
+	if r.until.IsZero() || r.until.Last().Before(o.Today) != population.Yes {
+		r.until = population.Date{} // she is still at work
+	}
+	if r.From.IsZero() {
+		if r.From = o.From; !r.joined.IsZero() && r.joined.After(o.From) == population.Yes {
+			r.From = r.joined
+		}
+	}
+	r.From = r.From.First()
+	if !r.until.IsZero() && r.until.Before(r.From) == population.Yes {
+		return BadDate, r.Cells[colUntil]
+	}
+	for i, t := range []*population.Tri{&r.health, &r.family} {
+		c, ok := colHealthWorker+column(i), false
+		answered := slices.ContainsFunc(l.Rows, func(row Row) bool { return row.Cells[c] != "" })
+		if *t, ok = parseAnswer(r.Cells[c], answered); !ok {
+			return BadAnswer, r.Cells[c]
+		}
+	}
+	return "", ""
+}
+
+// locate finds the areas of a row, by number or by hamlet.
+func (r *Outcome) locate(l *List, m *territory.Map) (Reason, string) {
+	numbers := parseNumbers(r.Cells[colArea])
+	if numbers == nil {
+		return r.locateHamlets(l, m)
+	}
+	areas, hamlet := m.Areas(territory.Now), findHamlet(m, r.Cells[colHamlet])
+	for _, n := range numbers {
+		i := slices.IndexFunc(areas, func(a territory.Area) bool { return a.Number == n && !a.Closed })
+		if i < 0 {
+			return UnknownPlace, strconv.Itoa(int(n))
+		}
+		r.Areas = append(r.Areas, areas[i].ID)
+	}
+	in := func(id population.ID) bool {
+		return m.Area(id, territory.Now).Hamlet == hamlet || m.Area(id, r.From).Hamlet == hamlet
+	}
+	if hamlet != nil && !slices.ContainsFunc(r.Areas, in) {
+		return OtherHamlet, m.Area(r.Areas[0], territory.Now).HamletName
+	}
+	return "", ""
+}
+
+func (r *Outcome) locateHamlets(l *List, m *territory.Map) (Reason, string) {
+	place := func(row Row) string { return cmp.Or(row.Cells[colArea], row.Cells[colHamlet]) } // "địa bàn" often holds a hamlet
+	text := place(r.Row)
+	if text == "" {
+		return NoPlace, ""
+	}
+	names := []string{text}
+	if findHamlet(m, text) == nil {
+		names = strings.FieldsFunc(text, func(c rune) bool { return c == ',' || c == ';' || c == '+' })
+	}
+	for _, name := range names {
+		ids := m.AreasIn(findHamlet(m, strings.TrimSpace(name)), territory.Now)
+		if len(ids) == 0 {
+			return UnknownPlace, strings.TrimSpace(name)
+		}
+		rival := func(row Row) bool {
+			return row != r.Row && row.Skip == "" && words(place(row)) == words(text) && row.Cells[colFrom] == r.Cells[colFrom]
+		}
+		if len(ids) > 1 && slices.ContainsFunc(l.Rows, rival) {
+			return WhichArea, strings.TrimSpace(name)
+		}
+		r.Areas = append(r.Areas, ids...)
+	}
+	if len(r.Areas) == 0 {
+		return NoPlace, ""
+	}
+	return "", ""
+}
+
+// conflict reports an earlier row that gives one of row i's areas from the same day.
+func (p *Plan) conflict(i int) (Reason, string) {
+	r := &p.Rows[i]
+	for _, other := range p.Rows[:i] {
+		if other.Reason == "" && other.From == r.From && slices.ContainsFunc(other.Areas, r.has) {
+			return AreaTaken, strconv.Itoa(other.Line)
+		}
+	}
+	return "", ""
+}
+
+func (r *Outcome) has(id population.ID) bool { return slices.Contains(r.Areas, id) }
+
+// identify decides which rows are one person, and which collaborator of the book she is.
+func (p *Plan) identify(m *territory.Map, o Options) {
+	var groups [][]*Outcome
+	for i := range p.Rows {
+		r := &p.Rows[i]
+		if r.Reason != "" {
+			continue
+		}
+		g := slices.IndexFunc(groups, func(g []*Outcome) bool {
+			a, b := g[0].Cells[colIdentity], r.Cells[colIdentity]
+			return population.Key1(g[0].Name) == population.Key1(r.Name) && (a == b || a == "" || b == "")
+		})
+		if g >= 0 {
+			r.Namesake = groups[g][0].Line
+		}
+		if g < 0 || slices.Contains(o.Separate, i) || holder(m, r) != 0 && holder(m, groups[g][0]) != 0 && holder(m, r) != holder(m, groups[g][0]) {
+			g, groups = len(groups), append(groups, nil)
+		}
+		groups[g] = append(groups[g], r)
+	}
+	bound := make(map[uint32]bool)
+	bind := func(g []*Outcome, c territory.Collaborator) {
+		bound[c.Number] = true
+		for _, r := range g {
+			r.who = &c
+		}
+	}
+	for _, g := range groups {
+		for _, r := range g {
+			if n := holder(m, r); n != 0 && r.who == nil && !bound[n] {
+				bind(g, m.Collaborator(n, territory.Now))
+			}
+		}
+	}
+	next := m.NextCollaborator()
+	for _, g := range groups {
+		if g[0].who != nil {
+			continue
+		}
+		switch same := slices.DeleteFunc(m.Collaborators(), func(c territory.Collaborator) bool {
+			return bound[c.Number] || c.Left || population.Key1(c.Name) != population.Key1(g[0].Name)
+		}); len(same) {
+		case 0:
+			bind(g, territory.Collaborator{Number: next, Name: g[0].Name})
+			g[0].New = true
+			next++
+		case 1:
+			bind(g, same[0])
+		default:
+			for _, r := range g {
+				r.Reason = WhichPerson
+			}
+		}
+	}
+}
+
+// holder returns the collaborator with the row's name who has or had one of its areas, or 0.
+func holder(m *territory.Map, r *Outcome) uint32 {
+	for _, id := range r.Areas {
+		for _, a := range slices.Backward(m.Assignments(id)) {
+			if population.Key1(a.Collaborator.Name) == population.Key1(r.Name) {
+				return a.Collaborator.Number
+			}
+		}
+	}
+	return 0
+}
+
+// write makes the entries: first the collaborators, then the assignments in date order.
+func (p *Plan) write(m *territory.Map, o Options) {
+	var taken []*Outcome
+	for i := range p.Rows {
+		if r := &p.Rows[i]; r.Reason == "" {
+			taken = append(taken, r)
+		}
+	}
+	slices.SortStableFunc(taken, func(a, b *Outcome) int { return a.From.Days() - b.From.Days() })
+	var people []*territory.Collaborator
+	for _, r := range taken {
+		c := r.who
+		c.Joined = cmp.Or(r.joined, c.Joined)
+		if c.Joined.IsZero() && r.Cells[colFrom] != "" && m.Collaborator(c.Number, territory.Now).Number == 0 {
+			c.Joined = r.From
+		}
+		c.HealthWorker, c.FamilyWorker = cmp.Or(r.health, c.HealthWorker), cmp.Or(r.family, c.FamilyWorker)
+		if !slices.Contains(people, c) {
+			people = append(people, c)
+		}
+	}
+	for _, c := range people {
+		if *c != m.Collaborator(c.Number, territory.Now) {
+			p.Entries = append(p.Entries, c.Entry(o.Today))
+		}
+	}
+	for _, r := range taken {
+		n := len(p.Entries)
+		p.assign(m, r.who.Number, r.Areas, r.From)
+		if !r.until.IsZero() {
+			end := r.until.Last().AddDays(1)
+			vacant := slices.DeleteFunc(slices.Clone(r.Areas), func(id population.ID) bool {
+				return slices.ContainsFunc(taken, func(next *Outcome) bool {
+					return next.has(id) && next.From.Days() > r.From.Days() && next.From.Days() <= end.Days()
+				})
+			})
+			p.assign(m, 0, vacant, end)
+		}
+		r.Known = len(p.Entries) == n && *r.who == m.Collaborator(r.who.Number, territory.Now)
+	}
+	after := m.With(o.Today, p.Entries...)
+	for _, r := range taken {
+		held := after.AreasOf(r.who.Number)
+		r.Past = slices.ContainsFunc(r.Areas, func(id population.ID) bool { return !slices.Contains(held, id) })
+	}
+}
+
+// assign adds an entry for the areas that the book does not give to who on that day.
+func (p *Plan) assign(m *territory.Map, who uint32, areas []population.ID, from population.Date) {
+	areas = slices.DeleteFunc(slices.Clone(areas), func(id population.ID) bool {
+		history := m.Assignments(id)
+		replaced := slices.ContainsFunc(p.Entries, func(e population.Entry) bool {
+			a, ok := e.(population.AreasAssigned)
+			return ok && slices.Contains(a.Areas, id)
+		})
+		return !replaced && len(history) > 0 && history[0].From.After(from) != population.Yes && m.Area(id, from).Collaborator.Number == who
+	})
+	if len(areas) > 0 {
+		p.Entries = append(p.Entries, population.AreasAssigned{Collaborator: who, Areas: areas, Date: from})
+	}
+}

@@ -1,0 +1,179 @@
+package stafflist
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// MaxRows is the largest number of rows in a list. A large ward has some 300 collaborators.
+const MaxRows = 1000
+
+// Errors of Read.
+var (
+	ErrNoHeading = errors.New("no heading row with a name column and an area or hamlet column")
+	ErrTooLong   = errors.New("too many rows for a list of collaborators")
+)
+
+// column is the meaning of a column.
+type column int
+
+const (
+	colName      column = iota
+	colGivenName        // beside a column of family names
+	colArea
+	colHamlet
+	colFrom
+	colUntil
+	colJoined
+	colHealthWorker
+	colFamilyWorker
+	colIdentity // birth, phone or id number: tells namesakes apart, and is not stored
+	columns
+)
+
+// headings lists phrases, without tones, that identify a column. The first match decides.
+var headings = []struct {
+	column
+	phrases []string
+}{
+	{colIdentity, []string{"sinh", "dien thoai", "sdt", "cccd", "cmnd", "dinh danh"}},
+	{colHealthWorker, []string{"y te", "yttb", "nvyt", "ytt"}},
+	{colFamilyWorker, []string{"tre em", "gdte", "gd te"}},
+	{colUntil, []string{"den ngay", "ngay nghi", "nghi tu", "ket thuc"}},
+	{colJoined, []string{"tham gia", "bat dau lam", "lam ctv tu", "nam bat dau"}},
+	{colFrom, []string{"tu ngay", "tu thang", "tu nam", "phu trach tu", "ngay phan cong", "ngay nhan", "ngay giao", "bat dau"}},
+	{columns, []string{"so ho", "nhan khau", "dia chi", "ma ctv", "ky ten", "dang nhap", "tai khoan", "phu cap", "truong thon", "dan toc"}},
+	{colArea, []string{"dia ban", "db"}},
+	{colHamlet, []string{"thon", "lang", "buon", "ap", "ban", "khom", "xom", "to dan pho", "tdp", "khu pho"}},
+	{colName, []string{"ho va ten", "ho ten", "cong tac vien", "ctv", "ho dem", "ho va dem", "ho lot", "chu lot", "ten dem", "nguoi phu trach"}},
+	{colGivenName, []string{"ten"}},
+}
+
+// words returns s in lower case without tones and punctuation, with a space around each word.
+func words(s string) string {
+	s = strings.Map(func(r rune) rune {
+		if strings.ContainsRune(`.,;:/()?&-`, r) {
+			return ' '
+		}
+		return r
+	}, s)
+	return " " + population.Key2(s) + " "
+}
+
+func meaning(heading string) column {
+	text := words(heading)
+	if text == " ho " {
+		return colName
+	}
+	for _, h := range headings {
+		if slices.ContainsFunc(h.phrases, func(p string) bool { return strings.Contains(text, " "+p+" ") }) {
+			return h.column
+		}
+	}
+	return columns
+}
+
+// List is a file's rows, sorted into columns. It can be encoded as JSON.
+type List struct {
+	Rows   []Row
+	Used   []string // headings
+	Unused []string // headings, or letters of columns without one
+}
+
+// Row is a non-empty row of the file, other than the heading.
+type Row struct {
+	Sheet string          `json:"s,omitempty"` // empty if the file has one sheet
+	Line  int             `json:"l"`
+	Cells [columns]string `json:"c"`
+	Skip  Reason          `json:"x,omitempty"` // why the row is not data
+}
+
+// Read sorts the cells of a table into columns.
+func Read(t *tablereader.Table) (*List, error) {
+	if t.Rows() > MaxRows {
+		return nil, ErrTooLong
+	}
+	l := new(List)
+	for _, s := range t.Sheets {
+		name := s.Name
+		if len(t.Sheets) == 1 {
+			name = ""
+		}
+		l.readSheet(s, name)
+	}
+	if len(l.Used) == 0 {
+		return nil, ErrNoHeading
+	}
+	return l, nil
+}
+
+func (l *List) readSheet(s *tablereader.Sheet, name string) {
+	var titles []string
+	var meanings []column
+	for r := range s.Rows() {
+		texts := make([]string, len(r.Cells))
+		for i, c := range r.Cells {
+			texts[i] = strings.Join(strings.Fields(c.Text), " ")
+		}
+		if meanings == nil {
+			if meanings = headingRow(r); meanings != nil {
+				titles = texts
+				continue
+			}
+		}
+		row := Row{Sheet: name, Line: r.Line}
+		switch {
+		case meanings == nil || headingRow(r) != nil && slices.ContainsFunc(texts, func(t string) bool { return t != "" && slices.Contains(titles, t) }):
+			row.Skip, row.Cells[colName] = NotData, strings.Join(strings.Fields(strings.Join(slices.Compact(texts), " ")), " ")
+		case r.Hidden || s.Hidden || r.Struck():
+			row.Skip = Hidden
+			fallthrough
+		default:
+			for i, text := range texts {
+				if text != "" {
+					l.put(&row, titles, meanings, i, text)
+				}
+			}
+		}
+		l.Rows = append(l.Rows, row)
+	}
+}
+
+// put stores the cell of column i in the row and notes whether the column is used.
+func (l *List) put(row *Row, titles []string, meanings []column, i int, text string) {
+	c, title := columns, tablereader.ColumnName(i)
+	if i < len(titles) && titles[i] != "" {
+		c, title = meanings[i], titles[i]
+	}
+	names := &l.Used
+	if c >= colIdentity {
+		names = &l.Unused
+	}
+	if !slices.Contains(*names, title) {
+		*names = append(*names, title)
+	}
+	if c < columns {
+		row.Cells[c] = strings.TrimSpace(row.Cells[c] + " " + text)
+	}
+}
+
+// headingRow returns the meaning of each cell, or nil if the row is not a heading.
+func headingRow(r tablereader.Row) []column {
+	list := make([]column, len(r.Cells))
+	for i, cell := range r.Cells {
+		c := meaning(cell.Text)
+		if c != colIdentity && slices.Contains(list[:i], c) {
+			c = columns
+		}
+		list[i] = c
+	}
+	named := slices.Contains(list, colName) || slices.Contains(list, colGivenName)
+	if !named || !slices.Contains(list, colArea) && !slices.Contains(list, colHamlet) {
+		return nil
+	}
+	return list
+}

@@ -1,0 +1,110 @@
+package stafflist_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/exchange/stafflist"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+)
+
+var options = stafflist.Options{Today: population.Date{Year: 2026, Month: 12, Day: 1}, From: population.Date{Year: 2026, Month: 6, Day: 1}}
+
+func commune() *territory.Map {
+	var entries []population.Entry
+	for i, name := range []string{"Làng Kép", "Làng Kép", "Thôn Tung", "Thôn 4", "Bản Mới"} {
+		entries = append(entries, population.AreaDefined{ID: population.NewID(1, uint32(i+1)), Number: uint32(i + 1), Hamlet: name})
+	}
+	return territory.Fold(nil).With(options.Today, entries...)
+}
+
+func read(text string) (*stafflist.List, error) {
+	file, err := tablereader.Read(strings.NewReader(text))
+	if err != nil {
+		return nil, err
+	}
+	return stafflist.Read(file)
+}
+
+func TestPlan(t *testing.T) {
+	for _, tt := range []struct {
+		name, file string
+		reasons    string // of each row; "-" if it is taken
+		holders    string // of areas 1 to 5
+		people     int
+		unused     string
+	}{
+		{"numbers", `DANH SÁCH CỘNG TÁC VIÊN;;;;
+STT;Họ và tên;Địa bàn phụ trách;Số hộ;
+1;Siu Hoa;ĐB 1, 2;130;
+2;Ksor Mai;3-4;90;mới
+3;Lê Thị Tòng;9;;
+4;;5;;
+5;Rơ Lan;3;;`, "not_data - - unknown_place no_name area_taken", "Siu Hoa,Siu Hoa,Ksor Mai,Ksor Mai,", 2, "STT,Số hộ,E"},
+		{"hamlets", `Họ đệm;Tên;Thôn;Y tế thôn bản
+Siu;Hoa;lang kep;x
+Ksor;Mai;Tung, Thôn 4;
+Rơ;Lan;Bản Mới;có lẽ`, "- - bad_answer", "Siu Hoa,Siu Hoa,Ksor Mai,Ksor Mai,", 2, ""},
+		{"two in a hamlet", "Cộng tác viên;Thôn\nSiu Hoa;Làng Kép\nKsor Mai;Làng Kép", "which_area which_area", ",,,,", 0, ""},
+		{"wrong hamlet", "Tên CTV;Thôn;Địa bàn số\nSiu Hoa;Thôn Tung;1", "other_hamlet", ",,,,", 0, ""},
+		{"namesakes", "Họ tên;Năm sinh;ĐB\nSiu Hoa;1980;1\nSiu Hoa;1975;2\nSiu Hoa;1980;3", "- - -", "Siu Hoa,Siu Hoa,Siu Hoa,,", 2, "Năm sinh"},
+		{"history", `Họ tên;Địa bàn;Từ ngày;Đến ngày
+Ksor Mai;1;01/09/2026;
+Siu Hoa;1;2019;31/08/2026
+Rơ Lan;3;2020;30/06/2026
+Lê Na;4;31/02/2026;
+Lê Ly;5;01/01/2027;`, "- - - bad_date bad_date", "Ksor Mai,,,,", 3, ""},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			list, err := read(tt.file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			plan := stafflist.NewPlan(list, commune(), options)
+			var reasons, holders []string
+			for _, r := range plan.Rows {
+				reasons = append(reasons, string(cmp.Or(r.Reason, "-")))
+			}
+			m := commune().With(options.Today, plan.Entries...)
+			for _, a := range m.Areas(territory.Now) {
+				holders = append(holders, a.Collaborator.Name)
+			}
+			got := []string{strings.Join(reasons, " "), strings.Join(holders, ","), fmt.Sprint(len(m.Collaborators())), strings.Join(list.Unused, ",")}
+			if want := []string{tt.reasons, tt.holders, fmt.Sprint(tt.people), tt.unused}; !slices.Equal(got, want) {
+				t.Errorf("got %q\nwant %q", got, want)
+			}
+			if again := stafflist.NewPlan(list, m, options); len(again.Entries) > 0 {
+				t.Errorf("a second import records %v", again.Entries)
+			}
+		})
+	}
+}
+
+// Every row but a heading has an outcome, and a taken row has a name and an area.
+func FuzzPlan(f *testing.F) {
+	f.Add("Họ tên;Địa bàn;Thôn;Từ ngày;Y tế\nSiu Hoa;1-2;;2019;x\nKsor Mai;;Tung;;")
+	f.Fuzz(func(t *testing.T, text string) {
+		file, err := tablereader.Read(strings.NewReader(text))
+		if err != nil {
+			return
+		}
+		list, err := stafflist.Read(file)
+		if err != nil {
+			return
+		}
+		plan := stafflist.NewPlan(list, commune(), options)
+		if headings := file.Rows() - len(plan.Rows); headings < 1 || headings > len(file.Sheets) {
+			t.Errorf("%d outcomes for %d rows", len(plan.Rows), file.Rows())
+		}
+		for _, r := range plan.Rows {
+			if r.Reason == "" && (r.Name == "" || len(r.Areas) == 0) {
+				t.Errorf("line %d is taken: %+v", r.Line, r)
+			}
+		}
+	})
+}

@@ -1,0 +1,104 @@
+package unmatched
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"slices"
+
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
+)
+
+// Handed returns the persons of a moving slip as a hand-over has them.
+func Handed(s handover.Slip) (list []Person) {
+	for _, m := range s.Members {
+		p := Person{ID: m.ID, Relation: m.Relation, Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Ethnicity: m.Ethnicity,
+			Insurance: m.Insurance, Education: m.Education, Marital: m.Marital, Mother: m.Mother, Father: m.Father, Spouse: m.Spouse}
+		for _, use := range s.Methods {
+			if use.Person == m.ID {
+				p.Method, p.Since = use.Method, use.Date
+			}
+		}
+		list = append(list, p)
+	}
+	return list
+}
+
+// Welcome is where and when the officer takes people in.
+type Welcome struct {
+	Household population.ID // 0: they open a household in Area
+	Area      population.ID
+	Date      population.Date
+	Relations map[population.ID]population.Code // to the head; who has none did not come
+}
+
+// Accept returns the command by which the persons of a Coming item arrive. It names them by
+// their ids in the other commune, which the registrar replaces where they collide.
+// Those for whom one command has no room stay in the item. It is nil when nobody came.
+func (it Item) Accept(book *register.View, w Welcome) []population.Entry {
+	came := slices.DeleteFunc(slices.Clone(it.Theirs), func(p Person) bool { return w.Relations[p.ID] == 0 })
+	slices.SortStableFunc(came, func(a, b Person) int { return cmp.Compare(w.Relations[a.ID], w.Relations[b.ID]) }) // the head first
+	for ; len(came) > 0; came = came[:len(came)-1] {
+		if list := it.arrive(book, w, came); len(list) <= population.MaxTogether {
+			return list
+		}
+	}
+	return nil
+}
+
+func (it Item) arrive(book *register.View, w Welcome, came []Person) (list []population.Entry) {
+	taken := population.HandoverTaken{Handover: it.handover(book), Household: w.Household, FromUnit: it.Unit, Date: w.Date}
+	if w.Household == 0 {
+		home := population.HouseholdOpened{Type: population.KindFamily, Area: w.Area, Number: population.HouseholdNumber{Number: 1}, Date: w.Date}
+		for _, h := range book.HouseholdsOf(w.Area) {
+			home.Number.Number = max(home.Number.Number, h.Number.Number+1)
+		}
+		list, taken.Household = append(list, home), population.StandIn(1)
+	}
+	var after []population.Entry
+	for i, p := range came {
+		m := p.member()
+		m.Relation = w.Relations[p.ID]
+		if later := it.kin(p, &m, came[:i], came[i+1:]); len(later.Changed) > 0 {
+			later.Date = w.Date
+			after = append(after, later)
+		}
+		list = append(list, population.Arrival{Household: taken.Household, Member: m, FromUnit: it.Unit, From: it.Place, Reason: it.Why, Date: w.Date})
+		taken.Persons = append(taken.Persons, p.ID)
+		after = append(after, handover.ResumeBrought(book, p.ID, handover.Identify(book, m), p.Method, p.Since, w.Date)...)
+	}
+	return append(append(list, taken), after...)
+}
+
+// handover is the id under which they are taken in: that of their paper slip, so that it
+// cannot be used again, else one of the hub's.
+func (it Item) handover(book *register.View) population.ID {
+	if it.Slip != 0 && rules.TakenBefore(book, population.HandoverTaken{Handover: it.Slip, FromUnit: it.Unit}, 0) == nil {
+		return it.Slip
+	}
+	return population.NewID(handover.ByHub, crc32.ChecksumIEEE(fmt.Append(nil, it.Number, book.Applied()))>>1|1)
+}
+
+// kin gives m the relatives who are in the book before it. The entry adds those who come after.
+func (it Item) kin(p Person, m *population.Member, before, after []Person) population.InformationChanged {
+	change := population.InformationChanged{Person: p.ID}
+	link := func(field population.Field, id population.ID, now, later *population.ID) {
+		is := func(q Person) bool { return q.ID == id }
+		switch {
+		case id == 0:
+		case slices.ContainsFunc(before, is):
+			*now = id
+		case slices.ContainsFunc(after, is):
+			*later, change.Changed = id, append(change.Changed, field)
+		case !slices.ContainsFunc(it.Theirs, func(q Person) bool { return q.ID == it.arrived[id] }): // the registrar would rename it
+			*now = it.arrived[id]
+		}
+	}
+	link(population.FieldMother, p.Mother, &m.Mother, &change.To.Mother)
+	link(population.FieldFather, p.Father, &m.Father, &change.To.Father)
+	link(population.FieldSpouse, p.Spouse, &m.Spouse, &change.To.Spouse)
+	return change
+}

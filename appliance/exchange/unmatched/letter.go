@@ -1,0 +1,80 @@
+package unmatched
+
+import (
+	"bytes"
+	"compress/flate"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"tramxa/appliance/exchange/handover"
+)
+
+// Bounds of a list.
+const (
+	Pages     = 16
+	MaxItems  = 200
+	MaxNumber = 1<<53 - 1
+	maxJSON   = 2 << 20
+)
+
+const head = "S\x01"
+
+// ErrFormat is wrapped by errors about bytes that are no letter of this package.
+var ErrFormat = errors.New("not a letter about movers")
+
+// Letter replaces pages of a station's list.
+type Letter struct {
+	Pages map[int][]Item `json:"pages"`          // an item stands on page Number % Pages
+	More  bool           `json:"more,omitempty"` // the hub has items that come when there is room
+}
+
+// Marshal gives the bytes of a letter.
+func (l Letter) Marshal() ([]byte, error) {
+	b := bytes.NewBufferString(head)
+	w, err := flate.NewWriter(b, flate.BestCompression)
+	if err == nil {
+		err = errors.Join(json.NewEncoder(w).Encode(l), w.Close())
+	}
+	return b.Bytes(), err
+}
+
+// Parse reads what Marshal wrote, or a later program.
+func Parse(b []byte) (l Letter, err error) {
+	packed, ok := bytes.CutPrefix(b, []byte(head))
+	if !ok {
+		return l, ErrFormat
+	}
+	from := bytes.NewReader(packed)
+	plain, err := io.ReadAll(io.LimitReader(flate.NewReader(from), maxJSON+1))
+	if err != nil || len(plain) > maxJSON || from.Len() > 0 || json.Unmarshal(plain, &l) != nil {
+		return Letter{}, ErrFormat
+	}
+	for page, items := range l.Pages {
+		items = slices.DeleteFunc(items, func(it Item) bool { return !slices.Contains(Kinds(), it.Kind) })
+		if page < 0 || page >= Pages || len(items) > MaxItems || slices.ContainsFunc(items, func(it Item) bool { return !it.fits(page) }) {
+			return Letter{}, fmt.Errorf("%w: page %d", ErrFormat, page)
+		}
+		l.Pages[page] = items
+	}
+	return l, nil
+}
+
+// fits reports whether an item is whole and stands on its page.
+func (it Item) fits(page int) bool {
+	ours, theirs := len(it.Ours), len(it.Theirs)
+	if it.Number == 0 || it.Number > MaxNumber || int(it.Number%Pages) != page || max(ours, theirs) > handover.MaxPersons {
+		return false
+	}
+	switch it.Kind {
+	case Coming:
+		return theirs > 0 && !slices.ContainsFunc(it.Theirs, func(p Person) bool { return !p.ID.Valid() })
+	case Claimed:
+		return theirs == 1 && ours <= 1
+	case Doubt:
+		return theirs == 1 && ours == 1
+	}
+	return ours > 0 && it.Entry != 0
+}

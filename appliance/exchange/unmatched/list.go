@@ -1,0 +1,96 @@
+package unmatched
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"tramxa/appliance/lib/cryptfile"
+)
+
+// The list lies in the station's directory as one letter, encrypted. No backup has it: the hub
+// sends all of it to a new installation.
+const (
+	folder = "suspense"
+	file   = "list"
+)
+
+// List is what a station was told. It may be used from several goroutines.
+type List struct {
+	dir string
+	key []byte
+
+	mu   sync.Mutex
+	kept Letter
+}
+
+// Open reads the list in a station's directory; key is a secret of the station. A list that
+// cannot be read is empty.
+func Open(dir string, key []byte) *List {
+	l := &List{dir: filepath.Join(dir, folder), key: key}
+	l.kept, _ = l.read()
+	return l
+}
+
+func (l *List) read() (Letter, error) {
+	if _, err := os.Stat(l.dir); err != nil {
+		return Letter{}, err
+	}
+	d, err := cryptfile.Open(l.dir, l.key, nil)
+	if err != nil {
+		return Letter{}, err
+	}
+	r, err := d.Get(file)
+	if err != nil {
+		return Letter{}, err
+	}
+	defer r.Close()
+	b, err := io.ReadAll(io.LimitReader(r, maxJSON))
+	if err != nil {
+		return Letter{}, err
+	}
+	return Parse(b)
+}
+
+// Take keeps a letter of the hub, durably. A letter of another kind changes nothing.
+func (l *List) Take(letter []byte) error {
+	news, err := Parse(letter)
+	if err != nil {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	all := Letter{Pages: make(map[int][]Item), More: news.More}
+	maps.Copy(all.Pages, l.kept.Pages)
+	maps.Copy(all.Pages, news.Pages)
+	b, err := all.Marshal()
+	if err != nil {
+		return err
+	}
+	d, err := cryptfile.Open(l.dir, l.key, nil)
+	if err == nil {
+		err = d.Put(file, bytes.NewReader(b), maxJSON)
+	}
+	if err != nil {
+		return fmt.Errorf("keep the suspense list: %w", err)
+	}
+	l.kept = all
+	return nil
+}
+
+// Items returns the list, the newest moves first, and whether the hub has more.
+func (l *List) Items() (items []Item, more bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	items = slices.Concat(slices.Collect(maps.Values(l.kept.Pages))...)
+	slices.SortFunc(items, func(a, b Item) int {
+		return cmp.Or(cmp.Compare(b.Date.String(), a.Date.String()), slices.Compare(a.Ours, b.Ours), cmp.Compare(a.Number, b.Number))
+	})
+	return items, l.kept.More
+}

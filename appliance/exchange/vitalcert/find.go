@@ -1,0 +1,91 @@
+package vitalcert
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// deliveryDays is how far apart two dates of birth are taken for one delivery.
+const deliveryDays = 3
+
+// Find looks for a paper's person in the book, also among those who died or left. sure says
+// that a number and the name agree. Of several who fit equally nobody is returned.
+func (n Named) Find(v *register.View) (p *population.Person, sure bool) {
+	var ids []population.ID
+	if n.Number != "" {
+		ids = v.ByNumber(n.Number)
+	}
+	if len(ids) == 0 && n.Insurance != "" {
+		ids = v.ByInsurance(n.Insurance)
+	}
+	if p = only(v, ids, func(p *population.Person) bool { return SameName(p.Name, n.Name) }); p != nil {
+		return p, !n.otherNumber(p)
+	}
+	if p = only(v, ids, func(*population.Person) bool { return true }); p != nil || n.Name == "" {
+		return p, false
+	}
+	return only(v, v.Similar(population.Key2(n.Name)), func(p *population.Person) bool { return near(p.Born, n.Born, 0) && !n.otherNumber(p) }), false
+}
+
+// otherNumber: an old CMND beside a new number says nothing.
+func (n Named) otherNumber(p *population.Person) bool {
+	return len(p.Number) == len(n.Number) && p.Number != n.Number
+}
+
+// only returns the one who fits, or the one of them who is in the book now.
+func only(v *register.View, ids []population.ID, fits func(*population.Person) bool) *population.Person {
+	list := slices.DeleteFunc(persons(v, ids), func(p *population.Person) bool { return !fits(p) })
+	if len(list) > 1 {
+		list = slices.DeleteFunc(list, func(p *population.Person) bool { return !p.Active() })
+	}
+	if len(list) != 1 {
+		return nil
+	}
+	return list[0]
+}
+
+// persons reads each once. A double stands for the record that it was joined to.
+func persons(v *register.View, ids []population.ID) (list []*population.Person) {
+	for _, id := range ids {
+		p := v.Person(id)
+		if p != nil && p.Same != 0 {
+			p = v.Person(p.Same)
+		}
+		if p != nil && !slices.ContainsFunc(list, func(q *population.Person) bool { return q.ID == p.ID }) {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
+// SameName reports whether two names may be spellings of one.
+func SameName(a, b string) bool { return a != "" && population.Key3(a) == population.Key3(b) }
+
+// near reports whether two dates, which may be partial, can be within some days of each other.
+func near(a, b population.Date, days int) bool {
+	return !a.IsZero() && !b.IsZero() && a.First().Days() <= b.Last().Days()+days && b.First().Days() <= a.Last().Days()+days
+}
+
+// FindChild looks for the newborn among the mother's children, and those of her household who
+// are written without a mother. Without one that it surely is, doubt says that it may be there.
+func (p Paper) FindChild(v *register.View, mother *population.Person) (child *population.Person, doubt bool) {
+	delivery := slices.DeleteFunc(persons(v, slices.Concat(v.Children(mother.ID), v.Members(mother.Household()))), func(c *population.Person) bool {
+		return c.Mother != 0 && c.Mother != mother.ID || !near(c.Born, p.Date, deliveryDays)
+	})
+	full := len(delivery) >= p.Child.Together
+	for _, c := range delivery {
+		if c.Sex == population.Male && p.Child.Sex == "female" || c.Sex == population.Female && p.Child.Sex == "male" {
+			continue
+		}
+		nameless := p.Child.Name == "" || unnamed.MatchString(population.Key2(c.Name))
+		// Twins are often named alike but for a tone, so here the tones count. While one
+		// is missing an equal name proves nothing: it may be the hospital's word for both.
+		if full && (population.Key1(c.Name) == population.Key1(p.Child.Name) || nameless && c.Mother != 0 && c.Born.Exact()) {
+			return c, false
+		}
+		doubt = doubt || nameless || SameName(c.Name, p.Child.Name)
+	}
+	return nil, doubt || full
+}

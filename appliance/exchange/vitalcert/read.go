@@ -1,0 +1,225 @@
+package vitalcert
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/base64"
+	"encoding/xml"
+	"errors"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/beevik/etree"
+
+	"tramxa/appliance/lib/textenc"
+)
+
+// Bounds of what is read.
+const (
+	MaxFile   = 16 << 20 // bytes of a file, and of all that a ZIP holds
+	MaxPapers = 500
+	maxNodes  = 50_000 // about the elements of one XML document
+	maxDepth  = 16
+)
+
+// Errors of Read.
+var (
+	ErrNotXML   = errors.New("the file is no whole XML in Unicode, and no ZIP of such")
+	ErrNoPaper  = errors.New("the file holds no birth or death certificate")
+	ErrTooLarge = errors.New("the file is too large")
+)
+
+// FileError names the file of a ZIP that cannot be read.
+type FileError struct {
+	Name string
+	Err  error
+}
+
+func (e FileError) Error() string { return e.Name + ": " + e.Err.Error() }
+func (e FileError) Unwrap() error { return e.Err }
+
+// Read returns the certificates in an XML or ZIP file, all or none.
+func Read(r io.Reader) (papers []Paper, err error) {
+	b, err := io.ReadAll(io.LimitReader(r, MaxFile+1))
+	switch {
+	case err != nil:
+	case len(b) > MaxFile:
+		err = ErrTooLarge
+	case bytes.HasPrefix(b, []byte("PK")):
+		papers, err = readZIP(b)
+	default:
+		papers, err = readXML(b, true)
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case len(papers) == 0:
+		return nil, ErrNoPaper
+	case len(papers) > MaxPapers:
+		return nil, ErrTooLarge
+	}
+	return papers, nil
+}
+
+func readZIP(b []byte) (papers []Paper, _ error) {
+	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
+	if err != nil {
+		return nil, ErrNotXML
+	}
+	left := uint64(MaxFile)
+	for _, f := range z.File {
+		name := path.Base(f.Name)
+		if !strings.EqualFold(path.Ext(name), ".xml") || strings.HasPrefix(name, "._") { // the latter are a Mac's notes
+			continue
+		}
+		if f.UncompressedSize64 > left || len(papers) > MaxPapers { // package zip reads no more than is stated
+			return nil, ErrTooLarge
+		}
+		left -= f.UncompressedSize64
+		more, err := readZipped(f)
+		if err != nil {
+			return nil, FileError{name, err}
+		}
+		papers = append(papers, more...)
+	}
+	return papers, nil
+}
+
+func readZipped(f *zip.File) ([]Paper, error) {
+	r, err := f.Open()
+	if err != nil {
+		return nil, ErrNotXML
+	}
+	defer r.Close()
+	b, err := io.ReadAll(r)
+	if err != nil {
+		return nil, ErrNotXML
+	}
+	return readXML(b, true)
+}
+
+// readXML reads one document; outer says that it may have others inside.
+func readXML(b []byte, outer bool) (papers []Paper, _ error) {
+	doc, err := parse(b)
+	if err != nil {
+		return nil, err
+	}
+	seals := signaturesOf(doc)
+	for _, el := range descend(&doc.Element, func(el *etree.Element) bool { return el.Tag != "Signature" }) {
+		var found []Paper
+		if l, ok := layouts[el.Tag]; ok {
+			found = []Paper{l.read(el)}
+		} else if outer && el.Tag == "FILEHOSO" && claimed[strings.ToUpper(textOf(el, "LOAIHOSO"))] {
+			if found, err = readClaimed(textOf(el, "NOIDUNGFILE")); err != nil {
+				return nil, err
+			}
+		}
+		for _, p := range found {
+			if s := seals.of(el); p.Signature.State == "" || s.State != Unsigned && p.Signature.State != Altered {
+				p.Signature = s
+			}
+			papers = append(papers, p)
+		}
+		if len(papers) > MaxPapers {
+			return nil, ErrTooLarge
+		}
+	}
+	return papers, nil
+}
+
+// claimed are the parts of a claim or a bundle that are opened. The others are medical records.
+var claimed = map[string]bool{"XML9": true, "XML09": true, "GIAYBAOTU": true, "GIAYCHUNGSINH": true}
+
+func readClaimed(text string) ([]Paper, error) {
+	b, err := unbase(text)
+	if err != nil {
+		return nil, ErrNotXML
+	}
+	if len(b) == 0 { // an empty part, or one that stands there as XML
+		return nil, nil
+	}
+	return readXML(b, false)
+}
+
+func unbase(text string) ([]byte, error) {
+	return base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
+}
+
+// asItIs passes over the declared encoding: .NET declares UTF-16 in files of UTF-8. Bytes
+// that are no UTF-8 are refused all the same.
+func asItIs(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+
+func parse(b []byte) (*etree.Document, error) {
+	b = bytes.Trim(textenc.UTF8(b), " \t\r\n\x00\x1a")
+	if err := measure(b); err != nil {
+		return nil, err
+	}
+	doc := etree.NewDocument()
+	doc.ReadSettings.CharsetReader = asItIs
+	if doc.ReadFromBytes(b) != nil || doc.Root() == nil {
+		return nil, ErrNotXML
+	}
+	return doc, nil
+}
+
+// measure refuses what is not well-formed or too large, before a tree is built of it.
+func measure(b []byte) error {
+	if bytes.Count(b, []byte("<"))+bytes.Count(b, []byte("=")) > 2*maxNodes {
+		return ErrTooLarge
+	}
+	d := xml.NewDecoder(bytes.NewReader(b))
+	d.CharsetReader = asItIs
+	for depth := 0; depth <= maxDepth; {
+		token, err := d.Token()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		switch token.(type) {
+		case xml.StartElement:
+			depth++
+		case xml.EndElement:
+			depth--
+		case xml.Directive, nil:
+			return ErrNotXML
+		}
+	}
+	return ErrTooLarge
+}
+
+// descend lists the elements below el in their order, and goes into those that enter allows.
+func descend(el *etree.Element, enter func(*etree.Element) bool) (list []*etree.Element) {
+	for _, child := range el.ChildElements() {
+		if list = append(list, child); enter(child) {
+			list = append(list, descend(child, enter)...)
+		}
+	}
+	return list
+}
+
+// textOf is the text of a child, on one line.
+func textOf(el *etree.Element, tag string) string {
+	if child := el.SelectElement(tag); child != nil && tag != "" {
+		return strings.Join(strings.Fields(child.Text()), " ")
+	}
+	return ""
+}
+
+// Add returns a list with more papers, each once. The newer copy of a paper counts unless only
+// the older is intact. With ErrTooLarge the list is as it was.
+func Add(list, more []Paper) ([]Paper, error) {
+	all, at := []Paper(nil), make(map[uint64]int)
+	for _, p := range slices.Concat(list, more) {
+		i, twice := at[p.Mark()]
+		if !twice {
+			at[p.Mark()], all = len(all), append(all, p)
+		} else if all[i].Signature.State != Intact || p.Signature.State == Intact {
+			all[i] = p
+		}
+	}
+	if len(all) > MaxPapers {
+		return list, ErrTooLarge
+	}
+	return all, nil
+}

@@ -1,0 +1,248 @@
+package vitalcert
+
+import (
+	"bytes"
+	"cmp"
+	"crypto"
+	"crypto/x509"
+	"encoding/base64"
+	"slices"
+
+	"github.com/beevik/etree"
+	dsig "github.com/russellhaering/goxmldsig"
+
+	"tramxa/appliance/exchange/signers"
+	"tramxa/appliance/population"
+)
+
+// Facilities sign in two ways: the whole document, enveloped; or the certificate by its Id,
+// with the signature beside it and a second reference to the time of signing. The validator of
+// goxmldsig knows only the first. So the references are followed here, and the library gives
+// the canonical forms.
+
+// What is found of a signature.
+const (
+	Intact    = "intact"    // the paper is as the holder of the certificate signed it
+	Unsigned  = "unsigned"  // the file has no signature
+	Unchecked = "unchecked" // algorithm or certificate is not one that is read here
+	Altered   = "altered"   // the file is signed, and this paper is not what was signed
+)
+
+// maxSigned bounds the signatures of a document, and the references of each.
+const maxSigned = 4
+
+// Signature is what is known of a paper's. Signer and Issuer are the certificate's own words.
+type Signature struct {
+	State       string          `json:"state"`
+	Signer      string          `json:"claimed_signer,omitempty"`
+	Issuer      string          `json:"claimed_issuer,omitempty"`
+	Fingerprint string          `json:"fingerprint,omitempty"` // SHA-256 of the certificate
+	Until       population.Date `json:"until,omitzero"`
+	Chain       string          `json:"chain,omitempty"` // base64 of the concatenated certificates, the signer's first
+	Trust       signers.Trust   `json:"trust,omitempty"` // set by CheckSigner
+}
+
+// maxChain bounds the bytes of Signature.Chain before encoding.
+const maxChain = 16 << 10
+
+// CheckSigner sets the Trust of an intact signature and drops its Chain, which is of no further use.
+func (p *Paper) CheckSigner(roots signers.Roots, today population.Date) {
+	s := &p.Signature
+	if s.State == Intact {
+		der, _ := base64.StdEncoding.DecodeString(s.Chain)
+		chain, _ := x509.ParseCertificates(der) // without a chain the issuer is unknown
+		s.Trust = roots.Check(chain, cmp.Or(p.Date, today), today)
+	}
+	s.Chain = ""
+}
+
+var (
+	digests = map[string]crypto.Hash{"http://www.w3.org/2001/04/xmlenc#sha256": crypto.SHA256,
+		"http://www.w3.org/2001/04/xmldsig-more#sha384": crypto.SHA384, "http://www.w3.org/2001/04/xmlenc#sha512": crypto.SHA512}
+	methods = map[string]x509.SignatureAlgorithm{dsig.RSASHA256SignatureMethod: x509.SHA256WithRSA,
+		dsig.RSASHA384SignatureMethod: x509.SHA384WithRSA, dsig.RSASHA512SignatureMethod: x509.SHA512WithRSA}
+)
+
+// seal is a signature with the elements that it vouches for.
+type seal struct {
+	Signature
+	covers []*etree.Element
+}
+
+type seals []seal
+
+// of is the signature of an element.
+func (all seals) of(el *etree.Element) Signature {
+	found := Signature{State: Unsigned}
+	for _, s := range all {
+		for up := el; up != nil && s.State == Intact; up = up.Parent() {
+			if slices.Contains(s.covers, up) {
+				return s.Signature
+			}
+		}
+		if s.State != Unchecked {
+			found.State = Altered
+		} else if found.State == Unsigned {
+			found.State = Unchecked
+		}
+	}
+	return found
+}
+
+// signaturesOf checks all signatures. Programs indent a document when they save it, after it
+// was signed. That changes no field, so what fails is tried once more without indentation.
+func signaturesOf(doc *etree.Document) (all seals) {
+	elements := descend(&doc.Element, func(*etree.Element) bool { return true })
+	signatures := slices.DeleteFunc(slices.Clone(elements), func(el *etree.Element) bool { return el.Tag != "Signature" || el.SelectElement("SignedInfo") == nil })
+	if len(signatures) > maxSigned {
+		return seals{{Signature: Signature{State: Unchecked}}}
+	}
+	for _, el := range signatures {
+		all = append(all, check(el, elements))
+	}
+	for i, el := range signatures {
+		if all[i].State == Altered {
+			doc.IndentWithSettings(&etree.IndentSettings{Spaces: etree.NoIndent, PreserveLeafWhitespace: true})
+			all[i] = check(el, elements)
+		}
+	}
+	return all
+}
+
+// check verifies one signature; elements are all of the document, the root first.
+func check(signature *etree.Element, elements []*etree.Element) seal {
+	info := signature.SelectElement("SignedInfo")
+	s := seal{Signature: signerOf(signature, info)}
+	references := info.SelectElements("Reference")
+	if len(references) > maxSigned {
+		s.State = Unchecked
+	}
+	for i := 0; i < len(references) && s.State == Intact; i++ {
+		target := resolve(references[i].SelectAttrValue("URI", ""), elements)
+		s.State, s.covers = compare(references[i], target, signature), append(s.covers, target)
+	}
+	return s
+}
+
+// signerOf finds the certificate whose key has signed SignedInfo.
+func signerOf(signature, info *etree.Element) Signature {
+	found := Signature{State: Unchecked}
+	method, known := methods[algorithm(info.SelectElement("SignatureMethod"))]
+	signed := canonical(info.SelectElement("CanonicalizationMethod"), detach(info, nil))
+	if !known || signed == nil {
+		return found
+	}
+	value, _ := unbase(textOf(signature, "SignatureValue")) // what is no base64 does not verify
+	certs := certificatesOf(signature)
+	for _, c := range certs {
+		if found.State = Altered; c.CheckSignature(method, signed, value) == nil {
+			found = Signature{State: Intact, Signer: signers.Subject(c), Issuer: signers.Issuer(c), Fingerprint: signers.Fingerprint(c), Until: population.DateOf(c.NotAfter)}
+			if chain := (signers.Roots{c}).With(certs).DER(); len(chain) <= maxChain {
+				found.Chain = base64.StdEncoding.EncodeToString(chain)
+			}
+			break
+		}
+	}
+	return found
+}
+
+// certificatesOf returns the usable certificates that come with a signature.
+func certificatesOf(signature *etree.Element) (certs []*x509.Certificate) {
+	list := signature.FindElements("KeyInfo/X509Data/X509Certificate")
+	for _, el := range list[:min(len(list), maxSigned)] {
+		der, _ := unbase(el.Text())
+		if c, err := x509.ParseCertificate(der); err == nil && len(c.RawSubjectPublicKeyInfo) <= 2<<10 {
+			certs = append(certs, c)
+		}
+	}
+	return certs
+}
+
+// resolve finds what a reference names inside the document. Nothing is ever fetched.
+func resolve(uri string, elements []*etree.Element) *etree.Element {
+	for _, el := range elements {
+		if uri == "" || slices.ContainsFunc(el.Attr, func(a etree.Attr) bool {
+			return (a.Key == "Id" || a.Key == "ID" || a.Key == "id") && "#"+a.Value == uri
+		}) {
+			return el
+		}
+	}
+	return nil
+}
+
+// compare holds the target of a reference against its digest.
+func compare(reference, target, signature *etree.Element) string {
+	if target == nil {
+		return Altered
+	}
+	var without, form *etree.Element
+	for _, t := range reference.FindElements("Transforms/Transform") {
+		switch {
+		case algorithm(t) == string(dsig.EnvelopedSignatureAltorithmId):
+			without = signature
+		case form != nil:
+			return Unchecked
+		default:
+			form = t
+		}
+	}
+	hash, known := digests[algorithm(reference.SelectElement("DigestMethod"))]
+	text := canonical(form, detach(target, without))
+	if !known || text == nil {
+		return Unchecked
+	}
+	h := hash.New()
+	h.Write(text)
+	if want, err := unbase(textOf(reference, "DigestValue")); err != nil || !bytes.Equal(h.Sum(nil), want) {
+		return Altered
+	}
+	return Intact
+}
+
+func algorithm(el *etree.Element) string {
+	if el == nil {
+		return ""
+	}
+	return el.SelectAttrValue("Algorithm", "")
+}
+
+// detach copies an element with the namespaces that it inherits, and leaves one element out.
+func detach(el, without *etree.Element) *etree.Element {
+	if without != nil {
+		parent, at := without.Parent(), without.Index()
+		parent.RemoveChildAt(at)
+		defer parent.InsertChildAt(at, without)
+	}
+	alone := el.Copy()
+	for up := el.Parent(); up != nil; up = up.Parent() {
+		for _, a := range up.Attr {
+			if (a.Space == "xmlns" || a.FullKey() == "xmlns") && alone.SelectAttr(a.FullKey()) == nil {
+				alone.CreateAttr(a.FullKey(), a.Value)
+			}
+		}
+	}
+	return alone
+}
+
+// canonical writes an element in the form that an element of the signature names; nil when
+// that cannot be done. A reference inside a document never covers comments.
+func canonical(form, el *etree.Element) []byte {
+	var c dsig.Canonicalizer
+	switch dsig.AlgorithmID(algorithm(form)) {
+	case "", dsig.CanonicalXML10RecAlgorithmId, dsig.CanonicalXML10WithCommentsAlgorithmId, dsig.CanonicalXML11AlgorithmId:
+		c = dsig.MakeC14N10RecCanonicalizer()
+	case dsig.CanonicalXML10ExclusiveAlgorithmId, dsig.CanonicalXML10ExclusiveWithCommentsAlgorithmId:
+		prefixes := ""
+		if list := form.SelectElement("InclusiveNamespaces"); list != nil {
+			prefixes = list.SelectAttrValue("PrefixList", "")
+		}
+		c = dsig.MakeC14N10ExclusiveCanonicalizerWithPrefixList(prefixes)
+	default:
+		return nil
+	}
+	b, err := c.Canonicalize(el)
+	if err != nil {
+		return nil
+	}
+	return b
+}

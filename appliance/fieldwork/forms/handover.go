@@ -1,0 +1,100 @@
+//go:build !js
+
+package forms
+
+import (
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/population"
+)
+
+// SlipField is the hidden input with the text of the moving slip that a family brought.
+const SlipField = "giay"
+
+// FillBrought fills the form of a household that arrives with what its slip says.
+func FillBrought(s handover.Slip, set func(path, value string)) {
+	for path, value := range Flatten(population.HouseholdOpened{Type: s.Kind, Members: s.Members}) {
+		if path != "kind" {
+			set(path, value)
+		}
+	}
+	set("from", s.Place)
+	set("_rows", strconv.Itoa(len(s.Members)))
+}
+
+// brought adds what the form has no field for, when the household came with a slip: the
+// numbers that its persons had, kin, and the method of contraception in use.
+func (rd *Reading) brought() {
+	text := rd.get(SlipField)
+	if text == "" || rd.target != 0 {
+		return
+	}
+	s, signed, err := handover.Parse(text)
+	if err != nil {
+		rd.fail("", "fault.slip")
+		return
+	}
+	arrive := rd.finish
+	rd.finish = func(e population.Entry) ([]population.Entry, []map[string]string) {
+		list, names := arrive(e)
+		taken := population.HandoverTaken{Handover: s.ID, Household: population.StandIn(1), FromUnit: s.Unit, Digest: handover.Digest(signed), Date: e.When()}
+		var later []population.Entry // kin who come further down the list
+		known := map[population.ID]population.ID{}
+		for i := range list {
+			a, ok := list[i].(population.Arrival)
+			if !ok {
+				continue
+			}
+			at := slices.IndexFunc(s.Members, func(m population.Member) bool { return m.ID == a.Member.ID })
+			if at < 0 {
+				continue // added by hand
+			}
+			a.Member.Insurance = s.Members[at].Insurance
+			if change := kin(&a.Member, s.Members[at].Facts, taken.Persons, list[i+1:]); len(change.Changed) > 0 {
+				change.Date = e.When()
+				later = append(later, change)
+			}
+			taken.Persons = append(taken.Persons, a.Member.ID)
+			known[a.Member.ID] = handover.Identify(rd.sub.V, a.Member)
+			list[i] = a
+		}
+		list = append(list, taken)
+		for _, id := range taken.Persons {
+			var use population.ContraceptionStarted
+			if i := slices.IndexFunc(s.Methods, func(m population.ContraceptionStarted) bool { return m.Person == id }); i >= 0 {
+				use = s.Methods[i]
+			}
+			// The book as the form first showed it, so that sending the form again gives the same entries.
+			list = append(list, handover.ResumeBrought(rd.sub.asShown(), id, known[id], use.Method, use.Date, e.When())...)
+		}
+		list = append(list, later[:min(len(later), max(population.MaxTogether-len(list), 0))]...)
+		return list, append(names, make([]map[string]string, len(list)-len(names))...)
+	}
+}
+
+// kin gives a person the relatives of the slip who are there before him; the entry
+// returned adds those who come after.
+func kin(m *population.Member, was population.Facts, before []population.ID, after []population.Entry) population.InformationChanged {
+	change := population.InformationChanged{Person: m.ID}
+	for _, k := range []struct {
+		field    population.Field
+		id       population.ID
+		now, add *population.ID
+	}{
+		{population.FieldMother, was.Mother, &m.Mother, &change.To.Mother},
+		{population.FieldFather, was.Father, &m.Father, &change.To.Father},
+		{population.FieldSpouse, was.Spouse, &m.Spouse, &change.To.Spouse},
+	} {
+		switch {
+		case k.id == 0:
+		case slices.Contains(before, k.id):
+			*k.now = k.id
+		case slices.ContainsFunc(after, func(e population.Entry) bool { a, ok := e.(population.Arrival); return ok && a.Member.ID == k.id }):
+			*k.add = k.id
+			change.Changed = append(change.Changed, k.field)
+		}
+	}
+	return change
+}

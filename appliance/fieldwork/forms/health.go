@@ -1,0 +1,214 @@
+package forms
+
+import (
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register/timeline"
+)
+
+// What a check is for, where it has a form of its own; codes of codelist.HealthCheck.
+const (
+	checkPrenatal population.Code = 1
+	checkNewborn  population.Code = 2
+	checkMarriage population.Code = 3
+	checkOld      population.Code = 4
+)
+
+// healthForms are tables 7 to 9, 10, 2 and 11 of P0/CTV: mục II of the A0 book. Nothing
+// in them is free text, and nothing asks for the sex of an unborn child.
+func healthForms() []*Form {
+	place := Field{Path: "place", Type: TypeCode, List: codelist.ServicePlace, Label: "f.service_place", Span: 3}
+	form := func(slug string, kind population.Kind, label string, fill func(*Subject, func(string, string)), fields ...Field) *Form {
+		return &Form{Slug: slug, Kind: kind, About: AboutPerson, Subject: "person", Label: label, Group: "g.health", Fill: fill, Fields: fields}
+	}
+	started := form("tranh-thai", population.KindContraceptionStarted, "form.contraception_started", fillStarted,
+		dateField("f.method_date"),
+		Field{Path: "method", Type: TypeCode, List: codelist.Contraception, Label: "f.method", Must: true, Span: 4},
+		Field{Path: "how", Type: TypeCode, List: codelist.ContraceptionStart, Label: "f.how", Help: "help.how", Span: 5},
+		place,
+		Field{Path: "children", Type: TypeDigits, Label: "f.children", Span: 3})
+	started.Assemble = methodStarted
+	return []*Form{
+		started,
+		form("thoi-tranh-thai", population.KindContraceptionStopped, "form.contraception_stopped", fillStopped,
+			dateField("f.stop_date"),
+			Field{Path: "method", Type: TypeCode, List: codelist.Contraception, Label: "f.method_stopped", Must: true, Span: 4},
+			Field{Path: "reason", Type: TypeCode, List: codelist.ContraceptionStop, Label: "f.stop_reason", Span: 5},
+			place),
+		form("mang-thai", population.KindPregnancyNoticed, "form.pregnancy_noticed", fillPregnant,
+			dateField("f.pregnancy_date"),
+			Field{Path: "due", Type: typeDate, Label: "f.due", Help: "help.date", Span: 3},
+			Field{Path: "order", Type: TypeDigits, Label: "f.pregnancy_order", Span: 3}),
+		form("het-thai", population.KindPregnancyEnded, "form.pregnancy_ended", fillPregnancyEnded,
+			dateField("f.end_date"),
+			Field{Path: "outcome", Type: TypeCode, List: codelist.PregnancyEnd, Label: "f.outcome", Help: "help.outcome", Must: true, Span: 6},
+			Field{Path: "order", Type: TypeDigits, Label: "f.pregnancy_order", Span: 3}),
+		form("so-con", population.KindChildrenReported, "kind.children_reported", fillToday,
+			dateField("f.children_date"),
+			Field{Path: "total", Type: TypeDigits, Label: "f.children", Help: "help.children", Must: true, Span: 3},
+			Field{Path: "sons", Type: TypeDigits, Label: "f.sons", Span: 3},
+			Field{Path: "daughters", Type: TypeDigits, Label: "f.daughters", Span: 3}),
+		checkForm("sang-loc-truoc-sinh", "form.check_prenatal", checkPrenatal, place, 1, 2, 3, 4),
+		checkForm("sang-loc-so-sinh", "form.check_newborn", checkNewborn, place, 5, 6, 7, 8, 9),
+		checkForm("kham-truoc-ket-hon", "form.check_marriage", checkMarriage, place, 4),
+		checkForm("kham-cao-tuoi", "form.check_old", checkOld, place),
+		checkForm("kham-khac", "form.check_other", 0, place, 1, 2, 3, 4, 5, 6, 7, 8, 9),
+	}
+}
+
+// checkForm is a form of a check. Of a screening it wants a result, because the reports
+// count who was tested for which diseases.
+func checkForm(slug, label string, what population.Code, place Field, diseases ...population.Code) *Form {
+	f := &Form{Slug: slug, Kind: population.KindHealthChecked, About: AboutPerson, Subject: "person", Label: label, Group: "g.health",
+		What: what, Fill: fillToday, Fields: []Field{dateField("f.check_date")}}
+	if what == 0 { // amends a check that has no form of its own
+		f.Group = ""
+		f.Fields = append(f.Fields, Field{Path: "what", Type: TypeCode, List: codelist.HealthCheck, Label: "f.check", Must: true, Span: 6})
+	} else {
+		f.Assemble = func(rd *Reading) { rd.tree["what"] = uint64(what) }
+	}
+	if len(diseases) > 0 {
+		f.Fields = append(f.Fields, Field{Path: "results", Type: TypeResults, Label: "f.results", Codes: diseases, Must: what == checkPrenatal || what == checkNewborn, Span: 12})
+	}
+	f.Fields = append(f.Fields, Field{Path: "follow_up", Type: TypeFlag, Label: "f.follow_up", Span: 12}, place)
+	return f
+}
+
+// asShown returns the book without the entries written since the form was first shown, so that the same form sent twice says the same.
+func (s *Subject) asShown() timeline.Book {
+	return timeline.Without(s.V, func(l population.Located) bool { return l.Seq > s.Base })
+}
+
+// health returns the timeline of the form's person when the form was first shown.
+func (s *Subject) health() timeline.Timeline { return timeline.Of(s.asShown(), s.Person.ID) }
+
+// meant is whom a form is about when it was opened for another of the couple: what is
+// used and a pregnancy are written for the wife, the screening of a newborn for the child.
+func (s *Subject) meant(f *Form) *population.Person {
+	p := s.Person
+	if f.Kind.Group() != population.Health || f.What == checkMarriage || f.What == checkOld || f.Slug == "kham-khac" {
+		return p
+	}
+	woman := p
+	if p.Sex == population.Male {
+		if wife := s.partner(p.ID); wife != nil {
+			woman = s.V.Person(wife.ID)
+		}
+	}
+	if f.What != checkNewborn {
+		return woman
+	}
+	for _, id := range s.V.Children(woman.ID) {
+		if c := s.V.Person(id); c != nil && c.Active() && under1(c, s.Today) {
+			return c
+		}
+	}
+	return p
+}
+
+// Partner is the husband or wife of somebody, as the book has it now; nil when there is
+// none, or it is not certain.
+func Partner(v Book, p *population.Person) *population.Person {
+	s := &Subject{V: v, Base: v.Newest()}
+	s.setHousehold(p.Household())
+	return s.partner(p.ID)
+}
+
+func under1(p *population.Person, today population.Date) bool {
+	_, most := p.Born.AgeOn(today)
+	return !p.Born.IsZero() && most < 1
+}
+
+// Fits reports whether a form about health is offered for a person. It goes by sex, age
+// and marriage alone: who sees the offer learns nothing about anybody's health.
+func (f *Form) Fits(p *population.Person, today population.Date) bool {
+	least, most := p.Born.AgeOn(today)
+	fertile := p.Sex == population.Female && (p.Born.IsZero() || most >= 15 && least <= 49)
+	switch {
+	case f.Kind.Group() != population.Health || f.Group == "":
+		return false
+	case f.What == checkNewborn:
+		return under1(p, today)
+	case f.What == checkMarriage:
+		return p.Marital != population.Married && most >= 17 && least < 50
+	case f.What == checkOld:
+		return p.Born.Year != 0 && int(today.Year)-int(p.Born.Year) >= 60
+	case f.Kind == population.KindContraceptionStarted, f.Kind == population.KindContraceptionStopped:
+		return fertile && p.Marital == population.Married
+	}
+	return fertile && (p.Marital == population.Married || most >= 18)
+}
+
+// methodStarted says by itself whether a method is new, or follows one of the same kind.
+func methodStarted(rd *Reading) {
+	if rd.get("how") != "" || rd.target != 0 || rd.sub.Person == nil {
+		return
+	}
+	how := timeline.HowNew
+	day, _ := rd.tree["date"].(string)
+	date, err := population.ParseDate(day)
+	if m := rd.sub.health().MethodOn(date); m != nil && err == nil && Code(m.Method) == rd.get("method") && m.Method != timeline.Vasectomy {
+		how = timeline.HowReplaced
+	}
+	rd.tree["how"] = uint64(how)
+}
+
+func fillToday(sub *Subject, set func(string, string)) { set("date", sub.Today.Vi()) }
+
+func fillStarted(sub *Subject, set func(string, string)) {
+	fillToday(sub, set)
+	if sub.Person == nil || sub.Person.Sex == population.Male {
+		return
+	}
+	if _, ok := sub.nextOrder(sub.Person); ok {
+		if n := timeline.Living(sub.V, sub.Person.ID); n.Total > 0 {
+			set("children", strconv.Itoa(n.Total))
+		}
+	}
+}
+
+func fillStopped(sub *Subject, set func(string, string)) {
+	fillToday(sub, set)
+	if sub.Person == nil {
+		return
+	}
+	if m := sub.health().Unstopped(); m != nil {
+		set("method", Code(m.Method))
+	}
+}
+
+// fillPregnant proposes which pregnancy it is: one more than the last told, or than her
+// children.
+func fillPregnant(sub *Subject, set func(string, string)) {
+	fillToday(sub, set)
+	if sub.Person == nil {
+		return
+	}
+	// Pregnancies since the last one with an order are counted on.
+	pregnancies, n := sub.health().Pregnancies, 0
+	for _, g := range pregnancies {
+		if g.Order != 0 {
+			n = int(g.Order)
+		} else if n != 0 {
+			n++
+		}
+	}
+	if n != 0 {
+		set("order", strconv.Itoa(n+1))
+	} else if next, ok := sub.nextOrder(sub.Person); ok && !slices.ContainsFunc(pregnancies, func(g timeline.Pregnancy) bool { return g.End != timeline.ByBirth }) {
+		set("order", strconv.Itoa(next))
+	}
+}
+
+func fillPregnancyEnded(sub *Subject, set func(string, string)) {
+	fillToday(sub, set)
+	if sub.Person == nil {
+		return
+	}
+	if g := sub.health().Unended(); g != nil && g.Order != 0 {
+		set("order", strconv.Itoa(int(g.Order)))
+	}
+}

@@ -1,0 +1,121 @@
+package phonemsg
+
+import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hkdf"
+	"crypto/pbkdf2"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base32"
+	"fmt"
+	"strings"
+)
+
+// Code is an invitation for who cannot scan: 16 letters and digits. The invitation itself
+// waits in a mailbox that the code names and opens.
+type Code struct {
+	text string
+
+	Box    BoxID    // of the mailbox in which the invitation waits
+	Access [32]byte // its access secret
+	key    []byte   // the invitation is sealed with it
+}
+
+// crockford has no letters that look like a digit or another letter.
+var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").WithPadding(base32.NoPadding)
+
+const (
+	codeBytes  = 10
+	codeRounds = 200_000 // against trying codes; an old phone takes under a second
+)
+
+// NewCode makes a code that nobody can guess.
+func NewCode() (Code, error) {
+	b := make([]byte, codeBytes)
+	if _, err := rand.Read(b); err != nil {
+		return Code{}, err
+	}
+	return stretch(crockford.EncodeToString(b))
+}
+
+// ParseCode reads a code as people type it: small letters, spaces and hyphens do not
+// matter, nor O for 0 and I or L for 1.
+func ParseCode(typed string) (Code, error) {
+	text := strings.Map(func(r rune) rune {
+		switch r {
+		case ' ', '-', '\u00a0', '\t', '\n', '\r':
+			return -1
+		case 'O':
+			return '0'
+		case 'I', 'L':
+			return '1'
+		}
+		return r
+	}, strings.ToUpper(typed))
+	if b, err := crockford.DecodeString(text); err != nil || len(b) != codeBytes {
+		return Code{}, fmt.Errorf("%w: a code has 16 letters and digits", ErrFormat)
+	}
+	return stretch(text)
+}
+
+func stretch(text string) (c Code, err error) {
+	long, err := pbkdf2.Key(sha256.New, text, []byte("tramxa code v1"), codeRounds, 32)
+	if err != nil {
+		return c, err
+	}
+	part := func(purpose string, n int) []byte {
+		b, e := hkdf.Key(sha256.New, long, nil, purpose, n)
+		if e != nil {
+			err = e
+		}
+		return b
+	}
+	c.text = text
+	copy(c.Box[:], part("id", len(c.Box)))
+	copy(c.Access[:], part("access", len(c.Access)))
+	c.key = part("key", 32)
+	return c, err
+}
+
+// String is the code in groups of four: "7KQ2-M0DX-9PAB-EHT4".
+func (c Code) String() string {
+	return c.text[:4] + "-" + c.text[4:8] + "-" + c.text[8:12] + "-" + c.text[12:]
+}
+
+func (c Code) aead() (cipher.AEAD, error) {
+	b, err := aes.NewCipher(c.key)
+	if err != nil {
+		return nil, err
+	}
+	return cipher.NewGCM(b)
+}
+
+// Seal makes the letter that waits in the code's mailbox.
+func (c Code) Seal(i Invitation) ([]byte, error) {
+	a, err := c.aead()
+	if err != nil {
+		return nil, err
+	}
+	nonce := make([]byte, a.NonceSize())
+	if _, err := rand.Read(nonce); err != nil {
+		return nil, err
+	}
+	return a.Seal(nonce, nonce, i.Marshal(), nil), nil
+}
+
+// Open reads what Seal made.
+func (c Code) Open(sealed []byte) (Invitation, error) {
+	a, err := c.aead()
+	if err != nil {
+		return Invitation{}, err
+	}
+	if len(sealed) < a.NonceSize() {
+		return Invitation{}, ErrSealed
+	}
+	b, err := a.Open(nil, sealed[:a.NonceSize()], sealed[a.NonceSize():], nil)
+	if err != nil {
+		return Invitation{}, ErrSealed
+	}
+	return ParseInvitation(b)
+}

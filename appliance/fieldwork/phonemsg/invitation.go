@@ -1,0 +1,102 @@
+package phonemsg
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+)
+
+// Invitation is what a collaborator's phone is paired by. Who has it can write to the
+// station as that phone, until the phone has been heard of.
+type Invitation struct {
+	Token   Token
+	Secret  Secret
+	Station [PublicSize]byte // the key that letters to the station are sealed with
+	Health  bool             // she keeps the tables about health too
+	Areas   []uint16         // their numbers
+	Commune string
+}
+
+const (
+	// MaxAreas bounds the areas of an invitation.
+	MaxAreas   = 20
+	maxCommune = 60 // bytes
+
+	flagHealth = 1
+)
+
+var b64 = base64.RawURLEncoding.Strict()
+
+// Invite makes the invitation of a token; the name is cut to what has room.
+func (s *Station) Invite(t Token, health bool, areas []uint16, commune string) (Invitation, error) {
+	if len(areas) > MaxAreas {
+		return Invitation{}, fmt.Errorf("an invitation is for at most %d areas", MaxAreas)
+	}
+	for len(commune) > maxCommune {
+		_, n := utf8.DecodeLastRuneInString(commune)
+		commune = commune[:len(commune)-n]
+	}
+	return Invitation{Token: s.Sign(t), Secret: s.Secret(t.Box), Station: s.sealed, Health: health, Areas: areas, Commune: commune}, nil
+}
+
+// Marshal returns the invitation as the phone reads it.
+func (i Invitation) Marshal() []byte {
+	b := append(i.Token.Marshal(), i.Secret[:]...)
+	b = append(b, i.Station[:]...)
+	flags := byte(0)
+	if i.Health {
+		flags |= flagHealth
+	}
+	b = append(b, flags, byte(len(i.Areas)))
+	for _, n := range i.Areas {
+		b = binary.BigEndian.AppendUint16(b, n)
+	}
+	return append(append(b, byte(len(i.Commune))), i.Commune...)
+}
+
+// ParseInvitation reads what Marshal writes.
+func ParseInvitation(b []byte) (i Invitation, err error) {
+	bad := fmt.Errorf("%w: invitation", ErrFormat)
+	const fixed = TokenSize + 16 + PublicSize + 2
+	if len(b) < fixed {
+		return i, bad
+	}
+	if i.Token, err = ParseToken(b[:TokenSize]); err != nil {
+		return i, err
+	}
+	rest := b[TokenSize:]
+	rest = rest[copy(i.Secret[:], rest):]
+	rest = rest[copy(i.Station[:], rest):]
+	flags, n := rest[0], int(rest[1])
+	if rest = rest[2:]; n > MaxAreas || len(rest) < 2*n+1 {
+		return i, bad
+	}
+	i.Health = flags&flagHealth != 0
+	for ; n > 0; n-- {
+		i.Areas, rest = append(i.Areas, binary.BigEndian.Uint16(rest)), rest[2:]
+	}
+	i.Commune = string(rest[1:])
+	if !utf8.ValidString(i.Commune) || !bytes.Equal(i.Marshal(), b) || len(i.Commune) > maxCommune {
+		return i, bad
+	}
+	return i, nil
+}
+
+// Link is the invitation as an address: of the phones' site, with the invitation behind
+// the #, which a browser sends to nobody. site is "https://name" or "https://name:port".
+func (i Invitation) Link(site string) string {
+	return strings.TrimSuffix(site, "/") + "/#" + b64.EncodeToString(i.Marshal())
+}
+
+// ParseLink reads what Link writes.
+func ParseLink(link string) (Invitation, error) {
+	_, part, _ := strings.Cut(link, "#")
+	b, err := b64.DecodeString(part)
+	if err != nil {
+		return Invitation{}, fmt.Errorf("%w: invitation: %w", ErrFormat, err)
+	}
+	return ParseInvitation(b)
+}

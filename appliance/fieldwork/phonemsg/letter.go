@@ -1,0 +1,219 @@
+package phonemsg
+
+import (
+	"bytes"
+	"compress/flate"
+	"crypto/ecdh"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/hpke"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"math/big"
+)
+
+// A letter, version 1, frozen; numbers are big-endian:
+//
+//	u8 1 | 16 box of the phone | u8 direction | u64 number | 65 enc | ciphertext
+//
+// and in the ciphertext, sealed with info = "tramxa letter v1\0" | box | direction | number:
+//
+//	u8 1 | 64 signature | u8 packing | u32 length | payload | zeros to a multiple of 256
+//
+// The signature is ECDSA P-256 with SHA-256, r and s, over info | packing | payload as
+// packed. The payload is JSON.
+const (
+	version  = 1
+	headSize = 1 + 16 + 1 + 8
+	sigSize  = 64
+	openSize = 1 + sigSize + 1 + 4
+	padding  = 256
+
+	plain    = 0
+	deflated = 1 // raw DEFLATE
+
+	// MaxUp and MaxDown bound a letter to the station and to a phone.
+	MaxUp   = 64 << 10
+	MaxDown = 240 << 10
+	// MaxPayload bounds what a letter says, unpacked.
+	MaxPayload = 1 << 20
+)
+
+// Errors of a letter.
+var (
+	// ErrSealed: it was not sealed for who opens it, or was changed on the way.
+	ErrSealed = errors.New("the letter is for somebody else, or was changed on its way")
+	// ErrSigned: it does not come from whom it names.
+	ErrSigned = errors.New("the letter is not signed by whom it names")
+	// ErrLarge: what it has to say does not fit.
+	ErrLarge = errors.New("too much for one letter")
+)
+
+// Head is what stands in the clear before a letter.
+type Head struct {
+	Box    BoxID  // of the phone
+	Down   bool   // to the phone
+	Number uint64 // the sender's own, rising
+}
+
+// ParseHead reads the head of a letter and checks its size.
+func ParseHead(letter []byte) (h Head, err error) {
+	if len(letter) <= headSize+PublicSize || letter[0] != version || letter[17] > 1 {
+		return h, fmt.Errorf("%w: letter", ErrFormat)
+	}
+	copy(h.Box[:], letter[1:])
+	h.Down, h.Number = letter[17] == 1, binary.BigEndian.Uint64(letter[18:])
+	if len(letter) > h.most() {
+		return h, fmt.Errorf("%w: letter of %d bytes", ErrFormat, len(letter))
+	}
+	return h, nil
+}
+
+func (h Head) most() int {
+	if h.Down {
+		return MaxDown
+	}
+	return MaxUp
+}
+
+func (h Head) bytes() []byte {
+	b := append([]byte{version}, h.Box[:]...)
+	if h.Down {
+		b = append(b, 1)
+	} else {
+		b = append(b, 0)
+	}
+	return binary.BigEndian.AppendUint64(b, h.Number)
+}
+
+func (h Head) info() []byte { return append([]byte("tramxa letter v1\x00"), h.bytes()[1:]...) }
+
+// Seal makes a letter of a payload: to is the receiver's public key, sign the sender's.
+func Seal(h Head, to []byte, sign *ecdsa.PrivateKey, payload []byte) ([]byte, error) {
+	point, err := ecdh.P256().NewPublicKey(to)
+	if err != nil {
+		return nil, fmt.Errorf("%w: key: %w", ErrFormat, err)
+	}
+	key, err := hpke.NewDHKEMPublicKey(point)
+	if err != nil {
+		return nil, err
+	}
+	if len(payload) > MaxPayload {
+		return nil, ErrLarge
+	}
+	packing, packed, err := pack(payload)
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256(signedText(h, packing, packed))
+	r, s, err := ecdsa.Sign(rand.Reader, sign, sum[:])
+	if err != nil {
+		return nil, err
+	}
+	text := make([]byte, openSize, openSize+len(packed)+padding)
+	text[0] = version
+	r.FillBytes(text[1:33])
+	s.FillBytes(text[33:65])
+	text[65] = packing
+	binary.BigEndian.PutUint32(text[66:], uint32(len(packed)))
+	text = append(text, packed...)
+	text = append(text, make([]byte, (padding-len(text)%padding)%padding)...)
+	sealed, err := hpke.Seal(key, hpke.HKDFSHA256(), hpke.AES256GCM(), h.info(), text)
+	if err != nil {
+		return nil, err
+	}
+	out := append(h.bytes(), sealed...)
+	if len(out) > h.most() {
+		return nil, ErrLarge
+	}
+	return out, nil
+}
+
+func signedText(h Head, packing byte, packed []byte) []byte {
+	return append(append(h.info(), packing), packed...)
+}
+
+// Opened is a letter of which nobody knows yet who wrote it: ask By.
+type Opened struct {
+	Head    Head
+	Payload []byte // unpacked
+
+	signature []byte
+	signed    []byte // what it is over
+}
+
+// Unseal opens a letter; ErrSealed, ErrFormat.
+func Unseal(letter []byte, key hpke.PrivateKey) (o Opened, err error) {
+	if o.Head, err = ParseHead(letter); err != nil {
+		return o, err
+	}
+	text, err := hpke.Open(key, hpke.HKDFSHA256(), hpke.AES256GCM(), o.Head.info(), letter[headSize:])
+	if err != nil {
+		return o, ErrSealed
+	}
+	bad := fmt.Errorf("%w: what is in the letter", ErrFormat)
+	if len(text) < openSize || len(text)%padding != 0 || text[0] != version {
+		return o, bad
+	}
+	size, rest := binary.BigEndian.Uint32(text[66:]), text[openSize:]
+	if uint64(size) > uint64(len(rest)) || len(rest)-int(size) >= padding || len(bytes.Trim(rest[size:], "\x00")) > 0 {
+		return o, bad
+	}
+	o.signature, o.signed = text[1:1+sigSize], signedText(o.Head, text[65], rest[:size])
+	o.Payload, err = unpack(text[65], rest[:size])
+	return o, err
+}
+
+// By checks that who has the public key wrote the letter; ErrSigned.
+func (o Opened) By(key []byte) error {
+	pub, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), key)
+	if err != nil {
+		return fmt.Errorf("%w: key: %w", ErrFormat, err)
+	}
+	sum := sha256.Sum256(o.signed)
+	if !ecdsa.Verify(pub, sum[:], new(big.Int).SetBytes(o.signature[:32]), new(big.Int).SetBytes(o.signature[32:])) {
+		return ErrSigned
+	}
+	return nil
+}
+
+// pack deflates where that makes it smaller.
+func pack(payload []byte) (packing byte, packed []byte, err error) {
+	var b bytes.Buffer
+	w, err := flate.NewWriter(&b, flate.BestCompression)
+	if err != nil {
+		return 0, nil, err
+	}
+	if _, err = w.Write(payload); err == nil {
+		err = w.Close()
+	}
+	if err != nil {
+		return 0, nil, err
+	}
+	if b.Len() >= len(payload) {
+		return plain, payload, nil
+	}
+	return deflated, b.Bytes(), nil
+}
+
+func unpack(packing byte, packed []byte) ([]byte, error) {
+	switch packing {
+	case plain:
+		return packed, nil
+	case deflated:
+		r := flate.NewReader(bytes.NewReader(packed))
+		b, err := io.ReadAll(io.LimitReader(r, MaxPayload+1))
+		if err != nil {
+			return nil, fmt.Errorf("%w: what is in the letter: %w", ErrFormat, err)
+		}
+		if len(b) > MaxPayload {
+			return nil, fmt.Errorf("%w: the letter says too much", ErrFormat)
+		}
+		return b, nil
+	}
+	return nil, fmt.Errorf("%w: packing %d", ErrFormat, packing)
+}

@@ -1,0 +1,62 @@
+package phonemsg
+
+import (
+	"crypto/ed25519"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// ErrFormat is wrapped by errors about bytes that are not what they should be.
+var ErrFormat = errors.New("not of this form")
+
+// Token opens one mailbox at the province: the hub takes whoever has one, and learns no
+// name. It is good once, because the box is in it.
+type Token struct {
+	Station uint32
+	Epoch   uint32 // of the station whose key signed it
+	Box     BoxID
+	Until   uint32 // the last day, counted from 1970
+
+	signature [ed25519.SignatureSize]byte
+}
+
+// TokenSize is the length of every token.
+const TokenSize = 1 + 4 + 4 + 16 + 4 + ed25519.SignatureSize
+
+const tokenPurpose = "tramxa invitation v1\x00"
+
+// Day counts the days from 1970 to a moment, as a Token does.
+func Day(t time.Time) uint32 { return uint32(max(t.Unix(), 0) / 86400) }
+
+func (t Token) text() []byte {
+	b := binary.BigEndian.AppendUint32([]byte{1}, t.Station)
+	b = binary.BigEndian.AppendUint32(b, t.Epoch)
+	return binary.BigEndian.AppendUint32(append(b, t.Box[:]...), t.Until)
+}
+
+// Marshal returns the token as it is handed in.
+func (t Token) Marshal() []byte { return append(t.text(), t.signature[:]...) }
+
+// Sign makes a token good.
+func (s *Station) Sign(t Token) Token {
+	copy(t.signature[:], ed25519.Sign(s.signer, append([]byte(tokenPurpose), t.text()...)))
+	return t
+}
+
+// ParseToken reads a token. Whether it is good says SignedBy.
+func ParseToken(b []byte) (t Token, err error) {
+	if len(b) != TokenSize || b[0] != 1 {
+		return t, fmt.Errorf("%w: token", ErrFormat)
+	}
+	t.Station, t.Epoch, t.Until = binary.BigEndian.Uint32(b[1:]), binary.BigEndian.Uint32(b[5:]), binary.BigEndian.Uint32(b[25:])
+	copy(t.Box[:], b[9:])
+	copy(t.signature[:], b[29:])
+	return t, nil
+}
+
+// SignedBy reports whether the station with that key signed the token.
+func (t Token) SignedBy(key ed25519.PublicKey) bool {
+	return len(key) == ed25519.PublicKeySize && ed25519.Verify(key, append([]byte(tokenPurpose), t.text()...), t.signature[:])
+}

@@ -1,0 +1,133 @@
+package phones_test
+
+import (
+	"errors"
+	"flag"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+)
+
+var (
+	update = flag.Bool("update", false, "rewrite golden files")
+
+	key  = []byte("thirty-two bytes of a test's key")
+	when = time.Date(2026, 12, 20, 8, 0, 0, 0, time.UTC)
+	one  = slip.Key{Area: population.NewID(7, 3), Month: population.MonthPeriod(2026, 12)}
+)
+
+const goldenName = "01020300000000000000000000000000.txd"
+
+// example has something in every field.
+func example() phones.Phone {
+	box := make([]byte, 16)
+	copy(box, []byte{1, 2, 3})
+	return phones.Phone{Version: 1, Box: box, Number: 2, User: 3, Health: true, By: 1, Invited: when, Until: 20814, Code: "7KQ2-M0DX-9PAB-EHT4", Waits: true, Closed: true, Shut: true,
+		Heard: when, App: "a1b2", Up: 7, Got: 1766200000, Down: 1766200001, Wants: true, Book: phones.Sent{At: when, Month: one.Month, Sum: "aa"}, Told: "bb",
+		Slips: []phones.Slip{{Area: one.Area, Month: one.Month, Letter: 7, Last: 9, Known: 11, Done: true, Note: "Nhà số 9 đi vắng", Refs: []string{"a"}, Moved: []phones.Moved{{Ref: "b", Month: one.Month.Next()}}}},
+		Late:  []phones.Late{{Area: one.Area, Month: one.Month, Row: phonemsg.Row{Ref: "c", N: 8, Table: 1, Values: map[string][]string{"ho": {"12"}}}, Why: phones.SlipClosed, At: when}}}
+}
+
+func open(t *testing.T, dir string) *phones.Phones {
+	t.Helper()
+	p, err := phones.Open(dir, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func TestWhatWasAnsweredIsThereAgain(t *testing.T) {
+	dir := t.TempDir()
+	p := open(t, dir)
+	if err := p.Add(example()); err != nil {
+		t.Fatal(err)
+	}
+	id := example().ID()
+	refused := errors.New("no")
+	if _, err := p.Change(id, func(f *phones.Phone) error { f.User = 99; return refused }); !errors.Is(err, refused) {
+		t.Error(err)
+	}
+	changed, err := p.Change(id, func(f *phones.Phone) error {
+		if _, ok := f.TakeLate("c"); !ok {
+			t.Error("the row that came late is not on the list")
+		}
+		s := f.Slip(one)
+		s.Last = 12
+		f.SetSlip(s)
+		return nil
+	})
+	if err != nil || len(changed.Slips) != 1 || changed.Slips[0].Last != 12 || len(changed.Late) != 0 || changed.User != 3 {
+		t.Fatalf("%+v, %v", changed, err)
+	}
+	if err := errors.Join(p.Passed(5), p.Passed(4), p.Note(phones.Odd{At: when, Why: "strange"})); err != nil {
+		t.Fatal(err)
+	}
+	again := open(t, dir)
+	if got, _ := again.Get(id); !reflect.DeepEqual(got, changed) {
+		t.Errorf("%+v", got)
+	}
+	if post := again.Post(); post.After != 5 || len(post.Odd) != 1 || !reflect.DeepEqual(post, p.Post()) {
+		t.Errorf("%+v", post)
+	}
+}
+
+// TestGolden: stations of the field have this file.
+func TestGolden(t *testing.T) {
+	golden := filepath.Join("testdata", "v1_"+goldenName)
+	dir := t.TempDir()
+	if *update {
+		err := open(t, dir).Add(example())
+		if err == nil {
+			err = os.Rename(filepath.Join(dir, phones.Dir, goldenName), golden)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	b, err := os.ReadFile(golden)
+	if err == nil {
+		err = errors.Join(os.MkdirAll(filepath.Join(dir, phones.Dir), 0o700), os.WriteFile(filepath.Join(dir, phones.Dir, goldenName), b, 0o600))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(string(b), "7KQ2") {
+		t.Error("the file is not sealed")
+	}
+	if got, _ := open(t, dir).Get(example().ID()); !reflect.DeepEqual(got, example()) {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestOneDamagedFileStopsNoOther(t *testing.T) {
+	dir := t.TempDir()
+	p := open(t, dir)
+	other := example()
+	other.Box = append([]byte{9}, other.Box[1:]...)
+	if err := errors.Join(p.Add(example()), p.Add(other)); err != nil {
+		t.Fatal(err)
+	}
+	name := filepath.Join(dir, phones.Dir, goldenName)
+	b, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b[len(b)/2] ^= 1
+	if err := errors.Join(os.WriteFile(name, b, 0o600), os.WriteFile(name+journal.TempSuffix, b[:9], 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	p, err = phones.Open(dir, key)
+	if !errors.Is(err, phones.ErrDamaged) || len(p.List()) != 1 {
+		t.Errorf("%v", err)
+	}
+}

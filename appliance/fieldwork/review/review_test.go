@@ -1,0 +1,243 @@
+package review_test
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"tramxa/appliance"
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/store"
+)
+
+var (
+	start = time.Date(2026, 12, 1, 2, 0, 0, 0, time.UTC)
+	today = population.Date{Year: 2026, Month: 12, Day: 1}
+)
+
+// book is a real station with one area.
+type book struct {
+	*appliance.Station
+	t    *testing.T
+	area population.ID
+}
+
+func newBook(t *testing.T) *book {
+	t.Helper()
+	root := t.TempDir()
+	dir, key := filepath.Join(root, "station"), filepath.Join(root, "station.key")
+	if _, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: key, Station: 7, Mint: 12, Unit: "23764", Now: start}); err != nil {
+		t.Fatal(err)
+	}
+	s, err := appliance.Open(t.Context(), appliance.Options{Dir: dir, KeyFile: key, Reserve: 1, Ballast: -1,
+		Now: func() time.Time { return start }, Built: start.Add(-time.Hour)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := s.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	b := &book{Station: s, t: t}
+	b.must(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
+	b.area = b.must(1, population.AreaDefined{Number: 3, Unit: 23764, Hamlet: "Thôn 3", Date: today})[0]
+	return b
+}
+
+func (b *book) must(actor uint32, es ...population.Entry) []population.ID {
+	b.t.Helper()
+	a, err := b.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "x"})
+	if err != nil || a.Status != registrar.StatusRecorded {
+		b.t.Fatalf("%v: %v", err, a.Findings)
+	}
+	return a.IDs
+}
+
+// open opens a household of one person.
+func (b *book) open(n population.HouseholdNumber) population.ID {
+	b.t.Helper()
+	return b.must(1, population.HouseholdOpened{Type: population.KindFamily, Area: b.area, Number: n, Date: today, Members: []population.Member{
+		{Relation: population.RelHead, Facts: population.Facts{Name: "Nguyễn Văn An", Sex: population.Male, Born: population.Date{Year: 1980}}}}})[0]
+}
+
+func (b *book) view(fn func(v *register.View)) {
+	b.t.Helper()
+	if err := b.View(context.Background(), func(v *register.View) error { fn(v); return v.Err() }); err != nil {
+		b.t.Fatal(err)
+	}
+}
+
+func (b *book) homes() (list []*population.Household) {
+	b.view(func(v *register.View) { list = v.HouseholdsOf(b.area) })
+	return list
+}
+
+// under is the review under way, with what it has seen.
+func (b *book) under() (r *review.Review, seen review.Seen) {
+	b.t.Helper()
+	b.view(func(v *register.View) {
+		var err error
+		if r = review.Under(v); r != nil {
+			seen, err = r.Seen(v)
+		}
+		if err != nil {
+			b.t.Fatal(err)
+		}
+	})
+	return r, seen
+}
+
+func (b *book) begin(r review.Review) *review.Review {
+	b.t.Helper()
+	if err := review.Begin(b.t.Context(), b.Registrar(), 1, r); err != nil {
+		b.t.Fatal(err)
+	}
+	got, _ := b.under()
+	if got == nil || got.Years != r.Years || got.Renews != r.Renews {
+		b.t.Fatalf("%+v is under way", got)
+	}
+	return got
+}
+
+func at(n uint32) population.HouseholdNumber { return population.HouseholdNumber{Number: n} }
+
+// TestHouseByHouse: a household is gone through when somebody said so, when it came
+// into the book meanwhile, and not any more when that was taken back.
+func TestHouseByHouse(t *testing.T) {
+	b := newBook(t)
+	first, second := b.open(at(1)), b.open(at(2))
+	if r, _ := b.under(); r != nil {
+		t.Fatalf("%+v is under way", r)
+	}
+	r := b.begin(review.Review{Years: "2026"})
+	a, err := r.Right(t.Context(), b.Registrar(), 1, first, today)
+	if err != nil || a.Status != registrar.StatusRecorded {
+		t.Fatalf("%v %v", err, a.Findings)
+	}
+	b.open(at(3))
+	want := func(seen ...bool) {
+		t.Helper()
+		_, s := b.under()
+		for i, h := range b.homes() {
+			if s.Has(h) != seen[i] {
+				t.Errorf("household %v: seen %v", h.Number, !seen[i])
+			}
+		}
+	}
+	want(true, false, true)
+	b.must(1, population.Annulment{First: a.Seqs[0], Last: a.Seqs[0]})
+	want(false, false, true)
+	b.must(1, population.HouseholdChanged{Household: second, Address: "Xóm mới", Date: today}) // not of the review
+	want(false, false, true)
+	if err := r.End(t.Context(), b.Registrar(), 1, 1); err != nil {
+		t.Fatal(err)
+	}
+	if r, _ := b.under(); r != nil {
+		t.Errorf("%+v is still under way", r)
+	}
+}
+
+// TestVerifiedHouseholdsAreSeen: what says it from level 2 on is read beside what said it
+// before, and a household where nobody was met is still to be visited.
+func TestVerifiedHouseholdsAreSeen(t *testing.T) {
+	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
+	b := newBook(t)
+	if err := b.Store().Raise(2); err != nil {
+		t.Fatal(err)
+	}
+	homes := []population.ID{b.open(at(1)), b.open(at(2)), b.open(at(3))}
+	r := b.begin(review.Review{Years: "2026"})
+	if _, err := r.Right(t.Context(), b.Registrar(), 1, homes[0], today); err != nil {
+		t.Fatal(err)
+	}
+	for i, found := range []population.Code{1, population.NobodyMet} {
+		e := population.HouseholdVerified{Household: homes[i+1], Round: r.ID, Date: today, Found: found}
+		a, err := b.Registrar().Record(t.Context(), 1, registrar.Command{Op: journal.Seq(r.ID), Entries: []population.Entry{e}})
+		if err != nil || a.Status != registrar.StatusRecorded {
+			t.Fatalf("%v %v", err, a.Findings)
+		}
+	}
+	_, seen := b.under()
+	for i, h := range b.homes() {
+		if seen.Has(h) != (i < 2) {
+			t.Errorf("household %v: seen %v", h.Number, seen.Has(h))
+		}
+	}
+}
+
+// TestNewNumbers: whatever the new order, every household gets its number though
+// all of them are taken, and is found by the old one.
+func TestNewNumbers(t *testing.T) {
+	b := newBook(t)
+	old := make(map[population.ID]population.HouseholdNumber)
+	for _, n := range []population.HouseholdNumber{at(2), at(3), {Number: 3, Sheet: 1}, at(7), at(8), at(9), at(12), at(13), at(20), at(21), at(22), at(23),
+		at(24), at(25), at(26), at(27), at(28), at(29), at(30)} {
+		old[b.open(n)] = n
+	}
+	r := b.begin(review.Review{Years: "2026–2030", Renews: true})
+	proposed := review.Propose(b.homes(), nil)
+	if p := proposed[2].Number; p != (population.HouseholdNumber{Number: 2, Sheet: 1}) || proposed[18].Number != at(18) {
+		t.Errorf("proposed: %v", proposed)
+	}
+	last := b.homes()[18].ID
+	if p := review.Propose(b.homes(), map[population.ID]population.HouseholdNumber{last: at(2)}); p[18].Number != at(2) || p[0].Number != at(1) || p[1].Number != at(3) || p[17].Number != at(18) {
+		t.Errorf("proposed around the last: %v", p)
+	}
+	rnd := rand.New(rand.NewPCG(1, 2))
+	var numbers review.OldNumbers
+	for range 6 {
+		wanted := make(map[population.ID]population.HouseholdNumber)
+		rnd.Shuffle(len(proposed), func(i, k int) { proposed[i].Number, proposed[k].Number = proposed[k].Number, proposed[i].Number })
+		for _, p := range proposed {
+			wanted[p.Household] = p.Number
+		}
+		if err := r.Renumber(t.Context(), b.Registrar(), 1, b.homes(), proposed, today); err != nil {
+			t.Fatal(err)
+		}
+		for _, h := range b.homes() {
+			if h.Number != wanted[h.ID] {
+				t.Errorf("%v became %v instead of %v", old[h.ID], h.Number, wanted[h.ID])
+			}
+			b.view(func(v *register.View) {
+				if h.Number == old[h.ID] {
+					return
+				}
+				if n := review.OldNumber(v, h.ID); n != old[h.ID] {
+					t.Errorf("%v was %v, the book says %v", h.Number, old[h.ID], n)
+				}
+				if ids, err := numbers.Find(v, b.area, old[h.ID]); err != nil || len(ids) != 1 || ids[0] != h.ID {
+					t.Errorf("%v finds %v, %v", old[h.ID], ids, err)
+				}
+			})
+		}
+	}
+}
+
+// TestNumbersThatDoNotFit are refused before anything is written.
+func TestNumbersThatDoNotFit(t *testing.T) {
+	b := newBook(t)
+	one, two := b.open(at(1)), b.open(at(2))
+	r := b.begin(review.Review{Years: "2026–2030", Renews: true})
+	before := b.Status().Head
+	for name, wanted := range map[string][]review.Place{
+		"twice":   {{Household: one, Number: at(5)}, {Household: two, Number: at(5)}},
+		"none":    {{Household: one, Number: at(5)}, {Household: two}},
+		"one out": {{Household: one, Number: at(5)}},
+		"other":   {{Household: one, Number: at(5)}, {Household: b.area, Number: at(6)}},
+	} {
+		if err := r.Renumber(t.Context(), b.Registrar(), 1, b.homes(), wanted, today); !errors.Is(err, review.ErrNumbers) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	if b.Status().Head != before {
+		t.Error("something was written")
+	}
+}

@@ -1,0 +1,200 @@
+//go:build !js
+
+package slipentry
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+)
+
+// Desk is where slips are judged and written into the book.
+type Desk struct {
+	View      func(context.Context, func(*register.View) error) error
+	Registrar *registrar.Registrar
+	Slips     *slip.Slips
+	Today     func() population.Date
+}
+
+// Judge reads the rows of a slip that are not in the book yet, and writes nothing: see the
+// functions ReadAll and Judge.
+func (d Desk) Judge(ctx context.Context, actor uint32, now slip.Slip, was Found) (rows map[int]Judged, is Found, err error) {
+	err = d.View(ctx, func(v *register.View) error {
+		rows, is = Book{V: v, Today: d.Today(), Rows: now.Rows}.ReadAll(now)
+		return v.Err()
+	})
+	if err != nil {
+		return nil, is, err
+	}
+	Judge(now, rows, is, was, func(es []population.Entry) ([]rules.Finding, error) {
+		a, err := d.Registrar.Check(ctx, actor, registrar.Command{Entries: es})
+		return a.Findings, err
+	})
+	return rows, is, nil
+}
+
+// Operation is what the series of a slip is called in the register.
+const Operation = slip.Operation
+
+// NoReason is stored for a soft finding that the officer gave no reason for. Pages translate it.
+const NoReason = "slip"
+
+// ErrInBook: the slip went into the book before the station was restored from a copy that
+// knows it as not approved. Approved again, it would all stand there twice.
+var ErrInBook = errors.New("the slip is in the book already")
+
+func source(k slip.Key) string { return "P0 " + k.Month.String() + " " + k.Area.String() }
+
+// InBook is the series that wrote a slip into the book without the slip knowing it; 0
+// there is none.
+func InBook(v *register.View, now slip.Slip) uint64 {
+	for _, o := range slices.Backward(v.Operations()) {
+		under := o.ID == now.Op() && (!o.Ended || now.State() == slip.Approved || now.State() == slip.Approving)
+		if o.What != Operation || o.Source != source(now.Key) || under || v.Undone(o.ID) {
+			continue
+		}
+		wrote := false
+		err := v.Series(o.ID, func(seq uint64) bool {
+			_, end := v.Written(seq).(population.OperationEnded)
+			wrote = !end
+			return !wrote
+		})
+		if wrote || err != nil {
+			return o.ID
+		}
+	}
+	return 0
+}
+
+// Approve writes a slip that was handed in into the book, as one series. reason answers
+// the soft findings that the slip's page shows. A finding that appears only after an earlier
+// row is written gets NoReason. Rows that the rules refuse stay in the slip, which then is not
+// approved yet. After an error it is to be called again, and goes on where it was.
+func (d Desk) Approve(ctx context.Context, actor uint32, k slip.Key, reason string) (slip.Slip, error) {
+	begin := func(now slip.Slip) (uint64, error) {
+		var there uint64
+		err := d.View(ctx, func(v *register.View) error { there = InBook(v, now); return v.Err() })
+		switch {
+		case err != nil:
+			return 0, err
+		case there != 0:
+			return 0, ErrInBook
+		case now.Op() != 0:
+			return now.Op(), nil
+		}
+		op, err := d.Registrar.Begin(ctx, actor, population.OperationBegun{What: Operation, Source: source(k), Rows: uint32(len(now.Rows))})
+		return uint64(op), err
+	}
+	write := func(now slip.Slip, op uint64) ([]string, error) {
+		var taken []string
+		var shown map[int]Judged
+		if reason != "" {
+			var err error
+			if shown, _, err = d.Judge(ctx, actor, now, Found{}); err != nil {
+				return nil, err
+			}
+		}
+		rows := slices.Clone(now.Rows)
+		slices.SortStableFunc(rows, inOrder)
+		for _, r := range rows {
+			if now.Taken[r.Ref] || held(r) {
+				continue
+			}
+			var confirm []population.Confirmation
+			for _, f := range shown[r.Seen].Findings {
+				confirm = append(confirm, population.Confirmation{Rule: f.Rule, Reason: reason})
+			}
+			ok, err := d.write(ctx, actor, now, r, journal.Seq(op), confirm)
+			if err != nil {
+				return nil, err
+			}
+			if ok {
+				taken = append(taken, r.Ref)
+			}
+		}
+		if len(taken)+len(now.Taken) < len(rows) {
+			return taken, nil
+		}
+		return taken, d.Registrar.End(ctx, actor, population.OperationEnded{Operation: op, Taken: uint32(len(rows))})
+	}
+	return d.Slips.Approve(k, actor, begin, write)
+}
+
+// write records one row; false: it is refused.
+func (d Desk) write(ctx context.Context, actor uint32, now slip.Slip, r slip.Row, op journal.Seq, confirm []population.Confirmation) (ok bool, err error) {
+	cmd := registrar.Command{Key: registrar.SeriesKey(op, uint64(r.No)), Op: op, Confirm: confirm, ConfirmAll: NoReason}
+	err = d.View(ctx, func(v *register.View) error {
+		if _, ok = v.Repeat(cmd.Key.Device, cmd.Key.Seq); !ok { // else it was written before a power cut
+			read := Book{V: v, Today: d.Today(), Rows: now.Rows}.Read(now.Key, r)
+			cmd.Entries, ok = read.Entries, read.Recorded && len(read.Faults) == 1
+		}
+		return v.Err()
+	})
+	if err != nil || ok || len(cmd.Entries) == 0 {
+		return ok, err
+	}
+	a, err := d.Registrar.Record(ctx, actor, cmd)
+	if errors.Is(err, registrar.ErrBadCommand) {
+		return false, nil
+	}
+	return a.Status == registrar.StatusRecorded, err
+}
+
+// Written returns the live entries that a taken row wrote.
+func Written(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry) {
+	key := registrar.SeriesKey(journal.Seq(now.Op()), uint64(r.No))
+	seqs, _ := v.Repeat(key.Device, key.Seq)
+	for _, seq := range seqs {
+		if e, live := v.Entry(uint64(seq)); live {
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+// ErrRelied: what was written since relies on the slip, or its month is closed.
+var ErrRelied = errors.New("the slip cannot be taken back out of the book")
+
+// Undo takes a slip back out of the book, whole or as far as it went in.
+func (d Desk) Undo(ctx context.Context, actor uint32, k slip.Key) (slip.Slip, error) {
+	now, err := d.Slips.Get(k)
+	if err != nil {
+		return now, err
+	}
+	var there uint64
+	err = d.View(ctx, func(v *register.View) error { there = InBook(v, now); return v.Err() })
+	if err != nil || there != 0 && there != now.Op() {
+		return now, errors.Join(err, d.takeBack(ctx, actor, there))
+	}
+	return d.Slips.Undo(k, actor, func(op uint64) error { return d.takeBack(ctx, actor, op) })
+}
+
+// takeBack undoes a series, unless that was done before a power cut.
+func (d Desk) takeBack(ctx context.Context, actor uint32, op uint64) error {
+	var undone, ended bool
+	err := d.View(ctx, func(v *register.View) error {
+		o := v.Operation(op)
+		undone, ended = v.Undone(op), o != nil && o.Ended
+		return v.Err()
+	})
+	if err != nil || undone {
+		return err
+	}
+	if !ended {
+		if err := d.Registrar.End(ctx, actor, population.OperationEnded{Operation: op}); err != nil {
+			return err
+		}
+	}
+	u, err := d.Registrar.Undo(ctx, actor, journal.Seq(op), nil)
+	if err == nil && len(u.Findings) > 0 {
+		err = ErrRelied
+	}
+	return err
+}

@@ -1,0 +1,61 @@
+package slipentry
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+)
+
+// arrives reports whether the head of a household that is not in the book yet arrives
+// on the same slip.
+func (b Book) arrives(number string) bool {
+	return slices.ContainsFunc(b.arrivals(number), func(r slip.Row) bool {
+		return slices.Equal(r.Values["member.relation"], []string{forms.Code(population.RelHead)})
+	})
+}
+
+// arrivals returns the rows of table 4 for a household, given by id or, if new, by number.
+func (b Book) arrivals(home string) (rows []slip.Row) {
+	for _, r := range b.Rows {
+		if t, _ := ByNo(r.Table); t.Form == "chuyen-den" && slices.Equal(r.Values[ColHome], []string{home}) {
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+// born are the names of the children whom the slip itself says to be born in a household.
+func (b Book) born(h *population.Household) (names []string) {
+	for _, r := range b.Rows {
+		if t, _ := ByNo(r.Table); h != nil && t.Form == "sinh" && slices.Equal(r.Values[ColHome], []string{h.ID.String()}) {
+			names = append(names, strings.Join(r.Values["child.name"], " "))
+		}
+	}
+	return names
+}
+
+// meant is whom a row about somebody's health is written for when another of the family
+// was named: the wife, the newborn.
+func (b Book) meant(t Table, home, id population.ID) string {
+	form := forms.BySlug()[t.Form]
+	sub, err := forms.LoadSubject(b.V, form, url.Values{"nguoi": {id.String()}}, b.Today)
+	if err != nil || sub.Person == nil {
+		return id.String()
+	}
+	if t.Form == newborns && !form.Fits(sub.Person, b.Today) {
+		if names := b.born(b.V.Household(home)); len(names) == 1 {
+			return names[0]
+		}
+	}
+	return sub.Person.ID.String()
+}
+
+// isCalled reports whether all that was typed is in a name.
+func isCalled(name, typed string) bool {
+	has, words := strings.Fields(population.Key2(name)), strings.Fields(population.Key2(typed))
+	return len(words) > 0 && !slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(has, w) })
+}

@@ -1,0 +1,149 @@
+package slipentry
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+)
+
+// archive is the part of a station's register that a phone's book lacks. A phone names
+// households and persons by id, so it does not need it.
+type archive interface {
+	Lines(household population.ID) []population.ID
+	EntriesOfPeriod(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error
+}
+
+// lines returns the persons on a household's sheet; see register.View.Lines.
+func (b Book) lines(home population.ID) []population.ID {
+	if home == 0 {
+		return nil
+	}
+	if a, ok := b.V.(archive); ok {
+		return a.Lines(home)
+	}
+	return b.V.Members(home)
+}
+
+// colKeyed marks a row whose line numbers are those of the printed sheet. Earlier
+// releases counted the current members instead, in saved rows and on phones. Settle drops
+// the mark once every number in the row has become an id.
+const colKeyed = "lines"
+
+// Keyed marks a row that the officer has just typed; it modifies r.Values.
+func Keyed(r slip.Row) slip.Row {
+	r.Values[colKeyed] = []string{yes}
+	return r
+}
+
+// line returns the person on a line of a household's sheet, or 0. In a row that is not
+// Keyed, the number must mean the same person in the earlier numbering.
+func (s *settler) line(home population.ID, n int, name string) population.ID {
+	at := func(list []population.ID) population.ID {
+		if n < 1 || n > len(list) {
+			return 0
+		}
+		return list[n-1]
+	}
+	p := s.V.Person(at(s.lines(home)))
+	if !s.keyed && name == "" && home != 0 {
+		if was := s.V.Person(at(s.V.Members(home))); (was == nil) != (p == nil) || p != nil && p.ID != was.ID {
+			s.stale, p = true, nil
+		}
+	}
+	if p == nil || name != "" && name != p.Name {
+		s.open = true
+		return 0
+	}
+	if p.Same != 0 { // the line of a merged duplicate
+		return p.Same
+	}
+	return p.ID
+}
+
+// homes returns the households that an id, or a number in the area of k, may mean. If sure
+// is false, another household had the number in the month of k or since, and the officer
+// must choose.
+func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
+	if id, err := population.ParseID(raw); err == nil {
+		if b.V.Household(id) == nil {
+			return nil, false
+		}
+		return []population.ID{id}, true
+	}
+	n, err := population.ParseHouseholdNumber(raw)
+	if err != nil || n.IsZero() {
+		return nil, false
+	}
+	has := func(h population.Household) bool { return h.Area == k.Area && h.Number == n && !h.Closed }
+	live := func(id population.ID) []population.Located {
+		return slices.Clone(population.InOrder(b.V.Live(population.Ref{Type: population.TypeHousehold, ID: id})))
+	}
+	since := func(l population.Located) bool { return population.PeriodIn(l.Entry) >= k.Month }
+	now := b.V.HouseholdAt(k.Area, n)
+	if now != 0 {
+		list = append(list, now)
+	}
+	a, ok := b.V.(archive)
+	if !ok || b.arrives(raw) || now != 0 && has(population.FoldHousehold(now, slices.DeleteFunc(live(now), since))) {
+		return list, now != 0
+	}
+	visit := func(l population.Located) bool {
+		id := numberLost(l.Entry)
+		h := b.V.Household(id)
+		if h == nil || slices.Contains(list, id) || !slices.ContainsFunc(h.Moves, func(m population.AreaStay) bool { return m.Area == k.Area }) {
+			return true
+		}
+		all := live(id)
+		if i := slices.IndexFunc(all, func(o population.Located) bool { return o.Seq == l.Seq }); i >= 0 && has(population.FoldHousehold(id, all[:i])) {
+			list = append(list, id)
+		}
+		return true
+	}
+	for p := k.Month; p <= max(population.PeriodOf(b.Today), b.V.LastClosed()+1); p++ {
+		if a.EntriesOfPeriod(p, visit, population.KindHouseholdChanged, population.KindDeparture, population.KindHouseholdJoined) != nil {
+			return list, false
+		}
+	}
+	return list, now != 0 && len(list) == 1
+}
+
+// numberLost returns the household that may have given up its number with e, or 0.
+func numberLost(e population.Entry) population.ID {
+	switch e := e.(type) {
+	case population.HouseholdChanged:
+		return e.Household
+	case population.HouseholdJoined:
+		return e.From
+	case population.Departure:
+		if e.Whole {
+			return e.Household
+		}
+	}
+	return 0
+}
+
+// home returns the household that raw means for certain, or 0.
+func (b Book) home(k slip.Key, raw string) population.ID {
+	if list, sure := b.homes(k, raw); sure {
+		return list[0]
+	}
+	return 0
+}
+
+// Renumbered reports whether a household number on the slip needs the officer's choice.
+func (b Book) Renumbered(k slip.Key, number string) bool {
+	list, sure := b.homes(k, b.inArea(k, strings.TrimSpace(number)))
+	return len(list) > 0 && !sure
+}
+
+// onSheet parses a line number and the name that the page may have put after it: "2",
+// "2 · Trần Thị Bình · 1984".
+func onSheet(raw string) (n int, name string, ok bool) {
+	number, rest, _ := strings.Cut(raw, " ·")
+	name, _, _ = strings.Cut(rest, " ·")
+	u, err := strconv.ParseUint(number, 10, 32)
+	return int(u), strings.TrimSpace(name), err == nil && len(number) <= 4
+}

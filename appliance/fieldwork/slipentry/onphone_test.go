@@ -1,0 +1,68 @@
+package slipentry_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/offlinebook"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
+)
+
+// onPhone wants a slip judged on a phone, beside the collaborator's part of the book, as
+// the station judges it, but for doubles in other areas, of whom it knows nothing. Returned
+// is how many rows had something said of them.
+func (q *quarter) onPhone(now slip.Slip) (told int) {
+	q.t.Helper()
+	here, _, err := q.desk.Judge(q.t.Context(), 1, now, slipentry.Found{})
+	if err != nil {
+		q.t.Fatal(err)
+	}
+	var cut []byte
+	q.view(func(v *register.View) {
+		if cut, err = offlinebook.Cut(v, offlinebook.Areas{IDs: []population.ID{now.Area}, Health: true, Today: q.desk.Today()}); err != nil {
+			q.t.Fatal(err)
+		}
+	})
+	book, err := offlinebook.Read(cut)
+	if err != nil {
+		q.t.Fatal(err)
+	}
+	there, is := slipentry.Book{V: book, Today: q.desk.Today(), Rows: now.Rows}.ReadAll(now)
+	slipentry.Judge(now, there, is, slipentry.Found{}, func(es []population.Entry) ([]rules.Finding, error) {
+		return book.Check(q.desk.Today(), es), nil
+	})
+	for _, r := range now.Rows {
+		want, got := sayings(book, here[r.Seen]), sayings(book, there[r.Seen])
+		if want != got {
+			q.t.Errorf("%s table %d %v:\nthe station says %s\nthe phone says   %s", now.Month, r.Table, r.Values, want, got)
+		}
+		if want != "" {
+			told++
+		}
+	}
+	return told
+}
+
+func sayings(phone *offlinebook.Book, j slipentry.Judged) string {
+	var out []string
+	for _, f := range j.Faults {
+		out = append(out, f.Column+" "+f.Key)
+	}
+	here := func(id population.ID) bool { return phone.Person(id) != nil }
+	for _, f := range j.Findings {
+		if f.Rule == "X01" && !slices.ContainsFunc(f.About, here) {
+			continue
+		}
+		out = append(out, fmt.Sprint(f.Rule, " ", f.Hard, " ", j.ColumnOf(f.Field), " ", rules.Text(f, "vi")))
+	}
+	if j.Unchecked != nil {
+		out = append(out, j.Unchecked.Error())
+	}
+	slices.Sort(out)
+	return strings.Join(out, " | ")
+}

@@ -1,0 +1,186 @@
+package slipentry
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+)
+
+// OnSheet names a member as the sheet of the household has him, and as Settle reads
+// it: "2 · Trần Thị Bình · 1984".
+func (b Book) OnSheet(home, id population.ID) string { return b.onLine(b.lines(home), id) }
+
+// Members returns OnSheet for each current member of a household, by line.
+func (b Book) Members(home population.ID) (list []string) {
+	lines := b.lines(home)
+	for _, id := range lines {
+		if p := b.V.Person(id); p != nil && p.Household() == home {
+			list = append(list, b.onLine(lines, id))
+		}
+	}
+	return list
+}
+
+func (b Book) onLine(lines []population.ID, id population.ID) string {
+	p := b.V.Person(id)
+	if p == nil {
+		return id.String()
+	}
+	name := p.Name
+	if p.Born.Year != 0 {
+		name += " · " + strconv.Itoa(int(p.Born.Year))
+	}
+	if i := slices.Index(lines, id); i >= 0 {
+		return strconv.Itoa(i+1) + " · " + name
+	}
+	return id.String()
+}
+
+// Shown is a row as it is read: people by their names, "*" for a whole household.
+func (b Book) Shown(r slip.Row) map[string]string {
+	out := b.Typed(r)
+	t, _ := ByNo(r.Table)
+	for _, c := range t.Columns {
+		if c.Kind != Person && c.Kind != Persons && c.Name != colValue {
+			continue
+		}
+		var names []string
+		for _, raw := range strings.Fields(strings.Join(r.Values[c.Name], " ")) {
+			if id, err := population.ParseID(raw); err == nil && b.V.Person(id) != nil {
+				names = append(names, b.V.Person(id).Name)
+			}
+		}
+		if len(names) > 0 {
+			out[c.Name] = strings.Join(names, ", ")
+		}
+	}
+	return out
+}
+
+// Typed is a row as somebody would type it, to be corrected.
+func (b Book) Typed(r slip.Row) map[string]string {
+	out := make(map[string]string)
+	t, _ := ByNo(r.Table)
+	home, _ := population.ParseID(strings.Join(r.Values[ColHome], "")) // none: as typed
+	for _, c := range t.Columns {
+		raw := strings.Join(r.Values[c.Name], " ")
+		id, err := population.ParseID(raw)
+		switch {
+		case c.Kind == Home && err == nil && b.V.Household(id) != nil:
+			raw = b.V.Household(id).Number.String()
+		case c.Kind == Person && err == nil:
+			raw = b.OnSheet(home, id)
+		case c.Name == colValue && err == nil && b.V.Person(id) != nil && b.V.Person(id).Active():
+			h := b.V.Household(b.V.Person(id).Household())
+			if a := b.V.Area(h.Area); a != nil {
+				raw = strconv.Itoa(int(a.Number)) + "-" + h.Number.String() + "/" + b.OnSheet(h.ID, id)
+			}
+		case c.Kind == Persons && raw != All:
+			var list []string
+			for _, one := range strings.Fields(raw) {
+				if id, err := population.ParseID(one); err == nil {
+					one, _, _ = strings.Cut(b.OnSheet(home, id), " ")
+				}
+				list = append(list, one)
+			}
+			raw = strings.Join(list, " ")
+		}
+		out[c.Name] = raw
+	}
+	return out
+}
+
+// Corrected returns the typed correction of a saved row. The household stays the same if
+// its number was left as Typed showed it, whoever has that number in the area now, and
+// the answer about a spouse stays with the name.
+func (b Book) Corrected(old, typed slip.Row) slip.Row {
+	typed.Values = maps.Clone(typed.Values)
+	shown := b.Typed(old)
+	same := func(name string) bool { return slices.Equal(typed.Values[name], []string{shown[name]}) }
+	if same(ColHome) {
+		typed.Values[ColHome] = old.Values[ColHome]
+	}
+	if same(colValue) {
+		typed.Values[colValue] = old.Values[colValue]
+		if answer, ok := old.Values[ColSpouse]; ok {
+			typed.Values[ColSpouse] = answer
+		}
+	}
+	return typed
+}
+
+// Propose is what the book proposes for the other columns once a row has its
+// household: whom such a row is about, the mother, which child it is.
+func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, out map[string]string) {
+	out = make(map[string]string)
+	t, ok := ByNo(typed.Table)
+	if !ok {
+		return nil, out
+	}
+	r := &row{Book: b, key: k, typed: b.Settle(k, typed).Values, values: url.Values{}, out: &Reading{table: t, form: forms.BySlug()[t.Form]}}
+	r.about()
+	if home = r.out.Household; home == nil {
+		return nil, out
+	}
+	if _, about := t.Column(ColPerson); about && t.Form != "sinh" && r.get(ColPerson) == "" {
+		who, name := r.likely(home)
+		if out[ColPerson] = name; who != 0 {
+			r.values.Set("nguoi", who.String())
+			out[ColPerson] = b.OnSheet(home.ID, who)
+		}
+	}
+	values := make(map[string]string)
+	sub, err := forms.LoadSubject(b.V, r.out.form, r.values, b.Today)
+	if err == nil && r.out.form.Fill != nil && t.Form != information && t.Form != pregnant {
+		r.out.form.Fill(sub, func(path, value string) { values[path] = value })
+	}
+	for _, c := range t.Columns {
+		value := values[c.Name]
+		switch {
+		case c.Name == ColPerson && t.Form == "sinh":
+			value = values["child.mother"]
+		case c.Name == colWho && len(b.V.Members(home.ID)) == 1:
+			value, _, _ = strings.Cut(b.OnSheet(home.ID, b.V.Members(home.ID)[0]), " ")
+		case c.Kind == Day: // the paper has it
+			value = ""
+		}
+		if id, err := population.ParseID(value); err == nil {
+			value = b.OnSheet(home.ID, id)
+		}
+		if value != "" {
+			out[c.Name] = value
+		}
+	}
+	return home, out
+}
+
+// likely is the only one of a household whom a row of this table can be about: in the
+// book, or by name when the same slip says that she is born.
+func (r *row) likely(home *population.Household) (who population.ID, name string) {
+	members, form := r.V.Members(home.ID), r.out.form
+	if r.out.table.Health() {
+		members = slices.DeleteFunc(slices.Clone(members), func(id population.ID) bool {
+			p := r.V.Person(id)
+			return p == nil || !form.Fits(p, r.Today)
+		})
+	}
+	var born []string
+	if r.out.table.Form == newborns {
+		born = slices.DeleteFunc(r.born(home), func(name string) bool {
+			return slices.ContainsFunc(members, func(id population.ID) bool { return r.V.Person(id).Name == name })
+		})
+	}
+	switch {
+	case len(members) == 1 && len(born) == 0:
+		return members[0], ""
+	case len(members) == 0 && len(born) == 1:
+		return 0, born[0]
+	}
+	return 0, ""
+}

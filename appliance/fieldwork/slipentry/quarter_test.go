@@ -1,0 +1,414 @@
+package slipentry_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
+	"tramxa/replication/batch"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/replicationtest"
+)
+
+var october = report.Months{From: population.MonthPeriod(2026, 10), To: population.MonthPeriod(2026, 10)}
+
+// TestAQuarterOfSlips is the work of a station from the first slip of October to the
+// signed report of the year. Every area hands in all eleven tables each month, some
+// slips go back and are mended, months are closed and signed; October is corrected
+// afterwards. What the forms say is what the test counted while it typed, and the province
+// counts the same. TRAMXA_LONG makes it 27,000 persons.
+func TestAQuarterOfSlips(t *testing.T) {
+	persons := 1500
+	if os.Getenv("TRAMXA_LONG") != "" {
+		persons = 27_000
+	}
+	q := &quarter{office: emptyOffice(t), typed: make(tally), told: make(map[population.ID]bool), signed: make(map[report.Months]*report.Report)}
+	q.settle(synthetic.New(synthetic.Options{Seed: 5, Persons: persons, Mint: 12, Unit: 23764}))
+
+	q.slips(october.To, nil)
+	q.sign(october, 1)
+	back, boy := q.correctOctober()
+	november := october.Step(1)
+	q.slips(november.To, func(y *typing) { // two events that nobody told of in October
+		y.born("Bé Muộn", "28/10")
+		y.died("30/10")
+	})
+	q.tellsOfOctober(november, back, boy)
+	q.sign(november, 1)
+	december := november.Step(1)
+	q.slips(december.To, nil)
+	q.sign(december, 1)
+
+	q.must(1, population.FiguresGiven{Period: december.To, Figures: []population.Figure{{What: 2, Value: 7}, {What: 3, Value: 410}}})
+	q.typed.count(december.To, 7, talks)
+	q.typed.count(december.To, 410, listeners)
+	q.sign(report.QuarterOf(december.To), 1)
+	q.sign(report.YearOf(december.To), 1)
+	q.stay()
+	q.sign(october, 2) // with what was corrected
+	q.stay()
+	q.atTheProvince()
+}
+
+// quarter is a station with what was typed and signed there.
+type quarter struct {
+	*office
+	typed  tally
+	told   map[population.ID]bool
+	signed map[report.Months]*report.Report
+}
+
+// settle writes the book of a commune as it was before October.
+func (q *quarter) settle(c *synthetic.Commune) {
+	q.t.Helper()
+	actor := uint32(0)
+	for _, e := range c.Setup() {
+		q.must(actor, e)
+		actor = 1
+		if u, ok := e.(population.UserCreated); ok && u.Role == population.RoleCollaborator {
+			q.typed.count(0, 1, collaborators)
+		}
+	}
+	var homes []population.Entry
+	for _, h := range c.Households {
+		homes = append(homes, h)
+		q.typed.count(0, 1, households)
+		if h.Type == population.KindFamily {
+			q.typed.count(0, 1, families)
+		}
+		for _, m := range h.Members {
+			q.typed.people(0, 1, m.Facts)
+		}
+	}
+	for part := range slices.Chunk(homes, registrar.MaxEntries) {
+		q.record(part...)
+	}
+}
+
+// record writes entries of which the rules may have doubts.
+func (q *quarter) record(es ...population.Entry) {
+	q.t.Helper()
+	a, err := q.station.Registrar().Record(q.t.Context(), 1, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
+	if err != nil || a.Status != registrar.StatusRecorded {
+		q.t.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
+	}
+}
+
+func (o *office) view(fn func(v *register.View)) {
+	o.t.Helper()
+	if err := o.station.View(context.Background(), func(v *register.View) error { fn(v); return v.Err() }); err != nil {
+		o.t.Fatal(err)
+	}
+}
+
+// slips types those of a month, one for each area, and brings them into the book. Every
+// tenth has a day that does not exist. late types more in the first one.
+func (q *quarter) slips(month population.Period, late func(y *typing)) {
+	q.t.Helper()
+	tables, began, rows := make(map[int]bool), time.Now(), 0
+	var keys []slip.Key
+	q.view(func(v *register.View) {
+		for i, a := range v.Areas() {
+			y := typing{v: v, key: slip.Key{Area: a.ID, Month: month}, told: q.told, typed: q.typed}
+			y.all()
+			if i == 0 && late != nil {
+				late(&y)
+			}
+			if i%10 == 0 {
+				y.add(6, "ho=%d|nguoi=1|what=education|value=3|date=35", 900+month.Month())
+			}
+			for _, r := range y.rows {
+				tables[r.Table] = true
+				if _, err := q.desk.Slips.Put(y.key, 2, slipentry.Book{V: v, Today: q.desk.Today(), Rows: y.rows}.Settle(y.key, r)); err != nil {
+					q.t.Fatal(err)
+				}
+			}
+			keys, rows = append(keys, y.key), rows+len(y.rows)
+		}
+	})
+	if len(tables) != len(slipentry.Tables()) {
+		q.t.Errorf("%s: typed were only the tables %v", month, tables)
+	}
+	returned, told := 0, 0
+	for i, k := range keys {
+		q.step(k, slip.HandedIn, "")
+		now, err := q.desk.Slips.Get(k)
+		if err != nil {
+			q.t.Fatal(err)
+		}
+		told += q.onPhone(now)
+		now, err = q.desk.Approve(q.t.Context(), 1, k, "đã hỏi cộng tác viên")
+		if i%10 == 0 && err == nil && now.State() == slip.HandedIn {
+			returned++
+			now, err = q.mend(now)
+		}
+		if err != nil || now.State() != slip.Approved {
+			q.explain(now)
+			q.t.Fatalf("%s: %s, %d of %d rows, %v", k.Area, now.State(), len(now.Taken), len(now.Rows), err)
+		}
+	}
+	if returned == 0 {
+		q.t.Error("no slip was returned")
+	}
+	if told == 0 {
+		q.t.Error("of no row there was anything to say")
+	}
+	q.t.Logf("%s: %d slips with %d rows, %d of them returned, in %v", month, len(keys), rows, returned, time.Since(began).Round(time.Millisecond))
+}
+
+func (q *quarter) step(k slip.Key, to slip.State, note string) {
+	q.t.Helper()
+	if _, err := q.desk.Slips.Step(k, 2, to, note); err != nil {
+		q.t.Fatal(err)
+	}
+}
+
+// mend returns a slip to the collaborator, who puts the last row right.
+func (q *quarter) mend(now slip.Slip) (slip.Slip, error) {
+	q.t.Helper()
+	wrong := now.Rows[len(now.Rows)-1]
+	if len(now.Taken) != len(now.Rows)-1 || now.Taken[wrong.Ref] {
+		return now, errors.New("other rows are refused than the wrong one")
+	}
+	q.step(now.Key, slip.Returned, "ngày 35?")
+	wrong.Values["date"] = []string{"25"}
+	if _, err := q.desk.Slips.Put(now.Key, 2, wrong); err != nil {
+		return now, err
+	}
+	q.step(now.Key, slip.HandedIn, "")
+	return q.desk.Approve(q.t.Context(), 1, now.Key, "đã hỏi cộng tác viên")
+}
+
+// explain logs what is wrong with the rows of a slip.
+func (q *quarter) explain(now slip.Slip) {
+	judged, _, err := q.desk.Judge(q.t.Context(), 1, now, slipentry.Found{})
+	for _, j := range judged {
+		q.t.Logf("table %d: %+v %+v", j.Table().No, j.Faults, j.Findings)
+	}
+	q.t.Log(err)
+}
+
+// sign compares a report with what was typed and signs it; a month is closed with its own.
+func (q *quarter) sign(m report.Months, issue uint8) {
+	q.t.Helper()
+	var entries []population.Entry
+	q.view(func(v *register.View) {
+		r, err := report.Compute(v, report.Options{From: m.From, To: m.To, Layout: m.Form()})
+		if err != nil {
+			q.t.Fatal(err)
+		}
+		q.compare(r, m)
+		e := report.Sign(r)
+		e.Issue, e.Date, e.Signers = issue, q.desk.Today(), []population.Signer{{As: 2, Name: "Nguyễn Thị Hương"}}
+		if m.From == m.To && !v.PeriodClosed(m.To) {
+			entries = append(entries, population.PeriodClosed{Period: m.To})
+		}
+		entries = append(entries, e)
+	})
+	q.record(entries...)
+	r := q.read(m)
+	if r.Signed == nil || r.Signed.Issue != int(issue) {
+		q.t.Fatalf("%s is not signed as issue %d: %+v", m, issue, r.Signed)
+	}
+	q.signed[m] = r
+}
+
+// compare holds the lines of a form against what was typed, and its start against the
+// report of the month before.
+func (q *quarter) compare(r *report.Report, m report.Months) {
+	q.t.Helper()
+	if err := r.Check(); err != nil {
+		q.t.Error(err)
+	}
+	want, lines := q.typed.form(m), 0
+	for _, row := range r.Rows {
+		if row.Heading || r.Form == report.Form03DSX && slices.Contains(unknown, row.Code) {
+			continue
+		}
+		if lines++; row.Value != want[row.Code] {
+			q.t.Errorf("%s, line %s (%s) is %d, typed were %d", m, row.Code, row.En, row.Value, want[row.Code])
+		}
+		delete(want, row.Code)
+	}
+	if len(want) > 0 {
+		q.t.Errorf("%s has no lines %v", r.Form, want)
+	}
+	q.t.Logf("%s %s: %d lines compared", r.Form, m, lines)
+	last := q.signed[m.Step(-1)]
+	if last == nil {
+		return
+	}
+	if r.Line("start") != last.Line("end") {
+		q.t.Errorf("%s starts with %+v, the month before ended with %+v", m, r.Line("start"), last.Line("end"))
+	}
+	for i, a := range r.Ages {
+		if a.Start != last.Ages[i].End {
+			q.t.Errorf("%s: ages %s start with %+v, the month before ended with %+v", m, a.Label(), a.Start, last.Ages[i].End)
+		}
+	}
+}
+
+func (q *quarter) read(m report.Months) (r *report.Report) {
+	q.t.Helper()
+	q.view(func(v *register.View) {
+		var err error
+		if r, err = report.Read(v, report.Options{From: m.From, To: m.To, Layout: m.Form()}); err != nil {
+			q.t.Fatal(err)
+		}
+	})
+	return r
+}
+
+// stay wants every signed report as it was signed.
+func (q *quarter) stay() {
+	q.t.Helper()
+	for m, signed := range q.signed {
+		if r := q.read(m); !reflect.DeepEqual(r, signed) {
+			q.t.Errorf("%s was signed as\n%+v\nand is now\n%+v", m, signed, r)
+		}
+	}
+}
+
+// correctOctober takes back a death, for he lives, and makes a girl a boy.
+func (q *quarter) correctOctober() (back, boy population.ID) {
+	q.t.Helper()
+	var death uint64
+	var birth population.Located
+	q.view(func(v *register.View) {
+		find := func(k population.Kind) (found population.Located) {
+			if err := v.EntriesOfPeriod(october.To, func(l population.Located) bool { found = l; return false }, k); err != nil || found.Seq == 0 {
+				q.t.Fatalf("no %s in October: %v", k, err)
+			}
+			return found
+		}
+		death, birth = find(population.KindDeath).Seq, find(population.KindBirth)
+		back = v.Written(death).(population.Death).Person
+		q.typed.people(october.To, 1, v.Person(back).Facts)
+	})
+	if a, err := q.station.Registrar().TakeBack(q.t.Context(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil || a.Status != registrar.StatusRecorded {
+		q.t.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
+	}
+	e := birth.Entry.(population.Birth)
+	q.typed.people(october.To, -1, e.Child.Facts)
+	e.Child.Sex = population.Male
+	q.typed.people(october.To, 1, e.Child.Facts)
+	q.record(population.Amendment{Target: birth.Seq, By: e})
+	q.typed.count(october.To, -1, deaths, girls)
+	q.typed.count(october.To, 1, boys)
+	return back, e.Child.ID
+}
+
+// tellsOfOctober wants the corrections in their own lines of the next month, with the
+// persons, and beside the signed report all that it did not know.
+func (q *quarter) tellsOfOctober(next report.Months, back, boy population.ID) {
+	q.t.Helper()
+	q.stay()
+	r := q.read(next)
+	if in, out := r.Line("corrected_in"), r.Line("corrected_out"); in.Total != 2 || out != (report.Count{Total: 1, Female: 1}) {
+		q.t.Errorf("corrected: %+v more, %+v fewer", in, out)
+	}
+	q.view(func(v *register.View) {
+		in, err := report.People(v, report.Options{From: next.From}, "balance.corrected_in")
+		out, err2 := report.People(v, report.Options{From: next.From}, "balance.corrected_out")
+		want := []population.ID{back, boy}
+		slices.Sort(want)
+		if err := errors.Join(err, err2); err != nil || !slices.Equal(in, want) || !slices.Equal(out, []population.ID{boy}) {
+			q.t.Errorf("corrected are %v and %v, not %v; %v", in, out, want, err)
+		}
+		seqs, err := report.Changes(v, report.SignedReport(v, october.Form(), october))
+		kinds := make(map[population.Kind]int)
+		for _, seq := range seqs {
+			kinds[v.Written(seq).Kind()]++
+		}
+		if err != nil || !reflect.DeepEqual(kinds, map[population.Kind]int{population.KindBirth: 2, population.KindDeath: 2}) {
+			q.t.Errorf("unknown to the signed report were %v; %v", kinds, err)
+		}
+	})
+}
+
+// atTheProvince sends the station's records to a hub, which has to have the same reports,
+// byte for byte.
+func (q *quarter) atTheProvince() {
+	q.t.Helper()
+	w := replicationtest.New(q.t, replicationtest.Options{Tune: func(o *hub.Options) { o.RolloutEvery = 20 * time.Millisecond }})
+	s := q.station.Store()
+	known, err := identity.NewRegistration(s.Genesis(), s.Keys().Secret)
+	if err != nil {
+		q.t.Fatal(err)
+	}
+	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
+	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+		return h.View(func(v *fsm.View) error {
+			if level, err := v.Fold(); err != nil || level < 2 {
+				return errors.Join(err, errors.New("the hub does not fold what the slips bring yet"))
+			}
+			return nil
+		})
+	})
+	q.send(w)
+	for m := range q.signed {
+		var here, there bytes.Buffer
+		if err := q.read(m).WriteJSON(&here); err != nil {
+			q.t.Fatal(err)
+		}
+		w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+			there.Reset()
+			r, err := h.Report(s.Origin().Station, report.Options{From: m.From, To: m.To, Layout: m.Form()})
+			if err != nil {
+				return err
+			}
+			return r.WriteJSON(&there)
+		})
+		if here.String() != there.String() {
+			q.t.Errorf("%s: the province has another report", m)
+		}
+	}
+}
+
+func (q *quarter) send(w *replicationtest.World) {
+	q.t.Helper()
+	s, box := q.station.Store(), q.station.Outbox()
+	var records []journal.Record
+	err := box.Read(q.t.Context(), 1, func(r journal.Record) error {
+		r.Head, r.Body = bytes.Clone(r.Head), bytes.Clone(r.Body)
+		records = append(records, r)
+		return nil
+	})
+	if err != nil {
+		q.t.Fatal(err)
+	}
+	for sent := 0; sent < len(records); {
+		pre, err := box.HashAt(journal.Seq(sent))
+		if err != nil {
+			q.t.Fatal(err)
+		}
+		b, n, err := batch.Cut(batch.Source{Origin: s.Origin(), Secret: s.Keys().Secret, PreHash: pre, Records: records[sent:]}, s.Keys().Signer, batch.Limits{})
+		if err != nil {
+			q.t.Fatal(err)
+		}
+		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+			v, err := h.Take(ctx, b)
+			if err == nil && v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
+				err = errors.New(v.Kind.String())
+			}
+			return err
+		})
+		sent += n
+	}
+}

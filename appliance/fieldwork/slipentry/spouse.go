@@ -1,0 +1,122 @@
+package slipentry
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+)
+
+// ColSpouse is not on the paper. It holds the officer's answer about a spouse typed by
+// name: a person's id, or Outside.
+const ColSpouse = "spouse"
+
+// Outside is the answer that the spouse is not in this book.
+const Outside = "-"
+
+// spouses returns the persons that a spouse given by id, by personal number, or by
+// household and line (15/2, or 3-15/2 in area 3) may mean. It returns nothing for a name.
+func (s *settler) spouses(k slip.Key, raw string) (list []population.ID, sure bool) {
+	home, line, both := strings.Cut(raw, "/")
+	if !both {
+		id := s.person(0, raw)
+		if id == 0 {
+			return nil, false
+		}
+		return []population.ID{id}, true
+	}
+	home = strings.TrimSpace(home)
+	if area, number, ok := strings.Cut(home, "-"); ok {
+		n, _ := strconv.ParseUint(area, 10, 32) // no area has the number 0
+		k.Area, home = s.V.AreaByNumber(uint32(n)), number
+	}
+	homes, sure := s.homes(k, home)
+	for _, h := range homes {
+		if id := s.person(h, strings.TrimSpace(line)); id != 0 {
+			list = append(list, id)
+		}
+	}
+	sure = sure && len(list) == 1
+	s.open = s.open || !sure
+	return list, sure
+}
+
+// marry gives the spouse of table 6 to the marriage form.
+func (r *row) marry(value string, sub *forms.Subject) {
+	r.values.Set(forms.OutsideField, yes) // the row asks by itself
+	p := r.spouse(value, sub)
+	if p == nil {
+		r.values.Set("other_name", value)
+		return
+	}
+	// Each spouse's collaborator may report the marriage. It counts once for each.
+	m, recorded := sub.MarriageTo(p)
+	switch {
+	case recorded && (r.get(colKin) == yes && !m.Kin || r.get(colCounselled) == yes && !m.Counselled):
+		r.fail(colValue, "p0.no_second")
+	case recorded:
+		r.out.Recorded = true
+		r.waits(colValue, "p0.after_spouse")
+	case sub.MarriedByName(p):
+		r.values.Set("other_name", p.Name)
+	default:
+		r.values.Set("b", p.ID.String())
+	}
+}
+
+// spouse returns the person in the book whom the row names as the spouse. It returns nil
+// for somebody outside the book, and after recording a fault or a question.
+func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
+	answer := r.get(ColSpouse)
+	if id, err := population.ParseID(answer); err == nil && r.V.Person(id) != nil {
+		r.out.Spouse = r.V.Person(id)
+		return r.out.Spouse
+	}
+	s := settler{Book: r.Book, keyed: r.get(colKeyed) != ""}
+	ids, sure := s.spouses(r.key, value)
+	_, notID := population.ParseID(value)
+	switch {
+	case sure:
+		return r.V.Person(ids[0])
+	case len(ids) > 0:
+		r.ask(colValue, "p0.ask_spouse", ColSpouse, ids)
+		return nil
+	case s.stale:
+		r.fail(colValue, "p0.no_line")
+		return nil
+	case s.open || notID == nil:
+		r.fail(colValue, "p0.no_spouse")
+		return nil
+	case answer == Outside:
+		return nil
+	}
+	on, err := population.ParseViDate(r.get("date"))
+	if err != nil || on.IsZero() {
+		return nil // the form refuses the date
+	}
+	list, sure := sub.Spouses(value, on)
+	if r.movesIn(value) && !(sure && list[0].Household() == sub.Person.Household()) {
+		return nil // not a namesake, but the person of table 4, who was not in the book on that day
+	}
+	if sure {
+		r.out.Spouse = list[0]
+		return list[0]
+	}
+	for _, p := range list {
+		ids = append(ids, p.ID)
+	}
+	if len(ids) > 0 {
+		r.ask(colValue, "p0.ask_spouse", ColSpouse, ids)
+	}
+	return nil
+}
+
+// movesIn reports whether a person of that name arrives in the row's household on this slip.
+func (r *row) movesIn(name string) bool {
+	return slices.ContainsFunc(r.arrivals(r.get(ColHome)), func(a slip.Row) bool {
+		return forms.SimilarNames(strings.Join(a.Values["member.name"], " "), name)
+	})
+}

@@ -1,0 +1,229 @@
+package slipentry
+
+import (
+	"slices"
+	"strconv"
+	"sync"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+)
+
+// Names of columns that no form has.
+const (
+	ColHome   = "ho"    // hộ số, later the household's id
+	ColPerson = "nguoi" // whom the row is about: the number on the sheet, a name, later the id
+	// ColReturns is no column of the paper: who of those that left is it who arrives.
+	ColReturns = "member.id"
+
+	colWho   = "persons" // several of them, or all
+	colHead  = "hc.head" // who follows the head
+	colWhat  = "what"    // what has changed
+	colValue = "value"   // and is now
+	colEvent = "outcome" // pregnant, or how it ended
+	colDue   = "due"
+	colTests = "results" // one column for all diseases, and one for each
+
+	colKin        = "kin"        // table 6: the spouses are close relatives
+	colCounselled = "counselled" // table 6: they had premarital counselling
+	colFollowUp   = "follow_up"
+	colResidence  = "member.residence"
+	colHomeType   = "type" // table 4: family or collective, if the row opens the household
+)
+
+// Values of a yes/no column.
+const (
+	yes = "1"
+	no  = "0"
+)
+
+// yesNo are the answers of a yes/no column. An empty cell means no.
+var yesNo = []forms.Word{{Value: yes, Label: "p0.yes"}, {Value: no, Label: "p0.no"}}
+
+// Kind says how a column is typed.
+type Kind string
+
+// The kinds.
+const (
+	Text    Kind = "text"
+	Number  Kind = "number" // digits
+	Day     Kind = "date"   // 5 is the fifth of the slip's month
+	Choice  Kind = "choice"
+	Home    Kind = "home"
+	Person  Kind = "person"  // a member of the household, by his number on the sheet
+	Persons Kind = "persons" // several, or all
+)
+
+// Column is one column of a table. Its name is the path of the form's field.
+type Column struct {
+	Name  string
+	Kind  Kind
+	Label string          // key of the locale files
+	List  codelist.List   // Choice: of a code list
+	Words []forms.Word    // of these; with a list, they come first
+	Of    population.Code // the disease that was tested for, of codelist.Disease
+	Must  bool
+}
+
+// Table is one table of the slip. The rows of the paper's table 4 whose household is not
+// in the book yet open it.
+type Table struct {
+	No      int
+	Label   string // key
+	Form    string // slug of the form that reads it
+	Columns []Column
+}
+
+// Level is that of the entries which the table writes.
+func (t Table) Level() int { return forms.BySlug()[t.Form].Kind.Level() }
+
+// Health reports whether the table is about somebody's health.
+func (t Table) Health() bool { return forms.BySlug()[t.Form].Kind.Group() == population.Health }
+
+// Tables are the tables that can be typed, in the order of the paper.
+var Tables = sync.OnceValue(func() []Table {
+	return []Table{
+		table(1, "sinh", ColHome, "child.name", "child.sex", "child.born", "child.ethnicity", ColPerson, "place", "order"),
+		table(2, newborns, ColHome, ColPerson, "date", colTests, "place", colFollowUp),
+		table(3, "chet", ColHome, ColPerson, "date", "place", "note", colHead),
+		table(4, "chuyen-den", ColHome, "member.name", "member.number", "member.relation", "member.sex", "member.born", "member.ethnicity", "member.education", "member.marital", "date", "from",
+			colResidence, colHomeType),
+		table(5, "chuyen-di", ColHome, colWho, "date", "to", colHead),
+		table(6, information, ColHome, ColPerson, colWhat, colValue, "date", colKin, colCounselled),
+		table(7, "tranh-thai", ColHome, ColPerson, "date", "method", "children", "place", "how"),
+		table(8, "thoi-tranh-thai", ColHome, ColPerson, "date", "method", "reason", "place"),
+		table(9, pregnant, ColHome, ColPerson, "date", colEvent, "order", colDue),
+		table(10, "sang-loc-truoc-sinh", ColHome, ColPerson, "date", colTests, "place", colFollowUp),
+		table(11, "kham-cao-tuoi", ColHome, ColPerson, "date", "place"),
+		table(12, "kham-truoc-ket-hon", ColHome, ColPerson, "date", colTests, "place", colFollowUp),
+	}
+})
+
+// ByNo returns the table of that number.
+func ByNo(no int) (Table, bool) {
+	i := slices.IndexFunc(Tables(), func(t Table) bool { return t.No == no })
+	if i < 0 {
+		return Table{}, false
+	}
+	return Tables()[i], true
+}
+
+// own are the columns that are not fields of a form as they are.
+var own = map[string]Column{
+	ColHome:   {Kind: Home, Label: "f.household_number", Must: true},
+	ColPerson: {Kind: Person, Label: "f.name", Must: true},
+	colWho:    {Kind: Persons, Label: "f.who_leaves", Must: true},
+	colHead:   {Kind: Person, Label: "f.new_head"},
+	colWhat:   {Kind: Choice, Label: "p0.what", Words: changes(), Must: true},
+	colValue:  {Kind: Text, Label: "p0.value"},
+	colEvent:  {Kind: Choice, Label: "p0.event", Words: []forms.Word{{Value: pregnant, Label: "form.pregnancy_noticed"}}, List: codelist.PregnancyEnd, Must: true},
+
+	colKin:        {Kind: Choice, Label: "p0.kin", Words: yesNo},
+	colCounselled: {Kind: Choice, Label: "p0.counselled", Words: yesNo},
+	colFollowUp:   {Kind: Choice, Label: "p0.follow_up", Words: yesNo},
+	colHomeType: {Kind: Choice, Label: "p0.home_type",
+		Words: []forms.Word{{Value: "family", Label: "household.family"}, {Value: "collective", Label: "household.collective"}}},
+}
+
+func table(no int, slug string, names ...string) Table {
+	f := forms.BySlug()[slug]
+	t := Table{No: no, Label: "p0.table." + strconv.Itoa(no), Form: slug}
+	for _, name := range names {
+		c, ok := own[name]
+		if !ok {
+			i := slices.IndexFunc(f.Fields, func(fd forms.Field) bool { return fd.Path == name })
+			if f.Fields[i].Type == forms.TypeResults {
+				t.Columns = append(t.Columns, tests(f.Fields[i])...)
+				continue
+			}
+			c = column(f.Fields[i])
+		}
+		switch c.Name = name; {
+		case name == ColPerson && slug == "sinh":
+			c.Label, c.Must = "f.mother", false
+		case name == ColPerson && slug == newborns:
+			c.Label = "f.child_name"
+		}
+		t.Columns = append(t.Columns, c)
+	}
+	return t
+}
+
+// tests are the columns of a screening: one for all diseases if there are several, then one for each.
+func tests(fd forms.Field) (list []Column) {
+	if len(fd.Codes) > 1 {
+		list = append(list, Column{Name: fd.Path + "." + forms.AllResults, Kind: Choice, Label: "p0.results", Words: forms.FoundWords()})
+	}
+	for _, d := range fd.Codes {
+		list = append(list, Column{Name: fd.Path + "." + forms.Code(d), Kind: Choice, Words: forms.FoundWords(), Of: d})
+	}
+	return list
+}
+
+func column(fd forms.Field) Column {
+	c := Column{Kind: Text, Label: fd.Label, List: fd.List, Words: fd.Words, Must: fd.Must}
+	switch fd.Type {
+	case forms.TypeCode, forms.TypeWord:
+		c.Kind = Choice
+	case forms.TypeDigits, forms.TypeNumber:
+		c.Kind = Number
+	case "date":
+		c.Kind = Day
+	}
+	return c
+}
+
+// Column returns the column of that name.
+func (t Table) Column(name string) (Column, bool) {
+	i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
+	if i < 0 {
+		return Column{}, false
+	}
+	return t.Columns[i], true
+}
+
+// Forms that table 6 leads to: that of the columns of a person, and others.
+const (
+	information = "doi-thong-tin"
+	marriage    = "ket-hon"
+	divorce     = "ly-hon"
+	newHead     = "doi-chu-ho"
+)
+
+// NewValue is how the new value is typed once table 6 says what has changed. It has no
+// kind where nothing is typed: who a divorce is from, and who the new head is, the book
+// knows.
+func NewValue(what string) Column {
+	c := Column{Name: colValue, Label: "p0.value", Must: true}
+	switch what {
+	case divorce, newHead:
+		return Column{}
+	case marriage: // by name, by personal number, or 15/2: hộ số and number on that sheet
+		c.Kind = Text
+		return c
+	}
+	fields := forms.BySlug()[information].Fields
+	i := slices.IndexFunc(fields, func(fd forms.Field) bool { return fd.Path == "to."+what })
+	if i < 0 {
+		return Column{}
+	}
+	fd := column(fields[i])
+	c.Kind, c.List, c.Words = fd.Kind, fd.List, fd.Words
+	return c
+}
+
+// Forms of tables that are read in a way of their own.
+const (
+	newborns    = "sang-loc-so-sinh"
+	pregnant    = "mang-thai"
+	notPregnant = "het-thai"
+)
+
+// changes are what table 6 can say, the most frequent first.
+func changes() []forms.Word {
+	return []forms.Word{{Value: marriage, Label: "form.marriage"}, {Value: divorce, Label: "form.divorce"}, {Value: newHead, Label: "form.head"},
+		{Value: "name", Label: "f.name"}, {Value: "born", Label: "f.born"}, {Value: "number", Label: "f.number"}, {Value: "insurance", Label: "f.insurance"},
+		{Value: "education", Label: "f.education"}, {Value: "marital", Label: "f.marital"}, {Value: "ethnicity", Label: "f.ethnicity"}, {Value: "sex", Label: "f.sex"},
+		{Value: "residence", Label: "f.residence"}}
+}

@@ -1,0 +1,160 @@
+package visits
+
+import (
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/rules"
+)
+
+// Topic is what is to be asked.
+type Topic string
+
+// The topics.
+const (
+	Unnamed   Topic = "unnamed"   // a child written "Trai" or "Gái"
+	Expected  Topic = "expected"  // she is pregnant, as far as the book knows
+	Overdue   Topic = "overdue"   // her pregnancy is over, and the book does not say how it ended
+	Renew     Topic = "renew"     // her method has to be renewed
+	Missing   Topic = "missing"   // columns that the reports count by
+	Mother    Topic = "mother"    // whose child this is
+	Husband   Topic = "husband"   // whose wife this is
+	Unchecked Topic = "unchecked" // an older person, not examined this year
+)
+
+// Ask is one question.
+type Ask struct {
+	Topic     Topic
+	Household *population.Household
+	Person    *population.Person
+	Date      population.Date // Expected: due, zero not told; Overdue: noticed; Renew: in use since
+	Method    population.Code
+	Names     []string // Mother, Husband: the candidates
+	Columns   []string // Missing: keys of the locale files
+}
+
+// Round reads what there is to ask in an area in a month. health also asks what only
+// those may know who work with it.
+func Round(v *register.View, area population.ID, month population.Period, health bool) ([]Ask, error) {
+	r := round{v: v, month: month, limits: rules.PackOn(population.Date{Year: uint16(month.Year()), Month: uint8(month.Month()), Day: 1}).Limits.Health}
+	for _, h := range v.HouseholdsOf(area) {
+		doubts := kin.Questions(v, h.ID, nil, month.Last())
+		for _, id := range v.Members(h.ID) {
+			p := v.Person(id)
+			if p == nil {
+				continue
+			}
+			r.about = Ask{Household: h, Person: p}
+			r.book()
+			r.relatives(doubts)
+			if health {
+				r.health()
+			}
+		}
+	}
+	return r.asks, v.Err()
+}
+
+type round struct {
+	v      *register.View
+	month  population.Period
+	limits rules.HealthLimits
+	about  Ask
+	asks   []Ask
+}
+
+func (r *round) add(a Ask) {
+	a.Household, a.Person = r.about.Household, r.about.Person
+	r.asks = append(r.asks, a)
+}
+
+// book asks for what the book lacks of somebody.
+func (r *round) book() {
+	p := r.about.Person
+	if key := population.Key2(p.Name); key == "trai" || key == "gai" {
+		r.add(Ask{Topic: Unnamed})
+	}
+	var lacks []string
+	if p.Sex == 0 {
+		lacks = append(lacks, "f.sex")
+	}
+	if p.Born.Year == 0 {
+		lacks = append(lacks, "f.born")
+	}
+	if age := r.month.Year() - int(p.Born.Year); p.Marital == 0 && p.Born.Year != 0 && p.Sex == population.Female && age >= r.limits.MethodMin && age <= r.limits.MethodMax {
+		lacks = append(lacks, "f.marital") // women with a husband are counted
+	}
+	if lacks != nil {
+		r.add(Ask{Topic: Missing, Columns: lacks})
+	}
+}
+
+// relatives asks about the person's doubtful mother or husband.
+func (r *round) relatives(doubts []kin.Question) {
+	for _, q := range doubts {
+		if q.Person != r.about.Person.ID {
+			continue
+		}
+		ask := Ask{Topic: Mother}
+		if q.Field == population.FieldSpouse {
+			ask.Topic = Husband
+		}
+		for _, id := range q.Candidates {
+			ask.Names = append(ask.Names, r.v.Person(id).Name)
+		}
+		r.add(ask)
+	}
+}
+
+func (r *round) health() {
+	p := r.about.Person
+	if p.Born.Year != 0 && r.month.Year()-int(p.Born.Year) >= r.limits.OldAge {
+		if !r.examined(p.ID) {
+			r.add(Ask{Topic: Unchecked})
+		}
+		return
+	}
+	if p.Sex == population.Male || !slices.ContainsFunc(timeline.Records(r.v, p.ID), func(id population.ID) bool { return r.v.Health(id) != nil }) {
+		return
+	}
+	t := timeline.Of(r.v, p.ID)
+	switch g, m := t.Unended(), t.Unstopped(); {
+	case g != nil && g.LapsedBy(r.month.First()):
+		r.add(Ask{Topic: Overdue, Date: g.From})
+	case g != nil:
+		r.add(Ask{Topic: Expected, Date: g.Due})
+	case m != nil && r.runsOut(*m):
+		r.add(Ask{Topic: Renew, Date: m.From, Method: m.Method})
+	}
+}
+
+// examined reports whether an older person was examined in the year.
+func (r *round) examined(id population.ID) bool {
+	for _, l := range timeline.Live(r.v, population.TypeHealth, id) {
+		if e, ok := l.Entry.(population.HealthChecked); ok && e.What == r.limits.Old && int(e.Date.Year) == r.month.Year() {
+			return true
+		}
+	}
+	return false
+}
+
+// runsOut reports whether a method has to be renewed in the month: one that lasts less
+// than a year each time it does, the others from the end of their time on.
+func (r *round) runsOut(m timeline.Spell) bool {
+	lasts, from := r.limits.Lasts[strconv.Itoa(int(m.Method))], population.PeriodOf(m.From)
+	if from == 0 && m.From.Year != 0 && lasts >= 12 {
+		from = population.MonthPeriod(int(m.From.Year), 12)
+	}
+	if lasts == 0 || from == 0 {
+		return false
+	}
+	used := int(r.month) - int(from)
+	if lasts < 12 {
+		return used > 0 && used%lasts == 0
+	}
+	return used >= lasts
+}

@@ -1,0 +1,60 @@
+package tablereader
+
+import (
+	_ "embed"
+	"encoding/json"
+	"sync"
+)
+
+// Reason identifies the cause of an Error or a Warning. The values are keys of
+// words.json.
+type Reason string
+
+// The reasons for an Error.
+const (
+	TooLarge      Reason = "too_large"
+	TooManyRows   Reason = "too_many_rows"
+	TooManySheets Reason = "too_many_sheets"
+	TooMuchData   Reason = "too_much_data" // after decompression
+	HugeCell      Reason = "huge_cell"
+	Empty         Reason = "empty"
+	OldExcel      Reason = "old_excel" // Excel 95 or earlier
+	Encrypted     Reason = "encrypted"
+	BinaryExcel   Reason = "binary_excel"
+	OpenDoc       Reason = "open_document"
+	Document      Reason = "document" // a text document, PDF or picture
+	Packed        Reason = "packed"   // an archive
+	Damaged       Reason = "damaged"
+	Letters       Reason = "letters" // unknown encoding
+	NoTable       Reason = "no_table"
+)
+
+// Error explains why a file cannot be read and what to do instead.
+type Error struct {
+	Reason Reason
+}
+
+func problem(r Reason) error { return &Error{Reason: r} }
+
+func (e *Error) Error() string { return e.Text("en") }
+
+// Text returns the error in English if lang is "en", and otherwise in Vietnamese.
+func (e *Error) Text(lang string) string { return message(e.Reason, lang) }
+
+//go:embed words.json
+var wordsJSON []byte
+
+var words = sync.OnceValue(func() map[Reason]struct{ Vi, En string } {
+	m := make(map[Reason]struct{ Vi, En string })
+	if err := json.Unmarshal(wordsJSON, &m); err != nil {
+		panic("table: internal error: words.json: " + err.Error())
+	}
+	return m
+})
+
+func message(key Reason, lang string) string {
+	if lang == "en" {
+		return words()[key].En
+	}
+	return words()[key].Vi
+}

@@ -1,0 +1,219 @@
+package tablereader
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// The reasons for which List skips a row.
+const (
+	HeadingRow Reason = "heading_row"
+	TitleRow   Reason = "title_row" // above the headings
+	TotalRow   Reason = "total_row"
+	StruckRow  Reason = "struck_row"
+	HiddenRow  Reason = "hidden_row" // also a row of a hidden sheet
+	NoHeadings Reason = "no_headings"
+)
+
+// maxTitleRows is how far down a sheet List looks for the headings.
+const maxTitleRows = 30
+
+// Layout describes a simple list, whose columns are identified by their headings.
+type Layout struct {
+	// Field returns the field that a heading names, or "".
+	Field func(heading string) string
+	// Complete reports whether a row with these fields is the heading row.
+	Complete func(columns Columns) bool
+	// Optional allows sheets without headings. Their records have no Columns.
+	Optional bool
+}
+
+// Columns maps fields to zero-based columns.
+type Columns map[string]int
+
+// Has reports whether all fields have a column.
+func (c Columns) Has(fields ...string) bool {
+	return !slices.ContainsFunc(fields, func(f string) bool { _, ok := c[f]; return !ok })
+}
+
+// Record is a data row of a list.
+type Record struct {
+	Row
+	Sheet   string // "" if the file has only one
+	Columns Columns
+}
+
+// Get returns the cell of a field, or an empty cell.
+func (r Record) Get(field string) Cell {
+	if i, ok := r.Columns[field]; ok && i < len(r.Cells) {
+		return r.Cells[i]
+	}
+	return Cell{}
+}
+
+// Review accounts for the rows and columns of a list. Rows equals Records plus
+// the rows in Skipped.
+type Review struct {
+	Rows     int       `json:"rows"`
+	Records  int       `json:"records"`
+	Skipped  []Skipped `json:"skipped,omitempty"`
+	Unused   []Unused  `json:"unused_columns,omitempty"`
+	Warnings []Warning `json:"warnings,omitempty"`
+}
+
+// Skipped is a run of rows that List left out for the same reason.
+type Skipped struct {
+	Sheet  string `json:"sheet,omitempty"`
+	First  int    `json:"first"` // line
+	Last   int    `json:"last"`
+	Rows   int    `json:"rows"`
+	Reason Reason `json:"reason"`
+}
+
+// Unused is a column with values that belongs to no field.
+type Unused struct {
+	Sheet   string `json:"sheet,omitempty"`
+	Column  string `json:"column"`
+	Heading string `json:"heading,omitempty"`
+}
+
+var totalLabel = regexp.MustCompile(`(?i)^(số lượng|tổng cộng|tổng số|tổng|cộng|total)\s*(:.*)?$`)
+
+// List calls visit for each data row of each sheet. It skips hidden and
+// struck-through rows and reports them, with everything else that it left out.
+func (t *Table) List(l Layout, visit func(Record)) Review {
+	review := Review{Rows: t.Rows(), Warnings: t.Warnings}
+	for i, s := range t.Sheets {
+		name := s.Name
+		if len(t.Sheets) == 1 {
+			name = ""
+		} else if name == "" {
+			name = strconv.Itoa(i + 1)
+		}
+		review.list(s, name, l, visit)
+	}
+	return review
+}
+
+func (r *Review) list(s *Sheet, name string, l Layout, visit func(Record)) {
+	heading, columns := l.findHeading(s)
+	var filled [MaxColumns]bool
+	var previous Reason
+	for row := range s.Rows() {
+		var why Reason
+		first := slices.IndexFunc(row.Cells, func(c Cell) bool { return c.Text != "" })
+		switch {
+		case columns == nil && !l.Optional:
+			why = NoHeadings
+		case s.Hidden || row.Hidden:
+			why = HiddenRow
+		case row.Line < heading.Line:
+			why = TitleRow
+		case columns != nil && slices.EqualFunc(row.Cells, heading.Cells, func(a, b Cell) bool { return a.Text == b.Text }):
+			why = HeadingRow
+		case row.Struck() || columns.struck(row):
+			why = StruckRow
+		case totalLabel.MatchString(row.Cells[first].Text):
+			why = TotalRow
+		}
+		switch why {
+		case "":
+			for i, c := range row.Cells {
+				filled[i] = filled[i] || c.Text != "" && !c.Merged
+			}
+			r.Records++
+			visit(Record{Row: row, Sheet: name, Columns: columns})
+		case previous:
+			run := &r.Skipped[len(r.Skipped)-1]
+			run.Last = row.Line
+			run.Rows++
+		default:
+			r.Skipped = append(r.Skipped, Skipped{Sheet: name, First: row.Line, Last: row.Line, Rows: 1, Reason: why})
+		}
+		previous = why
+	}
+	if columns == nil {
+		return
+	}
+	for _, i := range columns {
+		filled[i] = false
+	}
+	for i, unused := range filled {
+		if unused {
+			u := Unused{Sheet: name, Column: ColumnName(i)}
+			if i < len(heading.Cells) {
+				u.Heading = heading.Cells[i].Text
+			}
+			r.Unused = append(r.Unused, u)
+		}
+	}
+}
+
+// struck reports whether the row's own cell of some field is struck through.
+func (c Columns) struck(row Row) bool {
+	for _, i := range c {
+		if i < len(row.Cells) && row.Cells[i].Struck && !row.Cells[i].Merged {
+			return true
+		}
+	}
+	return false
+}
+
+// findHeading returns the heading row of a sheet. Of two columns for one field,
+// the first is used.
+func (l Layout) findHeading(s *Sheet) (Row, Columns) {
+	n := 0
+	for row := range s.Rows() {
+		columns := make(Columns)
+		for i, c := range row.Cells {
+			if field := l.Field(c.Text); field != "" && !columns.Has(field) {
+				columns[field] = i
+			}
+		}
+		if l.Complete(columns) {
+			return row, columns // the iteration ends, so the cells stay valid
+		}
+		if n++; n == maxTitleRows {
+			break
+		}
+	}
+	return Row{}, nil
+}
+
+// Notes describes the skipped rows, unused columns and warnings, in English if
+// lang is "en" and otherwise in Vietnamese.
+func (r Review) Notes(lang string) []string {
+	var notes, unused []string
+	for _, s := range r.Skipped {
+		lines := strconv.Itoa(s.First)
+		if s.Last > s.First {
+			lines += "–" + strconv.Itoa(s.Last)
+		}
+		notes = append(notes, fmt.Sprintf(message("skipped", lang), inSheet(s.Sheet, lines), message(s.Reason, lang)))
+	}
+	for _, u := range r.Unused {
+		name := inSheet(u.Sheet, u.Column)
+		if u.Heading != "" {
+			name += fmt.Sprintf(" “%.60s”", strings.Join(strings.Fields(u.Heading), " "))
+		}
+		unused = append(unused, name)
+	}
+	if len(unused) > 0 {
+		notes = append(notes, fmt.Sprintf(message("unused_columns", lang), strings.Join(unused, ", ")))
+	}
+	for _, w := range r.Warnings {
+		notes = append(notes, w.Text(lang))
+	}
+	return notes
+}
+
+// inSheet qualifies a cell, line or column with its sheet, as a formula does.
+func inSheet(sheet, place string) string {
+	if sheet == "" {
+		return place
+	}
+	return sheet + "!" + place
+}

@@ -1,0 +1,89 @@
+package tablereader
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+)
+
+// maxMerges bounds the merged ranges of a file.
+const maxMerges = 2 * MaxRows
+
+// Merge is a range of cells shown as one. All bounds are inclusive.
+type Merge struct {
+	Top, Bottom int // lines
+	Left, Right int // columns, from 0
+}
+
+// MergeAt returns the merged range that contains a cell.
+func (s *Sheet) MergeAt(line, column int) (Merge, bool) {
+	end := sort.Search(len(s.merges), func(i int) bool { return s.merges[i].Top > line })
+	for _, m := range slices.Backward(s.merges[:end]) {
+		if m.Top+s.tallest < line {
+			break
+		}
+		if line <= m.Bottom && m.Left <= column && column <= m.Right {
+			return m, true
+		}
+	}
+	return Merge{}, false
+}
+
+// merge records a merged range. It ignores a range without cells.
+func (b *sheetBuilder) merge(m Merge) error {
+	m.Right = min(m.Right, MaxColumns-1)
+	if m.Bottom < m.Top || m.Right < m.Left {
+		return nil
+	}
+	if b.table.used.merges++; b.table.used.merges > maxMerges {
+		return problem(TooMuchData)
+	}
+	b.merges = append(b.merges, m)
+	return nil
+}
+
+// sortMerges prepares the merges for Rows and MergeAt.
+func (s *Sheet) sortMerges() {
+	slices.SortFunc(s.merges, func(a, b Merge) int { return cmp.Or(a.Top-b.Top, a.Left-b.Left) })
+	for _, m := range s.merges {
+		s.tallest = max(s.tallest, m.Bottom-m.Top)
+	}
+}
+
+// mergeFiller copies the first cell of each merged range into its other cells.
+type mergeFiller struct {
+	pending []Merge // sorted; these start below the last line
+	open    []openMerge
+}
+
+type openMerge struct {
+	Merge
+	cell Cell
+}
+
+// fill fills the merged cells of a row. Lines must increase from call to call.
+func (f *mergeFiller) fill(line int, cells []Cell) []Cell {
+	f.open = slices.DeleteFunc(f.open, func(m openMerge) bool { return m.Bottom < line })
+	for ; len(f.pending) > 0 && f.pending[0].Top <= line; f.pending = f.pending[1:] {
+		m := f.pending[0]
+		if m.Top < line || m.Left >= len(cells) || cells[m.Left].Text == "" {
+			continue
+		}
+		// Ranges overlap only in malformed files. The later one wins, which bounds f.open.
+		f.open = slices.DeleteFunc(f.open, func(o openMerge) bool { return o.Left <= m.Right && m.Left <= o.Right })
+		c := cells[m.Left]
+		c.Merged = true
+		f.open = append(f.open, openMerge{m, c})
+	}
+	for _, m := range f.open {
+		for len(cells) <= m.Right {
+			cells = append(cells, Cell{})
+		}
+		for i := m.Left; i <= m.Right; i++ {
+			if cells[i].Text == "" {
+				cells[i] = m.cell
+			}
+		}
+	}
+	return cells
+}

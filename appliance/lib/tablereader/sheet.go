@@ -1,0 +1,255 @@
+package tablereader
+
+import (
+	"encoding/binary"
+	"iter"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// Sheet is one sheet of a workbook or one table of a web page. A text file has a
+// single sheet without a name.
+type Sheet struct {
+	Name   string
+	Hidden bool
+
+	rows          int
+	line          int      // of the last row
+	packed        []string // encoded rows, in chunks
+	merges        []Merge
+	tallest       int // largest Bottom-Top in merges
+	hiddenColumns [MaxColumns]bool
+	fonts         fontVotes
+	warnings      []Warning
+}
+
+// A packed row is a sequence of uvarints: the distance to the previous row, the
+// number of cells with the hidden flag in its lowest bit, and for each cell a
+// header followed by the text. A header holds these fields.
+const (
+	kindMask    = 3
+	struckBit   = 1 << 2
+	fontShift   = 3
+	fontMask    = 3
+	lengthShift = 5
+)
+
+// chunkSize is the size at which a chunk of packed rows is closed.
+const chunkSize = 256 << 10
+
+// Len returns the number of rows.
+func (s *Sheet) Len() int { return s.rows }
+
+// ColumnHidden reports whether a zero-based column is hidden.
+func (s *Sheet) ColumnHidden(column int) bool {
+	return column >= 0 && column < MaxColumns && s.hiddenColumns[column]
+}
+
+// hideColumns hides the columns first to last, inclusive.
+func (s *Sheet) hideColumns(first, last int) {
+	for i := max(first, 0); i <= min(last, MaxColumns-1); i++ {
+		s.hiddenColumns[i] = true
+	}
+}
+
+// Rows iterates over the rows in order, hidden ones included. It may be called
+// repeatedly.
+func (s *Sheet) Rows() iter.Seq[Row] {
+	return func(yield func(Row) bool) {
+		line := 0
+		var cells []Cell
+		merged := mergeFiller{pending: s.merges}
+		for _, p := range s.packed {
+			for p != "" {
+				line += uvarint(&p)
+				n := uvarint(&p)
+				cells = cells[:0]
+				for range n >> 1 {
+					h := uvarint(&p)
+					text := s.fonts.decode(font(h>>fontShift&fontMask), p[:h>>lengthShift])
+					cells = append(cells, Cell{Text: text, Kind: Kind(h & kindMask), Struck: h&struckBit != 0})
+					p = p[h>>lengthShift:]
+				}
+				cells = merged.fill(line, cells)
+				if !yield(Row{Line: line, Cells: cells, Hidden: n&1 != 0}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// uvarint consumes a uvarint from the front of *p.
+func uvarint(p *string) int {
+	v := 0
+	for shift := 0; ; shift += 7 {
+		c := (*p)[0]
+		*p = (*p)[1:]
+		v |= int(c&0x7f) << shift
+		if c < 0x80 {
+			return v
+		}
+	}
+}
+
+// strike records which kinds of run a cell's text has.
+type strike uint8
+
+const (
+	struckRun    strike = 1 << iota
+	plainRun            // not struck through
+	inheritedRun        // in the font of the cell
+)
+
+func strikeOf(struck bool) strike {
+	if struck {
+		return struckRun
+	}
+	return plainRun
+}
+
+// rawCell is a cell as a parser produces it.
+type rawCell struct {
+	text   string
+	kind   Kind
+	strike strike
+	font   font
+}
+
+// richText collects the runs of a cell's text.
+type richText struct {
+	text   []byte
+	strike strike
+}
+
+// add appends a run. It keeps enough of an oversize text for sheetBuilder.set to
+// detect the excess.
+func (r *richText) add(run string, s strike) {
+	if len(r.text) == 0 {
+		run = strings.TrimLeft(run, " \t\r\n")
+	}
+	r.text = append(r.text, run[:min(len(run), 4*maxCell-len(r.text))]...)
+	if strings.TrimSpace(run) != "" {
+		r.strike |= s
+	}
+}
+
+// tidy trims spaces, removes NUL bytes and composes letters with their accents,
+// which macOS stores separately.
+func tidy(s string) string {
+	s = strings.TrimSpace(strings.ReplaceAll(s, "\x00", ""))
+	if len(s) > 4*maxCell {
+		s = s[:4*maxCell]
+	}
+	return strings.TrimSpace(norm.NFC.String(s))
+}
+
+// sheetBuilder packs the rows of a sheet and enforces the limits of its file.
+type sheetBuilder struct {
+	*Sheet
+	table *Table
+
+	at        int // line of the current row
+	rowHidden bool
+	cells     []rawCell
+	chunk     []byte
+}
+
+func (t *Table) newSheet(name string) *sheetBuilder {
+	return &sheetBuilder{Sheet: &Sheet{Name: name}, table: t}
+}
+
+// startRow ends the current row and starts the one at line, or at the next line
+// if line is out of order or out of range.
+func (b *sheetBuilder) startRow(line int, hidden bool) error {
+	err := b.endRow()
+	if line <= b.at || line > maxLine {
+		line = b.at + 1
+	}
+	b.at, b.rowHidden = line, hidden
+	return err
+}
+
+// set stores a cell of the current row.
+func (b *sheetBuilder) set(column int, c rawCell) {
+	if c.text == "" {
+		return
+	}
+	if column >= MaxColumns {
+		b.warn(FarColumn, column)
+		return
+	}
+	if len(c.text) > maxCell {
+		c.text = strings.ToValidUTF8(c.text[:maxCell], "")
+		b.warn(Truncated, column)
+	}
+	if c.strike == struckRun|plainRun {
+		b.warn(PartlyStruck, column)
+	}
+	for len(b.cells) <= column {
+		b.cells = append(b.cells, rawCell{})
+	}
+	if old := b.cells[column].text; old != "" && old != c.text {
+		b.warn(TwoValues, column)
+	}
+	b.fonts.add(c.font, c.text)
+	b.cells[column] = c
+}
+
+// endRow packs the current row unless it is empty.
+func (b *sheetBuilder) endRow() error {
+	if len(b.cells) == 0 {
+		return nil
+	}
+	start := len(b.chunk)
+	put := func(v int) { b.chunk = binary.AppendUvarint(b.chunk, uint64(v)) }
+	put(b.at - b.line)
+	n := len(b.cells) << 1
+	if b.rowHidden {
+		n |= 1
+	}
+	put(n)
+	for _, c := range b.cells {
+		h := len(c.text)<<lengthShift | int(c.font)<<fontShift | int(c.kind)
+		if c.strike == struckRun {
+			h |= struckBit
+		}
+		put(h)
+		b.chunk = append(b.chunk, c.text...)
+	}
+	b.cells, b.line = b.cells[:0], b.at
+	b.rows++
+	used := &b.table.used
+	used.rows++
+	used.bytes += len(b.chunk) - start
+	switch {
+	case used.rows > MaxRows:
+		return problem(TooManyRows)
+	case used.bytes > maxText:
+		return problem(TooMuchData)
+	case len(b.chunk) >= chunkSize:
+		b.flush()
+	}
+	return nil
+}
+
+func (b *sheetBuilder) flush() {
+	if len(b.chunk) > 0 {
+		b.packed = append(b.packed, string(b.chunk))
+		b.chunk = b.chunk[:0]
+	}
+}
+
+// finish ends the sheet and adds it to the table.
+func (b *sheetBuilder) finish() error {
+	if err := b.endRow(); err != nil {
+		return err
+	}
+	if len(b.table.Sheets) == maxSheets {
+		return problem(TooManySheets)
+	}
+	b.flush()
+	b.table.Sheets = append(b.table.Sheets, b.Sheet)
+	return nil
+}

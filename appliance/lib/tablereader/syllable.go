@@ -1,0 +1,79 @@
+package tablereader
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// A Vietnamese syllable has a first part, a vowel and an end out of short
+// lists, and one tone. Which letters a text is in can be told by how many of
+// its words are such syllables.
+var (
+	firsts = strings.Fields("ngh ch gh gi kh ng nh ph qu th tr b c d đ g h k l m n p r s t v x")
+	ends   = strings.Fields("ch ng nh c m n p t")
+	vowels = strings.Fields(`a ă â e ê i o ô ơ u ư y ai ao au ay âu ây eo êu ia iê iêu iu oa oă oai oay oe oi oo ôi ơi
+		ua uâ uây uê ui uô uôi uơ uy uya uyê uyu ưa ưi ươ ươi ươu ưu yê yêu oao oeo`)
+)
+
+// syllable reports whether a word of lower case letters may be Vietnamese.
+func syllable(word string) bool {
+	tones := 0
+	word = norm.NFC.String(strings.Map(func(r rune) rune {
+		switch r {
+		case 0x0300, 0x0301, 0x0303, 0x0309, 0x0323:
+			tones++
+			return -1
+		}
+		return r
+	}, norm.NFD.String(word)))
+	for _, f := range firsts {
+		if rest, ok := strings.CutPrefix(word, f); ok && rest != "" {
+			if ended(rest) {
+				return tones <= 1
+			}
+		}
+	}
+	return tones <= 1 && ended(word)
+}
+
+func ended(s string) bool {
+	if slices.Contains(vowels, s) {
+		return true
+	}
+	for _, e := range ends {
+		if v, ok := strings.CutSuffix(s, e); ok && slices.Contains(vowels, v) {
+			return true
+		}
+	}
+	return false
+}
+
+// Vietnamese says how well a text reads as Vietnamese: words with marks that
+// are syllables, less those that are not.
+func Vietnamese(s string) int {
+	n := 0
+	for _, w := range strings.FieldsFunc(strings.ToLower(s), func(r rune) bool {
+		return r < 0xA0 && !unicode.IsLetter(r) || unicode.IsSpace(r)
+	}) {
+		switch {
+		case isASCII(w):
+		case syllable(w):
+			n++
+		default:
+			n--
+		}
+	}
+	return n
+}
+
+func isASCII(s string) bool {
+	for i := range len(s) {
+		if s[i] >= 0x80 {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,142 @@
+package tablewriter_test
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/csv"
+	"encoding/xml"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/lib/tablewriter"
+)
+
+// texts are what somebody may have typed, and what a spreadsheet may take for
+// something else.
+var texts = []string{
+	"Nguyễn Văn An", "", "001234567890", "05/03/1980", "12.1", "=1+1", "+84 912", "-", "@SUM(A1)", "'=1+1", "''x", "'Bah", "\tx", "＝1",
+	`=HYPERLINK("http://example.invalid","x")`, "a,b;\"c\"", "hai\ndòng", "<b>&amp;", "_x0041_", " thụt vào ",
+}
+
+func write(t *testing.T, format string, rows ...[]string) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	w, err := tablewriter.New(format, &b, "Sổ A0: thôn [1]/2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range rows {
+		if err := w.Row(r...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
+}
+
+// TestCSVKeepsText: what is written is read back, and no cell begins as a formula
+// does.
+func TestCSVKeepsText(t *testing.T) {
+	b := write(t, "csv", texts)
+	rest, marked := bytes.CutPrefix(b, []byte("\ufeff"))
+	if !marked {
+		t.Error("no byte order mark")
+	}
+	row, err := csv.NewReader(bytes.NewReader(rest)).Read()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, cell := range row {
+		if cell != "" && strings.ContainsAny(cell[:1], "=+-@\t\r") {
+			t.Errorf("%q runs in a spreadsheet", cell)
+		}
+		row[i] = tablewriter.Plain(cell)
+	}
+	if !slices.Equal(row, texts) {
+		t.Errorf("read back\n%q\ninstead of\n%q", row, texts)
+	}
+}
+
+func FuzzGuard(f *testing.F) {
+	for _, s := range texts {
+		f.Add(s)
+	}
+	f.Fuzz(func(t *testing.T, s string) {
+		if got := tablewriter.Plain(tablewriter.Guard(s)); got != s {
+			t.Errorf("%q came back as %q", s, got)
+		}
+	})
+}
+
+// TestXLSXIsText: a workbook has one sheet whose cells are all strings, in rows as
+// they were given; more rows than say how wide the columns are.
+func TestXLSXIsText(t *testing.T) {
+	rows := [][]string{{"Họ và tên", "Số định danh"}, texts}
+	for range 500 {
+		rows = append(rows, []string{"Trần Thị Bình", "064190012345"})
+	}
+	b := write(t, "xlsx", rows...)
+	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range z.File { // all parts are well formed
+		in, err := f.Open()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for d := xml.NewDecoder(in); err == nil; {
+			_, err = d.Token()
+		}
+		if err != io.EOF {
+			t.Errorf("%s: %v", f.Name, err)
+		}
+		_ = in.Close()
+	}
+	in, err := z.Open("xl/worksheets/sheet1.xml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer in.Close()
+	var s struct {
+		Rows []struct {
+			Cells []struct {
+				At      string `xml:"r,attr"`
+				Type    string `xml:"t,attr"`
+				Text    string `xml:"is>t"`
+				Formula string `xml:"f"`
+			} `xml:"c"`
+		} `xml:"sheetData>row"`
+	}
+	if err := xml.NewDecoder(in).Decode(&s); err != nil {
+		t.Fatal(err)
+	}
+	if len(s.Rows) != len(rows) {
+		t.Fatalf("%d rows instead of %d", len(s.Rows), len(rows))
+	}
+	for i, r := range s.Rows {
+		got := make(map[string]string)
+		for _, c := range r.Cells {
+			if got[c.At] = c.Text; c.Formula != "" || c.Type != "inlineStr" {
+				t.Errorf("%s is no text: %+v", c.At, c)
+			}
+		}
+		for j, want := range rows[i] {
+			at := string(rune('A'+j)) + strconv.Itoa(i+1)
+			if want = strings.ReplaceAll(want, "_x0041_", "_x005F_x0041_"); got[at] != want {
+				t.Errorf("%s is %q instead of %q", at, got[at], want)
+			}
+		}
+	}
+}
+
+func TestUnknownFormat(t *testing.T) {
+	if _, err := tablewriter.New("ods", io.Discard, "x"); err == nil {
+		t.Error("ods was taken")
+	}
+}

@@ -1,0 +1,130 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"iter"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
+)
+
+// file returns the bytes of a small file of the copy, or nil if it cannot be read.
+func (c Copy) file(name string) []byte {
+	i, ok := slices.BinarySearchFunc(c.Manifest.Files, name, func(f store.ManifestFile, name string) int { return strings.Compare(f.Name, name) })
+	if !ok {
+		return nil
+	}
+	at := filepath.Join(c.Folder, filepath.FromSlash(name))
+	if c.Number > 0 {
+		at = poolPath(c.Folder, journal.Hash(c.Manifest.Files[i].SHA256))
+	}
+	b, err := journal.ReadFile(c.fs, at, inventory.MaxSize)
+	if err != nil || sha256.Sum256(b) != [32]byte(c.Manifest.Files[i].SHA256) {
+		return nil
+	}
+	return b
+}
+
+// filesIn returns the readable files of that name in the copies, in their order.
+func filesIn(list []Copy, name string) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for _, c := range list {
+			if b := c.file(name); b != nil && !yield(b) {
+				return
+			}
+		}
+	}
+}
+
+// withoutLastGood removes from surplus the newest copy that has a good file of each item that
+// is damaged at the station. all lists the copies of the place, oldest first.
+func withoutLastGood(surplus, all []Copy, inv *inventory.Inventory) []Copy {
+	ledgers := make(map[int][]byte)
+	for _, c := range all {
+		ledgers[c.Number] = c.file(inventory.LedgerName)
+	}
+	for _, p := range inv.Problems().InBackups() {
+		for _, c := range slices.Backward(all) {
+			if len(surplus) == 0 {
+				return nil
+			}
+			if b := c.file(p.Name); b != nil && inv.Verify(p.Name, b) == nil && !inventory.Flagged(ledgers[c.Number], p.Name) {
+				surplus = slices.DeleteFunc(surplus, func(s Copy) bool { return s.Number == c.Number })
+				break
+			}
+		}
+	}
+	return surplus
+}
+
+// A Repair is what RepairItems did to one item.
+type Repair struct {
+	Name    string            `json:"name"`
+	Outcome inventory.Outcome `json:"outcome"`
+}
+
+// RepairItems restores the damaged and missing items of a station from its copies among list.
+// It returns what it changed; the inventory lists the problems that remain. It never replaces
+// an item that is whole.
+func RepairItems(ctx context.Context, s *store.Store, list []Copy) ([]Repair, error) {
+	problems, err := s.CheckItems(ctx)
+	if err != nil {
+		return nil, err
+	}
+	origin, inv := s.Origin(), s.Inventory()
+	list = slices.DeleteFunc(slices.Clone(list), func(c Copy) bool { return c.Manifest.Station != origin.Station || c.Manifest.Epoch != origin.Epoch })
+	slices.SortStableFunc(list, func(a, b Copy) int { // newest first; the clock decides last
+		return cmp.Or(cmp.Compare(b.Manifest.Seq, a.Manifest.Seq), cmp.Compare(b.Manifest.Access, a.Manifest.Access), b.Made().Compare(a.Made()), b.Number-a.Number)
+	})
+	names, err := unnoticed(inv, list)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range problems.InBackups() {
+		names = append(names, p.Name)
+	}
+	slices.Sort(names)
+	var done []Repair
+	for _, name := range slices.Compact(names) {
+		out, err := inv.RestoreFiles(name, filesIn(list, name))
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return done, err
+		}
+		if out != inventory.Unchanged {
+			done = append(done, Repair{name, out})
+		}
+	}
+	return done, nil
+}
+
+// unnoticed returns the items that a copy has and the station lacks, or has less of. They may
+// have been lost before the station had a ledger. Phones are left out, because an unused
+// invitation is deleted on purpose.
+func unnoticed(inv *inventory.Inventory, list []Copy) (names []string, err error) {
+	wanted := func(k *inventory.Kind) bool {
+		return k.Managed() && k.Backup && k.Class == inventory.Durable && k.ID != inventory.Phone
+	}
+	items, err := inv.List(wanted)
+	sizes := make(map[string]int64)
+	for _, it := range items {
+		sizes[it.Name] = it.Size
+	}
+	for _, c := range list {
+		for _, f := range c.Manifest.Files {
+			size, there := sizes[f.Name]
+			if there && size >= f.Size {
+				continue
+			}
+			if k := inventory.KindOf(f.Name); wanted(k) && (!there || k.AppendOnly) {
+				names = append(names, f.Name)
+			}
+		}
+	}
+	return names, err
+}

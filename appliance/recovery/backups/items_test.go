@@ -1,0 +1,91 @@
+package backups_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store"
+	"tramxa/appliance/store/inventory"
+)
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// saveRow adds a row to the slip of an area in March 2026, and returns the slip's file.
+func (w *world) saveRow(t *testing.T, area population.ID, ref string) string {
+	key := w.s.Keys().Data.Bytes
+	slips, err := slip.Open(slip.Options{Dir: w.o.Dir, Key: key[:], Ledger: w.s.Inventory()})
+	noError(t, err)
+	k := slip.Key{Area: 12<<32 | area, Month: population.MonthPeriod(2026, 3)}
+	_, err = slips.Put(k, 1, slip.Row{Ref: ref, Table: 1})
+	noError(t, err)
+	return k.Path()
+}
+
+// TestDamagedItemKeepsItsGoodCopy damages a slip whose only good copy is on the stick, which
+// keeps a single copy and gets it from a place that has never seen the slip whole.
+func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
+	w := newWorld(t, func(_ *world, o *backups.Options) { o.Keep = backups.Policy{Days: 1} })
+	w.record(t, 1)
+	name := w.saveRow(t, 1, "a")
+	both := w.targets
+	w.targets = both[1:]
+	w.once(t)
+
+	flip(t, filepath.Join(w.o.Dir, name))
+	w.targets, w.now = both, w.now.Add(24*time.Hour)
+	for _, p := range w.once(t).Places {
+		if p.Problem != backups.Incomplete || p.Proven == backups.Not {
+			t.Errorf("%s: problem %q, proven %q", p.Dir, p.Problem, p.Proven)
+		}
+	}
+	list := w.copies(t, w.stick)
+	if len(list) != 2 {
+		t.Fatalf("the stick has %d copies, want the good one and the new one", len(list))
+	}
+	proof, err := backups.Prove(t.Context(), list[1], backups.ProofOptions{KeyFile: w.o.KeyFile, Work: w.root})
+	if err != nil || len(proof.Items) != 1 {
+		t.Errorf("the new copy lacks %v, %v", []inventory.Problem(proof.Items), err)
+	}
+	done, err := backups.RepairItems(t.Context(), w.s, list)
+	if err != nil || len(done) != 1 || done[0] != (backups.Repair{Name: name, Outcome: inventory.Restored}) {
+		t.Fatalf("RepairItems = %v, %v", done, err)
+	}
+	w.now = w.now.Add(24 * time.Hour)
+	if st := w.once(t); st.Places[0].Problem != backups.Fine || len(w.copies(t, w.stick)) != 1 {
+		t.Errorf("after the repair: %+v", st)
+	}
+}
+
+func TestDamagedItemInBackupDoesNotBlockRestore(t *testing.T) {
+	w := newWorld(t, nil)
+	w.record(t, 1)
+	bad, good := w.saveRow(t, 1, "a"), w.saveRow(t, 2, "b")
+	dir := filepath.Join(w.root, "copy")
+	_, err := w.s.Backup(t.Context(), dir)
+	noError(t, err)
+	noError(t, os.Remove(filepath.Join(dir, bad)))
+	if _, err := store.VerifyBackup(t.Context(), nil, dir, w.s.Keys()); !errors.Is(err, store.ErrBadBackup) {
+		t.Errorf("VerifyBackup: %v", err)
+	}
+	w.o.Dir = filepath.Join(w.root, "restored")
+	_, err = store.RestoreReadable(t.Context(), nil, dir, w.o)
+	noError(t, err)
+	w.open(t)
+	problems, err := w.s.CheckItems(t.Context())
+	if err != nil || len(problems) != 1 || problems[0].Name != bad {
+		t.Errorf("CheckItems = %v, %v", []inventory.Problem(problems), err)
+	}
+	_, err = w.s.Inventory().Read(good)
+	noError(t, err)
+}

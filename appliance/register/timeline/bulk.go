@@ -1,0 +1,100 @@
+//go:build !js
+
+package timeline
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
+	"tramxa/appliance/register"
+)
+
+// Inferring a woman's children or husband reads her whole household. A report asks for thousands of women, but few of them
+// have a young child or a marriage that ended. So after bulkAfter questions a Reader finds those few in one pass each.
+// The indexes only skip work: the answers are the same with and without them.
+const bulkAfter = 50
+
+// YoungChildren returns the children of a woman and her duplicates who may have been born in a pregnancy that the book records.
+func (r *Reader) YoungChildren(id population.ID) (list []*population.Person) {
+	for _, c := range childrenOf(r.v, r.youngChildren, Records(r.v, id)) {
+		list = append(list, c.Person)
+	}
+	return list
+}
+
+// youngChildren lists the children of one record who were born since maxPregnancy days before the book opened.
+func (r *Reader) youngChildren(mother population.ID) []population.ID {
+	if r.asked.children++; r.asked.children == 1 {
+		r.youngSince = r.v.Opening().Date.Days() - maxPregnancy
+	}
+	isYoung := func(p *population.Person) bool {
+		return p != nil && !p.Born.IsZero() && p.Born.Last().Days() >= r.youngSince
+	}
+	if r.asked.children <= bulkAfter {
+		return slices.DeleteFunc(r.v.Children(mother), func(id population.ID) bool { return !isYoung(r.v.Person(id)) })
+	}
+	if r.young == nil {
+		r.young = make(map[population.ID][]population.ID)
+		var ids []population.ID
+		r.keep(r.v.Lives(func(p *population.Person) bool {
+			if isYoung(p) {
+				ids = append(ids, p.ID)
+			}
+			return true
+		}))
+		for _, id := range ids {
+			if p := r.v.Person(id); p != nil {
+				of := p.Mother
+				if of == 0 {
+					of = kin.Mother(r.v, p).Other
+				}
+				r.young[of] = append(r.young[of], id)
+			}
+		}
+	}
+	return r.young[mother]
+}
+
+// mayHaveEnded reports whether the death or divorce of a spouse may have ended the marriage of p.
+func (r *Reader) mayHaveEnded(p *population.Person) bool {
+	if r.asked.marital++; r.asked.marital <= bulkAfter {
+		return true
+	}
+	if r.parted == nil {
+		r.parted = make(map[population.ID]bool)
+		r.keep(r.v.EntriesAfter(0, func(l population.Located) bool {
+			for _, id := range population.About(l.Entry) {
+				records := Records(r.v, Canonical(r.v, id))
+				for _, record := range records {
+					r.parted[record] = true
+				}
+				for _, s := range staysOf(r.v, records) {
+					r.parted[s.Household] = true
+				}
+			}
+			return true
+		}, population.KindDeath, population.KindDivorce))
+	}
+	if p.Spouse != 0 {
+		return r.parted[p.Spouse]
+	}
+	// p may be a past state, and a later entry may name a spouse in another household.
+	now := r.v.Person(p.ID)
+	return now == nil || now.Last != p.Last || slices.ContainsFunc(p.Stays, func(s population.Stay) bool { return r.parted[s.Household] })
+}
+
+// inferOnce is a Book that infers each woman's children once, and notes whether any of them is in doubt.
+type inferOnce struct {
+	*register.View
+	doubtful bool
+}
+
+func (b *inferOnce) Children(mother population.ID) []population.ID {
+	ids := b.StatedChildren(mother)
+	if p := b.Person(mother); p != nil {
+		inferred, doubtful := kin.Children(b.View, p)
+		ids, b.doubtful = append(ids, inferred...), b.doubtful || len(doubtful) > 0
+	}
+	return ids
+}

@@ -1,0 +1,129 @@
+package forecast
+
+import (
+	"math"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/indicator"
+)
+
+// ByAge has a value for each single age.
+type ByAge [indicator.OldestAge + 1]float64
+
+// Indexes of what is kept by sex.
+const (
+	men = iota
+	women
+)
+
+var sexes = [2]population.Sex{men: population.Male, women: population.Female}
+
+// Rates are events for each person and year.
+type Rates struct {
+	Fertility                 ByAge
+	Death, Arrival, Departure [2]ByAge // of men, of women
+	Boys                      float64  // their share of the births
+}
+
+// National returns the rates that stand where a register says nothing. Mortality and fertility are
+// Viet Nam's for 2020–25 in the UN's World Population Prospects 2022; as many come as leave.
+func National() Rates {
+	death := [2][22]float64{ // at 0, 1, 5, 10 … 100
+		men:   {.01798, .00131, .00120, .00088, .00164, .00237, .00248, .00270, .00301, .00376, .00489, .00765, .01045, .01676, .02670, .04267, .07085, .11705, .18969, .28803, .44075, .57612},
+		women: {.01289, .00086, .00040, .00032, .00049, .00069, .00082, .00090, .00107, .00158, .00206, .00318, .00435, .00713, .01233, .02156, .03824, .06855, .11396, .18159, .27941, .42719},
+	}
+	fertility := [indicator.Groups]float64{3: .0347, .1087, .1232, .0776, .0352, .0071, .0009}
+	r := Rates{Boys: 112.0 / 212}
+	for age := range r.Fertility {
+		r.Fertility[age] = fertility[indicator.GroupOf(age)]
+		for sex := range sexes {
+			r.Death[sex][age] = death[sex][min(age, age/5+1)]
+			r.Arrival[sex][age], r.Departure[sex][age] = .01, .01
+		}
+	}
+	return r
+}
+
+const (
+	// priorEvents is the weight of the prior: a place with so many events is believed by half.
+	// It stands for places that differ by a fifth.
+	priorEvents = 25
+	// priorBirths is the same for the share of boys, which differs by one in a hundred.
+	priorBirths = 2500
+	// RateYears is how many years before the start give the rates.
+	RateYears = 5
+)
+
+// Estimate returns the rates of a place up to a month, shrunk toward a prior.
+func Estimate(p indicator.Place, until population.Period, prior Rates) Rates {
+	s := p.Sum(until+1-12*RateYears, until)
+	r := Rates{Fertility: shrink(prior.Fertility, s.BirthsByGroup(), float64(s.Events[indicator.Births]), s.Years[population.Female][:])}
+	for i, sex := range sexes {
+		of := func(prior ByAge, counted [indicator.Groups]int32) ByAge {
+			var events [indicator.Groups]float64
+			for g, n := range counted {
+				events[g] = float64(n)
+			}
+			return shrink(prior, events, sum(events[:]), s.Years[sex][:])
+		}
+		r.Death[i], r.Arrival[i], r.Departure[i] = of(prior.Death[i], s.Died[sex]), of(prior.Arrival[i], s.Came[sex]), of(prior.Departure[i], s.Left[sex])
+	}
+	boys, girls := float64(s.Events[indicator.Boys]), float64(s.Events[indicator.Girls])
+	r.Boys = (boys + priorBirths*prior.Boys) / (boys + girls + priorBirths)
+	return r
+}
+
+// shrink scales a prior by seen over expected events, each with priorEvents added: the mean
+// of a Poisson rate under a gamma prior. All events give the level, those of a group its part.
+func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []float64) (rates ByAge) {
+	var expected, factor [indicator.Groups]float64
+	for age, rate := range prior {
+		expected[indicator.GroupOf(age)] += rate * years[age]
+	}
+	whole := sum(expected[:])
+	if whole == 0 {
+		return prior
+	}
+	shaped := 0.0
+	for g := range factor {
+		factor[g] = (events[g] + priorEvents) / (expected[g]/whole*sum(events[:]) + priorEvents)
+		shaped += factor[g] * expected[g]
+	}
+	level := (all + priorEvents) / (whole + priorEvents) * whole / shaped
+	for age, rate := range prior {
+		rates[age] = min(1, rate*level*factor[indicator.GroupOf(age)])
+	}
+	return rates
+}
+
+// lifeTable returns the years that a newborn lives at each age.
+func lifeTable(death ByAge) []float64 {
+	lived, alive := make([]float64, len(death)), 1.0
+	for age, rate := range death {
+		left := alive * math.Exp(-rate)
+		if age == indicator.OldestAge {
+			left = 0
+		}
+		lived[age], alive = (alive-left)/rate, left
+	}
+	return lived
+}
+
+// Children is the total fertility rate.
+func (r Rates) Children() float64 { return sum(r.Fertility[:]) }
+
+// Life is the expectation of life at birth.
+func (r Rates) Life() (ofMen, ofWomen float64) {
+	return sum(lifeTable(r.Death[men])), sum(lifeTable(r.Death[women]))
+}
+
+// varied has more births and net migration by a share, or less.
+func (r Rates) varied(by float64) Rates {
+	for age := range r.Fertility {
+		r.Fertility[age] *= 1 + by
+		for sex := range sexes {
+			r.Arrival[sex][age] += by * math.Abs(r.Arrival[sex][age]-r.Departure[sex][age])
+		}
+	}
+	return r
+}

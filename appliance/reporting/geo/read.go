@@ -1,0 +1,218 @@
+package geo
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/paulmach/orb"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// MaxFile bounds a file in bytes, maxRead the points joined from its arcs, maxObjects its objects.
+const (
+	MaxFile    = 32 << 20
+	maxRead    = 2_000_000
+	maxObjects = 100_000
+)
+
+// Why a file is refused.
+var (
+	ErrFormat  = errors.New("not GeoJSON or TopoJSON with outlines: save the map as GeoJSON")
+	ErrLarge   = errors.New("the map is too large: save this province alone, or simplify it")
+	ErrCodes   = errors.New("no outline has the code of a commune of this province: add a column with the five digits")
+	ErrDegrees = errors.New("the points are not longitude and latitude in Viet Nam: save the map in WGS 84 (EPSG:4326)")
+)
+
+var vietnam = orb.Bound{Min: orb.Point{100, 5}, Max: orb.Point{120, 25}}
+
+// object is what both formats have at each depth.
+type object struct {
+	Type        string
+	ID          any
+	Properties  map[string]any
+	Features    []*object
+	Geometry    *object
+	Geometries  []*object
+	Objects     map[string]*object
+	Coordinates json.RawMessage
+	Arcs        json.RawMessage
+	Transform   *struct{ Scale, Translate [2]float64 }
+}
+
+// Read returns the shapes of the communes with the given codes, in order of code. The column
+// that holds most of these codes names the outlines, whatever it is called. Other outlines are left out.
+func Read(from io.Reader, codes []string) ([]Shape, error) {
+	b, err := io.ReadAll(io.LimitReader(transform.NewReader(from, unicode.BOMOverride(transform.Nop)), MaxFile+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(b) > MaxFile || bytes.Count(b, []byte("{")) > maxObjects {
+		return nil, ErrLarge
+	}
+	var file object
+	if err := json.Unmarshal(b, &file); err != nil {
+		return nil, fmt.Errorf("%w (%w)", ErrFormat, err)
+	}
+	features, r := file.features(), reader{}
+	if len(features) == 0 || r.readArcs(&file) != nil {
+		return nil, ErrFormat
+	}
+	column, rings := codeColumn(features, codes), make(map[string][]orb.Ring)
+	for _, f := range features {
+		code := f.code(column)
+		if !slices.Contains(codes, code) {
+			continue
+		}
+		list, err := r.rings(f)
+		if err != nil {
+			return nil, fmt.Errorf("commune %s: %w", code, err)
+		}
+		if len(list) > 0 {
+			rings[code] = append(rings[code], list...)
+		}
+	}
+	if len(rings) == 0 {
+		return nil, ErrCodes
+	}
+	return shapesOf(rings), nil
+}
+
+// features returns the polygons below o, each with its properties.
+func (o *object) features() (list []*object) {
+	if o == nil {
+		return nil
+	}
+	if o.Type == "Polygon" || o.Type == "MultiPolygon" {
+		return []*object{o}
+	}
+	below := slices.Concat(o.Features, o.Geometries, []*object{o.Geometry})
+	for _, name := range slices.Sorted(maps.Keys(o.Objects)) {
+		below = append(below, o.Objects[name])
+	}
+	for _, part := range below {
+		if part != nil && part.Properties == nil && part.ID == nil {
+			part.ID, part.Properties = o.ID, o.Properties
+		}
+		list = append(list, part.features()...)
+	}
+	return list
+}
+
+// code returns what a column holds as five digits; the column "" is the id. Spreadsheets
+// drop the zeros in front.
+func (o *object) code(column string) string {
+	value := o.Properties[column]
+	if column == "" {
+		value = o.ID
+	}
+	n, err := strconv.ParseUint(strings.TrimSpace(fmt.Sprint(value)), 10, 32)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprintf("%05d", n)
+}
+
+func codeColumn(features []*object, codes []string) (best string) {
+	found := make(map[string]int)
+	for _, f := range features {
+		for _, column := range append(slices.Collect(maps.Keys(f.Properties)), "") {
+			if slices.Contains(codes, f.code(column)) {
+				found[column]++
+			}
+		}
+	}
+	// In a map of the nation, row numbers hit all the low codes of Hà Nội too.
+	for _, column := range slices.Sorted(maps.Keys(found)) {
+		if found[column] > found[best] || found[column] == found[best] && rowNumber(best) {
+			best = column
+		}
+	}
+	return best
+}
+
+func rowNumber(column string) bool {
+	return slices.Contains([]string{"", "id", "fid", "gid", "objectid", "stt"}, strings.ToLower(column))
+}
+
+// reader makes rings of polygons, and counts their points.
+type reader struct {
+	arcs   [][]orb.Point // of TopoJSON, in degrees
+	points int
+}
+
+func (r *reader) readArcs(file *object) error {
+	if file.Type != "Topology" {
+		return nil
+	}
+	if err := json.Unmarshal(file.Arcs, &r.arcs); err != nil || file.Transform == nil {
+		return err
+	}
+	t := file.Transform
+	for _, arc := range r.arcs {
+		var x, y float64
+		for i, p := range arc {
+			x, y = x+p[0], y+p[1]
+			arc[i] = orb.Point{x*t.Scale[0] + t.Translate[0], y*t.Scale[1] + t.Translate[1]}
+		}
+	}
+	return nil
+}
+
+// ringsIn reads the rings of a polygon, or of several.
+func ringsIn[T any](kind string, raw json.RawMessage) ([]T, error) {
+	polygons := make([][]T, 1)
+	var into any = &polygons
+	if kind == "Polygon" {
+		into = &polygons[0]
+	}
+	if json.Unmarshal(raw, into) != nil {
+		return nil, ErrFormat
+	}
+	return slices.Concat(polygons...), nil
+}
+
+func (r *reader) rings(f *object) (rings []orb.Ring, err error) {
+	if r.arcs != nil {
+		rings, err = r.joined(f)
+	} else {
+		rings, err = ringsIn[orb.Ring](f.Type, f.Coordinates)
+	}
+	for _, ring := range rings {
+		if slices.ContainsFunc(ring, func(p orb.Point) bool { return !vietnam.Contains(p) || math.IsNaN(p[0]+p[1]) }) {
+			return nil, ErrDegrees
+		}
+	}
+	return slices.DeleteFunc(rings, func(r orb.Ring) bool { return len(r) < 4 }), err
+}
+
+// joined makes rings of arcs. A number below 0 stands for an arc that runs backward.
+func (r *reader) joined(f *object) (rings []orb.Ring, err error) {
+	lists, err := ringsIn[[]int](f.Type, f.Arcs)
+	for _, numbers := range lists {
+		var ring orb.Ring
+		for _, n := range numbers {
+			if max(n, ^n) >= len(r.arcs) {
+				return nil, ErrFormat
+			}
+			arc := slices.Clone(r.arcs[max(n, ^n)])
+			if r.points += len(arc); r.points > maxRead {
+				return nil, ErrLarge
+			}
+			if n < 0 {
+				slices.Reverse(arc)
+			}
+			ring = append(ring, arc...)
+		}
+		rings = append(rings, slices.Compact(ring))
+	}
+	return rings, err
+}

@@ -1,0 +1,146 @@
+package report
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// The ages of marriage of Luật Hôn nhân và Gia đình 2014, Điều 8.
+const (
+	marriageAgeMale   = 20
+	marriageAgeFemale = 18
+)
+
+// events visits the entries of the kinds that are events of the months. An entry counts no
+// earlier than its date, and one dated before the book opened only describes the opening state.
+func events(v *register.View, m Months, fn func(population.Located) bool, kinds ...population.Kind) error {
+	o := v.Opening()
+	for per := m.From; per <= m.To; per++ {
+		visit := func(early bool) func(population.Located) bool {
+			return func(l population.Located) bool {
+				if l.Entry.Counted() < per != early || population.PeriodIn(l.Entry) != per || o.Precedes(l.Entry.When()) {
+					return true
+				}
+				return fn(l) && v.Err() == nil
+			}
+		}
+		if err := errors.Join(v.EntriesOfPeriod(per, visit(false), kinds...), v.EntriesOfMonth(per, visit(true), kinds...)); err != nil {
+			return err
+		}
+	}
+	return v.Err()
+}
+
+// entriesOf counts what the entries of the span say: each registered person where he
+// is counted, each couple where its first counted partner is.
+func (t *tally) entriesOf(v *register.View, e extent, s span, lives *lifeReader) error {
+	kinds := []population.Kind{population.KindMarriage}
+	for _, f := range t.formulas {
+		if f.source == ofEntries {
+			kinds = append(kinds, f.kind)
+		}
+	}
+	count := func(l population.Located) bool {
+		codes, first := population.Codes(l.Entry), true
+		for _, id := range population.About(l.Entry) {
+			p, at := lives.about(l, id)
+			if !at.present {
+				continue
+			}
+			if repeated(v, l, id) {
+				first = false
+				continue
+			}
+			if m, ok := l.Entry.(population.Marriage); ok {
+				if e.holds(at) {
+					t.marriage(m, s, p, first)
+				}
+				first = false
+			}
+			for _, f := range t.formulas {
+				if e.holds(at) && f.source == ofEntries && f.kind == l.Entry.Kind() && saysCodes(codes, f.conds) {
+					yes, why := t.meets(v, f, l, p)
+					t.classify(f.what, p, ageGroup(p.Born, s.endDay), yes, why)
+				}
+			}
+		}
+		return true
+	}
+	if slices.ContainsFunc(kinds, derived) {
+		if err := t.timelines.Events(s.from, s.to, count); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(events(v, Months{s.from, s.to}, count, slices.DeleteFunc(kinds, derived)...), t.timelines.Err())
+}
+
+// derived reports whether the events of a kind come from the timelines and not from the entries as written.
+func derived(k population.Kind) bool {
+	return k == population.KindContraceptionStarted || k == population.KindContraceptionStopped || k == population.KindPregnancyNoticed
+}
+
+// repeated reports whether an event of a person was already counted for a duplicate. Checks are left to fulfils.
+func repeated(v *register.View, l population.Located, id population.ID) bool {
+	k := l.Entry.Kind()
+	return !derived(k) && k != population.KindHealthChecked && timeline.Repeated(v, l, id)
+}
+
+// about returns a person whom an entry is about, by the record that stays, and where the entry counts for that person.
+func (r *lifeReader) about(l population.Located, id population.ID) (*population.Person, where) {
+	p := r.v.Person(id)
+	if p == nil {
+		return nil, where{}
+	}
+	at := locate(r.life(nil, p), place{population.PeriodIn(l.Entry), l.Seq})
+	if p.Same != 0 {
+		p = cmp.Or(r.v.Person(timeline.Canonical(r.v, id)), p)
+	}
+	return p, at
+}
+
+// marriage counts one partner of a marriage. The couple counts with the first.
+func (t *tally) marriage(m population.Marriage, s span, p *population.Person, first bool) {
+	group := ageGroup(p.Born, s.endDay)
+	t.count(termMarried, p, group)
+	yes, why := underMarriageAge(p, m.Date)
+	t.classify(termMarriedUnderAge, p, group, yes, why)
+	if m.Kin {
+		t.count(termMarriedKin, p, group)
+	}
+	if m.Counselled && first {
+		t.count(termCouplesCounselled, p, group)
+	}
+}
+
+func underMarriageAge(p *population.Person, day population.Date) (bool, gap) {
+	male, female := under(marriageAgeMale, p.Born, day), under(marriageAgeFemale, p.Born, day)
+	answer := female
+	switch {
+	case p.Sex == population.Male:
+		answer = male
+	case p.Sex != population.Female && male != female:
+		return false, gapSex
+	}
+	if answer == population.Maybe {
+		return false, gapBorn
+	}
+	return answer == population.Yes, 0
+}
+
+// under reports whether a person born on a date is under an age on a day.
+func under(age int, born, day population.Date) population.Tri {
+	switch least, most := born.AgeOn(day); {
+	case born.IsZero() || day.IsZero():
+		return population.Maybe
+	case most < age:
+		return population.Yes
+	case least >= age:
+		return population.No
+	}
+	return population.Maybe
+}

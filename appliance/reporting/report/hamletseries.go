@@ -1,0 +1,60 @@
+package report
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/indicator"
+)
+
+// HamletSeries is Series for the whole book and for its hamlets, each with its own targets.
+// Each month counts in the hamlet that an area belonged to at its end, so a hamlet that was
+// merged away keeps its past. The keys are those of territory.Map.Code.
+func HamletSeries(v *register.View, last population.Period) (whole indicator.Series, hamlets map[string]indicator.Series, err error) {
+	c := &counter{v: v, last: last, hamlets: true}
+	if err := c.count(); err != nil {
+		return whole, nil, err
+	}
+	whole = indicator.Join(slices.Collect(maps.Values(c.parts))...)
+	whole.Months = slices.Clone(whole.Months) // they may be those of the only part
+	c.targets(whole, nil)
+
+	m := v.Territory()
+	hamlets = make(map[string]indicator.Series)
+	for area, name := range c.names {
+		part := c.parts[name]
+		delete(c.parts, name) // areas with the same history share a part
+		for i := range part.Months {
+			code := m.Code(m.Area(area, (part.First + population.Period(i)).Last()).Hamlet)
+			if hamlets[code].Months == nil {
+				hamlets[code] = indicator.Series{First: part.First, Months: make([]indicator.Month, len(part.Months))}
+			}
+			sum := &hamlets[code].Months[i]
+			sum.Flows.Add(&part.Months[i].Flows)
+			sum.Stock.Add(&part.Months[i].Stock)
+		}
+	}
+	if s, ok := c.parts[""]; ok { // households without an area
+		hamlets[""] = indicator.Join(hamlets[""], s)
+	}
+	for _, h := range m.AllHamlets() {
+		c.targets(hamlets[m.Code(h)], h)
+	}
+	return whole, hamlets, v.Err()
+}
+
+// groupAreas puts areas that were in the same hamlet in every month into one part.
+func (c *counter) groupAreas() {
+	m := c.v.Territory()
+	for _, a := range m.Areas(territory.Now) {
+		var history []byte
+		for per := c.first; per <= c.last; per++ {
+			history = fmt.Append(history, m.Area(a.ID, per.Last()).Hamlet.ID, " ")
+		}
+		c.names[a.ID] = string(history)
+	}
+}

@@ -1,0 +1,172 @@
+package report
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// lifeReader reads lives as reports count them: usual residents only, and nothing before it
+// happened. A life is exact from the end of the month before since.
+type lifeReader struct {
+	v       *register.View
+	homes   map[population.ID]home
+	since   population.Period
+	changed map[population.ID]bool // whose residence changed in or after since; nil: read every history
+	known   uint64                 // the newest record to read; 0: all
+}
+
+func newLifeReader(v *register.View, homes map[population.ID]home, since population.Period) (*lifeReader, error) {
+	r := &lifeReader{v: v, homes: homes, since: since, changed: make(map[population.ID]bool)}
+	return r, v.EntriesAfter(max(since, 1)-1, func(l population.Located) bool {
+		if e, ok := l.Entry.(population.InformationChanged); ok && slices.Contains(e.Changed, population.FieldResidence) {
+			r.changed[e.Person] = true
+		}
+		return true
+	}, population.KindInformationChanged)
+}
+
+// life returns the steps of p, in buf if it can. It corrects the periods and causes of p.Stays.
+func (r *lifeReader) life(buf []step, p *population.Person) []step {
+	notBeforeDates(p)
+	r.dropRepeats(p)
+	buf = steps(buf, p, r.homes)
+	returned := len(p.Stays) > 1 && slices.ContainsFunc(p.Stays[1:], func(s population.Stay) bool { return s.In != population.CauseMoved })
+	switch {
+	case r.changed == nil || r.changed[p.ID] || returned:
+		return withoutVisits(buf, residences(p.ID, r.v.LiveAsOf(population.Ref{Type: population.TypePerson, ID: p.ID}, r.known)))
+	case p.Visitor():
+		return withoutVisits(buf, []residence{{visitor: p.Residence}})
+	}
+	return buf
+}
+
+// dropRepeats changes the cause of a birth, arrival, death or departure that was also written for a duplicate of p.
+// The record still enters and leaves the balance, as registered and as a duplicate.
+func (r *lifeReader) dropRepeats(p *population.Person) {
+	if r.v.MergedInto(p.ID) == 0 && len(r.v.Duplicates(p.ID)) == 0 {
+		return
+	}
+	merged := func(id population.ID) bool {
+		then, _ := r.v.PersonAsOf(id, population.Date{}, r.known)
+		return then != nil && then.Same != 0
+	}
+	if !merged(p.ID) && !slices.ContainsFunc(r.v.Duplicates(p.ID), merged) {
+		return
+	}
+	repeats := func(seq uint64) bool {
+		e, _ := r.v.Entry(seq)
+		return e != nil && timeline.Repeated(r.v, population.Located{Seq: seq, Entry: e}, p.ID)
+	}
+	for i := range p.Stays {
+		s := &p.Stays[i]
+		if (s.In == population.CauseBirth || s.In == population.CauseArrival) && repeats(s.FromSeq) {
+			s.In = population.CauseRegistered
+		}
+		if (s.Out == population.CauseDeath || s.Out == population.CauseDeparture) && repeats(s.ToSeq) {
+			s.Out = population.CauseDouble
+		}
+	}
+}
+
+// notBeforeDates moves the ends of stays that count before the month of their date, or of the
+// person's birth, to that month.
+func notBeforeDates(p *population.Person) {
+	var least population.Period
+	for i := range p.Stays {
+		s := &p.Stays[i]
+		if s.In == population.CauseBirth || s.In == population.CauseRegistered {
+			least = max(least, population.PeriodOf(p.Born))
+		}
+		s.FromPer = max(s.FromPer, least, population.PeriodOf(s.From))
+		if least = s.FromPer; s.Out != population.CauseNone {
+			s.ToPer = max(s.ToPer, least, population.PeriodOf(s.To))
+			least = s.ToPer
+		}
+	}
+}
+
+// residence is a change of a person's residence code.
+type residence struct {
+	at      place
+	visitor population.Code // the code if it is a visitor's, else 0
+}
+
+// residences lists the changes in a person's live entries. A change from ResTemporary to
+// ResLongTerm or ResVisitor only says how long the stay is, so it holds from the start of the stay.
+func residences(id population.ID, live []population.Located) []residence {
+	var list []residence
+	var code population.Code
+	var per population.Period
+	live = population.InOrder(live)
+	for i, l := range live {
+		p := population.FoldPerson(id, live[:i+1])
+		if p.Residence == code {
+			continue
+		}
+		var visitor population.Code
+		if p.Visitor() {
+			visitor = p.Residence
+		}
+		clarifies := code == population.ResTemporary && l.Entry.Kind() == population.KindInformationChanged &&
+			(p.Residence == population.ResLongTerm || p.Residence == population.ResVisitor)
+		if code = p.Residence; clarifies {
+			list[len(list)-1].visitor = visitor
+			continue
+		}
+		per = max(per, population.PeriodIn(l.Entry))
+		list = append(list, residence{place{per, l.Seq}, visitor})
+	}
+	return list
+}
+
+// withoutVisits returns life without the time in which the person was a visitor. A visitor who
+// becomes a usual resident enters as missed, and the reverse leaves as out of scope.
+func withoutVisits(life []step, changes []residence) []step {
+	out := make([]step, 0, len(life)+len(changes))
+	var at where // in the book, visitor or not
+	var visitor population.Code
+	counted := func() where {
+		if visitor != 0 {
+			return where{}
+		}
+		return at
+	}
+	change := func() {
+		c, from := changes[0], counted()
+		changes, visitor = changes[1:], c.visitor
+		if !at.present {
+			return
+		}
+		s := step{per: max(c.at.per, out[len(out)-1].per), seq: c.at.seq, cause: population.CauseMissed, from: from, to: counted(), visitor: visitor, inBook: true}
+		if visitor != 0 {
+			s.cause = population.CauseOut
+		}
+		out = append(out, s)
+	}
+	for _, s := range life {
+		for len(changes) > 0 && !(place{s.per, s.seq}).before(changes[0].at) {
+			change()
+		}
+		s.from, at = counted(), s.to
+		s.to, s.visitor, s.inBook = counted(), visitor, at.present
+		out = append(out, s)
+	}
+	for len(changes) > 0 {
+		change()
+	}
+	return out
+}
+
+// undecided reports whether the person is in the book at the end of a period as a temporary
+// resident whose length of stay is not known.
+func undecided(life []step, per population.Period) bool {
+	for _, s := range slices.Backward(life) {
+		if s.per <= per {
+			return s.inBook && s.visitor == population.ResTemporary
+		}
+	}
+	return false
+}

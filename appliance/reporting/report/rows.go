@@ -1,0 +1,146 @@
+package report
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// findLater finds of whom something counts after the span, where rows ask about persons
+// at its end: their state of today is not that of then.
+func (t *tally) findLater(v *register.View, s span) error {
+	if !slices.ContainsFunc(t.formulas, func(f formula) bool { return f.source == ofStock }) {
+		return nil
+	}
+	var err error
+	if t.health, err = readSectionII(v, s.to); err != nil {
+		return err
+	}
+	t.later = make(map[population.ID]bool)
+	return v.EntriesAfter(s.to, func(l population.Located) bool {
+		for _, r := range l.Entry.Refs() {
+			if r.Type == population.TypePerson {
+				t.later[r.ID] = true
+			}
+		}
+		return true
+	})
+}
+
+// stockRows counts a person who is there at the end of the span in the rows that ask for
+// such.
+func (t *tally) stockRows(v *register.View, brief *population.Person, s span, group uint8) {
+	var then *subject
+	for _, f := range t.formulas {
+		if f.source != ofStock || !plainly(brief, f.conds, s.to) {
+			continue
+		}
+		if then == nil {
+			p := v.Person(brief.ID)
+			if t.later[brief.ID] {
+				p = v.PersonIn(brief.ID, s.to)
+			}
+			if p == nil {
+				return // the error sticks in v
+			}
+			then = &subject{r: t.timelines, p: p, per: s.to}
+		}
+		yes, why := then.all(f.conds)
+		if t.health.hides(v, then, f.conds) {
+			why |= gapHealth
+		}
+		t.classify(f.what, brief, group, yes, why)
+	}
+}
+
+// plainly reports whether a person may meet the conditions on sex and age, which can be
+// decided without reading more.
+func plainly(p *population.Person, conds []cond, per population.Period) bool {
+	for _, c := range conds {
+		switch c.word {
+		case "women", "men", "age":
+			if yes, why := (&subject{p: p, per: per}).meets(c); !yes && why == 0 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// saysCodes reports whether the codes of an entry are those of the conditions on them.
+func saysCodes(codes []population.Coded, conds []cond) bool {
+	for _, c := range conds {
+		for _, has := range codes {
+			if has.Path == c.word && !c.fits(int(has.Code)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// elderlyAge is the age from which a person counts as elderly.
+const elderlyAge = 60
+
+// tooYoung reports whether e is a check of the elderly and p does not reach elderlyAge in its year.
+// The age is not part of the rows' formulas, because carried totals are stored by formula.
+func tooYoung(e population.Entry, p *population.Person) bool {
+	c, ok := e.(population.HealthChecked)
+	return ok && c.What == checkElderly && p.Born.Year != 0 && c.Date.Year != 0 && int(c.Date.Year)-int(p.Born.Year) < elderlyAge
+}
+
+// meets reports whether a person whom an entry is about is counted in a row, or why that is
+// not known.
+func (t *tally) meets(v *register.View, f formula, l population.Located, p *population.Person) (bool, gap) {
+	if !t.fulfils(v, l, f.conds) || tooYoung(l.Entry, p) {
+		return false, 0
+	}
+	yes, why := (&subject{r: t.timelines, p: p, per: population.PeriodIn(l.Entry)}).all(f.conds)
+	if !yes || !slices.ContainsFunc(f.conds, func(c cond) bool { return c.word == "once" }) {
+		return yes, why
+	}
+	if t.once[f.what] == nil {
+		t.once[f.what] = make(map[population.ID]bool)
+	}
+	was := t.once[f.what][p.ID]
+	t.once[f.what][p.ID] = true
+	return !was, 0
+}
+
+// sectionII says which opening states of mục II the book lacks. A book that never took in who
+// used a method or was pregnant when it opened cannot tell "none" from "not recorded".
+type sectionII struct{ noMethods, noPregnancies bool }
+
+func readSectionII(v *register.View, end population.Period) (sectionII, error) {
+	o := v.Opening()
+	s := sectionII{true, end.Last().Days()-o.Date.Days() <= screeningDays}
+	err := v.Healths(func(h *population.HealthState) bool {
+		if slices.ContainsFunc(h.Methods, func(m population.MethodSpell) bool { return m.How == timeline.HowInUse || o.Precedes(m.From) }) {
+			s = sectionII{}
+		}
+		if slices.ContainsFunc(h.Pregnancies, func(g population.Pregnancy) bool { return o.Precedes(g.From) }) {
+			s.noPregnancies = false
+		}
+		return s.noMethods
+	})
+	return s, err
+}
+
+// hides reports whether the lack leaves open if a person meets the conditions: nothing of hers
+// is recorded, and she is not ruled out otherwise.
+func (s sectionII) hides(v *register.View, who *subject, conds []cond) bool {
+	lacks := func(c cond) bool {
+		return s.noMethods && (c.word == "using" || c.word == "using_none") || s.noPregnancies && c.word == "pregnant"
+	}
+	recorded := func(p *population.Person, _ population.Period) bool {
+		return slices.ContainsFunc(timeline.Records(v, p.ID), func(id population.ID) bool { return v.Health(id) != nil })
+	}
+	if !slices.ContainsFunc(conds, lacks) || cached(who, &who.recorded, recorded) {
+		return false
+	}
+	fertile := cond{"age", []numbers{{15, 49}}}
+	yes, why := who.all(append(slices.DeleteFunc(slices.Clone(conds), lacks), fertile))
+	return (yes || why != 0) && who.method() == nil
+}

@@ -1,0 +1,192 @@
+package report
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/reporting/indicator"
+)
+
+// seriesYears is how many years before the running one a series has at most.
+const seriesYears = 20
+
+// Division says to which parts the households of a book count. With the zero Division all is the part "".
+type Division struct {
+	Household func(population.ID) string
+	Main      string // the part of those whose household is unknown
+}
+
+// Series counts all months of a book up to the last one in a single pass, for each of its
+// parts. It begins with the first month in which somebody is in the book.
+// The sums agree with what Compute counts for each month.
+func Series(v *register.View, last population.Period, d Division) (map[string]indicator.Series, error) {
+	c := &counter{v: v, last: last, d: d}
+	if err := c.count(); err != nil {
+		return nil, err
+	}
+	c.targets(c.parts[""], nil) // those of a divided book fit none of its parts
+	return c.parts, v.Err()
+}
+
+// counter is the pass that counts a series.
+type counter struct {
+	v           *register.View
+	d           Division
+	hamlets     bool // the parts are groups of areas; see groupAreas
+	first, last population.Period
+	homes       map[population.ID]home
+	lives       *lifeReader
+	names       map[population.ID]string // of the part, by area
+	parts       map[string]indicator.Series
+	timelines   *timeline.Reader
+	changes     map[population.ID][]population.Period // when a person's marriage may have changed
+	outside     indicator.Month                       // takes what counts outside the series
+}
+
+func (c *counter) count() error {
+	c.parts, c.names = make(map[string]indicator.Series), make(map[population.ID]string)
+	c.timelines, c.changes = timeline.NewReader(c.v), make(map[population.ID][]population.Period)
+	for _, do := range []func() error{c.findFirst, c.divide, c.readLives, c.entries, c.persons, c.timelines.Err} {
+		if err := do(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *counter) findFirst() error {
+	c.first = c.last
+	err := c.v.Lives(func(p *population.Person) bool {
+		if p.Exists() {
+			c.first = min(c.first, p.Stays[0].FromPer)
+		}
+		return true
+	})
+	c.first = max(c.first, population.MonthPeriod(c.last.Year()-seriesYears, 1))
+	return err
+}
+
+// divide names the part of each area. Where households decide, each is an area of its own.
+func (c *counter) divide() (err error) {
+	c.homes, err = readHomes(c.v)
+	switch {
+	case c.hamlets:
+		c.groupAreas()
+	case c.d.Household != nil:
+		for id := range c.homes {
+			c.homes[id], c.names[id] = home{area: id}, c.d.Household(id)
+		}
+	}
+	return err
+}
+
+func (c *counter) readLives() (err error) {
+	c.lives, err = newLifeReader(c.v, c.homes, c.first)
+	return err
+}
+
+func (c *counter) part(name string) indicator.Series {
+	s, ok := c.parts[name]
+	if !ok {
+		s = indicator.Series{First: c.first, Months: make([]indicator.Month, c.last-c.first+1)}
+		c.parts[name] = s
+	}
+	return s
+}
+
+// month returns the sums of a month for the part in which a person is counted.
+func (c *counter) month(at where, per population.Period) *indicator.Month {
+	if !at.present || per < c.first || per > c.last {
+		return &c.outside
+	}
+	name, ok := c.names[at.area]
+	if !ok {
+		name = c.d.Main
+	}
+	return &c.part(name).Months[per-c.first]
+}
+
+// persons counts stocks and the events of the balance. A stock is first noted as its change
+// from the month before, which costs a person one step a year and not twelve.
+func (c *counter) persons() error {
+	var life []step
+	err := c.v.Persons(func(p *population.Person) bool {
+		life = c.lives.life(life, p)
+		for i, s := range life {
+			end := c.last + 1
+			if i+1 < len(life) {
+				end = min(end, life[i+1].per)
+			}
+			c.flow(p, s)
+			if s.to.present {
+				c.stay(p, s.to, max(s.per, c.first), end)
+			}
+		}
+		return c.v.Err() == nil
+	})
+	for _, s := range c.parts {
+		for i := 1; i < len(s.Months); i++ {
+			s.Months[i].Stock.Add(&s.Months[i-1].Stock)
+		}
+	}
+	return err
+}
+
+func ageOn(born, day population.Date) int {
+	age, _ := born.First().AgeOn(day)
+	if born.Year == 0 || day.Year == 0 || age < 0 {
+		return indicator.UnknownAge
+	}
+	return min(age, indicator.OldestAge)
+}
+
+// nextBirthday returns the next month after per at whose end the age may be another.
+func nextBirthday(born population.Date, per population.Period) population.Period {
+	if born.Month == 2 && born.Day == 29 {
+		return per + 1
+	}
+	return per + population.Period((max(int(born.Month), 1)-per.Month()+11)%12+1)
+}
+
+// stay counts a person in the stock from a month up to, but not in, end.
+func (c *counter) stay(p *population.Person, at where, from, end population.Period) {
+	for from < end {
+		age, next := ageOn(p.Born, from.Last()), min(nextBirthday(p.Born, from), end)
+		c.month(at, from).Persons[sexIndex(p.Sex)][age]++
+		c.month(at, next).Persons[sexIndex(p.Sex)][age]--
+		if p.Sex == population.Female && 15 <= age && age <= 49 {
+			c.couple(p, at, from, next)
+		}
+		from = next
+	}
+}
+
+// couple counts a woman among the couples in the months in which she is married.
+func (c *counter) couple(p *population.Person, at where, from, end population.Period) {
+	changes, then := c.changes[p.ID], p
+	var married bool // the state then is that of a wife up to end
+	for per := from; per < end; per++ {
+		changed := len(changes) > 0 && (per == from && per < changes[len(changes)-1] || slices.Contains(changes, per))
+		if changed {
+			then = c.v.PersonIn(p.ID, per)
+		}
+		if then == nil {
+			continue
+		}
+		// Reading the spouse is slow, so it is done each month only for a marriage that ends or a person with duplicates.
+		if changed || per == from {
+			married = len(c.v.Duplicates(p.ID)) == 0 && c.timelines.Marital(then, end-1) == population.Married
+		}
+		if !married && c.timelines.Marital(then, per) != population.Married {
+			continue
+		}
+		var method population.Code
+		if m := c.timelines.In(then, per).Method; m != nil {
+			method = min(m.Method, indicator.Methods-1)
+		}
+		c.month(at, per).Couples[method]++
+		c.month(at, per+1).Couples[method]--
+	}
+}

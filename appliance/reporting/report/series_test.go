@@ -1,0 +1,107 @@
+package report_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
+)
+
+// byFormula says the sums of some months in the words of the forms.
+func byFormula(s *indicator.Sum) map[string]int {
+	n := map[string]int{"end": s.End.Total(), "stock(women, age 15-49)": s.End.Of(population.Female, 15, 49), "stock(women, age 15-49, married, using_none)": int(s.End.Couples[0])}
+	for method := 1; method < indicator.Methods; method++ {
+		n[fmt.Sprintf("stock(women, age 15-49, married, using %d)", method)] = int(s.End.Couples[method])
+	}
+	for formula, e := range map[string]indicator.Event{
+		"births": indicator.Births, "births_male": indicator.Boys, "births_female": indicator.Girls, "births_order_3": indicator.ThirdBirths,
+		"births_mother_under_20": indicator.YoungMothers, "deaths": indicator.Deaths, "arrivals": indicator.Arrivals, "departures": indicator.Departures,
+		"registered": indicator.Registered, "married": indicator.Married, "married_under_age": indicator.MarriedUnderAge, "divorced": indicator.Divorced,
+		"persons(health_checked, what 1, tested 1-4, once)": indicator.PrenatalComplete, "persons(health_checked, what 2, tested 5-9)": indicator.NewbornComplete,
+		"persons(health_checked, what 1, once)": indicator.PrenatalChecked, "persons(health_checked, what 2, once)": indicator.NewbornChecked,
+	} {
+		n[formula] = int(s.Events[e])
+	}
+	return n
+}
+
+// agrees compares a series with a form, and notes which numbers were above 0.
+func agrees(t *testing.T, v *register.View, series indicator.Series, o report.Options, met map[string]bool) {
+	t.Helper()
+	sum, r := indicator.Place{Series: series, Today: day("2040-01-01")}.Sum(o.From, o.To), compute(t, v, o)
+	got := byFormula(sum)
+	same := func(what string, want int) {
+		if n, ok := got[what]; ok && n != want {
+			t.Errorf("%s..%s %+v, %s: the series has %d, the form %d", o.From, o.To, o.Scope, what, n, want)
+		} else if n > 0 {
+			met[what] = true
+		}
+	}
+	for _, row := range r.Rows {
+		same(row.Formula, row.Value)
+	}
+	for _, l := range r.Balance {
+		same(l.Term, l.Total)
+	}
+	for _, a := range r.Ages[:16] {
+		if n := sum.End.Of(population.Male, a.From, a.To); n != a.End.Male {
+			t.Errorf("%s, men of %s: the series has %d, the form %d", o.To, a.Label(), n, a.End.Male)
+		}
+	}
+}
+
+func TestSeriesAgreeWithTheForms(t *testing.T) {
+	c, b, rnd := synthetic.New(synthetic.Options{Seed: 3, Persons: 1500, Start: day("2026-01-01")}), newBook(t, 7), rand.New(rand.NewPCG(1, 2))
+	entries, first := entriesOf(c, 0)
+	for per := first; per < first+20; per++ {
+		for _, e := range c.Month(per) {
+			entries = append(entries, e.Entry)
+		}
+		entries = append(entries, healthOf(rnd, c, per)...)
+	}
+	b.write(entries...)
+	b.view(func(v *register.View) {
+		last, hamlet, met := first+17, c.Areas[0].Hamlet, make(map[string]bool)
+		whole, hamlets, err := report.HamletSeries(v, last)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, to := range []population.Period{first, first + 5, first + 11, first + 13, last} {
+			for _, form := range append(report.Forms(), report.Targets) {
+				o := report.Options{From: report.YearOf(to).From, To: to, Layout: form}
+				agrees(t, v, whole, o, met)
+				o.Scope.Hamlet = hamlet
+				agrees(t, v, hamlets[hamlet], o, met)
+			}
+		}
+		if len(met) < 22 {
+			t.Errorf("only these were compared above 0: %v", met)
+		}
+		halves, err := report.Series(v, last, report.Division{Main: "0", Household: func(id population.ID) string { return fmt.Sprint(uint64(id) % 2) }})
+		if err != nil || len(halves) != 2 || !reflect.DeepEqual(indicator.Join(halves["0"], halves["1"]), whole) {
+			t.Errorf("%d parts do not add up to the book: %v", len(halves), err)
+		}
+	})
+}
+
+func TestSeriesAgreeOverNonsense(t *testing.T) {
+	for seed := range uint64(12) {
+		b := newBook(t, 7)
+		b.write(muddle(seed, 120)...)
+		b.view(func(v *register.View) {
+			parts, err := report.Series(v, month("2025-10"), report.Division{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for per := parts[""].First; per <= month("2025-10"); per++ {
+				agrees(t, v, parts[""], report.Options{From: per, To: per}, map[string]bool{})
+			}
+		})
+	}
+}

@@ -1,0 +1,144 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/reporting/indicator"
+)
+
+// flow counts a step into the book or out of it.
+func (c *counter) flow(p *population.Person, s step) {
+	m := c.month(cmp.Or(s.to, s.from), s.per)
+	byAge := func(e indicator.Event, groups *indicator.ByGroup) {
+		m.Events[e]++
+		if age := ageOn(p.Born, s.per.Last()); age != indicator.UnknownAge {
+			groups[sexIndex(p.Sex)][indicator.GroupOf(age)]++
+		}
+	}
+	switch s.cause {
+	case population.CauseRegistered:
+		m.Events[indicator.Registered]++
+	case population.CauseBirth:
+		c.birth(m, p, s.seq)
+	case population.CauseDeath:
+		byAge(indicator.Deaths, &m.Died)
+	case population.CauseArrival:
+		byAge(indicator.Arrivals, &m.Came)
+	case population.CauseDeparture:
+		byAge(indicator.Departures, &m.Left)
+	}
+}
+
+func (c *counter) birth(m *indicator.Month, child *population.Person, seq uint64) {
+	m.Events[indicator.Births]++
+	switch child.Sex {
+	case population.Male:
+		m.Events[indicator.Boys]++
+	case population.Female:
+		m.Events[indicator.Girls]++
+	}
+	e, _ := c.v.Entry(seq)
+	b, _ := e.(population.Birth)
+	if b.Order >= 3 {
+		m.Events[indicator.ThirdBirths]++
+	}
+	born := motherBorn(c.v, child.ID)
+	if under(20, born, child.Born) == population.Yes {
+		m.Events[indicator.YoungMothers]++
+	}
+	if age := ageOn(born, child.Born.First()); age != indicator.UnknownAge {
+		m.Mothers[indicator.GroupOf(age)]++
+	}
+}
+
+// seriesFormulas are the events that are counted as the forms' rows count them.
+var seriesFormulas = map[indicator.Event]string{
+	indicator.Married:           "persons(marriage)",
+	indicator.Divorced:          "persons(divorce)",
+	indicator.PrenatalComplete:  "persons(health_checked, what 1, tested 1-4, once)",
+	indicator.NewbornComplete:   "persons(health_checked, what 2, tested 5-9)",
+	indicator.PrenatalChecked:   "persons(health_checked, what 1, once)",
+	indicator.NewbornChecked:    "persons(health_checked, what 2, once)",
+	indicator.PremaritalChecked: "persons(health_checked, what 3, once)",
+	indicator.ElderlyChecked:    "persons(health_checked, what 4, once)",
+}
+
+// entries counts marriages and checks, and notes whose marriage changed when.
+func (c *counter) entries() error {
+	t := &tally{timelines: c.timelines, once: make(map[term]map[population.ID]bool)}
+	for event, text := range seriesFormulas {
+		f, _ := parseFormula(text)
+		f.what = term(event)
+		t.formulas = append(t.formulas, f)
+	}
+	for year := YearOf(c.first); year.From <= c.last; year = year.Step(1) {
+		clear(t.once)
+		err := events(c.v, Months{max(year.From, c.first), min(year.To, c.last)}, func(l population.Located) bool {
+			c.entry(t, l)
+			return true
+		}, population.KindMarriage, population.KindDivorce, population.KindHealthChecked)
+		if err != nil {
+			return err
+		}
+	}
+	err := c.v.EntriesAfter(c.first-1, c.noteChange,
+		population.KindMarriage, population.KindDivorce, population.KindInformationChanged, population.KindArrival, population.KindScopeCorrection)
+	for _, months := range c.changes {
+		slices.Sort(months)
+	}
+	return err
+}
+
+func (c *counter) noteChange(l population.Located) bool {
+	for _, r := range l.Entry.Refs() {
+		if r.Type == population.TypePerson {
+			c.changes[r.ID] = append(c.changes[r.ID], population.PeriodIn(l.Entry))
+		}
+	}
+	return true
+}
+
+func (c *counter) entry(t *tally, l population.Located) {
+	codes := population.Codes(l.Entry)
+	for _, id := range population.About(l.Entry) {
+		p, at := c.lives.about(l, id)
+		if !at.present || repeated(c.v, l, id) {
+			continue
+		}
+		m := c.month(at, population.PeriodIn(l.Entry))
+		for _, f := range t.formulas {
+			if f.kind != l.Entry.Kind() || !saysCodes(codes, f.conds) {
+				continue
+			}
+			if yes, _ := t.meets(c.v, f, l, p); yes {
+				m.Events[f.what]++
+			}
+		}
+		if e, ok := l.Entry.(population.Marriage); ok {
+			if yes, _ := underMarriageAge(p, e.Date); yes {
+				m.Events[indicator.MarriedUnderAge]++
+			}
+		}
+	}
+}
+
+// firstCheckTarget is the figure of the target for indicator.Checks[0]; the others follow.
+const firstCheckTarget = 108
+
+// targets notes each year's targets for checks, and what counts toward them. h is nil for the commune.
+func (c *counter) targets(s indicator.Series, h *territory.Hamlet) {
+	for year := YearOf(c.first); year.From <= c.last && len(s.Months) > 0; year = year.Step(1) {
+		set, part := FiguresOf(c.v, year.To), s.Clip(year.From, year.To)
+		for i := range part.Months {
+			m := &part.Months[i]
+			for check, event := range indicator.Checks {
+				if n, _ := Target(c.v, set, population.Code(firstCheckTarget+check), h, (part.First + population.Period(i)).Last()); n > 0 {
+					m.Targets[check], m.WithTarget[check] = int32(min(n, 1<<22)), m.Events[event]
+				}
+			}
+		}
+	}
+}

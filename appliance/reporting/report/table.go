@@ -1,0 +1,52 @@
+package report
+
+import (
+	"io"
+
+	"tramxa/appliance/lib/tablewriter"
+)
+
+// Column is a report by the same layout that stands beside another; nil leaves its cells empty.
+type Column struct {
+	Head   string
+	Report *Report
+}
+
+// WriteXLSX writes the lines of the form as a workbook, with the columns of the paper, and its Notes below.
+func (r *Report) WriteXLSX(w io.Writer, beside ...Column) error {
+	out, err := tablewriter.New("xlsx", w, r.Form+" "+Months{r.From, r.To}.String())
+	if err != nil {
+		return err
+	}
+	heads, numbers := []string{"STT", "Tên chỉ tiêu", "Đơn vị tính", "Số lượng", "Ghi chú"}, []int{3}
+	for _, c := range beside {
+		numbers = append(numbers, len(heads))
+		heads = append(heads, c.Head)
+	}
+	out.(tablewriter.Numbers).Numbers(numbers...)
+	if err := out.Row(heads...); err != nil {
+		return err
+	}
+	for i, row := range r.Rows {
+		cells := []string{row.Code, row.Vi, row.UnitVi, r.cell(i), row.Remark()}
+		for _, c := range beside {
+			cells = append(cells, c.Report.cell(i))
+		}
+		if err := out.Row(cells...); err != nil {
+			return err
+		}
+	}
+	for _, n := range r.Notes() {
+		if err := out.Row("", n.Vi, "", "", ""); err != nil {
+			return err
+		}
+	}
+	return out.Close()
+}
+
+func (r *Report) cell(row int) string {
+	if r == nil {
+		return ""
+	}
+	return r.Rows[row].Cell()
+}

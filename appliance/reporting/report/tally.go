@@ -1,0 +1,284 @@
+package report
+
+import (
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// ageGroups are 0–4, 5–9 … 80 and over, and last the unknown ages.
+const (
+	ageGroups  = 18
+	ageOpen    = 16 // 80 and over
+	ageUnknown = 17
+)
+
+// ageGroup returns the group of somebody born on a date, on a day. A date known
+// in part stands for its first day; who is not born by then is unknown.
+func ageGroup(born, day population.Date) uint8 {
+	if born.Year == 0 {
+		return ageUnknown
+	}
+	age, _ := born.First().AgeOn(day)
+	switch {
+	case age < 0:
+		return ageUnknown
+	case age >= 80:
+		return ageOpen
+	}
+	return uint8(age / 5)
+}
+
+// cells counts by sex (population.Sex) and age group.
+type cells [3][ageGroups]int
+
+// tally is what a pass over the register counts.
+type tally struct {
+	terms         []cells
+	formulas      []formula
+	values        map[term]int                    // of what is not counted by persons
+	later         map[population.ID]bool          // of whom something counts after the span; nil: not asked for
+	once          map[term]map[population.ID]bool // who was counted in rows that count a person once
+	signed        map[population.ID]counted       // who was counted otherwise in the signed report before; see atStart
+	legacy        bool                            // that report was signed before countingVersion 2
+	unsure        map[term]unsure                 // who could not be classified
+	given         map[term]*given                 // how much of the office's figures was typed
+	health        sectionII
+	timelines     *timeline.Reader
+	ageing        cells // who changed the age group between start and end
+	homes         map[population.ID]bool
+	families      int
+	areas         map[population.ID]*areaCount
+	persons       func(term, population.ID)       // told of everybody counted; nil: nobody is
+	unsurePersons func(term, population.ID)       // told of everybody not classified; may be nil
+	doors         map[population.ID]population.ID // who stands for each household, when persons is told
+}
+
+func newTally(l Layout) *tally {
+	list, _ := l.formulas() // ParseLayout knows them
+	list = append(list, formula{what: termDivorced, source: ofEntries, kind: population.KindDivorce})
+	return &tally{
+		terms: make([]cells, int(termsDefined)+len(l.Rows)), formulas: list,
+		values: make(map[term]int), once: make(map[term]map[population.ID]bool),
+		unsure: make(map[term]unsure), given: make(map[term]*given),
+	}
+}
+
+// number is what was counted for a row.
+func (t *tally) number(what term) int { return t.terms[what].sum().Total + t.values[what] }
+
+// areaCount is the stock of one area at the end.
+type areaCount struct {
+	sexes      [3]int
+	households int
+}
+
+func (t *tally) count(what term, p *population.Person, group uint8) {
+	t.terms[what][sexIndex(p.Sex)][group]++
+	if t.persons != nil {
+		t.persons(what, p.ID)
+	}
+}
+
+// unsure counts the persons who may belong in a row.
+type unsure struct {
+	persons int
+	why     gap
+}
+
+// classify counts p in a row if yes is set, and as unclassified if why is.
+func (t *tally) classify(what term, p *population.Person, group uint8, yes bool, why gap) {
+	if yes {
+		t.count(what, p, group)
+	}
+	if why == 0 {
+		return
+	}
+	t.unsure[what] = unsure{t.unsure[what].persons + 1, t.unsure[what].why | why}
+	if t.unsurePersons != nil {
+		t.unsurePersons(what, p.ID)
+	}
+}
+
+func sexIndex(s population.Sex) int {
+	if s > population.Female {
+		return int(population.SexUnknown)
+	}
+	return int(s)
+}
+
+// span is the months of a report.
+type span struct {
+	from, to population.Period
+	startDay population.Date // the day before the span
+	endDay   population.Date // its last day
+}
+
+func newSpan(from, to population.Period) span {
+	return span{from, to, from.Prev().Last(), to.Last()}
+}
+
+func (s span) holds(p population.Period) bool { return s.from <= p && p <= s.to }
+
+// pass counts the register. It visits every person once, and then the entries of
+// the span that rows are counted from.
+func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
+	homes, err := readHomes(v)
+	if err == nil {
+		err = t.findLater(v, s)
+	}
+	if err == nil && sc.Whole() && e.piece.Holds == nil {
+		t.signed, t.legacy, err = signedBefore(v, s)
+	}
+	if err != nil {
+		return err
+	}
+	e.piece.divide(homes)
+	lives, err := newLifeReader(v, homes, s.from)
+	if err != nil {
+		return err
+	}
+	t.timelines = timeline.NewReader(v)
+	t.homes = make(map[population.ID]bool)
+	t.areas = make(map[population.ID]*areaCount)
+	var life []step
+	var stop error
+	err = v.Lives(func(p *population.Person) bool {
+		if _, changed := t.signed[p.ID]; t.legacy && !changed {
+			t.signed[p.ID] = countedAt(p, steps(life, p, nil), s.from.Prev())
+		}
+		life = lives.life(life, p)
+		stop = t.person(v, e, s, p, life, homes)
+		return stop == nil
+	})
+	if err == nil {
+		err = stop
+	}
+	if err != nil {
+		return err
+	}
+	for id := range t.signed { // who has no place in the book any more
+		t.atStart(id, counted{}, s)
+	}
+	t.values[termHouseholds], t.values[termFamilies] = len(t.homes), t.families
+	for id, who := range t.doors {
+		t.persons(termHouseholds, who)
+		if homes[id].family {
+			t.persons(termFamilies, who)
+		}
+	}
+	t.figures(v, sc, s, e.piece.Holds == nil || e.piece.Main)
+	return t.entriesOf(v, e, s, lives)
+}
+
+// person counts the stock, the flows and the ageing of one person.
+func (t *tally) person(v *register.View, e extent, s span, p *population.Person, life []step, homes map[population.ID]home) error {
+	endGroup := ageGroup(p.Born, s.endDay)
+	t.atStart(p.ID, counted{e.holds(endOf(life, s.from.Prev())), p.Sex, p.Born}, s)
+	for _, st := range life {
+		if !s.holds(st.per) {
+			continue
+		}
+		in, out := e.holds(st.to), e.holds(st.from)
+		switch {
+		case in == out:
+			continue
+		case in:
+			t.count(termIn(st.cause), p, endGroup)
+			if st.cause == population.CauseBirth {
+				if err := t.birth(v, p, st.seq, endGroup); err != nil {
+					return err
+				}
+			}
+		default:
+			t.count(termOutOf(st.cause), p, endGroup)
+		}
+	}
+	if at := endOf(life, s.to); e.holds(at) {
+		t.count(termEnd, p, endGroup)
+		t.stock(p, at, s, homes)
+		t.stockRows(v, p, s, endGroup)
+	} else if undecided(life, s.to) && e.holds(endOf(steps(nil, p, homes), s.to)) {
+		t.classify(termEnd, p, endGroup, false, gapResidence)
+	}
+	return nil
+}
+
+// birth counts the rows about one birth.
+func (t *tally) birth(v *register.View, child *population.Person, seq uint64, group uint8) error {
+	switch child.Sex {
+	case population.Male:
+		t.count(termBirthsMale, child, group)
+	case population.Female:
+		t.count(termBirthsFemale, child, group)
+	default:
+		t.classify(termBirthsMale, child, group, false, gapSex)
+		t.classify(termBirthsFemale, child, group, false, gapSex)
+	}
+	e, _ := v.Entry(seq)
+	b, ok := e.(population.Birth)
+	if !ok {
+		return v.Err()
+	}
+	switch {
+	case b.Order == 0:
+		t.classify(termBirthsOrder2, child, group, false, gapOrder)
+		t.classify(termBirthsOrder3, child, group, false, gapOrder)
+	case b.Order == 2:
+		t.count(termBirthsOrder2, child, group)
+	case b.Order >= 3:
+		t.count(termBirthsOrder3, child, group)
+	}
+	switch under(20, motherBorn(v, child.ID), child.Born) {
+	case population.Yes:
+		t.count(termBirthsMotherUnder20, child, group)
+	case population.Maybe:
+		t.classify(termBirthsMotherUnder20, child, group, false, gapMother)
+	}
+	return v.Err()
+}
+
+// motherBorn returns the date of birth of a child's mother, or the zero Date.
+func motherBorn(v *register.View, id population.ID) population.Date {
+	if child := v.Person(id); child != nil {
+		if mother := v.Person(v.WithKin(child).Mother); mother != nil {
+			return mother.Born
+		}
+	}
+	return population.Date{}
+}
+
+// stock counts a person in the stock of his area and household.
+func (t *tally) stock(p *population.Person, at where, s span, homes map[population.ID]home) {
+	a := t.areas[at.area]
+	if a == nil {
+		a = &areaCount{}
+		t.areas[at.area] = a
+	}
+	a.sexes[sexIndex(p.Sex)]++
+	id := householdAt(p, s.to)
+	if t.doors != nil && id != 0 && (!t.homes[id] || homes[id].head == p.ID) {
+		t.doors[id] = p.ID
+	}
+	if id == 0 || t.homes[id] {
+		return
+	}
+	t.homes[id] = true
+	a.households++
+	if homes[id].family {
+		t.families++
+	}
+}
+
+// householdAt returns the household of a person at the end of a period.
+func householdAt(p *population.Person, per population.Period) population.ID {
+	for i := len(p.Stays) - 1; i >= 0; i-- {
+		if s := p.Stays[i]; s.FromPer <= per {
+			if s.Out == population.CauseNone || s.ToPer > per {
+				return s.Household
+			}
+			return 0
+		}
+	}
+	return 0
+}

@@ -1,0 +1,158 @@
+package inventory
+
+import (
+	"io/fs"
+	"path"
+	"strings"
+
+	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/journal"
+)
+
+// A Class says what it costs to lose a kind of item.
+type Class string
+
+const (
+	// Durable items hold what somebody saved. The station is not whole while one is
+	// damaged or missing.
+	Durable Class = "durable"
+	// Derived items are rebuilt, fetched again or no longer needed.
+	Derived Class = "derived"
+)
+
+// A Kind is one kind of file in a station's directory.
+type Kind struct {
+	ID    string
+	Class Class
+	// Patterns match the names of its files, as in path.Match. A pattern that ends in a
+	// slash matches everything below a folder.
+	Patterns []string
+
+	Backup     bool // Inventory.Export copies it into every backup
+	Replicated bool // the hub keeps an encrypted copy
+	Large      bool // replication waits for an unmetered line or a courier
+	AppendOnly bool // a save only appends to the content
+	Immutable  bool // the content never changes
+	Scratch    bool // a station that moves to another disk leaves it behind
+
+	// Remedy says how to replace a durable item that no backup holds.
+	Remedy string
+
+	// format is nil for the files that package store verifies, and for derived files that
+	// are not copied. An Inventory ignores such kinds.
+	format *format
+	// merge is set for files that the program overwrites unasked even when it could not
+	// read them. It combines the current content with that of an earlier copy.
+	merge func(current, earlier []byte) ([]byte, error)
+}
+
+// Names of files and folders that other packages write.
+const (
+	ImportsName  = "imports.json"
+	PapersDir    = "papers"
+	PointsName   = "hamlet-points-1" // in PapersDir
+	LetterPrefix = "letter-"         // in PapersDir; the report's months follow
+
+	SignerRootsName = "signer-roots.json"
+)
+
+// IDs of the kinds that callers treat specially.
+const (
+	Slip         = "slip"
+	SignedPDF    = "signed-pdf"
+	CoverLetter  = "cover-letter"
+	HamletPoints = "hamlet-points"
+	Phone        = "phone"
+)
+
+// LedgerName is the file that records which items were saved.
+const LedgerName = "inventory.log"
+
+const damagedDir = "damaged"
+
+// Kinds lists everything that a station stores. The first kind that matches a name owns it.
+var Kinds = []*Kind{
+	{ID: "temporary", Class: Derived, Scratch: true, Patterns: []string{"verify-*/", "disktest/", "journal/e*/lane?.healing/", "journal/e*/*.branching/", "ballast", "lock", "control.json"}},
+
+	// Package store verifies, copies and repairs these. The journal reaches the hub as records,
+	// the access log as encrypted files.
+	{ID: "journal", Class: Durable, Patterns: []string{"journal/e*/lane0/", "journal/e*/lane0.healed/"}},
+	{ID: "access-log", Class: Durable, Patterns: []string{"journal/e*/lane1/", "journal/e*/lane1.healed/"}},
+	{ID: "journal-branch", Class: Durable, Patterns: []string{"journal/e*/lane?.branch-*/"}},
+	{ID: "keys", Class: Durable}, // the key file is outside the directory
+	{ID: "view", Class: Derived, Scratch: true, Patterns: []string{"view/", "view.bad-*/"}},
+	{ID: "checkpoint", Class: Derived, Patterns: []string{"checkpoints/"}},
+	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", "branches.json"}},
+
+	// What users save beside the journal.
+	{ID: Slip, Class: Durable, Patterns: []string{slip.Dir + "/*_*.txp"}, format: slipFile, Backup: true, Replicated: true, AppendOnly: true},
+	{ID: CoverLetter, Class: Durable, Patterns: []string{PapersDir + "/" + LetterPrefix + "*"}, format: drawerFile, Backup: true, Replicated: true},
+	{ID: HamletPoints, Class: Durable, Patterns: []string{PapersDir + "/" + PointsName}, format: drawerFile, Backup: true, Replicated: true},
+	{ID: SignedPDF, Class: Durable, Patterns: []string{PapersDir + "/*"}, format: hashedDrawerFile, Backup: true, Replicated: true, Large: true, Immutable: true},
+	{ID: "mailbox-position", Class: Derived, Patterns: []string{phones.Dir + "/post.txd"}, format: drawerFile, Backup: true},
+	{ID: Phone, Class: Durable, Patterns: []string{phones.Dir + "/*.txd"}, format: drawerFile, merge: phones.Merge, Backup: true, Replicated: true},
+	{ID: "notices", Class: Durable, Patterns: []string{notice.Name}, format: checksummedFile, merge: notice.Merge, Backup: true, Replicated: true},
+	{ID: "import-mappings", Class: Durable, Patterns: []string{ImportsName}, format: jsonFile, merge: mergeObjects, Backup: true, Replicated: true},
+
+	// What belongs to this installation. Passwords are in no copy, and a restore writes the
+	// others anew.
+	{ID: "accounts", Class: Durable, Patterns: []string{"accounts.json"}, format: jsonFile,
+		Remedy: "remove the file and set each password with 'tramxa station user reset'"},
+	{ID: "sealed-keys", Class: Durable, Patterns: []string{"keys.sealed"}, format: sealedKeysFile,
+		Remedy: "'tramxa backup code' makes a new recovery code"},
+	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id"}}, // parsed at each start
+
+	{ID: "registration", Class: Derived, Patterns: []string{"registration.json", "invitation", "keys.deposited"}},
+	{ID: "lan-certificate", Class: Derived, Patterns: []string{"lan.pem"}},
+	{ID: "replication-state", Class: Derived, Patterns: []string{"mirror.state"}, format: opaqueFile, Backup: true},
+	{ID: "calendar", Class: Derived, Patterns: []string{"calendar.json"}, format: checksummedFile, Backup: true}, // the hub sends it again
+	{ID: "line-cache", Class: Derived, Patterns: []string{"line/"}},
+	{ID: "suspense-list", Class: Derived, Patterns: []string{"suspense/list"}}, // the hub sends it again
+	{ID: "circular", Class: Derived, Patterns: []string{"circulars/"}},         // likewise; adopted ones are in the journal
+	{ID: "signer-roots", Class: Derived, Patterns: []string{SignerRootsName}},  // likewise
+	{ID: "upload", Class: Derived, Patterns: []string{"lists/"}},               // lists under review, removed after a day
+	{ID: "practice", Class: Derived, Patterns: []string{"practice/"}},
+	{ID: "machine-history", Class: Derived, Patterns: []string{"machine.json*", "takeoff.json"}},
+	{ID: "local-backups", Class: Derived, Scratch: true, Patterns: []string{"backups/"}},
+	{ID: "ledger", Class: Derived, Patterns: []string{LedgerName}},
+	{ID: "set-aside", Class: Derived, Patterns: []string{damagedDir + "/", "journal/e*/lane?.bad-*/"}},
+}
+
+// KindOf returns the kind of the named file, or nil if the station stores no such file.
+func KindOf(name string) *Kind {
+	if !fs.ValidPath(name) || strings.ContainsAny(name, "\\: \t\r\n") {
+		return nil
+	}
+	if strings.HasSuffix(name, journal.TempSuffix) {
+		return Kinds[0]
+	}
+	for _, k := range Kinds {
+		for _, p := range k.Patterns {
+			if match(p, name) {
+				return k
+			}
+		}
+	}
+	return nil
+}
+
+func match(pattern, name string) bool {
+	if pattern[0] != name[0] { // no pattern starts with a wildcard
+		return false
+	}
+	if folder, ok := strings.CutSuffix(pattern, "/"); ok {
+		depth := strings.Count(pattern, "/")
+		parts := strings.SplitN(name, "/", depth+1)
+		if len(parts) <= depth {
+			return false
+		}
+		pattern, name = folder, path.Join(parts[:depth]...)
+	}
+	ok, _ := path.Match(pattern, name) // a test checks the patterns
+	return ok
+}
+
+// Managed reports whether an Inventory lists, verifies and restores the items of k.
+func (k *Kind) Managed() bool { return k != nil && k.format != nil }

@@ -1,0 +1,243 @@
+package synthetic
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+)
+
+// care is what the generator knows of a person's health.
+type care struct {
+	method   population.Code // 0: none
+	noticed  int             // day on which the pregnancy under way was noticed, 0: none is
+	due      int
+	screened int // tests of this pregnancy, or of a newborn
+	tested   int // day of the newest of them
+	checked  int // year of the newest check of an older person
+	lost     int // day on which a pregnancy ended without a child, 0: none did
+}
+
+// Codes of the lists of package codelist that appear.
+const (
+	coil, sterilised, pill, implant = population.Code(1), population.Code(3), population.Code(5), population.Code(7)
+
+	newMethod, anotherOne, usedBefore = population.Code(1), population.Code(2), population.Code(3)
+
+	forPregnancy, forNewborn, forMarriage, forOld = population.Code(1), population.Code(2), population.Code(3), population.Code(4)
+)
+
+// methods are the shares of the methods among users, in percent by code: vòng, triệt sản
+// nam and nữ, bao cao su, thuốc uống, tiêm, cấy, other (general knowledge).
+func methods() [8]int { return [8]int{47, 1, 3, 15, 19, 2, 1, 12} }
+
+// Users per 100 couples; events per 1,000 persons and year.
+const (
+	using       = 75
+	changes     = 40.0 // of a method
+	pregnancies = 20.0
+	lost        = 0.1 // of the pregnancies
+	screened    = 0.6 // of pregnant women and newborns
+	oldChecked  = 0.7 // of people of 60 and more, each year
+)
+
+// Methods returns the contraception in use on Start, as mục II of the paper book has it:
+// entries of level 2, to be written after Households.
+func (c *Commune) Methods() []population.Entry {
+	d := newDice(c.opt.Seed, 5)
+	var out []population.Entry
+	for _, p := range slices.Clone(c.active) {
+		if !fertile(p, c.start) || d.IntN(100) >= c.rates.using {
+			continue
+		}
+		p.care.method = drawMethod(d)
+		since := population.DateOfDays(max(c.start-d.IntN(8*365), p.born+18*365))
+		since.Day = 0
+		out = append(out, population.ContraceptionStarted{
+			Person: p.id, Date: since, Method: p.care.method, How: usedBefore, Period: population.PeriodOf(c.opt.Start),
+		})
+	}
+	return out
+}
+
+// fertile reports whether contraception of a person is followed: of a married woman of
+// 15 to 49 whose line is not one planted twice.
+func fertile(p *person, day int) bool {
+	age := p.age(day)
+	return p.Sex == population.Female && p.Marital == population.Married && age >= 16 && age < 49 && !p.extra
+}
+
+func drawMethod(d dice) population.Code {
+	n := d.IntN(100)
+	for i, part := range methods() {
+		if n -= part; n < 0 {
+			return population.Code(i + 1)
+		}
+	}
+	return pill
+}
+
+// Health draws the entries about health of a month that Month has drawn, as the slips of
+// the collaborators bring them at its end: entries of level 2. From then on births are
+// those of the women who are expecting, as far as there are any.
+func (c *Commune) Health(p population.Period) []Event {
+	if p != c.last {
+		return nil
+	}
+	d := newDice(c.opt.Seed, 5000+uint64(p))
+	c.out, c.today, c.cared = nil, p.Last().Days(), true
+	first := max(p.First().Days(), c.start)
+	part := float64(len(c.active)) / 1000 * float64(c.today-first+1) / 365.2425
+	for _, q := range slices.Clone(c.active) {
+		if !q.extra {
+			c.follow(d, q, first)
+		}
+	}
+	for range d.poisson(changes * part) {
+		c.changeMethod(d, first)
+	}
+	for range d.poisson(pregnancies * part * (c.rates.births / ratesOf(c.opt.Flavour).births)) {
+		c.conceive(d, first)
+	}
+	for range d.poisson(c.rates.marriages * part / 2) {
+		if q := c.find(d, func(q *person) bool {
+			a := q.age(c.today)
+			return a >= 20 && a < 32 && q.Marital == population.NeverMarried
+		}); q != nil && q.care.checked == 0 {
+			q.care.checked = 1
+			c.check(d, q, c.dayOf(d, q, first), forMarriage, 0, 0)
+		}
+	}
+	out := c.out
+	c.out = nil
+	return out
+}
+
+// dayOf draws a day of the month on which something happens to a person, not before the
+// newest entry about her.
+func (c *Commune) dayOf(d dice, p *person, first int) int {
+	p.since = d.between(max(first, p.since), c.today)
+	return p.since
+}
+
+// tell emits one entry as an act.
+func (c *Commune) tell(e population.Entry) {
+	c.begin()
+	c.put(e)
+}
+
+// follow is what is due for a person: the tests of a pregnancy and of a newborn, the
+// yearly check.
+func (c *Commune) follow(d dice, p *person, first int) {
+	k := &p.care
+	weeks := (c.today - k.noticed) / 7
+	switch {
+	case k.noticed != 0 && p.lastBirth > k.noticed:
+		k.noticed = 0
+	case k.noticed != 0 && k.screened < 2 && weeks >= 4+9*k.screened && c.today-k.tested > 60: // at about 12 and 21 weeks
+		k.screened++
+		if d.chance(c.rates.screened) {
+			k.tested = c.dayOf(d, p, first)
+			c.check(d, p, k.tested, forPregnancy, population.Code(1+2*(k.screened-1)), population.Code(2+2*(k.screened-1)))
+		}
+	case p.born >= first && k.screened == 0:
+		k.screened = 1
+		if d.chance(c.rates.screened) {
+			last := population.Code(9)
+			if d.chance(0.3) {
+				last = 7
+			}
+			p.since = min(p.born+d.between(1, 3), c.today)
+			c.check(d, p, p.since, forNewborn, 5, last)
+		}
+	case int(population.DateOfDays(c.today).Year)-int(p.Born.Year) >= 60 && k.checked != int(population.DateOfDays(c.today).Year):
+		if m := population.PeriodOf(population.DateOfDays(c.today)).Month(); (m == 5 || m == 10) && d.chance(oldChecked/2) { // the campaigns
+			k.checked = int(population.DateOfDays(c.today).Year)
+			c.check(d, p, c.dayOf(d, p, first), forOld, 0, 0)
+		}
+	}
+}
+
+// check emits a check with results for the diseases from one to another.
+func (c *Commune) check(d dice, p *person, day int, what, from, to population.Code) {
+	e := population.HealthChecked{Person: p.id, Date: population.DateOfDays(day), What: what, Place: population.Code(1 + d.IntN(2)), Period: c.period()}
+	for n := from; from != 0 && n <= to; n++ {
+		r := population.Result{Disease: n, Found: population.FoundNormal}
+		if d.chance(0.02) {
+			r.Found, e.FollowUp = population.FoundSuspected, true
+		}
+		e.Results = append(e.Results, r)
+	}
+	c.tell(e)
+}
+
+// changeMethod lets a woman stop her method, and often begin another, or the same anew.
+func (c *Commune) changeMethod(d dice, first int) {
+	p := c.find(d, func(p *person) bool {
+		return fertile(p, c.today) && p.care.noticed == 0 && p.care.method != 2 && p.care.method != sterilised
+	})
+	if p == nil || p.since >= c.today {
+		return
+	}
+	day, k := c.dayOf(d, p, first), &p.care
+	on := population.DateOfDays(day)
+	if k.method == coil && d.chance(0.25) {
+		c.tell(population.ContraceptionStarted{Person: p.id, Date: on, Method: coil, How: anotherOne, Place: 1, Period: c.period()})
+		return
+	}
+	if k.method != 0 {
+		c.tell(population.ContraceptionStopped{Person: p.id, Date: on, Method: k.method, Reason: population.Code(1 + d.IntN(4)), Place: 1, Period: c.period()})
+		k.method = 0
+		if d.chance(0.4) {
+			return
+		}
+	}
+	k.method = drawMethod(d)
+	if day == c.today {
+		k.method = 0
+		return // not two on one day
+	}
+	p.since = d.between(day+1, c.today)
+	c.tell(population.ContraceptionStarted{Person: p.id, Date: population.DateOfDays(p.since), Method: k.method, How: newMethod, Place: population.Code(1 + d.IntN(3)), Period: c.period()})
+}
+
+// conceive lets a woman know that she is pregnant; some lose the child later.
+func (c *Commune) conceive(d dice, first int) {
+	p := c.find(d, func(p *person) bool {
+		age := p.age(c.today)
+		return fertile(p, c.today) && age >= 18 && age < 47 && p.care.noticed == 0 && p.care.method != 2 && p.care.method != sterilised &&
+			c.today-p.lastBirth > 300 && d.chance(float64(fertility()[(age-15)/5])/3200)
+	})
+	if p == nil || p.since >= c.today {
+		return
+	}
+	k := &p.care
+	if k.method != 0 {
+		c.tell(population.ContraceptionStopped{Person: p.id, Date: population.DateOfDays(c.dayOf(d, p, first)), Method: k.method, Reason: 1, Period: c.period()})
+		k.method = 0
+	}
+	day := c.dayOf(d, p, first)
+	on := population.DateOfDays(day)
+	if d.chance(lost) {
+		if k.lost == 0 || day-k.lost > 90 { // not two in a row
+			c.tell(population.PregnancyEnded{Person: p.id, Date: on, Outcome: population.Code(1 + d.IntN(2)), Order: uint8(p.kids + 1), Period: c.period()})
+			k.lost = day
+		}
+		return
+	}
+	k.noticed, k.due, k.screened = day, day+d.between(190, 230), 0
+	c.tell(population.PregnancyNoticed{Person: p.id, Date: on, Due: population.DateOfDays(k.due), Order: uint8(p.kids + 1), Period: c.period()})
+}
+
+// expecting returns the woman whose child is due next, nil when none is about now.
+func (c *Commune) expecting() *person {
+	if !c.cared {
+		return nil
+	}
+	var next *person
+	for _, p := range c.active {
+		if k := p.care; k.noticed != 0 && p.lastBirth < k.noticed && k.due <= c.today+14 && c.today-p.lastBirth >= 300 && (next == nil || k.due < next.care.due) {
+			next = p
+		}
+	}
+	return next
+}

@@ -1,0 +1,242 @@
+package synthetic
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"tramxa/appliance/population"
+)
+
+// ProvinceOptions say what province to make. The zero value is twelve communes of about
+// 1,500 persons with the three years before July 2026.
+type ProvinceOptions struct {
+	Seed     int64
+	Communes int // 0: 12; at most MaxCommunes
+	Persons  int // of a commune on the first day, on average; 0: 1,500
+	Months   int // whole months of events, the last of them before that of Today; 0: 36
+	Signed   int // only so many of the newest months have signed reports; 0: all; below 0: none
+
+	Today    population.Date // nothing is dated later; zero: 2026-07-10
+	Clean    bool            // both communes write each move, and nobody stands in two books
+	Punctual bool            // every station is OnTime
+}
+
+// MaxCommunes bounds a province.
+const MaxCommunes = 300
+
+// The invented province has a code that no real one has.
+const (
+	ProvinceCode = "99"
+	ProvinceName = "Tỉnh Sông Mây"
+)
+
+// Province is an invented province, a pure function of its options. Making it takes about a
+// kilobyte a person.
+type Province struct {
+	First, Last population.Period // months with events; the books open on the first day of First
+	Today       population.Date
+	Places      []*Place
+	Truth       []Case
+}
+
+// Conduct is how a station keeps its months.
+type Conduct string
+
+// The conducts. Of each twelve communes the 4th and 11th are Late, the 5th is Silent and the
+// 6th Unsigned.
+const (
+	OnTime   Conduct = "on_time"  // closes and signs by the 3rd of the next month
+	Late     Conduct = "late"     // does so after the 20th, and has not closed the last month
+	Unsigned Conduct = "unsigned" // has closed the last month without signing it
+	Silent   Conduct = "silent"   // has written nothing of the last two months
+)
+
+// Place is a commune of a province, with its one station.
+type Place struct {
+	Station uint32 // 1, 2, 3 …; its mint number too
+	Unit    uint32 // 99001, 99002 …
+	Kind    string // "xa" or "phuong"
+	Name    string // without the kind
+	Conduct Conduct
+	Hamlets []string
+	Acts    []Act // all that the station writes, in order
+	Persons int   // in the book after the last act
+
+	c      *Commune
+	until  population.Period // the last month that it writes
+	coming []party
+}
+
+// Code returns the unit's code as tables have it.
+func (p *Place) Code() string { return fmt.Sprintf("%05d", p.Unit) }
+
+// Title returns kind and name, as people write them.
+func (p *Place) Title() string {
+	if p.Kind == "phuong" {
+		return "Phường " + p.Name
+	}
+	return "Xã " + p.Name
+}
+
+// Act is one command of a station: entries, or the signing of a month's report, which takes
+// the book as it is then (Signed).
+type Act struct {
+	Day     population.Date // when it is written; it never runs backwards
+	Entries []population.Entry
+	Sign    population.Period // not 0: there are no Entries
+}
+
+// maker draws a province.
+type maker struct {
+	*Province
+	o    ProvinceOptions
+	d    dice
+	told []told
+}
+
+// NewProvince makes a province.
+func NewProvince(o ProvinceOptions) *Province {
+	o.Communes, o.Persons = min(max(cmp.Or(o.Communes, 12), 1), MaxCommunes), cmp.Or(o.Persons, 1500)
+	o.Months, o.Today = max(cmp.Or(o.Months, 36), 1), cmp.Or(o.Today, population.Date{Year: 2026, Month: 7, Day: 10})
+	now := population.PeriodOf(o.Today)
+	m := &maker{Province: &Province{First: now - population.Period(o.Months), Last: now - 1, Today: o.Today}, o: o, d: newDice(o.Seed, 9)}
+	m.found()
+	if !o.Clean && o.Communes > 1 {
+		m.plantDoubles()
+	}
+	for _, p := range m.Places {
+		p.open()
+	}
+	for month := m.First; month <= m.Last; month++ {
+		m.month(month)
+	}
+	m.tellTruth()
+	for _, p := range m.Places {
+		p.Persons, p.c, p.coming = p.c.Persons(), nil, nil
+	}
+	return m.Province
+}
+
+// found draws the communes: their sizes, peoples and rates.
+func (m *maker) found() {
+	weights, sum := make([]int, m.o.Communes), 0
+	for i := range weights {
+		weights[i] = m.d.between(50, 160)
+		sum += weights[i]
+	}
+	numbers := make(map[uint64]struct{})
+	for i, weight := range weights {
+		p := &Place{Station: uint32(i + 1), Unit: uint32(99001 + i), Kind: "xa", Name: placeName(i), Conduct: OnTime, until: m.Last}
+		flavour := [...]Flavour{GiaLai, DongNai, GiaLai, ThaiBinh, GiaLai, ThaiBinh}[i%6]
+		if flavour == DongNai {
+			p.Kind = "phuong"
+		}
+		if c, odd := map[int]Conduct{3: Late, 4: Silent, 5: Unsigned, 10: Late}[i%12]; odd && !m.o.Punctual {
+			p.Conduct = c
+		}
+		if p.Conduct == Silent {
+			p.until -= 2
+		}
+		p.c = draft(Options{Seed: m.o.Seed*1000 + int64(i), Persons: max(m.o.Persons*m.o.Communes*weight/sum, 1), Flavour: flavour,
+			Start: m.First.First(), Mint: population.Mint(p.Station), Unit: p.Unit}.withDefaults(), numbers)
+		p.c.rates.vary(m.d)
+		p.c.border = func(e population.Departure, people []*person) { m.depart(p, e, people) }
+		m.Places = append(m.Places, p)
+	}
+}
+
+// vary makes the rates those of one commune. Half of its arrivals will come from neighbours.
+func (r *rates) vary(d dice) {
+	for _, rate := range []*float64{&r.births, &r.deaths, &r.marriages, &r.arrivals, &r.departures} {
+		*rate *= float64(d.between(80, 120)) / 100
+	}
+	r.arrivals = 1 + r.arrivals/2
+	r.srb, r.using, r.screened = d.between(1040, 1180), d.between(62, 82), float64(d.between(40, 90))/100
+}
+
+// placeName invents the name of a commune; the first 323 differ.
+func placeName(i int) string {
+	first := [...]string{"Suối", "Bến", "Đồi", "Đồng", "Thác", "Gò", "Đèo", "Cầu", "Núi", "Bàu", "Khe", "Cồn", "Rừng", "Hồ", "Lũng", "Bãi", "Vườn"}
+	second := [...]string{"Mơ", "Trăng", "Sim", "Sen", "Ngà", "Cúc", "Sương", "Liễu", "Biếc", "Hạc", "Trúc", "Én", "Quế", "Ngọc", "Đào", "Lau", "Xoan", "Nắng", "Vạc"}
+	return first[i%len(first)] + " " + second[i%len(second)]
+}
+
+// write adds an act.
+func (p *Place) write(a Act) {
+	if n := len(p.Acts); n > 0 && a.Day.Days() < p.Acts[n-1].Day.Days() {
+		a.Day = p.Acts[n-1].Day
+	}
+	p.Acts = append(p.Acts, a)
+}
+
+// open writes the book of the first day.
+func (p *Place) open() {
+	c := p.c
+	c.emit()
+	for _, e := range c.Setup() {
+		p.write(Act{Day: c.opt.Start, Entries: []population.Entry{e}})
+	}
+	var all []population.Entry
+	for _, h := range c.Households {
+		all = append(all, h)
+	}
+	for some := range slices.Chunk(append(all, c.Methods()...), population.MaxTogether) {
+		p.write(Act{Day: c.opt.Start, Entries: some})
+	}
+	for _, a := range c.Areas {
+		p.Hamlets = append(p.Hamlets, a.Hamlet)
+	}
+	p.Hamlets = slices.Compact(p.Hamlets)
+}
+
+func (p *Place) writeEvents(events []Event) {
+	for i, ev := range events {
+		if i == 0 || ev.Act != events[i-1].Act {
+			p.write(Act{Day: ev.Day})
+		}
+		last := &p.Acts[len(p.Acts)-1]
+		last.Entries = append(last.Entries, ev.Entry)
+	}
+}
+
+// month lets a month happen. All leave before any arrive.
+func (m *maker) month(month population.Period) {
+	awake := slices.DeleteFunc(slices.Clone(m.Places), func(p *Place) bool { return month > p.until })
+	for _, p := range awake {
+		if month == m.First || month.Month() == 1 {
+			p.setTargets(month)
+		}
+		p.writeEvents(p.c.Month(month))
+	}
+	for _, p := range awake {
+		p.writeEvents(m.arrivals(p, month))
+		p.writeEvents(p.c.Health(month))
+		m.closeMonth(p, month)
+	}
+}
+
+// setTargets writes what the commune is to reach in the year.
+func (p *Place) setTargets(month population.Period) {
+	e := population.FiguresGiven{Period: population.MonthPeriod(month.Year(), 12), Target: true}
+	births := p.c.rates.births
+	for i, perThousand := range []float64{125, 14, 1, 0.4, 0.7, 6, 5, 0.8 * births, 0.55 * births, 6, 65} {
+		e.Figures = append(e.Figures, population.Figure{What: population.Code(101 + i), Value: uint64(perThousand*float64(p.c.Persons())/1000) + 1})
+	}
+	p.write(Act{Day: month.First(), Entries: []population.Entry{e}})
+}
+
+func (m *maker) closeMonth(p *Place, month population.Period) {
+	after := m.d.between(1, 3)
+	if p.Conduct == Late {
+		if month == m.Last {
+			return
+		}
+		after += 20
+	}
+	day := population.DateOfDays(min(month.Last().Days()+after, m.Today.Days()))
+	p.write(Act{Day: day, Entries: []population.Entry{population.PeriodClosed{Period: month}}})
+	if (m.o.Signed == 0 || int(m.Last-month) < m.o.Signed) && (p.Conduct != Unsigned || month != m.Last) {
+		p.write(Act{Day: day, Sign: month})
+	}
+}

@@ -1,0 +1,25 @@
+package synthetic
+
+import (
+	"errors"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+)
+
+// Signed returns the entries of an act that signs, counted in the book as the acts before
+// have left it. There are none for a month before the oldest form.
+func (a Act) Signed(book *register.View) ([]population.Entry, error) {
+	r, err := report.Compute(book, report.Options{From: a.Sign})
+	if errors.Is(err, report.ErrLayout) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	e := report.Sign(r)
+	e.Issue, e.Date = 1, a.Day
+	e.Signers = []population.Signer{{As: 1, Name: book.User(2).Name, User: 2}, {As: 2, Name: book.User(1).Name}}
+	return []population.Entry{e}, book.Err()
+}

@@ -1,0 +1,130 @@
+package dashboard
+
+import (
+	"math"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/forecast"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/chart"
+)
+
+// need is something that a forecast tells of each year.
+type need struct {
+	key string
+	of  func(forecast.Year) int
+}
+
+var (
+	everybody  = need{"atlas.persons", func(y forecast.Year) int { return y.Persons }}
+	firstGrade = need{"atlas.first_grade", func(y forecast.Year) int { return y.FirstGrade }}
+	born       = need{"atlas.born", func(y forecast.Year) int { return y.Births }}
+	screening  = need{"atlas.screening", func(y forecast.Year) int { return int((y.Screening + 500_000) / 1_000_000) }}
+	elderly    = need{"atlas.elderly", func(y forecast.Year) int { return y.Elderly }}
+	oldest     = need{"atlas.oldest", func(y forecast.Year) int { return y.Oldest }}
+)
+
+func (v *view) forecastPage() *document {
+	start := v.months.To
+	d := &document{Title: v.Text("atlas.forecast_title"), Period: v.period(report.Months{From: start, To: start + 12*forecast.Years})}
+	f := forecast.Of(v.land.Region, v.place, start)
+	if f.Years == nil {
+		return d
+	}
+	first, last := f.Years[0], f.Years[forecast.Years]
+	ages := []chart.Ages{agesOf(last.End, last.Ages[0][:], last.Ages[1][:]), agesOf(first.End, first.Ages[0][:], first.Ages[1][:])}
+	d.Panels = []panel{
+		{Title: v.Text("atlas.in_short"), Sentences: v.outlook(f)},
+		v.fan(f), v.needed(f, firstGrade), v.needed(f, oldest), v.needed(f, screening), v.needed(f, elderly), v.ages(v.Text("atlas.pyramid"), ages),
+		v.years(f), v.trial(start),
+	}
+	return d
+}
+
+// outlook says in words what the fifth year brings.
+func (v *view) outlook(f forecast.Forecast) []string {
+	now, then := f.Years[0], f.Years[5]
+	return []string{
+		v.Text("atlas.say_outlook", "month", then.End.Vi(), "n", v.Num(then.Persons), "low", v.Num(then.Low), "high", v.Num(then.High), "now", v.Num(now.Persons), "start", now.End.Vi()),
+		v.Text("atlas.say_needs", "grade", v.Num(then.FirstGrade), "money", v.Num(screening.of(then)), "old", v.Num(then.Oldest), "now", v.Num(now.Oldest)),
+	}
+}
+
+// fan shows the counted years and those ahead with their variants.
+func (v *view) fan(f forecast.Forecast) panel {
+	p := panel{Title: v.Text(everybody.key), Heads: v.texts("atlas.end_of", "atlas.forecast", "atlas.low", "atlas.high"), plotted: 3}
+	c := chart.Lines{Title: p.Title, Whole: true, Band: v.Text("atlas.variants"),
+		Lines: []chart.Line{{Name: v.Text("atlas.counted"), Colour: chart.Ink}, {Name: v.Text("atlas.forecast"), Colour: chart.Blue, Dashed: true}}}
+	add := func(end population.Period, y forecast.Year) {
+		ahead := y.End != 0
+		c.Lines[0].Values = append(c.Lines[0].Values, plottable(end <= f.Years[0].End, float64(v.place.At(end).Total())))
+		c.Lines[1].Values = append(c.Lines[1].Values, plottable(ahead, float64(y.Persons)))
+		c.Times, c.Low, c.High = append(c.Times, end.Vi()), append(c.Low, plottable(ahead, float64(y.Low))), append(c.High, plottable(ahead, float64(y.High)))
+	}
+	for end := f.Years[0].End - 12*forecast.RateYears; end < f.Years[0].End; end += 12 {
+		if end >= v.place.First {
+			add(end, forecast.Year{})
+		}
+	}
+	for _, y := range f.Years {
+		add(y.End, y)
+		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.count(y.Persons), v.count(y.Low), v.count(y.High)})
+	}
+	p.Drawing = c.Drawing(v.number)
+	return p
+}
+
+func (v *view) needed(f forecast.Forecast, n need) panel {
+	p := panel{Title: v.Text(n.key), Heads: v.texts("atlas.end_of", n.key), plotted: 1}
+	c := chart.Lines{Title: p.Title, Whole: true, FromZero: true, Lines: []chart.Line{{Colour: chart.Blue}}}
+	for _, y := range f.Years[1:] {
+		c.Times, c.Lines[0].Values = append(c.Times, y.End.Vi()), append(c.Lines[0].Values, float64(n.of(y)))
+		p.Rows = append(p.Rows, []cell{{Text: y.End.Vi()}, v.count(n.of(y))})
+	}
+	p.Drawing = c.Drawing(v.number)
+	return p
+}
+
+// years lists all needs, and says on what they rest.
+func (v *view) years(f forecast.Forecast) panel {
+	men, women := f.Rates.Life()
+	prior := v.Text("atlas.nation")
+	if v.place.Code != "" {
+		prior = v.named(v.land.Place).Name
+	}
+	p := panel{Title: v.Text("atlas.by_year"), Heads: v.texts("atlas.end_of"), Rows: make([][]cell, forecast.Years),
+		Note: v.Text("atlas.assumed", "months", f.Months, "children", v.number(f.Rates.Children(), 2), "men", v.number(men, 1), "women", v.number(women, 1),
+			"by", v.number(100*forecast.Variation, 0), "price", v.Num(forecast.ScreeningPrice), "prior", prior)}
+	for i, y := range f.Years[1:] {
+		p.Rows[i] = []cell{{Text: y.End.Vi()}}
+	}
+	for _, n := range []need{everybody, born, firstGrade, screening, elderly, oldest} {
+		p.Heads = append(p.Heads, v.Text(n.key))
+		for i, y := range f.Years[1:] {
+			p.Rows[i] = append(p.Rows[i], v.count(n.of(y)))
+		}
+	}
+	return p
+}
+
+// trial shows how far off the same forecast would have been some years ago.
+func (v *view) trial(end population.Period) panel {
+	p := panel{Title: v.Text("atlas.trial"), Sentences: v.texts("atlas.no_trial")}
+	t, ok := forecast.HoldBack(v.land.Region, v.place, end)
+	if !ok {
+		return p
+	}
+	p.Sentences = []string{v.Text("atlas.say_trial", "start", t.Naive.End.Vi(), "end", end.Vi())}
+	p.Heads = v.texts("atlas.indicator", "atlas.counted", "atlas.forecast", "atlas.error", "atlas.naive", "atlas.error")
+	for _, n := range []need{everybody, born, firstGrade, elderly, oldest} {
+		counted := n.of(t.Counted)
+		row := []cell{{Text: v.Text(n.key)}, v.count(counted)}
+		for _, guess := range []int{n.of(t.Forecast), n.of(t.Naive)} {
+			off := indicator.Figure{Known: counted > 0, Value: 100 * math.Abs(float64(guess-counted)) / float64(counted)}
+			row = append(row, v.count(guess), v.figure(indicator.Indicator{Decimals: 1}, off))
+		}
+		p.Rows = append(p.Rows, row)
+	}
+	return p
+}

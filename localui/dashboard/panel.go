@@ -1,0 +1,151 @@
+package dashboard
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/chart"
+)
+
+// document is a page, a PDF or a workbook.
+type document struct {
+	Title, Place, Period string
+	Notes                []string // how complete it is
+	Partial              bool
+	Source               string
+	Tiles                []tile
+	Panels               []panel
+}
+
+// tile is a figure in large letters.
+type tile struct {
+	link
+	Value, Unit, Note string
+}
+
+// panel is one thing shown. With a Drawing it takes half the width, and its table holds the drawing's numbers.
+type panel struct {
+	Title     string
+	Sentences []string
+	Drawing   *chart.Drawing
+	Heads     []string
+	Rows      [][]cell
+	Note      string
+	Links     []link
+
+	plotted int  // so many columns after the first make its chart in a workbook
+	bars    bool // and not lines
+}
+
+// cell is a text, or a number as it is written.
+type cell struct {
+	Text, Below, Href string
+	Pale              bool // it rests on few cases
+
+	number   bool
+	value    float64
+	decimals int
+}
+
+const dash = "–"
+
+// number writes a value in the reader's way.
+func (v *view) number(value float64, decimals int) string {
+	scale := int(math.Pow10(decimals))
+	n := int(math.Round(math.Abs(value) * float64(scale)))
+	text := v.Num(n / scale)
+	if decimals > 0 {
+		text += v.Text("atlas.point") + strconv.Itoa(scale + n%scale)[1:]
+	}
+	if value < 0 && n != 0 {
+		return "−" + text
+	}
+	return text
+}
+
+func (v *view) cell(value float64, decimals int) cell {
+	return cell{Text: v.number(value, decimals), number: true, value: value, decimals: decimals}
+}
+
+func (v *view) count(n int) cell { return v.cell(float64(n), 0) }
+
+// figure is a value with a star where it rests on few cases.
+func (v *view) figure(i indicator.Indicator, f indicator.Figure) cell {
+	if !f.Known {
+		return cell{Text: dash}
+	}
+	c := v.cell(f.Value, i.Decimals)
+	if c.Pale = f.Small; c.Pale {
+		c.Text += "*"
+	}
+	return c
+}
+
+// detailed is a figure, its counts and, where that is wide, its interval.
+func (v *view) detailed(i indicator.Indicator, f indicator.Figure) []cell {
+	row := []cell{v.figure(i, f), {}, {}}
+	if f.Of > 0 {
+		row[1].Text = v.Num(f.Count) + " / " + v.number(f.Of, 0)
+	}
+	if f.Wide() {
+		row[2].Text = v.number(f.Low, i.Decimals) + " … " + v.number(f.High, i.Decimals)
+	}
+	return row
+}
+
+func (v *view) texts(keys ...string) (list []string) {
+	for _, key := range keys {
+		list = append(list, v.Text(key))
+	}
+	return list
+}
+
+// either has the words for communes or those for hamlets.
+func (v *view) either(communes, hamlets string) string {
+	if v.hamlets {
+		return v.Text(hamlets)
+	}
+	return v.Text(communes)
+}
+
+func named(code string) indicator.Indicator {
+	i, _ := indicator.Named(code)
+	return i
+}
+
+// heading is an indicator's name with its unit.
+func (v *view) heading(i indicator.Indicator) string {
+	return i.Name.In(v.Lang) + " (" + i.Unit.In(v.Lang) + ")"
+}
+
+// amount is a value with its unit.
+func (v *view) amount(i indicator.Indicator, value float64) string {
+	unit := i.Unit.In(v.Lang)
+	if !strings.ContainsAny(unit, "%‰") {
+		unit = " " + unit
+	}
+	return v.number(value, i.Decimals) + unit
+}
+
+func (v *view) period(m report.Months) string {
+	switch m.Form() {
+	case report.Form01DSX:
+		return v.Text("atlas.month", "month", m.From.Vi())
+	case report.Form02DSX:
+		return v.Text("atlas.quarter", "n", m.To.Month()/3, "year", m.To.Year())
+	case report.Form03DSX:
+		return v.Text("atlas.year", "year", m.To.Year())
+	}
+	return m.From.Vi() + " – " + m.To.Vi()
+}
+
+// plottable is a value for a chart.
+func plottable(known bool, value float64) float64 {
+	if !known {
+		return math.NaN()
+	}
+	return value
+}

@@ -1,0 +1,136 @@
+package dashboard
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/chart"
+)
+
+// one is a page about the indicator that was asked for.
+func (v *view) one(panels ...panel) *document {
+	d := &document{Title: v.asked.Name.In(v.Lang)}
+	if !v.empty() {
+		d.Panels = panels
+	}
+	return d
+}
+
+func (v *view) askedTrend() panel {
+	p := v.trend(v.asked, int(v.end()-v.months.From)+1)
+	p.Links = nil
+	return p
+}
+
+func (v *view) chartPage() *document { return v.one(v.askedTrend(), v.league()) }
+
+func (v *view) tablePage() *document {
+	times := v.askedTrend()
+	times.Title, times.Drawing = v.Text("atlas.over_time"), nil
+	return v.one(v.parts(), times)
+}
+
+func (v *view) mapPage() *document {
+	maps := v.maps(v.asked, v.months, v.beside)
+	if v.beside.From == 0 {
+		maps = append(maps, v.league())
+	}
+	return v.one(append(maps, v.parts())...)
+}
+
+// standing is a place with its figure.
+type standing struct {
+	indicator.Place
+	indicator.Figure
+}
+
+// ranked returns places by their value, the highest first and those without one last.
+func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []standing) {
+	for _, p := range places {
+		list = append(list, standing{p, i.Of(v.sum(p, v.months))})
+	}
+	slices.SortStableFunc(list, func(a, b standing) int { return cmp.Compare(plottable(b.Known, b.Value), plottable(a.Known, a.Value)) })
+	return list
+}
+
+// league shows the place beside its neighbours, else the highest and the lowest parts.
+func (v *view) league() panel {
+	const ends = 6
+	p, places := panel{Title: v.either("atlas.by_commune", "atlas.by_hamlet")}, v.land.Parts
+	if near := v.neighbours(); near != nil {
+		p.Title, places = v.Text("atlas.neighbours"), append(near, v.place)
+	}
+	list := slices.DeleteFunc(v.ranked(v.asked, places), func(s standing) bool { return !s.Known })
+	var bars []chart.Bar
+	for n, s := range list {
+		if n < ends || n >= len(list)-ends || s.Code == v.place.Code {
+			bars = append(bars, chart.Bar{Name: s.Name, Text: v.figure(v.asked, s.Figure).Text, Value: s.Value})
+		} else {
+			p.Note = v.Text("atlas.ends", "n", ends)
+		}
+	}
+	p.Drawing = chart.Bars(p.Title, "", 0, bars)
+	return p
+}
+
+// parts lists the indicator for the whole and for each part.
+func (v *view) parts() panel {
+	i, other := v.asked, cmp.Or(v.beside, v.yearBefore())
+	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ". " + v.Text("atlas.reading"),
+		Heads: []string{v.Text("atlas.place"), v.period(v.months), v.Text("atlas.counts"), v.Text("atlas.interval"), v.period(other)}}
+	for _, s := range append(v.ranked(i, []indicator.Place{v.named(v.land.Place)}), v.ranked(i, v.land.Parts)...) {
+		then := v.earlier(i, s.Place)
+		if v.beside.From != 0 {
+			then = v.of(i, s.Place, v.beside)
+		}
+		p.Rows = append(p.Rows, slices.Concat([]cell{v.placeCell(s.Place)}, v.detailed(i, s.Figure), []cell{v.figure(i, then)}))
+	}
+	return p
+}
+
+func (v *view) placeCell(p indicator.Place) cell {
+	return cell{Text: v.named(p).Name, Href: v.href(DashboardAt, "noi", p.Code)}
+}
+
+// maps draws an indicator for each period that is given, in shades that mean the same on all.
+func (v *view) maps(i indicator.Indicator, periods ...report.Months) (panels []panel) {
+	var maps []chart.Map
+	var values []float64
+	for _, months := range periods {
+		if months.From == 0 {
+			continue
+		}
+		m := chart.Map{Title: v.heading(i) + " · " + v.period(months), None: v.Text("atlas.no_value")}
+		for _, p := range v.land.Parts {
+			a := v.area(i, p, months)
+			m.Areas, values = append(m.Areas, a), append(values, a.Value)
+		}
+		maps = append(maps, m)
+	}
+	for _, m := range maps {
+		m.Classes = chart.ClassesOf(values, i.Decimals)
+		p := panel{Title: m.Title, Drawing: m.Drawing(v.number)}
+		if slices.ContainsFunc(m.Areas, func(a chart.Area) bool { return a.Rings == nil && a.Point[0] == 0 }) {
+			p.Note = v.either("atlas.no_outline", "atlas.no_point")
+		}
+		panels = append(panels, p)
+	}
+	return panels
+}
+
+func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months) chart.Area {
+	s := v.sum(p, m)
+	f := i.Of(s)
+	a := chart.Area{Code: p.Code, Name: p.Name, Tip: p.Name + ": " + v.figure(i, f).Text, Href: v.placeCell(p).Href,
+		Value: plottable(f.Known, f.Value), Size: float64(s.End.Total()), Point: v.land.Points[p.Code], Marked: p.Code == v.place.Code}
+	for _, kind := range []string{"Xã ", "Phường ", "Đặc khu "} {
+		a.Name = strings.TrimPrefix(a.Name, kind)
+	}
+	for _, ring := range v.shape(p.Code).Rings {
+		a.Rings = append(a.Rings, ring.Points())
+	}
+	return a
+}

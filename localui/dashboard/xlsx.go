@@ -1,0 +1,32 @@
+package dashboard
+
+import (
+	"io"
+	"slices"
+
+	"tramxa/appliance/lib/tablewriter"
+)
+
+// writeXLSX writes a first sheet with all sentences, and a sheet for each table.
+func (d *document) writeXLSX(w io.Writer) error {
+	about := d.Place + " · " + d.Period
+	tables := []tablewriter.Table{{Title: d.Title, Notes: slices.Concat([]string{about}, d.Notes, []string{d.Source})}}
+	for _, p := range d.Panels {
+		if p.Sentences != nil {
+			tables[0].Notes = slices.Concat(tables[0].Notes, []string{"", p.Title}, p.Sentences)
+		}
+		if p.Rows == nil {
+			continue
+		}
+		t := tablewriter.Table{Title: p.Title, Notes: []string{about, p.Note}, Heads: p.Heads, Plotted: p.plotted, Bars: p.bars}
+		for _, cells := range p.Rows {
+			var row []tablewriter.Cell
+			for _, c := range cells {
+				row = append(row, tablewriter.Cell{Text: c.Text, Number: c.number, Value: c.value, Decimals: c.decimals, Starred: c.Pale})
+			}
+			t.Rows = append(t.Rows, append(row, tablewriter.Cell{Text: cells[0].Below}))
+		}
+		tables = append(tables, t)
+	}
+	return tablewriter.WriteWorkbook(w, tables)
+}

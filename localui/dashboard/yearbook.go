@@ -1,0 +1,121 @@
+package dashboard
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/reporting/forecast"
+	"tramxa/appliance/reporting/indicator"
+)
+
+func (v *view) yearbook() *document {
+	d := &document{Title: v.Text("atlas.yearbook_title")}
+	if v.empty() {
+		return d
+	}
+	d.Panels = slices.Concat(
+		v.chapter("atlas.chapter_size", []string{"population", "sex_ratio", "elderly_share", "ageing_index", "dependency"}, v.pyramid(), v.spread("ageing_index")),
+		v.chapter("atlas.chapter_births", []string{"births", "birth_rate", "fertility", "sex_ratio_at_birth", "third_births", "young_mothers"},
+			v.trend(named("sex_ratio_at_birth"), 12), v.spread("birth_rate")),
+		v.chapter("atlas.chapter_change", []string{"deaths", "death_rate", "natural_increase", "arrivals", "departures", "net_migration"},
+			v.events("atlas.vital", "births", "deaths"), v.events("atlas.moves", "arrivals", "departures")),
+		v.chapter("atlas.chapter_marriage", []string{"married", "marriage_rate", "early_marriage", "divorced"},
+			v.events("atlas.marriages", "married", "divorced"), v.trend(named("early_marriage"), 12)),
+		v.chapter("atlas.chapter_health", []string{"any_method", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"},
+			v.health()...),
+	)
+	if f := forecast.Of(v.land.Region, v.place, min(v.end(), forecast.Start(v.place))); f.Years != nil {
+		d.Panels = append(d.Panels, panel{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f), v.needed(f, firstGrade), v.years(f))
+	}
+	d.Panels = append(d.Panels, v.indicators())
+	return d
+}
+
+// health draws methods and checks, where couples are too many to be told apart.
+func (v *view) health() []panel {
+	if couples := v.current(named("any_method")); !couples.Known || couples.Small {
+		return nil
+	}
+	return []panel{v.methods(), v.checks()}
+}
+
+// spread shows an indicator over the parts, or over time for a part.
+func (v *view) spread(code string) panel {
+	if v.place.Code != "" || !v.hamlets && v.land.Shapes == nil {
+		return v.trend(named(code), 12)
+	}
+	return v.maps(named(code), v.months)[0]
+}
+
+// chapter is sentences about some indicators, two drawings, and a table of the parts.
+func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
+	if v.hidden(named(codes[0])) {
+		return nil
+	}
+	text := panel{Title: v.Text(key)}
+	table := panel{Title: text.Title + " · " + v.either("atlas.by_commune", "atlas.by_hamlet"), Heads: v.texts("atlas.place"), Note: v.Text("atlas.star")}
+	for _, code := range codes {
+		table.Heads = append(table.Heads, v.heading(named(code)))
+		if v.current(named(code)).Known {
+			text.Sentences = append(text.Sentences, v.say(named(code)))
+		}
+	}
+	panels := append([]panel{text}, drawings...)
+	if v.place.Code != "" {
+		return panels
+	}
+	for _, p := range append([]indicator.Place{v.land.Place}, v.land.Parts...) {
+		row := []cell{v.placeCell(p)}
+		for _, code := range codes {
+			row = append(row, v.figure(named(code), v.of(named(code), p, v.months)))
+		}
+		table.Rows = append(table.Rows, row)
+	}
+	return append(panels, table)
+}
+
+// say tells an indicator in plain sentences. It calls nothing a change that chance explains.
+func (v *view) say(i indicator.Indicator) string {
+	f := v.current(i)
+	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i, v.place)) + "."}
+	if f.Small && f.High > f.Low {
+		said = append(said, v.Text("atlas.say_small", "low", v.number(f.Low, i.Decimals), "high", v.number(f.High, i.Decimals)))
+	}
+	if i.Goal > 0 {
+		key := "atlas.say_goal"
+		if !i.Health {
+			key = "atlas.say_limit"
+		}
+		said = append(said, v.Text(key, "goal", v.amount(i, i.Goal)))
+	}
+	return strings.TrimSpace(strings.Join(append(said, v.ends(i)), " "))
+}
+
+// ends names the highest and the lowest part, where all are complete and both stand out soundly.
+func (v *view) ends(i indicator.Indicator) string {
+	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s standing) bool { return !s.Known })
+	if v.place.Code != "" || v.partial || len(list) < 2 {
+		return ""
+	}
+	high, low := list[0], list[len(list)-1]
+	if high.Small || low.Small || high.Value == list[1].Value || low.Value == list[len(list)-2].Value {
+		return ""
+	}
+	return v.Text("atlas.say_ends", "high", v.number(high.Value, i.Decimals), "low", v.number(low.Value, i.Decimals), "first", high.Name, "last", low.Name)
+}
+
+func (v *view) change(i indicator.Indicator, now, before indicator.Figure) string {
+	key := "atlas.say_more"
+	switch {
+	case !before.Known:
+		return ""
+	case v.number(now.Value, i.Decimals) == v.number(before.Value, i.Decimals):
+		key = "atlas.say_same"
+	case math.Abs(now.Value-before.Value) < math.Hypot(now.High-now.Low, before.High-before.Low)/2:
+		key = "atlas.say_unclear"
+	case now.Value < before.Value:
+		key = "atlas.say_less"
+	}
+	return v.Text(key, "before", v.number(before.Value, i.Decimals))
+}

@@ -1,0 +1,235 @@
+package phonesync
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/visits"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/localui"
+)
+
+// book cuts out what a collaborator has with her.
+func (p *Post) book(ctx context.Context, one phones.Phone) (*phonemsg.Book, error) {
+	today := p.o.Today()
+	b := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Health: one.Health && p.o.Health()}
+	b.Areas = []phonemsg.Area{} // the app needs a list, also after she has handed over her last area
+	err := p.view(ctx, func(v *register.View) error {
+		if u := v.User(one.User); u != nil {
+			b.Who = u.Name
+		}
+		var ids []population.ID
+		timelines := timeline.NewReader(v)
+		for _, a := range Areas(v, one.User) {
+			ids = append(ids, a.ID)
+			area := phonemsg.Area{ID: a.ID, Number: a.Number, Name: p.o.Words.AreaName(a), Households: []phonemsg.Household{}}
+			for _, h := range v.HouseholdsOf(a.ID) {
+				area.Households = append(area.Households, household(v, timelines, h, b.Health, today))
+			}
+			b.Areas = append(b.Areas, area)
+			asks, err := visits.Round(v, a.ID, b.Month, b.Health)
+			if err != nil {
+				return err
+			}
+			for _, ask := range asks {
+				b.Visits = append(b.Visits, p.visit(b.Month, ask))
+			}
+		}
+		if p.o.Entries == nil {
+			return nil
+		}
+		entries, err := p.o.Entries(v, ids, b.Health)
+		b.Entries = entries
+		return err
+	})
+	return b, err
+}
+
+func household(v *register.View, timelines *timeline.Reader, h *population.Household, health bool, today population.Date) phonemsg.Household {
+	out := phonemsg.Household{ID: h.ID, No: h.Number.String(), Address: h.Address, Kind: population.Code(h.Type), Head: h.Head, Members: []phonemsg.Member{}}
+	for i, id := range v.Lines(h.ID) {
+		p := v.WithKin(v.Person(id))
+		if p == nil || p.Household() != h.ID {
+			continue
+		}
+		m := phonemsg.Member{ID: id, Order: i + 1, Name: p.Name, Sex: p.Sex, Born: p.Born.Vi(), Relation: p.Relation, Marital: p.Marital, Ethnicity: p.Ethnicity,
+			Education: p.Education, Number: localui.Mask(p.Number), Mother: p.Mother, Father: p.Father, Spouse: p.Spouse}
+		if health {
+			status := timelines.On(p, today)
+			if status.Method != nil {
+				m.Method = status.Method.Method
+			}
+			m.Pregnant = status.Pregnancy != nil
+		}
+		if least, most := p.Born.AgeOn(today); p.Sex == population.Female && most >= 13 && least <= 50 {
+			m.NextOrder, _ = timeline.NextBirthOrder(v, id, today)
+		}
+		out.Members = append(out.Members, m)
+	}
+	return out
+}
+
+func (p *Post) visit(month population.Period, ask visits.Ask) phonemsg.Visit {
+	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: Question(p.o.Words, month, ask)}
+	if ask.Topic == visits.Unchecked {
+		out.Why = p.o.Words.Text("phone.unchecked")
+	}
+	if ask.Topic == visits.Expected && !ask.Date.IsZero() {
+		out.Due = ask.Date.String()
+	}
+	return out
+}
+
+// Outgoing is a letter to a phone, not sealed yet.
+type Outgoing struct {
+	phonemsg.Down
+	sum, told, areas string
+}
+
+func sumOf(v any) string {
+	b, err := json.Marshal(v)
+	if err != nil {
+		return ""
+	}
+	h := sha256.Sum256(b)
+	return hex.EncodeToString(h[:8])
+}
+
+// bookEvery is how often the book goes at most while its month lasts.
+const bookEvery = 7 * 24 * time.Hour
+
+// due is what is to be written to a phone; nil: nothing.
+func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
+	if one.Number == 0 || one.Closed {
+		return nil, nil
+	}
+	if gone, err := p.gone(ctx, one.User); err != nil || gone {
+		return nil, err
+	}
+	fates, err := p.fates(ctx, one)
+	if err != nil {
+		return nil, err
+	}
+	out := &Outgoing{Down: fates, told: sumOf(fates.Slips) + p.o.Copy}
+	var reassigned bool // goes out at once, also on a metered line
+	err = p.view(ctx, func(v *register.View) error {
+		var ids []population.ID
+		for _, a := range Areas(v, one.User) {
+			ids = append(ids, a.ID)
+		}
+		out.areas = sumOf(ids)
+		reassigned = out.areas != one.Book.Areas || slices.ContainsFunc(one.Book.Homes, func(id population.ID) bool {
+			h := v.Household(id)
+			return h != nil && !slices.Contains(ids, h.Area)
+		})
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	since := p.o.Now().Sub(one.Book.At)
+	if month := population.PeriodOf(p.o.Today()); one.Wants || reassigned || month != one.Book.Month || !p.o.Metered() && (since > bookEvery || since < -bookEvery) {
+		b, err := p.book(ctx, one)
+		if err != nil {
+			return nil, err
+		}
+		stamped := *b
+		stamped.Made = "" // another day is no news
+		if out.sum = sumOf(stamped); one.Wants || out.sum != one.Book.Sum {
+			out.Kind, out.Book = phonemsg.KindBook, b
+			return out, nil
+		}
+		if err := p.looked(one.ID(), out.areas); err != nil {
+			return nil, err
+		}
+	}
+	if out.told == one.Told || len(fates.Slips) == 0 && one.Told == "" {
+		return nil, nil
+	}
+	return out, nil
+}
+
+// looked keeps that the phone has the book as it is, so that it is not cut again today.
+func (p *Post) looked(id phonemsg.BoxID, areas string) error {
+	_, err := p.o.Phones.Change(id, func(f *phones.Phone) error {
+		f.Book.At, f.Book.Areas = p.o.Now().UTC().Truncate(time.Second), areas
+		return nil
+	})
+	return err
+}
+
+// gone reports whether somebody is no collaborator any more: her phone gets nothing.
+func (p *Post) gone(ctx context.Context, user uint32) (gone bool, err error) {
+	err = p.view(ctx, func(v *register.View) error {
+		gone = !collaborates(v.User(user))
+		return nil
+	})
+	return gone, err
+}
+
+// write seals a letter that is due, under the next number. Numbers follow the clock, so
+// that a station restored from a copy does not give one twice.
+func (p *Post) write(ctx context.Context, one phones.Phone, out *Outgoing, above uint64) (sealed []byte, number uint64, err error) {
+	f, keys, err := p.paired(ctx, one.ID())
+	if err != nil || f.Number == 0 || f.Closed {
+		return nil, 0, err
+	}
+	if out.Book != nil && p.o.Given != nil {
+		for _, a := range out.Book.Areas {
+			if err := p.o.Given(ctx, one.User, a.ID); err != nil {
+				return nil, 0, err
+			}
+		}
+	}
+	number = max(one.Down+1, above+1, uint64(max(p.o.Now().Unix(), 0)))
+	for {
+		sealed, err = p.o.Keys.Write(keys, number, out.Down, one.Got == 0)
+		if err == nil || out.Book == nil || !shorter(out.Book) {
+			break
+		}
+	}
+	if err != nil {
+		err = fmt.Errorf("letter to phone %d: %w", one.Number, err)
+	}
+	return sealed, number, err
+}
+
+// shorter leaves out of a book that does not fit what the phone can do without.
+func shorter(b *phonemsg.Book) bool {
+	switch {
+	case b.Entries != nil:
+		b.Entries = nil
+	case b.Visits != nil:
+		b.Visits = nil
+	default:
+		return false
+	}
+	return true
+}
+
+// sent keeps that a letter is on its way.
+func (p *Post) sent(id phonemsg.BoxID, out *Outgoing, number uint64) error {
+	_, err := p.o.Phones.Change(id, func(f *phones.Phone) error {
+		f.Down, f.Told = max(f.Down, number), out.told
+		if out.Book != nil {
+			f.Wants = false
+			f.Book = phones.Sent{At: p.o.Now().UTC().Truncate(time.Second), Month: out.Book.Month, Sum: out.sum, Areas: out.areas}
+			for _, a := range out.Book.Areas {
+				for _, h := range a.Households {
+					f.Book.Homes = append(f.Book.Homes, h.ID)
+				}
+			}
+		}
+		return nil
+	})
+	return err
+}

@@ -1,0 +1,126 @@
+package phonesync
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// answerFor is how long a phone is told of a slip outside the months that the office looks at.
+const answerFor = 90 * 24 * time.Hour
+
+// fates is a letter of what became of what a collaborator handed in, by this phone or
+// another of hers: in the months that the office still looks at, and whatever came lately.
+func (p *Post) fates(ctx context.Context, one phones.Phone) (phonemsg.Down, error) {
+	this := population.PeriodOf(p.o.Today())
+	out := phonemsg.Down{Kind: phonemsg.KindSlips, From: this - monthsBack}
+	var keys []slip.Key
+	err := p.view(ctx, func(v *register.View) error {
+		for _, a := range Areas(v, one.User) {
+			for month := out.From; month <= this; month++ {
+				keys = append(keys, slip.Key{Area: a.ID, Month: month})
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return out, err
+	}
+	served := len(keys)
+	for _, s := range one.Slips {
+		if (s.Month >= out.From || p.o.Now().Sub(s.Came) < answerFor) && !slices.Contains(keys, s.Key()) {
+			keys = append(keys, s.Key())
+		}
+	}
+	for i, k := range keys {
+		if f, any := p.fate(one, k, i < served); any {
+			out.Slips = append(out.Slips, f)
+		}
+	}
+	return out, nil
+}
+
+// fate returns the fate of one slip, and whether she has anything in it. The content of
+// rows from her other phones is included only for a slip that she still serves.
+func (p *Post) fate(one phones.Phone, k slip.Key, served bool) (f phonemsg.Fate, any bool) {
+	sent := one.Slip(k)
+	now, err := p.o.Slips.Get(k)
+	if lost := p.lossOf(one, sent); err != nil || lost.unreadable || lost.resend {
+		// Acknowledge nothing, so that the phone keeps its rows and sends them again.
+		return phonemsg.Fate{Area: k.Area, Month: k.Month, State: phonemsg.Received, Resend: lost.resend}, sent.Letter > 0
+	}
+	hers := func(r slip.Row) bool { user, _, ok := slipentry.FromPhone(r); return ok && user == one.User }
+	f = phonemsg.Fate{Area: k.Area, Month: k.Month, State: stateOf(now), Last: sent.Last, Letter: sent.Letter}
+	if f.State == phonemsg.Returned && (len(now.Rows) == 0 || slices.ContainsFunc(now.Rows, hers)) {
+		f.Note = now.Steps[len(now.Steps)-1].Note
+	}
+	seen := make(map[string]bool)
+	for _, r := range now.Rows {
+		user, ref, ok := slipentry.FromPhone(r)
+		if !ok || user != one.User || slices.ContainsFunc(one.Slips, func(s phones.Slip) bool { return s.Key() != k && moved(s, ref) }) {
+			continue
+		}
+		seen[ref] = true
+		row := phonemsg.RowFate{Ref: ref, State: phonemsg.Received}
+		switch back := slipentry.Back(r); {
+		case now.Taken[r.Ref]:
+			row.State = phonemsg.InBook
+		case back != "" && back != slipentry.RemovedByHer:
+			row.State, row.Note = phonemsg.Returned, back
+		}
+		foreign := !slices.Contains(sent.Refs, ref)
+		if foreign && !served {
+			continue
+		}
+		if foreign {
+			row.N, row.Table, row.Values = slipentry.Change(r), r.Table, slipentry.Paper(r)
+		}
+		if foreign || row.State == phonemsg.Returned || row.State == phonemsg.InBook && f.State != phonemsg.Approved {
+			f.Rows = append(f.Rows, row)
+		}
+	}
+	for _, ref := range sent.Refs {
+		if seen[ref] {
+			continue
+		}
+		f.Rows = append(f.Rows, p.elsewhere(one, sent, ref))
+	}
+	return f, sent.Letter > 0 || len(f.Rows) > 0
+}
+
+func moved(s phones.Slip, ref string) bool {
+	return slices.ContainsFunc(s.Moved, func(m phones.Moved) bool { return m.Ref == ref })
+}
+
+// elsewhere is the fate of a row that is not in its slip.
+func (p *Post) elsewhere(one phones.Phone, sent phones.Slip, ref string) phonemsg.RowFate {
+	out := phonemsg.RowFate{Ref: ref, State: phonemsg.Returned, Note: p.o.Words.Text("phone.row_out")}
+	for _, l := range one.Late {
+		if l.Row.Ref == ref {
+			out.State, out.Note = phonemsg.Received, p.o.Words.Text("phone.row_late")
+		}
+	}
+	for _, m := range sent.Moved {
+		if m.Ref == ref {
+			out.State, out.Note = phonemsg.Received, p.o.Words.Text("phone.row_moved", "month", p.o.Words.Period(m.Month))
+		}
+	}
+	return out
+}
+
+func stateOf(now slip.Slip) phonemsg.State {
+	switch now.State() {
+	case slip.Returned:
+		return phonemsg.Returned
+	case slip.Approved:
+		return phonemsg.Approved
+	}
+	return phonemsg.Received
+}

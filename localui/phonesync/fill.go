@@ -1,0 +1,309 @@
+package phonesync
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// monthsBack is how many months before this one slips are still looked at by the office.
+const monthsBack = 3
+
+// filling is a phone's slip on its way into the station's.
+type filling struct {
+	*Post
+	ctx    context.Context
+	one    phones.Phone
+	was    phones.Slip // what came of it before
+	now    phones.Slip
+	t      Taken
+	why    phones.Why // not "": the slip takes no rows
+	late   []phones.Late
+	loss   loss
+	others []phones.Slip // the same slip as the user's other phones sent it
+}
+
+// fill puts what a letter says of a slip into the station's.
+func (p *Post) fill(ctx context.Context, t Taken, one phones.Phone, u phonemsg.Up, number uint64) (Taken, error) {
+	k := slip.Key{Area: u.Area, Month: u.Month}
+	t.Slip, t.Outcome = k, Filled
+	was := one.Slip(k)
+	lost := p.lossOf(one, was)
+	if number < was.Letter || number == was.Letter && !lost.resend {
+		t.Outcome = Known
+		return t, nil
+	}
+	f := &filling{Post: p, ctx: ctx, one: one, was: was, now: was, t: t, loss: lost}
+	f.now.Unapplied = false
+	for _, other := range p.o.Phones.List() {
+		if other.User == one.User && other.ID() != one.ID() {
+			f.others = append(f.others, other.Slip(k))
+		}
+	}
+	if err := f.place(k); err != nil {
+		return t, err
+	}
+	for _, r := range u.Rows {
+		if err := again(func() error { return f.row(k, r) }); err != nil {
+			return t, err
+		}
+	}
+	for _, g := range u.Gone {
+		if err := again(func() error { return f.gone(k, g) }); err != nil {
+			return t, err
+		}
+	}
+	if err := f.handIn(k, u); err != nil {
+		return t, err
+	}
+	f.now.Came = p.o.Now().UTC().Truncate(time.Second)
+	f.now.Letter, f.now.Done, f.now.Note, f.now.Refs = number, u.Done, u.Note, nil
+	for _, r := range u.Rows {
+		f.now.Refs, f.now.Last = append(f.now.Refs, r.Ref), max(f.now.Last, r.N)
+	}
+	for _, g := range u.Gone {
+		f.now.Last = max(f.now.Last, g.N)
+	}
+	f.notePlaced(u)
+	_, err := p.o.Phones.Change(one.ID(), func(file *phones.Phone) error {
+		file.Late = slices.DeleteFunc(slices.Clone(file.Late), func(l phones.Late) bool {
+			return l.Why == phones.Damaged && !f.now.Unapplied && f.now.Placed[l.Row.Ref] >= l.Row.N
+		})
+		for _, l := range f.late {
+			file.SetLate(l)
+		}
+		file.SetSlip(f.now)
+		for _, h := range u.Have {
+			if s := file.Slip(slip.Key{Area: h.Area, Month: h.Month}); h.Last > s.Known && h.Last > s.Last {
+				s.Known = h.Last
+				file.SetSlip(s)
+			}
+		}
+		return nil
+	})
+	return f.t, err
+}
+
+// notePlaced records which of a letter's rows the station's slip has, for lossOf.
+func (f *filling) notePlaced(u phonemsg.Up) {
+	own, err := f.o.Slips.Get(f.was.Key())
+	if f.now.Unapplied = f.now.Unapplied || err != nil; err == nil {
+		f.now.Lines, f.now.Lost = own.Lines, own.Lost
+	}
+	f.now.Placed = make(map[string]uint64)
+	for _, r := range u.Rows {
+		now, err := own, err
+		if at := f.home(r.Ref); at != f.was.Key() {
+			now, err = f.o.Slips.Get(at)
+			if f.now.Home(r.Ref) != at { // moved under an earlier pairing
+				f.now.Moved = append(slices.Clone(f.now.Moved), phones.Moved{Ref: r.Ref, Month: at.Month})
+			}
+		}
+		_, placed := f.was.Placed[r.Ref]
+		if row, there := now.Row(slipentry.PhoneRef(f.one.User, r.Ref)); there {
+			f.now.Placed[r.Ref] = slipentry.Change(row)
+		} else if err != nil && (placed || f.was.Placed == nil || r.N > f.was.Last) {
+			f.now.Placed[r.Ref] = r.N // expected once the slip is readable
+		}
+	}
+}
+
+// again calls fn once more when somebody changed the row just then.
+func again(fn func() error) (err error) {
+	for range 3 {
+		if err = fn(); !errors.Is(err, slip.ErrChanged) {
+			break
+		}
+	}
+	return err
+}
+
+// place finds out whether the office still looks at a slip.
+func (f *filling) place(k slip.Key) error {
+	this := population.PeriodOf(f.o.Today())
+	return f.view(f.ctx, func(v *register.View) error {
+		switch {
+		case f.one.Closed:
+			f.why = phones.ClosedNew
+		case v.Area(k.Area) == nil:
+			f.why = phones.NoArea
+		case k.Month > this:
+			f.why = phones.TooSoon
+		case k.Month < this-monthsBack:
+			f.why = phones.TooOld
+		case !slices.ContainsFunc(Areas(v, f.one.User), func(a *population.Area) bool { return a.ID == k.Area }):
+			f.why = phones.NotHers
+		}
+		return nil
+	})
+}
+
+// home returns the slip that holds a row. The officer may have moved the row when it came
+// from this phone, or from an earlier pairing of the same user.
+func (f *filling) home(ref string) slip.Key {
+	k := f.was.Key()
+	if at := f.was.Home(ref); at != k {
+		return at
+	}
+	for _, other := range f.others {
+		if at := other.Home(ref); at != k {
+			return at
+		}
+	}
+	return k
+}
+
+func (f *filling) wait(k slip.Key, r phonemsg.Row, why phones.Why) {
+	f.t.Late++
+	f.late = append(f.late, phones.Late{Area: k.Area, Month: k.Month, Row: r, Why: why, At: f.o.Now().UTC().Truncate(time.Second)})
+}
+
+// row puts a row in its slip. A row that came before is skipped, because the office may
+// have removed it since, unless the slip has lost it.
+func (f *filling) row(k slip.Key, r phonemsg.Row) error {
+	at, ref := f.home(r.Ref), slipentry.PhoneRef(f.one.User, r.Ref)
+	fresh := r.N > f.was.Last || f.loss.rows[r.Ref]
+	now, err := f.o.Slips.Get(at)
+	if err != nil {
+		if fresh {
+			f.wait(k, r, phones.Damaged)
+		}
+		return nil
+	}
+	old, there := now.Row(ref)
+	if f.one.Closed && there {
+		if fresh && r.N > slipentry.Change(old) {
+			f.wait(k, r, phones.ClosedEdit)
+		}
+		return nil
+	}
+	placed := at != k || now.Taken[ref] || there && f.why == phones.NotHers // moved to this month, it would stand twice
+	if f.why != "" && !placed || f.one.Closed {
+		if fresh {
+			f.wait(k, r, f.why)
+		}
+		return nil
+	}
+	if r.N <= slipentry.Change(old) || !there && !fresh {
+		return nil
+	}
+	next, err := f.settle(at, now, slip.Row{Ref: ref, Table: r.Table, Values: r.Values, Seen: old.Seen})
+	if err != nil {
+		return err
+	}
+	same, count := there && slipentry.Same(old, next), &f.t.New
+	switch {
+	case now.Taken[ref] && same:
+		return nil
+	case now.Taken[ref]:
+		f.wait(k, r, phones.RowInBook)
+		return nil
+	case there && slipentry.Touched(old) && !same:
+		next, count = slipentry.Offer(old, next, r.N), &f.t.Differ
+	default:
+		next = slipentry.Mark(next, r.N)
+	}
+	_, err = f.o.Slips.Put(at, f.one.User, next)
+	if err == nil && !same {
+		*count++
+	}
+	return f.refused(k, r, err)
+}
+
+// refused lets a row wait for the officer when its slip does not take it.
+func (f *filling) refused(k slip.Key, r phonemsg.Row, err error) error {
+	switch {
+	case errors.Is(err, slip.ErrClosed):
+		f.wait(k, r, phones.SlipClosed)
+	case errors.Is(err, slip.ErrFull), errors.Is(err, slip.ErrBad):
+		f.wait(k, r, phones.NoRoom)
+	case errors.Is(err, slip.ErrDamaged):
+		f.now.Unapplied = true
+		f.wait(k, r, phones.Damaged)
+	default:
+		return err
+	}
+	return nil
+}
+
+func (f *filling) settle(k slip.Key, now slip.Slip, r slip.Row) (out slip.Row, err error) {
+	err = f.view(f.ctx, func(v *register.View) error {
+		out = slipentry.Book{V: v, Today: f.o.Today(), Rows: now.Rows}.Settle(k, r)
+		return nil
+	})
+	return out, err
+}
+
+// gone takes a row out that she removed.
+func (f *filling) gone(k slip.Key, g phonemsg.Gone) error {
+	if g.N <= f.was.Last && !f.loss.resend {
+		return nil
+	}
+	at, ref := f.home(g.Ref), slipentry.PhoneRef(f.one.User, g.Ref)
+	now, err := f.o.Slips.Get(at)
+	old, there := now.Row(ref)
+	if err != nil || !there {
+		return f.unwait(g.Ref)
+	}
+	row := phonemsg.Row{Ref: g.Ref, N: g.N, Table: old.Table, Values: slipentry.Paper(old)}
+	if f.one.Closed {
+		f.wait(k, row, phones.ClosedGone)
+		return nil
+	}
+	if now.Taken[ref] {
+		f.wait(k, row, phones.RowGone)
+		return nil
+	}
+	if slipentry.Touched(old) {
+		_, err = f.o.Slips.Put(at, f.one.User, slipentry.Return(old, slipentry.RemovedByHer)) // the office has put work into it and decides
+		if err == nil {
+			f.t.Differ++
+		}
+		return f.refused(k, row, err)
+	}
+	_, err = f.o.Slips.Remove(at, f.one.User, ref, old.Seen)
+	if err == nil {
+		f.t.Removed++
+	}
+	return f.refused(k, row, err)
+}
+
+// unwait forgets a row that waited for the officer.
+func (f *filling) unwait(ref string) error {
+	f.late = slices.DeleteFunc(f.late, func(l phones.Late) bool { return l.Row.Ref == ref })
+	_, err := f.o.Phones.Change(f.one.ID(), func(file *phones.Phone) error { file.TakeLate(ref); return nil })
+	return err
+}
+
+// handIn hands the slip in when she says so. One that was returned stays returned until
+// something of it changes: the phone may not have heard of it yet.
+func (f *filling) handIn(k slip.Key, u phonemsg.Up) error {
+	if !u.Done || f.why != "" {
+		return nil
+	}
+	now, err := f.o.Slips.Get(k)
+	if err != nil {
+		return nil // notePlaced marks the letter as unapplied
+	}
+	changed := !f.was.Done || f.was.Unapplied || u.Note != f.was.Note ||
+		slices.ContainsFunc(u.Rows, func(r phonemsg.Row) bool { return r.N > f.was.Last }) ||
+		slices.ContainsFunc(u.Gone, func(g phonemsg.Gone) bool { return g.N > f.was.Last })
+	if now.State() != slip.Draft && (now.State() != slip.Returned || !changed) {
+		return nil
+	}
+	_, err = f.o.Slips.Step(k, f.one.User, slip.HandedIn, u.Note)
+	f.t.Done = err == nil
+	if errors.Is(err, slip.ErrDamaged) {
+		f.now.Unapplied = true
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,173 @@
+package phonesync
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+)
+
+const (
+	// Days is how long an invitation is good.
+	Days = 7
+
+	maxWaiting = 200 // invitations that nobody used yet
+)
+
+// Invite makes an invitation for a collaborator's phone; by is who invites.
+func (p *Post) Invite(ctx context.Context, by, user uint32, health bool) (phones.Phone, error) {
+	gone, err := p.gone(ctx, user)
+	if err == nil && gone {
+		err = ErrNoCollaborator
+	}
+	if err != nil {
+		return phones.Phone{}, err
+	}
+	var seq uint64
+	err = p.view(ctx, func(v *register.View) error {
+		seq = userSeq(v, user)
+		if len(Areas(v, user)) == 0 {
+			return ErrNoAreas
+		}
+		return nil
+	})
+	if err != nil {
+		return phones.Phone{}, err
+	}
+	waiting := 0
+	for _, one := range p.o.Phones.List() {
+		if one.Number == 0 && !one.Closed {
+			waiting++
+		}
+	}
+	if waiting >= maxWaiting {
+		return phones.Phone{}, ErrTooMany
+	}
+	box := make([]byte, len(phonemsg.BoxID{}))
+	if _, err := rand.Read(box); err != nil {
+		return phones.Phone{}, err
+	}
+	code, err := phonemsg.NewCode()
+	if err != nil {
+		return phones.Phone{}, err
+	}
+	now := p.o.Now().UTC().Truncate(time.Second)
+	one := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by, Invited: now, Until: phonemsg.Day(now) + Days, Code: code.String(), UserSeq: seq}
+	return one, p.o.Phones.Add(one)
+}
+
+// Invitation is what an invited phone is to read, by QR code or with the code.
+type Invitation struct {
+	phonemsg.Invitation
+	Code phonemsg.Code
+}
+
+// Invitation makes the invitation of a phone once more; ErrOver.
+func (p *Post) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitation, err error) {
+	one, ok := p.o.Phones.Get(id)
+	switch {
+	case !ok:
+		return i, phones.ErrNone
+	case one.Number != 0 || one.Closed || phonemsg.Day(p.o.Now()) > one.Until || one.InvitedAfter(p.o.Now()):
+		return i, ErrOver
+	}
+	if i.Code, err = phonemsg.ParseCode(one.Code); err != nil {
+		return i, err
+	}
+	var areas []uint16
+	err = p.view(ctx, func(v *register.View) error {
+		for _, a := range Areas(v, one.User) {
+			if a.Number <= 0xffff && len(areas) < phonemsg.MaxAreas {
+				areas = append(areas, uint16(a.Number))
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return i, err
+	}
+	token := phonemsg.Token{Station: p.o.Station, Epoch: p.o.Epoch, Box: id, Until: one.Until}
+	i.Invitation, err = p.o.Keys.Invite(token, one.Health, areas, p.o.Commune)
+	return i, err
+}
+
+// Close closes a phone and withdraws its invitation. The phone gets no more letters, and
+// rows that still arrive from it wait for the officer. Close is idempotent.
+func (p *Post) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason population.Code) error {
+	p.closing.Lock()
+	defer p.closing.Unlock()
+	one, ok := p.o.Phones.Get(id)
+	if !ok {
+		return phones.ErrNone
+	}
+	if one.Closed {
+		return nil
+	}
+	f, _, err := p.paired(ctx, id)
+	if err == nil && f.Number != 0 && !f.Closed {
+		err = p.record(ctx, by, population.PhoneClosed{Number: f.Number, Reason: reason, Date: p.o.Today()})
+	}
+	if err != nil {
+		return err
+	}
+	_, err = p.o.Phones.Change(id, func(f *phones.Phone) error { f.Closed, f.Code = true, ""; return nil })
+	return err
+}
+
+// record writes an entry of the office.
+func (p *Post) record(ctx context.Context, by uint32, e population.Entry) error {
+	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: []population.Entry{population.Tidy(e)}, ConfirmAll: "phone"})
+	if err == nil && a.Status != registrar.StatusRecorded {
+		err = fmt.Errorf("%w: %s: %+v", errRefused, e.Kind(), a.Findings)
+	}
+	return err
+}
+
+var errRefused = errors.New("the book refuses it")
+
+// pair writes into the register that a phone is hers; asked twice it is written once.
+func (p *Post) pair(ctx context.Context, one phones.Phone, keys phonemsg.Phone, device string) (number uint32, err error) {
+	var by uint32
+	err = p.view(ctx, func(v *register.View) error {
+		next := uint32(1)
+		for _, f := range v.Phones() {
+			if k, err := phonemsg.ParsePhone(f.Keys); err == nil && k.Box == keys.Box {
+				number = f.Number
+			}
+			next = max(next, f.Number+1)
+		}
+		if number != 0 {
+			return nil
+		}
+		number = next
+		by = writer(v, one.By)
+		return nil
+	})
+	if err != nil || by == 0 {
+		return number, err
+	}
+	return number, p.record(ctx, by, population.PhonePaired{Number: number, User: one.User, Name: device, Keys: keys.Marshal(), Health: one.Health, Date: p.o.Today()})
+}
+
+// writer is who may write for the one who invited, if she is gone: a head of the station.
+func writer(v *register.View, by uint32) uint32 {
+	may := func(u *population.User) bool {
+		return u != nil && !u.Disabled && (u.Role == population.RoleHead || u.Role == population.RoleOfficer)
+	}
+	if may(v.User(by)) {
+		return by
+	}
+	for _, u := range v.Users() {
+		if may(u) {
+			return u.Number
+		}
+	}
+	return by
+}

@@ -1,0 +1,58 @@
+package phonesync
+
+import (
+	"slices"
+
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+)
+
+// A loss is what the station's slip no longer has of a phone's letters, because its file
+// was deleted, cut short or replaced by an older one.
+type loss struct {
+	unreadable bool            // the slip cannot be read, so nothing is known
+	resend     bool            // the phone must send the slip again
+	rows       map[string]bool // missing or outdated rows, by ref
+}
+
+// lossOf compares the station's slip with what a phone has sent of it.
+func (p *Post) lossOf(one phones.Phone, sent phones.Slip) loss {
+	k := sent.Key()
+	own, err := p.o.Slips.Get(k)
+	if err != nil {
+		return loss{unreadable: true}
+	}
+	placed := sent.Placed
+	if placed == nil && own.State() != slip.Approved {
+		placed = placedBefore(one, sent)
+	}
+	l := loss{rows: make(map[string]bool)}
+	for ref, n := range placed {
+		now, since := own, sent.Lines
+		if at := sent.Home(ref); at != k {
+			if now, err = p.o.Slips.Get(at); err != nil {
+				continue // checked when that slip is readable again
+			}
+			since = 0
+		}
+		full := slipentry.PhoneRef(one.User, ref)
+		row, there := now.Row(full)
+		if there && slipentry.Change(row) != 0 && slipentry.Change(row) < n || !there && now.Removed[full] <= since {
+			l.rows[ref] = true
+		}
+	}
+	l.resend = sent.Letter > 0 && (sent.Unapplied || own.Lines < sent.Lines || own.Lost > sent.Lost || len(l.rows) > 0)
+	return l
+}
+
+// placedBefore derives Slip.Placed for a file of an earlier release, which lacks it.
+func placedBefore(one phones.Phone, sent phones.Slip) map[string]uint64 {
+	placed := make(map[string]uint64)
+	for _, ref := range sent.Refs {
+		if !slices.ContainsFunc(one.Late, func(l phones.Late) bool { return l.Row.Ref == ref }) {
+			placed[ref] = 0
+		}
+	}
+	return placed
+}

@@ -1,0 +1,40 @@
+package phonesync
+
+import (
+	"strings"
+
+	"tramxa/appliance/fieldwork/visits"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+)
+
+// Question words what there is to ask in a month.
+func Question(w localui.Words, month population.Period, a visits.Ask) string {
+	switch a.Topic {
+	case visits.Unnamed:
+		return w.Text("round.unnamed", "date", a.Person.Born.Vi())
+	case visits.Expected:
+		if a.Date.IsZero() {
+			return w.Text("round.expected")
+		}
+		if population.PeriodOf(a.Date) > month {
+			return w.Text("round.due_later", "date", a.Date.Vi())
+		}
+		return w.Text("round.due", "date", a.Date.Vi())
+	case visits.Overdue:
+		return w.Text("round.overdue", "date", w.Date(a.Date))
+	case visits.Renew:
+		return w.Text("round.renew", "method", w.Code("contraception", a.Method), "date", w.Date(a.Date))
+	case visits.Mother:
+		return w.Text("round.mother", "names", strings.Join(a.Names, ", "))
+	case visits.Husband:
+		return w.Text("round.spouse", "names", strings.Join(a.Names, ", "))
+	case visits.Missing:
+		var names []string
+		for _, key := range a.Columns {
+			names = append(names, strings.ToLower(w.Text(key)))
+		}
+		return w.Text("round.missing", "columns", strings.Join(names, ", "))
+	}
+	return ""
+}

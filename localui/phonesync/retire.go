@@ -1,0 +1,97 @@
+package phonesync
+
+import (
+	"context"
+	"errors"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// reasonRetired is "no longer a collaborator" in codelist.PhoneClosed.
+const reasonRetired population.Code = 3
+
+// CloseRetired closes the phones and invitations of users who were disabled or given
+// another role, even if that change has since been reverted. The hub is told at the next
+// exchange.
+func (p *Post) CloseRetired(ctx context.Context) error {
+	p.taking.Lock()
+	defer p.taking.Unlock()
+	var boxes []phonemsg.BoxID // of open phones in the register that are to be closed, and of closed ones
+	err := p.view(ctx, func(v *register.View) error {
+		for _, f := range v.Phones() {
+			keys, err := phonemsg.ParsePhone(f.Keys)
+			if err != nil {
+				continue
+			}
+			if one, ok := p.o.Phones.Get(keys.Box); ok && f.Closed && !one.Closed || !ok && !f.Closed && !collaborates(v.User(f.User)) {
+				boxes = append(boxes, keys.Box)
+			}
+		}
+		return nil
+	})
+	errs := []error{err}
+	for _, id := range boxes {
+		errs = append(errs, p.closeRegistered(ctx, id))
+	}
+	for _, one := range p.o.Phones.List() {
+		_, err := p.closeIfRetired(ctx, one)
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
+}
+
+// closeRegistered closes a phone whose file is missing, or older than the register.
+func (p *Post) closeRegistered(ctx context.Context, id phonemsg.BoxID) error {
+	if _, ok := p.o.Phones.Get(id); !ok {
+		_, _, err := p.remember(ctx, id) // closeIfRetired finds the new file
+		return err
+	}
+	return p.Close(ctx, 0, id, reasonRetired) // records nothing: the register has it closed
+}
+
+// closeIfRetired closes a phone if its user has retired, and reports whether the phone is closed.
+func (p *Post) closeIfRetired(ctx context.Context, one phones.Phone) (closed bool, err error) {
+	if one.Closed {
+		return true, nil
+	}
+	var by uint32
+	var newest uint64
+	err = p.view(ctx, func(v *register.View) error {
+		closed, by = !collaborates(v.User(one.User)), writer(v, one.By)
+		for _, l := range userEntries(v, one.User) {
+			if e, ok := l.Entry.(population.UserChanged); ok && one.UserSeq != 0 && l.Seq > one.UserSeq {
+				closed = closed || e.Disabled || e.Role != population.RoleCollaborator
+			}
+		}
+		newest = userSeq(v, one.User)
+		return nil
+	})
+	switch {
+	case err != nil:
+		return false, err
+	case closed:
+		return true, p.Close(ctx, by, one.ID(), reasonRetired)
+	case one.UserSeq == 0: // a file of an earlier release
+		_, err = p.o.Phones.Change(one.ID(), func(f *phones.Phone) error { f.UserSeq = newest; return nil })
+	}
+	return false, err
+}
+
+func collaborates(u *population.User) bool {
+	return u != nil && !u.Disabled && u.Role == population.RoleCollaborator
+}
+
+func userEntries(v *register.View, user uint32) []population.Located {
+	return v.Live(population.Ref{Type: population.TypeUser, ID: population.ID(user)})
+}
+
+// userSeq returns the sequence of the newest entry about a user.
+func userSeq(v *register.View, user uint32) (seq uint64) {
+	for _, l := range userEntries(v, user) {
+		seq = max(seq, l.Seq)
+	}
+	return seq
+}

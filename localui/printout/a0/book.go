@@ -1,0 +1,93 @@
+package a0
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+
+	"tramxa/localui/printout/pdf"
+)
+
+// Options are the same on all sheets.
+type Options struct {
+	Year  int    // a year of the book; its five years stand in part II
+	Foot  string // stands at the foot of each sheet
+	Since string // lines marked as new are so since this day; "" none is
+}
+
+// Book is the document being written.
+type Book struct {
+	o      Options
+	doc    *pdf.Document
+	form   pdf.Stamp
+	sheets int
+}
+
+// New begins a document in w.
+func New(w io.Writer, o Options) *Book {
+	b := &Book{o: o, doc: pdf.New(w, "Sổ A0")}
+	b.form = b.doc.Stamp(pageWidth, pageHeight, func(c *pdf.Canvas) { drawForm(c, FirstYear(o.Year)) })
+	return b
+}
+
+// Sheets is how many sheets are drawn.
+func (b *Book) Sheets() int { return b.sheets }
+
+// Close ends the document; without a sheet it is an error.
+func (b *Book) Close() error { return b.doc.Close() }
+
+// Add draws the sheets of a household.
+func (b *Book) Add(h Household) error {
+	for i, n := 0, h.sheets(); i < n; i++ {
+		s := sheet{Household: &h, number: h.Number.String(), first: i * people,
+			people: part(h.People, i, people), wife: part(h.Wives, i, 1), births: part(h.Births, i, births), changes: part(h.Changes, i, changes)}
+		if i > 0 && h.Number.Number != 0 {
+			s.number = fmt.Sprintf("%d.%d", h.Number.Number, int(max(h.Number.Sheet, h.Taken))+i)
+		}
+		err := b.page(func(c *pdf.Canvas) {
+			c.Put(b.form)
+			s.draw(c)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// page draws a sheet with its foot.
+func (b *Book) page(draw func(*pdf.Canvas)) error {
+	b.sheets++
+	return b.doc.Page(pageWidth, pageHeight, func(c *pdf.Canvas) {
+		draw(c)
+		b.foot(c)
+	})
+}
+
+func (b *Book) foot(c *pdf.Canvas) {
+	foot := b.o.Foot
+	if b.o.Since != "" {
+		foot += " · • " + fmt.Sprintf("thay đổi từ ngày %s", b.o.Since)
+	}
+	c.Text(pdf.Regular, 8, left, footLine, foot)
+	c.Right(pdf.Regular, 8, right, footLine, "Trang "+strconv.Itoa(b.sheets))
+}
+
+// Lines of one sheet.
+const (
+	people  = 7
+	births  = 3
+	changes = 7
+)
+
+// sheets is how many the household needs; one at least.
+func (h *Household) sheets() int {
+	need := func(n, room int) int { return (n + room - 1) / room }
+	return max(1, need(len(h.People), people), len(h.Wives), need(len(h.Births), births), need(len(h.Changes), changes))
+}
+
+// part is what of a list stands on sheet i.
+func part[T any](list []T, i, room int) []T {
+	from := min(i*room, len(list))
+	return list[from:min(from+room, len(list))]
+}

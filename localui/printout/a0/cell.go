@@ -1,0 +1,45 @@
+package a0
+
+import "tramxa/localui/printout/pdf"
+
+type align int
+
+const (
+	start align = iota
+	middle
+)
+
+const (
+	smallest = 6.0  // points; below it an old printer makes grey of it
+	leading  = 0.38 // millimetres from line to line, for each point
+)
+
+// cell sets a text within a rectangle: in as many lines as have room, in smaller
+// letters where it must be. What has no room even so ends in "…".
+func cell(c *pdf.Canvas, f pdf.Face, size, x, y, w, h float64, a align, text string) {
+	if text == "" {
+		return
+	}
+	const pad = 0.8
+	var lines []string
+	for room := 0; ; size -= 0.5 {
+		lines = pdf.Wrap(f, size, w-2*pad, text)
+		if room = max(1, int(h/(size*leading))); len(lines) <= room {
+			break
+		}
+		if size <= smallest {
+			lines = lines[:room]
+			lines[room-1] += "…"
+			break
+		}
+	}
+	base := y + h/2 - float64(len(lines)-1)*size*leading/2 + size*0.12
+	for i, line := range lines {
+		at := base + float64(i)*size*leading
+		if a == middle {
+			c.Center(f, size, x+w/2, at, line)
+		} else {
+			c.Text(f, size, x+pad, at, line)
+		}
+	}
+}

@@ -1,0 +1,177 @@
+package dsx
+
+import (
+	"fmt"
+	"strings"
+
+	"tramxa/localui/printout/pdf"
+)
+
+// heading draws what stands above the table and returns where that ends. Without a
+// canvas it only measures.
+func (p *Paper) heading(c *pdf.Canvas) float64 {
+	title := p.title()
+	const after = top + 25 // of office, state and date
+	y := float64(after)
+	if c != nil {
+		p.office(c)
+		state(c)
+		c.Slanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, p.day())/2, top+17, p.day())
+	}
+	for i, line := range title {
+		if c != nil {
+			size := 13.0
+			if i == 0 {
+				size = 14
+			}
+			c.Center(pdf.Bold, size, (left+right)/2.0, y, line)
+		}
+		y += 6
+	}
+	if c != nil {
+		about := "(Biểu " + p.Report.Form + " theo Thông tư số 01/2022/TT-BYT)"
+		c.Slanted(pdf.Regular, 11, (left+right)/2.0-pdf.Regular.Width(11, about)/2, y, about)
+	}
+	return p.notes(c, y) + 4
+}
+
+// notes draws place and completeness below y and returns where that ends. The names of 168
+// communes, twice, fit the first page.
+func (p *Paper) notes(c *pdf.Canvas, y float64) float64 {
+	for _, n := range p.Report.Notes() {
+		if n.Key == "period" { // the title has it
+			continue
+		}
+		size := 11.0
+		if len(n.Vi) > 600 {
+			size = 8
+		}
+		y++
+		for _, line := range pdf.Wrap(pdf.Regular, size, right-left, n.Vi) {
+			if y += size * 0.4; c != nil {
+				c.Text(pdf.Regular, size, left, y, line)
+			}
+		}
+	}
+	return y
+}
+
+func (p *Paper) title() []string {
+	name, _, _ := strings.Cut(p.Report.TitleVi, " (")
+	if p.province {
+		name = "Tổng hợp " + name
+	}
+	lines := []string{strings.ToUpper(name), p.months()}
+	if p.Issue > 1 {
+		lines = append(lines, fmt.Sprintf("(phát hành lần %d)", p.Issue))
+	}
+	if p.Draft {
+		lines = append(lines, "(số liệu tạm tính, chưa chốt)")
+	}
+	return lines
+}
+
+// office is who writes, with a line below that is shorter than the name.
+func (p *Paper) office(c *pdf.Canvas) {
+	y := float64(top)
+	if p.Parent != "" {
+		c.Center(pdf.Regular, 12, leftMiddle, y, strings.ToUpper(p.Parent))
+		y += 5
+	}
+	lines := pdf.Wrap(pdf.Bold, 12, 68, strings.ToUpper(p.Office))
+	for _, line := range lines {
+		c.Center(pdf.Bold, 12, leftMiddle, y, line)
+		y += 5
+	}
+	c.Line(leftMiddle-12, y-3, leftMiddle+12, y-3, thin)
+	number := p.Number
+	if number == "" {
+		number = "........."
+	}
+	if number += "/BC"; !p.province {
+		number += "-TYT"
+	}
+	c.Center(pdf.Regular, 13, leftMiddle, max(y+2, top+17), "Số: "+number)
+}
+
+// state is the name of the state with its motto, which is underlined.
+func state(c *pdf.Canvas) {
+	const motto = "Độc lập - Tự do - Hạnh phúc"
+	c.Center(pdf.Bold, 12, rightMiddle, top, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM")
+	c.Center(pdf.Bold, 13, rightMiddle, top+5.5, motto)
+	half := pdf.Bold.Width(13, motto) / 2
+	c.Line(rightMiddle-half, top+7.3, rightMiddle+half, top+7.3, thin)
+}
+
+// day is where and when it is signed; by hand when that is not known.
+func (p *Paper) day() string {
+	day := "ngày ..... tháng ..... năm ........."
+	if p.Date.Exact() {
+		month := fmt.Sprintf("%d", p.Date.Month)
+		if p.Date.Month < 3 { // so that nobody makes 11 or 12 of it
+			month = "0" + month
+		}
+		day = fmt.Sprintf("ngày %02d tháng %s năm %d", p.Date.Day, month, p.Date.Year)
+	}
+	if p.Town == "" {
+		return "........., " + day
+	}
+	return p.Town + ", " + day
+}
+
+// signatures draws who signs and who gets the report, and returns its height. Without a
+// canvas it only measures.
+func (p *Paper) signatures(c *pdf.Canvas, y float64) float64 {
+	height := 42 + titleLeading*float64(len(p.headTitle())-1)
+	receivers := float64(5 + 5*len(p.To))
+	if c == nil {
+		return height + receivers
+	}
+	y += 10
+	c.Center(pdf.Bold, 13, leftMiddle, y, "NGƯỜI LẬP BIỂU")
+	c.Center(pdf.Bold, 13, leftMiddle, y+(height-15), p.Maker)
+	p.headSignature(c, y)
+	p.receivers(c, y+height-8)
+	return height + receivers
+}
+
+// titleLeading is the distance between the lines of the head's title.
+const titleLeading = 5.5
+
+// headTitle returns the lines of the head's title; there is at least one.
+func (p *Paper) headTitle() (lines []string) {
+	if p.province {
+		return []string{"THỦ TRƯỞNG ĐƠN VỊ"}
+	}
+	for part := range strings.SplitSeq(p.Title, "/") {
+		lines = append(lines, pdf.Wrap(pdf.Bold, 13, 2*(right-rightMiddle), strings.ToUpper(part))...)
+	}
+	if len(lines) == 0 {
+		return []string{strings.ToUpper(DefaultTitle)}
+	}
+	return lines
+}
+
+// headSignature draws the head's title and, below the space to sign in, the name.
+func (p *Paper) headSignature(c *pdf.Canvas, y float64) {
+	lines := p.headTitle()
+	for i, line := range lines {
+		c.Center(pdf.Bold, 13, rightMiddle, y+titleLeading*float64(i), line)
+	}
+	c.Center(pdf.Bold, 13, rightMiddle, y+27+titleLeading*float64(len(lines)-1), p.Head)
+}
+
+// receivers draws who gets the paper.
+func (p *Paper) receivers(c *pdf.Canvas, y float64) {
+	if len(p.To) == 0 {
+		return
+	}
+	c.Slanted(pdf.Bold, 12, left, y, "Nơi nhận:")
+	for i, to := range p.To {
+		end := ";"
+		if i == len(p.To)-1 {
+			end = "."
+		}
+		c.Text(pdf.Regular, 11, left, y+5*float64(i+1), "- "+to+end)
+	}
+}

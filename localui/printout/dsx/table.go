@@ -1,0 +1,101 @@
+package dsx
+
+import (
+	"regexp"
+	"strings"
+
+	"tramxa/localui/printout/pdf"
+)
+
+const (
+	thin, thick = 0.15, 0.3
+	headHeight  = 11
+	size        = 12  // of the letters
+	leading     = 4.9 // from line to line
+
+	remarkSize, remarkLeading = 8, 3.2
+)
+
+// columns are those of the form, as wide as a page.
+var columns = []struct {
+	head  string
+	width float64
+}{{"STT", 13}, {"Tên chỉ tiêu", 92}, {"Đơn vị tính", 20}, {"Số lượng (toàn xã)", 22}, {"Ghi chú", 18}}
+
+// line is one line of the form.
+type line struct {
+	cells  [4]string // all columns but the remarks
+	text   []string  // of the second, as it is wrapped
+	remark []string  // wrapped
+	face   pdf.Face
+	height float64
+}
+
+// section begins a part of the form: "IV. NÂNG CAO …".
+var section = regexp.MustCompile(`^([IVX]+)\. (.+)`)
+
+func (p *Paper) lines() []line {
+	list := make([]line, 0, len(p.Report.Rows))
+	for _, r := range p.Report.Rows {
+		l := line{cells: [4]string{r.Code, r.Vi, r.UnitVi, r.Printed()}}
+		if m := section.FindStringSubmatch(r.Vi); m != nil && r.Heading {
+			l.cells[0], l.cells[1], l.face = m[1], m[2], pdf.Bold
+		}
+		l.text = pdf.Wrap(l.face, size, columns[1].width-3, l.cells[1])
+		l.height = float64(max(1, len(l.text)))*leading + 1.6
+		if remark := r.Remark(); remark != "" {
+			l.remark = pdf.Wrap(pdf.Regular, remarkSize, columns[4].width-1.5, remark)
+			l.height = max(l.height, float64(len(l.remark))*remarkLeading+1.6)
+		}
+		list = append(list, l)
+	}
+	return list
+}
+
+// table draws lines with the heads above them, and returns where it ends.
+func (p *Paper) table(c *pdf.Canvas, y float64, lines []line) float64 {
+	from := y
+	x := float64(left)
+	for i, col := range columns {
+		if p.Report.Cover != nil { // it names the place
+			col.head = strings.TrimSuffix(col.head, " (toàn xã)")
+		}
+		head := pdf.Wrap(pdf.Bold, 11, col.width-2, col.head)
+		for n, text := range head {
+			c.Center(pdf.Bold, 11, x+col.width/2, y+headHeight/2.0+1.4+(float64(n)-float64(len(head)-1)/2)*4.4, text)
+		}
+		if x += col.width; i == len(columns)-1 {
+			break
+		}
+	}
+	y += headHeight
+	for _, l := range lines {
+		c.Line(left, y, right, y, thin)
+		l.draw(c, y)
+		y += l.height
+	}
+	x = left
+	for _, col := range columns[:len(columns)-1] {
+		x += col.width
+		c.Line(x, from, x, y, thin)
+	}
+	c.Box(left, from, right-left, y-from, thick)
+	return y
+}
+
+func (l *line) draw(c *pdf.Canvas, y float64) {
+	base := y + leading - 0.6
+	x := float64(left)
+	c.Center(l.face, size, x+columns[0].width/2, base, l.cells[0])
+	x += columns[0].width
+	for i, text := range l.text {
+		c.Text(l.face, size, x+1.5, base+float64(i)*leading, text)
+	}
+	x += columns[1].width
+	c.Center(l.face, size, x+columns[2].width/2, base, l.cells[2])
+	x += columns[2].width + columns[3].width
+	c.Right(l.face, size, x-2, base, l.cells[3])
+	for i, text := range l.remark {
+		c.Text(pdf.Regular, remarkSize, x+0.8, y+float64(i+1)*remarkLeading+0.3, text)
+	}
+}

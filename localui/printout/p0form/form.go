@@ -1,0 +1,121 @@
+package p0form
+
+import (
+	"fmt"
+	"io"
+
+	"tramxa/localui/printout/pdf"
+)
+
+// Slip is one collaborator's month.
+type Slip struct {
+	Commune, Area, Collaborator string
+	Month                       string
+	Tables                      []Table
+}
+
+// Table is one table of the slip. Rows are written first, then Blank lines to write on.
+type Table struct {
+	Title   string
+	Columns []Column
+	Rows    [][]string
+	Blank   int
+}
+
+// Column is as wide as its share of all.
+type Column struct {
+	Head  string
+	Share float64
+}
+
+// A landscape A4 page, in millimetres.
+const (
+	pageWidth, pageHeight = 297, 210
+	left, right           = 12, 285
+	top, bottom           = 12, 196
+	footLine              = 203
+	number                = 9 // width of the first column
+	size, leading         = 9.5, 4.2
+	blankHeight           = 7.5
+	titleHeight           = 8
+)
+
+// Write draws slips one after the other; each begins on a page of its own. foot stands on
+// every page.
+func Write(w io.Writer, foot string, slips ...Slip) error {
+	doc := pdf.New(w, "P0/CTV")
+	for _, s := range slips {
+		pages := s.pages()
+		for i, page := range pages {
+			err := doc.Page(pageWidth, pageHeight, func(c *pdf.Canvas) {
+				if i == 0 {
+					s.heading(c)
+				}
+				for _, b := range page {
+					b.paint(c, b.y)
+				}
+				c.Text(pdf.Regular, 8, left, footLine, foot)
+				c.Right(pdf.Regular, 8, right, footLine, fmt.Sprintf("%s · %s · Trang %d/%d", s.Area, s.Month, i+1, len(pages)))
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return doc.Close()
+}
+
+const headingHeight = 24
+
+func (s *Slip) heading(c *pdf.Canvas) {
+	const middle = (left + right) / 2.0
+	c.Text(pdf.Bold, 11, left, top+4, s.Commune)
+	c.Right(pdf.Regular, 10, right, top+4, "Mẫu P0/CTV")
+	c.Center(pdf.Bold, 14, middle, top+5, "PHIẾU THU TIN VỀ DÂN SỐ")
+	c.Center(pdf.Regular, 11, middle, top+11, s.Month)
+	who := s.Collaborator
+	if who == "" {
+		who = "........................................"
+	}
+	c.Text(pdf.Regular, 11, left, top+18, s.Area+"     Cộng tác viên: "+who)
+}
+
+// block is a piece of a page: the heads of a table, a line of it, or the place for
+// signatures.
+type block struct {
+	height, y float64
+	paint     func(c *pdf.Canvas, y float64)
+}
+
+// pages divides the tables. One that goes on gets its heads again.
+func (s *Slip) pages() (pages [][]block) {
+	y := float64(top + headingHeight)
+	var page []block
+	put := func(b block) {
+		b.y = y
+		page, y = append(page, b), y+b.height
+	}
+	turn := func() { pages, page, y = append(pages, page), nil, top }
+	for i, t := range s.Tables {
+		widths := t.widths()
+		head := t.head(i+1, widths)
+		lines := t.lines(widths)
+		if y+head.height+lines[0].height > bottom {
+			turn()
+		}
+		put(head)
+		for _, l := range lines {
+			if y+l.height > bottom {
+				turn()
+				put(head)
+			}
+			put(l)
+		}
+	}
+	end := signatures()
+	if y+end.height > bottom {
+		turn()
+	}
+	put(end)
+	return append(pages, page)
+}

@@ -1,0 +1,84 @@
+package vitalforms
+
+import (
+	"cmp"
+	"errors"
+	"net/url"
+	"strconv"
+
+	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// fill fills the form as an officer would from the paper, and reads it.
+func (c Clerk) fill(v *register.View, a *Act, who *population.Person) {
+	p, slug, note := a.Paper, "chet", "Theo giấy báo tử điện tử"
+	if p.Kind == vitalcert.Birth {
+		slug, note = "sinh", "Theo giấy chứng sinh điện tử"
+	}
+	if p.Number != "" {
+		note += " số " + p.Number
+	}
+	a.Form, a.Values = forms.BySlug()[slug], url.Values{"nguoi": {who.ID.String()}, "key": {a.command.Key.String()}, "note": {note}, "place": {forms.Code(p.Place)}}
+	if sub, err := forms.LoadSubject(v, a.Form, a.Values, c.Today); err == nil {
+		if a.Form.Fill(sub, a.Values.Set); p.Kind == vitalcert.Birth {
+			fillBirth(a.Values, p, sub, who)
+		} else {
+			a.Values.Set("date", p.Date.Vi())
+		}
+		a.command.Entries, _ = forms.Read(a.Form, sub, a.Values, 0)
+	}
+	if a.command.Entries == nil {
+		a.doubt(c.Text("vital.incomplete"))
+	}
+}
+
+func fillBirth(values url.Values, p vitalcert.Paper, sub *forms.Subject, mother *population.Person) {
+	if values.Get("child.mother") != mother.ID.String() { // what the form proposed is of another woman
+		values.Set("order", "")
+		values.Set("child.relation", "")
+	}
+	values.Set("child.mother", mother.ID.String())
+	values.Set("child.name", cmp.Or(p.Child.Name, map[string]string{"male": "Trai", "female": "Gái"}[p.Child.Sex]))
+	values.Set("child.sex", p.Child.Sex)
+	values.Set("child.born", p.Date.Vi())
+	for path, n := range map[string]int{"weight": p.Child.Weight, "order": p.Child.Order} {
+		if n > 0 {
+			values.Set(path, strconv.Itoa(n))
+		}
+	}
+	// The form proposes her husband. He stays only if the paper names him.
+	id, _ := population.ParseID(values.Get("child.father"))
+	if father := sub.V.Person(id); father == nil || !vitalcert.SameName(father.Name, p.Child.Father) {
+		values.Set("child.father", "")
+	}
+}
+
+// Signed says what is known of a signature, and no more.
+func Signed(w localui.Words, s vitalcert.Signature) string {
+	key := map[string]string{vitalcert.Intact: "vital.intact", vitalcert.Unsigned: "vital.unsigned", vitalcert.Unchecked: "vital.unchecked", vitalcert.Altered: "vital.changed"}[s.State]
+	text := w.Text(key, "print", s.Fingerprint[:min(len(s.Fingerprint), 16)], "signer", s.Signer, "issuer", s.Issuer)
+	if s.Trust != "" {
+		text += " " + w.Text("signers.trust."+string(s.Trust))
+	}
+	return text
+}
+
+// Unreadable says what to do about a file that vital.Read has refused.
+func Unreadable(w localui.Words, name string, err error) string {
+	var inner vitalcert.FileError
+	if errors.As(err, &inner) {
+		name += " › " + inner.Name
+	}
+	key := "vital.not_xml"
+	switch {
+	case errors.Is(err, vitalcert.ErrNoPaper):
+		key = "vital.no_paper"
+	case errors.Is(err, vitalcert.ErrTooLarge):
+		key = "vital.too_large"
+	}
+	return name + ": " + w.Text(key, "mb", vitalcert.MaxFile>>20, "n", vitalcert.MaxPapers)
+}

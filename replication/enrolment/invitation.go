@@ -1,0 +1,121 @@
+package enrolment
+
+import (
+	"crypto/pbkdf2"
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+	"net"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/identity"
+)
+
+const (
+	alphabet   = "0123456789ABCDEFGHJKMNPQRSTVWXYZ" // Crockford's base 32
+	secretSize = 12                                 // characters: 60 bits
+	// Anybody may ask for the hub's proof and guess at home. Stretching adds 17 bits to that.
+	stretch  = 1 << 17
+	maxHubs  = 9
+	maxTyped = 2048
+)
+
+// Invitation lets one PC become a station. As text it is CODE@HOST:PORT,…#PIN; people
+// who type it leave the pin out.
+type Invitation struct {
+	Station journal.Station
+	Hub     []string
+	Pin     string // "": learned from the hub, under its proof
+	secret  string
+}
+
+// NewInvitation draws the secret.
+func NewInvitation(station journal.Station, hub []string, pin identity.Pin) Invitation {
+	b := make([]byte, secretSize)
+	_, _ = rand.Read(b) // it never fails
+	for i := range b {
+		b[i] = alphabet[b[i]&31]
+	}
+	return Invitation{Station: station, Hub: hub, Pin: pin.String(), secret: string(b)}
+}
+
+// Code is what is read aloud: the station's number and three groups of four characters.
+func (i Invitation) Code() string {
+	return fmt.Sprintf("%d-%s-%s-%s", i.Station, i.secret[:4], i.secret[4:8], i.secret[8:])
+}
+
+// Text is the whole invitation, as its QR code has it.
+func (i Invitation) Text() string {
+	text := i.Code()
+	if len(i.Hub) > 0 {
+		text += "@" + strings.Join(i.Hub, ",")
+	}
+	if i.Pin != "" {
+		text += "#" + i.Pin
+	}
+	return text
+}
+
+// Key is the secret that both ends prove. The hub keeps it in place of the code.
+func (i Invitation) Key(pin identity.Pin) ([]byte, error) {
+	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %d %s", i.Station, pin), stretch, 32)
+}
+
+// ParseInvitation reads a Code or a Text as people type it: case, spaces and dashes do not
+// count, O is 0, I and L are 1. The error is ErrCode or ErrAddress.
+func ParseInvitation(text string) (i Invitation, err error) {
+	if len(text) > maxTyped {
+		return i, ErrCode
+	}
+	text, pin, _ := strings.Cut(text, "#")
+	code, hub, _ := strings.Cut(text, "@")
+	code = strings.Map(asMeant, code)
+	cut := len(code) - secretSize
+	if cut < 1 || strings.Trim(code, alphabet) != "" {
+		return i, ErrCode
+	}
+	n, err := strconv.ParseUint(code[:cut], 10, 24)
+	if err != nil || n == 0 {
+		return i, ErrCode
+	}
+	i = Invitation{Station: journal.Station(n), secret: code[cut:], Pin: strings.ToLower(strings.Join(strings.Fields(pin), ""))}
+	if _, err := identity.ParsePin(i.Pin); i.Pin != "" && err != nil {
+		return i, ErrCode
+	}
+	i.Hub, err = ParseAddresses(hub)
+	return i, err
+}
+
+func asMeant(r rune) rune {
+	switch r = unicode.ToUpper(r); {
+	case unicode.IsSpace(r) || strings.ContainsRune("-–—._\ufeff", r):
+		return -1
+	case r == 'O':
+		return '0'
+	case r == 'I' || r == 'L':
+		return '1'
+	}
+	return r
+}
+
+var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$`)
+
+// ParseAddresses reads none or more HOST:PORT with commas or spaces between; ErrAddress.
+func ParseAddresses(text string) ([]string, error) {
+	list := strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ';' || unicode.IsSpace(r) })
+	if len(list) > maxHubs {
+		return nil, ErrAddress
+	}
+	for _, a := range list {
+		host, port, err := net.SplitHostPort(a)
+		n, bad := strconv.ParseUint(port, 10, 16)
+		if err != nil || bad != nil || n == 0 || net.ParseIP(host) == nil && !hostName.MatchString(host) {
+			return nil, ErrAddress
+		}
+	}
+	return list, nil
+}

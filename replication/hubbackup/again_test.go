@@ -1,0 +1,205 @@
+//go:build e2e
+
+package hubbackup_test
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"testing"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/hubbackup"
+	"tramxa/replication/replicationtest"
+)
+
+// TestLostHubGetsEverythingAgain: stations send, the hub is copied, stations send
+// more and have it acknowledged, and all three servers are lost. Three new ones
+// are made from the copy, with other names and addresses of their own. The
+// stations find that the hub has less than it acknowledged and send again, by
+// themselves: at the end every acknowledged record is on every node, and the
+// registers are the folds of the stations' journals.
+func TestLostHubGetsEverythingAgain(t *testing.T) {
+	w := replicationtest.New(t, replicationtest.Options{Stations: 3, Seed: 5, Links: true})
+	stop := w.LinkLoad()
+	acknowledged := func(n journal.Seq) (acked journal.Seq) {
+		t.Helper()
+		for _, acked = w.Oracle.Acknowledged(); acked < n; _, acked = w.Oracle.Acknowledged() {
+			w.WaitProgress(replicationtest.Patience)
+		}
+		return acked
+	}
+	bundle := &replicationtest.Bundle{Sequence: 4}
+	bundle.Add("linux/amd64", []byte("a program"), [32]byte{})
+	publish(w, bundle)
+	acked := acknowledged(60)
+	k := keysOf(t, w)
+	o := hubbackup.TakeOptions{Hub: leading(w), Keys: k, Place: t.TempDir(), Work: t.TempDir(), Node: "node-1", Program: "test", Reserve: 1}
+	for _, p := range w.Peers() {
+		o.Peers = append(o.Peers, hubbackup.Peer(p))
+	}
+	c := take(t, o)
+	if journal.Seq(c.Manifest.Records) < acked {
+		t.Errorf("the leader's copy has %d records, %d were acknowledged before", c.Manifest.Records, acked)
+	}
+	acked = acknowledged(journal.Seq(c.Manifest.Records) + 30)
+	if journal.Seq(c.Manifest.Records) >= acked {
+		t.Fatalf("the copy has %d records, %d are acknowledged: this run proves nothing", c.Manifest.Records, acked)
+	}
+	t.Logf("the copy has %d records, %d are acknowledged when the servers are lost", c.Manifest.Records, acked)
+
+	var planted []journal.Hash
+	w.Lose(func(dir string, peers []hub.Peer) error {
+		r, err := c.Restore(dir, peers, nil)
+		if err == nil && r.Was != c.Manifest.StateHash() {
+			t.Errorf("%s: the copy's state is %x", dir, r.Was)
+		}
+		planted = append(planted, r.Is)
+		return err
+	})
+	if len(planted) != 3 || planted[0] != planted[1] || planted[1] != planted[2] {
+		t.Errorf("the nodes begin with different states: %x", planted)
+	}
+	w.WaitProgress(replicationtest.Patience)
+	stop() // waits until all is acknowledged
+	w.Check()
+
+	lineage := c.Lineage(w.Peers())
+	for _, n := range w.Nodes {
+		err := n.Hub().View(func(v *fsm.View) error {
+			is, err := v.Incarnation()
+			if is != [8]byte(lineage) {
+				t.Errorf("%s: incarnation %x, lineage %x", n.ID, is, lineage)
+			}
+			return err
+		})
+		if err != nil {
+			t.Error(err)
+		}
+	}
+	// Of its release it knows, and has no file until the bundle is published again.
+	if list, err := leading(w).Releases(); err != nil || len(list) != 1 || list[0].Sequence != 4 || list[0].Parts != 1 || list[0].Held != 0 {
+		t.Errorf("%+v, %v", list, err)
+	}
+	publish(w, bundle)
+	for _, n := range w.Nodes {
+		for end := time.Now().Add(replicationtest.Patience); ; time.Sleep(20 * time.Millisecond) {
+			if list, err := n.Hub().Releases(); err == nil && len(list) == 1 && list[0].Held == 1 {
+				break
+			}
+			if time.Now().After(end) {
+				t.Errorf("%s has no file of the release", n.ID)
+				break
+			}
+		}
+	}
+	// The restored hub can be copied again, and restarted as any other.
+	o.Hub, o.Node = leading(w), "node-4"
+	take(t, o)
+	w.Kill(w.Nodes[0])
+	w.Kill(w.Nodes[1])
+	o.Hub, o.Node = w.Nodes[2].Hub(), "node-6" // alone it cannot serve, and can be copied
+	if c := take(t, o); journal.Seq(c.Manifest.Records) < acked {
+		t.Errorf("the last node's copy has %d records", c.Manifest.Records)
+	}
+	w.Kill(w.Nodes[2])
+	w.Check()
+}
+
+// TestNodesOfAnotherLineageStayOut: one of the three new servers was begun empty,
+// or made from an older copy than the others. It neither disturbs nor follows
+// them, and put right it joins.
+func TestNodesOfAnotherLineageStayOut(t *testing.T) {
+	t.Run("begun empty", func(t *testing.T) { stayOut(t, func(*hubbackup.Copy, string, []hub.Peer) error { return nil }) })
+	if os.Getenv("TRAMXA_LONG") != "1" {
+		return // the same refusal, met another way
+	}
+	t.Run("older copy", func(t *testing.T) {
+		stayOut(t, func(old *hubbackup.Copy, dir string, peers []hub.Peer) error {
+			_, err := old.Restore(dir, peers, nil)
+			return err
+		})
+	})
+}
+
+func stayOut(t *testing.T, wrong func(old *hubbackup.Copy, dir string, peers []hub.Peer) error) {
+	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 6})
+	stop := w.Load()
+	w.WaitProgress(replicationtest.Patience)
+	k := keysOf(t, w)
+	o := hubbackup.TakeOptions{Hub: leading(w), Keys: k, Place: t.TempDir(), Work: t.TempDir(), Node: "node-1", Program: "test", Reserve: 1}
+	for _, p := range w.Peers() {
+		o.Peers = append(o.Peers, hubbackup.Peer(p))
+	}
+	old := take(t, o)
+	w.WaitProgress(replicationtest.Patience)
+	o.Hub = leading(w)
+	c := take(t, o)
+	stop()
+	first := true
+	w.Lose(func(dir string, peers []hub.Peer) error {
+		if first {
+			first = false
+			return wrong(old, dir, peers)
+		}
+		_, err := c.Restore(dir, peers, nil)
+		return err
+	})
+	// Two of three agree and serve; the first hears nothing from them.
+	leader := leading(w)
+	if leader == w.Nodes[0].Hub() {
+		t.Fatal("the node from another copy leads the two others")
+	}
+	time.Sleep(3 * time.Second)
+	if s := w.Nodes[0].Hub().Status(); s.Leader != "" || s.Applied >= leader.Status().Applied {
+		t.Errorf("it hears them: %+v", s)
+	}
+	if leading(w) == w.Nodes[0].Hub() {
+		t.Error("it leads them")
+	}
+	// Put right: the same copy as the others.
+	w.Kill(w.Nodes[0])
+	for _, name := range []string{"raft", "snapshots", "state", "LINEAGE", "releases"} {
+		if err := os.RemoveAll(w.Nodes[0].Dir + "/" + name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := c.Restore(w.Nodes[0].Dir, w.Peers(), nil); err != nil {
+		t.Fatal(err)
+	}
+	w.Heal()
+	w.WaitSame(replicationtest.Patience)
+}
+
+func publish(w *replicationtest.World, b *replicationtest.Bundle) {
+	w.T.Helper()
+	raw := b.Bytes()
+	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		_, err := h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
+		return err
+	})
+}
+
+// leading waits for a leader.
+func leading(w *replicationtest.World) (leader *hub.Hub) {
+	w.T.Helper()
+	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+		leader = h
+		return nil
+	})
+	return leader
+}
+
+// keysOf makes keys for copies of the world's hub.
+func keysOf(t *testing.T, w *replicationtest.World) hubbackup.Keys {
+	t.Helper()
+	_, code := testKeys(t, nil)
+	k, err := hubbackup.CheapKeys(w.Pin(), code, nil, newSeeded(3))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return k
+}

@@ -1,0 +1,236 @@
+package pgfeed
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"tramxa/appliance/journal"
+)
+
+//go:embed schema.sql
+var commonSchema string
+
+const (
+	format = 1
+	// locks names this program among PostgreSQL's advisory locks. The second number is the
+	// province, or 0 for making tables.
+	locks = 0x74786664
+	// patience bounds each step of a pass, so that a server that hangs ends it.
+	patience = 20 * time.Minute
+)
+
+// ErrTaken means that another hub, or a newer program, feeds the province in that database.
+var ErrTaken = errors.New("this province is taken in the database")
+
+func schemaOf(province int) string { return fmt.Sprintf("tramxa_%02d", province) }
+
+// Schema returns the SQL that makes the common tables and one province's partitions. These
+// have a schema of their own, and a hub needs rights in no other. It may be run again.
+func Schema(province int) (string, error) {
+	var sql strings.Builder
+	fmt.Fprintf(&sql, "%s\nCREATE SCHEMA IF NOT EXISTS %s;\n", commonSchema, schemaOf(province))
+	for _, t := range append([]table{{name: "source"}, {name: "cursor"}, stations, units}, ofBook[:]...) {
+		fmt.Fprintf(&sql, "CREATE TABLE IF NOT EXISTS %s.%s PARTITION OF tramxa.%[2]s FOR VALUES IN (%d);\n", schemaOf(province), t.name, province)
+	}
+	return sql.String(), validProvince(province)
+}
+
+// cursor says what the rows of a station were made from. The zero cursor is of no rows.
+type cursor struct {
+	seq     int64
+	chain   string
+	fold    int
+	tallied string
+}
+
+// database is a connection that has a province to itself until it is closed.
+type database struct {
+	conn     *pgconn.PgConn
+	province int
+	cursors  map[journal.Station]cursor
+}
+
+// open waits for its turn and reads the cursors. With claim, a province that is not in the
+// database yet is made for this hub.
+func open(ctx context.Context, t Target, hub string, claim bool) (_ *database, err error) {
+	config, err := t.config()
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	db := &database{province: t.Province, cursors: make(map[journal.Station]cursor)}
+	if db.conn, err = pgconn.ConnectConfig(ctx, config); err != nil {
+		return nil, err
+	}
+	if _, err = db.query(ctx, 1, "SELECT pg_advisory_lock($1, $2)", locks, t.Province); err == nil {
+		err = db.prepare(ctx, hub, claim)
+	}
+	if err == nil {
+		err = db.readCursors(ctx)
+	}
+	if err != nil {
+		db.close()
+		return nil, err
+	}
+	return db, nil
+}
+
+func (db *database) close() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	_ = db.conn.Close(ctx) // what counts is committed
+}
+
+func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
+	rows, err := db.query(ctx, 1, "SELECT 1 WHERE to_regclass('source') IS NOT NULL")
+	if err != nil {
+		return err
+	}
+	made := len(rows) > 0
+	if !made && !claim {
+		return fmt.Errorf("the database has nothing of province %d yet", db.province)
+	}
+	if !made {
+		sql, _ := Schema(db.province) // the code is valid
+		if err := db.exec(ctx, fmt.Sprintf("SELECT pg_advisory_xact_lock(%d, 0);\n%s", locks, sql)); err != nil {
+			return fmt.Errorf("make the tables, which the database's owner can do with 'tramxa hub feed schema': %w", err)
+		}
+	}
+	return db.own(ctx, hub, claim)
+}
+
+// own makes sure that the province is nobody else's.
+func (db *database) own(ctx context.Context, hub string, claim bool) error {
+	rows, err := db.query(ctx, 2, "SELECT format, hub FROM source")
+	switch {
+	case err != nil, len(rows) == 0 && !claim:
+	case len(rows) == 0:
+		_, err = db.query(ctx, 0, "INSERT INTO source (province, format, hub) VALUES ($1, $2, $3)", db.province, format, hub)
+	case rows[0][0] != strconv.Itoa(format):
+		return fmt.Errorf("%w: it has format %s and this program writes %d; update tramxa", ErrTaken, rows[0][0], format)
+	case rows[0][1] != hub:
+		return fmt.Errorf("%w: the hub %s feeds province %d; check the code, or, if this hub takes its place, run DELETE FROM %s.source there",
+			ErrTaken, rows[0][1], db.province, schemaOf(db.province))
+	}
+	return err
+}
+
+func (db *database) readCursors(ctx context.Context) error {
+	rows, err := db.query(ctx, 5, "SELECT station, seq, fold, chain, tallied FROM cursor")
+	for _, row := range rows {
+		var station uint32
+		c := cursor{chain: row[3], tallied: row[4]}
+		if _, err := fmt.Sscan(strings.Join(row[:3], " "), &station, &c.seq, &c.fold); err != nil {
+			return fmt.Errorf("a cursor in the database: %w", err)
+		}
+		db.cursors[journal.Station(station)] = c
+	}
+	return err
+}
+
+// errCounts means that the database would hold other numbers of rows than the hub.
+var errCounts = errors.New("the database counts other rows than the hub")
+
+// apply puts a parcel in and moves the cursor, both or neither.
+func (db *database) apply(ctx context.Context, p *parcel) error {
+	return db.transact(ctx, func(ctx context.Context) error {
+		if err := db.move(ctx, p); err != nil {
+			return err
+		}
+		for _, s := range p.sheets {
+			if err := db.replace(ctx, p.station, s); err != nil {
+				return fmt.Errorf("table %s: %w", s.name, err)
+			}
+		}
+		counts, err := db.count(ctx, p)
+		for _, c := range counts {
+			if c.Hub != c.Database {
+				return fmt.Errorf("%w: %d for %d of %s", errCounts, c.Database, c.Hub, c.Of)
+			}
+		}
+		return err
+	})
+}
+
+// move sets the cursor, if it stands where it was read.
+func (db *database) move(ctx context.Context, p *parcel) error {
+	was := db.cursors[p.station]
+	moved, err := db.query(ctx, 1, `INSERT INTO cursor AS c (province, station, seq, chain, fold, tallied) VALUES ($1, $2, $3, $4, $5, $6)
+		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6 WHERE c.seq = $7 AND c.chain = $8 RETURNING 1`,
+		db.province, int(p.station), p.to.seq, p.to.chain, p.to.fold, p.to.tallied, was.seq, was.chain)
+	if err == nil && len(moved) != 1 {
+		err = errors.New("somebody else has moved the cursor")
+	}
+	return err
+}
+
+const ofStation = " WHERE province = $1 AND station = $2"
+
+// replace takes the rows away for which a sheet stands, and copies its own in.
+func (db *database) replace(ctx context.Context, station journal.Station, s *sheet) error {
+	sql, args := "DELETE FROM "+s.name+ofStation, []any{db.province, int(station)}
+	if s.only != nil {
+		sql, args = sql+" AND "+s.key()+" = ANY($3)", append(args, s.keys())
+	}
+	if _, err := db.query(ctx, 0, sql, args...); err != nil {
+		return err
+	}
+	return db.copyIn(ctx, s, "province, station")
+}
+
+func (db *database) copyIn(ctx context.Context, s *sheet, leading string) error {
+	if s.sent == 0 {
+		return nil
+	}
+	_, err := db.conn.CopyFrom(ctx, s.reader(), fmt.Sprintf("COPY %s (%s, %s) FROM STDIN", s.name, leading, s.columns))
+	return err
+}
+
+// count counts a station's rows in the database, beside those of the hub.
+func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
+	counts := []Count{{Of: "present", Hub: p.present}, {Of: "tallied", Hub: p.tallied}}
+	sql := "SELECT (SELECT count(*) FROM person" + ofStation + " AND present), (SELECT coalesce(sum(n), 0) FROM tally" + ofStation + ")"
+	for _, s := range p.sheets {
+		counts = append(counts, Count{Of: s.name, Hub: s.all})
+		sql += ", (SELECT count(*) FROM " + s.name + ofStation + ")"
+	}
+	rows, err := db.query(ctx, len(counts), sql, db.province, int(p.station))
+	if err != nil || len(rows) != 1 {
+		return nil, cmp.Or(err, errAnswer)
+	}
+	for i, n := range rows[0] {
+		if counts[i].Database, err = strconv.ParseInt(n, 10, 64); err != nil {
+			return nil, err
+		}
+	}
+	return counts, nil
+}
+
+// finish ends a pass. It says which stations count, all at once, so that a station and its
+// successor never both do; and it removes those that the hub does not have.
+func (db *database) finish(ctx context.Context, r roll, now time.Time) error {
+	return db.transact(ctx, func(ctx context.Context) error {
+		sql := fmt.Sprintf("DELETE FROM station; DELETE FROM unit; UPDATE source SET fed_at = to_timestamp(%d);", now.Unix())
+		for _, station := range r.lacks(db.cursors) {
+			for _, t := range append([]table{{name: "cursor"}}, ofBook[:]...) {
+				sql += fmt.Sprintf("DELETE FROM %s WHERE province = %d AND station = %d;", t.name, db.province, station)
+			}
+		}
+		if err := db.exec(ctx, sql); err != nil {
+			return err
+		}
+		if err := db.copyIn(ctx, r.stations, "province"); err != nil {
+			return err
+		}
+		return db.copyIn(ctx, r.units, "province")
+	})
+}

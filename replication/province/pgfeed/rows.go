@@ -1,0 +1,211 @@
+package pgfeed
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+)
+
+// This file names everything that leaves the hub.
+
+const (
+	areas = iota
+	households
+	persons
+	stays
+	events
+	tallies
+)
+
+var (
+	ofBook = [...]table{
+		areas:      {"area", "id, number, unit, hamlet, closed"},
+		households: {"household", "id, area, number, sheet, kind, head, closed"},
+		persons:    {"person", "id, present, name, sex, born, born_latest, number, household, relation, marital, education, residence, mother, father, spouse, died, same_as"},
+		stays:      {"stay", "person, n, household, came, came_on, came_month, went, went_on, went_month"},
+		events:     {"event", "seq, person, kind, day, day_latest, month, birth_order, mother, other_unit"},
+		tallies:    {"tally", "month, what, code, n"},
+	}
+	stations = table{"station", "station, unit, name, counts_from, counts_to"}
+	units    = table{"unit", "code, kind, name, valid_from, valid_to"}
+)
+
+var causes = map[population.Cause]string{
+	population.CauseRegistered: "registered", population.CauseBirth: "birth", population.CauseArrival: "arrival", population.CauseMissed: "missed",
+	population.CauseMoved: "moved", population.CauseDeath: "death", population.CauseDeparture: "departure", population.CauseDouble: "double",
+	population.CauseOut: "out", population.CauseSame: "same",
+}
+
+var checks = map[indicator.Event]string{
+	indicator.PrenatalChecked: "prenatal_checked", indicator.PrenatalComplete: "prenatal_complete", indicator.NewbornChecked: "newborn_checked",
+	indicator.NewbornComplete: "newborn_complete", indicator.PremaritalChecked: "premarital_checked", indicator.ElderlyChecked: "elderly_checked",
+}
+
+// parcel takes the rows of one station to a cursor.
+type parcel struct {
+	station journal.Station
+	to      cursor
+	whole   bool // it stands for all rows
+	sheets  [len(ofBook)]*sheet
+	present int64             // persons in the book
+	tallied int64             // sum of all tallies
+	month   population.Period // the last that is tallied
+	groups  map[population.Code]int32
+	counted *report.Counted
+}
+
+// pack counts all rows of a book, and writes those that changed after a sequence; after 0, all.
+func pack(book *register.View, province int, after uint64, month population.Period) (*parcel, error) {
+	p := &parcel{station: book.Station(), whole: after == 0, month: month, groups: make(map[population.Code]int32)}
+	for i, t := range ofBook {
+		p.sheets[i] = &sheet{table: t, leading: fmt.Sprintf("%d\t%d", province, p.station)}
+	}
+	var err error
+	if p.counted, err = report.NewCounted(book); err != nil {
+		return nil, err
+	}
+	if !p.whole {
+		if err := p.narrow(book, after); err != nil {
+			return nil, err
+		}
+	}
+	for _, a := range book.Areas() {
+		p.sheets[areas].add(uint64(a.ID), int64(a.ID), int64(a.Number), unitCode(a.Unit), a.Hamlet, a.Closed)
+	}
+	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event), p.tally(book), book.Err())
+}
+
+// narrow lets the sheets stand for what changed. An entry about health refers to another type
+// than the person, so not even the keys tell whom it was about.
+func (p *parcel) narrow(book *register.View, after uint64) error {
+	ids := map[population.EntityType]map[uint64]bool{population.TypeArea: {}, population.TypeHousehold: {}, population.TypePerson: {}}
+	seqs := make(map[uint64]bool)
+	p.sheets[areas].only, p.sheets[households].only = ids[population.TypeArea], ids[population.TypeHousehold]
+	p.sheets[persons].only, p.sheets[stays].only, p.sheets[events].only = ids[population.TypePerson], ids[population.TypePerson], seqs
+	return book.ChangesSince(after, func(c register.Change) bool {
+		for _, r := range c.Refs {
+			if r == population.TerritoryRef || r.Type == population.TypeArea { // either can rename the hamlet of other areas
+				p.sheets[areas].only = nil
+			}
+			if of := ids[r.Type]; of != nil {
+				of[uint64(r.ID)] = true
+			}
+		}
+		for _, seq := range c.Of {
+			seqs[seq] = true
+		}
+		for _, r := range c.Refs { // a person's residence decides whether the other events count
+			if r.Type == population.TypePerson {
+				for _, l := range book.Live(r) {
+					seqs[l.Seq] = true
+				}
+			}
+		}
+		return true
+	})
+}
+
+func (p *parcel) household(h *population.Household) bool {
+	p.sheets[households].add(uint64(h.ID), int64(h.ID), code(h.Area), int64(h.Number.Number), code(h.Number.Sheet), code(h.Type), code(h.Head), h.Closed)
+	return true
+}
+
+func (p *parcel) person(x *population.Person) bool {
+	if x.Active() {
+		p.present++
+	}
+	p.sheets[persons].add(uint64(x.ID), int64(x.ID), x.Active(), x.Name, code(x.Sex), x.Born, latest(x.Born), x.Number, code(x.Household()),
+		code(x.Relation), code(x.Marital), code(x.Education), code(x.Residence), code(x.Mother), code(x.Father), code(x.Spouse), x.Died, code(x.Same))
+	for i, s := range p.counted.Stays(x) {
+		if s.FromPer <= p.month && (s.Out == population.CauseNone || s.ToPer > p.month) {
+			p.groups[x.Ethnicity]++
+		}
+		p.sheets[stays].add(uint64(x.ID), int64(x.ID), int64(i+1), code(s.Household), causes[s.In], s.From, s.FromPer, causes[s.Out], s.To, s.ToPer)
+	}
+	return true
+}
+
+func (p *parcel) event(l population.Located) bool {
+	var order, mother code
+	var other uint32
+	switch e := l.Entry.(type) {
+	case population.Birth:
+		order, mother = code(e.Order), code(e.Child.Mother)
+	case population.Arrival:
+		other = e.FromUnit
+	case population.Departure:
+		other = e.ToUnit
+	case population.Death, population.Marriage, population.Divorce:
+	default:
+		return true
+	}
+	e, about := l.Entry, population.About(l.Entry)
+	slices.Sort(about)
+	for _, id := range slices.Compact(about) {
+		p.sheets[events].add(l.Seq, int64(l.Seq), int64(id), e.Kind().String(), e.When(), latest(e.When()), p.counted.Month(l, id), order, mother, unitCode(other))
+	}
+	return true
+}
+
+// tally writes the counts of what is sensitive. The persons have been visited.
+func (p *parcel) tally(book *register.View) error {
+	add := func(month population.Period, what string, code int, n int32) {
+		if n != 0 {
+			p.tallied += int64(n)
+			p.sheets[tallies].add(0, month, what, int64(code), int64(n))
+		}
+	}
+	for group, n := range p.groups {
+		add(p.month, "ethnicity", int(group), n)
+	}
+	parts, err := report.Series(book, p.month, report.Division{})
+	series := parts[""]
+	for i := range series.Months {
+		month, m := series.First+population.Period(i), &series.Months[i]
+		for method, n := range m.Couples {
+			add(month, "couples", method, n)
+		}
+		for event, what := range checks {
+			add(month, what, 0, m.Events[event])
+		}
+	}
+	return err
+}
+
+// roll is the stations that count or once did, and the province's units.
+type roll struct {
+	numbers         []journal.Station
+	stations, units *sheet
+}
+
+func rollOf(v *fsm.View, province int) (roll, error) {
+	leading := fmt.Sprint(province)
+	r := roll{stations: &sheet{table: stations, leading: leading}, units: &sheet{table: units, leading: leading}}
+	books, err := hub.AllBooks(v)
+	for _, b := range books {
+		r.numbers = append(r.numbers, b.Station)
+		r.stations.add(0, int64(b.Station), b.Unit, b.Name, b.From, b.To)
+	}
+	return r, errors.Join(err, v.Units(func(u fsm.UnitRow) error {
+		if u.Province == fmt.Sprintf("%02d", province) {
+			from, _ := population.ParseDate(u.From) // no day is an open end
+			to, _ := population.ParseDate(u.To)
+			r.units.add(0, u.Code, u.Kind, u.Name, from, to)
+		}
+		return nil
+	}))
+}
+
+// lacks lists the stations that have a cursor and are not on the roll.
+func (r roll) lacks(cursors map[journal.Station]cursor) []journal.Station {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(cursors)), func(s journal.Station) bool { return slices.Contains(r.numbers, s) })
+}

@@ -1,0 +1,96 @@
+package pgfeed
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// ErrTarget means that a Target is not well written; the text says what to write.
+var ErrTarget = errors.New("the feed cannot go there")
+
+// Target is a database and the province's place in it.
+type Target struct {
+	// URL is postgres://user:password@host/database?sslmode=verify-full, or
+	// postgres://user@/database?host=/folder/of/the/socket.
+	URL      string `json:"url"`
+	Province int    `json:"province"` // its code, 1 to 99
+}
+
+const maxURL = 2000
+
+// String names the database, and never the password.
+func (t Target) String() string {
+	u, err := url.Parse(t.URL)
+	if err != nil {
+		return "?"
+	}
+	return u.User.Username() + "@" + u.Host + u.Query().Get("host") + u.Path
+}
+
+// Validate says whether the target may be fed. It connects to nothing.
+func (t Target) Validate() error {
+	_, err := t.config()
+	return err
+}
+
+func validProvince(code int) error {
+	if code < 1 || code > 99 {
+		return fmt.Errorf("%w: give the code of the province, 1 to 99", ErrTarget)
+	}
+	return nil
+}
+
+// wellWritten wants server and database named, so that no default decides where persons go.
+// An @ behind the host shows a password that was cut in two.
+func wellWritten(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && len(address) <= maxURL && (strings.HasPrefix(address, "postgres://") || strings.HasPrefix(address, "postgresql://")) &&
+		u.Hostname()+u.Query().Get("host") != "" && len(u.Path) > 1 && !strings.Contains(u.Path+u.RawQuery+u.Fragment, "@")
+}
+
+func (t Target) config() (*pgconn.Config, error) {
+	if err := validProvince(t.Province); err != nil {
+		return nil, err
+	}
+	if !wellWritten(t.URL) {
+		return nil, fmt.Errorf("%w: write postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, and signs in the password as %%2F, %%23, %%3F", ErrTarget)
+	}
+	c, err := pgconn.ParseConfig(t.URL)
+	if err != nil { // its own text repeats the address
+		return nil, errors.Join(fmt.Errorf("%w: a setting in the address is wrong", ErrTarget), errors.Unwrap(err))
+	}
+	for _, way := range append(c.Fallbacks, &pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
+		if !private(way) {
+			return nil, fmt.Errorf("%w: persons go to another machine only under TLS: add ?sslmode=verify-full, and &sslrootcert=FILE for an authority of its own", ErrTarget)
+		}
+	}
+	if c.ConnectTimeout == 0 {
+		c.ConnectTimeout = 30 * time.Second
+	}
+	c.RuntimeParams["application_name"] = "tramxa feed"
+	c.RuntimeParams["client_encoding"] = "UTF8"
+	c.RuntimeParams["search_path"] = schemaOf(t.Province)
+	c.RuntimeParams["enable_seqscan"] = "off" // during a first pass the statistics are old, and a plan might read the province for each station
+	c.RuntimeParams["jit"] = "off"
+	for _, idle := range []string{"idle_session_timeout", "idle_in_transaction_session_timeout"} {
+		c.RuntimeParams[idle] = strconv.FormatInt(patience.Milliseconds()/2, 10) // a node without power gives the lock up
+	}
+	return c, nil
+}
+
+// private reports whether a connection stays on this machine or verifies the server.
+func private(way *pgconn.FallbackConfig) bool {
+	network, _ := pgconn.NetworkAddress(way.Host, way.Port)
+	if network == "unix" || way.Host == "localhost" || net.ParseIP(way.Host).IsLoopback() {
+		return true
+	}
+	tls := way.TLSConfig
+	return tls != nil && (!tls.InsecureSkipVerify || tls.VerifyPeerCertificate != nil && tls.RootCAs != nil)
+}

@@ -1,0 +1,177 @@
+package submissions
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+)
+
+// State is how far a month has come.
+type State string
+
+// The states.
+const (
+	Open   State = "open"
+	Closed State = "closed"
+	Signed State = "signed"
+)
+
+// Board is a month of the whole province.
+type Board struct {
+	Deadline
+	Today population.Date `json:"today"`
+	Cover report.Cover    `json:"cover"`
+	Rows  []Row           `json:"communes"` // trouble first
+}
+
+// Row is the month of a commune.
+type Row struct {
+	borders.Unit
+	State    State     `json:"state"`
+	Late     bool      `json:"late"`
+	Reasons  []Reason  `json:"reasons"` // of all its stations
+	Stations []Station `json:"stations"`
+}
+
+// Station is the month of a station.
+type Station struct {
+	Station    journal.Station   `json:"station"`
+	Name       string            `json:"name,omitempty"`
+	State      State             `json:"state"`
+	Late       bool              `json:"late"`
+	Closed     population.Period `json:"closed,omitempty"` // its newest closed month
+	SignedOn   population.Date   `json:"signed_on,omitzero"`
+	SignedLate bool              `json:"signed_late,omitempty"`
+	Differs    int               `json:"differs,omitempty"` // signed lines that the hub counts otherwise
+	Odd        []Odd             `json:"odd,omitempty"`
+	Reasons    []Reason          `json:"reasons"` // as it is today
+	Contact    time.Time         `json:"last_contact,omitzero"`
+	Reminded   time.Time         `json:"reminded,omitzero"` // of this month
+}
+
+// Odd reports whether a commune's figures are worth a question.
+func (r Row) Odd() bool {
+	return slices.ContainsFunc(r.Stations, func(s Station) bool { return s.Differs > 0 || len(s.Odd) > 0 })
+}
+
+// Ails reports whether a station of the commune needs help.
+func (r Row) Ails() bool {
+	return slices.ContainsFunc(r.Reasons, func(why Reason) bool { return why != NoStation && why != NotStarted })
+}
+
+// rank puts first what a call can mend.
+func (r Row) rank() int {
+	running := len(r.Stations) > 0
+	return slices.Index([]bool{r.Ails() && r.State != Signed, running && r.State == Open, r.State == Closed, r.Ails(), r.Odd(), !running, true}, true)
+}
+
+// DueMonth is the month whose reports are awaited at a moment: the one before.
+func DueMonth(now time.Time) population.Period { return population.PeriodOf(DayOf(now)).Prev() }
+
+// reading is what all rows of a board are read with.
+type reading struct {
+	*Board
+	h        *hub.Hub
+	v        *fsm.View
+	now      time.Time
+	calendar calendar.Calendar
+	heard    map[journal.Station]hub.Word
+}
+
+// ReadBoard returns the board of a month in the borders of its last day.
+func ReadBoard(ctx context.Context, h *hub.Hub, month population.Period, now time.Time) (*Board, error) {
+	calendar, err := ReadCalendar(h)
+	if err != nil {
+		return nil, err
+	}
+	b := &Board{Deadline: Deadline{Month: month}, Today: DayOf(now), Rows: []Row{}}
+	return b, h.View(func(v *fsm.View) error { return reading{b, h, v, now, calendar, h.Words()}.read(ctx) })
+}
+
+func (r reading) read(ctx context.Context) error {
+	land, err := borders.On(r.h, r.v, r.Month.Last())
+	if err != nil {
+		return err
+	}
+	books, err := keepers(r.h, r.v, land, report.Months{From: r.Month, To: r.Month})
+	if err != nil {
+		return err
+	}
+	if r.Deadline, err = deadline(r.calendar, r.v, r.Month); err != nil {
+		return err
+	}
+	r.Cover = coverOf(land, land.Communes, books)
+	for _, c := range land.Communes {
+		row, err := r.row(c, books[c.Code])
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		r.Rows = append(r.Rows, row)
+	}
+	slices.SortStableFunc(r.Rows, func(a, b Row) int {
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(population.Key2(a.Name), population.Key2(b.Name)))
+	})
+	return nil
+}
+
+// Overdue reports whether the deadline has passed.
+func (b *Board) Overdue() bool { return b.Today.Days() > b.Due.Days() }
+
+func (r reading) row(c borders.Commune, books []keeper) (Row, error) {
+	row := Row{Unit: c.Unit, State: Signed, Reasons: []Reason{}, Stations: []Station{}}
+	if len(books) == 0 {
+		row.State, row.Reasons = Open, []Reason{NoStation}
+	}
+	for _, k := range books {
+		s, err := r.station(k, slices.Contains(c.Stations, k.Station))
+		if err != nil {
+			return row, err
+		}
+		if s.State == Open || row.State == Signed {
+			row.State = s.State
+		}
+		row.Stations, row.Reasons = append(row.Stations, s), append(row.Reasons, s.Reasons...)
+	}
+	slices.Sort(row.Reasons)
+	row.Reasons, row.Late = slices.Compact(row.Reasons), row.State != Signed && r.Overdue()
+	return row, nil
+}
+
+// station reads one book. One that is not current has a successor, and nobody asks how it is.
+func (r reading) station(k keeper, current bool) (Station, error) {
+	s := Station{Station: k.Station, Name: k.Name, State: Open, Closed: k.closed, Reasons: []Reason{}}
+	facts, err1 := factsOf(r.h, r.v, k)
+	word, err2 := WordOf(r.v, k.Station)
+	reminded, err3 := reminders.Get(r.v, keyOf(k.Station))
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return s, err
+	}
+	if complete([]keeper{k}) {
+		if s.State = Closed; facts.signed {
+			s.State, s.SignedOn, s.SignedLate = Signed, facts.on, facts.on.Exact() && facts.on.Days() > r.Due.Days()
+			if facts.on.Exact() && facts.on.Days() > r.Today.Days()+1 { // signed under a clock that was ahead
+				s.SignedLate = false
+			}
+		}
+	}
+	s.Late, s.Differs, s.Odd = s.State != Signed && r.Overdue(), facts.differs, facts.odd
+	if k.Contact > 0 && !inFuture(time.Unix(k.Contact, 0), r.now) {
+		s.Contact = time.Unix(k.Contact, 0).UTC()
+	}
+	if reminded.Value.Month == r.Month {
+		s.Reminded = reminded.Value.At
+	}
+	if current {
+		s.Reasons = r.reasons(k, newer(word, r.heard[k.Station], r.now))
+	}
+	return s, nil
+}

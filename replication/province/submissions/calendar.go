@@ -1,0 +1,115 @@
+package submissions
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/replication/docstore"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+)
+
+const (
+	calendars docstore.Shelf[calendar.Calendar] = hub.CalendarShelf
+
+	calendarKey = hub.CalendarKey
+)
+
+// DayOf is the day of a moment in Vietnam.
+func DayOf(t time.Time) population.Date { return population.DateOf(t.In(clock.Country)) }
+
+func dayAt(unix int64) population.Date { return DayOf(time.Unix(unix, 0)) }
+
+// ReadCalendar returns the calendar; its lists are never nil.
+func ReadCalendar(h *hub.Hub) (calendar.Calendar, error) {
+	d, err := calendars.Read(h, calendarKey)
+	return d.Value.Sorted(), err
+}
+
+// ChangeCalendar lets edit change the calendar. It may be called more than once.
+func ChangeCalendar(ctx context.Context, h *hub.Hub, edit func(*calendar.Calendar)) error {
+	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
+		d, err := calendars.Get(v, calendarKey)
+		if err != nil {
+			return nil, err
+		}
+		edit(&d.Value)
+		d.Value = d.Value.Sorted()
+		return []docstore.Edit{calendars.Put(d)}, d.Value.Check()
+	})
+}
+
+// dueDays is how many working days a month's report may take. Until the province has set that, it
+// is what the stations' own pages say.
+func dueDays(c calendar.Calendar, v *fsm.View, month population.Period) (int, error) {
+	if days := c.Days(month); days > 0 {
+		return days, nil
+	}
+	newest := circular.ReportsOf(v.Register(0), month)
+	books, err := hub.Books(v)
+	for _, s := range books {
+		if r := circular.ReportsOf(v.Register(s.Station), month); r.From > newest.From {
+			newest = r
+		}
+	}
+	return newest.DueDays, err
+}
+
+// Deadline is when the report of a month is due.
+type Deadline struct {
+	Month population.Period `json:"month"`
+	Days  int               `json:"working_days"`
+	Due   population.Date   `json:"due"` // the last day that is in time
+}
+
+func deadline(c calendar.Calendar, v *fsm.View, month population.Period) (Deadline, error) {
+	days, err := dueDays(c, v, month)
+	return Deadline{month, days, c.After(month.Last(), days)}, err
+}
+
+// Deadlines returns those of n months from one on.
+func Deadlines(h *hub.Hub, from population.Period, n int) ([]Deadline, error) {
+	list := make([]Deadline, n)
+	return list, h.View(func(v *fsm.View) error {
+		d, err := calendars.Get(v, calendarKey)
+		for i := 0; i < n && err == nil; i++ {
+			list[i], err = deadline(d.Value, v, from+population.Period(i))
+		}
+		return err
+	})
+}
+
+// ParseDays reads days and spans of up to a month (16/02/2026 - 20/02/2026, or with two dots),
+// divided by lines or commas. The error is a *borders.Fault, or calendar.ErrInvalid.
+func ParseDays(text string) (days []population.Date, err error) {
+	const longest = 31
+	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune("\r\n,;", r) }) {
+		if item = strings.TrimSpace(item); item == "" {
+			continue
+		}
+		dash := " - "
+		if strings.Contains(item, "/") {
+			dash = "-"
+		}
+		first, last, _ := strings.Cut(strings.NewReplacer(dash, "..", "–", "..").Replace(item), "..")
+		from, err1 := borders.ParseDay(first)
+		to, err2 := borders.ParseDay(cmp.Or(last, first))
+		if n := to.Days() - from.Days(); err1 != nil || err2 != nil || n < 0 || n > longest {
+			return nil, &borders.Fault{Key: "day", What: item}
+		}
+		for ; from.Days() <= to.Days(); from = from.AddDays(1) {
+			days = append(days, from)
+		}
+		if len(days) > calendar.MaxDates {
+			return nil, calendar.ErrInvalid
+		}
+	}
+	return days, nil
+}

@@ -1,0 +1,134 @@
+package submissions
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+)
+
+// ErrCommune means that the province has no such commune in the borders asked for.
+var ErrCommune = errors.New("no such commune in these borders")
+
+// reach is the months that a book has.
+type reach struct {
+	peopled       bool
+	first, closed population.Period
+}
+
+func (r reach) begun(p population.Period) bool { return r.peopled && r.first <= p }
+
+type reachKey struct{}
+
+func reachOf(h *hub.Hub, v *fsm.View, s fsm.StationRow) (reach, error) {
+	return hub.Keep(h, v, s, reachKey{}, func(book *register.View) (reach, error) {
+		r := reach{closed: book.LastClosed()}
+		err := errors.Join(book.Lives(func(p *population.Person) bool {
+			if r.peopled = len(p.Stays) > 0; r.peopled {
+				r.first = p.Stays[0].FromPer
+			}
+			return !r.peopled
+		}), book.EntriesAfter(0, func(l population.Located) bool {
+			if population.GroupOf(l.Entry) == population.Office {
+				return true
+			}
+			r.first = min(r.first, l.Entry.Counted())
+			return false
+		}))
+		return r, err
+	})
+}
+
+// keeper is a book that answers for some months of a commune.
+type keeper struct {
+	fsm.StationRow
+	reach
+	months report.Months
+	joined population.Period // when it was registered
+}
+
+// keepers lists the books of each commune for some months. A station that joined a commune
+// later does not answer for the months before, nor does one that was fenced before it began.
+func keepers(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map[string][]keeper, error) {
+	books, err := hub.AllBooks(v)
+	if err != nil {
+		return nil, err
+	}
+	of, later := make(map[string][]keeper), make(map[string][]keeper)
+	for _, b := range books {
+		from, to, ok := b.Clip(m.From, m.To)
+		if !ok {
+			continue
+		}
+		r, err1 := reachOf(h, v, b.StationRow)
+		epoch, _, err2 := v.Epoch(b.Station, b.Epoch)
+		if err := errors.Join(err1, err2); err != nil {
+			return nil, err
+		}
+		into := of
+		joined := population.PeriodOf(dayAt(epoch.At))
+		if !r.begun(to) && (joined > to || b.Fenced) {
+			into = later
+		}
+		for _, code := range land.Of(b.Station).Communes {
+			into[code] = append(into[code], keeper{b.StationRow, r, report.Months{From: from, To: to}, joined})
+		}
+	}
+	for code, list := range later {
+		if of[code] == nil {
+			of[code] = list
+		}
+	}
+	return of, nil
+}
+
+// complete reports whether books have all the months, and closed. Where one has them from their
+// beginning, another may begin when its station joined.
+func complete(books []keeper) bool {
+	return slices.ContainsFunc(books, func(k keeper) bool { return k.begun(k.months.From) }) &&
+		!slices.ContainsFunc(books, func(k keeper) bool { return !k.begun(max(k.months.From, k.joined)) || k.closed < k.months.To })
+}
+
+// chosen returns the communes with some codes; none: all.
+func chosen(land *borders.Map, codes []string) ([]borders.Commune, error) {
+	for _, code := range codes {
+		if _, ok := land.Commune(code); !ok {
+			return nil, fmt.Errorf("%w: %q on %s", ErrCommune, code, land.Day)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(land.Communes), func(c borders.Commune) bool { return len(codes) > 0 && !slices.Contains(codes, c.Code) }), nil
+}
+
+// Complete says how many of some communes (none: of all) have closed some months, and names
+// the others. It counts no person.
+func Complete(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months, codes ...string) (report.Cover, error) {
+	communes, err := chosen(land, codes)
+	if err != nil {
+		return report.Cover{}, err
+	}
+	of, err := keepers(h, v, land, m)
+	return coverOf(land, communes, of), err
+}
+
+func coverOf(land *borders.Map, communes []borders.Commune, of map[string][]keeper) report.Cover {
+	c := report.Cover{Borders: land.Day, Communes: len(communes), Missing: []report.Commune{}}
+	var names []string
+	for _, commune := range communes {
+		if names = append(names, commune.Title()); complete(of[commune.Code]) {
+			c.Complete++
+		} else {
+			c.Missing = append(c.Missing, report.Commune{Code: commune.Code, Name: commune.Title()})
+		}
+	}
+	if c.Place = strings.Join(names, ", "); len(communes) == len(land.Communes) && len(communes) != 1 {
+		c.Place = strings.TrimSpace("Toàn tỉnh " + land.Province.Name)
+	}
+	return c
+}

@@ -1,0 +1,234 @@
+package submissions
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+)
+
+// Ask says what to add up.
+type Ask struct {
+	Form     string // "": the one for such months, or 01-DSX where there is none
+	Months   report.Months
+	Communes []string        // codes; none: all
+	Borders  population.Date // zero: those of the last day of the months
+}
+
+// Sum is a form of several communes. Nobody may change its reports.
+type Sum struct {
+	*report.Report        // with a Cover
+	Lines          []Line `json:"-"` // by code
+}
+
+// Line is one commune in a Sum.
+type Line struct {
+	borders.Commune
+	Complete bool
+	Signed   []journal.Station // whose figures are the signed ones
+	Report   *report.Report    // nil: it has sent nothing
+}
+
+// Office is who sends reminders and sums.
+const Office = "Chi cục Dân số"
+
+// WriteXLSX writes the form with a column for each commune.
+func (s *Sum) WriteXLSX(w io.Writer) error {
+	var beside []report.Column
+	for _, l := range s.Lines {
+		c := report.Column{Head: l.Code + " " + l.Title(), Report: l.Report}
+		if !l.Complete {
+			c.Head += " (chưa đủ)"
+		}
+		beside = append(beside, c)
+	}
+	return s.Report.WriteXLSX(w, beside...)
+}
+
+// Form adds up what the stations signed, and counts what they have not, all at one command.
+// Books that a border divides are always counted. Errors about the question wrap ErrCommune,
+// report.ErrOptions or report.ErrLayout.
+func Form(ctx context.Context, h *hub.Hub, a Ask) (sum *Sum, err error) {
+	err = h.View(func(v *fsm.View) error {
+		c, err := prepare(h, v, a)
+		if err == nil {
+			sum, err = c.sum(ctx, v, a.Communes)
+		}
+		return err
+	})
+	return sum, err
+}
+
+// counting is one form for some months in one map.
+type counting struct {
+	h      *hub.Hub
+	land   *borders.Map
+	months report.Months
+	layout report.Layout
+	books  map[string][]keeper
+	blank  *report.Report // of no book
+}
+
+func prepare(h *hub.Hub, v *fsm.View, a Ask) (c *counting, err error) {
+	if m := a.Months; m.From == 0 || !m.To.Valid() || m.To < m.From {
+		return nil, fmt.Errorf("%w: months are needed", report.ErrOptions)
+	}
+	c = &counting{h: h, months: a.Months}
+	if c.land, err = borders.On(h, v, cmp.Or(a.Borders, a.Months.To.Last())); err != nil {
+		return nil, err
+	}
+	if c.books, err = keepers(h, v, c.land, a.Months); err != nil {
+		return nil, err
+	}
+	if err = c.findLayout(v, cmp.Or(a.Form, a.Months.Form())); errors.Is(err, report.ErrLayout) && a.Form == "" {
+		err = c.findLayout(v, report.Form01DSX)
+	}
+	if err == nil {
+		err = c.carryIn(v)
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.blank, err = report.CountPiece(v.Register(0), report.Options{From: a.Months.From, To: a.Months.To}, c.layout, report.Piece{})
+	return c, err
+}
+
+type carriedKey struct {
+	layout string
+	months report.Months
+}
+
+// carryIn extends the reach of the books whose earlier totals complete the form.
+func (c *counting) carryIn(v *fsm.View) error {
+	if c.layout.Form == report.Overview { // its readers use the balance, which has no carried totals
+		return nil
+	}
+	for _, books := range c.books {
+		for i, k := range books {
+			if k.begun(k.months.From) || !k.begun(k.months.To) {
+				continue
+			}
+			all, err := hub.Keep(c.h, v, k.StationRow, carriedKey{c.layout.ID, k.months}, func(book *register.View) (bool, error) {
+				return report.CarriesAll(book, c.layout, k.months), book.Err()
+			})
+			if err != nil {
+				return err
+			}
+			if all {
+				books[i].first = k.months.From
+			}
+		}
+	}
+	return nil
+}
+
+type layoutsKey struct{}
+
+// findLayout takes the newest layout that any station has adopted: one that a circular has not
+// reached yet must not keep the sum back.
+func (c *counting) findLayout(v *fsm.View, form string) error {
+	own, err1 := report.Layouts()
+	books, err2 := hub.Books(v)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	all := append([]report.Layout{}, own...)
+	for _, s := range books {
+		known, err := hub.Keep(c.h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
+			list, _ := report.Known(book) // without the circulars that cannot be read
+			return list, nil
+		})
+		if err != nil {
+			return err
+		}
+		all = append(all, known[len(own):]...)
+	}
+	var err error
+	c.layout, err = report.InForce(all, cmp.Or(form, report.Form01DSX), c.months.To)
+	return err
+}
+
+func (c *counting) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum, error) {
+	communes, err := chosen(c.land, codes)
+	if err != nil {
+		return nil, err
+	}
+	sum := &Sum{Report: c.blank}
+	var all []*report.Report
+	for _, commune := range communes {
+		l := Line{Commune: commune, Complete: complete(c.books[commune.Code])}
+		parts, err := c.parts(v, commune.Code)
+		if err == nil && len(parts) > 0 {
+			l.Report, err = report.RollUp(parts)
+		}
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		for _, p := range parts {
+			if p.Signed != nil {
+				l.Signed = append(l.Signed, p.Station)
+			}
+		}
+		all, sum.Lines = append(all, parts...), append(sum.Lines, l)
+	}
+	if len(all) > 0 {
+		if sum.Report, err = report.RollUp(all); err != nil {
+			return nil, err
+		}
+	}
+	sum.Cover = new(coverOf(c.land, communes, c.books))
+	return sum, nil
+}
+
+// parts are the reports of a commune's books that have anything.
+func (c *counting) parts(v *fsm.View, code string) (list []*report.Report, err error) {
+	for _, k := range c.books[code] {
+		if k.Lane[0].Seq == 0 {
+			continue
+		}
+		r, err := c.part(v, k, code)
+		if err != nil {
+			return nil, fmt.Errorf("station %d: %w", k.Station, err)
+		}
+		list = append(list, r)
+	}
+	return list, nil
+}
+
+type partKey struct {
+	layout, code, share string
+	all, own            report.Months
+}
+
+// part is what one book adds to one commune.
+func (c *counting) part(v *fsm.View, k keeper, code string) (*report.Report, error) {
+	share := c.land.Of(k.Station)
+	key := partKey{c.layout.ID, code, share.Stamp, c.months, k.months}
+	return hub.Keep(c.h, v, k.StationRow, key, func(book *register.View) (r *report.Report, err error) {
+		var piece report.Piece
+		if share.Commune == "" {
+			piece = report.Piece{Main: code == share.Main, Holds: func(id population.ID) bool { return share.Household(id) == code }}
+		} else if signed := report.SignedReport(book, c.layout.Form, k.months); signed != nil && signed.Layout == c.layout.ID {
+			r, _ = report.AsSigned(book, signed) // rows that make no sense are counted anew, and the board tells
+		}
+		if r == nil {
+			if r, err = report.CountPiece(book, report.Options{From: k.months.From, To: k.months.To}, c.layout, piece); err != nil {
+				return nil, err
+			}
+		}
+		if k.months != c.months {
+			r.Widen(c.layout, c.months)
+		}
+		r.Unit, r.Hamlets = code, nil
+		return r, nil
+	})
+}

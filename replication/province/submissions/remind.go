@@ -1,0 +1,105 @@
+package submissions
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/replication/docstore"
+	"tramxa/replication/hub"
+)
+
+// reminder is the newest that a station got.
+type reminder struct {
+	Month population.Period `json:"month"`
+	At    time.Time         `json:"at"`
+}
+
+const reminders docstore.Shelf[reminder] = "reminder"
+
+// shownDays is for how many working days a station shows a reminder that nobody reads.
+const shownDays = 10
+
+// Reminded says which stations got a letter, and whose mailbox took none: it is full, or the
+// station is fenced.
+type Reminded struct {
+	Sent    []journal.Station `json:"sent"`
+	Refused []journal.Station `json:"refused"`
+}
+
+// Remindable reports whether a reminder would go to a station: its month is over and not
+// signed, and it got none today.
+func (b *Board) Remindable(s Station) bool {
+	return s.State != Signed && b.Month < population.PeriodOf(b.Today) && DayOf(s.Reminded) != b.Today
+}
+
+// Remind puts a reminder into the mailbox of each Remindable station of some communes (none: of all).
+func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, codes ...string) (Reminded, error) {
+	done := Reminded{[]journal.Station{}, []journal.Station{}}
+	b, err := ReadBoard(ctx, h, month, now)
+	if err != nil {
+		return done, err
+	}
+	list, err := b.toRemind(codes)
+	if err != nil {
+		return done, err
+	}
+	for _, s := range list {
+		letter, err := b.reminder(s).Marshal()
+		if err != nil {
+			return done, err
+		}
+		if _, err = h.Notify(ctx, letter, s.Station); errors.Is(err, hub.ErrRefused) {
+			done.Refused = append(done.Refused, s.Station)
+			continue
+		}
+		if err == nil {
+			done.Sent = append(done.Sent, s.Station)
+			err = docstore.Write(ctx, h, reminders.Set(keyOf(s.Station), reminder{month, now.UTC()}))
+		}
+		if err != nil && !errors.Is(err, hub.ErrOldNodes) { // a hub without a desk reminds all the same
+			return done, err
+		}
+	}
+	return done, nil
+}
+
+// ToRemind counts the stations that are Remindable.
+func (b *Board) ToRemind() int {
+	list, _ := b.toRemind(nil) // only a code can be wrong
+	return len(list)
+}
+
+func (b *Board) toRemind(codes []string) (list []Station, err error) {
+	for _, code := range codes {
+		if !slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Code == code }) {
+			return nil, fmt.Errorf("%w: %q", ErrCommune, code)
+		}
+	}
+	seen := make(map[journal.Station]bool) // a divided book stands in several rows
+	for _, row := range b.Rows {
+		for _, s := range row.Stations {
+			if (len(codes) == 0 || slices.Contains(codes, row.Code)) && b.Remindable(s) && !seen[s.Station] {
+				list, seen[s.Station] = append(list, s), true
+			}
+		}
+	}
+	return list, nil
+}
+
+func (b *Board) reminder(s Station) notice.Notice {
+	todo, due := "Đề nghị trạm nhập nốt phiếu, chốt và ký báo cáo.", "Hạn nộp là ngày"
+	if s.State == Closed {
+		todo = "Tháng đã chốt, đề nghị trạm ký báo cáo."
+	}
+	if b.Overdue() {
+		due = "Đã quá hạn nộp ngày"
+	}
+	return notice.Notice{Title: "Nhắc nộp báo cáo tháng " + b.Month.Vi(), By: Office, Until: b.Today.AddWorkingDays(shownDays).String(),
+		Text: fmt.Sprintf("Đến ngày %s tỉnh chưa nhận được báo cáo đã ký. %s %s. %s", b.Today.Vi(), due, b.Due.Vi(), todo)}
+}

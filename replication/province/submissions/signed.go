@@ -1,0 +1,139 @@
+package submissions
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+)
+
+// Comparison is a signed report beside what the hub counts from the same station's records.
+type Comparison struct {
+	Form    string            `json:"form"`
+	Signed  *report.Signature `json:"signed"`
+	Unread  bool              `json:"unread,omitempty"` // the signed rows make no sense here; there are no Lines
+	Lines   []Pair            `json:"lines"`
+	Differs int               `json:"differs"`
+}
+
+// Pair is a row of the form, or a line of the balance ("balance.end").
+type Pair struct {
+	Code    string `json:"code"`
+	Vi      string `json:"vi"`
+	En      string `json:"en"`
+	Signed  int    `json:"signed"`
+	Counted int    `json:"counted"`
+}
+
+// OfBalance reports whether it is no row of the form.
+func (p Pair) OfBalance() bool { return strings.HasPrefix(p.Code, "balance.") }
+
+// ErrUnsigned means that a station has signed no report for some months.
+var ErrUnsigned = errors.New("the station has signed no report for these months")
+
+// Compare puts the newest issue of a station's report beside the hub's count.
+func Compare(h *hub.Hub, s journal.Station, m report.Months) (c Comparison, err error) {
+	err = withSigned(h, s, m, func(book *register.View, k *population.KeptReport) error {
+		c, err = compare(book, k)
+		return err
+	})
+	return c, err
+}
+
+// WhoDiffers names the persons behind a Comparison, as report.WhoDiffers does. The caller records the look.
+func WhoDiffers(h *hub.Hub, s journal.Station, m report.Months) (list []report.Differing, health int, err error) {
+	err = withSigned(h, s, m, func(book *register.View, k *population.KeptReport) error {
+		list, health, err = report.WhoDiffers(book, k)
+		return err
+	})
+	return list, health, err
+}
+
+func withSigned(h *hub.Hub, s journal.Station, m report.Months, fn func(*register.View, *population.KeptReport) error) error {
+	return h.Register(s, func(book *register.View) error {
+		if k := report.SignedReport(book, m.Form(), m); k != nil {
+			return fn(book, k)
+		}
+		return cmp.Or(book.Err(), ErrUnsigned)
+	})
+}
+
+func compare(book *register.View, k *population.KeptReport) (Comparison, error) {
+	c := Comparison{Form: k.Form, Lines: []Pair{}}
+	signed, err := report.AsSigned(book, k)
+	if errors.Is(err, report.ErrSigned) || errors.Is(err, report.ErrLayout) {
+		c.Unread, c.Differs = true, len(k.Rows)
+		return c, nil
+	}
+	if err != nil {
+		return c, err
+	}
+	now, err := report.Recount(book, signed)
+	if err != nil {
+		return c, err
+	}
+	add := func(p Pair) {
+		if c.Lines = append(c.Lines, p); p.Signed != p.Counted {
+			c.Differs++
+		}
+	}
+	for i, r := range signed.Rows {
+		if !r.Heading {
+			add(Pair{r.Code, r.Vi, r.En, r.Value, now.Rows[i].Value})
+		}
+	}
+	for _, l := range now.Balance {
+		if p := (Pair{"balance." + l.Term, l.Vi, l.En, settled(signed, l.Term), settled(now, l.Term)}); p.Signed != 0 || p.Counted != 0 {
+			add(p)
+		}
+	}
+	c.Signed = signed.Signed
+	return c, nil
+}
+
+// settled is a line of the balance with the corrections of the months before taken into the start.
+// When those months are signed again the corrections move there, and that is no difference.
+func settled(r *report.Report, term string) int {
+	switch term {
+	case "start":
+		return r.Line(term).Total + r.Line("corrected_in").Total - r.Line("corrected_out").Total
+	case "corrected_in", "corrected_out":
+		return 0
+	}
+	return r.Line(term).Total
+}
+
+// facts is what the board counts of a book for one month.
+type facts struct {
+	signed  bool
+	on      population.Date // of the first issue
+	differs int
+	odd     []Odd
+}
+
+type (
+	factsKey    population.Period
+	turnoverKey struct{}
+)
+
+func factsOf(h *hub.Hub, v *fsm.View, k keeper) (facts, error) {
+	month := k.months.To
+	return hub.Keep(h, v, k.StationRow, factsKey(month), func(book *register.View) (f facts, _ error) {
+		all, err := hub.Keep(h, v, k.StationRow, turnoverKey{}, report.Turnovers)
+		f.odd = oddIn(all, k.reach, month)
+		issues := slices.DeleteFunc(book.Month(month).Reports, func(r population.KeptReport) bool { return r.Form != report.Form01DSX || r.From != month })
+		if err != nil || len(issues) == 0 {
+			return f, err
+		}
+		c, err := compare(book, &issues[len(issues)-1])
+		f.signed, f.on, f.differs = true, issues[0].Date, c.Differs
+		return f, err
+	})
+}

@@ -1,0 +1,68 @@
+package cliout
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"tramxa/appliance/clock"
+)
+
+// Clock is the output of 'station clock' and 'hub clock'.
+type Clock struct {
+	Time     time.Time `json:"time"`   // what the program uses
+	System   time.Time `json:"system"` // the machine's clock
+	Trusted  bool      `json:"trusted"`
+	Doubt    string    `json:"doubt,omitempty"`   // ahead, behind
+	LastGood time.Time `json:"last_good"`         // the latest time known to have passed
+	Hub      time.Time `json:"hub,omitzero"`      // the hub's clock, if the station does not follow it
+	Problem  string    `json:"problem,omitempty"` // of a hub node
+}
+
+// ClockOf converts a clock's status.
+func ClockOf(s clock.Status) Clock {
+	local := func(t time.Time) time.Time { return t.Truncate(time.Second).In(clock.Country) }
+	return Clock{Time: local(s.Time), System: local(s.Wall), Trusted: s.Doubt == "", Doubt: string(s.Doubt), LastGood: local(s.Floor), Hub: local(s.Hub)}
+}
+
+const clockLayout = "2006-01-02 15:04"
+
+// ShowClock prints c.
+func ShowClock(w io.Writer, c Clock) error {
+	show := func(t time.Time) string { return t.In(clock.Country).Format(clockLayout) }
+	text := fmt.Sprintf("time: %s (Vietnam)\nsystem clock: %s\n", show(c.Time), show(c.System))
+	if c.Trusted {
+		text += "trusted: yes\n"
+	} else {
+		text += fmt.Sprintf("trusted: no, the system clock is %s; the last good time is %s\n"+
+			"hint: correct the system clock; or use --confirm if it is right, or --set 'YYYY-MM-DD HH:MM'\n", c.Doubt, show(c.LastGood))
+	}
+	if !c.Hub.IsZero() {
+		text += fmt.Sprintf("hub's clock: %s, not followed\n", show(c.Hub))
+	}
+	if c.Problem != "" {
+		text += "problem: " + c.Problem + "\n"
+	}
+	_, err := io.WriteString(w, text)
+	return err
+}
+
+// ConfirmClock passes the time of a POST request to confirm: its parameter "set" in
+// Vietnam's zone or, without one, the system clock. It ignores other methods.
+func ConfirmClock(r *http.Request, system time.Time, confirm func(time.Time) error) (err error) {
+	if r.Method != http.MethodPost {
+		return nil
+	}
+	t := system
+	if set := r.URL.Query().Get("set"); set != "" {
+		if t, err = time.ParseInLocation(clockLayout, set, clock.Country); err != nil {
+			return Usagef("--set needs the date and time in Vietnam as 'YYYY-MM-DD HH:MM', not %q", set)
+		}
+	}
+	if err = confirm(t); errors.Is(err, clock.ErrImplausible) {
+		return Refusedf("%s: %v", t.In(clock.Country).Format(clockLayout), err)
+	}
+	return err
+}

@@ -1,0 +1,70 @@
+package cliout
+
+import (
+	"errors"
+	"fmt"
+)
+
+// Exit codes of every verb; scripts rely on them.
+const (
+	ExitDone        = 0
+	ExitFailed      = 1
+	ExitWrongUse    = 2
+	ExitRefused     = 3 // refused by a rule
+	exitUnreachable = 4
+	exitRestart     = 75 // of the supervised process: start it again
+)
+
+// ErrHelp ends a verb that only showed its help.
+var ErrHelp = errors.New("help shown")
+
+// Coded is an error that knows its exit code and may carry a hint: what to do.
+type Coded struct {
+	Err  error
+	Code int
+	Hint string
+}
+
+func (e *Coded) Error() string { return e.Err.Error() }
+func (e *Coded) Unwrap() error { return e.Err }
+
+// Usagef is an error of the command line.
+func Usagef(format string, args ...any) error {
+	return &Coded{Err: fmt.Errorf(format, args...), Code: ExitWrongUse}
+}
+
+// Refusedf says that a rule refuses.
+func Refusedf(format string, args ...any) error {
+	return &Coded{Err: fmt.Errorf(format, args...), Code: ExitRefused}
+}
+
+// Unreachable says that what the verb talks to does not answer.
+func Unreachable(err error, hint string) error {
+	return &Coded{Err: err, Code: exitUnreachable, Hint: hint}
+}
+
+// WithHint adds what to do to an error, which keeps its exit code.
+func WithHint(err error, hint string) error {
+	return &Coded{Err: err, Code: Code(err), Hint: hint}
+}
+
+// Code is the exit code for an error.
+func Code(err error) int {
+	var c *Coded
+	if errors.As(err, &c) {
+		return c.Code
+	}
+	if errors.Is(err, ErrRestart) {
+		return exitRestart
+	}
+	return ExitFailed
+}
+
+// Hint is what to do about an error; "" when nobody said.
+func Hint(err error) string {
+	var c *Coded
+	if errors.As(err, &c) {
+		return c.Hint
+	}
+	return ""
+}

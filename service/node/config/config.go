@@ -1,0 +1,213 @@
+package config
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/textenc"
+	"tramxa/service/node/cliout"
+)
+
+// Name stands in the directory of a station or hub node. Flags win over
+// TRAMXA_… variables, and these over the file.
+const Name = "tramxa.toml"
+
+// File is the whole file; exactly one of the two parts is there.
+type File struct {
+	Station *Station `toml:"station,omitempty"`
+	Hub     *Hub     `toml:"hub,omitempty"`
+}
+
+// Station is how a station runs. What it is (number, epoch, unit) stands
+// in its signed genesis.
+type Station struct {
+	Key     string   `toml:"key" comment:"file with the station's keys, outside this directory"`
+	Listen  string   `toml:"listen" comment:"address of the pages on this machine"`
+	LAN     string   `toml:"lan,omitempty" comment:"address of the pages for the LAN, with TLS; empty: this machine only"`
+	LANHelp string   `toml:"lan_help,omitempty" comment:"plain-http address of the pairing and help page; empty: none"`
+	Names   []string `toml:"names,omitempty" comment:"further names and addresses of this machine on the LAN"`
+	Hub     []string `toml:"hub,omitempty" comment:"host:port of the province's servers; empty: offline"`
+	HubPin  string   `toml:"hub_pin,omitempty" comment:"public key of the province's hub"`
+	Metered bool     `toml:"metered,omitempty" comment:"the line costs by volume"`
+	Gather  string   `toml:"gather,omitempty" comment:"how long what was saved waits to be sent together, e.g. 2h; empty: 45s, on a metered line 4h"`
+	Name    string   `toml:"name,omitempty" comment:"what the pages call this place"`
+	Backup  []string `toml:"backup,omitempty" comment:"folders on other disks that get a copy each night"`
+	Reserve uint64   `toml:"reserve_mb,omitempty" comment:"MB of the disk that stay free; 0: by the disk's size"`
+}
+
+// Hub is how a hub node runs.
+type Hub struct {
+	ID    string `toml:"id"`
+	Raft  string `toml:"raft" comment:"address of the port the nodes talk on"`
+	Link  string `toml:"link" comment:"address of the port stations talk to"`
+	Page  string `toml:"page" comment:"address of the pages"`
+	Peers []Peer `toml:"peers" comment:"all nodes, this one among them"`
+
+	Backup []string `toml:"backup,omitempty" comment:"folders on other disks that get a copy of the hub each night"`
+
+	Metrics string `toml:"metrics,omitempty" comment:"address of the Prometheus metrics, on the internal network; empty: off"`
+
+	Office *Site `toml:"office,omitempty" comment:"the office's pages for other machines, by https; none: this machine only"`
+	Phones *Site `toml:"phones,omitempty" comment:"the site of the collaborators' phones, which everybody may reach; none: there is none"`
+}
+
+// Peer is one node of the hub.
+type Peer struct {
+	ID   string `toml:"id"`
+	Raft string `toml:"raft"`
+	Link string `toml:"link"`
+}
+
+const (
+	DefaultPage    = "127.0.0.1:8480"
+	DefaultHubPage = "127.0.0.1:8490"
+	// Of a station that is set up by its pages.
+	DefaultLAN     = ":8443"
+	DefaultLANHelp = ":8481"
+)
+
+// Read reads the file of dir and lets the environment win over it.
+func Read(dir string) (File, error) {
+	name := filepath.Join(dir, Name)
+	b, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return File{}, cliout.WithHint(fmt.Errorf("%s holds no station and no hub", dir),
+			"make one with 'tramxa station init' or 'tramxa hub init', or give its --dir")
+	}
+	if err != nil {
+		return File{}, err
+	}
+	var c File
+	dec := toml.NewDecoder(bytes.NewReader(textenc.UTF8(b)))
+	dec.DisallowUnknownFields()
+	if err := dec.Decode(&c); err != nil {
+		var strict *toml.StrictMissingError
+		if errors.As(err, &strict) {
+			err = errors.New(strings.TrimSpace(strict.String()))
+		}
+		return File{}, fmt.Errorf("%s: %w", name, err)
+	}
+	if (c.Station == nil) == (c.Hub == nil) {
+		return File{}, fmt.Errorf("%s must have a [station] or a [hub] part, and only one", name)
+	}
+	return c, c.Environment(os.Getenv)
+}
+
+// Environment lets TRAMXA_LISTEN, TRAMXA_HUB … win over the file.
+func (c *File) Environment(getenv func(string) string) error {
+	set := func(name string, to *string) {
+		if v := getenv("TRAMXA_" + name); v != "" {
+			*to = v
+		}
+	}
+	if s := c.Station; s != nil {
+		set("KEY", &s.Key)
+		set("LISTEN", &s.Listen)
+		set("LAN", &s.LAN)
+		set("LAN_HELP", &s.LANHelp)
+		set("HUB_PIN", &s.HubPin)
+		set("GATHER", &s.Gather)
+		if v := getenv("TRAMXA_HUB"); v != "" {
+			s.Hub = strings.Split(v, ",")
+		}
+		if v := getenv("TRAMXA_METERED"); v != "" {
+			metered, err := strconv.ParseBool(v)
+			if err != nil {
+				return cliout.Usagef("TRAMXA_METERED must be true or false, not %q", v)
+			}
+			s.Metered = metered
+		}
+		if d, err := time.ParseDuration(s.Gather); s.Gather != "" && (err != nil || d < 0) {
+			return cliout.Usagef("gather is a duration like 45s or 2h, not %q", s.Gather)
+		}
+	}
+	if h := c.Hub; h != nil {
+		set("RAFT", &h.Raft)
+		set("LINK", &h.Link)
+		set("PAGE", &h.Page)
+	}
+	return nil
+}
+
+// Write writes a new file; it never replaces one.
+func Write(dir string, c File) error {
+	name := filepath.Join(dir, Name)
+	if _, err := os.Stat(name); err == nil {
+		return cliout.WithHint(fmt.Errorf("%s is there already", name), "choose another --dir; an existing one is never overwritten")
+	}
+	b, err := toml.Marshal(c)
+	if err != nil {
+		return err
+	}
+	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+}
+
+// changing lets one change of a file at a time be made by this process.
+var changing sync.Mutex
+
+// ChangeHub changes the part of a hub node in the file as it stands, without what the
+// environment sets.
+func ChangeHub(dir string, change func(*Hub)) error {
+	changing.Lock()
+	defer changing.Unlock()
+	name := filepath.Join(dir, Name)
+	b, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	var c File
+	if err := toml.Unmarshal(b, &c); err != nil {
+		return err
+	}
+	if c.Hub == nil {
+		return fmt.Errorf("%s holds no hub node", name)
+	}
+	change(c.Hub)
+	if b, err = toml.Marshal(c); err != nil {
+		return err
+	}
+	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+}
+
+// StationPart and HubPart read the file and want that part.
+func StationPart(dir string) (Station, error) {
+	c, err := Read(dir)
+	if err != nil {
+		return Station{}, err
+	}
+	if c.Station == nil {
+		return Station{}, cliout.Usagef("%s holds a hub node, not a station", dir)
+	}
+	return *c.Station, nil
+}
+
+// HubPart is the part of a hub node; see StationPart.
+func HubPart(dir string) (Hub, error) {
+	c, err := Read(dir)
+	if err != nil {
+		return Hub{}, err
+	}
+	if c.Hub == nil {
+		return Hub{}, cliout.Usagef("%s holds a station, not a hub node", dir)
+	}
+	return *c.Hub, nil
+}
+
+// Place is what the pages call a station.
+func (c Station) Place(unit string) string {
+	if c.Name != "" {
+		return c.Name
+	}
+	return "Trạm y tế " + unit
+}

@@ -1,0 +1,58 @@
+package config
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"strconv"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/textenc"
+	"tramxa/service/node/cliout"
+)
+
+var (
+	meteredLine = regexp.MustCompile(`(?m)^metered[ \t]*=.*$`)
+	stationLine = regexp.MustCompile(`(?m)^\[station\][^\n]*\n`)
+)
+
+// SetMetered writes into the file of a station whether its line costs by volume.
+// Everything else in it, notes by hand too, stays as it is.
+func SetMetered(dir string, metered bool) error {
+	if os.Getenv("TRAMXA_METERED") != "" {
+		return cliout.Usagef("TRAMXA_METERED is set for this station and wins over %s", Name)
+	}
+	name := filepath.Join(dir, Name)
+	old, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	old = textenc.UTF8(old)
+	line := []byte("metered = " + strconv.FormatBool(metered))
+	text := meteredLine.ReplaceAllLiteral(old, line)
+	if !meteredLine.Match(old) {
+		at := stationLine.FindIndex(old)
+		if at == nil {
+			at = []int{0, 0} // the check below finds what is wrong with it
+		}
+		text = append(append(append(bytes.Clone(old[:at[1]]), line...), '\n'), old[at[1]:]...)
+	}
+	var before, after File
+	if err := toml.Unmarshal(old, &before); err != nil {
+		return err
+	}
+	if before.Station == nil {
+		return cliout.Usagef("%s holds a hub node, not a station", dir)
+	}
+	before.Station.Metered = metered
+	if toml.Unmarshal(text, &after) != nil || !reflect.DeepEqual(before, after) { // written in a way of its own
+		if text, err = toml.Marshal(before); err != nil {
+			return err
+		}
+	}
+	return journal.WriteFileAtomic(journal.OS, name, text, 0o600)
+}

@@ -1,0 +1,34 @@
+package config
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/textenc"
+	"tramxa/service/node/cliout"
+)
+
+// SetHub writes into the file of a station where its hub is. The other values stay; notes
+// by hand do not.
+func SetHub(dir string, hub []string, pin string) error {
+	name := filepath.Join(dir, Name)
+	b, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	var c File
+	if err := toml.Unmarshal(textenc.UTF8(b), &c); err != nil {
+		return err
+	}
+	if c.Station == nil {
+		return cliout.Usagef("%s holds a hub node, not a station", dir)
+	}
+	c.Station.Hub, c.Station.HubPin = hub, pin
+	if b, err = toml.Marshal(c); err != nil {
+		return err
+	}
+	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+}

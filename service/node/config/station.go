@@ -1,0 +1,94 @@
+package config
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/store"
+	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+)
+
+const (
+	RegistrationFile = "registration.json"
+	AccountsFile     = "accounts.json"
+	InstallFile      = "install.id"
+)
+
+// InitStation makes directory, keys, genesis, registration and configuration.
+func InitStation(dir string, c Station, number, mint uint32, unit string) (identity.Registration, error) {
+	if c.HubPin != "" {
+		if _, err := identity.ParsePin(c.HubPin); err != nil {
+			return identity.Registration{}, cliout.Usagef("--hub-pin: %v", err)
+		}
+	}
+	if c.Key == "" {
+		abs, err := filepath.Abs(dir)
+		if err != nil {
+			return identity.Registration{}, err
+		}
+		c.Key = abs + ".key"
+	}
+	if mint == 0 {
+		mint = number
+	}
+	if _, err := os.Stat(filepath.Join(dir, Name)); err == nil {
+		return identity.Registration{}, cliout.WithHint(fmt.Errorf("%s holds a station or hub already", dir), "choose another --dir; an existing one is never overwritten")
+	}
+	g, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: c.Key, Station: journal.Station(number), Mint: mint, Unit: unit, Now: time.Now()})
+	if err != nil {
+		return identity.Registration{}, err
+	}
+	keys, err := store.ReadKeys(journal.OS, c.Key)
+	if err != nil {
+		return identity.Registration{}, err
+	}
+	return Furnish(dir, c, g, keys)
+}
+
+// Furnish writes what belongs to a directory and not to the book: registration,
+// installation number and configuration, the last being what makes it a
+// station's directory.
+func Furnish(dir string, c Station, g journal.Genesis, keys store.Keys) (identity.Registration, error) {
+	reg, err := identity.NewRegistration(g, keys.Secret)
+	if err != nil {
+		return identity.Registration{}, err
+	}
+	b, err := reg.Marshal()
+	if err != nil {
+		return identity.Registration{}, err
+	}
+	id := make([]byte, 16)
+	if _, err := rand.Read(id); err != nil {
+		return identity.Registration{}, err
+	}
+	return reg, errors.Join(
+		journal.WriteFileAtomic(journal.OS, filepath.Join(dir, InstallFile), id, 0o600),
+		journal.WriteFileAtomic(journal.OS, filepath.Join(dir, RegistrationFile), b, 0o600),
+		Write(dir, File{Station: &c}))
+}
+
+// The practice commune is a station of its own beside the real one: its own
+// directory, journal, keys and accounts, so that nothing tried there can reach
+// the book. It is opened when somebody enters and closed when nobody has asked
+// for a page for a while, because it costs memory.
+
+const (
+	PracticeDir = "practice" // in the station's directory
+)
+
+// ReadIfThere reads a small file; none is nil.
+func ReadIfThere(name string, most int64) ([]byte, error) {
+	b, err := journal.ReadFile(journal.OS, name, most)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return b, err
+}

@@ -1,0 +1,165 @@
+//go:build e2e
+
+package enrol_test
+
+import (
+	"bytes"
+	"errors"
+	"image/png"
+	"io"
+	"mime/multipart"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/makiuchi-d/gozxing"
+	"github.com/makiuchi-d/gozxing/qrcode"
+
+	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/enrolment"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/province/stations"
+	"tramxa/replication/replicationtest"
+	"tramxa/service/node/config"
+	"tramxa/service/node/enrol"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
+)
+
+// TestInvitedLostAndBackByThePages is the life of a station without a command line.
+func TestInvitedLostAndBackByThePages(t *testing.T) {
+	nodes, dirs := openHub(t, 1)
+	pages := must(hubnode.ServePages(dirs[0], nodes[0], false, io.Discard, quiet))
+	defer pages.Close()
+	addr := nodes[0].Config.Link
+	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password).get("/tram")
+	office.post("/tram/moi", "unit", "Ia Grai", "name", "Trạm y tế xã Ia Grai").sees("năm chữ số, ví dụ")
+	code := office.post("/tram/moi", "unit", "23764").sees(`id="code">(.*?)<`)
+
+	pc, first, off := emptyPC(t)
+	pc.post("/cai-dat/giay-moi", "code", "1-AAAA-AAAA-AAAA", "hub", addr).sees("Mã không khớp")
+	pc.post("/cai-dat/giay-moi", "code", strings.ToLower(code)).sees("Trạm y tế xã Ia Grai")
+	pc.scan(code + "@" + addr).sees("Giấy mời đúng")
+	sheet := pc.setUp(first)
+	pc.awaits("/trang-thai", "Tỉnh đang giữ")
+	await(t, "the head at the hub", func() bool { return must(nodes[0].Office().Standing(1)).Watermark > 0 })
+	off()
+	var wire link.Meter
+	file := func(name string) []byte { return must(os.ReadFile(filepath.Join(first.Dir, name))) }
+	again := enrolment.PC{Hub: []string{addr}, Station: 1, Install: file(config.InstallFile), NetDial: wire.Dial(nil)}
+	must(0, again.Deposit(t.Context(), must(identity.ParseRegistration(file(config.RegistrationFile))).Secret, file(backups.SealedName)))
+	if t.Log("bytes of a deposit:", wire.In()+wire.Out()); wire.In()+wire.Out() > 6000 {
+		t.Error("a deposit costs more than 6 kB")
+	}
+
+	pc, _, _ = emptyPC(t)
+	pc.post("/cai-dat/giay-moi", "code", code, "hub", addr).sees("Một máy khác đã dùng")
+	pc.post("/cai-dat/tu-tinh", "station", "1", "code", sheet, "hub", addr).awaits("/cai-dat/tu-tinh", "Tỉnh chưa cho thay máy")
+	office.get("/tram/1").post("/tram/1", "do", "replace").sees("Chưa làm gì")
+	office.post("/tram/1", "do", "replace", "sure", "1").sees("Chờ máy mới")
+	pc.post("/cai-dat/tu-tinh").awaits("/cai-dat/tu-tinh", "Sổ có mọi việc tỉnh đã nhận") // nothing is typed again
+	pc.post("/cai-dat/mo").awaits("/", `action="/bat-dau"`)
+	pc.post("/bat-dau", "name", "Hoa", "login", "hoa", "password", password, "again", password).sees("Lê Thị Hoa")
+	pc.awaits("/trang-thai", "Tỉnh đang giữ")
+	office.awaits("/tram/1", "Không ai phải làm gì")
+
+	office.post("/tram/1/so.xlsx").sees("<html") // not of a station at work
+	office.post("/tram/1", "do", "close", "sure", "1").sees("Đã đóng hẳn")
+	office.post("/tram/1/so.xlsx").sees("^PK")
+	pc.post("/trang-thai/duong-truyen", "metered", "1") // ends the link that is open
+	await(t, "the word at the station", func() bool {
+		return strings.Contains(pc.post("/trang-thai/gui").page, "Tỉnh đã đóng hẳn trạm số 1")
+	})
+	office.get("/tram/1").post("/tram/moi", "succeeds", "1").sees("Giấy mời trạm số 2")
+}
+
+// scan gives the setup a picture of a QR code.
+func (b *browser) scan(text string) *browser {
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	picture := must(qrcode.NewQRCodeWriter().Encode(text, gozxing.BarcodeFormat_QR_CODE, 300, 300, nil))
+	must(0, errors.Join(png.Encode(must(form.CreateFormFile("picture", "qr.png")), picture), form.Close()))
+	return b.read(b.client.Post(b.site+"/cai-dat/giay-moi", form.FormDataContentType(), &body))
+}
+
+// setUp agrees to what the steps offer, logs in, and returns the code of the recovery sheet.
+func (b *browser) setUp(r *station.Running) string {
+	b.get("/cai-dat/").post("/cai-dat/don-vi").post("/cai-dat/dong-ho").post("/cai-dat/may").post("/cai-dat/noi-tinh")
+	b.post("/cai-dat/truong-tram", "name", "Lê Thị Hoa", "login", "hoa", "password", password, "again", password)
+	code := must((&station.Founding{Running: r}).Secret()).Code
+	group := func(field string) string {
+		return strings.Split(code, "-")[must(strconv.Atoi(b.sees(`for="`+field+`">\D*(\d)`)))-1]
+	}
+	b.post("/cai-dat/phieu", "group1", group("group1"), "group2", group("group2")).post("/cai-dat/du-lieu", "data", "empty").sees("/cai-dat/mo")
+	b.post("/cai-dat/mo").awaits("/", `action="/dang-nhap"`)
+	b.post("/dang-nhap", "_login", "hoa", "_password", password)
+	return code
+}
+
+// join tries again what a change of leader has cut, as a station does.
+func join(t *testing.T, l stations.Letter, n *hubnode.Node, r identity.Registration) (err error) {
+	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
+		if _, err = must(enrol.Parse(l.Code, n.Config.Link)).Join(t.Context(), r); !enrol.Passing(err) {
+			break
+		}
+	}
+	return err
+}
+
+func TestAnInvitationIsForOnePC(t *testing.T) {
+	nodes, _ := openHub(t, 3)
+	pc := func(l stations.Letter, seed int, unit string) identity.Registration {
+		s := replicationtest.NewStation(l.Station, uint64(seed))
+		s.Settle(uint32(l.Station), unit, time.Unix(1, 0))
+		return s.Registration()
+	}
+	want := func(err, want error) {
+		t.Helper()
+		if !errors.Is(err, want) {
+			t.Errorf("%v, want %v", err, want)
+		}
+	}
+	var all sync.WaitGroup
+	var letters [3]stations.Letter
+	for i, n := range nodes {
+		all.Go(func() { letters[i] = must(n.Office().Invite(t.Context(), stations.Wish{Unit: "23764"})) })
+	}
+	all.Wait()
+	a, b, c := letters[0], letters[1], letters[2]
+	if a.Station == b.Station || b.Station == c.Station || a.Station == c.Station {
+		t.Fatalf("a number was given twice: %v", letters)
+	}
+
+	want(join(t, a, nodes[1], pc(a, 0, "23765")), enrolment.ErrOther)
+	var errs [6]error
+	for i := range errs {
+		all.Go(func() { errs[i] = join(t, a, nodes[i%3], pc(a, i, a.Unit)) })
+	}
+	all.Wait()
+	won := 0
+	for i, err := range errs {
+		if err != nil {
+			want(err, enrolment.ErrUsed)
+			continue
+		}
+		won++
+		want(join(t, a, nodes[0], pc(a, i, a.Unit)), nil) // as after an answer that was lost
+	}
+	if won != 1 {
+		t.Errorf("%d PCs became the station", won)
+	}
+
+	want(nodes[0].Office().Withdraw(t.Context(), b.Station), nil)
+	want(join(t, b, nodes[0], pc(b, 0, b.Unit)), enrolment.ErrNotInvited)
+
+	past := *nodes[2].Office()
+	past.Now = func() time.Time { return time.Now().Add(-stations.Life - time.Minute) }
+	old := must(past.Invite(t.Context(), stations.Wish{Station: c.Station}))
+	want(join(t, c, nodes[2], pc(c, 0, c.Unit)), enrolment.ErrProof)
+	want(join(t, old, nodes[2], pc(c, 0, c.Unit)), enrolment.ErrExpired)
+}

@@ -1,0 +1,84 @@
+package enrol
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"tramxa/appliance/journal"
+	"tramxa/localui"
+	"tramxa/replication/enrolment"
+	"tramxa/replication/identity"
+	"tramxa/service/node/config"
+)
+
+// invitationFile lies in a station's directory until the hub has its registration.
+const (
+	invitationFile = "invitation"
+	maxFile        = 64 << 10
+)
+
+// Parse reads an invitation, and addresses that were typed beside it. Those are tried first.
+func Parse(text, addresses string) (enrolment.Invitation, error) {
+	i, err1 := enrolment.ParseInvitation(text)
+	hub, err2 := enrolment.ParseAddresses(addresses)
+	i.Hub = append(hub, i.Hub...)
+	return i, cmp.Or(err1, err2)
+}
+
+// Accept asks the hub what an invitation is for, and keeps it in dir for Redeem.
+func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.Particulars, error) {
+	p, err := i.Look(ctx)
+	if err != nil {
+		return p, err
+	}
+	if p.Name == "" && p.Commune != "" {
+		p.Name = localui.PlaceOf(p.Commune)
+	}
+	i.Hub, i.Pin = p.Hub, p.Pin
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return p, err
+	}
+	return p, journal.WriteFileAtomic(journal.OS, filepath.Join(dir, invitationFile), []byte(i.Text()+"\n"), 0o600)
+}
+
+// Kept returns the invitation that waits in dir. Its Station is 0 when there is none.
+func Kept(dir string) (enrolment.Invitation, error) {
+	b, err := config.ReadIfThere(filepath.Join(dir, invitationFile), maxFile)
+	if err != nil || b == nil {
+		return enrolment.Invitation{}, err
+	}
+	return enrolment.ParseInvitation(string(b))
+}
+
+// Forget removes the invitation that waits in dir.
+func Forget(dir string) error {
+	if err := os.Remove(filepath.Join(dir, invitationFile)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// Redeem registers the station in dir by the invitation that waits there, and reports
+// whether it did.
+func Redeem(ctx context.Context, dir string) (bool, error) {
+	i, err := Kept(dir)
+	if err != nil || i.Station == 0 {
+		return false, err
+	}
+	b, err := journal.ReadFile(journal.OS, filepath.Join(dir, config.RegistrationFile), maxFile)
+	if err != nil {
+		return false, err
+	}
+	r, err := identity.ParseRegistration(b)
+	if err == nil {
+		_, err = i.Join(ctx, r)
+	}
+	if err != nil {
+		return false, err
+	}
+	return true, Forget(dir)
+}

@@ -1,0 +1,85 @@
+// Package enrol makes a PC a station by way of the hub's gate: a new one by an invitation,
+// a lost one by its recovery sheet. Setup pages and verbs share it. What people can put right
+// is a localui.Refusal that says who must do what.
+package enrol
+
+import (
+	"errors"
+	"fmt"
+
+	"tramxa/appliance/recovery/backups"
+	"tramxa/localui"
+	"tramxa/replication/enrolment"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+)
+
+var sentences = map[enrolment.Refusal]localui.Text{
+	enrolment.ErrCode: {Vi: "Mã mời gồm số trạm và ba nhóm bốn ký tự, ví dụ 7-K3QD-9XMA-T2WF. Xem lại trên giấy mời.",
+		En: "An invitation's code is the station's number and three groups of four characters, such as 7-K3QD-9XMA-T2WF. Look at the invitation again."},
+	enrolment.ErrAddress: {Vi: "Cần địa chỉ máy chủ tỉnh kèm cổng, ví dụ 10.0.0.1:8492. Trên giấy không có thì hỏi tỉnh.",
+		En: "The address of the province's server is needed, with its port, such as 10.0.0.1:8492. If the paper has none, ask the province."},
+	enrolment.ErrNobody: {Vi: "Không gọi được máy chủ tỉnh. Xem lại địa chỉ và đường mạng, rồi thử lại.",
+		En: "The province's server is not reached. Check the address and the line, then try again."},
+	enrolment.ErrProof: {Vi: "Mã không khớp với máy chủ ở địa chỉ này. Xem lại từng ký tự và địa chỉ; nếu tỉnh đã cấp mã mới thì dùng mã mới.",
+		En: "The code does not fit the server at this address. Check each character and the address; if the province has made a newer code, use that."},
+	enrolment.ErrNotInvited: {Vi: "Tỉnh không có giấy mời cho số trạm này, hoặc đã thu hồi. Xem lại số ở đầu mã, hoặc xin tỉnh giấy mời mới.",
+		En: "The province has no invitation for this station number, or has withdrawn it. Check the number that the code begins with, or ask for a new one."},
+	enrolment.ErrUsed: {Vi: "Một máy khác đã dùng giấy mời này. Hãy báo tỉnh ngay và xin giấy mời mới.",
+		En: "Another PC has used this invitation. Tell the province at once and ask for a new one."},
+	enrolment.ErrExpired: {Vi: "Giấy mời đã quá 72 giờ. Đề nghị tỉnh bấm “Cấp lại” ở trang Trạm và đọc mã mới.",
+		En: "The invitation is older than 72 hours. Ask the province to press “Renew” on its page of stations and to read you the new code."},
+	enrolment.ErrSuspended: {Vi: "Giấy mời không còn dùng được vì máy chủ tỉnh vừa được khôi phục. Đề nghị tỉnh bấm “Cấp lại” ở trang Trạm và đọc mã mới.",
+		En: "The invitation is suspended because the hub was restored. Ask the province to press “Renew” on its page of stations and to read you the new code."},
+	enrolment.ErrOther: {Vi: "Giấy mời này dành cho số trạm hoặc xã khác. Đọc cho tỉnh số trạm và mã xã của máy này để xin đúng giấy mời.",
+		En: "This invitation is for another station number or commune. Tell the province this PC's number and commune, and ask for one that fits."},
+	enrolment.ErrUnknown: {Vi: "Tỉnh không có trạm mang số này. Xem lại dòng “Số trạm” trên phiếu.",
+		En: "The province has no station of this number. Look at the number on the sheet again."},
+	enrolment.ErrClosed: {Vi: "Tỉnh đã đóng hẳn trạm này. Hãy xin tỉnh giấy mời cho trạm kế nhiệm.",
+		En: "The province has closed this station for good. Ask for an invitation for a successor."},
+	enrolment.ErrWait: {Vi: "Tỉnh chưa cho thay máy. Trưởng trạm gọi tỉnh, đề nghị bấm “Cho máy mới thay máy cũ” ở trang của trạm; xong thì thử lại ở đây.",
+		En: "The province has not let a new PC in yet. The head calls the province to have “Let a new PC replace the old” pressed on the station's page " +
+			"('tramxa hub station N replace'); then try again here."},
+	enrolment.ErrNoKeys: {Vi: "Máy cũ chưa kịp gửi khóa lên tỉnh. Hãy khôi phục từ USB sao lưu; không có USB thì xin tỉnh lập trạm kế nhiệm.",
+		En: "The old PC never left its keys with the province. Restore from a backup stick; without one, ask the province for a successor."},
+	enrolment.ErrBusy: {Vi: "Máy chủ tỉnh chưa trả lời được lúc này. Vài phút nữa thử lại; vẫn thế thì gọi tỉnh.",
+		En: "The province's servers cannot decide now. Try again in a few minutes; if it stays so, call the province."},
+	enrolment.ErrOld: {Vi: "Máy ở địa chỉ này không nhận giấy mời hay phiếu khôi phục. Xem lại cổng; nếu đúng thì tỉnh cần cập nhật chương trình.",
+		En: "The server at this address takes no invitations or recovery sheets. Check the port; if it is right, the province must update its program."},
+}
+
+// Say turns an error that people can put right into a sentence and an exit code. Other
+// errors stay as they are.
+func Say(err error) error {
+	var typo *backups.CodeError
+	var why enrolment.Refusal
+	var text localui.Text
+	switch {
+	case errors.As(err, &typo) && typo.Group == 0:
+		text = localui.Text{Vi: "Mã khôi phục gồm năm nhóm, mỗi nhóm năm ký tự. Xem lại trên phiếu.", En: typo.Error()}
+	case typo != nil:
+		text = localui.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", typo.Group), En: typo.Error()}
+	case errors.Is(err, backups.ErrWrongCode):
+		text = localui.Text{Vi: "Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất.",
+			En: backups.ErrWrongCode.Error()}
+	case errors.Is(err, spoke.ErrFenced):
+		text = sentences[enrolment.ErrWait]
+	case errors.As(err, &why) && sentences[why].Vi != "":
+		text = sentences[why]
+	default:
+		return err
+	}
+	said := localui.Refusal{Text: text}
+	switch {
+	case Passing(err):
+		return cliout.Unreachable(said, err.Error())
+	case why == enrolment.ErrCode || why == enrolment.ErrAddress:
+		return &cliout.Coded{Err: said, Code: cliout.ExitWrongUse}
+	}
+	return &cliout.Coded{Err: said, Code: cliout.ExitRefused}
+}
+
+// Passing reports whether an error of the gate may go away by itself.
+func Passing(err error) bool {
+	return errors.Is(err, enrolment.ErrNobody) || errors.Is(err, enrolment.ErrBusy)
+}

@@ -1,0 +1,76 @@
+package enrol
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/replication/enrolment"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+)
+
+// Sheet is what is typed from a recovery sheet.
+type Sheet struct {
+	Station   journal.Station
+	Code      string
+	Addresses string // of the hub
+}
+
+// Return makes the sheet's station at t from the keys and records that the hub has. c is its
+// configuration but for name and hub; t.Finish may add files. After a cut it can be called
+// again without another word of the operator.
+func (s Sheet) Return(ctx context.Context, c config.Station, t rescue.Target, log *slog.Logger) (none rescue.Settled, err error) {
+	code, err1 := backups.ParseRecoveryCode(s.Code)
+	hub, err2 := enrolment.ParseAddresses(s.Addresses)
+	if err := cmp.Or(err1, err2); err != nil {
+		return none, err
+	}
+	install, err := config.KeptInstall(t.Dir + ".install")
+	if err != nil {
+		return none, err
+	}
+	var keys store.Keys
+	var sealed []byte
+	p, err := enrolment.PC{Hub: hub, Station: s.Station, Install: install}.Return(ctx, func(b []byte) (_ journal.Secret, err error) {
+		sealed = b
+		keys, err = backups.OpenKeys(b, code)
+		return keys.Secret, err
+	})
+	if err != nil {
+		return none, err
+	}
+	c.Key, c.Name, c.Hub, c.HubPin = t.KeyFile, p.Name, p.Hub, p.Pin
+	g, err1 := journal.ParseGenesis(p.Genesis)
+	records, err2 := restoresource.HubRecords(c, keys, install, log)
+	if err := cmp.Or(err1, err2); err != nil {
+		return none, err
+	}
+	t.Finish = finish(t.Finish, sealed, config.Furnisher(c, keys, install))
+	settled, err := rescue.FromHub(ctx, g, keys, records, t)
+	if err != nil {
+		return none, err
+	}
+	return settled, os.Remove(t.Dir + ".install")
+}
+
+// finish keeps the sealed keys with the station, so that the same sheet opens its backups.
+func finish(first func(string) error, sealed []byte, furnish func(string) error) func(dir string) error {
+	return func(dir string) error {
+		if first != nil {
+			if err := first(dir); err != nil {
+				return err
+			}
+		}
+		if err := journal.WriteFileAtomic(journal.OS, filepath.Join(dir, backups.SealedName), sealed, 0o600); err != nil {
+			return err
+		}
+		return furnish(dir)
+	}
+}

@@ -1,0 +1,238 @@
+package httpserver
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"tramxa/localui"
+	"tramxa/localui/pagecert"
+	"tramxa/replication/province/acmecert"
+	"tramxa/service/node/config"
+)
+
+// Certificate is what a site is known by: pagecert.Managed or *pagecert.Authority.
+type Certificate interface {
+	GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error)
+	State() pagecert.State
+}
+
+// SiteOptions are what a site serves, and where.
+type SiteOptions struct {
+	config.Site
+	Certificate Certificate
+	ACME        *acmecert.Manager // answers validations; may be nil
+	Pages       http.Handler
+	Plain       http.Handler // behind the plain-http address; nil: it leads to https
+	Log         *slog.Logger
+}
+
+// Site serves pages to other machines by https, on a port that everybody may reach. It
+// opens its ports as soon as it can: one that is taken, or an address that comes later,
+// keeps nothing else from starting.
+type Site struct {
+	o             SiteOptions
+	ctx           context.Context
+	stop          context.CancelFunc
+	secure, plain *port
+}
+
+// OpenSite opens the ports and keeps trying where that fails.
+func OpenSite(o SiteOptions) *Site {
+	s := &Site{o: o}
+	s.ctx, s.stop = context.WithCancel(context.Background())
+	s.secure = s.open(o.Listen, o.tlsConfig(), o.Pages)
+	if o.Site.Plain != "" {
+		h := o.Plain
+		if h == nil {
+			h = http.HandlerFunc(s.toHTTPS)
+		}
+		s.plain = s.open(o.Site.Plain, nil, o.withChallenges(h))
+	}
+	return s
+}
+
+// toHTTPS leads to the same page by https, and never to a host that is not this site's.
+func (s *Site) toHTTPS(w http.ResponseWriter, r *http.Request) {
+	if r.Method != http.MethodGet && r.Method != http.MethodHead {
+		http.Error(w, "chỉ qua https / over https only", http.StatusForbidden)
+		return
+	}
+	to := s.Addresses()[0]
+	for i, host := range s.o.Hosts() {
+		if host == config.HostOf(r.Host) {
+			to = s.Addresses()[i]
+		}
+	}
+	http.Redirect(w, r, to+r.URL.RequestURI(), http.StatusFound)
+}
+
+// Addresses are what browsers type, in the order of the configuration.
+func (s *Site) Addresses() []string {
+	at, _ := s.secure.state()
+	return s.o.Addresses(at)
+}
+
+// SiteStatus is how a site stands.
+type SiteStatus struct {
+	Addresses []string
+	State     pagecert.State
+	Faults    []localui.Text // what is wrong and what to do
+}
+
+// Status tells it; nil has none.
+func (s *Site) Status() SiteStatus {
+	out := SiteStatus{Addresses: s.Addresses(), State: s.o.Certificate.State()}
+	for _, p := range []*port{s.secure, s.plain} {
+		if p == nil {
+			continue
+		}
+		if _, fault := p.state(); fault != (localui.Text{}) {
+			out.Faults = append(out.Faults, fault)
+		}
+	}
+	if out.State.Fault != (localui.Text{}) {
+		out.Faults = append(out.Faults, out.State.Fault)
+	}
+	return out
+}
+
+// Close ends the site: requests by waiting a little. nil is closed.
+func (s *Site) Close() {
+	if s == nil {
+		return
+	}
+	s.stop()
+	for _, p := range []*port{s.secure, s.plain} {
+		if p != nil {
+			<-p.done
+		}
+	}
+}
+
+// port is one address of a site.
+type port struct {
+	addr string
+	done chan struct{}
+
+	mu    sync.Mutex
+	at    string // host:port it listens on; "": not yet
+	fault localui.Text
+}
+
+func (p *port) state() (at string, fault localui.Text) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.at == "" {
+		return p.addr, p.fault
+	}
+	return p.at, p.fault
+}
+
+// Limits of a site on a small machine. A phone on a poor line takes minutes for the
+// whole app, and a second for each step of a handshake.
+const (
+	mostGuests  = 1000
+	headPatient = 20 * time.Second
+	sendPatient = 3 * time.Minute
+	readPatient = 15 * time.Minute
+	idlePatient = time.Minute
+	maxStreams  = 64
+	maxHeader   = 16 << 10
+	maxUnread   = 128 << 10 // bytes of a connection that wait to be read
+	openAgain   = 3 * time.Second
+)
+
+// open serves h on addr until the site is closed; it returns after the first attempt.
+func (s *Site) open(addr string, secure *tls.Config, h http.Handler) *port {
+	p := &port{addr: addr, done: make(chan struct{})}
+	l := p.listen(s.o.Log)
+	go func() {
+		defer close(p.done)
+		for l == nil {
+			select {
+			case <-s.ctx.Done():
+				return
+			case <-time.After(openAgain):
+				l = p.listen(s.o.Log)
+			}
+		}
+		s.serve(l, secure, h)
+	}()
+	return p
+}
+
+// listen opens the port, or keeps what is wrong and returns nil.
+func (p *port) listen(log *slog.Logger) net.Listener {
+	l, err := net.Listen("tcp", p.addr)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err != nil {
+		log.Error("pages for other machines: cannot listen, trying again", "address", p.addr, "error", err)
+		p.fault = shut(p.addr, err)
+		return nil
+	}
+	p.at, p.fault = l.Addr().String(), localui.Text{}
+	return l
+}
+
+// shut says why a port does not open.
+func shut(addr string, err error) localui.Text {
+	why := localui.Text{Vi: "Sửa địa chỉ bằng “tramxa hub pages”.", En: "Change the address with 'tramxa hub pages'."}
+	switch {
+	case errors.Is(err, os.ErrPermission):
+		why = localui.Text{Vi: "Cổng dưới 1024 phải được hệ thống cho phép: xem docs/tinh.md.", En: "The system must allow ports below 1024: see docs/tinh.md."}
+	case errors.Is(err, syscall.EADDRINUSE):
+		why = localui.Text{Vi: "Chương trình khác đang dùng cổng này: tắt nó hoặc chọn cổng khác.", En: "Another program has this port: stop it, or choose another port."}
+	}
+	return localui.Text{Vi: fmt.Sprintf("Không mở được %s (%v). %s", addr, err, why.Vi), En: fmt.Sprintf("%s does not open (%v). %s", addr, err, why.En)}
+}
+
+func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
+	c := newCrowd(l, mostGuests)
+	srv := &http.Server{Handler: h, TLSConfig: secure, ReadHeaderTimeout: headPatient, ReadTimeout: sendPatient, WriteTimeout: readPatient, IdleTimeout: idlePatient,
+		MaxHeaderBytes: maxHeader, BaseContext: func(net.Listener) context.Context { return s.ctx },
+		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxUnread, MaxReceiveBufferPerStream: maxUnread},
+		ErrorLog: slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug)} // who comes from where is nobody's business
+	c.serve(srv)
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		<-s.ctx.Done()
+		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+		defer cancel()
+		if srv.Shutdown(ctx) != nil {
+			_ = srv.Close()
+		}
+	}()
+	var err error
+	if secure != nil {
+		err = srv.ServeTLS(c, "", "")
+	} else {
+		err = srv.Serve(c)
+	}
+	if !errors.Is(err, http.ErrServerClosed) {
+		s.o.Log.Error("pages for other machines ended", "error", err)
+	}
+	<-closed
+}
+
+// OnlyFor answers requests for the hosts of a site and no others.
+func OnlyFor(hosts []string, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !slices.Contains(hosts, config.HostOf(r.Host)) {
+			http.Error(w, "địa chỉ này không phải của máy chủ / this address is not the server's", http.StatusMisdirectedRequest)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}

@@ -1,0 +1,60 @@
+package httpserver
+
+import (
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"testing"
+
+	"tramxa/replication/replicationtest"
+)
+
+// TestWhoAsksNothingLeaves: in a full house the one who is idle for longest makes room,
+// and nobody who is being served is sent away.
+func TestWhoAsksNothingLeaves(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	house, served := newCrowd(l, 2), make(chan struct{})
+	house.grace = replicationtest.Patience
+	srv := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/long" {
+			_, _ = io.WriteString(w, "b")
+			_ = http.NewResponseController(w).Flush()
+			<-served
+		}
+		_, _ = io.WriteString(w, "e")
+	})}
+	house.serve(srv)
+	go func() { _ = srv.Serve(house) }()
+	defer srv.Close()
+	ask := func(path string) *http.Response { // each keeps a connection of its own
+		t.Helper()
+		ctx, stop := context.WithTimeout(t.Context(), replicationtest.Patience)
+		t.Cleanup(stop)
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+l.Addr().String()+path, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp, err := (&http.Client{Transport: &http.Transport{}}).Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return resp
+	}
+	long := ask("/long")
+	for range 4 {
+		resp := ask("/")
+		if b, err := io.ReadAll(resp.Body); err != nil || string(b) != "e" {
+			t.Errorf("a newcomer gets %q, %v", b, err)
+		}
+		resp.Body.Close()
+	}
+	close(served)
+	if b, err := io.ReadAll(long.Body); err != nil || string(b) != "be" {
+		t.Errorf("who was being served got %q, %v", b, err)
+	}
+	long.Body.Close()
+}

@@ -1,0 +1,61 @@
+package hubnode
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"tramxa/replication/province/access"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/pgfeed"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+)
+
+// AccessRequest names what 'hub access' confirms or revokes.
+type AccessRequest struct {
+	Kind access.Kind `json:"kind"`
+	Keys []string    `json:"keys"`
+	Why  string      `json:"why"`
+}
+
+// closePhonesEvery is the number of seconds between the leader's checks for reopened mailboxes.
+const closePhonesEvery = 5
+
+func (n *Node) openAccess(w *work) {
+	o := &access.Office{Staff: n.accounts, Agency: agency.Office{Hub: n.Hub, Now: n.Hub.Now}, Stations: n.Office(),
+		Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Copies.pin, Now: n.Hub.Now}}
+	w.pages.Staff.Access = o
+	share(w, "access/list", func(context.Context, struct{}) (any, error) {
+		s, err := o.Status()
+		return cmp.Or(s, &access.Status{Waiting: []access.Group{}}), err
+	})
+	for name, do := range map[string]func(context.Context, staff.Actor, access.Kind, []string) error{"confirm": o.Confirm, "revoke": o.Revoke} {
+		share(w, "access/"+name, func(ctx context.Context, q AccessRequest) (any, error) {
+			err := do(ctx, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why}, q.Kind, q.Keys)
+			if errors.As(err, new(staff.Refusal)) {
+				return nil, cliout.Refusedf("%w", err)
+			} else if err != nil {
+				return nil, err
+			}
+			return o.Status()
+		})
+	}
+	w.run(func(ctx context.Context) {
+		for second := 1; ; second++ {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(time.Second):
+			}
+			err := n.writeQueuedAudit(ctx)
+			if second%closePhonesEvery == 0 && n.Leads() {
+				err = errors.Join(err, o.ClosePhones(ctx))
+			}
+			if err != nil {
+				w.log.For("access", n.Config.ID).Debug("audit entries or closed phones wait for the hub", "error", err)
+			}
+		}
+	})
+}

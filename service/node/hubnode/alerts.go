@@ -1,0 +1,120 @@
+package hubnode
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strings"
+
+	"tramxa/replication/province/acmecert"
+	"tramxa/replication/province/monitor"
+	"tramxa/replication/province/pgfeed"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+)
+
+// alertsFile records which alerts were sent. If it is lost, the node gets the record from its peers.
+const alertsFile = "alerts.json"
+
+// AlertsAnswer is the output of 'hub alerts'.
+type AlertsAnswer struct {
+	Alerts    []monitor.Alert    `json:"alerts"`
+	Receivers []monitor.Delivery `json:"receivers"`
+}
+
+func (n *Node) openAlerts(w *work) {
+	n.monitor = monitor.New(monitor.Options{Hub: n.Hub, Node: n.Config.ID, File: filepath.Join(w.dir, alertsFile),
+		Snapshot: n.snapshot, Share: w.pages.Staff.Servers.ShareAlerts, Log: w.log.For("alerts", n.Config.ID)})
+	w.pages.Monitor = n.monitor
+	w.run(n.monitor.Run)
+	w.handle("GET /v1/alerts", n.listAlerts)
+	w.handle("POST /v1/alerts/receiver", n.setReceiver)
+	w.handle("POST /v1/alerts/off", func(w http.ResponseWriter, r *http.Request) error {
+		n.CatchUp(r.Context())
+		if err := monitor.RemoveReceiver(r.Context(), n.Hub, staff.Console, r.URL.Query().Get("channel")); err != nil {
+			return err
+		}
+		return n.listAlerts(w, r)
+	})
+	w.handle("POST /v1/alerts/test", func(w http.ResponseWriter, r *http.Request) error {
+		n.CatchUp(r.Context())
+		list, err := n.monitor.Test(r.Context())
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, list)
+	})
+}
+
+// snapshot collects the existing health checks for the monitor.
+func (n *Node) snapshot() monitor.Snapshot {
+	stations, err1 := n.Office().Standings()
+	fed, err2 := pgfeed.Feed{Hub: n.Hub}.Status()
+	return monitor.Snapshot{
+		Time: n.Hub.Now(), Servers: n.work.pages.Staff.Servers.Last(), Stations: stations,
+		FeedFailing: fed.State == pgfeed.Failing || fed.State == pgfeed.Held, ACMEFailing: n.acme.Status().State == acmecert.Failing,
+		Unreadable: err1 != nil || err2 != nil,
+	}
+}
+
+func (n *Node) listAlerts(w http.ResponseWriter, _ *http.Request) error {
+	receivers, err := n.monitor.Deliveries()
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, AlertsAnswer{n.monitor.Alerts(), receivers})
+}
+
+func (n *Node) setReceiver(w http.ResponseWriter, r *http.Request) error {
+	var receiver monitor.Receiver
+	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&receiver); err != nil {
+		return cliout.Usagef("the settings are too long")
+	}
+	err := monitor.SetReceiver(r.Context(), n.Hub, staff.Console, receiver)
+	if errors.Is(err, monitor.ErrInvalid) {
+		return cliout.Usagef("%v", err)
+	}
+	if err != nil {
+		return err
+	}
+	return n.listAlerts(w, r)
+}
+
+// Monitoring is the part of 'hub status' about alerts, metrics and ACME.
+type Monitoring struct {
+	AlertsAnswer
+	ACME    acmecert.Status `json:"acme"`
+	Metrics MetricsAnswer   `json:"metrics"`
+}
+
+// Monitoring returns the node's current state.
+func (n *Node) Monitoring() Monitoring {
+	receivers, _ := n.monitor.Deliveries() // 'hub status' reports an unreadable state elsewhere
+	return Monitoring{AlertsAnswer{n.monitor.Alerts(), receivers}, n.acme.Status(), n.metrics.answer()}
+}
+
+// ShowMonitoring prints firing alerts and the failures of monitoring and ACME for 'hub status'.
+func ShowMonitoring(w io.Writer, s Monitoring) error {
+	var b strings.Builder
+	if s.ACME.State == acmecert.Failing {
+		fmt.Fprintf(&b, "problem: ACME: %s\n", s.ACME.Error)
+	}
+	if s.Metrics.Problem != "" {
+		fmt.Fprintf(&b, "problem: metrics: %s\n", s.Metrics.Problem)
+	}
+	for _, d := range s.Receivers {
+		if d.Error != "" {
+			fmt.Fprintf(&b, "problem: alerts by %s: %s\n", d.Channel, d.Error)
+		}
+	}
+	for _, a := range s.Alerts {
+		if a.Status == monitor.Firing {
+			fmt.Fprintf(&b, "alert: %s\n", a.Summary.En)
+		}
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}

@@ -1,0 +1,71 @@
+package hubnode
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"tramxa/replication/hubclock"
+	"tramxa/service/node/cliout"
+)
+
+const (
+	compareClocksEvery = 5 * time.Second
+	saveClockEvery     = 10 * time.Minute
+)
+
+// openClock serves 'hub clock' and watches the node's clock.
+func (n *Node) openClock(w *work) {
+	w.pages.Now = n.Hub.Now
+	k := n.clock
+	if k == nil {
+		return
+	}
+	serve := func(w http.ResponseWriter, r *http.Request) error {
+		s, _ := k.Status()
+		if err := cliout.ConfirmClock(r, s.Wall, k.Confirm); err != nil {
+			return err
+		}
+		s, problem := k.Status()
+		c := cliout.ClockOf(s)
+		c.Problem = problem
+		return cliout.WriteJSON(w, c)
+	}
+	w.handle("GET /v1/clock", serve)
+	w.handle("POST /v1/clock", serve)
+	w.run(func(ctx context.Context) { n.watchClock(ctx, k, w.log.For("clock", n.Config.ID)) })
+}
+
+// watchClock compares the clock with the other nodes', logs when a problem begins or ends,
+// and saves the clock's state.
+func (n *Node) watchClock(ctx context.Context, k *hubclock.Keeper, log *slog.Logger) {
+	var saved time.Time
+	save := func() {
+		if saved = k.Now(); k.Save() != nil {
+			log.Warn("the clock's state is not saved")
+		}
+	}
+	defer save()
+	tick := time.NewTicker(compareClocksEvery)
+	defer tick.Stop()
+	for wrong := false; ; {
+		if k.Now().Sub(saved).Abs() >= saveClockEvery {
+			save()
+		}
+		switch _, problem := k.Status(); {
+		case problem != "" && !wrong:
+			wrong = true
+			log.Warn(problem)
+		case problem == "" && wrong:
+			wrong = false
+			log.Info("the clock is trusted again")
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			n.Hub.CompareClocks(ctx)
+		}
+	}
+}

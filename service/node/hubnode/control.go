@@ -1,0 +1,171 @@
+package hubnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+)
+
+// Handler answers the other hub verbs.
+func Handler(n *Node) http.Handler {
+	h := n.Hub
+	mux := http.NewServeMux()
+	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			r.Body = http.MaxBytesReader(w, r.Body, control.MaxUpload)
+			if err := fn(w, r); err != nil {
+				control.WriteProblem(w, hubError(h, err))
+			}
+		})
+	}
+	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
+	handle("POST /v1/backup", n.Copies.handle)
+	sites := siteControl{n.Copies.dir, n.pages.Load, n.Copies.log}
+	handle("GET /v1/pages", sites.list)
+	handle("POST /v1/pages", sites.set)
+	handle("GET /v1/stations", func(w http.ResponseWriter, _ *http.Request) error {
+		list, err := h.Stations()
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, list)
+	})
+	handle("POST /v1/numbers", func(w http.ResponseWriter, r *http.Request) error {
+		g, err := h.GrantStation(r.Context())
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, g)
+	})
+	handle("GET /v1/moves", func(w http.ResponseWriter, _ *http.Request) error {
+		list, err := h.Moves()
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, list)
+	})
+	handle("POST /v1/stations", func(w http.ResponseWriter, r *http.Request) error { return addStation(h, w, r) })
+	handle("POST /v1/courier", func(w http.ResponseWriter, r *http.Request) error { return takeCarried(h, w, r) })
+	handle("POST /v1/fence", func(w http.ResponseWriter, r *http.Request) error {
+		return aboutEpoch(w, r, "fenced", n.noted("close", h.Fence))
+	})
+	handle("POST /v1/replace", func(w http.ResponseWriter, r *http.Request) error {
+		return aboutEpoch(w, r, "replaced", n.noted("replace", h.Release))
+	})
+	handle("GET /v1/members", func(w http.ResponseWriter, r *http.Request) error { return cliout.WriteJSON(w, h.Members(r.Context())) })
+	handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(h, w, r) })
+	handle("GET /v1/units", func(w http.ResponseWriter, _ *http.Request) error { return listUnits(h, w) })
+	handle("POST /v1/units", func(w http.ResponseWriter, r *http.Request) error { return importUnits(h, w, r) })
+	handle("POST /v1/circulars", func(w http.ResponseWriter, r *http.Request) error { return publishCircular(h, w, r) })
+	handle("POST /v1/notices", func(w http.ResponseWriter, r *http.Request) error { return notify(h, w, r) })
+	for pattern, fn := range n.work.requests {
+		handle(pattern, fn)
+	}
+	releaseRoutes(mux, h)
+	return mux
+}
+
+// hubError adds what to do to the errors people can act on.
+func hubError(h *hub.Hub, err error) error {
+	switch {
+	case errors.Is(err, hub.ErrNotLeader):
+		if p, ok := h.Leader(); ok {
+			return cliout.WithHint(err, "run it on node "+p.ID)
+		}
+		return cliout.WithHint(err, "no node leads now: are two of the three running and reaching each other?")
+	case errors.Is(err, hub.ErrUnknownOutcome), errors.Is(err, hub.ErrBusy):
+		return cliout.WithHint(err, "run it again; doing it twice does no harm")
+	case errors.Is(err, hub.ErrRefused):
+		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+	}
+	return err
+}
+
+func addStation(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+	b, err := io.ReadAll(r.Body)
+	if err != nil {
+		return err
+	}
+	reg, err := identity.ParseRegistration(b)
+	if err != nil {
+		return cliout.WithHint(err, "give the registration file that 'tramxa station init' wrote")
+	}
+	if err := h.RegisterStation(r.Context(), reg, r.URL.Query().Get("name")); err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, map[string]any{"station": reg.Station, "epoch": reg.Epoch, "unit": reg.Unit})
+}
+
+func publishCircular(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+	file, err := io.ReadAll(io.LimitReader(r.Body, circular.MaxFile+1))
+	if err != nil {
+		return err
+	}
+	c, err := h.PublishCircular(r.Context(), file, r.URL.Query().Get("by"))
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, map[string]any{"published": c.Name})
+}
+
+// epochAct is something done to the epoch of a station.
+type epochAct = func(context.Context, journal.Station, journal.Epoch) error
+
+// noted has an act followed by its line in the audit trail.
+func (n *Node) noted(what string, do epochAct) epochAct {
+	return func(ctx context.Context, s journal.Station, e journal.Epoch) error {
+		if err := do(ctx, s, e); err != nil {
+			return err
+		}
+		return n.noteStation(ctx, what, s)
+	}
+}
+
+// aboutEpoch does one thing to the epoch of a station that the request names.
+func aboutEpoch(w http.ResponseWriter, r *http.Request, what string, do epochAct) error {
+	station, err1 := strconv.ParseUint(r.URL.Query().Get("station"), 10, 32)
+	epoch, err2 := strconv.ParseUint(r.URL.Query().Get("epoch"), 10, 32)
+	if err := errors.Join(err1, err2); err != nil {
+		return cliout.Usagef("station and epoch are numbers")
+	}
+	if err := do(r.Context(), journal.Station(station), journal.Epoch(epoch)); err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, map[string]any{"station": station, "epoch": epoch, what: true})
+}
+
+func listUnits(h *hub.Hub, w http.ResponseWriter) error {
+	units := []fsm.UnitRow{}
+	err := h.View(func(v *fsm.View) error {
+		return v.Units(func(u fsm.UnitRow) error {
+			units = append(units, u)
+			return nil
+		})
+	})
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, units)
+}
+
+func importUnits(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+	taken, bad, err := h.ImportUnits(r.Context(), r.Body)
+	if err != nil {
+		return err
+	}
+	if len(bad) > 0 {
+		return cliout.WithHint(fmt.Errorf("%d lines are not good, the first: %w", len(bad), bad[0]), "nothing was taken; mend the file and import it again")
+	}
+	return cliout.WriteJSON(w, map[string]int{"taken": taken})
+}

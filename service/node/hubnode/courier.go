@@ -1,0 +1,80 @@
+package hubnode
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"tramxa/localui"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/courier"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+)
+
+// Carried is what a node says of a station's file, with the one that goes back.
+type Carried struct {
+	hub.Carried
+	Answer  []byte `json:"answer"`
+	Unknown bool   `json:"unknown,omitempty"` // the station is not registered; the answer tells it
+}
+
+// Courier takes the files of stations for the pages.
+type Courier struct{ H *hub.Hub }
+
+// Take is hubpages.Courier.
+func (c Courier) Take(ctx context.Context, file []byte) (hubpages.Carried, error) {
+	var b bytes.Buffer
+	got, err := c.H.Courier(ctx, file, &b)
+	switch {
+	case errors.Is(err, hub.ErrNotLeader):
+		p, _ := c.H.Leader()
+		err = &hubpages.Elsewhere{Node: p.ID}
+	case errors.Is(err, hub.ErrUnknownStation):
+		return hubpages.Carried{Station: uint32(got.Station), Unknown: true, Answer: b.Bytes()}, nil
+	case errors.Is(err, hub.ErrRefused):
+		err = whyNot(err)
+	}
+	return hubpages.Carried{Station: uint32(got.Station), Records: uint64(got.Records), Refused: got.Refused, Again: got.Again, Late: got.Late, Answer: b.Bytes()}, err
+}
+
+// whyNot says to the office what is wrong with a file.
+func whyNot(err error) error {
+	for _, known := range []struct {
+		err error
+		vi  string
+	}{
+		{courier.ErrNotCourier, "Đây không phải tệp mà trạm lưu để gửi tỉnh."},
+		{courier.ErrNewer, "Tệp do bản tramxa mới hơn ghi. Hãy cập nhật máy chủ trước."},
+		{courier.ErrCut, "Tệp thiếu một phần: hãy chép lại."},
+		{courier.ErrAltered, "Tệp bị hỏng trên đường, hoặc là của tỉnh khác. Hãy xin trạm gửi lại."},
+		{hub.ErrNotForHub, "Đây là tệp tỉnh trả lời: hãy đưa lại cho trạm."},
+		{hub.ErrOtherRecords, "Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục thì phải nối mạng một lần."},
+	} {
+		if errors.Is(err, known.err) {
+			return localui.Refusal{Text: localui.Text{Vi: known.vi, En: "The reason: " + known.err.Error() + "."}}
+		}
+	}
+	return fmt.Errorf("%w: %w", localui.ErrBadInput, err)
+}
+
+func takeCarried(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+	file, err := io.ReadAll(io.LimitReader(r.Body, courier.MaxFile+1))
+	if err != nil {
+		return err
+	}
+	var b bytes.Buffer
+	c, err := h.Courier(r.Context(), file, &b)
+	unknown := errors.Is(err, hub.ErrUnknownStation)
+	if c.Late > 0 {
+		err = errors.Join(err, staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "station.late", About: fmt.Sprintf("%d (%d)", c.Station, c.Late)}))
+	}
+	if err != nil && !unknown {
+		return err
+	}
+	return cliout.WriteJSON(w, Carried{c, b.Bytes(), unknown})
+}

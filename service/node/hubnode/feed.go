@@ -1,0 +1,75 @@
+package hubnode
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"tramxa/replication/province/pgfeed"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+)
+
+// FeedRequest is what the verbs of the feed send. The standing order fills in the target.
+type FeedRequest struct {
+	pgfeed.Target
+	Every int  `json:"every_seconds"`
+	Anew  bool `json:"anew"`
+}
+
+func (n *Node) openFeed(w *work) {
+	f := pgfeed.Feed{Hub: n.Hub, Pin: n.Copies.pin, Now: n.Hub.Now}
+	w.run(func(ctx context.Context) { f.Keep(ctx, w.log.For("feed", n.Config.ID)) })
+	w.handle("POST /v1/feed/{verb}", func(w http.ResponseWriter, r *http.Request) error {
+		var q FeedRequest
+		if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
+			return err
+		}
+		result, err := askFeed(r.Context(), f, r.PathValue("verb"), q)
+		if err != nil {
+			return feedError(err)
+		}
+		return cliout.WriteJSON(w, result)
+	})
+}
+
+func askFeed(ctx context.Context, f pgfeed.Feed, verb string, q FeedRequest) (any, error) {
+	to, err := f.Complete(q.Target)
+	switch {
+	case verb == "status":
+		return f.Status()
+	case verb == "stop":
+		err = f.Stop(ctx, staff.Console)
+	case err != nil:
+	case verb == "run":
+		return f.Once(ctx, staff.Console, to, q.Anew)
+	case verb == "check":
+		return f.Check(ctx, to)
+	case verb == "start":
+		err = f.Start(ctx, staff.Console, to, q.Every)
+	default:
+		err = cliout.Usagef("this node does not know 'hub feed %s'", verb)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return f.Status()
+}
+
+func feedError(err error) error {
+	_, unreached := errors.AsType[*pgconn.ConnectError](err)
+	switch {
+	case errors.Is(err, pgfeed.ErrTarget):
+		return &cliout.Coded{Err: err, Code: cliout.ExitWrongUse, Hint: "--to names the database, --province the code"}
+	case errors.Is(err, pgfeed.ErrTaken):
+		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+	case errors.Is(err, pgfeed.ErrHeld):
+		return &cliout.Coded{Err: err, Code: cliout.ExitRefused, Hint: "if this is the province's hub now, 'tramxa hub feed start' lets the feed go on"}
+	case unreached:
+		return cliout.Unreachable(err, "does PostgreSQL (14 or later) run there, and are database, user and password right?")
+	}
+	return err
+}

@@ -1,0 +1,119 @@
+package hubnode
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/forecast"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/dashboard"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/figures"
+	"tramxa/replication/province/submissions"
+	"tramxa/service/node/cliout"
+)
+
+// FiguresAnswer is what 'hub figures' says.
+type FiguresAnswer struct {
+	Period     string            `json:"period"`
+	Cover      report.Cover      `json:"cover"`
+	Indicators []IndicatorAnswer `json:"indicators"`
+}
+
+// IndicatorAnswer is an indicator with its figure.
+type IndicatorAnswer struct {
+	indicator.Indicator
+	indicator.Figure
+}
+
+// ForecastAnswer is what 'hub forecast' says.
+type ForecastAnswer struct {
+	forecast.Forecast
+	Trial forecast.Trial `json:"trial,omitzero"`
+}
+
+func (n *Node) today() population.Date { return submissions.DayOf(n.Hub.Now()) }
+
+func (n *Node) openFigures(w *work) {
+	w.handle("GET /v1/figures", n.ofPlace(answerFigures))
+	w.handle("GET /v1/forecast", n.ofPlace(answerForecast))
+	w.handle("GET /v1/yearbook", n.ofPlace(answerYearbook))
+	w.handle("POST /v1/outlines", n.takeOutlines)
+	w.run(func(ctx context.Context) { figures.Run(ctx, n.Hub, n.today, w.log.For("figures", n.Config.ID)) })
+}
+
+func (n *Node) bordersAsked(r *http.Request) (population.Date, error) {
+	day, err := borders.ParseDay(cmp.Or(r.URL.Query().Get("borders"), n.today().String()))
+	if err != nil {
+		return day, cliout.Usagef("--borders is a day, such as 2025-06-30")
+	}
+	return day, nil
+}
+
+// ofPlace answers about the commune that a request names, or about the province.
+func (n *Node) ofPlace(say func(http.ResponseWriter, *http.Request, figures.Land, indicator.Place) error) request {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		day, err := n.bordersAsked(r)
+		if err != nil {
+			return err
+		}
+		return figures.Read(r.Context(), n.Hub, n.today(), day, func(land figures.Land) error {
+			place, ok := land.Find(r.FormValue("commune"))
+			if !ok {
+				return cliout.Usagef("the province has no commune %q on %s; 'tramxa hub borders' lists them", r.FormValue("commune"), day)
+			}
+			return say(w, r, land, place)
+		})
+	}
+}
+
+func answerFigures(w http.ResponseWriter, r *http.Request, land figures.Land, place indicator.Place) error {
+	usual := report.Months{From: land.LastFull() - 11, To: land.LastFull()}
+	m, err := report.ParseMonths(cmp.Or(r.FormValue("period"), usual.String()))
+	if err != nil {
+		return cliout.Usagef("--period is 2026-03, 2026-Q1, 2026 or 2026-01..2026-05")
+	}
+	a, sum := FiguresAnswer{Period: m.String()}, place.Sum(m.From, m.To)
+	if a.Cover, err = land.Cover(m, place.Code); err != nil {
+		return err
+	}
+	for _, i := range indicator.All {
+		a.Indicators = append(a.Indicators, IndicatorAnswer{i, i.Of(sum)})
+	}
+	return cliout.WriteJSON(w, a)
+}
+
+func answerForecast(w http.ResponseWriter, _ *http.Request, land figures.Land, place indicator.Place) error {
+	start := forecast.Start(place)
+	a := ForecastAnswer{Forecast: forecast.Of(land.Region, place, start)}
+	if a.Years == nil {
+		return cliout.Refusedf("nobody is in the books yet: a forecast begins with them")
+	}
+	a.Trial, _ = forecast.HoldBack(land.Region, place, start)
+	return cliout.WriteJSON(w, a)
+}
+
+func answerYearbook(w http.ResponseWriter, r *http.Request, land figures.Land, place indicator.Place) error {
+	err := dashboard.Yearbook(w, dashboard.Land{Region: land.Region, Shapes: land.Shapes, Cover: land.Cover}, place.Code, r.FormValue("year"), r.FormValue("format"))
+	if errors.Is(err, localui.ErrBadInput) {
+		return cliout.Usagef("--year is a year in which somebody is in the books, such as %d", land.LastFull().Year())
+	}
+	return err
+}
+
+func (n *Node) takeOutlines(w http.ResponseWriter, r *http.Request) error {
+	day, err := n.bordersAsked(r)
+	if err != nil {
+		return err
+	}
+	done, err := figures.ImportOutlines(r.Context(), n.Hub, r.Body, day)
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, done)
+}

@@ -1,0 +1,118 @@
+package hubnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"tramxa/localui/hubpages"
+	"tramxa/replication/hub"
+	"tramxa/replication/hubbackup"
+	"tramxa/replication/link"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+)
+
+// FinalizeAnswer is the output of 'hub finalize'.
+type FinalizeAnswer struct {
+	hub.Levels
+	Backup string `json:"backup,omitempty"` // the verified backup; "" if the hub was finalized before
+}
+
+func (n *Node) openFinalize(w *work) {
+	w.handle("POST /v1/finalize", n.handleFinalize)
+	w.pages.Staff.Finalize = func(ctx context.Context) error {
+		_, err := n.finalize(ctx, "")
+		return err
+	}
+}
+
+func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) (err error) {
+	ctx, to := r.Context(), r.URL.Query().Get("to")
+	if to != "" && !filepath.IsAbs(to) {
+		return cliout.Usagef("the backup folder must be an absolute path")
+	}
+	var a FinalizeAnswer
+	if a.Backup, err = n.finalize(ctx, to); err != nil {
+		return err
+	}
+	note := func(what string) error {
+		return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: what, From: n.Config.ID})
+	}
+	if a.Backup != "" {
+		err = note("finalize")
+	}
+	if err == nil && r.URL.Query().Get("stations") == "true" {
+		if err = n.OrderStations(ctx); err == nil {
+			err = note("finalize.stations")
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if a.Levels, err = n.Levels(); err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, a)
+}
+
+// finalize finalizes the hub and returns the backup that it took in the folder to.
+func (n *Node) finalize(ctx context.Context, to string) (backup string, err error) {
+	err = n.Finalize(ctx, func(ctx context.Context) error {
+		if _, err := os.Stat(filepath.Join(n.Copies.dir, hubbackup.KeyName)); errors.Is(err, os.ErrNotExist) {
+			return &cliout.Coded{Err: hubpages.ErrNoBackupKey, Code: cliout.ExitRefused,
+				Hint: "create it once with 'tramxa hub backup code --dir " + n.Copies.dir + " --ca FILE', then finalize again"}
+		}
+		if to == "" {
+			to = n.finalizeFolder()
+		}
+		c, err := n.Copies.take(ctx, to)
+		if err != nil {
+			return fmt.Errorf("%w: %w", hubpages.ErrBackupFailed, err)
+		}
+		backup = c.Path()
+		return nil
+	})
+	return backup, err
+}
+
+// finalizeFolder is the default folder of the backup, on the backup disk if one is
+// mounted. Nightly backups do not prune it.
+func (n *Node) finalizeFolder() string {
+	parent := filepath.Join(n.Copies.dir, "backups")
+	for _, place := range n.Config.Backup {
+		if n.Copies.mounted(place) == nil {
+			parent = place
+			break
+		}
+	}
+	l, _ := n.Levels() // Finalize has just read them
+	return filepath.Join(parent, fmt.Sprintf("before-level-%d", l.Newest))
+}
+
+// watchLevels closes the stations' open connections when the hub's level or its
+// order changes, because only a welcome carries them. It also gives up rollback on a node
+// that joined or restored a hub of a higher level than its slots record.
+func (n *Node) watchLevels(ctx context.Context, links *link.Hub) {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		l, err := n.Levels()
+		if err != nil {
+			continue // the node's status reports it
+		}
+		links.CloseOutdated(l.InForce, l.Ordered)
+		if l.InForce > n.Allowed() {
+			_ = n.Allow(l.InForce) // refused during a trial; retried at the next tick
+		}
+	}
+}

@@ -1,0 +1,188 @@
+package hubnode
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/store/inventory"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/hubbackup"
+	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+)
+
+const (
+	durable = inventory.Durable
+	derived = inventory.Derived
+
+	replaceNode = "make a node under a new name and run 'tramxa hub member replace OLD NEW=RAFT,LINK'"
+)
+
+// RowKinds lists what the replicated state holds. The patterns match the kinds of
+// fsm.View.Rows. Every row is on all nodes and in every backup.
+var RowKinds = []*inventory.Kind{
+	rows("hub-identity", durable, "table/v"),
+	rows("station", durable, "table/s", "table/k"),
+	rows("batch", durable, "table/b", "table/i"),
+	rows("register", derived, "register"), // folded from the batches
+	rows("mint", durable, "table/m", "table/g"),
+	rows("unit", durable, "table/u"),
+	rows("state-hash", derived, "table/h"),
+	rows("release", durable, "table/r", "table/n", "table/p"),
+	rows("update-report", derived, "table/w", "table/o"), // stations report again
+	rows("circular", durable, "table/c"),
+	rows("mail", durable, "table/x", "table/y", "table/j", "table/z"),
+	rows("station-file", durable, "table/e", "table/f", "table/q"),
+
+	rows("account", durable, "shelf/staff-account", "shelf/staff-code", "shelf/staff-roster"),
+	rows("audit-log", durable, "shelf/staff-trail"),
+	rows("restore", durable, "shelf/restore"),
+	rows("token", durable, "shelf/agency-token"),
+	rows("invitation", durable, "shelf/invitations"),
+	rows("station-keys", durable, "shelf/sealed-keys"),
+	rows("station-change", durable, "shelf/successions", "shelf/replaced-installations"),
+	rows("station-health", derived, "shelf/word"), // stations report again
+	rows("finalize-order", durable, "shelf/finalize"),
+	rows("calendar", durable, "shelf/calendar"),
+	rows("border", durable, "shelf/border", "shelf/border-number"),
+	rows("outline", durable, "shelf/outlines"),
+	rows("sent-message", derived, "shelf/reminder", "shelf/movers-sent"), // a loss repeats a message
+	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip"),
+	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address"),
+	rows("feed", durable, "shelf/feed"),
+	rows("signer-root", durable, "shelf/signer-roots"),
+	rows("alert-receiver", durable, "shelf/alert-receivers"),
+	rows("acme", durable, "shelf/acme"),
+}
+
+func rows(id string, class inventory.Class, patterns ...string) *inventory.Kind {
+	return &inventory.Kind{ID: id, Class: class, Patterns: patterns, Backup: true, Replicated: true}
+}
+
+// FileKinds lists the files in a node's directory. Replicated means that a new node gets the
+// content from the others. Code that stores a new file or row adds a kind; a test fails otherwise.
+var FileKinds = []*inventory.Kind{
+	{ID: "temporary", Class: derived, Patterns: []string{control.File, copiesWork + "/", "data/ballast", "data/disk.try", "data/releases/incoming-*", "data/releases/*.part"}},
+
+	// These three hold the rows. The log has the newest, the others can be rebuilt from log and peers.
+	{ID: "raft-log", Class: durable, Patterns: []string{"data/raft/"}, Backup: true, Replicated: true, Remedy: replaceNode},
+	{ID: "snapshot", Class: derived, Patterns: []string{"data/snapshots/"}},
+	{ID: "database", Class: derived, Patterns: []string{"data/state/state-*/"}},
+	{ID: "database-name", Class: derived, Patterns: []string{"data/state/CURRENT"}},
+
+	{ID: "lineage", Class: derived, Patterns: []string{"data/LINEAGE"}},
+	{ID: "nodes-heard", Class: derived, Patterns: []string{"data/HEARD"}},
+	{ID: "release-file", Class: durable, Patterns: []string{"data/releases/*"}, Replicated: true, Remedy: "publish the bundle again with 'tramxa hub release publish'"},
+
+	// What belongs to this node alone.
+	{ID: "node-key", Class: durable, Patterns: []string{"node.key", "node.crt", "hub.pin"}, Remedy: replaceNode},
+	{ID: "pages-key", Class: durable, Patterns: []string{"pages.key"}, Remedy: "run 'tramxa hub pages --ca FILE'"},
+	{ID: "backup-key", Class: durable, Patterns: []string{hubbackup.KeyName}, Remedy: "run 'tramxa hub backup code --ca FILE'; earlier backups open with the earlier code"},
+	{ID: "settings", Class: durable, Patterns: []string{config.Name}, Remedy: "correct the file; 'tramxa hub pages' sets the sites again"},
+	{ID: "node-accounts", Class: durable, Patterns: []string{config.AccountsFile}, Backup: true, // holds no account from data level 4 on
+		Remedy: "remove the file and restart; below data level 4, add this node's operators again with 'tramxa hub operator add'"},
+	{ID: "audit-queue", Class: durable, Patterns: []string{auditQueue + "/"}, Remedy: "none; the audit log says that an entry was damaged"},
+	{ID: "sent-alerts", Class: derived, Patterns: []string{"alerts.json"}},
+	{ID: "clock", Class: derived, Patterns: []string{"clock.json"}},
+	{ID: "local-backups", Class: derived, Patterns: []string{"backups/"}}, // taken by finalize
+	{ID: "set-aside", Class: derived, Patterns: []string{"data/state/bad-*/", config.AccountsFile + damagedSuffix}},
+}
+
+const damagedSuffix = ".damaged"
+
+// KindOf returns the kind in kinds that matches name first, or nil. File names are relative to
+// the node's directory, with slashes.
+func KindOf(kinds []*inventory.Kind, name string) *inventory.Kind {
+	name = strings.TrimSuffix(name, journal.TempSuffix)
+	for _, k := range kinds {
+		if k.Matches(name) {
+			return k
+		}
+	}
+	return nil
+}
+
+// DamagedFile is a file of this node that needs an operator.
+type DamagedFile struct {
+	Kind    string `json:"kind"`
+	Problem string `json:"problem"`
+	Remedy  string `json:"remedy"`
+}
+
+// damagedFiles verifies the files that a running node reads rarely or only at its start.
+func damagedFiles(dir string) (list []DamagedFile) {
+	check := func(name string, err error) {
+		if k := KindOf(FileKinds, name); err != nil {
+			list = append(list, DamagedFile{k.ID, err.Error(), k.Remedy})
+		}
+	}
+	optional := func(name string, err error) {
+		if !errors.Is(err, fs.ErrNotExist) {
+			check(name, err)
+		}
+	}
+	_, err := identity.LoadNode(dir)
+	check("node.key", err)
+	_, err = config.HubPart(dir)
+	check(config.Name, err)
+	_, err = identity.LoadPageKey(dir)
+	optional("pages.key", err)
+	_, err = hubbackup.LoadKeys(filepath.Join(dir, hubbackup.KeyName))
+	optional(hubbackup.KeyName, err)
+	_, err = readAccounts(dir)
+	check(config.AccountsFile, err)
+	return list
+}
+
+// ShowDamagedFiles prints them for 'hub status'.
+func ShowDamagedFiles(w io.Writer, list []DamagedFile) error {
+	for _, d := range list {
+		if _, err := fmt.Fprintf(w, "problem: %s is damaged: %s\nhint: %s\n", d.Kind, d.Problem, d.Remedy); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// errAccountsDamaged is wrapped by readAccounts.
+var errAccountsDamaged = errors.New(config.AccountsFile + " is damaged")
+
+// readAccounts returns the verified contents of the node's accounts file, or nil if there is none.
+func readAccounts(dir string) ([]byte, error) {
+	b, err := config.ReadIfThere(filepath.Join(dir, config.AccountsFile), 1<<20)
+	if err != nil || b == nil {
+		return nil, err
+	}
+	if err := auth.Verify(b); err != nil {
+		return nil, fmt.Errorf("%w: %w", errAccountsDamaged, err)
+	}
+	return b, nil
+}
+
+// usableAccounts is readAccounts, but sets a damaged file aside if the accounts are in the
+// replicated state. Otherwise the damage is an error: without the file, anybody at the server
+// could make the first operator.
+func usableAccounts(dir string, state hubbackup.Source) ([]byte, error) {
+	b, err := readAccounts(dir)
+	if !errors.Is(err, errAccountsDamaged) {
+		return b, err
+	}
+	shared := false
+	viewErr := state.View(func(v *fsm.View) error {
+		return v.Documents(hub.AccountShelf+"/", "", false, func(fsm.Document) bool { shared = true; return false })
+	})
+	if viewErr != nil || !shared {
+		return nil, cliout.WithHint(err, KindOf(FileKinds, config.AccountsFile).Remedy)
+	}
+	name := filepath.Join(dir, config.AccountsFile)
+	return nil, journal.OS.Rename(name, name+damagedSuffix)
+}

@@ -1,0 +1,50 @@
+package hubnode
+
+import (
+	"errors"
+	"net/http"
+
+	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// MemberDone is the answer to a change.
+type MemberDone struct {
+	Added   string             `json:"added,omitempty"`
+	Removed string             `json:"removed,omitempty"`
+	Members []hub.MemberStatus `json:"members"`
+}
+
+// changeMembers does what 'hub member add|remove|replace' asks.
+func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	p, old := hub.Peer{ID: q.Get("id"), Raft: q.Get("raft"), Link: q.Get("link")}, q.Get("remove")
+	if old == "" && p.ID == "" {
+		return cliout.Usagef("name a node to add or to remove")
+	}
+	c := hub.Change{Remove: old, Add: p}
+	if _, led := h.Leader(); led && h.HasDesk() { // a hub in trouble is mended also when its trail cannot be written
+		_ = staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "member.change", About: c.String(), From: h.Status().Node})
+	}
+	err := h.ChangeMembers(r.Context(), c)
+	if errors.Is(err, hub.ErrMajority) {
+		return &cliout.Coded{Err: cliout.WithHint(err, "'tramxa hub member list' says who answers"), Code: cliout.ExitRefused}
+	}
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, MemberDone{Added: p.ID, Removed: old, Members: h.Members(r.Context())})
+}
+
+// keepPeers writes the members of the hub into the node's configuration, so that the
+// next start, of an older program too, knows them.
+func keepPeers(dir string, peers []hub.Peer) error {
+	return config.ChangeHub(dir, func(c *config.Hub) {
+		c.Peers = nil
+		for _, p := range peers {
+			c.Peers = append(c.Peers, config.Peer(p))
+		}
+	})
+}

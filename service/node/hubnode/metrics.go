@@ -1,0 +1,165 @@
+package hubnode
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"tramxa/replication/province/monitor"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+)
+
+// collector exports a monitor's samples.
+type collector struct{ monitor *monitor.Monitor }
+
+func describe(m *monitor.Metric) *prometheus.Desc {
+	return prometheus.NewDesc(m.Name, m.Help, m.Labels, nil)
+}
+
+// Describe implements prometheus.Collector.
+func (c collector) Describe(ch chan<- *prometheus.Desc) {
+	for _, m := range monitor.Metrics {
+		ch <- describe(m)
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (c collector) Collect(ch chan<- prometheus.Metric) {
+	for _, s := range c.monitor.Samples() {
+		ch <- prometheus.MustNewConstMetric(describe(s.Metric), prometheus.GaugeValue, s.Value, s.Labels...)
+	}
+}
+
+// MetricsAnswer is the output of 'hub metrics'.
+type MetricsAnswer struct {
+	Listen  string `json:"listen"` // empty: off
+	Problem string `json:"problem,omitempty"`
+}
+
+// metricsServer serves /metrics and /readyz on an address of their own.
+type metricsServer struct {
+	dir     string
+	handler http.Handler
+	log     *slog.Logger
+
+	mu     sync.Mutex
+	status MetricsAnswer
+	server *httpserver.Server // nil: not listening
+}
+
+// listenRetry is the interval between attempts to open a configured address.
+const listenRetry = 5 * time.Second
+
+func (n *Node) openMetrics(w *work) {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(collector{n.monitor}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tramxa_hub_ready", Help: "1 if /readyz answers 200."}, func() float64 {
+			if n.ready.check() != "" {
+				return 0
+			}
+			return 1
+		}))
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 8}))
+	mux.Handle("GET /readyz", n.ready)
+	s := &metricsServer{dir: w.dir, handler: mux, log: w.log.For("metrics", n.Config.ID), status: MetricsAnswer{Listen: n.Config.Metrics}}
+	n.metrics = s
+	w.run(s.run)
+	w.handle("GET /v1/metrics", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, s.answer()) })
+	w.handle("POST /v1/metrics", func(w http.ResponseWriter, r *http.Request) error {
+		if err := s.move(r.URL.Query().Get("listen")); err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, s.answer())
+	})
+}
+
+func (s *metricsServer) answer() MetricsAnswer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.status
+}
+
+// run serves the configured address until ctx is done. A failure does not stop the node.
+func (s *metricsServer) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		s.mu.Lock()
+		if s.server == nil && s.status.Listen != "" {
+			if err := s.listen(s.status.Listen); err != nil && err.Error() != s.status.Problem {
+				s.status.Problem = err.Error()
+				s.log.Error("cannot serve the metrics; retrying", "error", err)
+			}
+		}
+		s.mu.Unlock()
+		select {
+		case <-ctx.Done():
+		case <-time.After(listenRetry):
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.close()
+}
+
+// listen serves addr. s.mu must be held and s.server nil.
+func (s *metricsServer) listen(addr string) error {
+	c, err := config.HubPart(s.dir)
+	if err != nil {
+		return err
+	}
+	c.Metrics = addr
+	if err := c.CheckMetrics(); err != nil {
+		return err
+	}
+	server := httpserver.NewServer()
+	addr, err = server.Serve(addr, nil, s.handler)
+	if err != nil {
+		server.Close()
+		if cause, ok := errors.AsType[*net.OpError](err); ok {
+			return cause // Serve's wording is about pages
+		}
+		return err
+	}
+	s.server, s.status = server, MetricsAnswer{Listen: addr}
+	return nil
+}
+
+func (s *metricsServer) close() {
+	if s.server != nil {
+		s.server.Close()
+	}
+	s.server, s.status = nil, MetricsAnswer{}
+}
+
+// move serves addr from now on and stores it in the configuration. "" turns the metrics off.
+func (s *metricsServer) move(addr string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	old := s.status.Listen
+	s.close() // the new address may overlap the old one
+	var err error
+	if addr != "" {
+		err = s.listen(addr)
+	}
+	if err == nil {
+		err = config.ChangeHub(s.dir, func(c *config.Hub) { c.Metrics = addr })
+	}
+	if err == nil {
+		return nil
+	}
+	s.close()
+	if old != "" && s.listen(old) != nil {
+		s.status.Listen = old // run retries
+	}
+	return cliout.WithHint(err, "nothing was changed; choose a free port on an address of this machine")
+}

@@ -1,0 +1,63 @@
+package hubnode
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"tramxa/replication/province/movers"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+)
+
+func (n *Node) openMovers(w *work) {
+	l := movers.New(n.Hub, n.Hub.Now)
+	w.pages.Movers.Ledger = l
+	w.run(func(ctx context.Context) { l.Run(ctx, w.log.For("movers", n.Config.ID)) })
+	w.handle("GET /v1/movers", n.answerMovers)
+}
+
+// Movers is the node's ledger of moves and doubles.
+func (n *Node) Movers() *movers.Ledger { return n.work.pages.Movers.Ledger }
+
+// MoversAnswer is what 'hub movers' prints. The balance is always that of the whole province.
+type MoversAnswer struct {
+	Index    uint64            `json:"index"`
+	Balance  movers.Balance    `json:"balance"`
+	Missing  []string          `json:"missing"` // communes without a book
+	Counts   map[string]int    `json:"counts"`  // by list
+	Communes map[string]string `json:"communes"`
+	Flows    []movers.Flow     `json:"flows"`
+	Cases    []movers.Named    `json:"cases,omitzero"` // of the list that was asked for
+}
+
+func (n *Node) answerMovers(w http.ResponseWriter, r *http.Request) error {
+	res, err := n.Movers().Update(r.Context())
+	if err != nil {
+		return err
+	}
+	commune, list := r.FormValue("commune"), r.FormValue("list")
+	if _, ok := res.Map.Commune(commune); !ok && commune != "" {
+		return cliout.Usagef("the province has no commune %q; give its code of five digits", commune)
+	}
+	year, _ := strconv.Atoi(r.FormValue("year"))
+	a := MoversAnswer{Index: res.Index, Balance: res.Balance, Missing: res.Missing, Counts: make(map[string]int), Communes: make(map[string]string),
+		Flows: slices.DeleteFunc(res.Flows(year), func(f movers.Flow) bool { return commune != "" && f.From != commune && f.To != commune })}
+	for _, c := range res.Map.Communes {
+		a.Communes[c.Code] = c.Title()
+	}
+	for _, name := range movers.Lists() {
+		cases, _ := res.List(name, commune)
+		a.Counts[name] = len(cases)
+	}
+	if cases, ok := res.List(list, commune); ok {
+		a.Cases, err = n.Movers().Name(cases, func(ids string) error {
+			return staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "movers." + list, About: ids, Why: r.FormValue("why"), Person: true})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return cliout.WriteJSON(w, a)
+}

@@ -1,0 +1,39 @@
+package hubnode
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+
+	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/journal"
+	"tramxa/replication/hub"
+	"tramxa/service/node/cliout"
+)
+
+// NoticeOrder is what 'hub notice' asks a node for.
+type NoticeOrder struct {
+	notice.Notice
+	To []journal.Station `json:"to"` // none: all
+}
+
+// notify gives a notice to stations.
+func notify(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+	b, err := io.ReadAll(r.Body)
+	if err != nil {
+		return err
+	}
+	var o NoticeOrder
+	if err := json.Unmarshal(b, &o); err != nil {
+		return cliout.Usagef("not a notice: %v", err)
+	}
+	letter, err := o.Marshal()
+	if err != nil {
+		return cliout.Refusedf("%w", err)
+	}
+	done, err := h.Notify(r.Context(), letter, o.To...)
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, map[string]any{"notice": o.Title, "stations": done})
+}

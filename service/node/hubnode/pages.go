@@ -1,0 +1,236 @@
+package hubnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/hubpages"
+	"tramxa/localui/phonesite"
+	"tramxa/localui/sharesite"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/acmecert"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+)
+
+// Pages are a hub node's pages: on this machine in the clear, and for other machines by
+// https where that is configured.
+type Pages struct {
+	Addr string // on this machine, host:port
+
+	dir     string
+	options hubpages.Options
+	post    phonesite.Post
+	shared  http.Handler // for agencies, on every site
+	ready   http.Handler
+	acme    *acmecert.Manager
+	log     cliout.Logger
+	local   *httpserver.Server
+	now     atomic.Pointer[http.Handler] // of this machine
+
+	opening sync.Mutex // one configuration at a time
+	mu      sync.Mutex
+	sites   []*site
+	phones  string // address of the phones' site
+}
+
+// ServePages serves a hub node's pages until they are closed.
+func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Logger) (*Pages, error) {
+	accounts, err := n.accounts()
+	if err != nil {
+		return nil, err
+	}
+	code, err := httpserver.SetupCode()
+	if err != nil {
+		return nil, err
+	}
+	o := n.work.pages
+	o.Board, o.Releases, o.Courier = Board{n}, Shelf{n}, Courier{n.Hub}
+	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice
+	o.Staff.Office = accounts
+	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
+	p := &Pages{dir: dir, post: n.Hub, ready: n.ready, acme: n.acme, log: log, local: httpserver.NewServer(), options: o}
+	if p.shared, err = sharesite.New(o.Sharing.Office, log.For("agencies", n.Config.ID)); err != nil {
+		return nil, err
+	}
+	err = p.Open(n.Config)
+	if err == nil {
+		p.Addr, err = p.local.Serve(n.Config.Page, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { (*p.now.Load()).ServeHTTP(w, r) }))
+	}
+	if err != nil {
+		p.Close()
+		return nil, err
+	}
+	n.pages.Store(p)
+	if o.Staff.Office.Empty() && out != nil {
+		fmt.Fprintf(out, "no account yet: open the page on this machine, or give this code on another: %s\n", code)
+	}
+	return p, nil
+}
+
+// Open serves other machines as a configuration wants it, and no longer as before.
+func (p *Pages) Open(c config.Hub) error {
+	p.opening.Lock()
+	defer p.opening.Unlock()
+	sites, o := sitesOf(p.dir, c, p.acme, p.log), p.options
+	for _, s := range sites {
+		if s.kind == office {
+			o.Hosts = s.Hosts()
+		}
+		if s.root != nil {
+			o.Trust = &hubpages.Trust{Root: s.root, Place: o.Place, Addresses: s.Addresses(s.Listen), Log: o.Log}
+		}
+	}
+	h, err := hubpages.New(o)
+	if err != nil {
+		return err
+	}
+	h = sharesite.Beside(localui.Guard(o.Hosts, p.shared), h)
+	h = withReadyz(localui.Guard(o.Hosts, p.ready), h)
+	p.replace(nil) // they may want the same ports
+	address := ""
+	for _, s := range sites {
+		switch s.kind {
+		case office:
+			err = s.openOffice(h, o.Trust, p.log)
+		case phones:
+			if s.cert != nil {
+				address = s.Addresses(s.Listen)[0]
+			}
+			err = s.openPhones(p.post, p.shared, p.ready, o.Hosts, p.log)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	p.now.Store(&h)
+	p.replace(sites)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.phones = address
+	return nil
+}
+
+// ServePhonesHere serves the phones' app to this machine alone, where a browser wants no
+// certificate, and returns its address. It is for the demo.
+func (p *Pages) ServePhonesHere() (string, error) {
+	h, err := phonesite.New(phonesite.Options{Post: p.post, Log: p.log.For("phones", "local")})
+	if err != nil {
+		return "", err
+	}
+	addr, err := p.local.Serve("127.0.0.1:0", nil, sharesite.Beside(p.shared, h))
+	if err != nil {
+		return "", err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.phones = "http://" + addr
+	return p.phones, nil
+}
+
+// PhoneSite is the address that stations print in invitations; "": there is none.
+func (p *Pages) PhoneSite() string {
+	if p == nil {
+		return ""
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.phones
+}
+
+// replace closes the sites there were; requests that ask for them go on meanwhile.
+func (p *Pages) replace(sites []*site) {
+	p.mu.Lock()
+	before := p.sites
+	p.sites = sites
+	p.mu.Unlock()
+	for _, s := range before {
+		s.doors.Close()
+	}
+}
+
+// Sites say how other machines are served; nil serves none.
+func (p *Pages) Sites() []SiteAnswer {
+	if p == nil {
+		return []SiteAnswer{}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return answers(p.sites)
+}
+
+// Close ends them.
+func (p *Pages) Close() {
+	p.replace(nil)
+	p.local.Close()
+}
+
+// Board shows a hub node to the pages.
+type Board struct{ N *Node }
+
+func (b Board) Stations(context.Context) ([]hubpages.StationLine, error) {
+	list, err := b.N.Stations()
+	if err != nil {
+		return nil, err
+	}
+	lines := make([]hubpages.StationLine, 0, len(list))
+	for _, s := range list {
+		l := hubpages.StationLine{Station: uint32(s.Station), Epoch: uint32(s.Epoch), Name: s.Name, Unit: s.Unit, UnitName: s.UnitName, LastContact: s.LastContact,
+			Watermark: uint64(s.Watermark), Waiting: uint64(s.Waiting), Batches: s.Batches, Fenced: s.Fenced, Quarantined: s.Quarantined, Other: s.Other, Version: s.Version}
+		if u := s.Update; u != nil {
+			l.Update = &hubpages.UpdateLine{Sequence: u.Sequence, Outcome: u.Outcome, Reason: u.Reason}
+		}
+		lines = append(lines, l)
+	}
+	return lines, nil
+}
+
+func (b Board) Report(ctx context.Context, station uint32, o report.Options) (*report.Report, error) {
+	if station == 0 {
+		return b.N.RollUp(ctx, o)
+	}
+	rep, err := b.N.Report(journal.Station(station), o)
+	if errors.Is(err, hub.ErrUnknownStation) {
+		err = localui.ErrNoStation
+	}
+	return rep, err
+}
+
+// Moves pairs the moving slips of all stations.
+func (b Board) Moves(context.Context) ([]hubpages.Move, error) {
+	list, err := b.N.Moves()
+	lines := make([]hubpages.Move, len(list))
+	for i, m := range list {
+		lines[i] = hubpages.Move{Slip: m.Slip.String(), From: uint32(m.From), To: uint32(m.To), Also: uint32(m.Also), Given: m.Given, Taken: m.Taken, Persons: m.Persons, Arrived: m.Arrived, Altered: m.Altered}
+	}
+	return lines, err
+}
+
+func (b Board) Status() hubpages.Status {
+	s := b.N.Hub.Status()
+	out := hubpages.Status{Node: s.Node, State: s.State, Leader: s.Leader, Term: s.Term, Applied: s.Applied, Version: cliout.ReadVersion().Version}
+	for _, p := range b.N.Peers() {
+		out.Peers = append(out.Peers, p.ID)
+	}
+	for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Clock} {
+		if bad != "" {
+			out.Problems = append(out.Problems, bad)
+		}
+	}
+	out.Problems = append(out.Problems, b.N.Volume.Problem()...)
+	for _, site := range b.N.pages.Load().Sites() {
+		out.Sites = append(out.Sites, hubpages.Site{Kind: site.Kind, Addresses: site.Addresses, Until: site.Until, Own: site.Root != nil, Faults: site.faults})
+	}
+	out.Problems = append(out.Problems, OldCopies(b.N.Copies.Look(), time.Now())...)
+	return out
+}

@@ -1,0 +1,145 @@
+package hubnode
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strconv"
+
+	"tramxa/localui/hubpages"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/update"
+)
+
+// maxBundle bounds a bundle sent to a running hub: programs for every system, and
+// roots of image machines.
+const maxBundle = 4 << 30
+
+// releaseRoutes answers the verb of releases at a running node.
+func releaseRoutes(mux *http.ServeMux, h *hub.Hub) {
+	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			r.Body = http.MaxBytesReader(w, r.Body, maxBundle)
+			if err := fn(w, r); err != nil {
+				control.WriteProblem(w, releaseError(h, err))
+			}
+		})
+	}
+	handle("GET /v1/releases", func(w http.ResponseWriter, _ *http.Request) error {
+		list, err := h.Releases()
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, list)
+	})
+	handle("POST /v1/releases", func(w http.ResponseWriter, r *http.Request) error {
+		q := r.URL.Query()
+		c, err := h.PublishFrom(r.Context(), r.Body, q.Get("by"), q.Get("insist") == "true")
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, map[string]any{"release": c.Sequence, "version": c.Version, "parts": len(c.Parts), "ring": fsm.RingOne})
+	})
+	handle("POST /v1/releases/ring", func(w http.ResponseWriter, r *http.Request) error { return setRing(h, w, r) })
+}
+
+func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	sequence, err := strconv.ParseUint(q.Get("release"), 10, 60)
+	if err != nil {
+		return cliout.Usagef("a release is a number; 'tramxa hub release list' shows them")
+	}
+	word := q.Get("ring")
+	switch word {
+	case "resume":
+		err = h.Resume(r.Context(), sequence, q.Get("by"))
+	case "stop":
+		err = h.SetRing(r.Context(), sequence, fsm.RingStop, q.Get("by"), q.Get("reason"))
+	case "1", "2", "3":
+		err = h.SetRing(r.Context(), sequence, fsm.Ring(word[0]-'0'), q.Get("by"), "")
+	default:
+		return cliout.Usagef("a ring is 1, 2, 3 or stop")
+	}
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, map[string]any{"release": sequence, "ring": word})
+}
+
+// releaseError adds what to do.
+func releaseError(h *hub.Hub, err error) error {
+	switch {
+	case errors.Is(err, hub.ErrOldPeer):
+		return cliout.WithHint(err, "start that node with this program first; --insist publishes all the same, and a node of an older program then stops until it is updated")
+	case errors.Is(err, hub.ErrNoRoom):
+		return cliout.WithHint(err, "make room on the disk of this node; releases that two newer ones have replaced everywhere go by themselves")
+	case errors.Is(err, hub.ErrAltered):
+		return &cliout.Coded{Err: err, Code: cliout.ExitRefused, Hint: "the bundle was damaged on its way: copy it again"}
+	case errors.Is(err, update.ErrFormat), errors.Is(err, update.ErrUnsigned), errors.Is(err, update.ErrDevelopment):
+		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+	}
+	return hubError(h, err)
+}
+
+// OpenBundle verifies bundles by the keys in this program.
+func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
+	trust, err := update.BuiltIn()
+	if err != nil {
+		return nil, err
+	}
+	return BundleFor(trust)(r, size)
+}
+
+// BundleFor shows bundles that trust accepts to the hub.
+func BundleFor(trust update.Trust) hub.Verifier {
+	return func(r io.ReaderAt, size int64) (*hub.Bundle, error) {
+		b, err := update.OpenBundle(r, size, trust)
+		if err != nil {
+			return nil, err
+		}
+		out := &hub.Bundle{Sequence: b.Sequence, MinFrom: b.MinFrom, Version: b.Version, Manifest: b.ManifestBytes(), Signatures: b.SignatureBytes()}
+		for _, p := range b.Parts() {
+			out.Parts = append(out.Parts, hub.BundlePart{
+				ReleasePart: fsm.ReleasePart{Hash: p.SHA256, Size: p.Size, System: p.System, From: p.From},
+				Open: func() (io.ReadCloser, error) {
+					part, err := b.OpenPart(p.SHA256)
+					return io.NopCloser(part), err
+				},
+			})
+		}
+		return out, nil
+	}
+}
+
+// Shelf shows the releases of a hub node to its pages.
+type Shelf struct{ N *Node }
+
+func (s Shelf) List(context.Context) ([]hubpages.ReleaseLine, error) {
+	list, err := s.N.Releases()
+	if err != nil {
+		return nil, err
+	}
+	lines := make([]hubpages.ReleaseLine, 0, len(list))
+	for _, r := range list {
+		l := hubpages.ReleaseLine{Sequence: r.Sequence, Version: r.Version, By: r.By, Published: r.Published, Ring: int(r.Ring), Stopped: r.Stopped,
+			Stop:    hubpages.ReleaseStop{By: r.Stop.By, Ring: int(r.Stop.Ring), Bad: r.Stop.Bad, Tried: r.Stop.Tried, Station: uint32(r.Stop.Station), Text: r.Stop.Text},
+			Retired: r.Retired, Parts: r.Parts, Held: r.Held, Bytes: r.Bytes}
+		for i, t := range r.Rings {
+			l.Rings[i] = hubpages.RingLine{Stations: t.Stations, Confirmed: t.Confirmed, Underway: t.Underway, Refused: t.Refused, Bad: t.Bad}
+		}
+		lines = append(lines, l)
+	}
+	return lines, nil
+}
+
+func (s Shelf) SetRing(ctx context.Context, sequence uint64, ring int, by string) error {
+	err := s.N.SetRing(ctx, sequence, fsm.Ring(ring), by, "")
+	if errors.Is(err, hub.ErrNotLeader) {
+		err = hubpages.ErrNotLeader
+	}
+	return err
+}

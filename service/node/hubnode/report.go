@@ -1,0 +1,74 @@
+package hubnode
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/printout/dsx"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/submissions"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+)
+
+// writeReport answers a station's report, or the sum of some or all communes.
+func (n *Node) writeReport(w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	o, err := control.ReportOptions(q)
+	if err != nil {
+		return err
+	}
+	sum := new(submissions.Sum)
+	if q.Get("station") == "" {
+		sum, err = n.sumOf(r, o)
+	} else {
+		sum.Report, err = n.stationReport(q, o)
+	}
+	if err != nil {
+		return err
+	}
+	switch q.Get("format") {
+	case "pdf":
+		return dsx.OfProvince(sum.Report, submissions.Office).Write(w)
+	case "xlsx":
+		return sum.WriteXLSX(w)
+	}
+	return control.WriteReport(w, sum.Report, q.Get("format"), q.Get("lang"))
+}
+
+func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err error) {
+	if !o.Scope.Whole() {
+		return nil, cliout.Usagef("--area, --hamlet and --collaborator need --station")
+	}
+	q := r.URL.Query()
+	a := submissions.Ask{Form: o.Layout, Months: report.Months{From: o.From, To: o.To}, Communes: q["commune"]}
+	if o.Layout == "" { // a span, also one that is a quarter
+		a.Form = report.Form01DSX
+	}
+	if day := q.Get("borders"); day != "" {
+		if a.Borders, err = borders.ParseDay(day); err != nil {
+			return nil, err
+		}
+	}
+	return submissions.Form(r.Context(), n.Hub, a)
+}
+
+// stationReport is byte for byte the station's own as text, JSON and CSV; other files get a cover.
+func (n *Node) stationReport(q url.Values, o report.Options) (rep *report.Report, _ error) {
+	station, err := strconv.ParseUint(q.Get("station"), 10, 32)
+	if err != nil || q.Has("commune") || q.Has("borders") {
+		return nil, cliout.Usagef("--station is a number, and goes without --commune and --borders")
+	}
+	err = n.Register(journal.Station(station), func(book *register.View) error {
+		if rep, err = report.Read(book, o); err == nil && (q.Get("format") == "pdf" || q.Get("format") == "xlsx") {
+			rep.Cover = report.CoverOf(book, rep, fmt.Sprintf("Trạm %d, xã %s", station, rep.Unit))
+		}
+		return err
+	})
+	return rep, err
+}

@@ -1,0 +1,98 @@
+package hubnode
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+
+	"tramxa/localui/hubpages"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/dhis2"
+	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+)
+
+// YearOrder is about a year of the open data.
+type YearOrder struct {
+	Year       int  `json:"year"`
+	Incomplete bool `json:"incomplete"`
+}
+
+// YearDraft is a year that was counted and not published.
+type YearDraft struct {
+	opendata.Edition
+	CSV string `json:"csv"`
+}
+
+// PushOrder sends a period to DHIS2.
+type PushOrder struct {
+	dhis2.Server
+	Period string `json:"period"`
+	DryRun bool   `json:"dry_run"`
+}
+
+// ValueSet is the file for DHIS2, with what it leaves out.
+type ValueSet struct {
+	dhis2.Export
+	File dhis2.Set `json:"file"`
+}
+
+func (n *Node) openSharing(w *work) {
+	o := agency.Office{Hub: n.Hub, Now: n.Hub.Now, Refused: n.refused}
+	w.pages.Sharing = hubpages.Sharing{Office: o, Public: func() string { return n.pages.Load().PhoneSite() }}
+	share(w, "token/list", func(context.Context, struct{}) (any, error) { return o.Tokens() })
+	share(w, "token/issue", func(ctx context.Context, g agency.Grant) (any, error) {
+		return o.Issue(ctx, staff.Console, agency.NewID(), g)
+	})
+	share(w, "token/revoke", func(ctx context.Context, id string) (any, error) { return o.Revoke(ctx, staff.Console, id) })
+	shareYears(w, o)
+	share(w, "dhis2/mapping", func(context.Context, struct{}) (any, error) { return dhis2.Table(o) })
+	share(w, "dhis2/import", func(ctx context.Context, file []byte) (any, error) { return dhis2.Import(ctx, o, staff.Console, file) })
+	share(w, "dhis2/file", func(ctx context.Context, period string) (any, error) {
+		e, err := dhis2.Make(ctx, o, period)
+		return ValueSet{e, e.Set}, err
+	})
+	share(w, "dhis2/push", func(ctx context.Context, p PushOrder) (any, error) {
+		return dhis2.Push(ctx, o, staff.Console, p.Period, p.Server, p.DryRun)
+	})
+}
+
+func shareYears(w *work, o agency.Office) {
+	share(w, "opendata/list", func(context.Context, struct{}) (any, error) { return opendata.Editions(o.Hub) })
+	share(w, "opendata/draft", func(ctx context.Context, y YearOrder) (any, error) {
+		e, csv, err := opendata.Draft(ctx, o, y.Year)
+		return YearDraft{e, string(csv)}, err
+	})
+	share(w, "opendata/publish", func(ctx context.Context, y YearOrder) (any, error) {
+		e, err := opendata.Publish(ctx, o, staff.Console, y.Year, y.Incomplete)
+		return []opendata.Edition{e}, err
+	})
+	share(w, "opendata/withdraw", func(ctx context.Context, y YearOrder) (any, error) {
+		if err := opendata.Withdraw(ctx, o, staff.Console, y.Year); err != nil {
+			return nil, err
+		}
+		return opendata.Editions(o.Hub)
+	})
+}
+
+// share answers a verb whose order and answer are JSON.
+func share[Order any](w *work, verb string, do func(context.Context, Order) (any, error)) {
+	w.handle("POST /v1/"+verb, func(w http.ResponseWriter, r *http.Request) error {
+		var order Order
+		if err := json.NewDecoder(r.Body).Decode(&order); err != nil {
+			return cliout.Usagef("the request is too long, or no JSON")
+		}
+		switch result, err := do(r.Context(), order); {
+		case errors.As(err, new(dhis2.Unreachable)):
+			return cliout.Unreachable(err, "")
+		case errors.As(err, new(*agency.Fault)):
+			return cliout.Refusedf("%w", err)
+		case err != nil:
+			return err
+		default:
+			return cliout.WriteJSON(w, result)
+		}
+	})
+}

@@ -1,0 +1,81 @@
+package hubnode
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+)
+
+// SitesWanted is what 'hub pages' asks to be served from now on; nil: nothing.
+type SitesWanted struct{ Office, Phones *config.Site }
+
+// siteControl answers 'hub pages'.
+type siteControl struct {
+	dir   string
+	pages func() *Pages // nil when the node does not run, or serves none
+	log   cliout.Logger
+}
+
+func (s siteControl) list(w http.ResponseWriter, _ *http.Request) error {
+	if p := s.pages(); p != nil {
+		return cliout.WriteJSON(w, p.Sites())
+	}
+	c, err := config.HubPart(s.dir)
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, SitesOf(s.dir, c, s.log))
+}
+
+// set keeps what is wanted and serves it at once. A site that nobody could open is
+// refused, and nothing changes.
+func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
+	var want SitesWanted
+	if err := json.NewDecoder(r.Body).Decode(&want); err != nil {
+		return cliout.Usagef("what to serve is not understood: %v", err)
+	}
+	c, err := config.HubPart(s.dir)
+	if err != nil {
+		return err
+	}
+	c.Office, c.Phones = want.Office, want.Phones
+	if err := c.CheckMetrics(); err != nil {
+		return err
+	}
+	for _, site := range sitesOf(s.dir, c, nil, s.log) {
+		// With ACME the site must listen first, to answer the validation.
+		if a := site.answer(); a.Until.IsZero() && site.Cert != config.ACME {
+			return &cliout.Coded{Err: errors.New(a.Problems[0]), Code: cliout.ExitRefused, Hint: "nothing was changed"}
+		}
+	}
+	if err := config.ChangeHub(s.dir, func(c *config.Hub) { c.Office, c.Phones = want.Office, want.Phones }); err != nil {
+		return err
+	}
+	if p := s.pages(); p != nil {
+		if err := p.Open(c); err != nil {
+			return err
+		}
+	}
+	return s.list(w, r)
+}
+
+// StoppedPages answers 'hub pages' for a node that does not run.
+func StoppedPages(dir string, log cliout.Logger) control.Opener {
+	return func(context.Context) (http.Handler, func() error, error) {
+		s := siteControl{dir, func() *Pages { return nil }, log}
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			do := s.list
+			if r.Method == http.MethodPost {
+				do = s.set
+			}
+			if err := do(w, r); err != nil {
+				control.WriteProblem(w, err)
+			}
+		}), func() error { return nil }, nil
+	}
+}

@@ -1,0 +1,208 @@
+package hubnode
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"tramxa/localui"
+	"tramxa/localui/hubpages"
+	"tramxa/localui/pagecert"
+	"tramxa/localui/phonesite"
+	"tramxa/localui/sharesite"
+	"tramxa/replication/identity"
+	"tramxa/replication/province/acmecert"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+)
+
+// Kinds of sites: the pages that the province's office works with, and the app of the
+// collaborators' phones, which everybody may reach.
+const (
+	office = "office"
+	phones = "phones"
+)
+
+// site is a set of pages for other machines.
+type site struct {
+	config.Site
+	kind  string
+	cert  httpserver.Certificate // nil: it cannot be served
+	root  []byte                 // of the hub's own authority; nil: the certificate is the office's own
+	fault localui.Text           // why it cannot be served
+	doors *httpserver.Site       // nil: not served
+	acme  *acmecert.Manager      // nil: the node does not run
+}
+
+// sitesOf prepares what a configuration wants served. What is wrong is told by the
+// sites: stations are served all the same.
+func sitesOf(dir string, c config.Hub, acme *acmecert.Manager, log cliout.Logger) (all []*site) {
+	if c.Office != nil {
+		all = append(all, newSite(dir, office, *c.Office, acme, log))
+	}
+	if c.Phones != nil {
+		all = append(all, newSite(dir, phones, *c.Phones, acme, log))
+	}
+	return all
+}
+
+func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout.Logger) *site {
+	s := &site{Site: c, kind: kind, acme: acme}
+	if err := c.Check(kind); err != nil {
+		s.fault = localui.Text{Vi: fmt.Sprintf("Phần [hub.%s] của %s có lỗi: %v", kind, config.Name, err), En: fmt.Sprintf("[hub.%s] in %s is wrong: %v", kind, config.Name, err)}
+		return s
+	}
+	if c.Cert != "" {
+		cert := pagecert.Managed{Hosts: c.Hosts(), Source: func() (*tls.Certificate, bool) { return nil, false }}
+		if acme != nil {
+			cert.Source = acme.Certificate
+		}
+		if c.Cert != config.ACME {
+			cert.Files = pagecert.Open(pagecert.Options{Cert: c.Cert, Key: c.Key, Hosts: c.Hosts(), Public: kind == phones, Log: log.For("certificate", kind)})
+		}
+		s.cert = cert
+		return s
+	}
+	if kind == phones {
+		s.fault = localui.Text{Vi: "Trang cho điện thoại cần chứng thư của một nơi cấp công khai: --phones-cert acme, hoặc --phones-cert và --phones-key.",
+			En: "The phones' site needs a certificate of a public authority: --phones-cert acme, or --phones-cert and --phones-key."}
+		return s
+	}
+	key, err := identity.LoadPageKey(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		s.fault = localui.Text{Vi: "Máy này chưa có khóa để tự cấp chứng thư. Gõ một lần: tramxa hub pages --ca TỆP-KHÓA-GỐC",
+			En: "This node has no key yet to issue certificates with. Type once: tramxa hub pages --ca FILE"}
+		return s
+	}
+	var a *pagecert.Authority
+	if err == nil {
+		a, err = pagecert.NewAuthority(key, c.Hosts())
+	}
+	if err != nil {
+		s.fault = localui.Text{Vi: fmt.Sprintf("Không cấp được chứng thư: %v", err), En: fmt.Sprintf("No certificate can be issued: %v", err)}
+		return s
+	}
+	s.cert, s.root = a, a.Root()
+	return s
+}
+
+// openOffice serves the office's pages. The plain-http address shows how to trust the
+// hub's own authority, or leads to https.
+func (s *site) openOffice(h http.Handler, trust *hubpages.Trust, log cliout.Logger) error {
+	var plain http.Handler
+	if trust != nil {
+		var err error
+		if plain, err = trust.Handler(); err != nil {
+			return err
+		}
+	}
+	s.open(h, plain, log)
+	return nil
+}
+
+// openPhones serves phones and agencies, and nothing of the office's. Browsers are told to
+// come by https alone for a year, unless the office has the same name: they would not
+// open its plain-http page any more.
+func (s *site) openPhones(post phonesite.Post, shared, ready http.Handler, offices []string, log cliout.Logger) error {
+	h, err := phonesite.New(phonesite.Options{Post: post, Log: log.For("phones", s.kind)})
+	if err != nil {
+		return err
+	}
+	h = sharesite.Beside(shared, h)
+	hosts := s.Hosts()
+	own := !slices.ContainsFunc(offices, func(h string) bool { return slices.Contains(hosts, h) })
+	// A load balancer asks for /readyz by address, not by name.
+	s.open(withReadyz(ready, httpserver.OnlyFor(hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if own {
+			w.Header().Set("Strict-Transport-Security", "max-age=31536000")
+		}
+		h.ServeHTTP(w, r)
+	}))), nil, log)
+	return nil
+}
+
+func (s *site) open(h, plain http.Handler, log cliout.Logger) {
+	if s.cert != nil {
+		s.doors = httpserver.OpenSite(httpserver.SiteOptions{Site: s.Site, Certificate: s.cert, ACME: s.acme, Pages: h, Plain: plain, Log: log.For("site", s.kind)})
+	}
+}
+
+// SiteAnswer says how other machines are served.
+type SiteAnswer struct {
+	Kind        string    `json:"kind"` // office, phones
+	Addresses   []string  `json:"addresses"`
+	Until       time.Time `json:"until,omitzero"`        // end of the certificate; none: there is no certificate
+	Thumbprint  string    `json:"root_sha1,omitempty"`   // of the hub's own authority, as Windows shows it
+	Fingerprint string    `json:"root_sha256,omitempty"` // and as others do
+	Root        []byte    `json:"root,omitempty"`        // to be installed
+	Problems    []string  `json:"problems,omitempty"`
+
+	faults []localui.Text
+}
+
+// answer tells how a site stands, served or not.
+func (s *site) answer() SiteAnswer {
+	a := SiteAnswer{Kind: s.kind, Addresses: s.Addresses(s.Listen)}
+	switch {
+	case s.doors != nil:
+		st := s.doors.Status()
+		a.Addresses, a.Until, a.faults = st.Addresses, st.State.Until, st.Faults
+	case s.cert != nil:
+		st := s.cert.State()
+		a.Until = st.Until
+		if st.Fault != (localui.Text{}) {
+			a.faults = []localui.Text{st.Fault}
+		}
+	default:
+		a.faults = []localui.Text{s.fault}
+	}
+	if s.root != nil {
+		a.Root, a.Thumbprint, a.Fingerprint = s.root, hubpages.WindowsThumbprint(s.root), localui.Fingerprint(s.root)
+	}
+	for _, f := range a.faults {
+		a.Problems = append(a.Problems, f.En)
+	}
+	return a
+}
+
+// SitesOf says how a configuration would serve other machines; nothing is served.
+func SitesOf(dir string, c config.Hub, log cliout.Logger) []SiteAnswer {
+	return answers(sitesOf(dir, c, nil, log))
+}
+
+func answers(all []*site) []SiteAnswer {
+	list := make([]SiteAnswer, 0, len(all))
+	for _, s := range all {
+		list = append(list, s.answer())
+	}
+	return list
+}
+
+// ShowSites prints them for 'hub pages' and 'hub status'.
+func ShowSites(w io.Writer, list []SiteAnswer) error {
+	var b strings.Builder
+	if len(list) == 0 {
+		b.WriteString("pages open on this machine alone; 'tramxa hub pages' lets others in\n")
+	}
+	for _, s := range list {
+		fmt.Fprintf(&b, "pages of the %s: %s\n", s.Kind, strings.Join(s.Addresses, " "))
+		switch {
+		case s.Thumbprint != "":
+			fmt.Fprintf(&b, "  certificate by the hub's own authority, to be installed once on each device\n  for Windows: %s\n  SHA-256: %s\n", s.Thumbprint, s.Fingerprint)
+		case !s.Until.IsZero():
+			fmt.Fprintf(&b, "  certificate until %s\n", s.Until.Local().Format(time.DateOnly))
+		}
+		for _, p := range s.Problems {
+			fmt.Fprintf(&b, "problem: %s: %s\n", s.Kind, p)
+		}
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}

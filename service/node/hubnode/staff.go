@@ -1,0 +1,147 @@
+package hubnode
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strconv"
+	"sync"
+	"time"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/clock"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+func (n *Node) openStaff(w *work) {
+	n.openServers(w)
+	n.accounts = sync.OnceValues(func() (*staff.Office, error) {
+		if _, err := usableAccounts(w.dir, n.Hub); err != nil {
+			return nil, err
+		}
+		a, err := auth.Open(auth.Options{File: filepath.Join(w.dir, config.AccountsFile)})
+		return staff.New(n.Hub, a, n.Hub.Now), err
+	})
+	w.handle("GET /v1/operators", n.listOperators)
+	w.handle("POST /v1/operators", n.changeOperator)
+	w.handle("GET /v1/audit", n.listTrail)
+	w.run(func(ctx context.Context) {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(time.Second):
+			}
+			if p := n.pages.Load(); p != nil {
+				if err := p.options.Staff.Office.Tend(ctx); err != nil {
+					w.log.For("staff", n.Config.ID).Debug("accounts or lines of the trail wait for the hub", "error", err)
+				}
+			}
+		}
+	})
+}
+
+// OperatorLine is an account without its secrets.
+type OperatorLine struct {
+	staff.Profile
+	Factor bool `json:"factor"`         // her second factor is set up
+	Local  bool `json:"this_node_only"` // the hub's fold version has no desk yet
+
+	Suspended bool `json:"suspended,omitempty"` // since a restore of the hub
+}
+
+// OperatorRequest is what 'hub operator' asks: add, reset, role, disable, enable or confirm.
+type OperatorRequest struct {
+	staff.Profile
+	Do       string `json:"do"`
+	Password string `json:"password"`
+	Why      string `json:"why"`
+}
+
+func (n *Node) listOperators(w http.ResponseWriter, r *http.Request) error {
+	o, err := n.accounts()
+	if err != nil {
+		return err
+	}
+	list, err := o.Accounts()
+	if err != nil {
+		return err
+	}
+	lines := make([]OperatorLine, len(list))
+	for i, a := range list {
+		lines[i] = OperatorLine{a.Profile, a.Factor != "", a.Local, a.Suspended}
+	}
+	return cliout.WriteJSON(w, lines)
+}
+
+func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
+	var q OperatorRequest
+	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
+		return cliout.Usagef("the request is too long, or no JSON")
+	}
+	o, err := n.accounts()
+	if err == nil {
+		err = q.carryOut(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
+	}
+	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
+		return cliout.WithHint(err, "until then '--role operator --factor=false' makes an operator of this node alone")
+	}
+	if errors.As(err, new(staff.Refusal)) || errors.Is(err, auth.ErrWeak) || errors.Is(err, auth.ErrCommon) {
+		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+	}
+	if err != nil {
+		return err
+	}
+	return n.listOperators(w, r)
+}
+
+func (q OperatorRequest) carryOut(ctx context.Context, o *staff.Office, by staff.Actor) error {
+	switch q.Do {
+	case "add":
+		return o.Add(ctx, by, q.Profile, q.Password)
+	case "reset":
+		return o.Reset(ctx, by, q.Login, q.Password)
+	case "role":
+		return o.Change(ctx, by, q.Login, func(p *staff.Profile) { p.Role = q.Role })
+	case "confirm":
+		return o.Confirm(ctx, by, q.Login)
+	case "disable", "enable":
+		err := o.Change(ctx, by, q.Login, func(p *staff.Profile) { p.Disabled = q.Do == "disable" })
+		if a, _ := o.Account(q.Login); err == nil && q.Do == "enable" && a.Suspended {
+			return o.Confirm(ctx, by, q.Login)
+		}
+		return err
+	}
+	return cliout.Usagef("%q is nothing that can be done to an account", q.Do)
+}
+
+// maxTrail bounds one answer of 'hub audit'; the page's file has no bound.
+const maxTrail = 100_000
+
+func (n *Node) listTrail(w http.ResponseWriter, r *http.Request) error {
+	f := r.URL.Query()
+	q := staff.Query{Who: f.Get("who"), Text: f.Get("find"), Persons: f.Get("persons") == "true"}
+	if err := q.Days(f.Get("from"), f.Get("to"), clock.Country); err != nil {
+		return cliout.Usagef("%v", err)
+	}
+	limit, err := strconv.Atoi(f.Get("limit"))
+	if err != nil || limit < 1 || limit > maxTrail {
+		return cliout.Usagef("--limit is 1 to %d", maxTrail)
+	}
+	n.flushAudit(r.Context())
+	list := []staff.Entry{}
+	err = staff.Walk(r.Context(), n.Hub, q, func(_ string, e staff.Entry) bool {
+		list = append(list, e)
+		return len(list) < limit
+	})
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, list)
+}

@@ -1,0 +1,158 @@
+package hubnode
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/stations"
+	"tramxa/service/node/cliout"
+)
+
+func officeOf(h *hub.Hub, pin identity.Pin) *stations.Office {
+	return &stations.Office{Hub: h, Pin: pin, Now: h.Now}
+}
+
+// Office invites, replaces and closes stations.
+func (n *Node) Office() *stations.Office { return officeOf(n.Hub, n.Copies.pin) }
+
+func (n *Node) openStations(w *work) {
+	w.pages.Stations.Office = n.Office()
+	w.handle("GET /v1/invitations", n.listInvited)
+	w.handle("POST /v1/invitations", n.invite)
+	w.handle("POST /v1/invitations/withdraw", n.withdraw)
+	w.handle("POST /v1/station", n.aboutStation)
+	w.handle("GET /v1/stations/unknown", func(w http.ResponseWriter, _ *http.Request) error {
+		list, err := n.UnknownStations()
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, list)
+	})
+}
+
+// ShowUnknown prints the stations that contact the node and are not registered.
+func ShowUnknown(w io.Writer, list []hub.UnknownStation) error {
+	for _, s := range list {
+		do := fmt.Sprintf("confirm by phone, then run 'tramxa hub invite --station %d --unit CODE' or 'tramxa hub stations add FILE'", s.Station)
+		if s.Taken {
+			do = "another station has this number; invite the commune as a new station"
+		}
+		if _, err := fmt.Fprintf(w, "unknown station %d called at %s and is not registered: %s\n", s.Station, cliout.ShortTime(s.Last.Local()), do); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stationIn reads a station's number; none is 0.
+func stationIn(q url.Values, name string) (journal.Station, error) {
+	n, err := strconv.ParseUint(cmp.Or(q.Get(name), "0"), 10, 32)
+	if err != nil {
+		return 0, cliout.Usagef("%q is no number of a station", q.Get(name))
+	}
+	return journal.Station(n), nil
+}
+
+// noteStation writes to the audit trail what a verb has done.
+func (n *Node) noteStation(ctx context.Context, what string, s journal.Station) error {
+	if !n.HasDesk() { // there is no trail yet
+		return nil
+	}
+	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "station." + what, About: strconv.FormatUint(uint64(s), 10)})
+}
+
+func (n *Node) listInvited(w http.ResponseWriter, _ *http.Request) error {
+	list, err := n.Office().Waiting()
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, list)
+}
+
+func (n *Node) invite(w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	s, err1 := stationIn(q, "station")
+	old, err2 := stationIn(q, "succeeds")
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	l, err := n.Office().Invite(r.Context(), stations.Wish{Station: s, Unit: q.Get("unit"), Name: q.Get("name"), Succeeds: old})
+	if err == nil {
+		err = n.noteStation(r.Context(), "invite", l.Station)
+	}
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, l)
+}
+
+func (n *Node) withdraw(w http.ResponseWriter, r *http.Request) error {
+	s, err := stationIn(r.URL.Query(), "station")
+	if err == nil {
+		err = n.Office().Withdraw(r.Context(), s)
+	}
+	if err == nil {
+		err = n.noteStation(r.Context(), "withdraw", s)
+	}
+	if err != nil {
+		return err
+	}
+	return n.listInvited(w, r)
+}
+
+// StationAnswer is the answer of 'hub station'.
+type StationAnswer struct {
+	stations.Standing
+	Advice string `json:"advice"` // who must do what
+}
+
+func (n *Node) aboutStation(w http.ResponseWriter, r *http.Request) error {
+	s, err := stationIn(r.URL.Query(), "station")
+	if err == nil {
+		err = n.decideAbout(r.Context(), s, r.URL.Query())
+	}
+	if do := r.URL.Query().Get("do"); err == nil && do != "" {
+		err = n.noteStation(r.Context(), do, s)
+	}
+	if err != nil {
+		return err
+	}
+	standing, err1 := n.Office().Standing(s)
+	pages, err2 := localui.TheRenderer()
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, StationAnswer{standing, hubpages.StationAdvice(localui.Words{Locale: pages.Locales["en"], Lang: "en"}, standing)})
+}
+
+func (n *Node) decideAbout(ctx context.Context, s journal.Station, q url.Values) error {
+	switch q.Get("do") {
+	case "replace":
+		return n.Office().Replace(ctx, s)
+	case "readmit":
+		return n.Office().Readmit(ctx, s)
+	case "close":
+		return n.Office().Close(ctx, s)
+	case "succeed":
+		by, err1 := stationIn(q, "by")
+		from, err2 := population.ParsePeriod(q.Get("from"))
+		if err := cmp.Or(err1, err2); err != nil {
+			return cliout.Usagef("%v", err)
+		}
+		return n.Office().Succeed(ctx, hub.Succession{Old: s, New: by, From: from}, q.Get("anyway") == "true")
+	}
+	n.CatchUp(ctx)
+	return nil
+}

@@ -1,0 +1,269 @@
+package rescuedialog
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+	"tramxa/service/node/station"
+)
+
+// Call is what the verb was asked for.
+type Call struct {
+	Base   installdir.Base
+	Roots  []string
+	Lang   string
+	JSON   bool
+	Dir    string // move: where to
+	Aside  bool
+	From   string // move: a copy that has the records a damaged journal lacks
+	Keys   restoresource.KeysWanted
+	KeyTo  string
+	With   bool // takeoff: the key file too
+	Std    cliout.Stdio
+	Log    *rescue.Log
+	Now    func() time.Time
+	Volume func(context.Context) []Volume // sticks and disks to write to
+}
+
+// Scripted does one act and answers.
+func (c *Call) Scripted(ctx context.Context, words []string) error {
+	want := map[string]int{"find": 1, "check": 2, "takeoff": 3, "rebuild": 2, "move": 2}
+	n, known := want[words[0]]
+	if !known || len(words) != n {
+		return cliout.Usagef("rescue takes: find, check PATH, takeoff PATH TO, rebuild PATH, move PATH --dir D, or nothing for the dialog")
+	}
+	if words[0] == "find" {
+		return c.find(ctx)
+	}
+	found, err := c.at(ctx, words[1])
+	if err != nil {
+		return err
+	}
+	switch words[0] {
+	case "check":
+		return c.check(ctx, found)
+	case "takeoff":
+		return c.takeOff(ctx, found, words[2])
+	case "rebuild":
+		return c.rebuild(ctx, found)
+	}
+	return c.move(ctx, found)
+}
+
+// foundLine is one line of 'rescue find'.
+type foundLine struct {
+	What    rescue.What     `json:"what"`
+	Path    string          `json:"path"`
+	Station journal.Station `json:"station"`
+	Epoch   journal.Epoch   `json:"epoch"`
+	Unit    string          `json:"unit"`
+	Copy    int             `json:"copy,omitempty"`
+	Changed time.Time       `json:"changed,omitzero"`
+	Bytes   int64           `json:"bytes"`
+	Key     string          `json:"key,omitempty"`
+	Sealed  string          `json:"sealed_keys,omitempty"`
+	Problem string          `json:"problem,omitempty"`
+}
+
+func lineOfFound(f rescue.Found) foundLine {
+	return foundLine{What: f.What, Path: f.Path, Station: f.Genesis.Origin.Station, Epoch: f.Genesis.Origin.Epoch, Unit: f.Genesis.Unit,
+		Copy: f.Backup.Number, Changed: f.Changed, Bytes: f.Bytes, Key: f.KeyFile, Sealed: f.Sealed, Problem: f.Problem}
+}
+
+func (c *Call) search(ctx context.Context) ([]rescue.Found, error) {
+	roots := c.Roots
+	if roots == nil {
+		roots = rescueRoots(ctx, c.Base)
+	}
+	return rescue.Find(ctx, rescue.FindOptions{Roots: roots})
+}
+
+func (c *Call) find(ctx context.Context) error {
+	list, err := c.search(ctx)
+	if err != nil {
+		return err
+	}
+	lines := make([]foundLine, 0, len(list))
+	for _, f := range list {
+		lines = append(lines, lineOfFound(f))
+	}
+	if c.JSON {
+		return cliout.WriteJSON(c.Std.Out, lines)
+	}
+	for _, l := range lines {
+		fmt.Fprintf(c.Std.Out, "%s %d, unit %s: %s", l.What, l.Station, l.Unit, l.Path)
+		if l.Copy > 0 {
+			fmt.Fprintf(c.Std.Out, " (copy %d)", l.Copy)
+		}
+		fmt.Fprintf(c.Std.Out, ", %d MB, %s\n", l.Bytes>>20, l.Changed.Local().Format("2006-01-02 15:04"))
+	}
+	if len(lines) == 0 {
+		fmt.Fprintln(c.Std.Out, "no station and no copy found")
+	}
+	return nil
+}
+
+// at is what lies at a path: a station, or the newest copy.
+func (c *Call) at(ctx context.Context, path string) (rescue.Found, error) {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return rescue.Found{}, err
+	}
+	// keys lie beside: in the folder above, or in a folder with the name of that and "-keys"
+	up := filepath.Dir(path)
+	list, err := rescue.Find(ctx, rescue.FindOptions{Roots: []string{path, up, up + "-keys", filepath.Dir(up)}, Depth: 2})
+	if err != nil {
+		return rescue.Found{}, err
+	}
+	for _, f := range list {
+		if f.Path == path || strings.HasPrefix(f.Path, path+string(filepath.Separator)) {
+			return f, nil
+		}
+	}
+	return rescue.Found{}, cliout.WithHint(fmt.Errorf("there is no station and no copy at %s", path), "'tramxa rescue find' lists what there is")
+}
+
+// said prints the log of what was done, or the answer as JSON.
+func (c *Call) said(v any) error {
+	if c.JSON {
+		return cliout.WriteJSON(c.Std.Out, v)
+	}
+	_, err := c.Log.WriteTo(c.Std.Out)
+	return err
+}
+
+func (c *Call) check(ctx context.Context, f rescue.Found) error {
+	r := rescue.Check(ctx, f, rescue.CheckOptions{KeyFile: c.Keys.File, Log: c.Log, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: c.Std.Err})})
+	d := station.Diagnosis{Whole: r.Whole, Items: r.Items}
+	for _, l := range r.Lanes {
+		d.Records += l.Records
+		d.Lanes = append(d.Lanes, station.LaneDiagnosis{Lane: l.Lane, Records: l.Records})
+	}
+	for _, bad := range r.Damage {
+		d.Damage = append(d.Damage, station.DamagedRange{Segment: bad.Segment, From: bad.From, To: bad.To, Offset: bad.Offset, Length: bad.Length})
+	}
+	if err := c.said(d); err != nil {
+		return err
+	}
+	switch {
+	case r.NoKey:
+		return cliout.WithHint(errors.New("there is no key file"), "give --key FILE")
+	case r.Err != nil:
+		return restoresource.ExplainCopy(r.Err, f.Backup)
+	case len(r.Items) > 0 && len(r.Damage) == 0:
+		return cliout.WithHint(r.Items, "nothing was changed; the journal is whole, and 'tramxa doctor --heal --from COPY' repairs these files in a station")
+	case !r.Whole:
+		return cliout.WithHint(errors.New("it is damaged"), "nothing was changed; 'tramxa rescue move' with --from COPY makes a whole one elsewhere")
+	}
+	return nil
+}
+
+func (c *Call) takeOff(ctx context.Context, f rescue.Found, to string) error {
+	to, err := filepath.Abs(to)
+	if err != nil {
+		return err
+	}
+	t, err := rescue.TakeOff(ctx, f, rescue.TakeOffOptions{To: to, WithKey: c.With, Log: c.Log})
+	if err != nil {
+		return err
+	}
+	return c.said(t)
+}
+
+func (c *Call) rebuild(ctx context.Context, f rescue.Found) error {
+	if f.What != rescue.Station {
+		return cliout.Usagef("only a station has a register to be made again")
+	}
+	key := c.Keys.File
+	if key == "" {
+		key = f.KeyFile
+	}
+	state, err := rescue.Rebuild(ctx, f, key, cliout.ShowStore(&cliout.ProgressPrinter{W: c.Std.Err}), c.Log)
+	if err != nil {
+		return restoresource.ExplainMending(err)
+	}
+	return c.said(map[string]any{"rows": state.Rows, "state": fmt.Sprintf("%x", state.Hash[:])})
+}
+
+func (c *Call) move(ctx context.Context, f rescue.Found) error {
+	if c.Dir == "" {
+		return cliout.Usagef("--dir says where the station goes")
+	}
+	dir, err := filepath.Abs(c.Dir)
+	if err != nil {
+		return err
+	}
+	keys, err := c.keysOf(f)
+	if err != nil {
+		return err
+	}
+	if c.KeyTo == "" {
+		c.KeyTo = dir + ".key"
+	}
+	keyTo, err := filepath.Abs(c.KeyTo)
+	if err != nil {
+		return err
+	}
+	t := rescue.Target{Dir: dir, KeyFile: keyTo, SetAside: c.Aside, Log: c.Log, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: c.Std.Err})}
+	if c.From != "" {
+		b, err := restoresource.Find(c.From, 0)
+		if err != nil {
+			return err
+		}
+		t.Sources = append(t.Sources, restoresource.LateSource{F: b, Keys: keys})
+	}
+	s, err := moveHere(ctx, f, keys, t, false)
+	if err != nil {
+		return restoresource.ExplainMending(err)
+	}
+	return c.said(map[string]any{"sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "unreadable": s.Bad})
+}
+
+// keysOf are a station's keys: named, by code, or found near it. None fits what cannot be
+// read.
+func (c *Call) keysOf(f rescue.Found) (store.Keys, error) {
+	if err := f.Unread(); err != nil {
+		return store.Keys{}, restoresource.ExplainCopy(err, f.Backup)
+	}
+	k := c.Keys
+	if k.File == "" && !k.Code {
+		if k.File = f.KeyFile; k.File == "" {
+			return store.Keys{}, cliout.WithHint(errors.New("no key file lies near the station"), "give --key FILE, or --code and the code from the recovery sheet")
+		}
+	}
+	return k.Open(f)
+}
+
+// moveHere moves a station and furnishes it: its configuration comes along, but
+// for the place of its keys. installed: it becomes this PC's station.
+func moveHere(ctx context.Context, f rescue.Found, keys store.Keys, t rescue.Target, installed bool) (rescue.Settled, error) {
+	c := config.Station{Listen: config.DefaultPage}
+	if old, err := config.Read(f.Path); err == nil && old.Station != nil {
+		c = *old.Station
+	}
+	c.Key, c.Backup = t.KeyFile, nil // folders of another PC
+	if installed {
+		c.Listen, c.LAN, c.LANHelp = config.DefaultPage, config.DefaultLAN, config.DefaultLANHelp
+	}
+	t.Omit = append(t.Omit, config.Name, config.InstallFile, config.RegistrationFile, config.PracticeDir)
+	t.Finish = config.Furnisher(c, keys, nil)
+	return rescue.Move(ctx, f, keys, t)
+}
+
+// Menu asks on the screen what to do, until there is nothing more.
+func (c *Call) Menu(ctx context.Context) error {
+	m := Menu{Call: c, In: bufio.NewReader(c.Std.In), Out: c.Std.Out}
+	return m.run(ctx)
+}

@@ -1,0 +1,127 @@
+package restoresource
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// Find finds the copy with this number in a place, or the newest; or the
+// backup that the folder is. Beside copies of a newer program an older one must be
+// named: the newest that can be read here is not the newest there is.
+func Find(from string, number int) (rescue.Found, error) {
+	from, err := filepath.Abs(from)
+	if err != nil {
+		return rescue.Found{}, err
+	}
+	list, err := backups.Look(nil, from)
+	if serr := oneStation(from); serr != nil {
+		return rescue.Found{}, serr
+	}
+	newer := errors.Is(err, journal.ErrNewer)
+	switch {
+	case newer && len(list) > 0 && number == 0:
+		last := list[len(list)-1]
+		return rescue.Found{}, cliout.WithHint(err, fmt.Sprintf("use that version; --copy %d takes the newest that this one reads, up to record %d", last.Number, last.Manifest.Seq))
+	case err != nil && !(newer && len(list) > 0):
+		return rescue.Found{}, ExplainNewer(err)
+	case len(list) == 0: // the error says what is missing
+		c, err := backups.OpenFolder(nil, from)
+		return rescue.Found{What: rescue.Backup, Path: from, Backup: c}, ExplainNewer(err)
+	}
+	for _, c := range slices.Backward(list) { // the newest last
+		if number == 0 || c.Number == number {
+			return rescue.FoundCopy(c), nil
+		}
+	}
+	if err != nil {
+		return rescue.Found{}, ExplainNewer(err)
+	}
+	return rescue.Found{}, fmt.Errorf("there is no copy %d in %s; there are %d to %d", number, from, list[0].Number, list[len(list)-1].Number)
+}
+
+// oneStation refuses a place with copies of more than one station, also when only a
+// newer program can read those of one.
+func oneStation(place string) error {
+	entries, err := os.ReadDir(place)
+	if err != nil {
+		return nil // what follows says it
+	}
+	var folders []string
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), "station-") {
+			continue
+		}
+		if list, _, err := backups.Copies(nil, filepath.Join(place, e.Name())); len(list) > 0 || errors.Is(err, journal.ErrNewer) {
+			folders = append(folders, e.Name())
+		}
+	}
+	if len(folders) < 2 {
+		return nil
+	}
+	return cliout.WithHint(fmt.Errorf("%s holds copies of more than one station", place), "name the folder of one: "+strings.Join(folders, ", "))
+}
+
+// KeysWanted says how the keys of a copy come.
+type KeysWanted struct {
+	File string
+	Code bool   // typed on in
+	Dir  string // of a station here whose keys may fit; "": none
+	In   io.Reader
+}
+
+// Open gives the keys, which fit the copy.
+func (k KeysWanted) Open(f rescue.Found) (store.Keys, error) {
+	switch {
+	case k.Code:
+		s := bufio.NewScanner(io.LimitReader(k.In, 4<<10))
+		if !s.Scan() {
+			return store.Keys{}, cliout.Usagef("the recovery code is read from the standard input")
+		}
+		return OpenWithCode(f, s.Text())
+	case k.File == "":
+		c, err := config.StationPart(k.Dir)
+		if err != nil {
+			return store.Keys{}, cliout.WithHint(err, "give --key FILE, or --code and the code from the recovery sheet")
+		}
+		k.File = c.Key
+	}
+	return store.ReadKeys(journal.OS, k.File)
+}
+
+// OpenWithCode opens the sealed keys that lie with a copy or a station.
+func OpenWithCode(f rescue.Found, typed string) (store.Keys, error) {
+	code, err := backups.ParseRecoveryCode(typed)
+	if err != nil {
+		return store.Keys{}, err
+	}
+	var b []byte
+	if f.Sealed != "" {
+		b, err = journal.ReadFile(journal.OS, f.Sealed, backups.SealedSize)
+	} else if b, err = nil, os.ErrNotExist; f.Backup.Folder != "" {
+		b, err = f.Backup.Sealed()
+	}
+	if err != nil {
+		return store.Keys{}, cliout.WithHint(fmt.Errorf("the sealed keys: %w", err), "without "+backups.SealedName+" the code opens nothing; give the key file")
+	}
+	keys, err := backups.OpenKeys(b, code)
+	if err != nil {
+		return store.Keys{}, err
+	}
+	if len(f.Genesis.Key) > 0 && !f.Genesis.Key.Equal(keys.Signer.Public()) {
+		return store.Keys{}, journal.ErrWrongKey
+	}
+	return keys, nil
+}

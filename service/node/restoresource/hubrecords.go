@@ -1,0 +1,73 @@
+package restoresource
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// HubRecords is the province's archive as the installation with this number may
+// read it.
+func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Logger) (store.Source, error) {
+	pin, err := identity.ParsePin(c.HubPin)
+	if err != nil {
+		return nil, cliout.WithHint(fmt.Errorf("hub_pin in %s: %w", config.Name, err), "'tramxa hub init' prints it")
+	}
+	now := clock.New(clock.Options{})
+	tls, err := identity.ClientTLS(identity.ClientOptions{Station: keys.Station, Key: keys.Signer, Pin: pin, Metered: c.Metered,
+		Clock: identity.Clock{Now: now.Now, Floor: now.Floor}})
+	if err != nil {
+		return nil, err
+	}
+	f := &spoke.Fetcher{Dialer: &link.Dialer{TLS: tls}, Addresses: c.Hub, Origin: journal.Origin{Station: keys.Station, Epoch: keys.Epoch},
+		App: cliout.ReadVersion().Version, Metered: c.Metered, Log: log, Clock: now.Now,
+		MaxBackoff: 3 * time.Second} // somebody waits
+	copy(f.Install[:], install)
+	if _, err := rand.Read(f.Boot[:]); err != nil {
+		return nil, err
+	}
+	return &spoke.HubRecords{Fetcher: f, Epoch: keys.Epoch, Key: keys.Signer.Public().(ed25519.PublicKey), Secret: keys.Secret}, nil
+}
+
+// ExplainMending adds what to do to the errors of a hub that gives nothing.
+func ExplainMending(err error) error {
+	switch {
+	case errors.Is(err, spoke.ErrFenced):
+		return cliout.WithHint(err, "if the other copy is off for good, 'tramxa hub stations replace STATION EPOCH' at the province lets this one take its place; then run it again")
+	case errors.Is(err, spoke.ErrUnregistered), errors.Is(err, spoke.ErrRejected):
+		return err
+	case errors.Is(err, store.ErrLocked):
+		return cliout.WithHint(err, "stop the station first")
+	}
+	return ExplainNewer(err)
+}
+
+// LateSource is a copy as a source of records, opened when it is asked.
+type LateSource struct {
+	F    rescue.Found
+	Keys store.Keys
+}
+
+// Records is store.Source.
+func (l LateSource) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
+	src, dir := l.F.Backup.FS()
+	b, err := store.OpenBackupWith(src, dir, l.Keys)
+	if err != nil {
+		return err
+	}
+	return b.Records(ctx, s, fn)
+}

@@ -1,0 +1,271 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/store"
+	"tramxa/localui/stationpages"
+	"tramxa/service/node/config"
+)
+
+// What was recorded here while the station waited to take the lost one's place is a
+// branch after it has come back (store.Branch). It is written again under the same ids;
+// what the rules do not let through is shown to people.
+
+// branchesFile names the branches that nobody has to look at any more. Without it none
+// has to be: programs before it left all of it to people.
+const branchesFile = "branches.json"
+
+type branchesDone struct {
+	Version int      `json:"version"`
+	Done    []string `json:"done"` // folders
+}
+
+// BeforeRejoin is called before a station that is not running rejoins, so that what it
+// leaves beside is written again at the next start, and nothing older.
+func BeforeRejoin(o store.Options) error {
+	name := filepath.Join(o.Dir, branchesFile)
+	if b, err := config.ReadIfThere(name, mostBranches); err != nil || b != nil {
+		return err
+	}
+	older, err := store.Branches(o)
+	if err != nil {
+		return err
+	}
+	f := branchesDone{Version: 1, Done: []string{}}
+	for _, b := range older {
+		f.Done = append(f.Done, filepath.Base(b.Folder))
+	}
+	return f.write(name)
+}
+
+// mostBranches bounds the file in bytes.
+const mostBranches = 1 << 20
+
+func (f branchesDone) write(name string) error {
+	b, err := store.Seal(f)
+	if err != nil {
+		return err
+	}
+	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+}
+
+// leftovers are what is left to people of the branches of a running station.
+type leftovers struct {
+	n *Node
+
+	mu   sync.Mutex
+	open []string // folders that have some
+	list []stationpages.Left
+}
+
+// Left lists them.
+func (l *leftovers) Left() []stationpages.Left {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.list
+}
+
+// Done is called when somebody has seen to all of them.
+func (l *leftovers) Done() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := l.finish(l.open); err != nil {
+		return err
+	}
+	l.open, l.list = nil, nil
+	l.n.Store().Announce()
+	return nil
+}
+
+func (l *leftovers) file() string { return filepath.Join(l.n.Dir, branchesFile) }
+
+// finished reads which folders nobody has to look at. A damaged file names none.
+func (l *leftovers) finished() (f branchesDone, there bool, err error) {
+	b, err := config.ReadIfThere(l.file(), mostBranches)
+	if err != nil || b == nil {
+		return f, false, err
+	}
+	if store.Unseal(b, &f) != nil {
+		f = branchesDone{}
+	}
+	return f, true, nil
+}
+
+func (l *leftovers) finish(folders []string) error {
+	f, _, err := l.finished()
+	if err != nil || len(folders) == 0 {
+		return err
+	}
+	return branchesDone{Version: 1, Done: append(f.Done, folders...)}.write(l.file())
+}
+
+// reopen marks a branch as unfinished, so that all replays it and lists what is left of it.
+func (l *leftovers) reopen(folder string) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	f, _, err := l.finished()
+	if err != nil || !slices.Contains(f.Done, folder) {
+		return err
+	}
+	f.Done = slices.DeleteFunc(f.Done, func(done string) bool { return done == folder })
+	return f.write(l.file())
+}
+
+// writeAgain does it for every branch that is not finished, and again later for what
+// could not be done now.
+func (l *leftovers) writeAgain(ctx context.Context) error {
+	for ctx.Err() == nil {
+		_, err := l.all(ctx)
+		if err == nil {
+			return nil
+		}
+		l.n.log.Warn("what was recorded before the station came back is not all written again yet", "error", err, "again", fetchAgain)
+		select {
+		case <-ctx.Done():
+		case <-time.After(fetchAgain):
+		}
+	}
+	return nil
+}
+
+// replayResult is the outcome of replaying the commands of one branch.
+type replayResult struct {
+	recorded int // by this replay
+	present  int // in the book before this replay
+	left     []stationpages.Left
+}
+
+// all replays the unfinished branches and returns the results by folder name.
+func (l *leftovers) all(ctx context.Context) (map[string]replayResult, error) {
+	finished, some, err := l.finished()
+	if err != nil || !some {
+		return nil, err
+	}
+	o := store.Options{Dir: l.n.Dir, KeyFile: l.n.Config.Key, Log: l.n.log.For("station", l.n.Dir)}
+	branches, err := store.Branches(o)
+	if err != nil {
+		return nil, err
+	}
+	results := map[string]replayResult{}
+	var open, whole []string
+	var left []stationpages.Left
+	for _, b := range branches {
+		name := filepath.Base(b.Folder)
+		if b.Lane != journal.LaneRegister || slices.Contains(finished.Done, name) {
+			continue
+		}
+		res, err := l.branch(ctx, o, b)
+		if err != nil {
+			return nil, err
+		}
+		results[name] = res
+		if len(res.left) == 0 {
+			whole = append(whole, name)
+			continue
+		}
+		open, left = append(open, name), append(left, res.left...)
+	}
+	l.mu.Lock()
+	l.open, l.list = open, left
+	l.mu.Unlock()
+	l.n.Store().Announce()
+	return results, l.finish(whole)
+}
+
+// branch writes the commands of one branch again.
+func (l *leftovers) branch(ctx context.Context, o store.Options, b store.Branch) (res replayResult, err error) {
+	again := l.n.Registrar().NewAgain(b.From - 1)
+	var cmd []registrar.Old
+	imports := newBranchImports(uint64(b.From))
+	slips := map[uint64]bool{} // the operations that approved one
+	record := func() error {
+		if len(cmd) == 0 {
+			return nil
+		}
+		a, err := again.Record(ctx, cmd)
+		switch {
+		case errors.Is(err, registrar.ErrBadCommand), errors.Is(err, registrar.ErrForbidden):
+		case err != nil:
+			return err
+		case a.Status == registrar.StatusRecorded:
+			if a.Repeat {
+				res.present++
+			} else {
+				res.recorded++
+			}
+			cmd = nil
+			return nil
+		}
+		env := cmd[0].Envelope
+		begun, begins := cmd[0].Entry.(population.OperationBegun)
+		switch {
+		case begins && begun.What == slipentry.Operation:
+			slips[cmd[0].Seq] = true
+			if err := l.n.reopenSlip(ctx, cmd[0].Seq, begun, env.Actor); err != nil {
+				return err
+			}
+		case begins && begun.What == importOperation:
+			imports.files[cmd[0].Seq] = begun.Source
+		case cmd[0].Entry.Kind() != population.KindOperationEnded:
+			left := stationpages.Left{At: clock.Stamp(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
+			present := false
+			err := l.n.View(ctx, func(v *register.View) error {
+				left.File, left.Imported = imports.file(v, uint64(env.Op))
+				left.Area = imports.areaNumber(v, left.Entry)
+				present = left.Imported && !slices.ContainsFunc(cmd, func(o registrar.Old) bool { return !imports.inBook(v, o.Entry) })
+				return v.Err()
+			})
+			if err != nil {
+				return err
+			}
+			if present {
+				res.present++
+			} else {
+				res.left = append(res.left, left)
+			}
+		}
+		cmd = nil
+		return nil
+	}
+	mint := population.Mint(l.n.Store().Origin().Mint)
+	err = store.ReadBranch(ctx, o, b, func(r journal.Record) error {
+		old := registrar.Old{Seq: uint64(r.Seq)}
+		env, err := r.Envelope()
+		if err != nil {
+			return err
+		}
+		old.Envelope = env
+		if old.Entry, err = population.DecodeBody(mint, population.Kind(env.Kind), env.Version, r.Body); err != nil {
+			return err
+		}
+		if len(cmd) > 0 && (env.DeviceSeq == 0 || env.Device != cmd[0].Envelope.Device || env.DeviceSeq != cmd[0].Envelope.DeviceSeq) {
+			if err := record(); err != nil {
+				return err
+			}
+		}
+		if a, ok := old.Entry.(population.AreaDefined); ok {
+			imports.areas[a.ID] = a.Number
+		}
+		cmd = append(cmd, old)
+		return nil
+	})
+	if err == nil {
+		err = record()
+	}
+	if err == nil {
+		l.n.log.Info("what was recorded before the station came back is written again", "commands", res.recorded+res.present, "left", len(res.left))
+	}
+	return res, err
+}

@@ -1,0 +1,77 @@
+package station
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"io"
+	"net/http"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/circular/adopt"
+	"tramxa/appliance/rules"
+	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+)
+
+// circulars is what the pages and the verb do with a circular of the province.
+type circulars struct{ n *Node }
+
+// Look says what a signed file would change.
+func (c circulars) Look(ctx context.Context, file []byte) (change *adopt.Change, err error) {
+	pin, err := identity.ParsePin(c.n.Config.HubPin)
+	if err != nil {
+		return nil, adopt.ErrNoProvince
+	}
+	today, _ := c.n.Clock().Today()
+	err = c.n.View(ctx, func(v *register.View) error {
+		change, err = adopt.Look(v, file, ed25519.PublicKey(pin[:]), today)
+		return err
+	})
+	return change, err
+}
+
+// Adopt puts a signed file in force. Sent again with the same key it answers the same.
+func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error) {
+	change, err := c.Look(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+	a, err := c.n.Registrar().Record(ctx, actor, registrar.Command{Key: key, Entries: []population.Entry{change.Entry()}})
+	if err != nil {
+		return nil, err
+	}
+	if a.Status != registrar.StatusRecorded {
+		return nil, errors.New(rules.Text(a.Findings[0], "en"))
+	}
+	return change, c.learn(ctx)
+}
+
+// learn makes the program know the codes of what was adopted.
+func (c circulars) learn(ctx context.Context) error { return c.n.View(ctx, circular.Learn) }
+
+// handleCircular answers what a circular changes, and adopts it unless only asked.
+func (n *Node) handleCircular(w http.ResponseWriter, r *http.Request) error {
+	file, err := io.ReadAll(io.LimitReader(r.Body, circular.MaxFile+1))
+	if err != nil {
+		return err
+	}
+	c := circulars{n}
+	var change *adopt.Change
+	if r.URL.Query().Get("preview") == "true" {
+		change, err = c.Look(r.Context(), file)
+	} else {
+		var actor uint32
+		if actor, err = n.actor(r.Context(), r.URL.Query().Get("as")); err != nil {
+			return err
+		}
+		change, err = c.Adopt(r.Context(), actor, registrar.Key{}, file)
+	}
+	if err != nil {
+		return cliout.Refusedf("%w; nothing was changed", err)
+	}
+	return cliout.WriteJSON(w, change)
+}

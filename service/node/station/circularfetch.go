@@ -1,0 +1,175 @@
+package station
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/localui/stationpages"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+)
+
+// Circulars that the province gave out lie in a folder until somebody adopts them.
+const circularDir = "circulars"
+
+const (
+	circularLook     = time.Minute     // to look whether the province is to be asked, see news
+	circularPatience = 5 * time.Second // of 'station sync', whose own work is done
+)
+
+// watch asks the province, whenever there may be something new, until ctx ends.
+func (c circulars) watch(ctx context.Context) error {
+	tick := time.NewTicker(circularLook)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+		now, _ := c.n.Clock().Now()
+		if !c.n.line.news.due(askCirculars, c.n.Metered(), now) {
+			continue
+		}
+		if err := c.fetch(ctx); err != nil && ctx.Err() == nil {
+			c.n.log.Info("the province was not asked for circulars", "error", err)
+		}
+	}
+}
+
+// fetch brings what the province has and this station has not. What is not signed by it is
+// not kept.
+func (c circulars) fetch(ctx context.Context) error {
+	if len(c.n.Config.Hub) == 0 {
+		return nil
+	}
+	pin, err := identity.ParsePin(c.n.Config.HubPin)
+	if err != nil {
+		return err
+	}
+	dialer, err := c.n.dialer()
+	if err != nil {
+		return err
+	}
+	have, err := c.known(ctx)
+	if err != nil {
+		return err
+	}
+	client := &spoke.Updates{Dialer: dialer, Addresses: c.n.Config.Hub, Log: c.n.log.For("circular", c.n.Dir)}
+	for len(have) < link.MaxHave {
+		file, err := client.Circular(ctx, have)
+		if err != nil {
+			return err
+		}
+		if file == nil {
+			break
+		}
+		of, err := circular.Open(file, ed25519.PublicKey(pin[:]))
+		if err != nil {
+			return fmt.Errorf("a circular of the province: %w", err)
+		}
+		if err := c.keep(of.Name, file); err != nil {
+			return err
+		}
+		have = append(have, sha256.Sum256(file))
+	}
+	if !c.n.Metered() || !c.n.line.news.current(askCirculars) { // a request costs a metered line 2 kB
+		if err := c.n.fetchSignerRoots(ctx, client); err != nil {
+			return err
+		}
+	}
+	now, _ := c.n.Clock().Now()
+	c.n.line.news.settled(askCirculars, now)
+	c.n.keepLine()
+	return nil
+}
+
+// keep writes a file whose name people recognise.
+func (c circulars) keep(name string, file []byte) error {
+	dir := filepath.Join(c.n.Dir, circularDir)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	slug := strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' {
+			return r
+		}
+		return '-'
+	}, population.Key2(name))
+	for n := 1; ; n++ {
+		at := filepath.Join(dir, slug+circular.Extension)
+		if n > 1 {
+			at = filepath.Join(dir, fmt.Sprintf("%s-%d%s", slug, n, circular.Extension))
+		}
+		if _, err := os.Lstat(at); errors.Is(err, fs.ErrNotExist) {
+			return journal.WriteFileAtomic(journal.OS, at, file, 0o600)
+		}
+	}
+}
+
+// known are the circulars that were adopted or lie here.
+func (c circulars) known(ctx context.Context) (have []link.Hash, err error) {
+	err = c.n.View(ctx, func(v *register.View) error {
+		for _, l := range v.Layouts() {
+			if e, ok := l.Entry.(population.LayoutAdopted); ok {
+				have = append(have, sha256.Sum256(e.File))
+			}
+		}
+		return v.Err()
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range c.lying() {
+		have = append(have, sha256.Sum256(w.File))
+	}
+	return have, nil
+}
+
+// lying reads the folder. It skips a damaged file, which is therefore fetched again.
+func (c circulars) lying() (list []stationpages.Circulated) {
+	pin, err := identity.ParsePin(c.n.Config.HubPin)
+	if err != nil {
+		return nil
+	}
+	names, _ := filepath.Glob(filepath.Join(c.n.Dir, circularDir, "*"+circular.Extension))
+	for _, name := range names {
+		file, err := os.ReadFile(name)
+		if err == nil {
+			_, err = circular.Open(file, ed25519.PublicKey(pin[:]))
+		}
+		if err == nil {
+			list = append(list, stationpages.Circulated{Name: filepath.Base(name), File: file})
+		}
+	}
+	return list
+}
+
+// Waiting are the circulars of the province that this station did not adopt yet.
+func (c circulars) Waiting(v *register.View) (list []stationpages.Circulated) {
+	adopted := make(map[string]bool)
+	for _, l := range v.Layouts() {
+		if e, ok := l.Entry.(population.LayoutAdopted); ok {
+			adopted[string(e.File)] = true
+		}
+	}
+	for _, w := range c.lying() {
+		if !adopted[string(w.File)] {
+			list = append(list, w)
+		}
+	}
+	return list
+}

@@ -1,0 +1,383 @@
+package station
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"tramxa/appliance/lib/textenc"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/localui/stationpages"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+)
+
+// Handler answers the station verbs.
+func Handler(n *Node) http.Handler {
+	mux := http.NewServeMux()
+	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			if err := fn(w, r); err != nil {
+				control.WriteProblem(w, err)
+			}
+		})
+	}
+	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
+	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
+	handle("POST /v1/restart", n.handleRestart)
+	handle("GET /v1/restart", func(w http.ResponseWriter, _ *http.Request) error {
+		return cliout.WriteJSON(w, RestartWaiting{n.Works.Waiting()})
+	})
+	handle("POST /v1/record", n.handleRecord)
+	handle("POST /v1/import", n.long("import", n.handleImport))
+	handle("POST /v1/undo", n.long("undo", n.handleUndo))
+	handle("GET /v1/users", n.handleUsers)
+	handle("POST /v1/users", n.handleAddUser)
+	handle("POST /v1/password", n.handlePassword)
+	handle("GET /v1/clock", n.handleClock)
+	handle("POST /v1/clock", n.handleClock)
+	handle("POST /v1/sync", n.handleSync)
+	handle("POST /v1/certificates", n.handleVital)
+	handle("POST /v1/join", n.handleJoin)
+	handle("GET /v1/courier", n.handleCourierExport)
+	handle("POST /v1/courier", n.handleCourierImport)
+	handle("POST /v1/backup", n.long("backup", n.handleBackup))
+	handle("POST /v1/finalize", n.handleFinalize)
+	handle("POST /v1/verify", n.long("verify", n.handleVerify))
+	handle("GET /v1/export", n.handleExport)
+	handle("GET /v1/list", n.handleList)
+	handle("GET /v1/print/a0", n.handlePrintA0)
+	handle("GET /v1/print/check", n.handlePrintCheck)
+	handle("POST /v1/circular", n.handleCircular)
+	handle("GET /v1/doubles", n.handleDoubles)
+	handle("GET /v1/report", n.handleReport)
+	handle("GET /v1/phones", n.handlePhones)
+	handle("POST /v1/phones", n.handlePhoneInvite)
+	handle("POST /v1/phones/close", n.handlePhoneClose)
+	handle("POST /v1/phones/letters", n.handlePhoneLetters)
+	return mux
+}
+
+// Status is what 'station status' shows.
+type Status struct {
+	Station  uint32    `json:"station"`
+	Epoch    uint32    `json:"epoch"`
+	Unit     string    `json:"unit"`
+	Saved    uint64    `json:"saved"`   // records durable here
+	Acked    uint64    `json:"acked"`   // records the province has
+	Waiting  uint64    `json:"waiting"` // records still to send
+	AckedAt  time.Time `json:"acked_at,omitzero"`
+	Leaves   time.Time `json:"leaves,omitzero"` // when what waits is sent by itself
+	Line     string    `json:"line"`            // stage of the line to the hub
+	Problem  string    `json:"problem,omitempty"`
+	FreeMB   uint64    `json:"free_mb"`
+	Full     bool      `json:"full,omitempty"`
+	Clock    time.Time `json:"clock"`
+	Trusted  bool      `json:"clock_trusted"`
+	Heals    int       `json:"heals"` // times the view was made again since the start
+	Failed   string    `json:"failed,omitempty"`
+	Accounts int       `json:"accounts"`
+	Keys     string    `json:"sealed_keys"` // no_code, here, at_hub
+
+	Files *stationpages.FileStatus `json:"files,omitempty"` // slips, signed reports and the like
+
+	Forgotten bool `json:"forgotten,omitempty"` // the hub had records and no longer knows the station
+
+	Level    uint8  `json:"level"`              // data level that is written
+	Finalize string `json:"finalize,omitempty"` // what the newest level waits for: trial, contact, hub, ready
+
+	Backup *backupState `json:"backup,omitempty"` // of the copies; none: never tried
+}
+
+// Summary is what 'station status' tells.
+func (n *Node) Summary() Status {
+	st := n.Status()
+	s := Status{Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
+		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
+		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Heals, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
+	s.Keys, s.Files = province{n}.Keys(), n.fileSummary()
+	s.Level, s.Finalize = n.Store().Level(), string(n.finalizeState())
+	if st.Failed != nil {
+		s.Failed = st.Failed.Error()
+	}
+	if sp := n.Spoke.Load(); sp != nil {
+		ss := sp.Status()
+		s.Line, s.Leaves = string(ss.Stage), ss.Leaves
+		if ss.LastError != nil {
+			s.Problem = ss.LastError.Error()
+		}
+	}
+	if s.Forgotten = n.delivery().Forgotten(); s.Forgotten {
+		s.Problem = errForgotten.Error() + "; " + n.rejoinHint()
+	}
+	return s
+}
+
+// screen is what a console beside the machine shows of the running station.
+func (n *Node) screen() screen {
+	s := screen{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
+	if d := n.doors.Load(); d != nil {
+		s.Addresses, s.Mark = d.Addresses(), d.Fingerprint()
+	}
+	if code := n.code.Load(); code != nil && n.Auth.Empty() {
+		s.Code = *code
+	}
+	return s
+}
+
+// RestartAnswer says whether the station starts again now, or what that waits for.
+type RestartAnswer struct {
+	Restarting bool     `json:"restarting"`
+	WaitsFor   []string `json:"waits_for,omitempty"`
+}
+
+// RestartWaiting says whether a restart waits for something that runs.
+type RestartWaiting struct {
+	Waiting bool `json:"waiting"`
+}
+
+// handleRestart ends the process so that its launcher starts it again: an update
+// was put in place. Without a launcher nobody would. Long works are waited for, and
+// so is the answer.
+func (n *Node) handleRestart(w http.ResponseWriter, r *http.Request) error {
+	if n.Launcher == nil || n.Restart == nil {
+		return cliout.WithHint(errors.New("this station was started by hand"), "stop it and start it again yourself")
+	}
+	answered, err := n.Works.Begin("")
+	if err != nil {
+		return cliout.WriteJSON(w, RestartAnswer{Restarting: true})
+	}
+	defer answered()
+	waits := n.RestartWhenIdle(r.URL.Query().Get("why"))
+	return cliout.WriteJSON(w, RestartAnswer{Restarting: len(waits) == 0, WaitsFor: waits})
+}
+
+// AnswerLine is one answer of 'station record'.
+type AnswerLine struct {
+	Line     int             `json:"line"`
+	Key      string          `json:"key,omitempty"`
+	Status   string          `json:"status"` // recorded, ask, refused, error
+	Seqs     []uint64        `json:"seqs,omitempty"`
+	IDs      []population.ID `json:"ids,omitempty"`
+	Repeat   bool            `json:"repeat,omitempty"`
+	Findings []findingLine   `json:"findings,omitempty"`
+	Error    string          `json:"error,omitempty"`
+}
+
+type findingLine struct {
+	Rule  string `json:"rule"`
+	Level string `json:"level"`
+	Field string `json:"field,omitempty"`
+	Text  string `json:"text"`
+}
+
+func findingLines(list []rules.Finding, lang string) []findingLine {
+	out := make([]findingLine, 0, len(list))
+	for _, f := range list {
+		level := "soft"
+		if f.Hard {
+			level = "hard"
+		}
+		out = append(out, findingLine{Rule: f.Rule, Level: level, Field: f.Field, Text: rules.Text(f, lang)})
+	}
+	return out
+}
+
+// maxLine bounds one command; ParseCommand refuses longer ones too.
+const maxLine = 64 << 10
+
+// handleRecord writes commands one after the other and answers each as soon as
+// it is durable. A line that cannot be taken is answered and passed over.
+func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
+	actor, err := n.actor(r.Context(), r.URL.Query().Get("as"))
+	if err != nil {
+		return err
+	}
+	rc := http.NewResponseController(w)
+	_ = rc.EnableFullDuplex()
+	lang := r.URL.Query().Get("lang")
+	in := bufio.NewReaderSize(textenc.Reader(r.Body), maxLine+2)
+	for line := 1; ; line++ {
+		b, err := readLine(in)
+		if len(b) > 0 || err == nil || errors.Is(err, errLongLine) {
+			a := n.recordLine(r.Context(), actor, b, err, lang)
+			a.Line = line
+			if a.Status != "" {
+				if err := cliout.WriteJSON(w, a); err != nil {
+					return nil // nobody listens any more; what was answered is saved
+				}
+				_ = rc.Flush()
+			}
+		}
+		if err != nil && !errors.Is(err, errLongLine) {
+			return nil
+		}
+	}
+}
+
+var errLongLine = errors.New("line is longer than 64 KiB")
+
+// readLine reads a line without its end; a longer one is read over and reported.
+func readLine(in *bufio.Reader) ([]byte, error) {
+	b, err := in.ReadSlice('\n')
+	if !errors.Is(err, bufio.ErrBufferFull) {
+		if err == nil {
+			b = b[:len(b)-1]
+		}
+		return b, err
+	}
+	for errors.Is(err, bufio.ErrBufferFull) {
+		_, err = in.ReadSlice('\n')
+	}
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	return []byte{}, errLongLine
+}
+
+func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr error, lang string) AnswerLine {
+	if errors.Is(readErr, errLongLine) {
+		return AnswerLine{Status: "error", Error: readErr.Error()}
+	}
+	if len(trimSpace(b)) == 0 {
+		return AnswerLine{}
+	}
+	cmd, err := registrar.ParseCommand(b)
+	if err != nil {
+		return AnswerLine{Status: "error", Error: err.Error()}
+	}
+	a, err := n.Registrar().Record(ctx, actor, cmd)
+	if err != nil {
+		return AnswerLine{Key: cmd.Key.String(), Status: "error", Error: err.Error()}
+	}
+	return AnswerLine{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
+		Findings: findingLines(a.Findings, lang)}
+}
+
+func trimSpace(b []byte) []byte {
+	for len(b) > 0 && (b[len(b)-1] == '\r' || b[len(b)-1] == ' ' || b[len(b)-1] == '\t') {
+		b = b[:len(b)-1]
+	}
+	return b
+}
+
+// actor finds who writes: the login given, or the only one who could.
+func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
+	var number uint32
+	err := n.View(ctx, func(v *register.View) error {
+		if login != "" {
+			if number = v.UserByLogin(login); number == 0 {
+				return fmt.Errorf("no user %q in the book", login)
+			}
+			return nil
+		}
+		for _, u := range v.Users() {
+			if u.Disabled || (u.Role != population.RoleHead && u.Role != population.RoleOfficer) {
+				continue
+			}
+			if number != 0 {
+				return cliout.Usagef("several users may write: say who with --as LOGIN")
+			}
+			number = u.Number
+		}
+		return nil // 0 only on a station without users, where the rules allow the first alone
+	})
+	return number, err
+}
+
+// syncPatience is how long 'station sync' waits while nothing moves: longer than
+// a hub needs to choose a new leader.
+const syncPatience = 30 * time.Second
+
+func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
+	before := n.Status().Acked.Seq
+	n.redeem(r.Context())
+	n.refreshTime(r.Context())
+	sp := n.Spoke.Load()
+	if sp == nil {
+		if len(n.Config.Hub) == 0 {
+			return cliout.Usagef("this station has no hub: put it into %s", config.Name)
+		}
+		ctx, stop := context.WithCancel(r.Context())
+		defer stop()
+		var err error
+		if sp, err = n.newSpoke(); err != nil {
+			return err
+		}
+		ended := make(chan struct{})
+		go func() { defer close(ended); _ = sp.Run(ctx) }()
+		defer func() { stop(); <-ended }() // it keeps what it learned before the station is closed
+	}
+	asked := time.Now()
+	flushed := n.flushFiles()
+	sp.Now()
+	moved, since := n.Status().Acked.Seq, asked
+	tick := time.NewTicker(50 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		line, st := sp.Status(), n.Status()
+		before = min(before, st.Acked.Seq)
+		// The cursor proves nothing until the hub was asked: it may have been restored.
+		checked := line.Connected || !line.Checked.Before(asked)
+		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && n.delivery().Forgotten() {
+			return cliout.Unreachable(errForgotten, n.rejoinHint())
+		}
+		if st.Waiting == 0 && (checked || time.Since(asked) > syncPatience) {
+			ctx, stop := context.WithTimeout(r.Context(), circularPatience)
+			if err := (circulars{n}).fetch(ctx); err != nil {
+				n.log.Info("the province was not asked for circulars", "error", err)
+			}
+			n.syncCalendar(ctx)
+			stop()
+			n.syncPhones(r.Context())
+			n.depositNow(r.Context())
+			files, err := n.awaitFiles(r.Context(), sp, flushed)
+			if err != nil {
+				return err
+			}
+			out := map[string]any{"moved": st.Acked.Seq - before, "waiting": 0}
+			if files > 0 {
+				out["files_waiting"] = files
+			}
+			if files > 0 && n.hubLacksFiles() {
+				out["hub_not_finalized"] = true
+			}
+			return cliout.WriteJSON(w, out)
+		}
+		if line.Stage == spokeStopped && checked {
+			return &cliout.Coded{Err: line.LastError, Code: cliout.ExitFailed}
+		}
+		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // what was written since was not meant
+			sp.Now()
+		}
+		if st.Acked.Seq != moved {
+			moved, since = st.Acked.Seq, time.Now()
+		}
+		if st.Waiting > 0 && time.Since(since) > syncPatience {
+			return cliout.Unreachable(fmt.Errorf("%d records still wait, and none moved for %s: %w", st.Waiting, syncPatience, lineProblem(line.LastError)), "nothing is lost; they go when the line is back")
+		}
+		select {
+		case <-tick.C:
+		case <-r.Context().Done():
+			return r.Context().Err()
+		}
+	}
+}
+
+const spokeStopped = spoke.StageStopped
+
+func lineProblem(err error) error {
+	if err == nil {
+		return errors.New("the line is slow")
+	}
+	return err
+}

@@ -1,0 +1,160 @@
+package station
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/store"
+	"tramxa/localui/stationpages"
+	"tramxa/replication/courier"
+	"tramxa/replication/identity"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+)
+
+// carrier is the station's end of the courier.
+type carrier struct{ n *Node }
+
+func (c carrier) open(withFiles bool) (*spoke.Carrier, error) {
+	o, err := c.n.post()
+	if err != nil {
+		return nil, err
+	}
+	if !withFiles {
+		o.Files = nil
+	}
+	s, err := spoke.NewCarrier(o)
+	s.Keep, s.AckedAt = c.n.Outbox().SetCarried, c.n.Store().Acked().At
+	if pin, err := identity.ParsePin(c.n.Config.HubPin); err == nil {
+		s.Pin = &pin
+	}
+	return s, err
+}
+
+// Export writes what the province has not acknowledged, and returns how many records that
+// are.
+func (c carrier) Export(ctx context.Context, to io.Writer) (uint64, error) {
+	s, err := c.open(!c.n.hubLacksFiles())
+	if err != nil {
+		return 0, err
+	}
+	return s.Write(ctx, to)
+}
+
+// Import takes the province's answer, or a file that a replaced PC wrote for the province.
+func (c carrier) Import(ctx context.Context, file []byte) (*stationpages.LateFile, error) {
+	s, err := c.open(true)
+	if err != nil {
+		return nil, err
+	}
+	before := c.n.Outbox().Acked()
+	_, err = s.Read(ctx, file)
+	if errors.Is(err, spoke.ErrNoAnswer) {
+		return c.importLate(ctx, s, file)
+	}
+	if c.n.Outbox().Acked() != before { // else the line goes on with the cursor that it knew
+		c.n.line.turn()
+	}
+	return nil, err
+}
+
+// importLate records again what a replaced PC's file holds and the book lacks. What the rules
+// do not let through is listed for people, as after a rejoin. Importing a file again replays it
+// again, so the result describes the book as it is now.
+func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) (*stationpages.LateFile, error) {
+	n := c.n
+	n.line.late.Lock()
+	defer n.line.late.Unlock()
+	records, err := s.Late(file)
+	if err != nil || len(records) == 0 {
+		return &stationpages.LateFile{}, err
+	}
+	if err := BeforeRejoin(store.Options{Dir: n.Dir, KeyFile: n.Config.Key}); err != nil {
+		return nil, err
+	}
+	if err := n.Store().AddBranch(ctx, records); err != nil {
+		return nil, err
+	}
+	left := cmp.Or(n.left, &leftovers{n: n})
+	folder, err := c.branchFolder(records)
+	if err != nil {
+		return nil, err
+	}
+	if err := left.reopen(folder); err != nil {
+		return nil, err
+	}
+	results, err := left.all(ctx)
+	if err != nil {
+		return nil, err
+	}
+	res, ok := results[folder]
+	if !ok {
+		return nil, errors.New("the file was not replayed; import it again")
+	}
+	return &stationpages.LateFile{Records: len(records), Left: len(left.Left()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
+}
+
+// branchFolder returns the name of the folder in which Store.AddBranch has stored records.
+func (c carrier) branchFolder(records []journal.Record) (string, error) {
+	last, err := records[len(records)-1].Envelope()
+	if err != nil {
+		return "", err
+	}
+	branches, err := store.Branches(store.Options{Dir: c.n.Dir, KeyFile: c.n.Config.Key})
+	if err != nil {
+		return "", err
+	}
+	made := time.Unix(last.At, 0).UTC().Format("20060102T150405") + "-" + strconv.Itoa(len(records))
+	for _, b := range branches {
+		if b.Lane == journal.LaneRegister && b.From == records[0].Seq && b.Made == made {
+			return filepath.Base(b.Folder), nil
+		}
+	}
+	return "", errors.New("the file's records were not stored; import it again")
+}
+
+// Imported is the output of 'courier import' at a station.
+type Imported struct {
+	Acked   uint64                 `json:"acked"`
+	Waiting uint64                 `json:"waiting"`
+	Late    *stationpages.LateFile `json:"late,omitempty"`
+}
+
+// RecordsHeader tells a verb how many records are in the file it gets.
+const RecordsHeader = "Tramxa-Records"
+
+func (n *Node) handleCourierExport(w http.ResponseWriter, r *http.Request) error {
+	var b bytes.Buffer
+	records, err := carrier{n}.Export(r.Context(), &b)
+	if err != nil {
+		return err
+	}
+	w.Header().Set(RecordsHeader, strconv.FormatUint(records, 10))
+	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
+	_, _ = io.Copy(w, &b)
+	return nil
+}
+
+func (n *Node) handleCourierImport(w http.ResponseWriter, r *http.Request) error {
+	file, err := io.ReadAll(io.LimitReader(r.Body, courier.MaxFile+1))
+	if err != nil {
+		return err
+	}
+	late, err := carrier{n}.Import(r.Context(), file)
+	switch {
+	case errors.Is(err, spoke.ErrUnregistered) && n.delivery().Forgotten():
+		return &cliout.Coded{Err: errForgotten, Code: cliout.ExitRefused, Hint: n.rejoinHint()}
+	case err != nil:
+		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+	}
+	s := n.Summary()
+	return cliout.WriteJSON(w, Imported{Acked: s.Acked, Waiting: s.Waiting, Late: late})
+}

@@ -1,0 +1,79 @@
+package station
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/config"
+)
+
+// deliveryFile holds the spoke.State, in the encrypted folder lineDir.
+const deliveryFile = "delivery"
+
+var errForgotten = errors.New("tỉnh không còn dữ liệu của trạm này / the hub no longer knows this station; it may have been restored from an older backup")
+
+// rejoinHint says how a forgotten station is registered again.
+func (n *Node) rejoinHint() string {
+	g := n.Store().Genesis()
+	return fmt.Sprintf("the book here is complete; at the hub run 'tramxa hub invite --station %d --unit %s' and here 'tramxa station join CODE', "+
+		"or 'tramxa hub stations add' with this station's %s; then send again", g.Origin.Station, g.Unit, config.RegistrationFile)
+}
+
+// delivery returns the state that the line and the courier share.
+func (n *Node) delivery() *spoke.State {
+	s := &n.line.state
+	n.line.loadState.Do(func() {
+		s.Save = func(data []byte) error {
+			d, err := n.lineDrawer()
+			if err != nil {
+				return err
+			}
+			return d.Put(deliveryFile, bytes.NewReader(data), maxLineFile)
+		}
+		if err := n.loadDelivery(s); err != nil && !errors.Is(err, cryptfile.ErrNone) {
+			n.log.Info("the delivery state starts empty", "error", err)
+		}
+	})
+	return s
+}
+
+func (n *Node) loadDelivery(s *spoke.State) error {
+	if _, err := os.Stat(filepath.Join(n.Dir, lineDir)); errors.Is(err, fs.ErrNotExist) {
+		return nil // reading the status must not create the folder
+	}
+	d, err := n.lineDrawer()
+	if err != nil {
+		return err
+	}
+	f, err := d.Get(deliveryFile)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxLineFile))
+	if err != nil {
+		return err
+	}
+	return s.Load(data)
+}
+
+// hubRefuses reports whether background requests must wait to save a metered line's bytes.
+func (n *Node) hubRefuses() bool {
+	sp := n.Spoke.Load()
+	return sp != nil && sp.Status().Refused()
+}
+
+// hubLost makes the station deposit its sealed keys again. The hub's incarnation does not always
+// show that they are gone: two restores of one backup have the same.
+func (n *Node) hubLost() {
+	if err := os.Remove(filepath.Join(n.Dir, depositFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		n.log.Warn("the sealed keys may be missing at the hub", "error", err)
+	}
+}

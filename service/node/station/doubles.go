@@ -1,0 +1,83 @@
+package station
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"strings"
+
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/service/node/cliout"
+)
+
+// DoubleLine is two records that may be of one person.
+type DoubleLine struct {
+	A        personLine     `json:"a"`
+	B        personLine     `json:"b"`
+	Likeness float64        `json:"likeness"` // up to 1
+	Reasons  []match.Reason `json:"reasons"`
+	LessSure bool           `json:"less_sure,omitempty"`
+}
+
+// personLine says of somebody who he is and where he stands in the book.
+type personLine struct {
+	ID        population.ID   `json:"id"`
+	Name      string          `json:"name"`
+	Born      population.Date `json:"born"`
+	Household string          `json:"household"` // area and number, as 3-12
+}
+
+// Why is why they may be one person, in words.
+func (d *DoubleLine) Why(lang string) string {
+	words := make([]string, len(d.Reasons))
+	for i, r := range d.Reasons {
+		words[i] = r.Text(lang)
+	}
+	return strings.Join(words, ", ")
+}
+
+func (s personLine) String() string {
+	return fmt.Sprintf("%-10s %-14s %-10s %s", s.Household, s.ID, s.Born.Vi(), s.Name)
+}
+
+// handleDoubles looks through the book, and answers a line a pair.
+// With the parameter less-sure, the less sure pairs follow the others.
+func (n *Node) handleDoubles(w http.ResponseWriter, r *http.Request) error {
+	find := match.Doubles
+	if r.URL.Query().Has("less-sure") {
+		find = match.AllDoubles
+	}
+	list, _, err := find(r.Context(), n)
+	if err != nil {
+		return err
+	}
+	var lines []DoubleLine
+	err = n.View(r.Context(), func(v *register.View) error {
+		for _, d := range match.Open(v, list) {
+			lines = append(lines, DoubleLine{personOf(v, d.A), personOf(v, d.B), math.Round(d.Likeness*1e4) / 1e4, d.Reasons, d.LessSure()})
+		}
+		return v.Err()
+	})
+	for i := range lines {
+		if err == nil {
+			err = cliout.WriteJSON(w, lines[i])
+		}
+	}
+	return err
+}
+
+func personOf(v *register.View, id population.ID) personLine {
+	s := personLine{ID: id}
+	if p := v.Person(id); p != nil {
+		s.Name, s.Born = p.Name, p.Born
+		if h := v.Household(p.Household()); h != nil {
+			s.Household = h.Number.String()
+			if a := v.Area(h.Area); a != nil {
+				s.Household = fmt.Sprintf("%d-%s", a.Number, s.Household)
+			}
+		}
+	}
+	return s
+}

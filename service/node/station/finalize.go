@@ -1,0 +1,260 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/register"
+	"tramxa/appliance/store"
+	"tramxa/localui"
+	"tramxa/localui/stationpages"
+	"tramxa/replication/spoke"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/update"
+)
+
+const (
+	askHubTimeout = 20 * time.Second // for a welcome, when a user finalizes
+	orderInterval = 5 * time.Second  // between checks for the hub's order
+	orderRetry    = time.Hour        // after an ordered finalize failed
+)
+
+// Refusals of Node.finalize.
+var (
+	errHubNotFinal = localui.Refusal{Text: localui.Text{
+		Vi: "Máy chủ tỉnh chưa hoàn tất cập nhật. Hãy báo người vận hành ở tỉnh.",
+		En: "The province's hub is not finalized yet. Its operator must run 'tramxa hub finalize' first."}}
+	errHubNotHeard = localui.Refusal{Text: localui.Text{
+		Vi: "Trạm chưa liên lạc được với tỉnh. Hãy xem đường truyền, hoặc gửi tỉnh bằng USB, rồi làm lại.",
+		En: "The station cannot reach the province's hub. Check the connection or exchange a courier file, then try again."}}
+	errNoBackup = localui.Refusal{Text: localui.Text{
+		Vi: "Trạm không sao lưu được nên chưa thay đổi gì. Hãy xem ổ đĩa còn chỗ không rồi làm lại.",
+		En: "The backup failed, so nothing was changed. Check the free disk space, then try again."}}
+)
+
+// FinalizeAnswer is the output of 'update finalize' on a station.
+type FinalizeAnswer struct {
+	Level  uint8  `json:"level"`
+	Newest uint8  `json:"newest"`           // that this program writes
+	Backup string `json:"backup,omitempty"` // folder of the verified backup; "" if the level was in force before
+}
+
+// slots returns the machine's update slots; nil if the program is run by hand.
+func (n *Node) slots() (*update.Store, error) { return config.Slots(n.Dir) }
+
+// finalizeTarget returns the level that finalizing would reach: the program's newest, but
+// not above the hub's. It is 0 until the hub has been heard.
+func (n *Node) finalizeTarget() uint8 {
+	if len(n.Config.Hub) == 0 {
+		return register.Newest()
+	}
+	hub, _ := n.hubLevel()
+	return min(hub.Level, register.Newest())
+}
+
+func (n *Node) finalizeState() stationpages.FinalizeState {
+	level := n.Store().Level()
+	if level >= register.Newest() {
+		return stationpages.FinalizeDone
+	}
+	switch target := n.finalizeTarget(); {
+	case target == 0:
+		return stationpages.FinalizeContact
+	case target <= level:
+		return stationpages.FinalizeHub
+	default:
+		if slots, _ := n.slots(); n.Works.Waiting() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
+			return stationpages.FinalizeTrial
+		}
+	}
+	return stationpages.FinalizeReady // finalize reports unreadable slots
+}
+
+// finalize raises the station's data level as far as its hub allows. The backup goes to
+// the folder to; "" means a folder beside the nightly backups, which they do not prune.
+func (n *Node) finalize(ctx context.Context, to string) (a FinalizeAnswer, err error) {
+	n.finalizing.Lock()
+	defer n.finalizing.Unlock()
+	if n.Store().Level() < register.Newest() && n.finalizeTarget() < register.Newest() {
+		n.askHub(ctx)
+	}
+	a = FinalizeAnswer{Level: n.Store().Level(), Newest: register.Newest()}
+	target := n.finalizeTarget()
+	switch {
+	case a.Level >= a.Newest:
+		return a, nil
+	case target == 0:
+		return a, errHubNotHeard
+	case target <= a.Level:
+		return a, errHubNotFinal
+	case n.Works.Waiting():
+		return a, ErrRestartWaits
+	}
+	end, err := n.Works.Begin("backup")
+	if err != nil {
+		return a, err
+	}
+	defer end()
+	slots, err := n.slots()
+	if err != nil {
+		return a, err
+	}
+	if to == "" {
+		home := filepath.Join(n.Dir, "backups")
+		if slots != nil {
+			home = installdir.Base(filepath.Dir(n.Dir)).Backups()
+		}
+		to = filepath.Join(home, fmt.Sprintf("before-level-%d", target))
+	}
+	err = raiseLevel(ctx, n.Store(), slots, target, backups.Options{
+		FS: journal.OS, Home: to, KeyFile: n.Config.Key, Sealed: filepath.Join(n.Dir, backups.SealedName), Info: n.BackupInfo,
+		Targets: func() []backups.Target { return []backups.Target{{Dir: to, Kind: backups.Local}} },
+		Reserve: n.Status().Reserve, Now: n.Clock().Time, Log: n.log.For("backups", n.Dir),
+	})
+	if err != nil {
+		return a, refusalOf(err)
+	}
+	n.log.Info("the update is finalized", "data_level", target, "backup", to)
+	a.Level, a.Backup = target, to
+	return a, nil
+}
+
+// raiseLevel backs up the station to backup.Home and verifies the backup, gives up
+// rollback, and raises the level, in that order. Each step is durable before the next
+// begins, so the launcher never starts a program that cannot read the journal. slots may
+// be nil.
+func raiseLevel(ctx context.Context, s *store.Store, slots *update.Store, level uint8, backup backups.Options) error {
+	if slots != nil {
+		if err := slots.CanFinalize(int(level)); err != nil {
+			return err
+		}
+	}
+	backup.Station = s
+	if err := backUpOnce(ctx, backup); err != nil {
+		return fmt.Errorf("%w (%w)", errNoBackup, err)
+	}
+	if slots != nil {
+		if err := slots.Finalize(int(level)); err != nil {
+			return err
+		}
+	}
+	return s.Raise(level)
+}
+
+// backUpOnce takes one backup and verifies it by restoring it.
+func backUpOnce(ctx context.Context, o backups.Options) error {
+	for _, t := range o.Targets() {
+		if err := o.FS.MkdirAll(t.Dir, 0o700); err != nil {
+			return err
+		}
+	}
+	b, err := backups.New(o)
+	if err != nil {
+		return err
+	}
+	_, err = b.Once(ctx)
+	return err
+}
+
+// askHub reconnects to the hub and waits for its welcome, at most askHubTimeout.
+func (n *Node) askHub(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, askHubTimeout)
+	defer cancel()
+	_, before := n.hubLevel()
+	old := n.Spoke.Load()
+	current := n.Spoke.Load
+	if old != nil {
+		n.line.turn()
+	} else { // the station is not serving
+		sp, err := n.newSpoke()
+		if err != nil {
+			n.log.Warn("the hub is not asked for its data level", "error", err)
+			return
+		}
+		ended := make(chan struct{})
+		go func() { defer close(ended); _ = sp.Run(ctx) }()
+		defer func() { cancel(); <-ended }()
+		current = func() *spoke.Spoke { return sp }
+	}
+	for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
+		if _, welcomes := n.hubLevel(); welcomes != before {
+			return
+		}
+		if sp := current(); sp != old {
+			old = sp
+			sp.Now() // a metered connection does not dial by itself
+		}
+	}
+}
+
+// followHub finalizes the station when its hub orders that. It also gives up rollback if
+// the data are above the level that the slots record, as after a restore. It returns when
+// ctx ends or nothing is left to do.
+func (n *Node) followHub(ctx context.Context) error {
+	for wait := orderInterval; ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(wait):
+		}
+		wait = orderInterval
+		level := n.Store().Level()
+		if err := n.recordLevel(level); err == nil && level >= register.Newest() {
+			return nil
+		}
+		if sp := n.Spoke.Load(); sp != nil && level < register.Newest() && !n.Metered() {
+			// The hub closes the connection when its level or order changes, and an idle
+			// spoke does not reconnect by itself.
+			if st := sp.Status(); st.Stage == spoke.StageIdle && !st.Connected {
+				sp.Now()
+			}
+		}
+		if hub, _ := n.hubLevel(); hub.Ordered <= level || hub.Ordered < n.finalizeTarget() || n.finalizeState() != stationpages.FinalizeReady {
+			continue
+		}
+		if _, err := n.finalize(ctx, ""); err != nil && ctx.Err() == nil {
+			n.log.Error("the hub's order to finalize failed", "error", err, "retry_in", orderRetry)
+			wait = orderRetry
+		}
+	}
+}
+
+// recordLevel makes the slots record a level that the data already have. It fails during a
+// trial.
+func (n *Node) recordLevel(level uint8) error {
+	if level <= config.OwnLevel(n.Dir) {
+		return nil
+	}
+	slots, err := n.slots()
+	if slots == nil {
+		return err
+	}
+	return slots.Finalize(int(level))
+}
+
+func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) error {
+	to := r.URL.Query().Get("to")
+	if to != "" && !filepath.IsAbs(to) {
+		return cliout.Usagef("the backup folder must be an absolute path")
+	}
+	a, err := n.finalize(r.Context(), to)
+	if no := (localui.Refusal{}); errors.As(err, &no) {
+		code := cliout.ExitRefused
+		if no == errNoBackup {
+			code = cliout.ExitFailed
+		}
+		return &cliout.Coded{Err: fmt.Errorf("%s\n%w", no.Vi, err), Code: code}
+	}
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, a)
+}

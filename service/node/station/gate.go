@@ -1,0 +1,205 @@
+package station
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/localui/stationpages"
+	"tramxa/replication/enrolment"
+	"tramxa/replication/fsm"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/enrol"
+)
+
+// A station has two errands at the hub's gate: to use an invitation that still waits, and to
+// leave its sealed keys. It leaves them once for each recovery code and each incarnation of
+// the hub, so an ordinary contact costs no byte more.
+
+const (
+	// depositFile has the SHA-256 of the sealed keys that the hub took, then the hub's
+	// incarnation. Lost or damaged it costs one visit.
+	depositFile = "keys.deposited"
+	errandEvery = time.Minute
+)
+
+// gateVisits is the state of both. The zero value is ready.
+type gateVisits struct {
+	hub     atomic.Pointer[[8]byte] // incarnation at the last welcome; nil: no hub that keeps keys was heard
+	refused atomic.Pointer[error]   // why the invitation that waits is worthless
+
+	mu     sync.Mutex // one deposit at a time
+	failed *[8]byte   // hub, when the last one failed
+}
+
+// welcomed hears a welcome of the hub.
+func (e *gateVisits) welcomed(w link.Welcome) {
+	if w.Level() >= fsm.DeskFold {
+		e.hub.Store(&w.Incarnation)
+	}
+}
+
+// visitGate does them after each welcome, and looks every minute for a new recovery code.
+func (n *Node) visitGate(ctx context.Context) error {
+	for ctx.Err() == nil && len(n.Config.Hub) > 0 {
+		heard := n.gate.hub.Load()
+		if !n.hubRefuses() {
+			n.redeem(ctx)
+			n.deposit(ctx)
+		}
+		wait, cancel := context.WithTimeout(ctx, errandEvery)
+		for changed := n.Changed(); wait.Err() == nil && n.gate.hub.Load() == heard; changed = n.Changed() {
+			select {
+			case <-wait.Done():
+			case <-changed:
+			}
+		}
+		cancel()
+	}
+	return nil
+}
+
+// redeem uses the invitation that waits, until the hub has said yes or no.
+func (n *Node) redeem(ctx context.Context) {
+	if n.gate.refused.Load() != nil {
+		return
+	}
+	switch done, err := enrol.Redeem(ctx, n.Dir); {
+	case done:
+		n.syncNow()
+	case err != nil && !enrol.Passing(err):
+		n.log.Error("the province does not take the invitation", "error", err)
+		n.gate.refused.Store(&err)
+	}
+}
+
+// sealedKeys reads the sealed keys. at is the incarnation of the hub that has these, or nil.
+func (n *Node) sealedKeys() (sealed, at []byte) {
+	sealed, _ = config.ReadIfThere(filepath.Join(n.Dir, backups.SealedName), backups.SealedSize)
+	if _, err := backups.ReadSealed(sealed); err != nil { // as good as none: the pages ask for a new code
+		return nil, nil
+	}
+	note, _ := config.ReadIfThere(filepath.Join(n.Dir, depositFile), 64)
+	sum := sha256.Sum256(sealed)
+	if at, same := bytes.CutPrefix(note, sum[:]); same {
+		return sealed, at
+	}
+	return sealed, nil
+}
+
+// deposit leaves the sealed keys unless the hub has them. A metered line tries once a welcome.
+func (n *Node) deposit(ctx context.Context) {
+	e := &n.gate
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	hub := e.hub.Load()
+	sealed, at := n.sealedKeys()
+	if hub == nil || sealed == nil || bytes.Equal(at, hub[:]) || n.Metered() && e.failed == hub {
+		return
+	}
+	keys := n.Store().Keys()
+	install, err := os.ReadFile(filepath.Join(n.Dir, config.InstallFile))
+	if err == nil {
+		pc := enrolment.PC{Hub: n.Config.Hub, Pin: n.Config.HubPin, Station: keys.Station, Install: install, NetDial: n.Wire.Dial(nil)}
+		err = pc.Deposit(ctx, keys.Secret, sealed)
+	}
+	if sum := sha256.Sum256(sealed); err == nil {
+		err = journal.WriteFileAtomic(journal.OS, filepath.Join(n.Dir, depositFile), append(sum[:], hub[:]...), 0o600)
+	}
+	if err != nil {
+		e.failed = hub
+		n.log.Info("the sealed keys are not at the province yet", "error", err)
+	}
+}
+
+// depositNow is deposit for a verb, which may have had nothing to send and so no welcome yet.
+func (n *Node) depositNow(ctx context.Context) {
+	if sealed, at := n.sealedKeys(); sealed != nil && at == nil && n.gate.hub.Load() == nil && n.Store().Level() >= fsm.DeskFold {
+		n.gate.hub.CompareAndSwap(nil, new([8]byte)) // the next welcome names the incarnation
+	}
+	ctx, cancel := context.WithTimeout(ctx, circularPatience)
+	defer cancel()
+	n.deposit(ctx)
+}
+
+// province is stationpages.Province.
+type province struct{ *Node }
+
+func (n province) Keys() string {
+	switch sealed, at := n.sealedKeys(); {
+	case sealed == nil:
+		return stationpages.KeysNoCode
+	case at == nil:
+		return stationpages.KeysHere
+	}
+	return stationpages.KeysAtHub
+}
+
+func (n province) Refused() error {
+	if err := n.gate.refused.Load(); err != nil {
+		return enrol.Say(*err)
+	}
+	return nil
+}
+
+func (n province) Join(ctx context.Context, text, addresses string) (restart bool, err error) {
+	i, err1 := enrol.Parse(text, addresses)
+	r, err2 := identity.NewRegistration(n.Store().Genesis(), n.Store().Keys().Secret)
+	if err := cmp.Or(err1, err2); err != nil {
+		return false, enrol.Say(err)
+	}
+	if restart = len(n.Config.Hub) == 0; !restart { // no invitation leads a book to another hub
+		i.Hub, i.Pin = n.Config.Hub, n.Config.HubPin
+	}
+	p, err := i.Join(ctx, r)
+	if err != nil {
+		return false, enrol.Say(err)
+	}
+	if restart {
+		return true, config.SetHub(n.Dir, p.Hub, p.Pin)
+	}
+	err = enrol.Forget(n.Dir)
+	n.gate.refused.Store(nil)
+	n.syncNow()
+	return false, err
+}
+
+// JoinRequest is an invitation as it was typed.
+type JoinRequest struct{ Text, Addresses string }
+
+// Joined is the answer of 'station join'.
+type Joined struct {
+	Station      journal.Station `json:"station"`
+	Unit         string          `json:"unit"`
+	Dir          string          `json:"dir"`
+	Registered   bool            `json:"registered"`              // false: the line was cut, the station tries by itself
+	RecoveryCode string          `json:"recovery_code,omitempty"` // of a new station
+	Restart      bool            `json:"restart,omitempty"`       // it sends from its next start on
+}
+
+func (n *Node) handleJoin(w http.ResponseWriter, r *http.Request) error {
+	var typed JoinRequest
+	if err := json.NewDecoder(io.LimitReader(r.Body, maxLine)).Decode(&typed); err != nil {
+		return err
+	}
+	restart, err := province{n}.Join(r.Context(), typed.Text, typed.Addresses)
+	if err != nil {
+		return err
+	}
+	g := n.Store().Genesis()
+	return cliout.WriteJSON(w, Joined{Station: g.Origin.Station, Unit: g.Unit, Dir: n.Dir, Registered: true, Restart: restart})
+}

@@ -1,0 +1,82 @@
+package station
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"sync"
+
+	"tramxa/appliance/lib/cryptfile"
+)
+
+// hubLevelFile holds a hubLevel as JSON, in the encrypted folder lineDir. It lets a station
+// be finalized after a restart, or days after a courier's visit. The next welcome replaces
+// a lost or damaged file.
+const hubLevelFile = "level"
+
+// hubLevel is what the hub's last welcome said about data levels.
+type hubLevel struct {
+	Level   uint8 `json:"level"`   // that the hub folds; 0: not heard yet
+	Ordered uint8 `json:"ordered"` // to which the station must finalize; 0: no order
+}
+
+// hubLevelCache caches hubLevelFile. The zero value is ready to use.
+type hubLevelCache struct {
+	mu       sync.Mutex
+	loaded   bool
+	value    hubLevel
+	welcomes int // heard by this process
+}
+
+// hubLevel returns what the last welcome said, and how many this process has heard.
+func (n *Node) hubLevel() (l hubLevel, welcomes int) {
+	c := &n.heardLevel
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.loaded {
+		var err error
+		if c.value, err = n.readHubLevel(); err != nil && !errors.Is(err, cryptfile.ErrNone) {
+			n.log.Info("the hub's data level is unknown until the next contact", "error", err)
+		}
+		c.loaded = true
+	}
+	return c.value, c.welcomes
+}
+
+func (n *Node) readHubLevel() (l hubLevel, err error) {
+	d, err := n.lineDrawer()
+	if err != nil {
+		return l, err
+	}
+	f, err := d.Get(hubLevelFile)
+	if err != nil {
+		return l, err
+	}
+	defer f.Close()
+	if err := json.NewDecoder(io.LimitReader(f, maxLineFile)).Decode(&l); err != nil {
+		return hubLevel{}, err
+	}
+	return l, nil
+}
+
+// setHubLevel records a welcome.
+func (n *Node) setHubLevel(l hubLevel) {
+	old, _ := n.hubLevel()
+	c := &n.heardLevel
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.value = l
+	c.welcomes++
+	if l == old {
+		return
+	}
+	b, _ := json.Marshal(l) // cannot fail
+	d, err := n.lineDrawer()
+	if err == nil {
+		err = d.Put(hubLevelFile, bytes.NewReader(b), maxLineFile)
+	}
+	if err != nil {
+		n.log.Info("the hub's data level is not saved", "error", err)
+	}
+}

@@ -1,0 +1,372 @@
+package station
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+)
+
+// handleImport reads a file, and records it unless a preview is wanted or the
+// file leaves something open that must be asked.
+func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	call := importCall{node: n, began: time.Now(), lang: q.Get("lang"), preview: q.Get("preview") == "true", report: n.reporter(w)}
+	var err error
+	if call.actor, err = n.actor(r.Context(), q.Get("as")); err != nil {
+		return err
+	}
+	o, said, err := n.importOptions(r.Context(), q)
+	if err != nil {
+		return err
+	}
+	t, err := tablereader.Read(r.Body)
+	if err != nil {
+		return inLanguage(err, call.lang)
+	}
+	memory := &importer.Memory{Dir: n.Dir, Inventory: n.Store().Inventory()}
+	plan, remembered, err := memory.Understand(t, said, o)
+	if errors.Is(err, columnmap.ErrMapping) {
+		return cliout.Usagef("%v", err)
+	}
+	if err != nil {
+		return inLanguage(err, call.lang)
+	}
+	if o.Date.IsZero() && o.Book {
+		err = n.View(r.Context(), func(v *register.View) error {
+			o.Date = importer.ProposeDate(v, o.Today, plan.LastBorn, population.Date{})
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	call.unread = unreadOf(plan, call.lang)
+	if len(plan.Questions) > 0 || call.preview {
+		call.report(ImportLine{Columns: columnLines(plan, call.lang), Questions: questionLines(plan.Questions, call.lang)}, true)
+	}
+	if len(plan.Questions) > 0 && !call.preview {
+		call.report(ImportLine{Problem: problemOf(&cliout.Coded{Err: errors.New(plan.Questions[0].Text(call.lang)), Code: cliout.ExitRefused,
+			Hint: "nothing was written; answer the questions above and import again"})}, true)
+		return nil
+	}
+	call.remembered = remembered
+	if !call.preview {
+		if err := memory.Keep(plan.Shape, plan.Mapping()); err != nil {
+			return err
+		}
+	}
+	// Nothing below may hold the plan: the table is as large as the file.
+	return call.run(r.Context(), importer.Assemble(plan, o), q)
+}
+
+// inLanguage words an error about a file as the user asked.
+func inLanguage(err error, lang string) error {
+	var words interface{ Text(lang string) string }
+	if errors.As(err, &words) {
+		return errors.New(words.Text(lang))
+	}
+	return err
+}
+
+func (n *Node) importOptions(ctx context.Context, q url.Values) (o columnmap.Options, said columnmap.Mapping, err error) {
+	o.House, o.Unattended = true, true
+	o.Today, _ = n.Clock().Today()
+	if d := q.Get("date"); d != "" {
+		if o.Date, err = population.ParseDate(d); err != nil {
+			o.Date, err = importer.ParseDate(d, o.Today)
+		}
+		if err != nil {
+			return o, said, cliout.Usagef("--date is a day such as 2026-01-01")
+		}
+	}
+	err = n.View(ctx, func(v *register.View) error {
+		o.Book = v.Opening().Period != 0
+		return nil
+	})
+	if err != nil {
+		return o, said, err
+	}
+	if m := q.Get("map"); m != "" {
+		said, err = columnmap.ParseMapping([]byte(m))
+	}
+	return o, said, err
+}
+
+// importCall is one import asked for.
+type importCall struct {
+	node       *Node
+	began      time.Time
+	lang       string
+	preview    bool
+	remembered bool
+	unread     unread
+	actor      uint32
+	report     func(v any, always bool)
+}
+
+// run takes the book in, or says what would become of it.
+func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values) error {
+	unit, err := strconv.ParseUint(c.node.Store().Genesis().Unit, 10, 32)
+	if err != nil {
+		return err
+	}
+	do := importer.Run
+	if c.preview {
+		do = importer.Foresee
+	}
+	res, err := do(ctx, book, importer.Options{Registrar: c.node.Registrar(), Store: c.node.Store(), Actor: c.actor, Source: q.Get("source"),
+		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Progress: func(stage string, done, total int) {
+			c.report(ImportLine{Stage: stage, Done: done, Total: total}, false)
+		}})
+	if errors.Is(err, importer.ErrAlreadyIn) && res != nil && len(res.StillInBook()) > 0 {
+		c.report(ImportLine{Refusals: refusalLines(book.Lines, res.StillInBook(), c.lang)}, true)
+	}
+	if err != nil {
+		c.report(ImportLine{Problem: problemOf(importHint(err))}, true)
+		return nil
+	}
+	out := importOutcome{Preview: c.preview, Operation: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed,
+		Refused: res.RefusedLines(), Households: res.Households, Areas: res.Areas, Resumed: res.Resumed, Remembered: c.remembered, Confirmed: res.Confirmed,
+		Refusals: refusalLines(book.Lines, res.Refused, c.lang), Missing: missingLines(book.Lines, res.Lost, c.lang), Doubles: twiceLines(book.Lines, res.Doubles)}
+	out.unread, out.Date, out.Doubts = c.unread, book.Date().String(), doubtLines(book.Lines, res.Doubts, c.lang)
+	if res.Health != (importer.HealthCounts{}) {
+		out.Health = &res.Health
+	}
+	out.Seconds, out.RSS = time.Since(c.began).Seconds(), PeakRSS()>>20
+	c.report(ImportLine{Outcome: &out}, true)
+	return nil
+}
+
+func importHint(err error) error {
+	if errors.Is(err, importer.ErrAlreadyIn) {
+		return &cliout.Coded{Err: importer.ErrAlreadyIn, Code: cliout.ExitRefused, Hint: "undo the import first if it shall be taken again"}
+	}
+	return cliout.WithHint(err, "the same file imported again goes on where it was")
+}
+
+func columnLines(p *columnmap.Plan, lang string) []columnLine {
+	var out []columnLine
+	for _, c := range p.Columns {
+		l := columnLine{Header: c.Header, Means: string(c.Means), Filled: c.Filled, Unread: c.Unread, Values: valueTexts(c.Values)}
+		if c.Means != "" {
+			l.Label = c.Means.Label(lang)
+		}
+		for _, n := range c.Reading {
+			l.Reading = append(l.Reading, n.Text(lang))
+		}
+		out = append(out, l)
+	}
+	return out
+}
+
+func questionLines(list []columnmap.Question, lang string) []questionLine {
+	var out []questionLine
+	for _, q := range list {
+		l := questionLine{ID: q.ID, Text: q.Text(lang), Answers: q.Choices, Values: valueTexts(q.Values), Rows: q.Rows, Default: q.Default, Columns: q.Headers}
+		if q.Rows > 0 {
+			l.Examples = q.Examples
+		}
+		for _, c := range q.Choices {
+			l.Meanings = append(l.Meanings, q.Choice(c, lang))
+		}
+		out = append(out, l)
+	}
+	return out
+}
+
+// valueTexts are the most frequent values not understood.
+func valueTexts(list []columnmap.Value) []string {
+	const most = 20
+	var out []string
+	for _, v := range list[:min(len(list), most)] {
+		out = append(out, v.Written)
+	}
+	return out
+}
+
+// reporter writes lines to w, progress at most five times a second.
+func (n *Node) reporter(w http.ResponseWriter) func(v any, always bool) {
+	rc := http.NewResponseController(w)
+	var last time.Time
+	return func(v any, always bool) {
+		if now := time.Now(); always || now.Sub(last) > 200*time.Millisecond {
+			last = now
+			_ = cliout.WriteJSON(w, v) // a reader that has gone does not end what was asked
+			_ = rc.Flush()
+		}
+	}
+}
+
+func problemOf(err error) json.RawMessage {
+	b, _ := json.Marshal(control.Problem{Error: err.Error(), Hint: cliout.Hint(err), Code: cliout.Code(err)})
+	return b
+}
+
+func (n *Node) handleUndo(w http.ResponseWriter, r *http.Request) error {
+	began, q := time.Now(), r.URL.Query()
+	op, err := strconv.ParseUint(q.Get("op"), 10, 64)
+	if err != nil || op == 0 {
+		return cliout.Usagef("an operation is a number, as the import printed it")
+	}
+	actor, err := n.actor(r.Context(), q.Get("as"))
+	if err != nil {
+		return err
+	}
+	report := n.reporter(w)
+	u, err := n.Registrar().Undo(r.Context(), actor, journal.Seq(op), func(done, total int) {
+		report(ImportLine{Stage: "undo", Done: done, Total: total}, false)
+	})
+	if errors.Is(err, registrar.ErrHealthRemains) {
+		err = &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+	}
+	if err != nil {
+		report(ImportLine{Problem: problemOf(err)}, true)
+		return nil
+	}
+	report(ImportLine{Undone: &UndoOutcome{Operation: uint64(u.Op), Entries: u.Entries, Findings: findingLines(u.Findings, q.Get("lang")),
+		Seconds: time.Since(began).Seconds()}}, true)
+	return nil
+}
+
+// An import and its undoing answer as JSON lines: progress while they run, then
+// one line with the outcome.
+
+// ImportLine is one of these lines.
+type ImportLine struct {
+	Stage     string          `json:"stage,omitempty"` // progress
+	Done      int             `json:"done,omitempty"`
+	Total     int             `json:"total,omitempty"`
+	Columns   []columnLine    `json:"columns,omitempty"`   // of a preview: how the file is read
+	Questions []questionLine  `json:"questions,omitempty"` // what must be answered first
+	Refusals  []refusalLine   `json:"refusals,omitempty"`  // of a repeated import: marked rows whose persons are still counted
+	Outcome   *importOutcome  `json:"outcome,omitempty"`
+	Undone    *UndoOutcome    `json:"undone,omitempty"`
+	Problem   json.RawMessage `json:"problem,omitempty"`
+}
+
+type importOutcome struct {
+	Preview    bool                   `json:"preview,omitempty"` // nothing was written
+	Operation  uint64                 `json:"operation,omitempty"`
+	Lines      int                    `json:"lines"`
+	Taken      int                    `json:"taken"`
+	Known      int                    `json:"known,omitempty"`   // in the book already
+	Changed    int                    `json:"changed,omitempty"` // of these, with new values
+	Refused    int                    `json:"refused"`
+	Households int                    `json:"households"`
+	Areas      int                    `json:"areas"`
+	Resumed    bool                   `json:"resumed,omitempty"`
+	Remembered bool                   `json:"remembered,omitempty"` // what was said of an earlier file of this shape was used
+	Confirmed  map[string]int         `json:"confirmed,omitempty"`  // soft findings taken with the reason "import", by rule
+	Refusals   []refusalLine          `json:"refusals,omitempty"`
+	Missing    []refusalLine          `json:"missing,omitempty"` // values of persons taken that are to be filled in
+	Doubles    []twiceLine            `json:"doubles,omitempty"`
+	Date       string                 `json:"date,omitempty"` // that the file describes; "": none was given
+	Health     *importer.HealthCounts `json:"health,omitempty"`
+	Doubts     []doubtLine            `json:"doubts,omitempty"`
+	unread
+	Seconds float64 `json:"seconds"`
+	RSS     int64   `json:"rss_mb"` // the most the process held
+}
+
+type refusalLine struct {
+	Sheet  string `json:"sheet,omitempty"`
+	Line   int    `json:"line"`
+	Column string `json:"column,omitempty"`
+	Reason string `json:"reason"`
+	Text   string `json:"text"`
+	Person string `json:"person,omitempty"` // the id of a marked person who is still in the book
+}
+
+// twiceLine is a line whose person may stand in the book twice.
+type twiceLine struct {
+	Sheet string `json:"sheet,omitempty"`
+	Line  int    `json:"line"`
+	Other int    `json:"other,omitempty"` // the other line; 0: the other is in the book
+}
+
+type columnLine struct {
+	Header  string   `json:"header"`
+	Means   string   `json:"means,omitempty"`
+	Label   string   `json:"label,omitempty"`
+	Reading []string `json:"reading,omitempty"`
+	Filled  int      `json:"filled"`
+	Unread  int      `json:"unread,omitempty"`
+	Values  []string `json:"values,omitempty"` // not understood
+}
+
+type questionLine struct {
+	ID       string   `json:"id"`
+	Text     string   `json:"text"`
+	Answers  []string `json:"answers,omitempty"`
+	Values   []string `json:"values,omitempty"`
+	Meanings []string `json:"meanings,omitempty"` // of the answers
+	Rows     int      `json:"rows,omitempty"`
+	Examples []string `json:"examples,omitempty"` // these rows, as "name (line)"
+	Columns  []string `json:"columns,omitempty"`  // headings of the columns that it is about
+	Default  string   `json:"default,omitempty"`  // the answer in force, if none is required
+}
+
+// UndoOutcome says what was taken back.
+type UndoOutcome struct {
+	Operation uint64        `json:"operation"` // undo this one to do it again
+	Entries   int           `json:"entries"`
+	Findings  []findingLine `json:"findings,omitempty"`
+	Seconds   float64       `json:"seconds"`
+}
+
+func refusalLines(p columnmap.Lines, list []importer.Refusal, lang string) []refusalLine {
+	out := make([]refusalLine, 0, len(list))
+	for _, r := range list {
+		l := refusalLine{Column: string(r.Column), Reason: string(r.Reason), Text: r.Text(lang)}
+		if r.Finding != nil {
+			l.Reason, l.Text = r.Finding.Rule, rules.Text(*r.Finding, lang)
+		}
+		if r.Person != 0 {
+			l.Person = r.Person.String()
+		}
+		l.Sheet, l.Line = p.Where(r.Line)
+		out = append(out, l)
+	}
+	return out
+}
+
+func missingLines(p columnmap.Lines, list []importer.Lost, lang string) []refusalLine {
+	out := make([]refusalLine, 0, len(list))
+	for _, x := range list {
+		l := refusalLine{Column: string(x.Column), Reason: string(x.Reason), Text: x.Text(lang)}
+		if x.Finding != "" {
+			l.Reason = x.Finding
+		}
+		l.Sheet, l.Line = p.Where(x.Line)
+		out = append(out, l)
+	}
+	return out
+}
+
+func twiceLines(p columnmap.Lines, list []importer.Double) []twiceLine {
+	out := make([]twiceLine, 0, len(list))
+	for _, d := range list {
+		var l twiceLine
+		l.Sheet, l.Line = p.Where(d.Line)
+		if d.OtherLine > 0 {
+			_, l.Other = p.Where(d.OtherLine)
+		}
+		out = append(out, l)
+	}
+	return out
+}

@@ -1,0 +1,140 @@
+package station
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
+)
+
+// unread accounts for all of a file that is no person or no value of one.
+type unread struct {
+	Aside    []asideLine    `json:"aside,omitempty"`    // rows that are no persons, and sheets that are not read
+	Unused   []columnLine   `json:"unused,omitempty"`   // columns that have values and are not read
+	Warnings []string       `json:"warnings,omitempty"` // about cells that could not be read exactly
+	Defaults []questionLine `json:"defaults,omitempty"`
+
+	TitleDate string `json:"title_date,omitempty"` // the date that the title of the file states
+}
+
+type asideLine struct {
+	refusalLine
+	Rows     int    `json:"rows"` // 1, or those of the whole sheet if line is 0
+	Written  string `json:"written,omitempty"`
+	Doubtful bool   `json:"doubtful,omitempty"`
+}
+
+func unreadOf(p *columnmap.Plan, lang string) unread {
+	u := unread{Defaults: questionLines(p.Defaults, lang), TitleDate: p.TitleDate.String()}
+	places := p.Places()
+	for _, a := range p.Aside {
+		l := asideLine{refusalLine{Reason: string(a.Reason), Text: a.Reason.Text(lang)}, a.Rows, a.Text, a.Doubtful()}
+		l.Sheet, l.Line = places.Where(a.At)
+		u.Aside = append(u.Aside, l)
+	}
+	for _, c := range p.Unused() {
+		u.Unused = append(u.Unused, columnLine{Header: c.Header, Filled: c.Filled})
+	}
+	for _, w := range p.Warnings {
+		u.Warnings = append(u.Warnings, w.Text(lang))
+	}
+	return u
+}
+
+// show prints what is not read. A preview has printed all columns already.
+func (u unread) show(w io.Writer, in Tongue, preview bool) {
+	for i := 0; i < len(u.Unused) && !preview; i++ {
+		c := u.Unused[i]
+		fmt.Fprintln(w, in.say("column %q: not read (values: %d)", "cột %q: không đọc (%d giá trị)", c.Header, c.Filled))
+	}
+	for _, text := range u.Warnings {
+		fmt.Fprintln(w, in.say("warning: %s", "lưu ý: %s", text))
+	}
+	var plain []refusalLine
+	for _, a := range u.Aside {
+		switch {
+		case a.Line == 0:
+			fmt.Fprintln(w, in.say("sheet %q: not read (rows: %d): %s", "trang tính %q: không đọc (%d dòng): %s", a.Sheet, a.Rows, a.Text))
+		case a.Doubtful:
+			fmt.Fprintln(w, in.say("not read: %s %q: %s", "không đọc: %s %q: %s", a.where(in), a.Written, a.Text))
+		default:
+			plain = append(plain, a.refusalLine)
+		}
+	}
+	if len(plain) > 1 || len(plain) == 1 && plain[0].Reason != string(columnmap.Header) { // a file that has only its one row of headings needs no word
+		showGrouped(w, in.say("no person", "không phải người"), plain, in)
+	}
+	for _, q := range u.Defaults {
+		fmt.Fprintln(w, in.say("assumed: %s %s; hint: --answer %s=%s", "tạm hiểu: %s %s; gợi ý: --answer %s=%s",
+			q.Text, q.Meanings[slices.Index(q.Answers, q.Default)], q.ID, strings.Join(q.Answers, "|")))
+		if q.Rows > 0 {
+			fmt.Fprintln(w, in.say("  rows (%d): %s", "  %d dòng: %s", q.Rows, joinFirst(q.Examples)))
+		}
+		if len(q.Columns) > 0 {
+			fmt.Fprintln(w, in.say("  columns: %s", "  cột: %s", joinFirst(q.Columns)))
+		}
+		if len(q.Values) > 0 {
+			fmt.Fprintln(w, in.say("  values: %s; hint: --value \"%s=…\" for each", "  các giá trị: %s; gợi ý: --value \"%s=…\" cho từng giá trị", joinFirst(q.Values), q.Values[0]))
+		}
+		if q.ID == columnmap.AskTemporary {
+			fmt.Fprintln(w, in.say("  the page /tam-tru lists them for the officer", "  trang /tam-tru liệt kê những người này để xác định"))
+		}
+	}
+}
+
+// joinFirst joins at most maxLines items.
+func joinFirst(list []string) string {
+	if len(list) > maxLines {
+		return strings.Join(list[:maxLines], ", ") + ", …"
+	}
+	return strings.Join(list, ", ")
+}
+
+// doubtLine is a row of a list of mục II whose person is not certain.
+type doubtLine struct {
+	refusalLine
+	Question   string          `json:"question"` // answer it with the ref of a candidate, or skip
+	Chosen     string          `json:"chosen,omitempty"`
+	Candidates []candidateLine `json:"candidates,omitempty"`
+}
+
+type candidateLine struct {
+	Ref       string `json:"ref"`
+	Name      string `json:"name"`
+	Born      string `json:"born,omitempty"`
+	Hamlet    string `json:"hamlet,omitempty"`
+	Household string `json:"household,omitempty"`
+}
+
+func doubtLines(p columnmap.Lines, list []importer.Doubt, lang string) []doubtLine {
+	var out []doubtLine
+	for _, d := range list {
+		l := doubtLine{Question: columnmap.AskLine + strconv.Itoa(d.Line), Chosen: d.Chosen}
+		l.Sheet, l.Line = p.Where(d.Line)
+		l.Reason, l.Text = string(d.Reason), importer.ReasonText(d.Reason, lang)
+		for _, c := range d.Candidates {
+			l.Candidates = append(l.Candidates, candidateLine{c.Ref, c.Name, c.Born.Vi(), c.Hamlet, c.Number.String()})
+		}
+		out = append(out, l)
+	}
+	return out
+}
+
+func showDoubts(w io.Writer, list []doubtLine, in Tongue) {
+	for _, d := range list {
+		if d.Reason == string(importer.Chosen) || d.Reason == string(importer.Skipped) {
+			continue
+		}
+		if d.Chosen != "" {
+			fmt.Fprintln(w, in.say("%s: taken for %s: %s", "%s: ghi cho %s: %s", d.where(in), d.Chosen, d.Text))
+		}
+		fmt.Fprintln(w, in.say("hint: to name the person of %s, add --answer %s=ID|NUMBER|NAME|skip", "gợi ý: để chọn người cho %s, thêm --answer %s=MÃ|SỐ|TÊN|skip", d.where(in), d.Question))
+		for _, c := range d.Candidates {
+			fmt.Fprintf(w, "  %s  %s, %s, %s %s\n", c.Ref, c.Name, c.Born, c.Hamlet, c.Household)
+		}
+	}
+}

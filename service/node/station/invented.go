@@ -1,0 +1,58 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/synthetic"
+	"tramxa/service/node/cliout"
+)
+
+// Settle brings an invented commune into an empty book: users, areas, households
+// as they stand on its first day. User 1 is the head.
+func (n *Node) Settle(ctx context.Context, c *synthetic.Commune, show *cliout.ProgressPrinter) error {
+	for _, e := range c.Setup() {
+		if err := n.Invent(ctx, e); err != nil {
+			return err
+		}
+	}
+	const atOnce = 16 // entries of one command: one group, one sync
+	for i := 0; i < len(c.Households); i += atOnce {
+		var list []population.Entry
+		for _, h := range c.Households[i:min(i+atOnce, len(c.Households))] {
+			list = append(list, h)
+		}
+		if err := n.Invent(ctx, list...); err != nil {
+			return err
+		}
+		show.Show("households written", int64(i+len(list)), int64(len(c.Households)))
+	}
+	return nil
+}
+
+// ErrRefused is wrapped when the rules refuse invented entries.
+var ErrRefused = errors.New("the rules refuse")
+
+// Invent records entries as the head of the station does, answering what the
+// rules ask.
+func (n *Node) Invent(ctx context.Context, list ...population.Entry) error {
+	actor := uint32(1)
+	if u, ok := list[0].(population.UserCreated); ok && u.Number == 1 {
+		actor = 0
+	}
+	a, err := n.Registrar().Record(ctx, actor, registrar.Command{Entries: list, ConfirmAll: "demo"})
+	if err != nil {
+		return err
+	}
+	if a.Status == registrar.StatusRecorded {
+		return nil
+	}
+	var errs []error
+	for _, f := range findingLines(a.Findings, "en") {
+		errs = append(errs, fmt.Errorf("%s %s: %s", f.Rule, f.Field, f.Text))
+	}
+	return fmt.Errorf("%w a generated %s: %w", ErrRefused, list[0].Kind(), errors.Join(errs...))
+}

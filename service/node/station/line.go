@@ -1,0 +1,209 @@
+package station
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"tramxa/localui"
+	"tramxa/localui/stationpages"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// line is what a station has of its line to the province while it runs.
+type line struct {
+	mu       sync.Mutex
+	metered  bool
+	turned   chan struct{} // closed by turn; nil: nobody looks
+	dialer   *link.Dialer  // for the line as it is now; nil: not made yet
+	sessions identity.Sessions
+	news     news
+	keeping  sync.Mutex // the file is written by one at a time
+
+	files lazyMirror
+
+	once sync.Once
+	boot [8]byte // of this process
+
+	loadState sync.Once
+	state     spoke.State // see Node.delivery
+	late      sync.Mutex  // held while a replaced PC's file is imported
+}
+
+// Exchange keeps the line to the hub until ctx ends.
+func (n *Node) Exchange(ctx context.Context) error {
+	if len(n.Config.Hub) == 0 {
+		<-ctx.Done()
+		return nil
+	}
+	for ctx.Err() == nil {
+		if err := n.exchange(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// exchange keeps the line until ctx ends or it is to begin anew.
+func (n *Node) exchange(ctx context.Context) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	turned := make(chan struct{})
+	n.line.mu.Lock()
+	n.line.turned = turned
+	n.line.mu.Unlock()
+	go func() {
+		select {
+		case <-turned:
+			stop()
+		case <-ctx.Done():
+		}
+	}()
+	sp, err := n.newSpoke()
+	if err != nil {
+		return err
+	}
+	n.Spoke.Store(sp)
+	return sp.Run(ctx)
+}
+
+// Metered says whether the line costs by volume.
+func (n *Node) Metered() bool {
+	n.line.mu.Lock()
+	defer n.line.mu.Unlock()
+	return n.line.metered
+}
+
+// SetMetered keeps whether the line costs by volume, and goes by it from now on.
+func (n *Node) SetMetered(metered bool) error {
+	if metered == n.Metered() {
+		return nil
+	}
+	if err := config.SetMetered(n.Dir, metered); err != nil {
+		return err
+	}
+	n.line.mu.Lock()
+	n.line.metered, n.line.dialer = metered, nil
+	n.line.mu.Unlock()
+	n.line.turn()
+	return nil
+}
+
+// turn lets the line begin anew, with what it costs and where the cursor stands now.
+func (l *line) turn() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.turned != nil {
+		close(l.turned)
+		l.turned = nil
+	}
+}
+
+// setMetered is SetMetered for the pages.
+func (n *Node) setMetered(metered bool) error {
+	if os.Getenv("TRAMXA_METERED") != "" {
+		return localui.Refusal{Text: localui.Text{Vi: "Kỹ thuật viên đã đặt sẵn điều này cho máy (TRAMXA_METERED). Hãy hỏi kỹ thuật viên.",
+			En: "The technician has set this for the machine (TRAMXA_METERED). Ask the technician."}}
+	}
+	return n.SetMetered(metered)
+}
+
+// dialer is the station's way to the hub's nodes, over TLS with its own key.
+func (n *Node) dialer() (*link.Dialer, error) {
+	n.line.mu.Lock()
+	defer n.line.mu.Unlock()
+	if n.line.dialer != nil {
+		return n.line.dialer, nil
+	}
+	pin, err := identity.ParsePin(n.Config.HubPin)
+	if err != nil {
+		return nil, cliout.WithHint(fmt.Errorf("hub_pin in %s: %w", config.Name, err), "'tramxa hub init' prints it")
+	}
+	tls, err := identity.ClientTLS(identity.ClientOptions{Station: n.Store().Origin().Station, Key: n.Store().Keys().Signer, Pin: pin, Metered: n.line.metered,
+		Clock: identity.Clock{Now: n.Clock().Now, Floor: n.Clock().Floor}, Sessions: &n.line.sessions})
+	if err != nil {
+		return nil, err
+	}
+	n.line.dialer = &link.Dialer{TLS: tls, NetDial: n.Wire.Dial(nil), Mail: n.heardOfMail, Welcomed: n.gate.welcomed}
+	return n.line.dialer, nil
+}
+
+func (n *Node) newSpoke() (*spoke.Spoke, error) {
+	n.line.once.Do(func() {
+		_, _ = rand.Read(n.line.boot[:]) // it never fails
+		n.rememberLine()
+	})
+	o, err := n.post()
+	if err != nil {
+		return nil, err
+	}
+	if o.Dialer, err = n.dialer(); err != nil {
+		return nil, err
+	}
+	o.Addresses, o.Boot, o.Metered = n.Config.Hub, n.line.boot, n.Metered()
+	o.Pace = newSchedule(o.Origin.Station, o.Metered, n.Config.Gather, n.Clock()).pace()
+	o.OnChange, o.News, o.Known, o.Contacted = n.Store().Announce, n.line.news.heard, n.line.news.last(), n.contacted
+	if !o.Metered { // its link is open as long as the station runs
+		o.Known.At = time.Time{}
+	}
+	return spoke.New(o)
+}
+
+// post is what the station's end of any exchange with the hub knows, by line or by
+// courier.
+func (n *Node) post() (spoke.Options, error) {
+	keys := n.Store().Keys()
+	o := spoke.Options{Outbox: n.Outbox(), Origin: n.Store().Origin(), Secret: keys.Secret, Signer: keys.Signer,
+		App: cliout.ReadVersion().Version, Log: n.log.For("spoke", n.Dir), Clock: n.Clock().Now}
+	o.Folds = func(hub uint8) {
+		if err := n.Store().Raise(min(hub, config.OwnLevel(n.Dir))); err != nil {
+			o.Log.Error("the level of entries stays", "err", err)
+		}
+	}
+	o.Welcomed = func(w link.Welcome) {
+		n.setHubLevel(hubLevel{w.Level(), w.Ordered()})
+		n.noteCalendar(w)
+	}
+	o.Calendar = n.keepCalendar
+	o.Ails, o.State, o.Lost = n.ails, n.delivery(), n.hubLost
+	n.askForMint(&o)
+	if !n.Metered() { // a copy waits until the operator lets it in
+		o.StoppedRetry = 10 * time.Minute
+	}
+	files, err := n.mirror()
+	if err != nil {
+		return o, err
+	}
+	o.Files = files
+	id, err := os.ReadFile(filepath.Join(n.Dir, config.InstallFile))
+	copy(o.Install[:], id)
+	return o, err
+}
+
+// offlineAfter is how long the province cannot be reached before the pages say so: a
+// line that comes back at once is nobody's business.
+const offlineAfter = 45 * time.Second
+
+// lineOf is the stage of the line for the pages. What is on its way is being sent,
+// however often the line is cut meanwhile.
+func lineOf(st spoke.Status, now time.Time) string {
+	switch {
+	case st.Stage == spoke.StageStopped:
+		return stationpages.LineStopped
+	case !st.Down.IsZero() && now.Sub(st.Down) > offlineAfter:
+		return stationpages.LineWaiting
+	case st.Under:
+		return stationpages.LineSending
+	case st.Stage == spoke.StageConnecting:
+		return stationpages.LineConnecting
+	}
+	return stationpages.LineIdle
+}

@@ -1,0 +1,42 @@
+package station
+
+import (
+	"errors"
+	"path/filepath"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/store"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/config"
+)
+
+// askForMint makes the spoke ask the hub for a mint while this copy has no granted one, or
+// only a local one. o.Install must be set before the spoke runs.
+func (n *Node) askForMint(o *spoke.Options) {
+	o.Copy = func() (name [16]byte, waits bool) {
+		c, waits := n.Store().Copy()
+		switch {
+		case waits || !n.Store().WantsNationalMint():
+			return c, waits
+		case c != store.Copy{}:
+			return c, true
+		case n.madeBySetup():
+			return o.Install, true // the hub grants a mint to any name but link.FirstCopy
+		}
+		return link.FirstCopy(o.Install), true
+	}
+	o.Granted = func(name [16]byte, mint uint32) {
+		c, m := store.Copy(name), population.Mint(mint)
+		if err := errors.Join(n.Store().Grant(c, m), n.Store().ChangeMint(c, m)); err != nil {
+			o.Log.Error("cannot store the granted mint; ids keep the previous one", "error", err)
+		}
+	}
+}
+
+// madeBySetup reports whether the setup pages created the station. Released versions did not
+// record that, but the setup writes a configuration that differs from that of "station init".
+func (n *Node) madeBySetup() bool {
+	dir, err := filepath.Abs(n.Dir)
+	return err == nil && n.Config.LANHelp == config.DefaultLANHelp && n.Config.Key != dir+".key"
+}

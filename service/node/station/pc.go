@@ -1,0 +1,167 @@
+package station
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/localui"
+	"tramxa/localui/stationpages"
+	"tramxa/service/machine"
+	"tramxa/service/node/cliout"
+)
+
+// PC is the machine below the station: what it is, what was seen of it in its
+// life, and how the station is set for it.
+type PC struct {
+	dir     string // of its history and of disk tests, on the station's disk
+	Facts   machine.Facts
+	profile machine.Profile
+	Watch   *machine.Watch
+	log     cliout.Logger
+	SmartAt string // where the job with rights leaves what the disk says
+	seen    bool   // Started was said
+
+	mu    sync.Mutex
+	Asked time.Time     // when the disk was asked last
+	Told  machine.Smart // what it said
+}
+
+// OpenPC reads the history and judges a disk test that the power has ended.
+func OpenPC(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+	w, aside, err := machine.OpenWatch(journal.OS, filepath.Join(dir, machine.WatchFile))
+	if err != nil {
+		return nil, err
+	}
+	p := &PC{dir: dir, Facts: facts, profile: facts.Profile(), Watch: w, log: log, SmartAt: machine.SmartPath}
+	if aside != nil {
+		log.Warn("the machine's history begins anew", "cause", aside)
+	}
+	r, found, err := machine.DiskTestAfter(dir, machine.TestOptions{Facts: facts})
+	switch {
+	case err != nil:
+		log.Warn("a disk test that was cut off cannot be judged", "error", err)
+	case found:
+		p.Note(machine.Tested{Result: r})
+	}
+	return p, nil
+}
+
+// Note keeps an observation; a disk that refuses is told by the journal too.
+func (p *PC) Note(o machine.Observation) {
+	if err := p.Watch.See(o); err != nil {
+		p.log.Warn("the machine's history is not kept", "error", err)
+	}
+}
+
+// moved says whether the book was on another machine before: a copy of the whole
+// disk, or the disk itself in another PC.
+func (p *PC) moved() bool {
+	return machine.Compare(p.Watch.History().Print, machine.PrintOf(p.Facts)) == machine.Different
+}
+
+// started is said once a process; floor is a moment known to have passed.
+func (p *PC) started(floor time.Time) {
+	if p.seen {
+		return
+	}
+	p.seen = true
+	p.Note(machine.Started{Boot: p.Facts.Boot, Clock: time.Now(), Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.PrintOf(p.Facts)})
+}
+
+// measure is the daily look: health of the disk, a synced write, room.
+func (p *PC) measure(ctx context.Context, free, reserve uint64) {
+	f := machine.Look(ctx, p.dir)
+	m := machine.Measured{At: time.Now(), Flush: f.Flush.Median, Free: free, Reserve: reserve, Heat: f.Heat}
+	if s := p.smart(ctx); s.Verdict != machine.Untold {
+		m.Smart = &s
+	}
+	p.Note(m)
+}
+
+// smartAge is how long an answer of the disk serves the pages: a disk that sleeps
+// takes half a minute to wake.
+const smartAge = 6 * time.Hour
+
+// smart is what the disk says of itself: asked by a job with rights where there
+// is one, else directly.
+func (p *PC) smart(ctx context.Context) machine.Smart {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.Asked.IsZero() || time.Since(p.Asked) > smartAge {
+		p.Told, p.Asked = p.askSmart(ctx), time.Now()
+	}
+	return p.Told
+}
+
+func (p *PC) askSmart(ctx context.Context) machine.Smart {
+	left, _ := machine.LoadSmart(journal.OS, p.SmartAt) // damaged is as not asked
+	if left.Verdict != machine.Untold {
+		return left
+	}
+	return machine.Truer(machine.AskSmart(ctx, p.Facts.Disk.Device), left)
+}
+
+// Sections are the health sheet.
+func (p *PC) Sections(ctx context.Context) []localui.Section {
+	h := p.Watch.History()
+	sheet := machine.NewSheet(p.Facts, p.profile, h.Tested, p.smart(ctx), p.Watch.Warnings())
+	var out []localui.Section
+	for _, s := range sheet.Sections {
+		sec := localui.Section{Title: said(s.Key, nil)}
+		for _, r := range s.Rows {
+			row := localui.Row{State: stateOf(r.Level)}
+			if r.Key != "" {
+				row.Label = said(r.Key, r.Values)
+			}
+			row.Value = localui.Text{Vi: r.Value, En: r.Value}
+			if r.Text != "" {
+				row.Value = said(r.Text, r.Values)
+			}
+			sec.Rows = append(sec.Rows, row)
+		}
+		out = append(out, sec)
+	}
+	return out
+}
+
+func said(key string, values map[string]string) localui.Text {
+	return localui.Text{Vi: machine.Say("vi", key, values), En: machine.Say("en", key, values)}
+}
+
+func stateOf(l machine.Level) string {
+	switch l {
+	case machine.Warn:
+		return "warn"
+	case machine.Alarm:
+		return "bad"
+	}
+	return ""
+}
+
+// warnings are what somebody should do something about.
+func (p *PC) warnings() []stationpages.Warning {
+	var out []stationpages.Warning
+	for _, w := range p.Watch.Warnings() {
+		out = append(out, stationpages.Warning{Text: said(w.Key, w.Values), Bad: w.Level == machine.Alarm})
+	}
+	return out
+}
+
+// diskTest measures the disk and tries whether it keeps what it confirms.
+func (p *PC) diskTest(ctx context.Context, say localui.Progress) error {
+	r, err := machine.DiskTest(ctx, p.dir, machine.TestOptions{Facts: p.Facts, Progress: func(t machine.TestProgress) {
+		say(said("test."+t.Stage, nil), t.Done, t.Total)
+	}})
+	if err != nil {
+		return err
+	}
+	p.Note(machine.Tested{Result: r})
+	return nil
+}

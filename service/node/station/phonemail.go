@@ -1,0 +1,72 @@
+package station
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"time"
+
+	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/localui/phonesync"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+)
+
+// provinceMail is the province's mailboxes for phonepost.
+type provinceMail struct {
+	client   *spoke.Mail
+	key      ed25519.PrivateKey // of the station
+	notices  *notice.Board
+	suspense *unmatched.List
+	passed   func(number uint64) error // keeps that a letter was taken for good
+}
+
+func (p provinceMail) Open(ctx context.Context, id phonemsg.BoxID, secretSum [32]byte, until time.Time) error {
+	return mailError(p.client.Open(ctx, link.Box{ID: link.BoxID(id), Access: secretSum, Until: until}))
+}
+
+func (p provinceMail) Shut(ctx context.Context, id phonemsg.BoxID) error {
+	return mailError(p.client.Shut(ctx, link.BoxID(id)))
+}
+
+func (p provinceMail) Put(ctx context.Context, to phonemsg.BoxID, number uint64, sealed []byte) error {
+	return mailError(p.client.Put(ctx, link.BoxID(to), number, sealed))
+}
+
+func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uint64, sealed []byte) error) error {
+	return p.client.Take(ctx, after, func(l link.Letter) error {
+		if l.From != link.HubBox {
+			return fn(l.Number, l.Sealed)
+		}
+		plain, err := identity.Unseal(p.key, l.Sealed)
+		if err != nil { // of a later program: the letters behind it must go on
+			return p.passed(l.Number)
+		}
+		if err := p.suspense.Take(plain); err != nil {
+			return err
+		}
+		if err := p.notices.Take(time.Unix(l.At, 0), plain); err != nil {
+			return err
+		}
+		return p.passed(l.Number)
+	})
+}
+
+// mailError names for phonepost what the province answered.
+func mailError(err error) error {
+	var number *link.NumberError
+	switch {
+	case errors.As(err, &number):
+		return &phonesync.NumberError{Last: number.Last}
+	case errors.Is(err, link.ErrMailFull):
+		return phonesync.ErrBoxFull
+	case errors.Is(err, link.ErrBoxClosed):
+		return phonesync.ErrBoxClosed
+	case errors.Is(err, link.ErrNoBox):
+		return phonesync.ErrNoBox
+	}
+	return err
+}

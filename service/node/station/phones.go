@@ -1,0 +1,255 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/offlinebook"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/stationpages"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+)
+
+// phoneMail carries letters between the collaborators' phones and this station, by the
+// province's mailboxes.
+type phoneMail struct {
+	n    *Node
+	post *phonesync.Post
+	log  *slog.Logger
+
+	newest atomic.Uint64 // letter in the station's mailbox, as the province said
+	told   chan struct{} // holds one when the province was heard of
+
+	altered atomic.Bool // the province serves phones another app than was released
+	unknown atomic.Bool // or one of a release that this station does not run
+
+	mu    sync.Mutex // held while letters are exchanged
+	asked time.Time  // for the address of the phones' site
+}
+
+// beside is what lies beside the book and is opened at its first use, once: slips and
+// phones remember what they read.
+type beside struct {
+	mu       sync.Mutex
+	slips    *slip.Slips
+	suspense *unmatched.List
+	mail     atomic.Pointer[phoneMail]
+}
+
+// slips opens what collaborators hand in.
+func (n *Node) slips() (*slip.Slips, error) {
+	n.beside.mu.Lock()
+	defer n.beside.mu.Unlock()
+	return n.openSlips()
+}
+
+func (n *Node) openSlips() (*slip.Slips, error) {
+	if n.beside.slips != nil {
+		return n.beside.slips, nil
+	}
+	key := n.Store().Keys().Data.Bytes
+	s, err := slip.Open(slip.Options{Dir: n.Dir, Key: key[:], Now: n.now, Ledger: n.Store().Inventory()})
+	if err == nil {
+		n.beside.slips = s
+	}
+	return s, err
+}
+
+// phones opens what is known of the collaborators' phones.
+func (n *Node) phones() (*phoneMail, error) {
+	n.beside.mu.Lock()
+	defer n.beside.mu.Unlock()
+	if m := n.beside.mail.Load(); m != nil {
+		return m, nil
+	}
+	slips, err := n.openSlips()
+	if err != nil {
+		return nil, err
+	}
+	post, err := n.openPost(slips)
+	if err != nil {
+		return nil, err
+	}
+	m := &phoneMail{n: n, post: post, log: n.log.For("phones", n.Dir), told: make(chan struct{}, 1)}
+	n.beside.mail.Store(m)
+	return m, nil
+}
+
+func (n *Node) openPost(slips *slip.Slips) (*phonesync.Post, error) {
+	keys := n.Store().Keys()
+	known, err := phones.Open(n.Dir, keys.Data.Bytes[:])
+	if known == nil {
+		return nil, err
+	}
+	if err != nil {
+		n.log.For("phones", n.Dir).Error("phones are begun anew from the book", "error", err)
+	}
+	inv := n.Store().Inventory()
+	known.Track(inv)
+	inv.OnRestore(func(name string) {
+		if err := known.Reload(name); err != nil {
+			n.log.For("phones", n.Dir).Error("a restored phone is used after the next start", "error", err)
+		}
+	})
+	seal, err := phonemsg.NewStation(keys.Signer)
+	if err != nil {
+		return nil, err
+	}
+	locales, err := localui.LoadLocales()
+	if err != nil {
+		return nil, err
+	}
+	origin, place := n.Store().Origin(), n.Config.Place(n.Store().Genesis().Unit)
+	copyID, _ := n.Store().Copy()
+	const lang = "vi" // the collaborators'
+	return phonesync.New(phonesync.Options{
+		Desk:   slipentry.Desk{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }},
+		Phones: known, Keys: seal, Station: uint32(origin.Station), Epoch: uint32(origin.Epoch), Copy: copyID.String(), Commune: localui.First(localui.UnitOf(place), place),
+		Now:     n.now,
+		Words:   localui.Words{Locale: locales[lang], Lang: lang},
+		Health:  func() bool { return int(n.Store().Level()) >= population.KindContraceptionStarted.Level() },
+		Metered: n.Metered,
+		Entries: func(v *register.View, areas []population.ID, health bool) ([]byte, error) {
+			return offlinebook.Cut(v, offlinebook.Areas{IDs: areas, Health: health, Today: n.Status().Today})
+		},
+		Given: func(ctx context.Context, user uint32, area population.ID) error {
+			return n.looked(ctx, user, stationpages.LookExport+":phone", area)
+		},
+	})
+}
+
+// heardOfMail is called when the province names the newest letter in the station's mailbox:
+// at each welcome, and when one comes. It does not block.
+func (n *Node) heardOfMail(newest uint64) {
+	m := n.beside.mail.Load()
+	if m == nil {
+		return
+	}
+	m.newest.Store(newest)
+	select {
+	case m.told <- struct{}{}:
+	default:
+	}
+}
+
+const (
+	// lookEvery is how often a line that costs nothing is used for what became of slips.
+	lookEvery = 10 * time.Minute
+	// mailAgain is how long to wait after a failure on such a line.
+	mailAgain = time.Minute
+	// mailPatience bounds an exchange that somebody waits for.
+	mailPatience = 45 * time.Second
+	// siteEvery is how often the province is asked for the address of the phones' site, on a
+	// free line. Each invitation asks too.
+	siteEvery = 24 * time.Hour
+)
+
+// run exchanges letters until ctx ends: when the province was heard of, so that the line
+// is open anyhow, and on a free line now and then. Nothing is asked when nothing can be new.
+func (m *phoneMail) run(ctx context.Context) error {
+	if len(m.n.Config.Hub) == 0 {
+		<-ctx.Done()
+		return nil
+	}
+	look := time.NewTicker(lookEvery)
+	defer look.Stop()
+	var again <-chan time.Time
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-m.told:
+		case <-look.C:
+			if m.n.Metered() {
+				continue
+			}
+		case <-again:
+		}
+		again = nil
+		if err := m.exchange(ctx, false); err != nil && ctx.Err() == nil {
+			m.log.Info("letters wait", "error", err)
+			if !errors.Is(err, link.ErrNoMail) && !m.n.Metered() {
+				again = time.After(mailAgain)
+			}
+		}
+	}
+}
+
+// now exchanges letters because somebody waits for it.
+func (m *phoneMail) now(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, mailPatience)
+	defer cancel()
+	return m.exchange(ctx, true)
+}
+
+// syncPhones exchanges letters for 'station sync', whose own work is done.
+func (n *Node) syncPhones(ctx context.Context) {
+	m, err := n.phones()
+	if err == nil {
+		err = m.now(ctx)
+	}
+	if err != nil {
+		n.log.Info("letters of the phones wait", "error", err)
+	}
+}
+
+// errStoppedMail: a copy that may not send has an old book, and must not answer for the station.
+var errStoppedMail = errors.New("letters wait until the province takes the records of this station again")
+
+// exchange moves what there is in both directions; asked looks also where nothing is known
+// to be.
+func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if sp := m.n.Spoke.Load(); sp != nil && sp.Status().Stage == spoke.StageStopped {
+		return errStoppedMail
+	}
+	dialer, err := m.n.dialer()
+	if err != nil {
+		return err
+	}
+	client := &spoke.Mail{Dialer: dialer, Addresses: m.n.Config.Hub, Log: m.log}
+	if asked || time.Since(m.asked) > siteEvery && !m.n.Metered() {
+		site, err := client.Site(ctx)
+		if err == nil && site != "" {
+			err = m.post.Phones().SetSite(site)
+		}
+		if err != nil {
+			return err
+		}
+		m.asked = time.Now()
+	}
+	mail := provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, suspense: m.n.suspense(), passed: m.post.Phones().Passed}
+	var x phonesync.Exchanged
+	if asked || m.newest.Load() > m.post.Phones().Post().After {
+		x, err = m.post.Exchange(ctx, mail)
+	} else {
+		x.Put, err = m.post.Deliver(ctx, mail)
+	}
+	if len(x.Taken)+x.Put > 0 {
+		m.log.Info("letters of phones", "taken", len(x.Taken), "sent", x.Put)
+	}
+	return err
+}
+
+// pages are what the station's pages get.
+func (m *phoneMail) pages() *stationpages.Phones {
+	p := &stationpages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Post().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
+	if len(m.n.Config.Hub) > 0 {
+		p.Fetch = m.now
+	}
+	return p
+}

@@ -1,0 +1,178 @@
+package station
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/stationpages"
+	"tramxa/service/node/cliout"
+)
+
+// headCode is what stands at the foot of printed sheets.
+func (n *Node) headCode(seq uint64) (string, error) {
+	return n.Store().Journal(journal.LaneRegister).HeadCodeAt(journal.Seq(seq))
+}
+
+// handlePrintA0 answers the sheets. They are made whole before the first of their
+// bytes goes out, so that no half a book passes for one.
+func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
+	began, report := time.Now(), n.reporter(w)
+	var out bytes.Buffer
+	var sheets int
+	var code string
+	err := n.View(r.Context(), func(v *register.View) error {
+		o, err := a0Options(v, r.URL.Query())
+		if err != nil {
+			return err
+		}
+		if err := n.lookedAtA0(r.Context(), o); err != nil {
+			return err
+		}
+		o.Today, o.Place, o.Mark = n.Status().Today, n.Config.Place(n.Store().Genesis().Unit), func(seq uint64) (_ string, err error) {
+			code, err = n.headCode(seq)
+			return code, err
+		}
+		o.Progress = func(done, total int) { report(A0Line{Done: done, Total: total}, false) }
+		sheets, err = stationpages.WriteA0(r.Context(), &out, v, o)
+		return err
+	})
+	if errors.Is(err, stationpages.ErrNoSheets) {
+		err = cliout.Refusedf("no household of the book is meant")
+	}
+	if err != nil {
+		report(A0Line{Problem: problemOf(err)}, true)
+		return nil
+	}
+	report(A0Line{Sheets: sheets, Bytes: int64(out.Len()), Code: code, Seconds: time.Since(began).Seconds(), RSS: PeakRSS() >> 20}, true)
+	_, _ = out.WriteTo(w)
+	return nil
+}
+
+// lookedAtA0 keeps in the access log whose sheets were printed.
+func (n *Node) lookedAtA0(ctx context.Context, o stationpages.A0Options) error {
+	switch {
+	case o.Blank > 0:
+		return nil
+	case o.Household != 0:
+		return n.looked(ctx, 0, stationpages.LookPrint, o.Household)
+	}
+	return n.looked(ctx, 0, stationpages.LookExport+":a0", 0)
+}
+
+func a0Options(v *register.View, q url.Values) (o stationpages.A0Options, err error) {
+	o.Scope.Hamlet = q.Get("hamlet")
+	if s := q.Get("area"); s != "" {
+		if o.Scope.Area, err = areaNamed(v, s); err != nil {
+			return o, err
+		}
+	}
+	if s := q.Get("collaborator"); s != "" {
+		n, err := strconv.ParseUint(s, 10, 32)
+		if err != nil || n == 0 {
+			return o, cliout.Usagef("--collaborator is the number of a user")
+		}
+		o.Scope.Collaborator = uint32(n)
+	}
+	if s := q.Get("household"); s != "" {
+		if o.Household, err = householdNamed(v, s); err != nil {
+			return o, err
+		}
+	}
+	if s := q.Get("since"); s != "" {
+		if o.Since, err = population.ParseDate(s); err != nil {
+			return o, cliout.Usagef("--changed-since is a day such as 2026-03-31")
+		}
+	}
+	blank, err := strconv.ParseUint(q.Get("blank"), 10, 16)
+	o.Blank = int(min(blank, MaxBlank))
+	return o, err
+}
+
+func areaNamed(v *register.View, s string) (population.ID, error) {
+	id, err := population.ParseID(s)
+	if n, nerr := strconv.ParseUint(s, 10, 32); nerr == nil {
+		id, err = v.AreaByNumber(uint32(n)), nil
+	}
+	if err != nil || v.Area(id) == nil {
+		return 0, cliout.Refusedf("no area is called %s", s)
+	}
+	return id, nil
+}
+
+// householdNamed finds a household by id, or by area and number as in 3-100.
+func householdNamed(v *register.View, s string) (population.ID, error) {
+	id, err := population.ParseID(s)
+	if err != nil {
+		area, number, _ := strings.Cut(s, "-")
+		if n, err := population.ParseHouseholdNumber(number); err == nil && !n.IsZero() {
+			if a, err := areaNamed(v, area); err == nil {
+				id = v.HouseholdAt(a, n)
+			}
+		}
+	}
+	if id == 0 || v.Household(id) == nil {
+		return 0, cliout.Refusedf("no household is called %s", s)
+	}
+	return id, nil
+}
+
+func (n *Node) handlePrintCheck(w http.ResponseWriter, r *http.Request) error {
+	j := n.Store().Journal(journal.LaneRegister)
+	seq, known, err := j.CheckHeadCode(r.URL.Query().Get("code"))
+	if errors.Is(err, journal.ErrHeadCode) {
+		return cliout.Usagef("%v", err)
+	}
+	if err != nil {
+		return err
+	}
+	a := HeadAnswer{Known: known, Record: uint64(seq)}
+	if known {
+		head, _ := j.Head()
+		a.Since = uint64(head - seq)
+		err = n.View(r.Context(), func(v *register.View) error {
+			if m, ok := v.Meta(uint64(seq)); ok {
+				a.At = clock.Stamp(m.Envelope.At, m.Envelope.Offset)
+			}
+			return v.Err()
+		})
+	}
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, a)
+}
+
+// MaxBlank is how many empty sheets are printed at once.
+const MaxBlank = 1000
+
+// A0Line is an answer of the station to 'print a0': how far it is, at last how long
+// the document is, which follows the line.
+type A0Line struct {
+	Done    int             `json:"done,omitempty"`
+	Total   int             `json:"total,omitempty"`
+	Sheets  int             `json:"sheets,omitempty"`
+	Bytes   int64           `json:"bytes,omitempty"`
+	Code    string          `json:"code,omitempty"` // at the foot of the sheets
+	Seconds float64         `json:"seconds,omitempty"`
+	RSS     int64           `json:"rss_mb,omitempty"` // the most the process held
+	Problem json.RawMessage `json:"problem,omitempty"`
+}
+
+// HeadAnswer says what the book knows of a code.
+type HeadAnswer struct {
+	Known  bool      `json:"known"`
+	Record uint64    `json:"record"`
+	At     time.Time `json:"written,omitzero"` // when that record was written
+	Since  uint64    `json:"since"`            // records written after it
+}

@@ -1,0 +1,46 @@
+package station
+
+import (
+	"bytes"
+	"net/http"
+
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/stationpages"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+)
+
+// handleReport answers a form of the commune, as it was signed or counted now; as a PDF
+// it has the heading and the place for signatures.
+func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	o, err := control.ReportOptions(q)
+	if err != nil {
+		return err
+	}
+	asPDF := q.Get("format") == "pdf"
+	if asPDF && !o.Scope.Whole() {
+		return cliout.Usagef("--format pdf is for the whole commune")
+	}
+	var rep *report.Report
+	var paper bytes.Buffer
+	err = n.View(r.Context(), func(v *register.View) error {
+		place := n.Config.Place(n.Store().Genesis().Unit)
+		if rep, err = report.Read(v, o); err == nil && q.Get("format") == "xlsx" {
+			rep.Cover = report.CoverOf(v, rep, place)
+		}
+		if err != nil || !asPDF {
+			return err
+		}
+		return stationpages.WriteReport(&paper, v, rep, stationpages.PaperOptions{Place: place, Mark: n.headCode})
+	})
+	if err != nil {
+		return err
+	}
+	if asPDF {
+		_, _ = paper.WriteTo(w)
+		return nil
+	}
+	return control.WriteReport(w, rep, q.Get("format"), q.Get("lang"))
+}

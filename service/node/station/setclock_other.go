@@ -1,0 +1,13 @@
+//go:build !linux
+
+package station
+
+import (
+	"context"
+	"time"
+
+	"tramxa/service/installdir"
+)
+
+// clockSetter: the clock is the system's own.
+func clockSetter(installdir.Base) func(context.Context, time.Time) error { return nil }

@@ -1,0 +1,320 @@
+package station
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	mathrand "math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/backups"
+	"tramxa/appliance/store"
+	"tramxa/localui"
+	"tramxa/localui/setuppages"
+	"tramxa/replication/identity"
+	"tramxa/service"
+	"tramxa/service/machine"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/seed"
+)
+
+// Founding is the first start of an installed tramxa: the setup pages until there
+// is a station.
+type Founding struct {
+	*Running
+	doors  *httpserver.Doors
+	opened chan struct{}
+}
+
+// Names beside the station's directory and keys.
+const (
+	FoundingSecret = "setup.secret" // in the directory of the keys, until the station is made
+	unitsFile      = "units.csv"    // the dated list of communes, where somebody has put one
+)
+
+// firstConfig is how a station is served that nobody has configured yet.
+func (r *Running) firstConfig() (config.Station, error) {
+	c := config.File{Station: &config.Station{Key: r.Key, Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp}}
+	return *c.Station, c.Environment(os.Getenv)
+}
+
+// setup serves the pages of the first start until the station is made and its
+// first page is asked for, and returns the open doors. Nothing is lost when it
+// is interrupted: it goes on where it was.
+func (r *Running) setup(ctx context.Context) (*httpserver.Doors, error) {
+	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			return nil, err
+		}
+	}
+	c, err := r.firstConfig()
+	if err != nil {
+		return nil, err
+	}
+	d, err := httpserver.Open(c, r.Dir, "tramxa", r.Log, r.Out)
+	if err != nil {
+		return nil, err
+	}
+	r.PC.started(clock.New(clock.Options{}).Floor())
+	f := &Founding{Running: r, doors: d, opened: make(chan struct{})}
+	if err := f.serve(ctx); err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	return d, nil
+}
+
+func (f *Founding) serve(ctx context.Context) error {
+	code, err := httpserver.SetupCode()
+	if err != nil {
+		return err
+	}
+	o, err := f.options(code)
+	if err != nil {
+		return err
+	}
+	h, err := setuppages.New(o)
+	if err != nil {
+		return err
+	}
+	f.doors.Show(h)
+	again := make(chan struct{}, 1)
+	stop, err := control.Serve(f.Dir, control.Restartable(f.Report, f.control(code), again))
+	if err != nil {
+		return err
+	}
+	defer stop()
+	fmt.Fprintf(f.Out, "setup: open http://%s on this machine\nfrom another machine: %s with the code %s\n", f.doors.Page, strings.Join(f.doors.Addresses(), " "), code)
+	f.Report.Ready()
+	healthy, unwell := context.WithCancel(ctx)
+	defer unwell()
+	go f.Report.Health(healthy, []service.Probe{{Name: "page", Ask: httpserver.PageAnswers(f.doors.Page)}}, service.HealthOptions{Log: f.Log.For("health", f.Dir)})
+	select {
+	case <-ctx.Done():
+	case <-again:
+		return cliout.ErrRestart
+	case <-f.opened:
+	}
+	return nil
+}
+
+// screen is what a console beside the machine shows.
+type screen struct {
+	Stage     string   `json:"stage"` // setup, running
+	Code      string   `json:"code,omitempty"`
+	Addresses []string `json:"addresses"`
+	Mark      string   `json:"fingerprint,omitempty"`
+	Place     string   `json:"place,omitempty"`
+}
+
+func (f *Founding) control(code string) http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) {
+		_ = cliout.WriteJSON(w, screen{Stage: "setup", Code: code, Addresses: f.doors.Addresses(), Mark: f.doors.Fingerprint()})
+	})
+	return mux
+}
+
+func (f *Founding) options(code string) (setuppages.Options, error) {
+	s, err := f.seed()
+	if err != nil {
+		return setuppages.Options{}, err
+	}
+	units, err := f.units()
+	if err != nil {
+		return setuppages.Options{}, err
+	}
+	state := f.Base.Setup()
+	return setuppages.Options{
+		Load:     func() ([]byte, error) { return config.ReadIfThere(state, 64<<10) },
+		Save:     func(b []byte) error { return journal.WriteFileAtomic(journal.OS, state, b, 0o600) },
+		Finish:   f.Finish,
+		Recovery: f.recovery,
+		Prefill:  prefillOf(s), Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
+		Machine: func() []localui.Section { return f.PC.Sections(context.Background()) }, DiskTest: f.PC.diskTest,
+		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
+		Backups:  f.OldOnes, Restore: f.BringBack,
+		Invited: f.invited, Return: f.fromSheet,
+		Take: f.take, Sticks: f.sticks, TakeFrom: f.takeFrom,
+		Addresses: f.doors.Addresses, Fingerprint: f.doors.Fingerprint,
+		Opened:    sync.OnceFunc(func() { close(f.opened) }),
+		SetupCode: code, Version: cliout.ReadVersion().Version, Log: f.Log.For("setup", f.Dir),
+	}, nil
+}
+
+// seed reads what stick or image say. One that is not understood is told to the
+// log and does not stop the setup: everything can be typed.
+func (f *Founding) seed() (seed.Seed, error) {
+	b, err := config.ReadIfThere(f.Base.Seed(), seed.MaxSize)
+	if err != nil || b == nil {
+		return seed.Seed{}, err
+	}
+	s, err := seed.Parse(b)
+	if err != nil {
+		f.Log.Warn("the seed is left aside", "error", err)
+		return seed.Seed{}, nil
+	}
+	return s, nil
+}
+
+func prefillOf(s seed.Seed) setuppages.Prefill {
+	return setuppages.Prefill{Language: s.Language, Station: s.Station, Mint: s.Mint, Unit: s.Unit, Place: s.Name, Hub: s.Hub, HubPin: s.HubPin}
+}
+
+// units reads the list of communes, where somebody has put one.
+func (f *Founding) units() (*codelist.Units, error) {
+	file, err := os.Open(filepath.Join(string(f.Base), unitsFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	u, bad, err := codelist.ReadUnits(file)
+	if err == nil && len(bad) > 0 {
+		err = bad[0]
+	}
+	if err != nil {
+		f.Log.Warn("the list of communes is ignored; check it with 'tramxa hub units import FILE --preview'", "error", err, "bad_lines", len(bad))
+		return nil, nil
+	}
+	f.Log.Info("read the list of communes", "units", u.Len(), "notes", u.Review().Notes("en"))
+	return u, nil
+}
+
+// Secret is what a station's keys and its recovery code will be made from. It
+// lies where the keys will lie, so that the sheet can be printed before the
+// station is made, and goes when that is done.
+type Secret struct {
+	Version int      `json:"version"`
+	Code    string   `json:"code"`
+	Seed    [32]byte `json:"seed"`
+}
+
+// Secret is what the keys of the station to be made come from: made once, and kept until there is a station.
+func (f *Founding) Secret() (Secret, error) {
+	if s, err := readFounding(f.secretFile()); s != nil || err != nil {
+		return *cmp.Or(s, &Secret{}), err
+	}
+	code, err := backups.NewRecoveryCode(rand.Reader)
+	if err != nil {
+		return Secret{}, err
+	}
+	s := Secret{Version: 1, Code: code.Reveal()}
+	if _, err := rand.Read(s.Seed[:]); err != nil {
+		return s, err
+	}
+	b, err := store.Seal(s)
+	if err != nil {
+		return s, err
+	}
+	return s, journal.WriteFileAtomic(journal.OS, f.secretFile(), b, 0o600)
+}
+
+// readFounding reads a setup's secret; nil: there is none, or none that is whole.
+func readFounding(name string) (*Secret, error) {
+	b, err := config.ReadIfThere(name, 4<<10)
+	if err != nil || b == nil {
+		return nil, err
+	}
+	var s Secret
+	if store.Unseal(b, &s) != nil || s.Version != 1 {
+		return nil, nil
+	}
+	return &s, nil
+}
+
+// Source is the randomness that the keys are made from: a ChaCha8 stream, whose
+// seed nobody else has.
+func (s Secret) Source() io.Reader { return mathrand.NewChaCha8(s.Seed) }
+
+func (f *Founding) recovery(context.Context) (setuppages.Recovery, error) {
+	s, err := f.Secret()
+	if err != nil {
+		return setuppages.Recovery{}, err
+	}
+	k, err := store.NewKeys(1, 1, s.Source()) // the numbers do not enter the keys
+	if err != nil {
+		return setuppages.Recovery{}, err
+	}
+	return setuppages.Recovery{Code: s.Code, Fingerprint: keyMark(k)}, nil
+}
+
+// keyMark is the beginning of the hash of a station's public key, as people
+// compare it.
+func keyMark(k store.Keys) string {
+	sum := sha256.Sum256(k.Signer.Public().(ed25519.PublicKey))
+	h := strings.ToUpper(hex.EncodeToString(sum[:8]))
+	return h[:4] + " " + h[4:8] + " " + h[8:12] + " " + h[12:16]
+}
+
+// take reads a file the technician has brought.
+func (f *Founding) take(_ context.Context, b []byte) (setuppages.Taken, error) {
+	if s, err := seed.Parse(b); err == nil {
+		return setuppages.Taken{What: localui.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
+	}
+	if k, err := store.ParseKeys(b); err == nil {
+		if err := journal.WriteFileAtomic(journal.OS, f.TakenKey(), b, 0o600); err != nil {
+			return setuppages.Taken{}, err
+		}
+		return setuppages.Taken{What: localui.Text{Vi: "tệp khóa của trạm", En: "the station's key file"}, KeyFile: true,
+			Prefill: setuppages.Prefill{Station: uint32(k.Station)}}, nil
+	}
+	return setuppages.Taken{}, localui.Refusal{Text: localui.Text{
+		Vi: "Không phải tệp của tỉnh (seed.toml) hay tệp khóa của trạm. Xem lại trên USB, hoặc gõ tay.",
+		En: "This is neither the province's file (seed.toml) nor a station's key file. Look on the stick again, or type the values."}}
+}
+
+// sticks lists files of these kinds at the top of sticks that are plugged in.
+func (f *Founding) sticks(ctx context.Context) []setuppages.StickFile {
+	var list []setuppages.StickFile
+	sticks, err := machine.Removable(ctx)
+	if err != nil {
+		f.Log.Warn("sticks cannot be looked for", "error", err)
+	}
+	for _, v := range sticks {
+		for _, pattern := range []string{"*.toml", "*.key", filepath.Join("tramxa", "*.toml"), filepath.Join("tramxa", "*.key")} {
+			names, err := filepath.Glob(filepath.Join(v.Dir, pattern))
+			if err != nil {
+				continue
+			}
+			for _, name := range names {
+				rel, _ := filepath.Rel(v.Dir, name)
+				label := rel + " (" + v.Label + ")"
+				list = append(list, setuppages.StickFile{ID: name, Label: localui.Text{Vi: label, En: label}})
+			}
+		}
+	}
+	return list
+}
+
+// takeFrom reads one of the files that sticks lists, and no other.
+func (f *Founding) takeFrom(ctx context.Context, id string) (setuppages.Taken, error) {
+	for _, s := range f.sticks(ctx) {
+		if s.ID != id {
+			continue
+		}
+		b, err := config.ReadIfThere(id, seed.MaxSize)
+		if err == nil && b != nil {
+			return f.take(ctx, b)
+		}
+	}
+	return setuppages.Taken{}, localui.Refusal{Text: localui.Text{Vi: "Không đọc được tệp đó nữa. Cắm lại USB và thử lần nữa.", En: "That file cannot be read any more. Plug the stick in again and try once more."}}
+}

@@ -1,0 +1,80 @@
+package station
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/localui"
+	"tramxa/localui/setuppages"
+	"tramxa/replication/enrolment"
+	"tramxa/service/node/config"
+	"tramxa/service/node/enrol"
+)
+
+// gatePatience is how long the end of the setup waits for the hub. The station goes on by
+// itself afterwards.
+const gatePatience = 12 * time.Second
+
+// invited takes an invitation; see setuppages.Options.
+func (f *Founding) invited(ctx context.Context, text, addresses string) (setuppages.Prefill, error) {
+	i, err := enrol.Parse(text, addresses)
+	if err != nil {
+		return setuppages.Prefill{}, enrol.Say(err)
+	}
+	p, err := enrol.Accept(ctx, f.Dir, i)
+	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin}, enrol.Say(err)
+}
+
+// stillInvited refuses to make a station that the hub says it will not take: its number and
+// commune cannot be changed afterwards.
+func (f *Founding) stillInvited(ctx context.Context, a setuppages.Answers) error {
+	if _, err := os.Stat(filepath.Join(f.Dir, config.Name)); err == nil {
+		return nil // made before an interruption
+	}
+	i, err := enrol.Kept(f.Dir)
+	if err != nil || uint32(i.Station) != a.Station || i.Pin != a.HubPin {
+		return enrol.Forget(f.Dir)
+	}
+	ctx, cancel := context.WithTimeout(ctx, gatePatience)
+	defer cancel()
+	switch p, err := i.Look(ctx); {
+	case enrol.Passing(err):
+		return nil
+	case err == nil && p.Unit != a.Unit:
+		return enrol.Say(enrolment.ErrOther)
+	default:
+		return enrol.Say(err)
+	}
+}
+
+// redeem uses the invitation as soon as there is a station, before another PC can.
+func (f *Founding) redeem(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, gatePatience)
+	defer cancel()
+	if _, err := enrol.Redeem(ctx, f.Dir); err != nil {
+		f.Log.Warn("the province does not know the station yet", "error", err)
+	}
+}
+
+// fromSheet brings a station back from the hub; see setuppages.Options.
+func (f *Founding) fromSheet(ctx context.Context, s setuppages.Sheet, say localui.Progress) error {
+	say(localui.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
+	c := config.Station{Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp, Metered: s.Metered}
+	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.keepLAN, Progress: func(p store.Progress) {
+		say(localui.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Taking the book back from the province"}, p.Done, p.Total)
+	}}
+	sheet := enrol.Sheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
+	if _, err := sheet.Return(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {
+		return enrol.Say(err)
+	}
+	say(localui.Text{Vi: "Đang nhận lại phiếu thu tin và bản ký", En: "Fetching slips and signed reports"}, 0, 0)
+	if files := FetchFiles(ctx, f.Dir, f.Log); files.Problem != "" || len(files.Missing) > 0 { // the status page names them
+		f.Log.Warn("not all files came back from the province", "missing", len(files.Missing), "problem", files.Problem)
+	}
+	return f.forgetFounding()
+}

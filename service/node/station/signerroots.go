@@ -1,0 +1,41 @@
+package station
+
+import (
+	"bytes"
+	"context"
+	"crypto/x509"
+	"os"
+	"path/filepath"
+
+	"tramxa/appliance/exchange/signers"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/store/inventory"
+	"tramxa/replication/spoke"
+)
+
+// signerRoots returns the station's copy of the province's root certificates. If the copy is
+// missing or damaged, signers are shown as not checked until the next fetch.
+func (n *Node) signerRoots() signers.Roots {
+	var der []byte
+	file, err := os.ReadFile(filepath.Join(n.Dir, inventory.SignerRootsName))
+	if err != nil || crcjson.Decode(file, &der) != nil {
+		return nil
+	}
+	roots, _ := x509.ParseCertificates(der)
+	return roots
+}
+
+// fetchSignerRoots updates the station's copy from the hub.
+func (n *Node) fetchSignerRoots(ctx context.Context, client *spoke.Updates) error {
+	have := n.signerRoots().DER()
+	der, err := client.SignerRoots(ctx, have)
+	if err != nil || bytes.Equal(der, have) {
+		return err
+	}
+	file, err := crcjson.Encode(der)
+	if err != nil {
+		return err
+	}
+	return journal.WriteFileAtomic(journal.OS, filepath.Join(n.Dir, inventory.SignerRootsName), file, 0o600)
+}

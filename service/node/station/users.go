@@ -1,0 +1,170 @@
+package station
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/service/node/cliout"
+)
+
+var roleNames = map[string]population.Role{
+	"collaborator": population.RoleCollaborator, "officer": population.RoleOfficer, "head": population.RoleHead,
+	"technician": population.RoleTechnician, "auditor": population.RoleAuditor,
+}
+
+func roleName(r population.Role) string {
+	for name, role := range roleNames {
+		if role == r {
+			return name
+		}
+	}
+	return fmt.Sprint(uint8(r))
+}
+
+// UserLine is an account as 'station user list' shows it.
+type UserLine struct {
+	Number   uint32 `json:"number"`
+	Login    string `json:"login"`
+	Name     string `json:"name"`
+	Role     string `json:"role"`
+	Disabled bool   `json:"disabled,omitempty"`
+	Account  bool   `json:"account"` // has a password here
+}
+
+// UserRequest is what the verbs for accounts ask.
+type UserRequest struct{ Login, Name, Role, Password, As string }
+
+func (n *Node) handleUsers(w http.ResponseWriter, r *http.Request) error {
+	list, err := n.Users(r.Context())
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, list)
+}
+
+// Users are those of the book, and whether they may log in here.
+func (n *Node) Users(ctx context.Context) ([]UserLine, error) {
+	accounts := n.Auth.Logins()
+	list := []UserLine{}
+	err := n.View(ctx, func(v *register.View) error {
+		for _, u := range v.Users() {
+			_, has := accounts[u.Login]
+			list = append(list, UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: roleName(u.Role), Disabled: u.Disabled, Account: has})
+		}
+		return nil
+	})
+	return list, err
+}
+
+func readUserRequest(r *http.Request) (UserRequest, error) {
+	var req UserRequest
+	dec := json.NewDecoder(io.LimitReader(r.Body, 64<<10))
+	dec.DisallowUnknownFields()
+	err := dec.Decode(&req)
+	return req, err
+}
+
+func (n *Node) handleAddUser(w http.ResponseWriter, r *http.Request) error {
+	req, err := readUserRequest(r)
+	if err != nil {
+		return err
+	}
+	role, ok := roleNames[req.Role]
+	if !ok {
+		return cliout.Usagef("--role is head, officer, collaborator, technician or auditor")
+	}
+	if req.Name == "" {
+		return cliout.Usagef("--name says who the user is, as on paper")
+	}
+	number, err := n.AddUser(r.Context(), req, role)
+	if err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, map[string]any{"number": number, "login": req.Login})
+}
+
+// AddUser writes the user into the book, then gives the password. When the
+// second step fails, 'station user reset' does it alone.
+func (n *Node) AddUser(ctx context.Context, req UserRequest, role population.Role) (uint32, error) {
+	if err := auth.CheckNewPassword(req.Password, req.Login, req.Name); err != nil {
+		return 0, err // before the user is in the book
+	}
+	var actor uint32
+	next := uint32(1)
+	err := n.View(ctx, func(v *register.View) error {
+		users := v.Users()
+		next += uint32(len(users))
+		if len(users) == 0 {
+			return nil
+		}
+		if req.As != "" {
+			actor = v.UserByLogin(req.As)
+			return nil
+		}
+		for _, u := range users {
+			if u.Role == population.RoleHead && !u.Disabled && actor == 0 {
+				actor = u.Number
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, err
+	}
+	a, err := n.Registrar().Record(ctx, actor, registrar.Command{Entries: []population.Entry{
+		population.UserCreated{Number: next, Login: req.Login, Name: req.Name, Role: role}}})
+	if err != nil {
+		return 0, err
+	}
+	if a.Status != registrar.StatusRecorded {
+		var errs []error
+		for _, f := range findingLines(a.Findings, "en") {
+			errs = append(errs, errors.New(f.Text))
+		}
+		return 0, cliout.Refusedf("%w", errors.Join(errs...))
+	}
+	if err := n.Auth.Set(ctx, next, req.Login, req.Password); err != nil {
+		return 0, cliout.WithHint(err, "the user is in the book; give the password with 'tramxa station user reset "+req.Login+"'")
+	}
+	return next, nil
+}
+
+func (n *Node) handlePassword(w http.ResponseWriter, r *http.Request) error {
+	req, err := readUserRequest(r)
+	if err != nil {
+		return err
+	}
+	if err := n.SetPassword(r.Context(), req); err != nil {
+		return err
+	}
+	return cliout.WriteJSON(w, map[string]string{"login": req.Login})
+}
+
+// SetPassword gives one to a user of the book, who may have none here, as after
+// a restore.
+func (n *Node) SetPassword(ctx context.Context, req UserRequest) error {
+	var number uint32
+	if err := n.View(ctx, func(v *register.View) error {
+		if number = v.UserByLogin(req.Login); number != 0 {
+			req.Name = v.User(number).Name
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	if number == 0 {
+		return fmt.Errorf("no user %q in the book", req.Login)
+	}
+	if err := auth.CheckNewPassword(req.Password, req.Login, req.Name); err != nil {
+		return err
+	}
+	return n.Auth.Set(ctx, number, req.Login, req.Password)
+}

@@ -1,0 +1,48 @@
+package station
+
+import (
+	"cmp"
+	"encoding/json"
+	"io"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/localui"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/vitalforms"
+	"tramxa/service/node/cliout"
+)
+
+// VitalRequest is what 'station certificates' has read and was asked for.
+type VitalRequest struct {
+	Papers           []vitalcert.Paper
+	Confirm          []string // ids of papers
+	As, Reason, Lang string
+}
+
+func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
+	var q VitalRequest
+	if err := json.NewDecoder(io.LimitReader(r.Body, vitalcert.MaxFile)).Decode(&q); err != nil {
+		return err
+	}
+	user, err1 := n.actor(r.Context(), q.As)
+	locales, err2 := localui.LoadLocales()
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	c := vitalforms.Clerk{Words: localui.Words{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.signerRoots()}
+	acts := make([]vitalforms.Act, len(q.Papers))
+	err := n.looked(r.Context(), user, stationpages.LookList, 0)
+	for i := 0; i < len(acts) && err == nil; i++ {
+		if p := q.Papers[i]; slices.Contains(q.Confirm, p.ID()) {
+			acts[i], err = c.Confirm(r.Context(), p, q.Reason)
+		} else {
+			acts[i], err = c.Look(r.Context(), p)
+		}
+	}
+	if err != nil {
+		return cliout.WithHint(err, "it can be run again: nothing is written twice")
+	}
+	return cliout.WriteJSON(w, acts)
+}
