@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -33,7 +34,7 @@ type clockFile struct {
 
 // clockSaver remembers what ClockFile holds.
 type clockSaver struct {
-	fs   journal.FS
+	fs   vfs.FS
 	name string
 
 	mu    sync.Mutex
@@ -43,11 +44,11 @@ type clockSaver struct {
 // loadClock opens the clock from its saved state and the records written since.
 func (s *Station) loadClock(ctx context.Context, o Options) error {
 	if s.clockFile.fs = o.FS; o.FS == nil {
-		s.clockFile.fs = journal.OS
+		s.clockFile.fs = vfs.OS
 	}
 	s.clockFile.name = filepath.Join(o.Dir, ClockFile)
 	var f clockFile
-	b, err := journal.ReadFile(s.clockFile.fs, s.clockFile.name, 4096)
+	b, err := vfs.ReadFile(s.clockFile.fs, s.clockFile.name, 4096)
 	head, _ := s.Outbox().Head()
 	missing := err != nil || crcjson.Decode(b, &f) != nil || f.Version != clockVersion || f.Head > head
 	if missing {
@@ -119,7 +120,7 @@ func (s *Station) saveClock() error {
 	state := s.clock.State()
 	b, err := crcjson.Encode(clockFile{clockVersion, head, state})
 	if err == nil {
-		err = journal.WriteFileAtomic(s.clockFile.fs, s.clockFile.name, b, 0o600)
+		err = vfs.WriteFileAtomic(s.clockFile.fs, s.clockFile.name, b, 0o600)
 	}
 	if err == nil {
 		s.clockFile.saved = state

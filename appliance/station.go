@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -20,7 +21,7 @@ import (
 type Options struct {
 	Dir     string // data directory
 	KeyFile string // outside it
-	FS      journal.FS
+	FS      vfs.FS
 	ViewDir string
 	Log     *slog.Logger
 	Now     func() time.Time // nil: time.Now

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Options of a build.
@@ -112,9 +112,9 @@ func (b *builder) root(ctx context.Context) (Parts, outputs, error) {
 		return Parts{}, nil, err
 	}
 	return parts, o, errors.Join(
-		journal.WriteOutputFile(parts.Kernel, o["vmlinuz"], 0o644),
-		journal.WriteOutputFile(parts.Ramdisk, o["initrd.img"], 0o644),
-		journal.WriteOutputFile(filepath.Join(b.out, "packages.tsv"), o["packages.tsv"], 0o644))
+		vfs.WriteOutputFile(parts.Kernel, o["vmlinuz"], 0o644),
+		vfs.WriteOutputFile(parts.Ramdisk, o["initrd.img"], 0o644),
+		vfs.WriteOutputFile(filepath.Join(b.out, "packages.tsv"), o["packages.tsv"], 0o644))
 }
 
 // BuildDisk makes the whole image: NAME.img, NAME.img.zst, the parts of a root

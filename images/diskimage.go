@@ -14,7 +14,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/boot/disk"
 	"tramxa/service/boot/grubenv"
 	"tramxa/service/seed"
@@ -208,7 +208,7 @@ func compress(name, out string) error {
 		return err
 	}
 	defer in.Close()
-	return journal.WriteOutput(out, 0o644, func(f io.Writer) error {
+	return vfs.WriteOutput(out, 0o644, func(f io.Writer) error {
 		w, err := zstd.NewWriter(f, zstd.WithEncoderLevel(zstd.SpeedDefault), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(8<<20))
 		if err != nil {
 			return err

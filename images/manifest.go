@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // ManifestVersion is the version of the manifest format.
@@ -96,7 +96,7 @@ func (b *builder) manifest(parts Parts, o outputs, seedAt int64) (Manifest, erro
 	}
 	text = append(text, '\n')
 	name := filepath.Join(b.out, p.Name+".manifest.json")
-	if err := journal.WriteOutputFile(name, text, 0o644); err != nil {
+	if err := vfs.WriteOutputFile(name, text, 0o644); err != nil {
 		return m, err
 	}
 	if err := b.sign(name, text); err != nil {
@@ -113,7 +113,7 @@ func (b *builder) contents(m *Manifest) error {
 	}
 	name := m.Name + ".cdx.json"
 	m.Files = append(m.Files, bytesSum(name, list))
-	return journal.WriteOutputFile(filepath.Join(b.out, name), list, 0o644)
+	return vfs.WriteOutputFile(filepath.Join(b.out, name), list, 0o644)
 }
 
 func add(to *[]Sum, file, name string) error {
@@ -148,7 +148,7 @@ func (b *builder) sign(name string, text []byte) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteOutputFile(name+".sig", append(out, '\n'), 0o644)
+	return vfs.WriteOutputFile(name+".sig", append(out, '\n'), 0o644)
 }
 
 // signed is what a signature covers: nothing signed here can be taken for
@@ -208,5 +208,5 @@ func (b *builder) checksums() error {
 		}
 		fmt.Fprintf(&text, "%s  %s\n", hash, e.Name())
 	}
-	return journal.WriteOutputFile(filepath.Join(b.out, "SHA256SUMS"), []byte(text.String()), 0o644)
+	return vfs.WriteOutputFile(filepath.Join(b.out, "SHA256SUMS"), []byte(text.String()), 0o644)
 }

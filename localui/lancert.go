@@ -18,7 +18,7 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // LANCert is the certificate for a LAN whose addresses are not known beforehand.
@@ -103,7 +103,7 @@ func (c *LANCert) fit() error {
 	if c.cert, err = tls.X509KeyPair(b, b); err != nil {
 		return err
 	}
-	if err := journal.WriteFileAtomic(journal.OS, c.file, b, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(vfs.OS, c.file, b, 0o600); err != nil {
 		c.log.Error("localui: the LAN certificate is not kept", "error", err)
 	}
 	return nil

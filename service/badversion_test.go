@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/service/update"
 )
@@ -179,7 +179,7 @@ func (p *trialPC) store(t *testing.T) *update.Store {
 	const program = "/usr/lib/tramxa/tramxa"
 	disk := crashfs.New(crashfs.Options{})
 	noError(t, disk.MkdirAll(filepath.Dir(program), 0o755))
-	noError(t, journal.WriteFileAtomic(disk, program, p.good, 0o755))
+	noError(t, vfs.WriteFileAtomic(disk, program, p.good, 0o755))
 	s, err := update.Open(update.Options{Dir: "/base/app", Trust: &p.trust, FS: disk,
 		Machine: &update.Machine{System: update.System(), RAM: 2 << 30},
 		Self: update.Build{Version: "v1", Sequence: 1, System: update.System(), SHA256: sha256.Sum256(p.good), Size: int64(len(p.good)),

@@ -14,7 +14,7 @@ import (
 
 	kardianos "github.com/kardianos/service"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // ownUnits is where Install writes; packages ship theirs elsewhere.
@@ -72,7 +72,7 @@ func (m *Manager) install(ctx context.Context) (Change, error) {
 	case string(old) == unit:
 		return Unchanged, systemctl(ctx, "enable", m.config.Name()+".service")
 	}
-	err = journal.WriteFileAtomic(journal.OS, m.unitFile(), []byte(unit), 0o644)
+	err = vfs.WriteFileAtomic(vfs.OS, m.unitFile(), []byte(unit), 0o644)
 	if err == nil {
 		err = errors.Join(systemctl(ctx, "daemon-reload"), systemctl(ctx, "enable", m.config.Name()+".service"))
 	}

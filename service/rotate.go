@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // RotatedLog is a log file of bounded size, for systems without a journal of
@@ -89,9 +89,9 @@ func (l *RotatedLog) turn() {
 		keep = 4
 	}
 	for i := keep; i > 1; i-- {
-		_ = journal.OS.Rename(l.numbered(i-1), l.numbered(i))
+		_ = vfs.OS.Rename(l.numbered(i-1), l.numbered(i))
 	}
-	if journal.OS.Rename(l.Path, l.numbered(1)) != nil {
+	if vfs.OS.Rename(l.Path, l.numbered(1)) != nil {
 		_ = os.Truncate(l.Path, 0)
 	}
 }

@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Errors callers decide on.
@@ -43,7 +43,7 @@ func (e *LockedError) Is(target error) bool { return target == ErrLocked }
 
 // Options of Open.
 type Options struct {
-	FS   journal.FS       // nil: the real file system
+	FS   vfs.FS           // nil: the real file system
 	File string           // the sealed file; created when absent
 	Now  func() time.Time // nil: time.Now; only differences count
 	// Cheap makes hashes that protect nothing and cost nothing: for tests of what
@@ -73,7 +73,7 @@ type file struct {
 
 // Auth is the door. It is safe for concurrent use.
 type Auth struct {
-	fs     journal.FS
+	fs     vfs.FS
 	name   string
 	now    func() time.Time
 	hasher hasher
@@ -88,7 +88,7 @@ type Auth struct {
 // Open reads the file, or starts with no accounts when it is absent.
 func Open(o Options) (*Auth, error) {
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	if o.Now == nil {
 		o.Now = time.Now
@@ -99,7 +99,7 @@ func Open(o Options) (*Auth, error) {
 	if o.Cheap {
 		a.cost = cheapCost
 	}
-	b, err := journal.ReadFile(o.FS, o.File, maxFile)
+	b, err := vfs.ReadFile(o.FS, o.File, maxFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return a, a.skip(newDevices)
 	}
@@ -160,7 +160,7 @@ func (a *Auth) save(f file) error {
 	if err != nil {
 		return err
 	}
-	if err := journal.WriteFileAtomic(a.fs, a.name, crcjson.AppendTrailer(b), 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(a.fs, a.name, crcjson.AppendTrailer(b), 0o600); err != nil {
 		return fmt.Errorf("write accounts: %w", err)
 	}
 	a.file = f

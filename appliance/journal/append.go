@@ -4,13 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"tramxa/appliance/lib/vfs"
 )
 
 // active is the segment being written, in the hands of the writer.
 type active struct {
 	header    header
 	sealer    *sealer
-	file      File
+	file      vfs.File
 	end       int64 // after the last frame
 	allocated int64 // size of the file
 }
@@ -64,7 +66,7 @@ func (j *Journal) append(recs []Record) (first Seq, err error) {
 	a := j.active
 	j.out = a.sealer.seal(j.out[:0], first, len(recs), j.plain)
 	if n, err := a.file.WriteAt(j.out, a.end); err != nil {
-		if n == 0 && IsNoSpace(err) {
+		if n == 0 && vfs.IsNoSpace(err) {
 			return 0, fmt.Errorf("%w: %w", ErrNoSpace, err)
 		}
 		return 0, j.stop(err)
@@ -127,7 +129,7 @@ func (j *Journal) refused(err error) error {
 	if err == nil || errors.Is(err, ErrStopped) {
 		return err
 	}
-	if IsNoSpace(err) {
+	if vfs.IsNoSpace(err) {
 		return fmt.Errorf("%w: %w", ErrNoSpace, err)
 	}
 	return j.stop(err)

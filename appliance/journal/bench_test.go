@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // BenchmarkAppend is a group of 1 and of 8 records on the real disk;
@@ -46,7 +47,7 @@ func BenchmarkBareAppendSync(b *testing.B) {
 				group[i] = benchDraft()
 			}
 			data := make([]byte, frameSize(group))
-			f, err := journal.OS.OpenFile(filepath.Join(b.TempDir(), "bare"), os.O_RDWR|os.O_CREATE, 0o600)
+			f, err := vfs.OS.OpenFile(filepath.Join(b.TempDir(), "bare"), os.O_RDWR|os.O_CREATE, 0o600)
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -125,11 +126,11 @@ func BenchmarkRead(b *testing.B) {
 }
 
 // unsynced is the real file system without waiting for the disk.
-type unsynced struct{ journal.FS }
+type unsynced struct{ vfs.FS }
 
-type unsyncedFile struct{ journal.File }
+type unsyncedFile struct{ vfs.File }
 
-func (u unsynced) OpenFile(name string, flag int, perm os.FileMode) (journal.File, error) {
+func (u unsynced) OpenFile(name string, flag int, perm os.FileMode) (vfs.File, error) {
 	f, err := u.FS.OpenFile(name, flag, perm)
 	if err != nil {
 		return nil, err
@@ -141,7 +142,7 @@ func (unsyncedFile) Sync() error { return nil }
 
 func half(b *testing.B) (journal.Options, *journal.Journal) {
 	b.Helper()
-	o := options(unsynced{journal.OS}, filepath.Join(b.TempDir(), "j"))
+	o := options(unsynced{vfs.OS}, filepath.Join(b.TempDir(), "j"))
 	create(b, o)
 	j, _ := open(b, o)
 	group := make([]journal.Draft, 8)

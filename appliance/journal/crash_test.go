@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
@@ -231,7 +232,7 @@ func TestStartFreesWhatWasPreallocated(t *testing.T) {
 	o = on(o, disk)
 	files := segments(disk)
 	last := files[len(files)-1]
-	seg, err := journal.ReadFile(disk, last, 1<<23)
+	seg, err := vfs.ReadFile(disk, last, 1<<23)
 	must(t, err)
 	offs := journal.FrameOffsets(seg)
 	open(t, o)
@@ -306,7 +307,7 @@ func TestTornTailIsKeptAsideAndAFullDiskDoesNotPreventAStart(t *testing.T) {
 // tearTail writes the beginning of a frame behind the last one.
 func tearTail(t testing.TB, disk *crashfs.FS, name string) {
 	t.Helper()
-	seg, err := journal.ReadFile(disk, name, 1<<23)
+	seg, err := vfs.ReadFile(disk, name, 1<<23)
 	if err != nil {
 		t.Fatal(err)
 	}

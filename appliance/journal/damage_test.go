@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
@@ -41,7 +42,7 @@ func places(t *testing.T, disk *crashfs.FS) map[string][]place {
 	next := journal.Seq(1)
 	all := map[string][]place{}
 	for _, file := range segments(disk) {
-		seg, err := journal.ReadFile(disk, file, 1<<23)
+		seg, err := vfs.ReadFile(disk, file, 1<<23)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,7 +115,7 @@ func TestEveryFlippedBitIsFoundAndNamed(t *testing.T) {
 // byte one that a given flip takes to zero.
 func leavesACut(t testing.TB, disk *crashfs.FS, file string, off int) bool {
 	t.Helper()
-	seg, err := journal.ReadFile(disk, file, 1<<23)
+	seg, err := vfs.ReadFile(disk, file, 1<<23)
 	must(t, err)
 	return len(bytes.Trim(seg[off:], "\x00")) == 0
 }
@@ -163,7 +164,7 @@ func TestAFlipThatLeavesACutIsTakenAsOne(t *testing.T) {
 			if met[kind] {
 				continue
 			}
-			seg, err := journal.ReadFile(disk, file, 1<<23)
+			seg, err := vfs.ReadFile(disk, file, 1<<23)
 			must(t, err)
 			if bits.OnesCount8(seg[off]) != 1 {
 				continue
@@ -241,7 +242,7 @@ func TestDamageLeavesTheFilesAlone(t *testing.T) {
 	disk, o := build(t, 45, false)
 	files := segments(disk)
 	last := files[len(files)-1]
-	seg, err := journal.ReadFile(disk, last, 1<<23)
+	seg, err := vfs.ReadFile(disk, last, 1<<23)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -282,7 +283,7 @@ func TestMissingSegmentIsDamage(t *testing.T) {
 // overwrite puts data in place of a file, durably.
 func overwrite(t testing.TB, disk *crashfs.FS, name string, data []byte) {
 	t.Helper()
-	if err := journal.WriteFileAtomic(disk, name, data, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(disk, name, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -293,9 +294,9 @@ type blind struct {
 	name string
 }
 
-type blindFile struct{ journal.File }
+type blindFile struct{ vfs.File }
 
-func (b blind) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (b blind) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	f, err := b.FS.OpenFile(name, flag, perm)
 	if err == nil && name == b.name {
 		return blindFile{f}, nil
@@ -332,7 +333,7 @@ func TestUnreadableSegmentIsNamedAndTheRestIsVerified(t *testing.T) {
 func TestForgedSealIsFound(t *testing.T) {
 	disk, o := build(t, 45, true)
 	name := segments(disk)[1]
-	seg, err := journal.ReadFile(disk, name, 1<<23)
+	seg, err := vfs.ReadFile(disk, name, 1<<23)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -370,7 +371,7 @@ func TestSegmentOfAnotherHistoryIsDamage(t *testing.T) {
 	}
 	closeJournal(t, j)
 	name := segments(disk)[1]
-	seg, err := journal.ReadFile(twin, name, 1<<23)
+	seg, err := vfs.ReadFile(twin, name, 1<<23)
 	if err != nil {
 		t.Fatal(err)
 	}

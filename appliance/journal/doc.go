@@ -1,9 +1,8 @@
 // Package journal is the source of truth of a station: what is in it was
 // answered "saved", what is not in it never happened.
 //
-// It owns the record envelope, the hash chain, the genesis of an epoch, the
-// segment files with their encryption and seals, and the small file-system
-// interface they are written through. DESIGN.md beside this file has the formats
+// It owns the record envelope, the hash chain, the genesis of an epoch and the
+// segment files with their encryption and seals. DESIGN.md beside this file has the formats
 // byte by byte.
 //
 // One goroutine appends; any number read. A group of records is one frame, one

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
@@ -78,7 +79,7 @@ func goldenJournal(t *testing.T) (*crashfs.FS, journal.Options) {
 func TestGoldenJournalIsStillWritten(t *testing.T) {
 	disk, o := goldenJournal(t)
 	for _, file := range disk.Files() {
-		b, err := journal.ReadFile(disk, file, 1<<20)
+		b, err := vfs.ReadFile(disk, file, 1<<20)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
@@ -32,7 +33,7 @@ func genesis() journal.Genesis {
 	return g
 }
 
-func options(fsys journal.FS, dir string) journal.Options {
+func options(fsys vfs.FS, dir string) journal.Options {
 	return journal.Options{
 		FS: fsys, Dir: dir, Genesis: genesis(), Signer: signer,
 		Key:    journal.Key{ID: 5, Bytes: [32]byte{9, 8, 7}},
@@ -198,4 +199,11 @@ func damageIn(t testing.TB, err error) *journal.Damage {
 		t.Fatalf("want damage, got %v", err)
 	}
 	return d
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
@@ -181,7 +182,7 @@ func TestEachStartWritesANewSegmentAndNoNonceRepeats(t *testing.T) {
 	}
 	salts, used := map[[32]byte]bool{}, 0
 	for _, name := range disk.Files() {
-		seg, err := journal.ReadFile(disk, name, 1<<23)
+		seg, err := vfs.ReadFile(disk, name, 1<<23)
 		if err != nil {
 			t.Fatal(err)
 		}

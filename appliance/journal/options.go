@@ -10,6 +10,8 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+
+	"tramxa/appliance/lib/vfs"
 )
 
 // Key encrypts the bodies and heads at rest. ID is written into the segments, so
@@ -21,7 +23,7 @@ type Key struct {
 
 // Options name a journal and what it is written with.
 type Options struct {
-	FS          FS      // nil: OS
+	FS          vfs.FS  // nil: OS
 	Dir         string  // of this lane alone
 	Genesis     Genesis // for Create; Open and Verify take the zero value as "whatever the directory says"
 	Lane        Lane
@@ -36,7 +38,7 @@ type Options struct {
 
 func (o Options) defaults() Options {
 	if o.FS == nil {
-		o.FS = OS
+		o.FS = vfs.OS
 	}
 	if o.SegmentSize <= 0 || o.SegmentSize > SegmentSz {
 		o.SegmentSize = SegmentSz
@@ -71,15 +73,15 @@ func Create(o Options) error {
 			return fmt.Errorf("a journal is already in %s: %w", o.Dir, os.ErrExist)
 		}
 	}
-	return WriteFileAtomic(o.FS, o.path(genesisName), o.Genesis.Marshal(), filePerm)
+	return vfs.WriteFileAtomic(o.FS, o.path(genesisName), o.Genesis.Marshal(), filePerm)
 }
 
 // ReadGenesis returns the verified genesis of the journal in dir. fsys nil: OS.
-func ReadGenesis(fsys FS, dir string) (Genesis, error) {
+func ReadGenesis(fsys vfs.FS, dir string) (Genesis, error) {
 	if fsys == nil {
-		fsys = OS
+		fsys = vfs.OS
 	}
-	b, err := ReadFile(fsys, filepath.Join(dir, genesisName), MaxGenesis)
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, genesisName), MaxGenesis)
 	if err != nil {
 		return Genesis{}, fmt.Errorf("genesis: %w", err)
 	}

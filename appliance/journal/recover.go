@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"tramxa/appliance/lib/vfs"
 )
 
 // Recovery says what Open found and did.
@@ -57,8 +59,8 @@ func (s *survey) keepTorn(r *Recovery, seg []byte) error {
 	}
 	r.Torn = int64(len(tail))
 	name := s.last.name() + tornSuffix
-	err := WriteFileAtomic(s.o.FS, s.o.path(name), tail, filePerm)
-	if err != nil && !IsNoSpace(err) {
+	err := vfs.WriteFileAtomic(s.o.FS, s.o.path(name), tail, filePerm)
+	if err != nil && !vfs.IsNoSpace(err) {
 		return fmt.Errorf("keep the torn tail: %w", err)
 	}
 	if err == nil {

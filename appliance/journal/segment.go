@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"tramxa/appliance/lib/vfs"
 )
 
 // maxSegmentFile bounds what is read of one segment: the size rule, one frame
@@ -84,7 +86,7 @@ func (o Options) readRange(name string, from, to int64, buf []byte) ([]byte, err
 		buf = make([]byte, n)
 	}
 	buf = buf[:n]
-	if err := readFull(f, buf, from); err != nil {
+	if err := vfs.ReadFull(f, buf, from); err != nil {
 		return nil, fmt.Errorf("segment %s: %w", name, err)
 	}
 	return buf, nil
@@ -222,7 +224,7 @@ func (o Options) header(name string) (header, error) {
 	}
 	defer f.Close()
 	b := make([]byte, headerLen)
-	if err := readFull(f, b, 0); err != nil {
+	if err := vfs.ReadFull(f, b, 0); err != nil {
 		if errors.Is(err, io.ErrUnexpectedEOF) {
 			return header{}, errBytes
 		}

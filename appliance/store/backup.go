@@ -18,6 +18,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
 )
@@ -55,7 +56,7 @@ func (s *Store) Backup(ctx context.Context, to string) (Manifest, error) {
 	if err != nil {
 		return Manifest{}, err
 	}
-	if err := journal.WriteFileAtomic(s.fs, filepath.Join(to, manifestName), raw, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(s.fs, filepath.Join(to, manifestName), raw, 0o600); err != nil {
 		return Manifest{}, err
 	}
 	if m, err = ReadManifest(s.fs, to); err != nil {
@@ -93,7 +94,7 @@ func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) 
 
 // folderSink keeps files under their own names in a folder.
 type folderSink struct {
-	fs  journal.FS
+	fs  vfs.FS
 	dir string
 }
 
@@ -116,7 +117,7 @@ func (f folderSink) Keep(name string, open func() (io.ReadCloser, error)) (Manif
 
 func (folderSink) Earlier(string) iter.Seq[[]byte] { return slices.Values([][]byte(nil)) }
 
-func emptyDir(fsys journal.FS, dir string) error {
+func emptyDir(fsys vfs.FS, dir string) error {
 	if err := fsys.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -188,7 +189,7 @@ func (b *backup) segments(ctx context.Context, newest bool) error {
 				return err
 			}
 			rel := filepath.ToSlash(filepath.Join("journal", fmt.Sprintf("e%d", b.s.keys.Epoch), fmt.Sprintf("lane%d", lane), name))
-			if _, done := b.got[rel]; done || filepath.Ext(name) == journal.TempSuffix {
+			if _, done := b.got[rel]; done || filepath.Ext(name) == vfs.TempSuffix {
 				continue
 			}
 			if err := b.copy(filepath.Join(dir, name)); err != nil {
@@ -293,7 +294,7 @@ func (b *backup) manifest() Manifest {
 
 // verifyBackup reads a backup back: every file's hash, the journals' chains up
 // to the head that the manifest states, every checkpoint.
-func verifyBackup(ctx context.Context, fsys journal.FS, dir string, m Manifest, keys Keys) error {
+func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys Keys) error {
 	for _, f := range m.Files {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -340,23 +341,23 @@ func Restore(ctx context.Context, from string, o Options) (Manifest, error) {
 
 // RestoreFrom is Restore of a backup that lies on another file system than the
 // station to be made; src is only read. nil: the real one.
-func RestoreFrom(ctx context.Context, src journal.FS, from string, o Options) (Manifest, error) {
+func RestoreFrom(ctx context.Context, src vfs.FS, from string, o Options) (Manifest, error) {
 	return restore(ctx, src, from, o, false)
 }
 
 // RestoreReadable is like RestoreFrom, but an inventory item that is damaged or missing in
 // the backup does not fail it. CheckItems of the restored station reports such items.
-func RestoreReadable(ctx context.Context, src journal.FS, from string, o Options) (Manifest, error) {
+func RestoreReadable(ctx context.Context, src vfs.FS, from string, o Options) (Manifest, error) {
 	return restore(ctx, src, from, o, true)
 }
 
-func restore(ctx context.Context, src journal.FS, from string, o Options, lenient bool) (Manifest, error) {
+func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bool) (Manifest, error) {
 	o, err := o.defaults()
 	if err != nil {
 		return Manifest{}, err
 	}
 	if src == nil {
-		src = journal.OS
+		src = vfs.OS
 	}
 	keys, err := ReadKeys(o.FS, o.KeyFile)
 	if err != nil {
@@ -396,16 +397,16 @@ func restore(ctx context.Context, src journal.FS, from string, o Options, lenien
 
 // restoreDamaged makes the named items, which the backup does not have as it wrote them,
 // damaged or missing in the restored station. A slip's readable changes are kept that way.
-func restoreDamaged(src journal.FS, from string, o Options, keys Keys, names []string) error {
+func restoreDamaged(src vfs.FS, from string, o Options, keys Keys, names []string) error {
 	inv := inventory.New(o.FS, o.Dir, keys.Data.Bytes[:])
 	inv.Expect(names...)
 	for _, name := range names {
-		file, err := journal.ReadFile(src, filepath.Join(from, filepath.FromSlash(name)), inventory.MaxSize)
+		file, err := vfs.ReadFile(src, filepath.Join(from, filepath.FromSlash(name)), inventory.MaxSize)
 		if err != nil || inv.Verify(name, file) == nil { // a truncated slip would pass for whole
 			continue
 		}
 		to := filepath.Join(o.Dir, filepath.FromSlash(name))
-		if err := errors.Join(o.FS.MkdirAll(filepath.Dir(to), 0o700), journal.WriteFileAtomic(o.FS, to, file, 0o600)); err != nil {
+		if err := errors.Join(o.FS.MkdirAll(filepath.Dir(to), 0o700), vfs.WriteFileAtomic(o.FS, to, file, 0o600)); err != nil {
 			return err
 		}
 	}
@@ -415,9 +416,9 @@ func restoreDamaged(src journal.FS, from string, o Options, keys Keys, names []s
 // VerifyBackup reads a backup whole: every file's hash, both chains, every
 // checkpoint. Nothing is written. A backup with records that this program does not
 // understand is journal.ErrNewer. src nil: the real file system.
-func VerifyBackup(ctx context.Context, src journal.FS, dir string, keys Keys) (Manifest, error) {
+func VerifyBackup(ctx context.Context, src vfs.FS, dir string, keys Keys) (Manifest, error) {
 	if src == nil {
-		src = journal.OS
+		src = vfs.OS
 	}
 	m, err := ReadManifest(src, dir)
 	if err != nil {
@@ -427,7 +428,7 @@ func VerifyBackup(ctx context.Context, src journal.FS, dir string, keys Keys) (M
 }
 
 // verifyFor is verifyBackup for a backup that another station or program may have written.
-func verifyFor(ctx context.Context, src journal.FS, dir string, m Manifest, keys Keys) error {
+func verifyFor(ctx context.Context, src vfs.FS, dir string, m Manifest, keys Keys) error {
 	if m.Station != keys.Station || m.Epoch != keys.Epoch {
 		return fmt.Errorf("%w: the backup is of station %d, epoch %d, the keys of station %d, epoch %d",
 			journal.ErrWrongKey, m.Station, m.Epoch, keys.Station, keys.Epoch)
@@ -439,11 +440,11 @@ func verifyFor(ctx context.Context, src journal.FS, dir string, m Manifest, keys
 }
 
 // ReadManifest reads the manifest of the backup in dir. fsys nil: the real one.
-func ReadManifest(fsys journal.FS, dir string) (Manifest, error) {
+func ReadManifest(fsys vfs.FS, dir string) (Manifest, error) {
 	if fsys == nil {
-		fsys = journal.OS
+		fsys = vfs.OS
 	}
-	b, err := journal.ReadFile(fsys, filepath.Join(dir, manifestName), MaxManifest)
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, manifestName), MaxManifest)
 	if err != nil {
 		return Manifest{}, fmt.Errorf("%w: %w; hint: a backup without a manifest was never finished", ErrBadBackup, err)
 	}
@@ -452,7 +453,7 @@ func ReadManifest(fsys journal.FS, dir string) (Manifest, error) {
 
 // restoreFiles copies lane 0's genesis last: without it the directory is no
 // station, so an interrupted restore cannot be taken for one.
-func restoreFiles(ctx context.Context, src journal.FS, from string, fsys journal.FS, to string, m Manifest) error {
+func restoreFiles(ctx context.Context, src vfs.FS, from string, fsys vfs.FS, to string, m Manifest) error {
 	genesis := ""
 	var dirs []string
 	for _, f := range m.Files {
@@ -491,7 +492,7 @@ const (
 )
 
 // restoreFile copies one file, durably but for the folder's entry.
-func restoreFile(src journal.FS, from string, fsys journal.FS, to string, want ManifestFile) error {
+func restoreFile(src vfs.FS, from string, fsys vfs.FS, to string, want ManifestFile) error {
 	target := filepath.Join(to, filepath.FromSlash(want.Name))
 	if err := fsys.MkdirAll(filepath.Dir(target), 0o700); err != nil {
 		return err

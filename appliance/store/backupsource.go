@@ -7,12 +7,13 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // BackupSource gives the records of a backup.
 type BackupSource struct {
 	dir  string
-	fs   journal.FS // the backup lies on
+	fs   vfs.FS // the backup lies on
 	keys Keys
 	m    Manifest
 	good [2]bool // the lane's chain is verified
@@ -24,7 +25,7 @@ func OpenBackup(dir string, o Options) (*BackupSource, error) { return OpenBacku
 
 // OpenBackupFrom is OpenBackup of a backup on another file system than the
 // station's. nil: the real one.
-func OpenBackupFrom(src journal.FS, dir string, o Options) (*BackupSource, error) {
+func OpenBackupFrom(src vfs.FS, dir string, o Options) (*BackupSource, error) {
 	o, err := o.defaults()
 	if err != nil {
 		return nil, err
@@ -37,9 +38,9 @@ func OpenBackupFrom(src journal.FS, dir string, o Options) (*BackupSource, error
 }
 
 // OpenBackupWith is OpenBackupFrom for keys that lie in no file.
-func OpenBackupWith(src journal.FS, dir string, keys Keys) (*BackupSource, error) {
+func OpenBackupWith(src vfs.FS, dir string, keys Keys) (*BackupSource, error) {
 	if src == nil {
-		src = journal.OS
+		src = vfs.OS
 	}
 	m, err := ReadManifest(src, dir)
 	if err == nil && (m.Station != keys.Station || m.Epoch != keys.Epoch) {

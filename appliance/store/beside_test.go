@@ -11,13 +11,14 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/store"
 )
 
 // paused is a file system that stops before a checkpoint gets its name.
 type paused struct {
-	journal.FS
+	vfs.FS
 	meanwhile func() // nil: it does not stop
 }
 
@@ -34,7 +35,7 @@ func (p *paused) Rename(from, to string) error {
 // checkpoint comes to be all the same.
 func TestWhoReadsBesideTakesNothingAway(t *testing.T) {
 	o := onDisk(t)
-	disk := &paused{FS: journal.OS}
+	disk := &paused{FS: vfs.OS}
 	o.FS = disk
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 20)
@@ -42,7 +43,7 @@ func TestWhoReadsBesideTakesNothingAway(t *testing.T) {
 	disk.meanwhile = func() {
 		looked = true
 		beside := o
-		beside.FS = journal.OS
+		beside.FS = vfs.OS
 		if r, err := store.VerifyLane(context.Background(), beside, journal.LaneRegister, nil); err != nil {
 			t.Errorf("beside: %+v, %v", r, err)
 		}
@@ -62,7 +63,7 @@ func TestWhatAnInterruptedCheckpointLeftIsRemoved(t *testing.T) {
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 5)
 	closeStore(t, s)
-	left := filepath.Join(o.Dir, "checkpoints", "0000000000000099.txc"+journal.TempSuffix)
+	left := filepath.Join(o.Dir, "checkpoints", "0000000000000099.txc"+vfs.TempSuffix)
 	gone := func(when string) {
 		t.Helper()
 		if names, err := filepath.Glob(left); err != nil || len(names) > 0 {
@@ -111,7 +112,7 @@ func (d *scanned) Remove(name string) error {
 func (d *scanned) unfinished(t *testing.T) (names []string, size int64) {
 	t.Helper()
 	for _, name := range d.Files() {
-		if strings.HasSuffix(name, ".txc"+journal.TempSuffix) {
+		if strings.HasSuffix(name, ".txc"+vfs.TempSuffix) {
 			n, err := d.Stat(name)
 			if err != nil {
 				t.Fatal(err)
@@ -130,11 +131,11 @@ func TestACheckpointIsGoodWhateverIsLeftBesideIt(t *testing.T) {
 	o.FS = d
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 5)
-	left := "/station/checkpoints/0000000000000099.txc" + journal.TempSuffix
+	left := "/station/checkpoints/0000000000000099.txc" + vfs.TempSuffix
 	if err := disk.MkdirAll("/station/checkpoints", 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := journal.WriteFileAtomic(disk, left, []byte("half"), 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(disk, left, []byte("half"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	d.held = filepath.Base(left)
@@ -181,7 +182,7 @@ func TestACheckpointThatDoesNotGetItsNameLeavesNothing(t *testing.T) {
 // The next one that can removes it, before it looks whether there is room.
 func TestFailedCheckpointsDoNotFillTheDisk(t *testing.T) {
 	o, disk := onCrashFS(t)
-	d := &scanned{FS: disk, held: ".txc" + journal.TempSuffix}
+	d := &scanned{FS: disk, held: ".txc" + vfs.TempSuffix}
 	o.FS, o.Reserve = d, 1<<20
 	s := open(t, o)
 	const tries = 3

@@ -10,13 +10,13 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/pb"
 	"github.com/dgraph-io/ristretto/v2/z"
 
-	"github.com/dgraph-io/badger/v4"
-
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/rowsum"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
 
@@ -108,7 +108,7 @@ func (s *Store) saveRows(ctx context.Context, v *view, txn *badger.Txn, seq jour
 	if err := s.fs.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return 0, err
 	}
-	err = journal.WriteAtomic(s.fs, name, 0o600, func(w io.Writer) error {
+	err = vfs.WriteAtomic(s.fs, name, 0o600, func(w io.Writer) error {
 		_, rows, err = writeCheckpoint(w, info, s.keys.Data, salt, func(row func(k, v []byte) error) error {
 			n := 0
 			return v.rows(txn, seq, s.origin.Station, func(key, val []byte) error {
@@ -155,7 +155,7 @@ func (s *Store) rejectCheckpoint(seq journal.Seq) error {
 
 // readCheckpointInfo reads what a checkpoint's header states, which is not
 // authenticated.
-func readCheckpointInfo(fsys journal.FS, name string) (CheckpointInfo, error) {
+func readCheckpointInfo(fsys vfs.FS, name string) (CheckpointInfo, error) {
 	f, err := fsys.OpenFile(name, os.O_RDONLY, 0)
 	if err != nil {
 		return CheckpointInfo{}, err

@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // rowSource gives the rows of a register in the order of their keys.
@@ -130,11 +131,11 @@ func (c *chunkWriter) flush(last bool) error {
 // left. It is worth nothing and may be as large as a checkpoint. One that cannot be
 // removed, as while a virus scanner holds it, is left to the next time. Nobody may
 // be writing a checkpoint.
-func sweepCheckpoints(fsys journal.FS, dir string) {
+func sweepCheckpoints(fsys vfs.FS, dir string) {
 	folder := filepath.Join(dir, ckptName)
 	names, _ := fsys.ReadDir(folder) // whether it can be read shows when it matters
 	for _, name := range names {
-		if strings.HasSuffix(name, journal.TempSuffix) {
+		if strings.HasSuffix(name, vfs.TempSuffix) {
 			_ = fsys.Remove(filepath.Join(folder, name)) // tried again before the next checkpoint
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Cursor is what the hub has acknowledged of lane 0: every record up to Seq is
@@ -32,9 +33,9 @@ const cursorVersion = 1
 // ErrCursor means that an acknowledgement does not fit this journal.
 var ErrCursor = errors.New("acknowledgement does not fit this journal")
 
-func readCursor(fsys journal.FS, dir string) (c Cursor, ok bool, err error) {
-	b, err := journal.ReadFile(fsys, filepath.Join(dir, cursorName), 4096)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, journal.ErrTooLarge) {
+func readCursor(fsys vfs.FS, dir string) (c Cursor, ok bool, err error) {
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, cursorName), 4096)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, vfs.ErrTooLarge) {
 		return c, errors.Is(err, fs.ErrNotExist), nil
 	}
 	if err != nil {
@@ -47,7 +48,7 @@ func readCursor(fsys journal.FS, dir string) (c Cursor, ok bool, err error) {
 	return Cursor{Seq: f.Seq, Hash: journal.Hash(f.Chain), At: fromUnix(f.At)}, true, nil
 }
 
-func writeCursor(fsys journal.FS, dir string, c Cursor) error {
+func writeCursor(fsys vfs.FS, dir string, c Cursor) error {
 	f := cursorFile{Version: cursorVersion, Seq: c.Seq, Chain: hexHash(c.Hash)}
 	if !c.At.IsZero() {
 		f.At = c.At.Unix()
@@ -56,7 +57,7 @@ func writeCursor(fsys journal.FS, dir string, c Cursor) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(fsys, filepath.Join(dir, cursorName), b, 0o600)
+	return vfs.WriteFileAtomic(fsys, filepath.Join(dir, cursorName), b, 0o600)
 }
 
 func fromUnix(s int64) time.Time {

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -21,7 +21,7 @@ func TestAViewOfADamagedCheckpointGivesWayToTheFold(t *testing.T) {
 	if err != nil || len(names) == 0 {
 		t.Fatal(names, err)
 	}
-	keys, err := store.ReadKeys(journal.OS, o.KeyFile)
+	keys, err := store.ReadKeys(vfs.OS, o.KeyFile)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Source holds records this station wrote: the hub's archive, or a backup.
@@ -98,7 +99,7 @@ func offline(o Options) (keys Keys, release func() error, err error) {
 		return keys, nil, err
 	}
 	var lock *lockFile
-	if o.FS == journal.OS {
+	if o.FS == vfs.OS {
 		if lock, err = takeLock(filepath.Join(o.Dir, lockName), o.Now()); err != nil {
 			return keys, nil, err
 		}
@@ -217,7 +218,7 @@ func (h *healer) build(ctx context.Context, dir string) (journal.Seq, journal.Ha
 
 // swapFolder puts the folder made anew in place of the old one, which is kept. Between the steps
 // finishSwap knows what is left to do.
-func swapFolder(fsys journal.FS, dir, ext string, now time.Time) (aside string, err error) {
+func swapFolder(fsys vfs.FS, dir, ext string, now time.Time) (aside string, err error) {
 	aside = dir + ext + now.UTC().Format("20060102T150405")
 	for {
 		if _, err := fsys.ReadDir(aside); errors.Is(err, fs.ErrNotExist) {
@@ -239,7 +240,7 @@ func swapFolder(fsys journal.FS, dir, ext string, now time.Time) (aside string, 
 }
 
 // finishSwap ends a swap that was cut after the damaged folder was put aside.
-func finishSwap(fsys journal.FS, dir string) error {
+func finishSwap(fsys vfs.FS, dir string) error {
 	if _, err := fsys.ReadDir(dir); !errors.Is(err, fs.ErrNotExist) {
 		return nil // in place; what is wrong with it shows when it is opened
 	}
@@ -253,7 +254,7 @@ func finishSwap(fsys journal.FS, dir string) error {
 }
 
 // removeFolder takes away a folder of files that is worth nothing; none is fine.
-func removeFolder(fsys journal.FS, dir string) error {
+func removeFolder(fsys vfs.FS, dir string) error {
 	names, err := fsys.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

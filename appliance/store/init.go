@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // InitOptions name a new station.
 type InitOptions struct {
 	Dir     string
 	KeyFile string // outside Dir; made, unless an interrupted Init has left it
-	FS      journal.FS
+	FS      vfs.FS
 	Station journal.Station
 	Epoch   journal.Epoch // 0: 1
 	Mint    uint32        // granted by the hub with the epoch
@@ -30,7 +31,7 @@ type InitOptions struct {
 // be called again with the same options.
 func Init(o InitOptions) (journal.Genesis, error) {
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	if o.Rand == nil {
 		o.Rand = rand.Reader

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Keys are the secrets of one epoch of a station. They live in a file outside
@@ -99,8 +100,8 @@ func ParseKeys(b []byte) (Keys, error) {
 }
 
 // ReadKeys reads a key file; ErrNoKeys, ErrBadKeys.
-func ReadKeys(fsys journal.FS, name string) (Keys, error) {
-	b, err := journal.ReadFile(fsys, name, 64<<10)
+func ReadKeys(fsys vfs.FS, name string) (Keys, error) {
+	b, err := vfs.ReadFile(fsys, name, 64<<10)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Keys{}, fmt.Errorf("%w: %s; hint: plug in the medium it is on, or give its place", ErrNoKeys, name)
 	}
@@ -112,7 +113,7 @@ func ReadKeys(fsys journal.FS, name string) (Keys, error) {
 
 // writeKeys makes a key file readable by its owner only. It refuses to replace
 // one: keys overwritten are a register lost.
-func writeKeys(fsys journal.FS, name string, k Keys) error {
+func writeKeys(fsys vfs.FS, name string, k Keys) error {
 	if _, err := fsys.Stat(name); err == nil {
 		return fmt.Errorf("key file %s: %w; hint: it may be another station's, move it away only if you are sure", name, fs.ErrExist)
 	}
@@ -123,7 +124,7 @@ func writeKeys(fsys journal.FS, name string, k Keys) error {
 	if err := fsys.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return fmt.Errorf("make key file: %w", err)
 	}
-	if err := journal.WriteFileAtomic(fsys, name, b, os.FileMode(0o600)); err != nil {
+	if err := vfs.WriteFileAtomic(fsys, name, b, os.FileMode(0o600)); err != nil {
 		return fmt.Errorf("make key file: %w", err)
 	}
 	return nil
@@ -131,9 +132,9 @@ func writeKeys(fsys journal.FS, name string, k Keys) error {
 
 // PutKeys puts the key file of a station that is restored or moved where it
 // belongs. The same keys there already are fine; others are fs.ErrExist.
-func PutKeys(fsys journal.FS, name string, k Keys) error {
+func PutKeys(fsys vfs.FS, name string, k Keys) error {
 	if fsys == nil {
-		fsys = journal.OS
+		fsys = vfs.OS
 	}
 	old, err := ReadKeys(fsys, name)
 	if err == nil && old.Station == k.Station && old.Epoch == k.Epoch && old.Signer.Equal(k.Signer) && old.Data == k.Data {

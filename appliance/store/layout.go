@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Names in a station's directory that this package writes; package inventory lists all:
@@ -57,7 +58,7 @@ func ckptSeq(name string) (journal.Seq, bool) {
 
 // checkpoints lists the sequences of the checkpoint files, newest first. It changes
 // nothing: who asks may be reading beside a station that is just writing one.
-func checkpoints(fsys journal.FS, dir string) ([]journal.Seq, error) {
+func checkpoints(fsys vfs.FS, dir string) ([]journal.Seq, error) {
 	folder := filepath.Join(dir, ckptName)
 	names, err := fsys.ReadDir(folder)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -76,10 +77,10 @@ func checkpoints(fsys journal.FS, dir string) ([]journal.Seq, error) {
 	return seqs, nil
 }
 
-func syncParent(fsys journal.FS, name string) error { return fsys.SyncDir(filepath.Dir(name)) }
+func syncParent(fsys vfs.FS, name string) error { return fsys.SyncDir(filepath.Dir(name)) }
 
 // removeFile removes a file durably; none there is fine.
-func removeFile(fsys journal.FS, name string) error {
+func removeFile(fsys vfs.FS, name string) error {
 	err := fsys.Remove(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -58,9 +59,9 @@ func (s *Store) openLevel() error {
 }
 
 // readLevel reads the file; 0 when there is none or it does not hold together.
-func readLevel(fsys journal.FS, dir string) (uint8, error) {
-	b, err := journal.ReadFile(fsys, filepath.Join(dir, levelName), 4096)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, journal.ErrTooLarge) {
+func readLevel(fsys vfs.FS, dir string) (uint8, error) {
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, levelName), 4096)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, vfs.ErrTooLarge) {
 		return 0, nil
 	}
 	if err != nil {
@@ -88,7 +89,7 @@ func (s *Store) Raise(level uint8) error {
 	}
 	b, err := seal(levelFile{Version: levelVersion, Level: level})
 	if err == nil {
-		err = journal.WriteFileAtomic(s.fs, filepath.Join(s.dir, levelName), b, 0o600)
+		err = vfs.WriteFileAtomic(s.fs, filepath.Join(s.dir, levelName), b, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("write level: %w", err)

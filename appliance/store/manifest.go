@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Manifest is what a backup says of itself. It is written last, so a folder with
@@ -56,7 +57,7 @@ func (m Manifest) Marshal() ([]byte, error) {
 	}
 	b, err := seal(m)
 	if len(b) > MaxManifest {
-		return nil, fmt.Errorf("%w: the manifest of %d files", journal.ErrTooLarge, len(m.Files))
+		return nil, fmt.Errorf("%w: the manifest of %d files", vfs.ErrTooLarge, len(m.Files))
 	}
 	return b, err
 }
@@ -97,7 +98,7 @@ func parseManifest(b []byte) (Manifest, error) {
 
 // writeCopy makes the file to of what in gives, durably but for the folder's
 // entry, and returns what that was.
-func writeCopy(fsys journal.FS, in io.Reader, to string) (ManifestFile, error) {
+func writeCopy(fsys vfs.FS, in io.Reader, to string) (ManifestFile, error) {
 	out, err := fsys.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return ManifestFile{}, err
@@ -114,7 +115,7 @@ func writeCopy(fsys journal.FS, in io.Reader, to string) (ManifestFile, error) {
 }
 
 // verifyFile reads a file of a backup back.
-func verifyFile(fsys journal.FS, dir string, want ManifestFile) error {
+func verifyFile(fsys vfs.FS, dir string, want ManifestFile) error {
 	f, err := fsys.OpenFile(filepath.Join(dir, filepath.FromSlash(want.Name)), os.O_RDONLY, 0)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrBadBackup, err)

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // cleanMarker is written last at a clean stop and removed before the view is
@@ -39,20 +40,20 @@ func (m cleanMarker) believable() bool {
 	return survivesReboot || m.Boot != "" && m.Boot == bootID()
 }
 
-func writeMarker(fsys journal.FS, dir string, m cleanMarker) error {
+func writeMarker(fsys vfs.FS, dir string, m cleanMarker) error {
 	m.Version, m.Boot = cleanVersion, bootID()
 	b, err := seal(m)
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(fsys, filepath.Join(dir, cleanName), b, 0o600)
+	return vfs.WriteFileAtomic(fsys, filepath.Join(dir, cleanName), b, 0o600)
 }
 
 // readMarker returns the marker; ok is false when there is none or it does not
 // hold together, which is the same.
-func readMarker(fsys journal.FS, dir string) (m cleanMarker, ok bool, err error) {
-	b, err := journal.ReadFile(fsys, filepath.Join(dir, cleanName), maxSealed)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, journal.ErrTooLarge) {
+func readMarker(fsys vfs.FS, dir string) (m cleanMarker, ok bool, err error) {
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, cleanName), maxSealed)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, vfs.ErrTooLarge) {
 		return m, false, nil
 	}
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 )
 
@@ -64,22 +64,22 @@ func (m minting) number(first population.Mint) population.Mint {
 // BeginCopy makes the station in a directory that nobody has open another copy: no id
 // that it gives out from now on can have been given out before, here or elsewhere. That
 // is durable when nil is returned.
-func BeginCopy(fsys journal.FS, dir string) error {
+func BeginCopy(fsys vfs.FS, dir string) error {
 	_, err := beginCopy(fsys, dir)
 	return err
 }
 
-func beginCopy(fsys journal.FS, dir string) (m minting, err error) {
+func beginCopy(fsys vfs.FS, dir string) (m minting, err error) {
 	if _, err := rand.Read(m.copy[:]); err != nil {
 		return m, err
 	}
 	return m, writeMinting(fsys, dir, m)
 }
 
-func writeMinting(fsys journal.FS, dir string, m minting) error {
+func writeMinting(fsys vfs.FS, dir string, m minting) error {
 	b, err := seal(mintFile{Version: mintVersion, Copy: m.copy[:], Granted: uint32(m.granted)})
 	if err == nil {
-		err = journal.WriteFileAtomic(fsys, filepath.Join(dir, mintName), b, 0o600)
+		err = vfs.WriteFileAtomic(fsys, filepath.Join(dir, mintName), b, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("write the number under which ids are given out: %w", err)
@@ -90,11 +90,11 @@ func writeMinting(fsys journal.FS, dir string, m minting) error {
 // openMinting reads the file. One that does not hold together says that this is not the
 // first copy, and not which, so another begins.
 func (s *Store) openMinting() error {
-	b, err := journal.ReadFile(s.fs, filepath.Join(s.dir, mintName), 4096)
+	b, err := vfs.ReadFile(s.fs, filepath.Join(s.dir, mintName), 4096)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if err != nil && !errors.Is(err, journal.ErrTooLarge) {
+	if err != nil && !errors.Is(err, vfs.ErrTooLarge) {
 		return fmt.Errorf("read the number under which ids are given out: %w", err)
 	}
 	var f mintFile

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -57,7 +58,7 @@ func newerRecord(seq journal.Seq) error {
 }
 
 // understoodIn is refuseNewer for a backup, or a station that is not open.
-func understoodIn(ctx context.Context, fsys journal.FS, dir string, keys Keys) error {
+func understoodIn(ctx context.Context, fsys vfs.FS, dir string, keys Keys) error {
 	if later, err := laterFold(fsys, dir); err != nil || !later {
 		return err
 	}
@@ -72,7 +73,7 @@ func understoodIn(ctx context.Context, fsys journal.FS, dir string, keys Keys) e
 // laterFold says whether a checkpoint in dir has rows of a level that this program does
 // not fold. Only where such are there may be records that it does not know. What a checkpoint that
 // does not hold together says counts for nothing.
-func laterFold(fsys journal.FS, dir string) (bool, error) {
+func laterFold(fsys vfs.FS, dir string) (bool, error) {
 	seqs, err := checkpoints(fsys, dir)
 	if err != nil {
 		return false, err

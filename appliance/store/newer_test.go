@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
@@ -91,7 +92,7 @@ func TestWhatANewerProgramWroteIsRefused(t *testing.T) {
 	if after := filesOf(t, o.Dir); after != before {
 		t.Errorf("the station was changed:\n%s\nit was\n%s", after, before)
 	}
-	keys, err := store.ReadKeys(journal.OS, o.KeyFile)
+	keys, err := store.ReadKeys(vfs.OS, o.KeyFile)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,15 +7,15 @@ import (
 	"strconv"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Options of a store. Dir and KeyFile are required.
 type Options struct {
 	Dir     string
-	KeyFile string     // outside Dir
-	FS      journal.FS // nil: journal.OS. With another there is no lock and no ballast
-	ViewDir string     // always on the real file system; "": Dir/view
+	KeyFile string // outside Dir
+	FS      vfs.FS // nil: vfs.OS. With another there is no lock and no ballast
+	ViewDir string // always on the real file system; "": Dir/view
 	Log     *slog.Logger
 	Now     func() time.Time // names what is set aside; nil: time.Now
 
@@ -94,7 +94,7 @@ func (o Options) defaults() (Options, error) {
 	}
 	o.Reserve = reserve(o)
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	return o, nil
 }

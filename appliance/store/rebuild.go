@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
 
@@ -216,7 +217,7 @@ func (s *Store) setAside(key []byte) (name string, had bool, err error) {
 	}
 	name = badName + s.o.Now().UTC().Format("20060102T150405")
 	to := filepath.Join(filepath.Dir(dir), name)
-	if err := journal.OS.Rename(dir, to); err != nil {
+	if err := vfs.OS.Rename(dir, to); err != nil {
 		return "", true, fmt.Errorf("set the view aside: %w", err)
 	}
 	return name, true, nil

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Refold makes the register of a station that is not running again from nothing
@@ -90,7 +91,7 @@ func InitFrom(o Options, g journal.Genesis) error {
 
 // Genesis reads the genesis of a station's directory or of a backup, from either
 // lane. fsys nil: the real one.
-func Genesis(fsys journal.FS, dir string, epoch journal.Epoch) (journal.Genesis, error) {
+func Genesis(fsys vfs.FS, dir string, epoch journal.Epoch) (journal.Genesis, error) {
 	g, err := journal.ReadGenesis(fsys, laneDir(dir, epoch, journal.LaneRegister))
 	if err == nil {
 		return g, nil

@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Writing stops early and a ballast keeps the room that the next start needs: see
@@ -51,7 +52,7 @@ func (s *Store) makeRoom(need uint64) error {
 			return fmt.Errorf("make room: %w", err)
 		}
 		var err error
-		if free, err = journal.OS.Free(beside); err != nil {
+		if free, err = vfs.OS.Free(beside); err != nil {
 			return fmt.Errorf("ask for free space: %w", err)
 		}
 		if free >= need {

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
 )
@@ -21,7 +22,7 @@ import (
 // and the like may be called, nothing that reads or changes the register.
 type Store struct {
 	o    Options
-	fs   journal.FS
+	fs   vfs.FS
 	dir  string
 	log  *slog.Logger
 	keys Keys
@@ -104,7 +105,7 @@ func (s *Store) open(ctx context.Context) error {
 	if _, err := s.fs.ReadDir(filepath.Dir(laneDir(s.dir, s.keys.Epoch, journal.LaneRegister))); err != nil {
 		return noStation(s.dir, err)
 	}
-	if s.fs == journal.OS {
+	if s.fs == vfs.OS {
 		if s.lock, err = takeLock(filepath.Join(s.dir, lockName), s.o.Now()); err != nil {
 			return err
 		}

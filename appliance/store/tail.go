@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // checkTail refuses a journal of lane 0 that ends, at head, before the record that
@@ -21,7 +22,7 @@ func checkTail(head, known journal.Seq, source string) error {
 
 // knownDurable is the highest record that something beside the journal says was
 // durable, and what says so.
-func knownDurable(fsys journal.FS, dir string, origin journal.Origin) (known journal.Seq, source string, err error) {
+func knownDurable(fsys vfs.FS, dir string, origin journal.Origin) (known journal.Seq, source string, err error) {
 	c, _, err := readCursor(fsys, dir)
 	if err != nil {
 		return 0, "", err

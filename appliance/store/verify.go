@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 )
 
@@ -135,7 +136,7 @@ func (s *Store) compareFold(ctx context.Context, r *Verification, progress func(
 	r.Seq, r.Rows, r.View = seq, state.Rows, state.Hash
 	if need, err := s.viewNeeds(); err != nil {
 		return err
-	} else if free, err := journal.OS.Free(filepath.Dir(s.o.ViewDir)); err != nil || free < need+s.o.Reserve {
+	} else if free, err := vfs.OS.Free(filepath.Dir(s.o.ViewDir)); err != nil || free < need+s.o.Reserve {
 		return errors.Join(fmt.Errorf("%w: no room to fold the journal anew beside", ErrFull), err)
 	}
 	dir, err := os.MkdirTemp(filepath.Dir(s.o.ViewDir), verifyName)
@@ -164,7 +165,7 @@ func (s *Store) adoptFold(dir string, why error) error {
 			return nil, err
 		}
 		s.log.Warn("store: the view is changed for the fold of the journal", "cause", why, "old", aside)
-		if err := errors.Join(dropCheckpoints(s.o), journal.OS.Rename(dir, s.o.ViewDir)); err != nil {
+		if err := errors.Join(dropCheckpoints(s.o), vfs.OS.Rename(dir, s.o.ViewDir)); err != nil {
 			return nil, err
 		}
 		v, err := openView(s.o.ViewDir, s.o.View, key, s.log)
@@ -214,7 +215,7 @@ func (s *Store) foldAnew(ctx context.Context, dir string, seq journal.Seq, progr
 }
 
 // verifyCheckpoint decodes a checkpoint without using it.
-func verifyCheckpoint(ctx context.Context, fsys journal.FS, name string, key journal.Key) error {
+func verifyCheckpoint(ctx context.Context, fsys vfs.FS, name string, key journal.Key) error {
 	f, err := fsys.OpenFile(name, os.O_RDONLY, 0)
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/synthetic"
 )
 
@@ -37,5 +37,5 @@ func book(args []string, stdout io.Writer) error {
 	if *out == "" {
 		return write(stdout)
 	}
-	return journal.WriteOutput(*out, 0o644, write)
+	return vfs.WriteOutput(*out, 0o644, write)
 }

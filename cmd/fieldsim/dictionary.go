@@ -8,7 +8,7 @@ import (
 	"os"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/batch"
@@ -36,7 +36,7 @@ func dictionary(args []string, _ io.Writer) error {
 	}
 	b := batch.MarshalDictionary(all.records)
 	fmt.Fprintf(os.Stderr, "%d records, %d bytes\n", len(all.records), len(b))
-	return journal.WriteOutputFile(*out, b, 0o644)
+	return vfs.WriteOutputFile(*out, b, 0o644)
 }
 
 const (

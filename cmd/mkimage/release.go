@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/images/pack"
 	"tramxa/localui/phonesite"
 	"tramxa/service/update"
@@ -210,7 +210,7 @@ func (r *release) authenticode() *pack.Authenticode {
 
 // write makes one file of the release and says its size.
 func (r *release) write(name string, fill func(io.Writer) error) error {
-	if err := journal.WriteOutput(r.in(name), 0o644, fill); err != nil {
+	if err := vfs.WriteOutput(r.in(name), 0o644, fill); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	return r.made(name)

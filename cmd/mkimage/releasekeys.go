@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/update"
 )
 
@@ -152,23 +152,23 @@ func createKeyDir(dir string, files map[string][]byte) error {
 		return &fs.PathError{Op: "mkdir", Path: dir, Err: fs.ErrExist}
 	}
 	parent := filepath.Dir(dir)
-	if err := journal.OS.MkdirAll(parent, 0o755); err != nil {
+	if err := vfs.OS.MkdirAll(parent, 0o755); err != nil {
 		return err
 	}
-	temp, err := os.MkdirTemp(parent, ".keys-*"+journal.TempSuffix)
+	temp, err := os.MkdirTemp(parent, ".keys-*"+vfs.TempSuffix)
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(temp)
 	for name, b := range files {
-		if err := journal.WriteFileAtomic(journal.OS, filepath.Join(temp, name), b, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(temp, name), b, 0o600); err != nil {
 			return err
 		}
 	}
-	if err := journal.OS.Rename(temp, dir); err != nil {
+	if err := vfs.OS.Rename(temp, dir); err != nil {
 		return err
 	}
-	return journal.OS.SyncDir(parent)
+	return vfs.OS.SyncDir(parent)
 }
 
 // rotateKeys makes the keys in next the successors of those in dir: signed by
@@ -206,5 +206,5 @@ func rotateKeys(dir, passphrases, next, nextPassphrases string) (update.Chain, e
 	if err != nil {
 		return nil, err
 	}
-	return longer, journal.WriteFileAtomic(journal.OS, filepath.Join(next, chainFile), b, 0o600)
+	return longer, vfs.WriteFileAtomic(vfs.OS, filepath.Join(next, chainFile), b, 0o600)
 }

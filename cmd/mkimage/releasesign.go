@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/images/pack"
 	"tramxa/service/update"
 )
@@ -66,7 +66,7 @@ func signRelease(dir, key, passphrases string) (string, error) {
 		return "", err
 	}
 	name := filepath.Join(dir, signaturesDir, k.Public().ID()+".json")
-	return name, errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), journal.WriteOutputFile(name, append(b, '\n'), 0o644))
+	return name, errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), vfs.WriteOutputFile(name, append(b, '\n'), 0o644))
 }
 
 func readDocuments(dir string) (manifest, sums []byte, err error) {
@@ -125,11 +125,11 @@ func joinRelease(dir, chainName string) (string, error) {
 	if err := trust.VerifySums(sums, ss); err != nil {
 		return "", err
 	}
-	if err := journal.WriteOutputFile(filepath.Join(dir, sumsSignature), ss, 0o644); err != nil {
+	if err := vfs.WriteOutputFile(filepath.Join(dir, sumsSignature), ss, 0o644); err != nil {
 		return "", err
 	}
 	name := filepath.Join(dir, bundleName(rel.Version))
-	return name, journal.WriteOutput(name, 0o644, func(w io.Writer) error {
+	return name, vfs.WriteOutput(name, 0o644, func(w io.Writer) error {
 		return update.WriteBundle(w, manifest, ms, rel.Parts(), func(p update.Part) (io.ReadCloser, error) {
 			return os.Open(filepath.Join(dir, partsDir, p.SHA256.String()))
 		})

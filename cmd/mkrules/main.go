@@ -18,7 +18,7 @@ import (
 
 	"github.com/andybalholm/brotli"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/images/pack"
 )
 
@@ -61,10 +61,10 @@ func run(check bool) error {
 		return err
 	}
 	fmt.Printf("%s: %d bytes, %d unpacked\n", rulesFile, packed.Len(), len(wasm))
-	if err := journal.WriteOutputFile(rulesFile, packed.Bytes(), 0o644); err != nil {
+	if err := vfs.WriteOutputFile(rulesFile, packed.Bytes(), 0o644); err != nil {
 		return err
 	}
-	return journal.WriteOutputFile(loaderFile, script, 0o644)
+	return vfs.WriteOutputFile(loaderFile, script, 0o644)
 }
 
 // committed reports whether the app has these bytes. The rules are compared unpacked, so

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
@@ -95,7 +96,7 @@ func newCode(dir string) (code backups.RecoveryCode, err error) {
 	if err != nil {
 		return code, err
 	}
-	keys, err := store.ReadKeys(journal.OS, c.Key)
+	keys, err := store.ReadKeys(vfs.OS, c.Key)
 	if err != nil {
 		return code, err
 	}
@@ -106,7 +107,7 @@ func newCode(dir string) (code backups.RecoveryCode, err error) {
 	if err != nil {
 		return code, err
 	}
-	return code, journal.WriteFileAtomic(journal.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
+	return code, vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
 }
 
 func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
@@ -137,7 +138,7 @@ func runProve(ctx context.Context, from string, number int, want restoresource.K
 	}
 	defer done()
 	file := filepath.Join(work, "station.key")
-	if err := store.PutKeys(journal.OS, file, keys); err != nil {
+	if err := store.PutKeys(vfs.OS, file, keys); err != nil {
 		return err
 	}
 	p, err := backups.Prove(ctx, found.Backup, backups.ProofOptions{KeyFile: file, Work: work, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})})

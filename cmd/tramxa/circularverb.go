@@ -11,7 +11,7 @@ import (
 	"os"
 	"strconv"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/identity"
@@ -111,7 +111,7 @@ func readSmall(name string) ([]byte, error) {
 
 // writeNewFile makes a file that must not exist.
 func writeNewFile(name string, data []byte) error {
-	err := journal.CreateOutputFile(name, data, 0o644)
+	err := vfs.CreateOutputFile(name, data, 0o644)
 	if errors.Is(err, fs.ErrExist) {
 		return cliout.Refusedf("%s exists; nothing was changed", name)
 	}

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/courier"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -38,7 +38,7 @@ func runCourierExport(ctx context.Context, args []string, std cliout.Stdio) erro
 	}
 	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
 		records := ""
-		err := journal.WriteOutput(*out, 0o600, func(w io.Writer) error {
+		err := vfs.WriteOutput(*out, 0o600, func(w io.Writer) error {
 			head, err := c.Send(ctx, http.MethodGet, "/v1/courier", nil, nil, w)
 			records = head.Get(station.RecordsHeader)
 			return err
@@ -81,7 +81,7 @@ func runCourierImport(ctx context.Context, args []string, std cliout.Stdio) erro
 		if err := json.Unmarshal(b.Bytes(), &got); err != nil {
 			return err
 		}
-		err := journal.WriteOutputFile(*out, got.Answer, 0o600)
+		err := vfs.WriteOutputFile(*out, got.Answer, 0o600)
 		if err != nil {
 			return err
 		}

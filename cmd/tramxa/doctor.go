@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
@@ -139,7 +140,7 @@ func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (station.D
 	}
 	var d station.Diagnosis
 	d.AddLanes(reports)
-	keys, err := store.ReadKeys(journal.OS, c.Key)
+	keys, err := store.ReadKeys(vfs.OS, c.Key)
 	if err == nil {
 		d.Items, err = inventory.Inspect(ctx, nil, dir, keys.Data.Bytes[:])
 	}

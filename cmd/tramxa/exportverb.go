@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -50,7 +50,7 @@ func runStationExport(ctx context.Context, args []string, std cliout.Stdio) erro
 
 // exportTo has the station's table written to a file.
 func exportTo(ctx context.Context, c *control.Client, name string, q url.Values) (persons int, health bool, err error) {
-	err = journal.WriteOutput(name, 0o600, func(w io.Writer) error {
+	err = vfs.WriteOutput(name, 0o600, func(w io.Writer) error {
 		head, err := c.Send(ctx, http.MethodGet, "/v1/export", q, nil, w)
 		if err != nil {
 			return err

@@ -8,7 +8,7 @@ import (
 	"io"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/province/acmecert"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -68,7 +68,7 @@ func completeACME(s *acmecert.Settings, dir, names, rootsFile string) error {
 	if rootsFile == "" {
 		return nil
 	}
-	pem, err := journal.ReadFile(journal.OS, rootsFile, 64<<10)
+	pem, err := vfs.ReadFile(vfs.OS, rootsFile, 64<<10)
 	if s.Roots = string(pem); err == nil && s.Roots == "" {
 		return cliout.Usagef("%s is empty", rootsFile)
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
@@ -121,7 +121,7 @@ func runHubYearbook(ctx context.Context, args []string, std cliout.Stdio) error 
 	if err != nil {
 		return err
 	}
-	if err := journal.WriteOutputFile(name, file.Bytes(), 0o644); err != nil {
+	if err := vfs.WriteOutputFile(name, file.Bytes(), 0o644); err != nil {
 		return err
 	}
 	if a.asJSON {

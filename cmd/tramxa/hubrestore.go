@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
@@ -198,7 +198,7 @@ func (r hubRestoring) build(dir string, c *hubbackup.Copy, ca *identity.CA) (a h
 		// An unreadable file must not keep the records from being restored.
 		if accounts, err := auth.SuspendAll(c.Manifest.Accounts); err != nil {
 			r.log.Warn("the node's own accounts in this backup are damaged and were left out", "error", err, "hint", "add them again with 'tramxa hub operator add'")
-		} else if err := journal.WriteFileAtomic(journal.OS, filepath.Join(dir, config.AccountsFile), accounts, 0o600); err != nil {
+		} else if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, config.AccountsFile), accounts, 0o600); err != nil {
 			return a, err
 		}
 	}
@@ -216,8 +216,8 @@ func settleNode(from, to string) error {
 	if err := os.Remove(to); err != nil && !errors.Is(err, fs.ErrNotExist) { // empty, else it is not removed
 		return err
 	}
-	if err := journal.OS.Rename(from, to); err != nil {
+	if err := vfs.OS.Rename(from, to); err != nil {
 		return err
 	}
-	return journal.OS.SyncDir(filepath.Dir(to))
+	return vfs.OS.SyncDir(filepath.Dir(to))
 }

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -155,7 +155,7 @@ func runMachineSmart(ctx context.Context, args []string, io cliout.Stdio) error 
 		if err := os.MkdirAll(filepath.Dir(*out), 0o755); err != nil {
 			return err
 		}
-		return machine.SaveSmart(journal.OS, *out, s)
+		return machine.SaveSmart(vfs.OS, *out, s)
 	}
 	if *f.json {
 		return cliout.WriteJSON(io.Out, s)
@@ -182,11 +182,11 @@ func runMachineSheet(ctx context.Context, args []string, io cliout.Stdio) error 
 // history in base, which it does not change.
 func machineSheet(ctx context.Context, base string) (machine.Sheet, error) {
 	facts := machine.Look(ctx, base)
-	history, err := machine.ReadHistory(journal.OS, filepath.Join(base, machine.WatchFile))
+	history, err := machine.ReadHistory(vfs.OS, filepath.Join(base, machine.WatchFile))
 	if err != nil {
 		return machine.Sheet{}, cliout.WithHint(err, "nothing of the station is in it; the station sets it aside at its next start")
 	}
-	left, _ := machine.LoadSmart(journal.OS, machine.SmartPath) // damaged is as not asked
+	left, _ := machine.LoadSmart(vfs.OS, machine.SmartPath) // damaged is as not asked
 	s := machine.Truer(machine.AskSmart(ctx, facts.Disk.Device), left)
 	return machine.NewSheet(facts, machine.NewProfile(facts), history.Tested, s, history.Warnings()), nil
 }

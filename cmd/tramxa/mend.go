@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -49,7 +50,7 @@ func (m *mending) hub() (store.Source, error) {
 	if len(m.s.Hub) == 0 {
 		return nil, nil
 	}
-	keys, err := store.ReadKeys(journal.OS, m.s.Key)
+	keys, err := store.ReadKeys(vfs.OS, m.s.Key)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/station"
@@ -45,7 +45,7 @@ func TestThePageSaysThatABridgeHidesTheDisk(t *testing.T) {
 	noError(t, err)
 	s, err := machine.ParseSmart(b)
 	noError(t, err)
-	noError(t, machine.SaveSmart(journal.OS, p.SmartAt, s))
+	noError(t, machine.SaveSmart(vfs.OS, p.SmartAt, s))
 	if text := page(); !strings.Contains(text, bridge) || strings.Contains(text, noRights) {
 		t.Errorf("with the job's answer the page says\n%s", text)
 	}

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -73,7 +73,7 @@ func (p *printA0) run(ctx context.Context, c *control.Client) error {
 	q := url.Values{"hamlet": {p.hamlet}, "area": {p.area}, "collaborator": {p.collaborator}, "household": {p.household},
 		"since": {p.since}, "blank": {strconv.FormatUint(uint64(p.blank), 10)}}
 	var last station.A0Line
-	err := journal.WriteOutput(p.out, 0o600, func(w io.Writer) (err error) {
+	err := vfs.WriteOutput(p.out, 0o600, func(w io.Writer) (err error) {
 		last, err = fetchA0(ctx, c, q, w, &cliout.ProgressPrinter{W: p.std.Err})
 		return err
 	})

@@ -10,7 +10,7 @@ import (
 )
 
 // TestFilesAreReplacedByOneFunction keeps os.Rename out of what runs on Windows:
-// only journal.OS.Rename waits there for a virus scanner, and for the disk.
+// only vfs.OS.Rename waits there for a virus scanner, and for the disk.
 func TestFilesAreReplacedByOneFunction(t *testing.T) {
 	t.Parallel()
 	root := moduleRoot(t)
@@ -30,7 +30,7 @@ func TestFilesAreReplacedByOneFunction(t *testing.T) {
 		}
 		b, err := os.ReadFile(name)
 		if seen++; bytes.Contains(b, []byte("os.Rename(")) {
-			t.Errorf("%s: use journal.OS.Rename", rel)
+			t.Errorf("%s: use vfs.OS.Rename", rel)
 		}
 		return err
 	})

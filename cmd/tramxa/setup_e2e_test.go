@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
 )
@@ -57,11 +57,11 @@ func TestFirstStartBringsAStationBack(t *testing.T) {
 		t.Errorf("not the station that was lost:\n%s", page)
 	}
 	f.end()
-	was, err := store.ReadKeys(journal.OS, lost.StationKey())
+	was, err := store.ReadKeys(vfs.OS, lost.StationKey())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if now, err := store.ReadKeys(journal.OS, base.StationKey()); err != nil || now.Data != was.Data {
+	if now, err := store.ReadKeys(vfs.OS, base.StationKey()); err != nil || now.Data != was.Data {
 		t.Errorf("not its keys: %v", err)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -77,7 +77,7 @@ func startFirst(t *testing.T, base installdir.Base) *firstStart {
 // secretsOf are the secrets of a station that runs, as they could be written.
 func secretsOf(t *testing.T, base installdir.Base) (list []string) {
 	t.Helper()
-	keys, err := store.ReadKeys(journal.OS, base.StationKey())
+	keys, err := store.ReadKeys(vfs.OS, base.StationKey())
 	if err != nil {
 		t.Fatal(err)
 	}

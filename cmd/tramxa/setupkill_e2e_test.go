@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
@@ -193,7 +193,7 @@ func TestAnswersAfterAnInterruption(t *testing.T) {
 	if err := f.Finish(t.Context(), founded); !isRefusal(err, &no) || !strings.Contains(no.Vi, "136") {
 		t.Errorf("over another book: %v", err)
 	}
-	if k, err := store.ReadKeys(journal.OS, f.Key); err != nil || k.Station != 136 {
+	if k, err := store.ReadKeys(vfs.OS, f.Key); err != nil || k.Station != 136 {
 		t.Errorf("its key is gone: %v", err)
 	}
 	if err := f.Finish(t.Context(), other); err != nil { // with its own answers it comes back
@@ -236,7 +236,7 @@ func TestKilledWhileAStationComesBack(t *testing.T) {
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
-	keys, err := store.ReadKeys(journal.OS, lost.Key)
+	keys, err := store.ReadKeys(vfs.OS, lost.Key)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -266,7 +266,7 @@ func TestKilledWhileAStationComesBack(t *testing.T) {
 		c.waitFor("/bat-dau")
 		r.kill()
 
-		now, err := store.ReadKeys(journal.OS, base.StationKey())
+		now, err := store.ReadKeys(vfs.OS, base.StationKey())
 		if err != nil || !now.Signer.Equal(keys.Signer) || now.Data != keys.Data {
 			t.Errorf("kill %d: not its keys: %v", i, err)
 		}

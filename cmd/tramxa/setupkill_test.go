@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
@@ -20,7 +20,7 @@ func sheetOpens(t *testing.T, base installdir.Base, typed string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys, err := store.ReadKeys(journal.OS, base.StationKey())
+	keys, err := store.ReadKeys(vfs.OS, base.StationKey())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,10 +13,10 @@ import (
 )
 
 // plainWrites lists the code that may write a file without the atomic write of package
-// journal. A key is a directory, a file, or "file:function".
+// vfs. A key is a directory, a file, or "file:function".
 var plainWrites = map[string]string{
-	"appliance/journal/atomic.go":  "implements the atomic write",
-	"appliance/journal/fs_unix.go": "implements Rename",
+	"appliance/lib/vfs/atomic.go":  "implements the atomic write",
+	"appliance/lib/vfs/os_unix.go": "implements Rename",
 	"appliance/lib/vfs/crashfs":    "simulates a file system",
 
 	"appliance/lib/diskspace/diskroom.go:Load": "the ballast has no content",
@@ -92,7 +92,7 @@ func TestFilesAreWrittenAtomically(t *testing.T) {
 				continue
 			}
 			for _, s := range uses {
-				t.Errorf("%s:%d uses %s; use journal.WriteAtomic, or journal.WriteOutput for a path that the user names",
+				t.Errorf("%s:%d uses %s; use vfs.WriteAtomic, or vfs.WriteOutput for a path that the user names",
 					name, fset.Position(s.Pos()).Line, s.Sel.Name)
 			}
 		}

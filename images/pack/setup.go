@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // ErrNoTool is wrapped when a program that makes a package is not on this
@@ -48,7 +48,7 @@ func (x Windows) Setup(ctx context.Context, out string, sign *Authenticode, at t
 	if err != nil {
 		return err
 	}
-	return journal.WriteOutputFile(out, b, 0o644)
+	return vfs.WriteOutputFile(out, b, 0o644)
 }
 
 // stage writes what makensis reads. The installer keeps the times of its files,
@@ -67,7 +67,7 @@ func (x Windows) stage(dir string, sign *Authenticode, at time.Time) error {
 		"tramxa.cdx.json": x.SBOM,
 	} {
 		path := filepath.Join(dir, name)
-		if err := errors.Join(journal.WriteOutputFile(path, content, 0o644), os.Chtimes(path, at, at)); err != nil {
+		if err := errors.Join(vfs.WriteOutputFile(path, content, 0o644), os.Chtimes(path, at, at)); err != nil {
 			return err
 		}
 	}

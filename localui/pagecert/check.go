@@ -12,7 +12,7 @@ import (
 	"runtime"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/localui"
 )
 
@@ -60,7 +60,7 @@ func match(certs, key []byte) (pair tls.Certificate, err error) {
 
 // readPEM reads a file that has a block whose name ends with kind.
 func readPEM(name, kind string) ([]byte, localui.Text) {
-	b, err := journal.ReadFile(journal.OS, name, maxFile)
+	b, err := vfs.ReadFile(vfs.OS, name, maxFile)
 	if errors.Is(err, os.ErrPermission) {
 		return nil, fault("tramxa không được quyền đọc %s. Cho người dùng của dịch vụ (tramxa) đọc tệp này.",
 			"tramxa may not read %s. Let the user of the service (tramxa) read it.", name)

@@ -9,7 +9,7 @@ import (
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/localui"
 )
@@ -94,7 +94,7 @@ func slipProblem(err error) (key string, status int) {
 		return "fault.malformed", http.StatusUnprocessableEntity
 	case errors.Is(err, localui.ErrBadInput), localui.IsForbidden(err):
 		return "", 0
-	case journal.IsNoSpace(err):
+	case vfs.IsNoSpace(err):
 		return "slip.disk", http.StatusInsufficientStorage
 	}
 	return "slip.not_saved", http.StatusServiceUnavailable

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
 
@@ -94,7 +94,7 @@ var _ raft.BatchingFSM = (*FSM)(nil)
 // state then comes back from a snapshot and the raft log.
 func Open(o Options) (*FSM, error) {
 	o = o.withDefaults()
-	if err := journal.OS.MkdirAll(o.Dir, 0o700); err != nil {
+	if err := vfs.OS.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, err
 	}
 	f := &FSM{o: o, marks: newMarks(), unpacked: new(unpacked), cleared: badblocks.Met(), halt: make(chan struct{})}

@@ -10,8 +10,8 @@ import (
 	"github.com/dgraph-io/badger/v4/pb"
 	"github.com/dgraph-io/ristretto/v2/z"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/rowsum"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
 
@@ -88,7 +88,7 @@ func build(dir string, o Options, from io.Reader) error {
 		err = cerr
 	}
 	if err == nil {
-		err = journal.OS.SyncDir(dir)
+		err = vfs.OS.SyncDir(dir)
 	}
 	return err
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/dgraph-io/badger/v4/options"
 	"github.com/dgraph-io/ristretto/v2/z"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Sizes that decide how much fits in one transaction are the same on every node
@@ -187,7 +187,7 @@ var errCurrent = errors.New(currentFile + " does not name a database")
 // currentName returns the name in CURRENT, "" when there is none yet. If it names no
 // database and there is exactly one, CURRENT is repaired; Open verifies that database.
 func currentName(dir string) (string, error) {
-	b, err := journal.ReadFile(journal.OS, filepath.Join(dir, currentFile), 64)
+	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, currentFile), 64)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
@@ -195,7 +195,7 @@ func currentName(dir string) (string, error) {
 		return "", err
 	}
 	name := strings.TrimSpace(string(b))
-	names, err := journal.OS.ReadDir(dir)
+	names, err := vfs.OS.ReadDir(dir)
 	names = slices.DeleteFunc(names, func(n string) bool { _, ok := generation(n); return !ok })
 	switch {
 	case err != nil || slices.Contains(names, name):
@@ -207,7 +207,7 @@ func currentName(dir string) (string, error) {
 }
 
 func setCurrent(dir, name string) error {
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, currentFile), []byte(name+"\n"), 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, currentFile), []byte(name+"\n"), 0o600)
 }
 
 func generation(name string) (int, bool) {
@@ -217,7 +217,7 @@ func generation(name string) (int, bool) {
 
 // nextName returns a database name not in use in dir.
 func nextName(dir string) (string, error) {
-	names, err := journal.OS.ReadDir(dir)
+	names, err := vfs.OS.ReadDir(dir)
 	if err != nil {
 		return "", err
 	}
@@ -236,7 +236,7 @@ func nextName(dir string) (string, error) {
 // sweep removes databases that are not in force: a restore that was cut short,
 // or the one before it.
 func sweep(dir, keep string) error {
-	names, err := journal.OS.ReadDir(dir)
+	names, err := vfs.OS.ReadDir(dir)
 	if err != nil {
 		return err
 	}
@@ -253,7 +253,7 @@ func sweep(dir, keep string) error {
 // setAside renames a damaged database so that it can be looked at, and removes
 // the one set aside before it.
 func setAside(dir, name string) error {
-	names, err := journal.OS.ReadDir(dir)
+	names, err := vfs.OS.ReadDir(dir)
 	if err != nil {
 		return err
 	}
@@ -264,8 +264,8 @@ func setAside(dir, name string) error {
 			}
 		}
 	}
-	if err := journal.OS.Rename(filepath.Join(dir, name), filepath.Join(dir, badPrefix+strings.TrimPrefix(name, dirPrefix))); err != nil {
+	if err := vfs.OS.Rename(filepath.Join(dir, name), filepath.Join(dir, badPrefix+strings.TrimPrefix(name, dirPrefix))); err != nil {
 		return err
 	}
-	return journal.OS.SyncDir(dir)
+	return vfs.OS.SyncDir(dir)
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // A node without a state may be new, or one whose disk was emptied. The latter has
@@ -164,7 +164,7 @@ func (h *Hub) foundCluster() error {
 func (h *Hub) join(begun []neighbour) error {
 	kin := begun[0].Lineage
 	if kin != (Lineage{}) {
-		if err := journal.WriteFileAtomic(journal.OS, filepath.Join(h.o.Dir, lineageFile), kin[:], 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(h.o.Dir, lineageFile), kin[:], 0o600); err != nil {
 			return err
 		}
 		h.stream.setKin(kin)

@@ -15,6 +15,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
 
@@ -101,7 +102,7 @@ func prepare(o Options) (*Hub, error) {
 	}
 	h := &Hub{o: o, slots: make(chan struct{}, o.MaxUnderWay), leads: make(chan bool, 16), office: make(chan struct{}, 1), stop: make(chan struct{}),
 		down: make(chan struct{}), wake: make(chan struct{}, 1), contacts: map[journal.Station]contact{}, post: newPost()}
-	h.room = diskspace.Guard{FS: journal.OS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
+	h.room = diskspace.Guard{FS: vfs.OS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
 	h.members.set(o.Peers)
 	h.members.changed(o.Peers)
 	if err := h.open(); err != nil {
@@ -160,14 +161,14 @@ func (h *Hub) open() error {
 
 func (h *Hub) openDisk(log hclog.Logger) (err error) {
 	o := h.o
-	if err := journal.OS.MkdirAll(o.Dir, 0o700); err != nil {
+	if err := vfs.OS.MkdirAll(o.Dir, 0o700); err != nil {
 		return err
 	}
 	if err := h.makeRoom(); err != nil {
 		return err
 	}
 	raftDir := filepath.Join(o.Dir, "raft")
-	if err := journal.OS.MkdirAll(raftDir, 0o700); err != nil {
+	if err := vfs.OS.MkdirAll(raftDir, 0o700); err != nil {
 		return err
 	}
 	h.fsm, err = fsm.Open(fsm.Options{Dir: filepath.Join(o.Dir, "state"), BlockCache: o.BlockCache, IndexCache: o.IndexCache,

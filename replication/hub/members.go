@@ -15,7 +15,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // members are the nodes of the hub as this node knows them: those of its options
@@ -100,7 +100,7 @@ const heardSum = "~crc32="
 // node assumes that it has heard all peers.
 func openNotes(dir string, fresh bool, peers []Peer) (*notes, error) {
 	n := &notes{name: filepath.Join(dir, heardFile), ids: map[string]bool{}}
-	b, err := journal.ReadFile(journal.OS, n.name, 64<<10)
+	b, err := vfs.ReadFile(vfs.OS, n.name, 64<<10)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -125,7 +125,7 @@ func openNotes(dir string, fresh bool, peers []Peer) (*notes, error) {
 }
 
 func (n *notes) write() error {
-	return journal.WriteFileAtomic(journal.OS, n.name, n.encode(), 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, n.name, n.encode(), 0o600)
 }
 
 func (n *notes) encode() []byte {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // ErrNoRoom: the parts of a release do not fit beside what the node needs.
@@ -39,7 +39,7 @@ type parts struct {
 }
 
 func openParts(dir string, reserve uint64) (*parts, error) {
-	if err := journal.OS.MkdirAll(dir, 0o700); err != nil {
+	if err := vfs.OS.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 	left, err := filepath.Glob(filepath.Join(dir, spoolPattern)) // of a publishing that was cut short
@@ -86,7 +86,7 @@ func (p *parts) look(h hash, size int64) (bool, error) {
 		return n == size, nil
 	}
 	name := p.name(h)
-	n, err := journal.OS.Stat(name)
+	n, err := vfs.OS.Stat(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
@@ -155,7 +155,7 @@ func seek0(f *os.File) error {
 
 // room reports whether so many bytes more may be written.
 func (p *parts) room(bytes int64) error {
-	free, err := journal.OS.Free(p.dir)
+	free, err := vfs.OS.Free(p.dir)
 	if err != nil {
 		return err
 	}
@@ -180,10 +180,10 @@ func (p *parts) finish(f *os.File, h hash, size int64) error {
 		return errors.Join(err, os.Remove(name))
 	}
 	if err == nil {
-		err = journal.OS.Rename(name, p.name(h))
+		err = vfs.OS.Rename(name, p.name(h))
 	}
 	if err == nil {
-		err = journal.OS.SyncDir(p.dir)
+		err = vfs.OS.SyncDir(p.dir)
 	}
 	if err != nil {
 		return err
@@ -255,7 +255,7 @@ func (p *parts) open(h hash) (*os.File, int64, error) {
 
 // sweep removes every file that wanted does not ask for and nobody is writing.
 func (p *parts) sweep(wanted map[hash]int64) error {
-	names, err := journal.OS.ReadDir(p.dir)
+	names, err := vfs.OS.ReadDir(p.dir)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
 
@@ -53,10 +53,10 @@ func Plant(o PlantOptions, from io.Reader) (r fsm.Rewritten, err error) {
 		o.Now = time.Now
 	}
 	raftDir := filepath.Join(o.Dir, "raft")
-	if err := journal.OS.MkdirAll(raftDir, 0o700); err != nil {
+	if err := vfs.OS.MkdirAll(raftDir, 0o700); err != nil {
 		return r, err
 	}
-	if names, err := journal.OS.ReadDir(raftDir); err != nil || len(names) > 0 {
+	if names, err := vfs.OS.ReadDir(raftDir); err != nil || len(names) > 0 {
 		return r, errors.Join(err, ErrPlanted)
 	}
 	if r, err = plantSnapshot(o, from); err != nil {
@@ -65,7 +65,7 @@ func Plant(o PlantOptions, from io.Reader) (r fsm.Rewritten, err error) {
 	if err := plantTerm(o, raftDir, r.Header.Term); err != nil {
 		return r, err
 	}
-	return r, journal.WriteFileAtomic(journal.OS, filepath.Join(o.Dir, lineageFile), o.Lineage[:], 0o600)
+	return r, vfs.WriteFileAtomic(vfs.OS, filepath.Join(o.Dir, lineageFile), o.Lineage[:], 0o600)
 }
 
 // plantSnapshot writes the state as raft keeps its own snapshots: the first start
@@ -130,19 +130,19 @@ func (h *Hub) lineage() (Lineage, error) {
 		return l, readErr
 	}
 	h.o.Log.Warn("the lineage file was damaged and is rewritten from the state", "file", lineageFile)
-	return want, journal.WriteFileAtomic(journal.OS, filepath.Join(h.o.Dir, lineageFile), want[:], 0o600)
+	return want, vfs.WriteFileAtomic(vfs.OS, filepath.Join(h.o.Dir, lineageFile), want[:], 0o600)
 }
 
 // lineageOf reads a node's lineage; zero when its hub was founded.
 func lineageOf(dir string) (l Lineage, err error) {
 	name := filepath.Join(dir, lineageFile)
-	if _, err := journal.OS.Stat(name); err != nil {
+	if _, err := vfs.OS.Stat(name); err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
 			return l, nil
 		}
 		return l, err
 	}
-	b, err := journal.ReadFile(journal.OS, name, int64(len(l)))
+	b, err := vfs.ReadFile(vfs.OS, name, int64(len(l)))
 	if err == nil && len(b) != len(l) {
 		err = fmt.Errorf("%s has %d bytes instead of %d", name, len(b), len(l))
 	}

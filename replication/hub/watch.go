@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // A leader whose disk hangs goes on sending heartbeats and the hub stands still
@@ -102,7 +102,7 @@ func (h *Hub) tryDisk(start time.Time, begun *atomic.Int64) {
 			err = f.Sync()
 		}
 		begun.Store(0)
-		if err != nil && !journal.IsNoSpace(err) { // watchRoom sees to a full disk
+		if err != nil && !vfs.IsNoSpace(err) { // watchRoom sees to a full disk
 			h.fail(fmt.Errorf("disk: %w", err))
 			return
 		}

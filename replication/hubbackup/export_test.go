@@ -6,7 +6,7 @@ import (
 	"crypto/ed25519"
 	"io"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/identity"
 )
@@ -17,7 +17,7 @@ func CheapKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKe
 }
 
 // OpenOn is Open on another file system.
-func OpenOn(fsys journal.FS, path string, k Keys) (*Copy, error) { return openCopy(fsys, path, k) }
+func OpenOn(fsys vfs.FS, path string, k Keys) (*Copy, error) { return openCopy(fsys, path, k) }
 
 // ProveOn is Prove on a disk with so much free space.
 func (c *Copy) ProveOn(ctx context.Context, work string, free func(string) (uint64, error)) error {
@@ -25,7 +25,7 @@ func (c *Copy) ProveOn(ctx context.Context, work string, free func(string) (uint
 }
 
 // NumbersOn lists the finished copies of a node.
-func NumbersOn(fsys journal.FS, place string, pin identity.Pin, node string) ([]uint64, error) {
+func NumbersOn(fsys vfs.FS, place string, pin identity.Pin, node string) ([]uint64, error) {
 	return numbers(fsys, place+"/"+folderName(pin, node))
 }
 

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/crypto/argon2"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/identity"
 )
@@ -177,7 +177,7 @@ func ParseKeys(b []byte) (Keys, error) {
 
 // LoadKeys reads a key file; fs.ErrNotExist, ErrBadKeys.
 func LoadKeys(name string) (Keys, error) {
-	b, err := journal.ReadFile(journal.OS, name, keyFileSize)
+	b, err := vfs.ReadFile(vfs.OS, name, keyFileSize)
 	if err != nil {
 		return Keys{}, err
 	}
@@ -187,7 +187,7 @@ func LoadKeys(name string) (Keys, error) {
 // Save writes the key file of a node, for its owner alone. It replaces one: the
 // copies made before open with the code of their time.
 func (k Keys) Save(dir string) error {
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, KeyName), k.Marshal(), 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, KeyName), k.Marshal(), 0o600)
 }
 
 // id names the data key without giving it away.

@@ -8,7 +8,7 @@ import (
 	"os"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 )
 
@@ -19,7 +19,7 @@ type Copy struct {
 	Manifest Manifest
 	CA       ed25519.PrivateKey // the hub's authority; nil: not in it, or not opened by the code
 
-	fs   journal.FS
+	fs   vfs.FS
 	path string
 	keys Keys
 	size int64
@@ -27,7 +27,7 @@ type Copy struct {
 
 // Open opens a copy with the key of the node that made it; ErrWrongKey, ErrDamaged,
 // ErrNewer.
-func Open(path string, k Keys) (*Copy, error) { return openCopy(journal.OS, path, k) }
+func Open(path string, k Keys) (*Copy, error) { return openCopy(vfs.OS, path, k) }
 
 // OpenWithCode opens a copy with the recovery code; ErrWrongCode, ErrDamaged,
 // ErrNewer.
@@ -47,7 +47,7 @@ func OpenWithCode(path string, code backups.RecoveryCode) (*Copy, error) {
 	return c, err
 }
 
-func openCopy(fsys journal.FS, path string, k Keys) (*Copy, error) {
+func openCopy(fsys vfs.FS, path string, k Keys) (*Copy, error) {
 	c := &Copy{fs: fsys, path: path, keys: k}
 	f, r, err := c.open()
 	if err != nil {
@@ -62,7 +62,7 @@ func openCopy(fsys journal.FS, path string, k Keys) (*Copy, error) {
 }
 
 // open returns the file and a reader of what is in the chunks.
-func (c *Copy) open() (journal.File, io.Reader, error) {
+func (c *Copy) open() (vfs.File, io.Reader, error) {
 	f, err := c.fs.OpenFile(c.path, os.O_RDONLY, 0)
 	if err != nil {
 		return nil, nil, err

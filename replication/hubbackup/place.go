@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/identity"
 )
 
@@ -41,7 +41,7 @@ func numberOf(name string) (uint64, bool) {
 }
 
 // numbers lists the copies in a folder in ascending order; none when it is absent.
-func numbers(fsys journal.FS, folder string) (all []uint64, err error) {
+func numbers(fsys vfs.FS, folder string) (all []uint64, err error) {
 	names, err := fsys.ReadDir(folder)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -68,7 +68,7 @@ func Find(at string, number uint64) (string, error) {
 		return at, nil
 	}
 	folders := []string{at}
-	names, err := journal.OS.ReadDir(at)
+	names, err := vfs.OS.ReadDir(at)
 	if err != nil {
 		return "", err
 	}
@@ -83,7 +83,7 @@ func Find(at string, number uint64) (string, error) {
 func findIn(at string, folders []string, number uint64) (best string, err error) {
 	var first, newest Header
 	for _, folder := range folders {
-		all, err := numbers(journal.OS, folder)
+		all, err := numbers(vfs.OS, folder)
 		if err != nil {
 			return "", err
 		}
@@ -114,7 +114,7 @@ func findIn(at string, folders []string, number uint64) (best string, err error)
 }
 
 func headerOf(name string) (Header, error) {
-	f, err := journal.OS.OpenFile(name, os.O_RDONLY, 0)
+	f, err := vfs.OS.OpenFile(name, os.O_RDONLY, 0)
 	if err != nil {
 		return Header{}, err
 	}
@@ -125,7 +125,7 @@ func headerOf(name string) (Header, error) {
 // Newest returns the newest finished copy of a node in a place; ErrNoCopy.
 func Newest(place string, pin identity.Pin, node string) (Header, error) {
 	folder := filepath.Join(place, folderName(pin, node))
-	all, err := numbers(journal.OS, folder)
+	all, err := numbers(vfs.OS, folder)
 	if err != nil {
 		return Header{}, err
 	}
@@ -136,7 +136,7 @@ func Newest(place string, pin identity.Pin, node string) (Header, error) {
 }
 
 // sweep removes copies that were not finished.
-func sweep(fsys journal.FS, folder string) error {
+func sweep(fsys vfs.FS, folder string) error {
 	names, err := fsys.ReadDir(folder)
 	if err != nil {
 		return err
@@ -152,7 +152,7 @@ func sweep(fsys journal.FS, folder string) error {
 }
 
 // prune removes the oldest copies beyond keep.
-func prune(fsys journal.FS, folder string, keep int) error {
+func prune(fsys vfs.FS, folder string, keep int) error {
 	all, err := numbers(fsys, folder)
 	if err != nil || len(all) <= keep {
 		return err

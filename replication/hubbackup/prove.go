@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
 
@@ -26,12 +26,12 @@ var (
 // removes again, and compares it with what the copy states. Nothing of the copy
 // is changed. ErrDiffers, ErrDamaged, ErrNoRoom, or the end of ctx.
 func (c *Copy) Prove(ctx context.Context, work string, log *slog.Logger) error {
-	return c.prove(ctx, work, log, journal.OS.Free)
+	return c.prove(ctx, work, log, vfs.OS.Free)
 }
 
 func (c *Copy) prove(ctx context.Context, work string, log *slog.Logger, free freeSpace) (err error) {
 	dir := filepath.Join(work, "proof")
-	if err := errors.Join(os.RemoveAll(dir), journal.OS.MkdirAll(work, 0o700)); err != nil {
+	if err := errors.Join(os.RemoveAll(dir), vfs.OS.MkdirAll(work, 0o700)); err != nil {
 		return err
 	}
 	if err := roomFor(work, c.size, free); err != nil {
@@ -58,7 +58,7 @@ func (c *Copy) prove(ctx context.Context, work string, log *slog.Logger, free fr
 	return fmt.Errorf("%w: %w", ErrDamaged, err)
 }
 
-// freeSpace is journal.FS.Free.
+// freeSpace is vfs.FS.Free.
 type freeSpace func(dir string) (uint64, error)
 
 // proofReserve is what a proof leaves free of the disk, which is that of the hub's

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
@@ -34,10 +34,10 @@ func (c *Copy) Lineage(peers []hub.Peer) (l hub.Lineage) {
 // copy is verified; after an error dir must be thrown away. ErrDiffers, ErrDamaged,
 // ErrNoRoom, hub.ErrPlanted.
 func (c *Copy) Restore(dir string, peers []hub.Peer, log *slog.Logger) (fsm.Rewritten, error) {
-	if err := journal.OS.MkdirAll(dir, 0o700); err != nil {
+	if err := vfs.OS.MkdirAll(dir, 0o700); err != nil {
 		return fsm.Rewritten{}, err
 	}
-	if err := roomFor(dir, c.size, journal.OS.Free); err != nil {
+	if err := roomFor(dir, c.size, vfs.OS.Free); err != nil {
 		return fsm.Rewritten{}, err
 	}
 	from, err := c.snapshot()

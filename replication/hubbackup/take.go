@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
 
@@ -35,7 +35,7 @@ type TakeOptions struct {
 	CutOff   bool   // the node knows of no leader: what it has applied may be old
 	Keep     int    // finished copies of this node kept in the place; 0: 7
 	Reserve  uint64 // bytes of the place that stay free; 0: 256 MiB
-	FS       journal.FS
+	FS       vfs.FS
 	Now      time.Time // zero: now
 	Log      *slog.Logger
 }
@@ -48,7 +48,7 @@ func (o TakeOptions) withDefaults() TakeOptions {
 		o.Reserve = 256 << 20
 	}
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	if o.Now.IsZero() {
 		o.Now = time.Now()
@@ -82,7 +82,7 @@ func Take(ctx context.Context, o TakeOptions) (c *Copy, err error) {
 	_, _ = rand.Read(h.salt[:]) // never fails
 	name := filepath.Join(folder, copyName(h.Number))
 	part := name + partExt
-	f, err := journal.CreateTemp(o.FS, part, 0o600)
+	f, err := vfs.CreateTemp(o.FS, part, 0o600)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func Take(ctx context.Context, o TakeOptions) (c *Copy, err error) {
 	return c, prune(o.FS, folder, o.Keep)
 }
 
-func (o TakeOptions) write(ctx context.Context, f journal.File, dir string, h Header) error {
+func (o TakeOptions) write(ctx context.Context, f vfs.File, dir string, h Header) error {
 	head := h.encode()
 	box, err := o.Keys.chunks(head, h.salt)
 	if err == nil {

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -95,7 +95,7 @@ func TestDamagedCopiesAreFound(t *testing.T) {
 var newPeers = []hub.Peer{{ID: "n4", Raft: "10.0.0.4:8491", Link: "hub.example:8492"}}
 
 // roomy is a disk that says it has room, as one does that another fills meanwhile.
-type roomy struct{ journal.FS }
+type roomy struct{ vfs.FS }
 
 func (roomy) Free(string) (uint64, error) { return 1 << 40, nil }
 

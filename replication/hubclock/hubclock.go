@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/link"
 )
 
@@ -49,7 +50,7 @@ type Keeper struct {
 func Open(dir string, o clock.Options) *Keeper {
 	k := &Keeper{name: filepath.Join(dir, File)}
 	var f file
-	if b, err := journal.ReadFile(journal.OS, k.name, 4096); err == nil && crcjson.Decode(b, &f) == nil && f.Version == fileVersion {
+	if b, err := vfs.ReadFile(vfs.OS, k.name, 4096); err == nil && crcjson.Decode(b, &f) == nil && f.Version == fileVersion {
 		o.State = f.State
 	}
 	if o.Uptime == nil {
@@ -69,7 +70,7 @@ func (k *Keeper) Save() error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, k.name, b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, k.name, b, 0o600)
 }
 
 // Now returns the node's time. While the system clock is doubted, that is the last good

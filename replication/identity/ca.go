@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Pin is the public key of a hub's authority. Whoever holds it can tell the hub
@@ -129,7 +129,7 @@ func LoadNode(dir string) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := journal.ReadFile(journal.OS, filepath.Join(dir, pinFile), maxFile)
+	text, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, pinFile), maxFile)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Errors callers decide on.
@@ -74,16 +74,16 @@ func LoadKey(path string) (ed25519.PrivateKey, error) {
 }
 
 func writeNew(path string, data []byte, perm fs.FileMode) error {
-	if _, err := journal.OS.Stat(path); err == nil {
+	if _, err := vfs.OS.Stat(path); err == nil {
 		return fmt.Errorf("%w: %s", ErrExists, path)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, path, data, perm)
+	return vfs.WriteFileAtomic(vfs.OS, path, data, perm)
 }
 
 func readPEM(path, kind string) ([]byte, error) {
-	data, err := journal.ReadFile(journal.OS, path, maxFile)
+	data, err := vfs.ReadFile(vfs.OS, path, maxFile)
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // pageKeyFile holds the key that PageKey makes, on every node.
@@ -56,7 +56,7 @@ func (c *CA) KeepPageKey(dir string) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, pageKeyFile), pem.EncodeToMemory(&pem.Block{Type: pemKey, Bytes: der}), 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, pageKeyFile), pem.EncodeToMemory(&pem.Block{Type: pemKey, Bytes: der}), 0o600)
 }
 
 // LoadPageKey reads what KeepPageKey kept.

@@ -11,14 +11,14 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 )
 
 // TestOptions of a disk test. The zero value is meant for production.
 type TestOptions struct {
-	FS    journal.FS // nil: journal.OS
-	Facts Facts      // of Look for the same directory; Boot must be that of this start
+	FS    vfs.FS // nil: vfs.OS
+	Facts Facts  // of Look for the same directory; Boot must be that of this start
 
 	Size     int64         // bytes of the pattern; 0: 48 MiB; bounded by 60 MiB
 	Duration time.Duration // of the synced writes; 0: 40 s
@@ -92,7 +92,7 @@ func (s testState) check() error {
 
 func (o TestOptions) defaults() TestOptions {
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	if o.Size <= 0 {
 		o.Size = defaultPattern
@@ -116,8 +116,8 @@ type diskTest struct {
 	dir     string // disktest below the one asked for
 	state   testState
 	began   time.Time
-	pattern journal.File
-	ledger  journal.File
+	pattern vfs.File
+	ledger  vfs.File
 	witness *os.File
 	result  DiskResult
 	took    []time.Duration
@@ -177,7 +177,7 @@ func (t *diskTest) begin() error {
 	return err
 }
 
-func (t *diskTest) create(name string) (journal.File, error) {
+func (t *diskTest) create(name string) (vfs.File, error) {
 	return t.o.FS.OpenFile(filepath.Join(t.dir, name), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 }
 
@@ -246,7 +246,7 @@ func speed(bytes int64, took time.Duration) uint64 {
 // readBack reads the pattern from the disk where the system can be told to
 // forget it first, and compares.
 func (t *diskTest) readBack(ctx context.Context) error {
-	cold := t.o.FS == journal.OS && forget(filepath.Join(t.dir, patternFile)) == nil
+	cold := t.o.FS == vfs.OS && forget(filepath.Join(t.dir, patternFile)) == nil
 	buf := make([]byte, blockSize*64)
 	start := time.Now()
 	bad := 0
@@ -281,7 +281,7 @@ func (t *diskTest) arm() error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(t.o.FS, filepath.Join(t.dir, stateFile), b, 0o600)
+	return vfs.WriteFileAtomic(t.o.FS, filepath.Join(t.dir, stateFile), b, 0o600)
 }
 
 // rounds is the heart: a block, synced, then its line, synced.
@@ -307,7 +307,7 @@ func (t *diskTest) rounds(ctx context.Context) error {
 			return err
 		}
 		spent := min(time.Since(start), t.o.Duration)
-		if time.Since(told) >= 200*time.Millisecond || t.o.FS != journal.OS {
+		if time.Since(told) >= 200*time.Millisecond || t.o.FS != vfs.OS {
 			told = time.Now()
 			t.o.Progress(TestProgress{Stage: TestSync, Done: int64(spent), Total: int64(t.o.Duration), Left: t.o.Duration - spent, Seq: seq})
 		}
@@ -318,7 +318,7 @@ func (t *diskTest) rounds(ctx context.Context) error {
 	return nil
 }
 
-func (t *diskTest) synced(f journal.File, p []byte, off int64) error {
+func (t *diskTest) synced(f vfs.File, p []byte, off int64) error {
 	start := time.Now()
 	if _, err := f.WriteAt(p, off); err != nil {
 		return err
@@ -358,7 +358,7 @@ func (t *diskTest) compareAlive() error {
 // is no verdict.
 func (t *diskTest) end() error {
 	var err error
-	for _, f := range []journal.File{t.pattern, t.ledger} {
+	for _, f := range []vfs.File{t.pattern, t.ledger} {
 		if f != nil {
 			err = errors.Join(err, f.Close())
 		}
@@ -370,8 +370,8 @@ func (t *diskTest) end() error {
 }
 
 // removeTest removes what a test left in dir, and dir.
-func removeTest(fsys journal.FS, dir string) error {
-	for _, name := range []string{stateFile, patternFile, ledgerFile, stateFile + journal.TempSuffix} {
+func removeTest(fsys vfs.FS, dir string) error {
+	for _, name := range []string{stateFile, patternFile, ledgerFile, stateFile + vfs.TempSuffix} {
 		if err := fsys.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/service/machine"
 )
@@ -287,11 +287,11 @@ func TestFailingDiskIsAnError(t *testing.T) {
 }
 
 // slowFile takes long to sync a small write.
-type slowFile struct{ journal.File }
+type slowFile struct{ vfs.File }
 
-type slow struct{ journal.FS }
+type slow struct{ vfs.FS }
 
-func (s slow) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (s slow) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	f, err := s.FS.OpenFile(name, flag, perm)
 	return slowFile{f}, err
 }

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // DiskTestAfter looks for a disk test in dir that was interrupted, judges it and
@@ -64,9 +64,9 @@ func (r *DiskResult) judgeCut(c comparison, seen uint64, cut bool) {
 	}
 }
 
-func readState(fsys journal.FS, dir string) (testState, error) {
-	b, err := journal.ReadFile(fsys, filepath.Join(dir, stateFile), maxSealed)
-	if errors.Is(err, journal.ErrTooLarge) {
+func readState(fsys vfs.FS, dir string) (testState, error) {
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, stateFile), maxSealed)
+	if errors.Is(err, vfs.ErrTooLarge) {
 		return testState{}, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	if err != nil {
@@ -104,7 +104,7 @@ func readWitness(dir string, run uint64) uint64 {
 	return 0
 }
 
-func compareFiles(fsys journal.FS, dir string, s testState) (c comparison, last line, err error) {
+func compareFiles(fsys vfs.FS, dir string, s testState) (c comparison, last line, err error) {
 	pattern, err := fsys.OpenFile(filepath.Join(dir, patternFile), os.O_RDONLY, 0)
 	if errors.Is(err, fs.ErrNotExist) { // its name was durable before the state
 		return comparison{lost: 1}, line{}, nil
@@ -137,7 +137,7 @@ type comparison struct {
 func (c comparison) lies() bool { return c.lost > 0 || c.ahead > 0 }
 
 // compare reads both files as a whole.
-func compare(pattern, ledger journal.File, s testState) (comparison, error) {
+func compare(pattern, ledger vfs.File, s testState) (comparison, error) {
 	var c comparison
 	if err := c.readLedger(ledger, s.Run); err != nil {
 		return c, err
@@ -175,7 +175,7 @@ func (c *comparison) judge(b blockState, want, next uint64, inFlight bool) {
 
 // readLedger finds the last line without a hole before it. A line behind a hole
 // counts the hole as lost, but for the place of the line being written.
-func (c *comparison) readLedger(ledger journal.File, run uint64) error {
+func (c *comparison) readLedger(ledger vfs.File, run uint64) error {
 	size, err := ledger.Size()
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/service/machine"
 )
@@ -196,7 +196,7 @@ func TestWatchSurvivesPowerCuts(t *testing.T) {
 
 func TestDamagedHistoryIsSetAside(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
-	if err := journal.WriteFileAtomic(disk, "/machine.json", []byte("{\"version\": 1}\ncrc32c 00000000\n"), 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(disk, "/machine.json", []byte("{\"version\": 1}\ncrc32c 00000000\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := machine.ReadHistory(disk, "/machine.json"); !errors.Is(err, machine.ErrDamaged) {
@@ -227,7 +227,7 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 		Reasons: []machine.Reason{{Key: "disk.test.kept", Values: map[string]string{"promised": "812"}}}}})
 	want := l.history()
 	if os.Getenv("TRAMXA_UPDATE") == "1" {
-		w, _, err := machine.OpenWatch(journal.OS, goldenHistory+".new")
+		w, _, err := machine.OpenWatch(vfs.OS, goldenHistory+".new")
 		if err == nil {
 			err = w.See(l...)
 		}
@@ -238,7 +238,7 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got, err := machine.ReadHistory(journal.OS, goldenHistory)
+	got, err := machine.ReadHistory(vfs.OS, goldenHistory)
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("%v\n got %+v\nwant %+v", err, got, want)
 	}
@@ -251,7 +251,7 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 	if err == nil {
 		err = w.See(l...)
 	}
-	written, rerr := journal.ReadFile(disk, "/m", 1<<20)
+	written, rerr := vfs.ReadFile(disk, "/m", 1<<20)
 	if err != nil || rerr != nil || !bytes.Equal(written, golden) {
 		t.Errorf("this program writes another version 1 (%v, %v):\n%s", err, rerr, written)
 	}
@@ -260,7 +260,7 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 // TestHugeHistoryIsDamaged: as every file that this package did not write.
 func TestHugeHistoryIsDamaged(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
-	if err := journal.WriteFileAtomic(disk, "/m", make([]byte, 1<<20+1), 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(disk, "/m", make([]byte, 1<<20+1), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := machine.ReadHistory(disk, "/m"); !errors.Is(err, machine.ErrDamaged) {
@@ -277,7 +277,7 @@ func FuzzReadHistory(f *testing.F) {
 	f.Add([]byte("{}\ncrc32c 00000000\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		disk := crashfs.New(crashfs.Options{})
-		if err := journal.WriteFileAtomic(disk, "/m", b, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(disk, "/m", b, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		h, err := machine.ReadHistory(disk, "/m")

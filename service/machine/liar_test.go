@@ -4,21 +4,21 @@ import (
 	"io/fs"
 	"sync/atomic"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // liar is a disk that confirms a flush without doing it, once it lies.
 type liar struct {
-	journal.FS
+	vfs.FS
 	lies *atomic.Bool
 }
 
 type liarFile struct {
-	journal.File
+	vfs.File
 	lies *atomic.Bool
 }
 
-func (l liar) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (l liar) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	f, err := l.FS.OpenFile(name, flag, perm)
 	if err != nil {
 		return nil, err

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Look finds out what this machine is and what disk is behind dir, with a probe
@@ -30,7 +30,7 @@ func Look(ctx context.Context, dir string) Facts {
 	look(&f, dir)
 	if exists {
 		var err error
-		f.Flush, err = probeFlush(ctx, journal.OS, dir)
+		f.Flush, err = probeFlush(ctx, vfs.OS, dir)
 		f.missing("flush", err)
 	}
 	return f
@@ -60,7 +60,7 @@ const (
 
 // probeFlush times small synced writes over the same block of a file in dir,
 // which is removed. Overwriting leaves out the file system's own bookkeeping.
-func probeFlush(ctx context.Context, fsys journal.FS, dir string) (Flush, error) {
+func probeFlush(ctx context.Context, fsys vfs.FS, dir string) (Flush, error) {
 	name := filepath.Join(dir, probeName)
 	f, err := fsys.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
@@ -75,7 +75,7 @@ func probeFlush(ctx context.Context, fsys journal.FS, dir string) (Flush, error)
 }
 
 // timeSyncs writes and syncs 4 KiB n times, for at most about limit.
-func timeSyncs(ctx context.Context, f journal.File, n int, limit time.Duration) ([]time.Duration, error) {
+func timeSyncs(ctx context.Context, f vfs.File, n int, limit time.Duration) ([]time.Duration, error) {
 	block := make([]byte, blockSize)
 	rand.Read(block)
 	var took []time.Duration

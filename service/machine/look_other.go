@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 func look(f *Facts, dir string) {
@@ -18,7 +18,7 @@ func look(f *Facts, dir string) {
 }
 
 func space(dir string) (free, total uint64, err error) {
-	free, err = journal.OS.Free(dir)
+	free, err = vfs.OS.Free(dir)
 	return free, 0, err
 }
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 )
 
 // smartTime bounds one question: a disk that sleeps takes up to 15 s to turn.
@@ -140,18 +140,18 @@ type smartFile struct {
 }
 
 // SaveSmart writes an answer for LoadSmart.
-func SaveSmart(fsys journal.FS, name string, s Smart) error {
+func SaveSmart(fsys vfs.FS, name string, s Smart) error {
 	b, err := crcjson.Encode(smartFile{Version: smartVersion, Smart: s})
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(fsys, name, b, 0o644)
+	return vfs.WriteFileAtomic(fsys, name, b, 0o644)
 }
 
 // LoadSmart reads what SaveSmart wrote; without a file the verdict is Untold.
-func LoadSmart(fsys journal.FS, name string) (Smart, error) {
+func LoadSmart(fsys vfs.FS, name string) (Smart, error) {
 	none := Smart{Verdict: Untold, Counts: noCounts(), Reasons: []Reason{reason("smart.notasked")}}
-	b, err := journal.ReadFile(fsys, name, maxSealed)
+	b, err := vfs.ReadFile(fsys, name, maxSealed)
 	if errors.Is(err, fs.ErrNotExist) {
 		return none, nil
 	}

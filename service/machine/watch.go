@@ -7,14 +7,14 @@ import (
 	"io/fs"
 	"sync"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Watch keeps a History in a file, for the rest of a machine's life. Its methods
 // may be called from any goroutine.
 type Watch struct {
-	fs   journal.FS
+	fs   vfs.FS
 	name string
 
 	mu      sync.Mutex
@@ -31,9 +31,9 @@ const badExt = ".bad"
 // OpenWatch reads the history in the file name, or begins one. One that cannot be
 // read is set aside and begun anew, which aside says: a watch never keeps a
 // station from starting. An error means that the disk refuses to be read.
-func OpenWatch(fsys journal.FS, name string) (w *Watch, aside error, err error) {
+func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
 	w = &Watch{fs: fsys, name: name, history: History{Version: historyVersion}}
-	b, err := journal.ReadFile(fsys, name, maxSealed)
+	b, err := vfs.ReadFile(fsys, name, maxSealed)
 	if errors.Is(err, fs.ErrNotExist) {
 		return w, nil, nil
 	}
@@ -43,7 +43,7 @@ func OpenWatch(fsys journal.FS, name string) (w *Watch, aside error, err error) 
 			w.history, w.written = h, b
 			return w, nil, nil
 		}
-	} else if !errors.Is(err, journal.ErrTooLarge) {
+	} else if !errors.Is(err, vfs.ErrTooLarge) {
 		return nil, nil, fmt.Errorf("read the history of the machine: %w", err)
 	}
 	aside = fmt.Errorf("%s is kept as %s, the history begins anew: %w", WatchFile, WatchFile+badExt, err)
@@ -54,12 +54,12 @@ func OpenWatch(fsys journal.FS, name string) (w *Watch, aside error, err error) 
 }
 
 // ReadHistory reads a history without keeping it; none is an empty one. ErrDamaged.
-func ReadHistory(fsys journal.FS, name string) (History, error) {
-	b, err := journal.ReadFile(fsys, name, maxSealed)
+func ReadHistory(fsys vfs.FS, name string) (History, error) {
+	b, err := vfs.ReadFile(fsys, name, maxSealed)
 	if errors.Is(err, fs.ErrNotExist) {
 		return History{Version: historyVersion}, nil
 	}
-	if errors.Is(err, journal.ErrTooLarge) {
+	if errors.Is(err, vfs.ErrTooLarge) {
 		return History{}, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	if err != nil {
@@ -89,7 +89,7 @@ func (w *Watch) See(obs ...Observation) error {
 	if err != nil || bytes.Equal(b, w.written) {
 		return err
 	}
-	if err := journal.WriteFileAtomic(w.fs, w.name, b, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(w.fs, w.name, b, 0o600); err != nil {
 		return fmt.Errorf("keep the history of the machine: %w", err)
 	}
 	w.written = b

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Active verifies the confirmed program in the slots in app and returns its file, if self
@@ -19,7 +19,7 @@ import (
 // If cache is "", which only that account may pass, Active returns the slot's own file.
 func Active(app, self, cache string) (string, error) {
 	machine := ThisMachine()
-	s := &Store{fs: journal.OS, o: Options{Dir: app, Machine: &machine, Log: slog.New(slog.DiscardHandler)}}
+	s := &Store{fs: vfs.OS, o: Options{Dir: app, Machine: &machine, Log: slog.New(slog.DiscardHandler)}}
 	return s.active(self, Sequence(), cache)
 }
 
@@ -53,7 +53,7 @@ func (s *Store) active(self string, sequence uint64, cache string) (string, erro
 	if err := s.fs.MkdirAll(cache, 0o700); err != nil {
 		return "", err
 	}
-	temp := fmt.Sprintf("%s.%d%s", name, os.Getpid(), journal.TempSuffix)
+	temp := fmt.Sprintf("%s.%d%s", name, os.Getpid(), vfs.TempSuffix)
 	if err = s.copyProgram(temp, s.program(st, st.Current), p); err == nil {
 		err = s.replace(temp, name)
 	}

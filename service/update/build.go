@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Draft is a release to be packed. Its zero times and formats are not valid.
@@ -158,7 +158,7 @@ func piecewisePatch(w io.Writer, older, file string) error {
 
 // keepPart writes a part into dir under its hash.
 func keepPart(dir string, write func(io.Writer) error) (Packing, error) {
-	f, err := journal.CreateTemp(journal.OS, filepath.Join(dir, "part-"+rand.Text()+journal.TempSuffix), 0o600)
+	f, err := vfs.CreateTemp(vfs.OS, filepath.Join(dir, "part-"+rand.Text()+vfs.TempSuffix), 0o600)
 	if err != nil {
 		return Packing{}, err
 	}
@@ -222,5 +222,5 @@ func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, ke
 
 // WriteFile is Write to a new file, which is there whole or not at all.
 func (p *Packed) WriteFile(name string, s Signatures, systems ...string) error {
-	return journal.WriteOutput(name, 0o644, func(w io.Writer) error { return p.Write(w, s, systems...) })
+	return vfs.WriteOutput(name, 0o644, func(w io.Writer) error { return p.Write(w, s, systems...) })
 }

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 func TestFinalize(t *testing.T) {
@@ -86,7 +86,7 @@ func TestActive(t *testing.T) {
 		}
 	}
 	must(t, w.disk.FlipBit(p.Path, 100, 1))
-	must(t, journal.WriteFileAtomic(w.disk, filepath.Join(filepath.Dir(p.Path), signaturesName), []byte("{}"), 0o644))
+	must(t, vfs.WriteFileAtomic(w.disk, filepath.Join(filepath.Dir(p.Path), signaturesName), []byte("{}"), 0o644))
 	if name, err := s.active(factoryPath, 1, cache); name != "" || err == nil {
 		t.Errorf("unsigned program: got %q, %v", name, err)
 	}

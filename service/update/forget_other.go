@@ -2,6 +2,6 @@
 
 package update
 
-import "tramxa/appliance/journal"
+import "tramxa/appliance/lib/vfs"
 
-func forget(journal.File) {}
+func forget(vfs.File) {}

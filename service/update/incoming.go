@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 const (
@@ -53,7 +53,7 @@ func (s *Store) Needed(r Release) ([]Part, []Text, error) {
 type Incoming struct {
 	s     *Store
 	part  Part
-	f     journal.File
+	f     vfs.File
 	dirty int64
 }
 

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // InsideFS is the file system below one directory that follows no link out of
@@ -18,7 +18,7 @@ type InsideFS struct {
 	root *os.Root
 }
 
-var _ journal.FS = (*InsideFS)(nil)
+var _ vfs.FS = (*InsideFS)(nil)
 
 // Inside opens dir; names given to its methods begin with dir.
 func Inside(dir string) (*InsideFS, error) {
@@ -37,8 +37,8 @@ func (i *InsideFS) rel(name string) (string, error) {
 	return rel, err
 }
 
-// OpenFile is journal.FS.
-func (i *InsideFS) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+// OpenFile is vfs.FS.
+func (i *InsideFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	rel, err := i.rel(name)
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (i *InsideFS) OpenFile(name string, flag int, perm fs.FileMode) (journal.Fi
 	return insideFile{f}, nil
 }
 
-// ReadDir is journal.FS.
+// ReadDir is vfs.FS.
 func (i *InsideFS) ReadDir(dir string) ([]string, error) {
 	rel, err := i.rel(dir)
 	if err != nil {
@@ -72,7 +72,7 @@ func (i *InsideFS) ReadDir(dir string) ([]string, error) {
 	return names, errors.Join(err, f.Close())
 }
 
-// Rename is journal.FS.
+// Rename is vfs.FS.
 func (i *InsideFS) Rename(oldname, newname string) error {
 	from, err := i.rel(oldname)
 	if err != nil {
@@ -85,7 +85,7 @@ func (i *InsideFS) Rename(oldname, newname string) error {
 	return i.root.Rename(from, to)
 }
 
-// Remove is journal.FS.
+// Remove is vfs.FS.
 func (i *InsideFS) Remove(name string) error {
 	rel, err := i.rel(name)
 	if err != nil {
@@ -94,7 +94,7 @@ func (i *InsideFS) Remove(name string) error {
 	return i.root.Remove(rel)
 }
 
-// MkdirAll is journal.FS.
+// MkdirAll is vfs.FS.
 func (i *InsideFS) MkdirAll(dir string, perm fs.FileMode) error {
 	rel, err := i.rel(dir)
 	if err != nil {
@@ -103,7 +103,7 @@ func (i *InsideFS) MkdirAll(dir string, perm fs.FileMode) error {
 	return i.root.MkdirAll(rel, perm)
 }
 
-// Stat is journal.FS.
+// Stat is vfs.FS.
 func (i *InsideFS) Stat(name string) (int64, error) {
 	rel, err := i.rel(name)
 	if err != nil {
@@ -116,7 +116,7 @@ func (i *InsideFS) Stat(name string) (int64, error) {
 	return info.Size(), nil
 }
 
-// SyncDir is journal.FS. Where a directory cannot be synced, it is a wish.
+// SyncDir is vfs.FS. Where a directory cannot be synced, it is a wish.
 func (i *InsideFS) SyncDir(dir string) error {
 	rel, err := i.rel(dir)
 	if err != nil {
@@ -132,8 +132,8 @@ func (i *InsideFS) SyncDir(dir string) error {
 	return errors.Join(err, f.Close())
 }
 
-// Free is journal.FS.
-func (i *InsideFS) Free(string) (uint64, error) { return journal.OS.Free(i.dir) }
+// Free is vfs.FS.
+func (i *InsideFS) Free(string) (uint64, error) { return vfs.OS.Free(i.dir) }
 
 type insideFile struct{ *os.File }
 

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/boot/grubenv"
 )
 
@@ -76,21 +76,21 @@ type RootMachine struct {
 	Running grubenv.Slot            // the root that runs
 	System  string                  // "image/amd64"
 	Trust   *Trust                  // nil: BuiltIn
-	FS      journal.FS              // nil: journal.OS; of Boot and the devices
+	FS      vfs.FS                  // nil: vfs.OS; of Boot and the devices
 
 	// DirFS is the file system of Dir, which a user without privileges owns: for a
 	// process with privileges one that follows no links out of it.
-	DirFS journal.FS
+	DirFS vfs.FS
 }
 
-func (m RootMachine) fs() journal.FS {
+func (m RootMachine) fs() vfs.FS {
 	if m.FS != nil {
 		return m.FS
 	}
-	return journal.OS
+	return vfs.OS
 }
 
-func (m RootMachine) dirFS() journal.FS {
+func (m RootMachine) dirFS() vfs.FS {
 	if m.DirFS != nil {
 		return m.DirFS
 	}
@@ -100,7 +100,7 @@ func (m RootMachine) dirFS() journal.FS {
 func (m RootMachine) envName() string { return filepath.Join(m.Boot, "grub", "grubenv") }
 
 func (m RootMachine) readEnv() (grubenv.Env, error) {
-	b, err := journal.ReadFile(m.fs(), m.envName(), grubenv.Size)
+	b, err := vfs.ReadFile(m.fs(), m.envName(), grubenv.Size)
 	var env grubenv.Env
 	if err == nil {
 		env, err = grubenv.Parse(b)
@@ -167,7 +167,7 @@ func (m RootMachine) apply(ctx context.Context) (Release, error) {
 	if err != nil {
 		return r, err
 	}
-	if err := journal.WriteFileAtomic(m.fs(), filepath.Join(m.Boot, slot.String(), RootName), doc, 0o644); err != nil {
+	if err := vfs.WriteFileAtomic(m.fs(), filepath.Join(m.Boot, slot.String(), RootName), doc, 0o644); err != nil {
 		return r, err
 	}
 	return r, m.writeEnv(env.Trial(r.Sequence))
@@ -178,7 +178,7 @@ func (m RootMachine) pending() (Release, error) {
 	var ask pendingRoot
 	docs := map[string][]byte{}
 	for name, limit := range map[string]int64{pendingName: 4 << 10, manifestName: MaxManifest, signaturesName: MaxSignatures} {
-		b, err := journal.ReadFile(m.dirFS(), filepath.Join(m.Dir, name), limit)
+		b, err := vfs.ReadFile(m.dirFS(), filepath.Join(m.Dir, name), limit)
 		if err != nil {
 			return Release{}, err
 		}
@@ -242,9 +242,9 @@ func (m RootMachine) OnTrial() (bool, error) {
 // is fetched whole.
 func (m RootMachine) tellRunning() {
 	var r Root
-	b, err := journal.ReadFile(m.fs(), filepath.Join(m.Boot, m.Running.String(), RootName), maxState)
+	b, err := vfs.ReadFile(m.fs(), filepath.Join(m.Boot, m.Running.String(), RootName), maxState)
 	if err == nil && decode("root of the slot", b, maxState, &r) == nil {
-		_ = journal.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, runningName), b, 0o644) // a help only
+		_ = vfs.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, runningName), b, 0o644) // a help only
 	}
 }
 
@@ -255,7 +255,7 @@ func (m RootMachine) result(r RootResult) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, resultName), b, 0o644)
+	return vfs.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, resultName), b, 0o644)
 }
 
 func (m RootMachine) drop(which func(string) bool) error {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/service/boot/grubenv"
 )
@@ -60,7 +60,7 @@ func newImagePC(t testing.TB, m *maker) *imagePC {
 	pc := &imagePC{testMachine: newMachine(t, m, 1)}
 	put := func(name string, b []byte) {
 		must(t, pc.disk.MkdirAll(filepath.Dir(name), 0o755))
-		must(t, journal.WriteFileAtomic(pc.disk, name, b, 0o644))
+		must(t, vfs.WriteFileAtomic(pc.disk, name, b, 0o644))
 	}
 	files := rootFiles(1)
 	put("/dev/sda2", append(bytes.Clone(files[0]), make([]byte, rootRoom-len(files[0]))...))
@@ -78,7 +78,7 @@ func (pc *imagePC) machine(running grubenv.Slot) RootMachine {
 
 // boot is what the loader does; it says which release is started, by its files.
 func (pc *imagePC) boot() (grubenv.Slot, uint64, error) {
-	b, err := journal.ReadFile(pc.disk, bootDir+"/grub/grubenv", grubenv.Size)
+	b, err := vfs.ReadFile(pc.disk, bootDir+"/grub/grubenv", grubenv.Size)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -107,7 +107,7 @@ func (pc *imagePC) whole(slot grubenv.Slot) (uint64, error) {
 	device := map[grubenv.Slot]string{grubenv.A: "/dev/sda2", grubenv.B: "/dev/sda3"}[slot]
 	var got [3][]byte
 	for i, name := range []string{device, bootDir + "/" + slot.String() + "/vmlinuz", bootDir + "/" + slot.String() + "/initrd.img"} {
-		b, err := journal.ReadFile(pc.disk, name, 1<<20)
+		b, err := vfs.ReadFile(pc.disk, name, 1<<20)
 		if err != nil {
 			return 0, err
 		}
@@ -269,10 +269,10 @@ func TestRootAppliesNothingThatIsNotSigned(t *testing.T) {
 		},
 		"keys": func(pc *imagePC) { pc.trust = other.trust() },
 		"pending": func(pc *imagePC) {
-			must(t, journal.WriteFileAtomic(pc.disk, appDir+"/root/"+pendingName, []byte("{}"), 0o644))
+			must(t, vfs.WriteFileAtomic(pc.disk, appDir+"/root/"+pendingName, []byte("{}"), 0o644))
 		},
 		"room": func(pc *imagePC) {
-			must(t, journal.WriteFileAtomic(pc.disk, "/dev/sda3", make([]byte, 1000), 0o644))
+			must(t, vfs.WriteFileAtomic(pc.disk, "/dev/sda3", make([]byte, 1000), 0o644))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

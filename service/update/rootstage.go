@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // StageRoot puts the root of a bundle where the system's unit finds it. It
@@ -79,7 +79,7 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Ope
 		}
 	}
 	for name, doc := range map[string][]byte{manifestName: r.manifest, signaturesName: r.signatures} {
-		if err := journal.WriteFileAtomic(s.fs, filepath.Join(dir, name), doc, 0o644); err != nil {
+		if err := vfs.WriteFileAtomic(s.fs, filepath.Join(dir, name), doc, 0o644); err != nil {
 			return s.stageError(err)
 		}
 	}
@@ -87,7 +87,7 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Ope
 	if err != nil {
 		return err
 	}
-	return s.stageError(journal.WriteFileAtomic(s.fs, filepath.Join(dir, pendingName), doc, 0o644))
+	return s.stageError(vfs.WriteFileAtomic(s.fs, filepath.Join(dir, pendingName), doc, 0o644))
 }
 
 // passing says whether a file of the root directory is there for one update
@@ -140,7 +140,7 @@ func (s *Store) AskRootConfirm() error {
 	if err := s.fs.MkdirAll(s.path("root"), 0o755); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(s.fs, s.path("root", confirmName), []byte("good\n"), 0o644)
+	return vfs.WriteFileAtomic(s.fs, s.path("root", confirmName), []byte("good\n"), 0o644)
 }
 
 // ReportRoot puts what came of a root update among the reports, once. Nothing
@@ -160,7 +160,7 @@ func (s *Store) ReportRoot() error {
 // fs.ErrNotExist when it is not known.
 func (s *Store) RunningRoot() (Root, error) {
 	var r Root
-	b, err := journal.ReadFile(s.fs, s.path("root", runningName), maxState)
+	b, err := vfs.ReadFile(s.fs, s.path("root", runningName), maxState)
 	if err == nil {
 		err = decode("running root", b, maxState, &r)
 	}
@@ -171,7 +171,7 @@ func (s *Store) RunningRoot() (Root, error) {
 // was none.
 func (s *Store) RootResult() (RootResult, error) {
 	var r RootResult
-	b, err := journal.ReadFile(s.fs, s.path("root", resultName), maxState)
+	b, err := vfs.ReadFile(s.fs, s.path("root", resultName), maxState)
 	if err == nil {
 		err = decode("result of a root update", b, maxState, &r)
 	}

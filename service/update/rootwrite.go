@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/boot/grubenv"
 )
 
@@ -27,7 +27,7 @@ func (m RootMachine) writeRoot(ctx context.Context, device string, f ManifestFil
 	return err
 }
 
-func (m RootMachine) fill(ctx context.Context, d journal.File, f ManifestFile) error {
+func (m RootMachine) fill(ctx context.Context, d vfs.File, f ManifestFile) error {
 	size, err := deviceSize(d)
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (m RootMachine) writeBootFile(ctx context.Context, name string, f ManifestF
 	if err := m.fs().MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
-	d, err := journal.CreateTemp(m.fs(), name+journal.TempSuffix, 0o644)
+	d, err := vfs.CreateTemp(m.fs(), name+vfs.TempSuffix, 0o644)
 	if err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func (m RootMachine) writeEnv(env grubenv.Env) error {
 
 // writerAt writes from the beginning on.
 type writerAt struct {
-	f   journal.File
+	f   vfs.File
 	off int64
 }
 
@@ -147,7 +147,7 @@ func (w *writerAt) Write(p []byte) (int, error) {
 
 // deviceSize is the size of a file or of a block device, which has none of its
 // own in a directory.
-func deviceSize(f journal.File) (int64, error) {
+func deviceSize(f vfs.File) (int64, error) {
 	if s, ok := f.(io.Seeker); ok {
 		return s.Seek(0, io.SeekEnd)
 	}

@@ -10,13 +10,13 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 const (
 	manifestName   = "manifest.json"
 	signaturesName = "signatures.json"
-	healName       = "heal" + journal.TempSuffix
+	healName       = "heal" + vfs.TempSuffix
 )
 
 // intact compares a slot's file with what was signed. The launcher's own file
@@ -41,8 +41,8 @@ func (s *Store) hash(name string) (Hash, int64, error) {
 	return hashOf(fileReader{f})
 }
 
-// fileReader lets a journal.File pass as an io.Reader and nothing more.
-type fileReader struct{ journal.File }
+// fileReader lets a vfs.File pass as an io.Reader and nothing more.
+type fileReader struct{ vfs.File }
 
 // ensure leaves a slot with the file that was signed, brought back from its
 // second copy or from the launcher when it is the same program.
@@ -118,7 +118,7 @@ func (s *Store) writeFile(name string, perm fs.FileMode, write func(io.Writer) e
 	return errors.Join(err, f.Close())
 }
 
-type fileWriter struct{ journal.File }
+type fileWriter struct{ vfs.File }
 
 // replace moves a file to its place, durably. A program that runs cannot be
 // replaced on Windows, but it can be moved aside.
@@ -147,7 +147,7 @@ func (s *Store) keepCopy(file string, p Installed) error {
 		return err
 	}
 	defer in.Close()
-	return journal.WriteAtomic(s.fs, s.copyPath(p.SHA256), 0o644, func(w io.Writer) error {
+	return vfs.WriteAtomic(s.fs, s.copyPath(p.SHA256), 0o644, func(w io.Writer) error {
 		enc, err := zstd.NewWriter(w, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20), zstd.WithLowerEncoderMem(true))
 		if err != nil {
 			return err
@@ -159,11 +159,11 @@ func (s *Store) keepCopy(file string, p Installed) error {
 
 // documents reads the release that a slot's program came with.
 func (s *Store) documents(slot Slot, trust Trust) (Release, error) {
-	m, err := journal.ReadFile(s.fs, s.path(string(slot), manifestName), MaxManifest)
+	m, err := vfs.ReadFile(s.fs, s.path(string(slot), manifestName), MaxManifest)
 	if err != nil {
 		return Release{}, err
 	}
-	sigs, err := journal.ReadFile(s.fs, s.path(string(slot), signaturesName), MaxSignatures)
+	sigs, err := vfs.ReadFile(s.fs, s.path(string(slot), signaturesName), MaxSignatures)
 	if err != nil {
 		return Release{}, err
 	}
@@ -171,8 +171,8 @@ func (s *Store) documents(slot Slot, trust Trust) (Release, error) {
 }
 
 func (s *Store) writeDocuments(slot Slot, r Release) error {
-	if err := journal.WriteFileAtomic(s.fs, s.path(string(slot), manifestName), r.manifest, 0o644); err != nil {
+	if err := vfs.WriteFileAtomic(s.fs, s.path(string(slot), manifestName), r.manifest, 0o644); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(s.fs, s.path(string(slot), signaturesName), r.signatures, 0o644)
+	return vfs.WriteFileAtomic(s.fs, s.path(string(slot), signaturesName), r.signatures, 0o644)
 }

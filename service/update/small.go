@@ -12,9 +12,9 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/textenc"
+	"tramxa/appliance/lib/vfs"
 )
 
 // The small files of the data (configuration, accounts, cursor …) are copied
@@ -40,12 +40,12 @@ func (s *Store) snapshot(sequence uint64) error {
 		return err
 	}
 	for _, name := range s.o.Small {
-		b, err := journal.ReadFile(s.fs, name, maxSmall)
+		b, err := vfs.ReadFile(s.fs, name, maxSmall)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err == nil {
-			err = journal.WriteFileAtomic(s.fs, s.before(sequence, filepath.Base(name)), b, 0o600)
+			err = vfs.WriteFileAtomic(s.fs, s.before(sequence, filepath.Base(name)), b, 0o600)
 		}
 		if err != nil {
 			return fmt.Errorf("copy %s before the trial: %w", filepath.Base(name), err)
@@ -61,7 +61,7 @@ func (s *Store) putBack(sequence uint64) error {
 	var errs []error
 	for _, name := range s.o.Small {
 		copied := s.before(sequence, filepath.Base(name))
-		old, err := journal.ReadFile(s.fs, copied, maxSmall)
+		old, err := vfs.ReadFile(s.fs, copied, maxSmall)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
@@ -69,7 +69,7 @@ func (s *Store) putBack(sequence uint64) error {
 			errs = append(errs, err)
 			continue
 		}
-		now, err := journal.ReadFile(s.fs, name, maxSmall)
+		now, err := vfs.ReadFile(s.fs, name, maxSmall)
 		missing := errors.Is(err, fs.ErrNotExist)
 		if err != nil && !missing {
 			errs = append(errs, err)
@@ -80,12 +80,12 @@ func (s *Store) putBack(sequence uint64) error {
 		}
 		s.o.Log.Warn("small file was damaged on trial and is put back", "file", filepath.Base(name))
 		if !missing {
-			if err := journal.WriteFileAtomic(s.fs, copied+damagedName, now, 0o600); err != nil {
+			if err := vfs.WriteFileAtomic(s.fs, copied+damagedName, now, 0o600); err != nil {
 				errs = append(errs, err)
 				continue
 			}
 		}
-		if err := journal.WriteFileAtomic(s.fs, name, old, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(s.fs, name, old, 0o600); err != nil {
 			errs = append(errs, err)
 		}
 	}

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"syscall"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
-const unpackName = "program" + journal.TempSuffix
+const unpackName = "program" + vfs.TempSuffix
 
 // Choice says how a release was chosen.
 type Choice struct {
@@ -149,7 +149,7 @@ func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestF
 			return ErrNoPart
 		}
 		var err error
-		if old, err = journal.ReadFile(s.fs, s.program(st, slot), maxDictionary); err != nil {
+		if old, err = vfs.ReadFile(s.fs, s.program(st, slot), maxDictionary); err != nil {
 			return err
 		}
 	}

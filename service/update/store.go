@@ -9,7 +9,7 @@ import (
 	"runtime"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Layout of the directory of a Store:
@@ -41,9 +41,9 @@ type Options struct {
 	// that are not there are skipped. Never the journal.
 	Small []string
 
-	Trust   *Trust     // nil: BuiltIn
-	FS      journal.FS // nil: journal.OS
-	Machine *Machine   // nil: ThisMachine
+	Trust   *Trust   // nil: BuiltIn
+	FS      vfs.FS   // nil: vfs.OS
+	Machine *Machine // nil: ThisMachine
 	Now     func() time.Time
 	Log     *slog.Logger
 }
@@ -52,7 +52,7 @@ type Options struct {
 // methods may be called from any goroutine.
 type Store struct {
 	o     Options
-	fs    journal.FS
+	fs    vfs.FS
 	locks locker // of the state
 	big   locker // of incoming, held while a program is unpacked
 	start time.Time
@@ -78,7 +78,7 @@ func Open(o Options) (*Store, error) {
 	}
 	s := &Store{o: o, fs: o.FS, locks: &inProcess{}, big: &inProcess{}}
 	if o.FS == nil {
-		s.fs = journal.OS
+		s.fs = vfs.OS
 		s.locks = &lockFile{name: s.path(lockName)}
 		s.big = &lockFile{name: s.path("incoming", lockName)}
 	}
@@ -197,7 +197,7 @@ func refusalIn(effects []Effect) error {
 func (s *Store) load() (State, error) {
 	damaged := false
 	for _, name := range []string{stateName, copyName} {
-		b, err := journal.ReadFile(s.fs, s.path(name), maxState+64)
+		b, err := vfs.ReadFile(s.fs, s.path(name), maxState+64)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
@@ -207,7 +207,7 @@ func (s *Store) load() (State, error) {
 				return st, nil
 			}
 		}
-		if !errors.Is(err, ErrFormat) && !errors.Is(err, journal.ErrTooLarge) {
+		if !errors.Is(err, ErrFormat) && !errors.Is(err, vfs.ErrTooLarge) {
 			return State{}, fmt.Errorf("read the state of the slots: %w", err)
 		}
 		damaged = true
@@ -223,11 +223,11 @@ func (s *Store) save(st State) error {
 		return err
 	}
 	for _, name := range []string{stateName, copyName} {
-		old, err := journal.ReadFile(s.fs, s.path(name), maxState+64)
+		old, err := vfs.ReadFile(s.fs, s.path(name), maxState+64)
 		if err == nil && string(old) == string(b) {
 			continue
 		}
-		if err := journal.WriteFileAtomic(s.fs, s.path(name), b, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(s.fs, s.path(name), b, 0o600); err != nil {
 			return fmt.Errorf("save the state of the slots: %w", err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 func TestUpdateIsTriedThenKept(t *testing.T) {
@@ -210,7 +210,7 @@ func TestRemovedProgramIsBroughtBack(t *testing.T) {
 		"removed": func(w *testMachine, s *Store) { must(t, w.disk.Remove(s.program(State{}, SlotA))) },
 		"altered": func(w *testMachine, s *Store) { must(t, w.disk.FlipBit(s.program(State{}, SlotA), 77, 3)) },
 		"emptied": func(w *testMachine, s *Store) {
-			must(t, journal.WriteFileAtomic(w.disk, s.program(State{}, SlotA), nil, 0o755))
+			must(t, vfs.WriteFileAtomic(w.disk, s.program(State{}, SlotA), nil, 0o755))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -221,7 +221,7 @@ func TestRemovedProgramIsBroughtBack(t *testing.T) {
 			w.runs(s, r2, false)
 			// Without its copy, what is left runs, and the next start looks again.
 			harm(w, s)
-			copied, err := journal.ReadFile(w.disk, s.copyPath(r2.sum()), 1<<20)
+			copied, err := vfs.ReadFile(w.disk, s.copyPath(r2.sum()), 1<<20)
 			must(t, err)
 			must(t, w.disk.Remove(s.copyPath(r2.sum())))
 			w.runs(s, r1, false)
@@ -230,7 +230,7 @@ func TestRemovedProgramIsBroughtBack(t *testing.T) {
 			if last := st.Reports[len(st.Reports)-1]; last.Outcome != OutcomeFailed || len(st.Reports) != 4 {
 				t.Fatalf("%d reports, the last %+v", len(st.Reports), last)
 			}
-			must(t, journal.WriteFileAtomic(w.disk, s.copyPath(r2.sum()), copied, 0o644))
+			must(t, vfs.WriteFileAtomic(w.disk, s.copyPath(r2.sum()), copied, 0o644))
 			w.runs(s, r2, false)
 			// A version on trial that is removed is gone back from.
 			w.stage(s, r3)
@@ -302,12 +302,12 @@ func TestSmallFilesArePutBackOnlyWhenDamaged(t *testing.T) {
 		if c.during == "gone" {
 			must(t, w.disk.Remove(smallFile))
 		} else {
-			must(t, journal.WriteFileAtomic(w.disk, smallFile, []byte(c.during), 0o600))
+			must(t, vfs.WriteFileAtomic(w.disk, smallFile, []byte(c.during), 0o600))
 		}
 		s.start = s.start.Add(-lateAfter)
 		must(t, s.Failed(p, "bad"))
 		w.next(s)
-		got, err := journal.ReadFile(w.disk, smallFile, 1000)
+		got, err := vfs.ReadFile(w.disk, smallFile, 1000)
 		must(t, err)
 		if string(got) != c.want {
 			t.Errorf("after %q: %q, want %q", c.during, got, c.want)

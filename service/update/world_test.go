@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
@@ -99,7 +99,7 @@ func newMachine(t testing.TB, m *maker, factory uint64) *testMachine {
 		facts: Machine{System: testSystem, OSVersion: "6.1.0", RAM: 2 << 30}}
 	w.install(m, factory)
 	must(t, w.disk.MkdirAll(dataDir, 0o700))
-	must(t, journal.WriteFileAtomic(w.disk, smallFile, []byte(`{"users":1}`), 0o600))
+	must(t, vfs.WriteFileAtomic(w.disk, smallFile, []byte(`{"users":1}`), 0o600))
 	return w
 }
 
@@ -108,7 +108,7 @@ func (w *testMachine) install(m *maker, sequence uint64) {
 	w.t.Helper()
 	file := m.file(sequence)
 	must(w.t, w.disk.MkdirAll(filepath.Dir(factoryPath), 0o755))
-	must(w.t, journal.WriteFileAtomic(w.disk, factoryPath, file, 0o755))
+	must(w.t, vfs.WriteFileAtomic(w.disk, factoryPath, file, 0o755))
 	w.self = Build{Version: fmt.Sprintf("1.0.%d", sequence), Sequence: sequence, System: testSystem,
 		SHA256: sha256.Sum256(file), Size: int64(len(file)), Formats: one, Path: factoryPath}
 }
@@ -131,7 +131,7 @@ func (w *testMachine) next(s *Store) (Program, Hash) {
 	w.t.Helper()
 	p, err := s.Next(context.Background())
 	must(w.t, err)
-	b, err := journal.ReadFile(w.disk, p.Path, 1<<20)
+	b, err := vfs.ReadFile(w.disk, p.Path, 1<<20)
 	must(w.t, err)
 	return p, sha256.Sum256(b)
 }

@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"tramxa/appliance/exchange/columnmap"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 )
 
@@ -105,7 +105,7 @@ func (m *Memory) Keep(shape string, what columnmap.Mapping) error {
 	if b = crcjson.AppendTrailer(b); len(b) > inventory.MaxSize {
 		return nil // like maxShapes: the questions are asked again next time
 	}
-	write := func() error { return journal.WriteFileAtomic(journal.OS, m.name(), b, 0o600) }
+	write := func() error { return vfs.WriteFileAtomic(vfs.OS, m.name(), b, 0o600) }
 	if m.Inventory == nil {
 		return write()
 	}

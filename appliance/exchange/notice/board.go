@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Name is the file of a board in a station's directory.
@@ -64,8 +64,8 @@ func Open(dir string) (*Board, error) {
 func (b *Board) Reload() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	raw, err := journal.ReadFile(journal.OS, b.name, maxFile)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, journal.ErrTooLarge) {
+	raw, err := vfs.ReadFile(vfs.OS, b.name, maxFile)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, vfs.ErrTooLarge) {
 		return nil
 	}
 	if err != nil {
@@ -125,7 +125,7 @@ func (b *Board) Read(id string) error {
 // keep writes the file, then believes it.
 func (b *Board) keep(list []Kept) error {
 	raw, err := crcjson.Encode(file{Version: version, Notices: list})
-	write := func() error { return journal.WriteFileAtomic(journal.OS, b.name, raw, 0o600) }
+	write := func() error { return vfs.WriteFileAtomic(vfs.OS, b.name, raw, 0o600) }
 	if err == nil && b.Update != nil {
 		err = b.Update(Name, write)
 	} else if err == nil {

@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 )
 
@@ -123,7 +123,7 @@ func TestOneDamagedFileStopsNoOther(t *testing.T) {
 		t.Fatal(err)
 	}
 	b[len(b)/2] ^= 1
-	if err := errors.Join(os.WriteFile(name, b, 0o600), os.WriteFile(name+journal.TempSuffix, b[:9], 0o600)); err != nil {
+	if err := errors.Join(os.WriteFile(name, b, 0o600), os.WriteFile(name+vfs.TempSuffix, b[:9], 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	p, err = phones.Open(dir, key)

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Dir is the folder of the slips in a station's directory.
@@ -37,7 +37,7 @@ var (
 type Options struct {
 	Dir string // of the station
 	Key []byte // the station's data key
-	FS  journal.FS
+	FS  vfs.FS
 	Now func() time.Time
 
 	Ledger Ledger // nil: a deleted or truncated file goes unnoticed
@@ -87,7 +87,7 @@ type file struct {
 // Open makes the folder where needed.
 func Open(o Options) (*Slips, error) {
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	if o.Now == nil {
 		o.Now = time.Now
@@ -172,7 +172,7 @@ func (s *Slips) file(k Key) (*file, error) {
 func (s *Slips) load(f *file) error {
 	k := f.slip.Key
 	want := s.o.Ledger.Lines(k.Path())
-	b, err := journal.ReadFile(s.o.FS, s.path(f), maxFile)
+	b, err := vfs.ReadFile(s.o.FS, s.path(f), maxFile)
 	if errors.Is(err, fs.ErrNotExist) && want == 0 && f.slip.Lines == 0 {
 		f.good = 0
 		return nil
@@ -231,7 +231,7 @@ func (s *Slips) add(f *file, by uint32, make func(Slip) (*line, error)) error {
 // update calls write under the ledger's lock, unless a repair has replaced the file since load.
 func (s *Slips) update(f *file, write func() error) error {
 	return s.o.Ledger.Update(f.slip.Path(), func() error {
-		b, err := journal.ReadFile(s.o.FS, s.path(f), maxFile)
+		b, err := vfs.ReadFile(s.o.FS, s.path(f), maxFile)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -247,7 +247,7 @@ func (s *Slips) append(f *file, l line) error {
 	if f.good == 0 {
 		c, head, err := begin(s.o.Key, f.slip.name())
 		if err == nil {
-			err = journal.WriteFileAtomic(s.o.FS, s.path(f), head, 0o600)
+			err = vfs.WriteFileAtomic(s.o.FS, s.path(f), head, 0o600)
 		}
 		if err != nil {
 			return err
@@ -284,14 +284,14 @@ func (s *Slips) write(name string, b []byte, at int) error {
 // settle makes the file anew of the bytes that hold. What stood behind them was torn,
 // or its write failed; and of what was only read nobody knows whether it was synced.
 func (s *Slips) settle(f *file) error {
-	b, err := journal.ReadFile(s.o.FS, s.path(f), maxFile+maxLine)
+	b, err := vfs.ReadFile(s.o.FS, s.path(f), maxFile+maxLine)
 	if err != nil {
 		return err
 	}
 	if len(b) < f.good {
 		return fmt.Errorf("%w: %s is shorter than it was", ErrDamaged, f.slip.name())
 	}
-	if err := journal.WriteFileAtomic(s.o.FS, s.path(f), b[:f.good], 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(s.o.FS, s.path(f), b[:f.good], 0o600); err != nil {
 		return err
 	}
 	f.whole, f.dirty = true, false

@@ -15,6 +15,7 @@ import (
 
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/population"
 )
@@ -25,7 +26,7 @@ var (
 	one  = slip.Key{Area: population.NewID(7, 3), Month: population.MonthPeriod(2026, 12)}
 )
 
-func open(t testing.TB, fs journal.FS, dir string) *slip.Slips {
+func open(t testing.TB, fs vfs.FS, dir string) *slip.Slips {
 	t.Helper()
 	s, err := slip.Open(slip.Options{Dir: dir, Key: key, FS: fs, Now: func() time.Time { return when }})
 	if err != nil {

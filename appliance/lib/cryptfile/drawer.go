@@ -19,7 +19,7 @@ import (
 
 	"github.com/minio/sio"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Day is how long a file is kept where the drawer is swept.
@@ -91,7 +91,7 @@ func (d *Drawer) put(name string, r io.Reader, limit int64) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteAtomic(journal.OS, filepath.Join(d.dir, name), 0o600, func(w io.Writer) error {
+	return vfs.WriteAtomic(vfs.OS, filepath.Join(d.dir, name), 0o600, func(w io.Writer) error {
 		if _, err := w.Write(salt); err != nil {
 			return err
 		}
@@ -143,7 +143,7 @@ type opened struct {
 func (d *Drawer) Names() (names []string, err error) {
 	list, err := os.ReadDir(d.dir)
 	for _, e := range list {
-		if filepath.Ext(e.Name()) != journal.TempSuffix { // else a power cut left it half written
+		if filepath.Ext(e.Name()) != vfs.TempSuffix { // else a power cut left it half written
 			names = append(names, e.Name())
 		}
 	}

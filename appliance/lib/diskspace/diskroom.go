@@ -11,7 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 const (
@@ -36,7 +36,7 @@ func Reserve(dir string) uint64 {
 
 // Guard watches over the disk of a directory.
 type Guard struct {
-	FS      journal.FS
+	FS      vfs.FS
 	Dir     string
 	Reserve uint64
 	Ballast int64 // bytes; 0 none

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -58,7 +59,7 @@ type Copy struct {
 	Number   int
 	Manifest store.Manifest
 	State    store.State // zero: not stated
-	fs       journal.FS
+	fs       vfs.FS
 }
 
 // Made is when the copy was made by the station's clock; zero when that cannot be
@@ -81,7 +82,7 @@ func (c Copy) Size() (sum int64) {
 
 // FS is a read-only file system, and the folder in it, in which the copy is a
 // backup as package store knows it.
-func (c Copy) FS() (journal.FS, string) {
+func (c Copy) FS() (vfs.FS, string) {
 	if c.Number == 0 {
 		return cold{c.fs}, c.Folder
 	}
@@ -90,7 +91,7 @@ func (c Copy) FS() (journal.FS, string) {
 
 // Info are the particulars that lie with the copy; fs.ErrNotExist, ErrBadInfo.
 func (c Copy) Info() (Info, error) {
-	b, err := journal.ReadFile(c.fs, filepath.Join(c.Folder, InfoName), maxInfo)
+	b, err := vfs.ReadFile(c.fs, filepath.Join(c.Folder, InfoName), maxInfo)
 	if err != nil {
 		return Info{}, err
 	}
@@ -100,7 +101,7 @@ func (c Copy) Info() (Info, error) {
 // Sealed is the file with the sealed keys that lies with the copy;
 // fs.ErrNotExist, ErrBadSealed.
 func (c Copy) Sealed() ([]byte, error) {
-	b, err := journal.ReadFile(c.fs, filepath.Join(c.Folder, SealedName), SealedSize)
+	b, err := vfs.ReadFile(c.fs, filepath.Join(c.Folder, SealedName), SealedSize)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +113,7 @@ func (c Copy) marshal() ([]byte, error) {
 	b, err := store.Seal(copyFile{Version: copyVersion, Number: c.Number, Fold: c.State.Fold, Rows: c.State.Rows,
 		State: hex.EncodeToString(c.State.Hash[:]), Manifest: c.Manifest})
 	if len(b) > maxCopy {
-		return nil, fmt.Errorf("%w: a copy of %d files", journal.ErrTooLarge, len(c.Manifest.Files))
+		return nil, fmt.Errorf("%w: a copy of %d files", vfs.ErrTooLarge, len(c.Manifest.Files))
 	}
 	return b, err
 }
@@ -166,9 +167,9 @@ func copyNumber(name string) (int, bool) {
 // error wraps journal.ErrNewer and the list has the others: nobody here knows
 // which files that one needs, so nothing may be written or removed there. fsys
 // nil: the real one.
-func Copies(fsys journal.FS, folder string) (list []Copy, bad []string, err error) {
+func Copies(fsys vfs.FS, folder string) (list []Copy, bad []string, err error) {
 	if fsys == nil {
-		fsys = journal.OS
+		fsys = vfs.OS
 	}
 	names, err := fsys.ReadDir(filepath.Join(folder, copiesName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -183,8 +184,8 @@ func Copies(fsys journal.FS, folder string) (list []Copy, bad []string, err erro
 		if !ok {
 			continue
 		}
-		b, err := journal.ReadFile(fsys, filepath.Join(folder, copiesName, name), maxCopy)
-		if err != nil && !errors.Is(err, journal.ErrTooLarge) {
+		b, err := vfs.ReadFile(fsys, filepath.Join(folder, copiesName, name), maxCopy)
+		if err != nil && !errors.Is(err, vfs.ErrTooLarge) {
 			return nil, nil, err
 		}
 		c, err := parseCopy(b)
@@ -204,9 +205,9 @@ func Copies(fsys journal.FS, folder string) (list []Copy, bad []string, err erro
 }
 
 // OpenFolder reads a backup that is a folder of its own; store.ErrBadBackup.
-func OpenFolder(fsys journal.FS, dir string) (Copy, error) {
+func OpenFolder(fsys vfs.FS, dir string) (Copy, error) {
 	if fsys == nil {
-		fsys = journal.OS
+		fsys = vfs.OS
 	}
 	m, err := store.ReadManifest(fsys, dir)
 	return Copy{Folder: dir, Manifest: m, fs: fsys}, err
@@ -215,9 +216,9 @@ func OpenFolder(fsys journal.FS, dir string) (Copy, error) {
 // Look finds the backups in a folder: it may be a place (tramxa-backup, or
 // backups below the base), a station's folder in one, or a backup. Nothing there
 // is no error. Beside an error there may be copies, see Copies.
-func Look(fsys journal.FS, dir string) ([]Copy, error) {
+func Look(fsys vfs.FS, dir string) ([]Copy, error) {
 	if fsys == nil {
-		fsys = journal.OS
+		fsys = vfs.OS
 	}
 	if _, err := fsys.Stat(filepath.Join(dir, store.ManifestName)); err == nil {
 		c, err := OpenFolder(fsys, dir)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -20,14 +21,14 @@ var errReadOnly = errors.New("a backup is only read")
 // copyFS shows a copy as the folder that package store knows: the names of its
 // manifest, whose bytes lie in the pool. It cannot write.
 type copyFS struct {
-	fs       journal.FS
+	fs       vfs.FS
 	folder   string
 	files    map[string]string   // name in the backup → path in the pool
 	dirs     map[string][]string // folder in the backup → names in it
 	manifest []byte
 }
 
-func newCopyFS(c Copy) journal.FS {
+func newCopyFS(c Copy) vfs.FS {
 	f := copyFS{fs: c.fs, folder: filepath.Clean(c.Folder), files: map[string]string{}, dirs: map[string][]string{}}
 	f.manifest, _ = c.Manifest.Marshal() // reading an empty one fails
 	f.add(store.ManifestName)
@@ -64,7 +65,7 @@ func (f copyFS) rel(name string) (string, error) {
 	return filepath.ToSlash(rel), nil
 }
 
-func (f copyFS) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (f copyFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	rel, err := f.rel(name)
 	if err != nil {
 		return nil, err
@@ -117,9 +118,9 @@ func (f copyFS) Free(string) (bytes uint64, e error) { return 0, errReadOnly }
 // cold is a file system whose files are read from the medium and not from the
 // system's cache, as far as the system lets: what was just written to a stick is
 // otherwise read back from memory.
-type cold struct{ journal.FS }
+type cold struct{ vfs.FS }
 
-func (c cold) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (c cold) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	f, err := c.FS.OpenFile(name, flag, perm)
 	if fd, ok := f.(interface{ Fd() uintptr }); err == nil && ok {
 		forget(fd.Fd())

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 )
@@ -20,7 +21,7 @@ import (
 // pulled is a file system from which a stick is pulled: after so many calls that
 // change something below its folder, nothing there answers any more.
 type pulled struct {
-	journal.FS
+	vfs.FS
 	stick string
 	left  atomic.Int64
 	calls atomic.Int64
@@ -42,7 +43,7 @@ func (p *pulled) gone(name string, change bool) error {
 	return nil
 }
 
-func (p *pulled) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (p *pulled) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	if err := p.gone(name, flag != os.O_RDONLY); err != nil {
 		return nil, err
 	}
@@ -87,7 +88,7 @@ func (p *pulled) SyncDir(dir string) error {
 }
 
 type pulledFile struct {
-	journal.File
+	vfs.File
 	p    *pulled
 	name string
 }
@@ -141,7 +142,7 @@ func (w *world) whole(t *testing.T, place string) {
 func TestAStickPulledAtAnyMomentKeepsItsEarlierCopies(t *testing.T) {
 	var p *pulled
 	w := newWorld(t, func(w *world, o *backups.Options) {
-		p = &pulled{FS: journal.OS, stick: w.stick}
+		p = &pulled{FS: vfs.OS, stick: w.stick}
 		p.left.Store(1 << 40)
 		o.FS, o.Keep = p, backups.Policy{Days: 2}
 	})
@@ -189,7 +190,7 @@ func TestAStickPulledAtAnyMomentKeepsItsEarlierCopies(t *testing.T) {
 
 // narrow is a file system with so much room below a folder.
 type narrow struct {
-	journal.FS
+	vfs.FS
 	dir  string
 	free uint64
 }
@@ -204,7 +205,7 @@ func (n *narrow) Free(dir string) (uint64, error) {
 func TestAFullStickIsSaidBeforehandAndLosesNothing(t *testing.T) {
 	var f *narrow
 	w := newWorld(t, func(w *world, o *backups.Options) {
-		f = &narrow{FS: journal.OS, dir: w.stick, free: 1 << 40}
+		f = &narrow{FS: vfs.OS, dir: w.stick, free: 1 << 40}
 		o.FS = f
 	})
 	w.record(t, 20)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 )
@@ -24,7 +25,7 @@ func (c Copy) file(name string) []byte {
 	if c.Number > 0 {
 		at = poolPath(c.Folder, journal.Hash(c.Manifest.Files[i].SHA256))
 	}
-	b, err := journal.ReadFile(c.fs, at, inventory.MaxSize)
+	b, err := vfs.ReadFile(c.fs, at, inventory.MaxSize)
 	if err != nil || sha256.Sum256(b) != [32]byte(c.Manifest.Files[i].SHA256) {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 )
@@ -43,7 +44,7 @@ type Options struct {
 	Reserve uint64                   // bytes that stay free on places of kind Local; 0: 1 GiB
 	Now     func() (time.Time, bool) // wall clock, and whether it is to be trusted; nil: time.Now, true
 	Settle  time.Duration            // after the start of Run nothing heavy is done for so long; 0: 10 minutes
-	FS      journal.FS               // of the places; nil: journal.OS
+	FS      vfs.FS                   // of the places; nil: vfs.OS
 	Running func(bool)               // told when a run begins and when it ends, one after the other; nil: nobody
 	Log     *slog.Logger
 }
@@ -86,7 +87,7 @@ func New(o Options) (*Nightly, error) {
 		o.Settle = settle
 	}
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
@@ -94,7 +95,7 @@ func New(o Options) (*Nightly, error) {
 	if err := os.MkdirAll(o.Home, 0o700); err != nil {
 		return nil, err
 	}
-	st, err := ReadStatus(journal.OS, filepath.Join(o.Home, StatusName))
+	st, err := ReadStatus(vfs.OS, filepath.Join(o.Home, StatusName))
 	return &Nightly{o: o, status: st}, err
 }
 
@@ -130,7 +131,7 @@ func (n *Nightly) save(now time.Time, looked []PlaceStatus) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(n.o.Home, StatusName), b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.o.Home, StatusName), b, 0o600)
 }
 
 // mostPlaces bounds how many places are remembered.

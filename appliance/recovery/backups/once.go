@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -209,7 +210,7 @@ func (n *Nightly) copySealed(p *place, m store.Manifest) error {
 	if n.o.Sealed == "" {
 		return nil
 	}
-	b, err := journal.ReadFile(journal.OS, n.o.Sealed, SealedSize)
+	b, err := vfs.ReadFile(vfs.OS, n.o.Sealed, SealedSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -277,7 +278,7 @@ func (n *Nightly) proofOptions() ProofOptions {
 
 // readBack reads a copy whole.
 func (n *Nightly) readBack(ctx context.Context, c Copy) error {
-	keys, err := store.ReadKeys(journal.OS, n.o.KeyFile)
+	keys, err := store.ReadKeys(vfs.OS, n.o.KeyFile)
 	if err != nil {
 		return err
 	}

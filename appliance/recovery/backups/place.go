@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -24,7 +25,7 @@ var ErrNoRoom = errors.New("no room for the backup")
 // place is the folder of a station in a place of backups. It is a store.Sink: each
 // file goes into the pool under its hash, unless it is there.
 type place struct {
-	fs      journal.FS
+	fs      vfs.FS
 	folder  string
 	reserve uint64 // bytes that stay free
 	written int64  // bytes put into the pool since it was opened
@@ -86,7 +87,7 @@ func (p *place) put(to string, in io.Reader, want store.ManifestFile) error {
 	if err := p.fs.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
 	}
-	return journal.WriteAtomic(p.fs, to, 0o600, func(out io.Writer) error {
+	return vfs.WriteAtomic(p.fs, to, 0o600, func(out io.Writer) error {
 		sum := sha256.New()
 		n, err := io.Copy(io.MultiWriter(out, sum), in)
 		if err != nil {
@@ -117,10 +118,10 @@ func sumOf(open func() (io.ReadCloser, error)) (store.ManifestFile, error) {
 // replace puts a small file beside the copies unless it is the same already.
 func (p *place) replace(name string, b []byte) error {
 	at := filepath.Join(p.folder, name)
-	if old, err := journal.ReadFile(p.fs, at, maxInfo); err == nil && string(old) == string(b) {
+	if old, err := vfs.ReadFile(p.fs, at, maxInfo); err == nil && string(old) == string(b) {
 		return nil
 	}
-	return journal.WriteFileAtomic(p.fs, at, b, 0o600)
+	return vfs.WriteFileAtomic(p.fs, at, b, 0o600)
 }
 
 // enter makes what the pool holds a copy, with the next number.
@@ -145,7 +146,7 @@ func (p *place) enter(m store.Manifest, state store.State) (Copy, error) {
 	if err := p.fs.MkdirAll(filepath.Join(p.folder, copiesName), 0o700); err != nil {
 		return c, err
 	}
-	return c, journal.WriteFileAtomic(p.fs, filepath.Join(p.folder, copiesName, copyName(c.Number)), b, 0o600)
+	return c, vfs.WriteFileAtomic(p.fs, filepath.Join(p.folder, copiesName, copyName(c.Number)), b, 0o600)
 }
 
 // damaged lists the files of a copy that are not in the pool as the manifest

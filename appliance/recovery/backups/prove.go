@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 )
@@ -93,7 +94,7 @@ func (c Copy) Agrees(restored store.State) (bool, error) {
 // roomFor wants what a restored copy of so many bytes and its register take.
 func roomFor(dir string, size int64) error {
 	const factor, beside = 6, 128 << 20
-	free, err := journal.OS.Free(dir)
+	free, err := vfs.OS.Free(dir)
 	if err != nil {
 		return fmt.Errorf("ask for free space: %w", err)
 	}

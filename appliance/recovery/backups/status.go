@@ -7,7 +7,7 @@ import (
 	"io/fs"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -123,15 +123,15 @@ func (s Status) Elsewhere() bool {
 
 // ReadStatus reads a status file; none yet is the zero Status. A damaged one too:
 // the next run writes it again.
-func ReadStatus(fsys journal.FS, name string) (Status, error) {
+func ReadStatus(fsys vfs.FS, name string) (Status, error) {
 	if fsys == nil {
-		fsys = journal.OS
+		fsys = vfs.OS
 	}
-	b, err := journal.ReadFile(fsys, name, maxStatus)
+	b, err := vfs.ReadFile(fsys, name, maxStatus)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Status{}, nil
 	}
-	if err != nil && !errors.Is(err, journal.ErrTooLarge) {
+	if err != nil && !errors.Is(err, vfs.ErrTooLarge) {
 		return Status{}, fmt.Errorf("read the state of the backups: %w", err)
 	}
 	s, err := parseStatus(b)

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -39,7 +39,7 @@ func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 	}
 	for _, name := range names {
 		to := freeName(name + ".aside-" + t.Now().UTC().Format("20060102T150405"))
-		if err := journal.OS.Rename(name, to); err != nil {
+		if err := vfs.OS.Rename(name, to); err != nil {
 			return aside, fmt.Errorf("set aside %s: %w; hint: stop the service first", name, err)
 		}
 		t.Log.say(sayAside, name, to)
@@ -59,7 +59,7 @@ func (t Target) refused(f Found, temp string, err error) error {
 		return err
 	}
 	kept := freeName(t.Dir + ".kept-" + t.Now().UTC().Format("20060102T150405"))
-	if rerr := journal.OS.Rename(temp, kept); rerr != nil {
+	if rerr := vfs.OS.Rename(temp, kept); rerr != nil {
 		return errors.Join(err, rerr)
 	}
 	t.Log.say(sayKept, kept)

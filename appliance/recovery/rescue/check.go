@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 )
@@ -74,7 +75,7 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
 		return Checked{NoKey: true}
 	}
 	if f.What == Backup {
-		keys, err := store.ReadKeys(journal.OS, o.KeyFile)
+		keys, err := store.ReadKeys(vfs.OS, o.KeyFile)
 		if err != nil {
 			return Checked{Err: err}
 		}
@@ -89,7 +90,7 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
 		return c
 	}
 	c.Whole = true
-	so := store.Options{Dir: f.Path, KeyFile: o.KeyFile, FS: readOnly{journal.OS}}
+	so := store.Options{Dir: f.Path, KeyFile: o.KeyFile, FS: readOnly{vfs.OS}}
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
 		r, err := store.VerifyLane(ctx, so, lane, o.Progress)
 		c.Lanes = append(c.Lanes, Lane{lane, r.Records, r.Head})
@@ -101,7 +102,7 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
 			}
 		}
 	}
-	if keys, err := store.ReadKeys(journal.OS, o.KeyFile); err == nil && c.Err == nil { // VerifyLane has reported a bad key
+	if keys, err := store.ReadKeys(vfs.OS, o.KeyFile); err == nil && c.Err == nil { // VerifyLane has reported a bad key
 		c.Items, c.Err = inventory.Inspect(ctx, so.FS, f.Path, keys.Data.Bytes[:])
 		c.Whole = c.Whole && c.Err == nil && len(c.Items) == 0
 	}
@@ -112,9 +113,9 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
 var errReadOnly = errors.New("what is rescued is only read")
 
 // readOnly is a file system that changes nothing.
-type readOnly struct{ journal.FS }
+type readOnly struct{ vfs.FS }
 
-func (r readOnly) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (r readOnly) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	if flag != os.O_RDONLY {
 		return nil, errReadOnly
 	}

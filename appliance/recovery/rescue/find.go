@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 )
@@ -168,13 +169,13 @@ func (w *walk) file(dir, base string) {
 	name := filepath.Join(dir, base)
 	switch {
 	case base == backups.SealedName:
-		if b, err := journal.ReadFile(journal.OS, name, backups.SealedSize); err == nil {
+		if b, err := vfs.ReadFile(vfs.OS, name, backups.SealedSize); err == nil {
 			if info, err := backups.ReadSealed(b); err == nil {
 				w.sealeds = append(w.sealeds, sealedAt{name, info})
 			}
 		}
 	case filepath.Ext(base) == ".key":
-		if k, err := store.ReadKeys(journal.OS, name); err == nil {
+		if k, err := store.ReadKeys(vfs.OS, name); err == nil {
 			w.keys = append(w.keys, keyAt{name, k})
 		}
 	}

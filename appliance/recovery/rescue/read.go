@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 )
 
@@ -63,7 +63,7 @@ func stationFiles(dir string, omit []string) (list []string, bad []Range) {
 // copier copies files off a disk that may be dying.
 type copier struct {
 	ctx      context.Context
-	fs       journal.FS // of both sides
+	fs       vfs.FS // of both sides
 	from, to string
 	progress func(done, total int64)
 
@@ -142,7 +142,7 @@ func (c *copier) file(name string) (holes []Range, err error) {
 }
 
 // read fills p from off; it tries a few times.
-func read(f journal.File, p []byte, off int64, times int) bool {
+func read(f vfs.File, p []byte, off int64, times int) bool {
 	for range times {
 		n, err := f.ReadAt(p, off)
 		if n == len(p) && (err == nil || err == io.EOF) {
@@ -192,7 +192,7 @@ func (c *copier) note(r Range) {
 }
 
 // room wants so many bytes free where dir is or will be, and some beside.
-func room(fsys journal.FS, dir string, need int64) error {
+func room(fsys vfs.FS, dir string, need int64) error {
 	for up := dir; ; up = filepath.Dir(up) {
 		free, err := fsys.Free(up)
 		if errors.Is(err, fs.ErrNotExist) && filepath.Dir(up) != up {

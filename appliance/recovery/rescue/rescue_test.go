@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
@@ -257,7 +258,7 @@ func TestDamageIsNamedAndAMissingKeySaid(t *testing.T) {
 // scratched is a disk that does not give back some bytes: those in ranges never,
 // others at the third try.
 type scratched struct {
-	journal.FS
+	vfs.FS
 	name   string
 	from   int64
 	to     int64
@@ -265,7 +266,7 @@ type scratched struct {
 	failed map[int64]int
 }
 
-func (s *scratched) OpenFile(name string, flag int, perm fs.FileMode) (journal.File, error) {
+func (s *scratched) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	f, err := s.FS.OpenFile(name, flag, perm)
 	if err == nil && name == s.name {
 		return scratchedFile{f, s}, nil
@@ -274,7 +275,7 @@ func (s *scratched) OpenFile(name string, flag int, perm fs.FileMode) (journal.F
 }
 
 type scratchedFile struct {
-	journal.File
+	vfs.File
 	s *scratched
 }
 
@@ -293,11 +294,11 @@ func TestAStationIsTakenOffADyingDisk(t *testing.T) {
 	d := newDisk(t, 400)
 	d.backup(t)
 	bad := segments(t, d.o.Dir)[1]
-	size, err := journal.OS.Stat(bad)
+	size, err := vfs.OS.Stat(bad)
 	if err != nil || size < 8192 {
 		t.Fatalf("%d bytes, %v", size, err)
 	}
-	disk := &scratched{FS: journal.OS, name: bad, from: 4096, to: 4096 + 100, moody: 4096, failed: map[int64]int{}}
+	disk := &scratched{FS: vfs.OS, name: bad, from: 4096, to: 4096 + 100, moody: 4096, failed: map[int64]int{}}
 	before := sums(t, d.volume)
 	log := &rescue.Log{}
 	out := tempDir(t)
@@ -447,7 +448,7 @@ func TestARestoreWithTheSheetAlone(t *testing.T) {
 	tg2.SetAside = true
 	if s, err := rescue.Restore(ctx, stick[0], keys, tg2); err != nil || len(s.Aside) != 1 {
 		t.Errorf("%+v, %v", s, err)
-	} else if k, err := store.ReadKeys(journal.OS, s.Aside[0]); err != nil || k.Station != 8 {
+	} else if k, err := store.ReadKeys(vfs.OS, s.Aside[0]); err != nil || k.Station != 8 {
 		t.Errorf("the other keys: %v, %v", k, err)
 	}
 	if _, err := rescue.Restore(ctx, stick[0], other, tg); !errors.Is(err, journal.ErrWrongKey) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
@@ -65,7 +66,7 @@ func Move(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, err
 	t.Log.say(sayMove, f.Genesis.Origin.Station, f.Path, t.Dir)
 	return t.settle(ctx, f, keys, func(dir string, s *Settled) error {
 		list, bad := stationFiles(f.Path, t.Omit)
-		c := copier{ctx: ctx, fs: journal.OS, from: f.Path, to: dir, bad: bad,
+		c := copier{ctx: ctx, fs: vfs.OS, from: f.Path, to: dir, bad: bad,
 			progress: func(done, total int64) { t.Progress(store.Progress{Stage: StageCopy, Done: done, Total: total}) }}
 		if err := c.run(list); err != nil {
 			return err
@@ -75,7 +76,7 @@ func Move(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, err
 		for _, r := range c.bad {
 			t.Log.say(sayUnread, r.File, r.Offset, r.Offset+r.Length)
 		}
-		if err := store.BeginCopy(journal.OS, dir); err != nil { // the one copied from may go on
+		if err := store.BeginCopy(vfs.OS, dir); err != nil { // the one copied from may go on
 			return err
 		}
 		return t.heal(ctx, dir, keys, s)
@@ -104,7 +105,7 @@ func Restore(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, 
 			return err
 		}
 		if b, err := f.Backup.Sealed(); err == nil { // so that the next copies carry it too
-			return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
+			return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
 		}
 		return nil
 	})
@@ -170,14 +171,14 @@ func (t Target) settle(ctx context.Context, f Found, keys store.Keys, fill func(
 	if err := t.look(keys); err != nil {
 		return s, err
 	}
-	if err := room(journal.OS, t.Dir, 3*f.Bytes); err != nil {
+	if err := room(vfs.OS, t.Dir, 3*f.Bytes); err != nil {
 		return s, err
 	}
 	temp, tempKey := t.Dir+unfinished, t.KeyFile+unfinished
 	if err := errors.Join(os.RemoveAll(temp), os.RemoveAll(tempKey)); err != nil { // of an attempt that was cut; worth nothing
 		return s, err
 	}
-	if err := store.PutKeys(journal.OS, tempKey, keys); err != nil {
+	if err := store.PutKeys(vfs.OS, tempKey, keys); err != nil {
 		return s, err
 	}
 	defer func() {
@@ -207,16 +208,16 @@ func (t Target) settle(ctx context.Context, f Found, keys store.Keys, fill func(
 	if s.Aside, err = t.setAside(keys); err != nil {
 		return s, err
 	}
-	if err := store.PutKeys(journal.OS, t.KeyFile, keys); err != nil {
+	if err := store.PutKeys(vfs.OS, t.KeyFile, keys); err != nil {
 		return s, err
 	}
-	if err := journal.OS.Rename(temp, t.Dir); err != nil {
+	if err := vfs.OS.Rename(temp, t.Dir); err != nil {
 		return s, err
 	}
 	s.Dir = t.Dir
 	t.Log.say(sayInPlace, g.Origin.Station, t.Dir)
 	t.Log.say(sayNextHub)
-	return s, journal.OS.SyncDir(filepath.Dir(t.Dir))
+	return s, vfs.OS.SyncDir(filepath.Dir(t.Dir))
 }
 
 // compare holds the register against what the backup states. The journal has been
@@ -260,7 +261,7 @@ func (t Target) look(keys store.Keys) error {
 // foreignKey says whether the key file's place is taken by other keys, or by
 // something that is none.
 func (t Target) foreignKey(keys store.Keys) bool {
-	old, err := store.ReadKeys(journal.OS, t.KeyFile)
+	old, err := store.ReadKeys(vfs.OS, t.KeyFile)
 	if errors.Is(err, store.ErrNoKeys) {
 		return false
 	}
@@ -283,19 +284,19 @@ func (t Target) heal(ctx context.Context, dir string, keys store.Keys, s *Settle
 // mendGenesis gives a lane whose genesis was lost the other lane's: they are the
 // same file.
 func mendGenesis(dir string, epoch journal.Epoch) error {
-	g, err := store.Genesis(journal.OS, dir, epoch)
+	g, err := store.Genesis(vfs.OS, dir, epoch)
 	if err != nil {
 		return err
 	}
 	for _, lane := range []string{"lane0", "lane1"} {
 		folder := filepath.Join(dir, "journal", fmt.Sprintf("e%d", epoch), lane)
-		if _, err := journal.ReadGenesis(journal.OS, folder); err == nil {
+		if _, err := journal.ReadGenesis(vfs.OS, folder); err == nil {
 			continue
 		}
 		if err := os.MkdirAll(folder, 0o700); err != nil {
 			return err
 		}
-		if err := journal.WriteFileAtomic(journal.OS, filepath.Join(folder, "genesis.txg"), g.Marshal(), 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(folder, "genesis.txg"), g.Marshal(), 0o600); err != nil {
 			return err
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
 
@@ -20,9 +20,9 @@ const unfinished = ".unfinished"
 
 // TakeOffOptions of TakeOff.
 type TakeOffOptions struct {
-	To       string     // folder that gets a new one inside
-	WithKey  bool       // copy the key file along: who has the stick then has the book
-	FS       journal.FS // nil: journal.OS
+	To       string // folder that gets a new one inside
+	WithKey  bool   // copy the key file along: who has the stick then has the book
+	FS       vfs.FS // nil: vfs.OS
 	Now      func() time.Time
 	Progress func(done, total int64) // bytes; nil: nobody
 	Log      *Log
@@ -45,7 +45,7 @@ type Taken struct {
 // Find and can be moved and healed.
 func TakeOff(ctx context.Context, f Found, o TakeOffOptions) (t Taken, err error) {
 	if o.FS == nil {
-		o.FS = journal.OS
+		o.FS = vfs.OS
 	}
 	if o.Now == nil {
 		o.Now = time.Now
@@ -92,7 +92,7 @@ func TakeOff(ctx context.Context, f Found, o TakeOffOptions) (t Taken, err error
 	if err != nil {
 		return t, err
 	}
-	if err := journal.WriteFileAtomic(o.FS, filepath.Join(temp, "takeoff.json"), b, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(o.FS, filepath.Join(temp, "takeoff.json"), b, 0o600); err != nil {
 		return t, err
 	}
 	if err := o.FS.Rename(temp, t.Folder); err != nil {

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"sync"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Errors about an item.
@@ -28,7 +28,7 @@ var (
 // concurrent use. A directory must have at most one Inventory that writes; an open
 // store.Store has it.
 type Inventory struct {
-	fs  journal.FS
+	fs  vfs.FS
 	dir string
 	key []byte
 
@@ -46,13 +46,13 @@ type Inventory struct {
 
 // New returns the inventory of the station in dir, whose data key is key. A nil fsys is the
 // real file system.
-func New(fsys journal.FS, dir string, key []byte) *Inventory {
-	return &Inventory{fs: cmp.Or(fsys, journal.OS), dir: dir, key: key, problems: make(map[string]Problem), changed: make(chan struct{})}
+func New(fsys vfs.FS, dir string, key []byte) *Inventory {
+	return &Inventory{fs: cmp.Or(fsys, vfs.OS), dir: dir, key: key, problems: make(map[string]Problem), changed: make(chan struct{})}
 }
 
 // Inspect is like Check for a directory that must not be changed, such as a backup or a
 // station on a failing disk.
-func Inspect(ctx context.Context, fsys journal.FS, dir string, key []byte) (Problems, error) {
+func Inspect(ctx context.Context, fsys vfs.FS, dir string, key []byte) (Problems, error) {
 	inv := New(fsys, dir, key)
 	inv.readOnly = true
 	return inv.Check(ctx)
@@ -161,7 +161,7 @@ func managedKind(name string) (*Kind, error) {
 }
 
 func (inv *Inventory) readFile(name string) ([]byte, error) {
-	return journal.ReadFile(inv.fs, inv.path(name), MaxSize)
+	return vfs.ReadFile(inv.fs, inv.path(name), MaxSize)
 }
 
 // load reads and verifies an item, and updates the ledger and the list of problems. It
@@ -253,7 +253,7 @@ func (inv *Inventory) writeFile(name string, file []byte) error {
 	if err := inv.fs.MkdirAll(filepath.Dir(inv.path(name)), 0o700); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(inv.fs, inv.path(name), file, 0o600)
+	return vfs.WriteFileAtomic(inv.fs, inv.path(name), file, 0o600)
 }
 
 // Remove deletes an item on purpose. It is not an error if the item does not exist.

@@ -14,9 +14,9 @@ import (
 
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/fieldwork/slip"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/population"
 )
@@ -42,7 +42,7 @@ type testStation struct {
 	slips *slip.Slips
 }
 
-func open(t *testing.T, fsys journal.FS, dir string) testStation {
+func open(t *testing.T, fsys vfs.FS, dir string) testStation {
 	inv := New(fsys, dir, testKey)
 	slips, err := slip.Open(slip.Options{FS: fsys, Dir: dir, Key: testKey, Ledger: inv})
 	must(t, err)

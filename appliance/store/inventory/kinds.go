@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // A Class says what it costs to lose a kind of item.
@@ -125,7 +125,7 @@ func KindOf(name string) *Kind {
 	if !fs.ValidPath(name) || strings.ContainsAny(name, "\\: \t\r\n") {
 		return nil
 	}
-	if strings.HasSuffix(name, journal.TempSuffix) {
+	if strings.HasSuffix(name, vfs.TempSuffix) {
 		return Kinds[0]
 	}
 	for _, k := range Kinds {

@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // The ledger is a text file with one line per change; the last line about a name wins:
@@ -94,7 +94,7 @@ func parseLedger(b []byte) (entries map[string]entry, lines int) {
 // ledger returns the entries, which it loads on first use. inv.mu must be held.
 func (inv *Inventory) ledger() map[string]entry {
 	if inv.entries == nil {
-		b, err := journal.ReadFile(inv.fs, inv.path(LedgerName), maxLedger)
+		b, err := vfs.ReadFile(inv.fs, inv.path(LedgerName), maxLedger)
 		inv.entries, inv.logged = parseLedger(b)
 		inv.stale = err != nil && !errors.Is(err, fs.ErrNotExist) || len(b) > 0 && b[len(b)-1] != '\n'
 	}
@@ -159,7 +159,7 @@ func (inv *Inventory) writeLedger() error {
 	if inv.readOnly {
 		return nil
 	}
-	err := journal.WriteFileAtomic(inv.fs, inv.path(LedgerName), marshalLedger(inv.ledger()), 0o600)
+	err := vfs.WriteFileAtomic(inv.fs, inv.path(LedgerName), marshalLedger(inv.ledger()), 0o600)
 	inv.logged, inv.stale = len(inv.entries), err != nil
 	return err
 }

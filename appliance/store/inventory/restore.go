@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/fieldwork/slip"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // An Outcome says what Restore did.
@@ -174,7 +174,7 @@ func (inv *Inventory) rewrite(name string, fn func(*Kind) error) error {
 func (inv *Inventory) encode(k *Kind, name string, content []byte) ([]byte, error) {
 	file, err := k.format.encode(inv.key, path.Base(name), content)
 	if err == nil && len(file) > MaxSize {
-		err = journal.ErrTooLarge
+		err = vfs.ErrTooLarge
 	}
 	if err == nil {
 		_, err = k.format.decode(inv.key, path.Base(name), file)

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/replicationtest"
@@ -81,7 +82,7 @@ func (b Books) write(n int) error {
 	if err := gob.NewEncoder(&buf).Encode(made); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, b.file(n), buf.Bytes(), 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, b.file(n), buf.Bytes(), 0o600)
 }
 
 // contacts is what a station sends at a time: first its whole book, then each month.

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/servers"
 )
@@ -48,7 +48,7 @@ type Monitor struct {
 // New returns a monitor with the ledger of the node's previous run.
 func New(o Options) *Monitor {
 	m := &Monitor{o: o, evaluations: make([]evaluation, len(Rules))}
-	b, err := journal.ReadFile(journal.OS, o.File, 1<<20)
+	b, err := vfs.ReadFile(vfs.OS, o.File, 1<<20)
 	if err == nil {
 		m.ledger, err = decodeLedger(b)
 	}
@@ -173,7 +173,7 @@ func (m *Monitor) publish() {
 	if err == nil {
 		m.shared = b
 		m.o.Share(b)
-		err = journal.WriteFileAtomic(journal.OS, m.o.File, b, 0o600)
+		err = vfs.WriteFileAtomic(vfs.OS, m.o.File, b, 0o600)
 	}
 	if err != nil { // a full disk must not stop alerts
 		m.o.Log.Warn("cannot save the record of sent alerts", "error", err)

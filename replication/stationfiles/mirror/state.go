@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/tuple"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/stationfiles"
 )
 
@@ -131,7 +131,7 @@ func decodeState(b []byte) (map[stationfiles.ID]record, error) {
 
 // load reads the state file. Without it the mirror compares every file with the hub's copy.
 func (m *Mirror) load() {
-	b, err := journal.ReadFile(journal.OS, m.o.StateFile, maxState)
+	b, err := vfs.ReadFile(vfs.OS, m.o.StateFile, maxState)
 	if err == nil {
 		m.records, err = decodeState(b)
 	}
@@ -153,7 +153,7 @@ func (m *Mirror) save() {
 	b := encodeState(m.records)
 	m.unsaved = false
 	m.mu.Unlock()
-	if err := journal.WriteFileAtomic(journal.OS, m.o.StateFile, b, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(vfs.OS, m.o.StateFile, b, 0o600); err != nil {
 		m.o.Log.Warn("cannot save which files the hub has", "error", err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // mendFS checks the ext4 file system on dev. What needs no decision is mended in
@@ -67,7 +67,7 @@ func keepUndo(undo, folder string, now time.Time) error {
 	for _, name := range from {
 		b, err := os.ReadFile(name)
 		if err == nil {
-			err = journal.WriteFileAtomic(journal.OS, filepath.Join(to, filepath.Base(name)), b, 0o600)
+			err = vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, filepath.Base(name)), b, 0o600)
 		}
 		if err != nil {
 			return err

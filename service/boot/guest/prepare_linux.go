@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/boot/disk"
 	"tramxa/service/seed"
 )
@@ -224,7 +224,7 @@ func keepMachineID(now, kept string) error {
 	if len(strings.TrimSpace(string(b))) != 32 {
 		return fmt.Errorf("%s holds no machine id", now)
 	}
-	return journal.WriteFileAtomic(journal.OS, kept, b, 0o444)
+	return vfs.WriteFileAtomic(vfs.OS, kept, b, 0o444)
 }
 
 // swap makes compressed memory the only swap of small machines.
@@ -284,5 +284,5 @@ func writeFile(name, text string, mode os.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, name, []byte(text), mode)
+	return vfs.WriteFileAtomic(vfs.OS, name, []byte(text), mode)
 }

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/seed"
 )
 
@@ -83,7 +83,7 @@ func giveSeed(base string, s seed.Seed) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(base, "seed.toml"), b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(base, "seed.toml"), b, 0o600)
 }
 
 // BootSeed reads the seed of the stick this system runs from.

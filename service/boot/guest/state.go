@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Places of an image machine.
@@ -73,5 +73,5 @@ func (s State) write(name string) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, name, append(b, '\n'), 0o644)
+	return vfs.WriteFileAtomic(vfs.OS, name, append(b, '\n'), 0o644)
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/textenc"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
 
@@ -150,7 +150,7 @@ func Write(dir string, c File) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
 // changing lets one change of a file at a time be made by this process.
@@ -177,7 +177,7 @@ func ChangeHub(dir string, change func(*Hub)) error {
 	if b, err = toml.Marshal(c); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
 // StationPart and HubPart read the file and want that part.

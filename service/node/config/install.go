@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 )
@@ -17,7 +17,7 @@ func NewInstall(dir string) error {
 	if _, err := rand.Read(id); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, InstallFile), id, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), id, 0o600)
 }
 
 // KeptInstall is the number of an installation that is not there yet: the province
@@ -34,7 +34,7 @@ func KeptInstall(name string) ([]byte, error) {
 	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return nil, err
 	}
-	return b, journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+	return b, vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
 // From is the configuration of a restored station: pages on this machine,
@@ -47,13 +47,13 @@ func From(info backups.Info, key string) Station {
 // a new number.
 func Furnisher(c Station, keys store.Keys, install []byte) func(dir string) error {
 	return func(dir string) error {
-		g, err := store.Genesis(journal.OS, dir, keys.Epoch)
+		g, err := store.Genesis(vfs.OS, dir, keys.Epoch)
 		if err != nil {
 			return err
 		}
 		if _, err := Furnish(dir, c, g, keys); err != nil || install == nil {
 			return err
 		}
-		return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, InstallFile), install, 0o600)
+		return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), install, 0o600)
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/textenc"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
 
@@ -54,5 +54,5 @@ func SetMetered(dir string, metered bool) error {
 			return err
 		}
 	}
-	return journal.WriteFileAtomic(journal.OS, name, text, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, name, text, 0o600)
 }

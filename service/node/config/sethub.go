@@ -6,8 +6,8 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/textenc"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
 
@@ -30,5 +30,5 @@ func SetHub(dir string, hub []string, pin string) error {
 	if b, err = toml.Marshal(c); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }

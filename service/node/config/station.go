@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
@@ -46,7 +47,7 @@ func InitStation(dir string, c Station, number, mint uint32, unit string) (ident
 	if err != nil {
 		return identity.Registration{}, err
 	}
-	keys, err := store.ReadKeys(journal.OS, c.Key)
+	keys, err := store.ReadKeys(vfs.OS, c.Key)
 	if err != nil {
 		return identity.Registration{}, err
 	}
@@ -70,8 +71,8 @@ func Furnish(dir string, c Station, g journal.Genesis, keys store.Keys) (identit
 		return identity.Registration{}, err
 	}
 	return reg, errors.Join(
-		journal.WriteFileAtomic(journal.OS, filepath.Join(dir, InstallFile), id, 0o600),
-		journal.WriteFileAtomic(journal.OS, filepath.Join(dir, RegistrationFile), b, 0o600),
+		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), id, 0o600),
+		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, RegistrationFile), b, 0o600),
 		Write(dir, File{Station: &c}))
 }
 
@@ -86,7 +87,7 @@ const (
 
 // ReadIfThere reads a small file; none is nil.
 func ReadIfThere(name string, most int64) ([]byte, error) {
-	b, err := journal.ReadFile(journal.OS, name, most)
+	b, err := vfs.ReadFile(vfs.OS, name, most)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
 
@@ -57,7 +57,7 @@ func Serve(dir string, h http.Handler) (stop func(), err error) {
 		return nil, err
 	}
 	name := filepath.Join(dir, File)
-	if err := journal.WriteFileAtomic(journal.OS, name, b, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(vfs.OS, name, b, 0o600); err != nil {
 		return nil, err
 	}
 	srv := &http.Server{Handler: withToken(point.Token, h), ReadHeaderTimeout: 5 * time.Second, MaxHeaderBytes: 16 << 10}

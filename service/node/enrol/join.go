@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/localui"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/identity"
@@ -42,7 +42,7 @@ func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return p, err
 	}
-	return p, journal.WriteFileAtomic(journal.OS, filepath.Join(dir, invitationFile), []byte(i.Text()+"\n"), 0o600)
+	return p, vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, invitationFile), []byte(i.Text()+"\n"), 0o600)
 }
 
 // Kept returns the invitation that waits in dir. Its Station is 0 when there is none.
@@ -69,7 +69,7 @@ func Redeem(ctx context.Context, dir string) (bool, error) {
 	if err != nil || i.Station == 0 {
 		return false, err
 	}
-	b, err := journal.ReadFile(journal.OS, filepath.Join(dir, config.RegistrationFile), maxFile)
+	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, config.RegistrationFile), maxFile)
 	if err != nil {
 		return false, err
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
@@ -68,7 +69,7 @@ func finish(first func(string) error, sealed []byte, furnish func(string) error)
 				return err
 			}
 		}
-		if err := journal.WriteFileAtomic(journal.OS, filepath.Join(dir, backups.SealedName), sealed, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.SealedName), sealed, 0o600); err != nil {
 			return err
 		}
 		return furnish(dir)

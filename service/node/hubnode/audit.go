@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/docstore"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
@@ -38,10 +38,10 @@ const auditTimeout = 3 * time.Second
 func QueueAudit(dir string, e staff.Entry) error {
 	b, err := json.Marshal(e)
 	if err == nil {
-		err = journal.OS.MkdirAll(filepath.Join(dir, auditQueue), 0o700)
+		err = vfs.OS.MkdirAll(filepath.Join(dir, auditQueue), 0o700)
 	}
 	if err == nil {
-		err = journal.WriteFileAtomic(journal.OS, filepath.Join(dir, auditQueue, auditID(b)+".json"), b, 0o600)
+		err = vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, auditQueue, auditID(b)+".json"), b, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("queue an entry for the audit log: %w", err)

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
@@ -246,7 +246,7 @@ func (h *hubCopies) Night(ctx context.Context, now time.Time, age time.Duration)
 // mounted wants the folder of nightly copies there and on another disk. Below the
 // mount point of a disk that is not mounted it would be made on the system's own.
 func (h *hubCopies) mounted(place string) error {
-	if _, err := journal.OS.ReadDir(place); err != nil {
+	if _, err := vfs.OS.ReadDir(place); err != nil {
 		return cliout.WithHint(fmt.Errorf("the folder for copies is not there: %w", err), "is the disk mounted? make the folder on it once; it is not made by itself")
 	}
 	if h.besideData(place) {
@@ -270,7 +270,7 @@ func Stopped(dir string, log cliout.Logger) control.Opener {
 			return nil, nil, fmt.Errorf("certificate of the node: %w", err)
 		}
 		state := filepath.Join(dir, "data", "state")
-		if _, err := journal.OS.ReadDir(state); err != nil {
+		if _, err := vfs.OS.ReadDir(state); err != nil {
 			return nil, nil, cliout.WithHint(fmt.Errorf("this node has no state yet: %w", err), "start it once with 'tramxa hub run --dir "+dir+"'")
 		}
 		f, err := fsm.Open(fsm.Options{Dir: state, BlockCache: 16 << 20, IndexCache: 16 << 20, Log: log.For("state", c.ID)})

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -102,7 +102,7 @@ const damagedSuffix = ".damaged"
 // KindOf returns the kind in kinds that matches name first, or nil. File names are relative to
 // the node's directory, with slashes.
 func KindOf(kinds []*inventory.Kind, name string) *inventory.Kind {
-	name = strings.TrimSuffix(name, journal.TempSuffix)
+	name = strings.TrimSuffix(name, vfs.TempSuffix)
 	for _, k := range kinds {
 		if k.Matches(name) {
 			return k
@@ -184,5 +184,5 @@ func usableAccounts(dir string, state hubbackup.Source) ([]byte, error) {
 		return nil, cliout.WithHint(err, KindOf(FileKinds, config.AccountsFile).Remedy)
 	}
 	name := filepath.Join(dir, config.AccountsFile)
-	return nil, journal.OS.Rename(name, name+damagedSuffix)
+	return nil, vfs.OS.Rename(name, name+damagedSuffix)
 }

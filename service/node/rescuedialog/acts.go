@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/replication/spoke"
@@ -83,7 +84,7 @@ func keyOnDisk(f rescue.Found, keys store.Keys) (file string, forget func(), err
 		return "", nil, err
 	}
 	file = filepath.Join(dir, "station.key")
-	if err := store.PutKeys(journal.OS, file, keys); err != nil {
+	if err := store.PutKeys(vfs.OS, file, keys); err != nil {
 		return "", nil, errors.Join(err, os.RemoveAll(dir))
 	}
 	return file, func() { _ = os.RemoveAll(dir) }, nil

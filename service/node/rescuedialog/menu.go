@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/service/node/cliout"
@@ -165,7 +165,7 @@ func (m *Menu) saveLog(ctx context.Context) {
 	}
 	for _, v := range m.Volume(ctx) {
 		at := filepath.Join(v.Dir, m.logName)
-		if journal.WriteOutputFile(at, []byte("\ufeff"+strings.ReplaceAll(m.Log.Text(), "\n", "\r\n")), 0o600) == nil { // Notepad of old Windows
+		if vfs.WriteOutputFile(at, []byte("\ufeff"+strings.ReplaceAll(m.Log.Text(), "\n", "\r\n")), 0o600) == nil { // Notepad of old Windows
 			m.say(rtLog, at)
 			return
 		}
@@ -229,7 +229,7 @@ func (m *Menu) choose(list []rescue.Found) (rescue.Found, error) {
 // askKeys gives the keys of what was found: the file near it, or the code typed.
 func (m *Menu) askKeys(f rescue.Found) (store.Keys, error) {
 	if f.KeyFile != "" {
-		return store.ReadKeys(journal.OS, f.KeyFile)
+		return store.ReadKeys(vfs.OS, f.KeyFile)
 	}
 	if f.Sealed == "" {
 		m.say(rtNoKeys)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
@@ -98,7 +99,7 @@ func (k KeysWanted) Open(f rescue.Found) (store.Keys, error) {
 		}
 		k.File = c.Key
 	}
-	return store.ReadKeys(journal.OS, k.File)
+	return store.ReadKeys(vfs.OS, k.File)
 }
 
 // OpenWithCode opens the sealed keys that lie with a copy or a station.
@@ -109,7 +110,7 @@ func OpenWithCode(f rescue.Found, typed string) (store.Keys, error) {
 	}
 	var b []byte
 	if f.Sealed != "" {
-		b, err = journal.ReadFile(journal.OS, f.Sealed, backups.SealedSize)
+		b, err = vfs.ReadFile(vfs.OS, f.Sealed, backups.SealedSize)
 	} else if b, err = nil, os.ErrNotExist; f.Backup.Folder != "" {
 		b, err = f.Backup.Sealed()
 	}

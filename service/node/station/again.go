@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -58,7 +59,7 @@ func (f branchesDone) write(name string) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, name, b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
 // leftovers are what is left to people of the branches of a running station.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"path/filepath"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store/inventory"
 	"tramxa/service/node/cliout"
@@ -47,7 +47,7 @@ func (n *Node) besideBackup(to string) (sealed bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if err := journal.WriteFileAtomic(journal.OS, filepath.Join(to, backups.InfoName), b, 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, backups.InfoName), b, 0o600); err != nil {
 		return false, err
 	}
 	b, err = config.ReadIfThere(filepath.Join(n.Dir, backups.SealedName), backups.SealedSize)
@@ -57,5 +57,5 @@ func (n *Node) besideBackup(to string) (sealed bool, err error) {
 	if _, err := backups.ReadSealed(b); err != nil {
 		return false, cliout.WithHint(err, "the backup opens only with the key file; 'tramxa backup code' makes a new recovery code")
 	}
-	return true, journal.WriteFileAtomic(journal.OS, filepath.Join(to, backups.SealedName), b, 0o600)
+	return true, vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, backups.SealedName), b, 0o600)
 }

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -46,7 +46,7 @@ func (n *Node) calendars() *calendarCache {
 	c.once.Do(func() {
 		c.outdated = make(chan struct{}, 1)
 		var f calendarFile
-		b, err := journal.ReadFile(journal.OS, filepath.Join(n.Dir, calendarName), 4*link.MaxCalendar)
+		b, err := vfs.ReadFile(vfs.OS, filepath.Join(n.Dir, calendarName), 4*link.MaxCalendar)
 		if err == nil && crcjson.Decode(b, &f) == nil && f.Version == calendarVersion {
 			c.file = f
 		}
@@ -88,7 +88,7 @@ func (n *Node) keepCalendar(doc []byte, asOf time.Time) error {
 	}
 	b, err := crcjson.Encode(f)
 	if err == nil {
-		err = journal.WriteFileAtomic(journal.OS, filepath.Join(n.Dir, calendarName), b, 0o600)
+		err = vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.Dir, calendarName), b, 0o600)
 	}
 	if err == nil {
 		c.file = f

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/circular"
@@ -115,7 +115,7 @@ func (c circulars) keep(name string, file []byte) error {
 			at = filepath.Join(dir, fmt.Sprintf("%s-%d%s", slug, n, circular.Extension))
 		}
 		if _, err := os.Lstat(at); errors.Is(err, fs.ErrNotExist) {
-			return journal.WriteFileAtomic(journal.OS, at, file, 0o600)
+			return vfs.WriteFileAtomic(vfs.OS, at, file, 0o600)
 		}
 	}
 }

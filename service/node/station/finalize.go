@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
@@ -115,7 +115,7 @@ func (n *Node) finalize(ctx context.Context, to string) (a FinalizeAnswer, err e
 		to = filepath.Join(home, fmt.Sprintf("before-level-%d", target))
 	}
 	err = raiseLevel(ctx, n.Store(), slots, target, backups.Options{
-		FS: journal.OS, Home: to, KeyFile: n.Config.Key, Sealed: filepath.Join(n.Dir, backups.SealedName), Info: n.BackupInfo,
+		FS: vfs.OS, Home: to, KeyFile: n.Config.Key, Sealed: filepath.Join(n.Dir, backups.SealedName), Info: n.BackupInfo,
 		Targets: func() []backups.Target { return []backups.Target{{Dir: to, Kind: backups.Local}} },
 		Reserve: n.Status().Reserve, Now: n.Clock().Time, Log: n.log.For("backups", n.Dir),
 	})

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/testsize"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
@@ -74,7 +75,7 @@ func newUpdatedPC(t *testing.T) *updatedPC {
 	b, file, err := update.OpenBundleFile(bundle, pc.trust)
 	check(t, err)
 	defer file.Close()
-	check(t, journal.WriteFileAtomic(pc.disk, "/keys/launcher", []byte("old"), 0o755))
+	check(t, vfs.WriteFileAtomic(pc.disk, "/keys/launcher", []byte("old"), 0o755))
 	slots := pc.openSlots()
 	_, err = slots.Next(t.Context())
 	check(t, errors.Join(err, slots.StageBundle(t.Context(), b, update.Choice{ByHand: true})))
@@ -192,7 +193,7 @@ func TestPowerCutWhileFinalizing(t *testing.T) {
 func TestFailedBackupKeepsRollback(t *testing.T) {
 	pc := newUpdatedPC(t)
 	check(t, pc.disk.MkdirAll(filepath.Dir(finalizeBackup), 0o700))
-	check(t, journal.WriteFileAtomic(pc.disk, finalizeBackup, nil, 0o600)) // a file in the folder's place
+	check(t, vfs.WriteFileAtomic(pc.disk, finalizeBackup, nil, 0o600)) // a file in the folder's place
 	s := pc.openStore()
 	if _, err := pc.finalize(s, 0); !errors.Is(err, errNoBackup) {
 		t.Errorf("got %v, want %v", err, errNoBackup)

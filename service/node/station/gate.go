@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages"
 	"tramxa/replication/enrolment"
@@ -118,7 +119,7 @@ func (n *Node) deposit(ctx context.Context) {
 		err = pc.Deposit(ctx, keys.Secret, sealed)
 	}
 	if sum := sha256.Sum256(sealed); err == nil {
-		err = journal.WriteFileAtomic(journal.OS, filepath.Join(n.Dir, depositFile), append(sum[:], hub[:]...), 0o600)
+		err = vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.Dir, depositFile), append(sum[:], hub[:]...), 0o600)
 	}
 	if err != nil {
 		e.failed = hub

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/localui"
 	"tramxa/localui/stationpages"
 	"tramxa/service/machine"
@@ -35,7 +35,7 @@ func OpenPC(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	w, aside, err := machine.OpenWatch(journal.OS, filepath.Join(dir, machine.WatchFile))
+	w, aside, err := machine.OpenWatch(vfs.OS, filepath.Join(dir, machine.WatchFile))
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (p *PC) smart(ctx context.Context) machine.Smart {
 }
 
 func (p *PC) askSmart(ctx context.Context) machine.Smart {
-	left, _ := machine.LoadSmart(journal.OS, p.SmartAt) // damaged is as not asked
+	left, _ := machine.LoadSmart(vfs.OS, p.SmartAt) // damaged is as not asked
 	if left.Verdict != machine.Untold {
 		return left
 	}

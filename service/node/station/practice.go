@@ -16,7 +16,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/slip"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
 	"tramxa/appliance/register"
@@ -224,7 +224,7 @@ func (p *Practice) fill(ctx context.Context, n *Node, dir string) error {
 	if err := n.Settle(ctx, c, &cliout.ProgressPrinter{W: io.Discard}); err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, PracticeReady), nil, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, PracticeReady), nil, 0o600)
 }
 
 // Enter makes sure that the user is in the practice book with the same role.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/service/boot/guest"
 	"tramxa/service/installdir"
 )
@@ -25,7 +25,7 @@ func clockSetter(base installdir.Base) func(context.Context, time.Time) error {
 	}
 	return func(ctx context.Context, now time.Time) error {
 		name := filepath.Join(string(base), guest.ClockFile)
-		if err := journal.WriteFileAtomic(journal.OS, name, guest.ClockRequest(now), 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, name, guest.ClockRequest(now), 0o600); err != nil {
 			return err
 		}
 		ctx, cancel := context.WithTimeout(ctx, clockPatience)
@@ -36,7 +36,7 @@ func clockSetter(base installdir.Base) func(context.Context, time.Time) error {
 			}
 			select {
 			case <-ctx.Done():
-				return errors.Join(fmt.Errorf("the system has not set its clock within %s", time.Since(began).Round(time.Second)), journal.OS.Remove(name))
+				return errors.Join(fmt.Errorf("the system has not set its clock within %s", time.Since(began).Round(time.Second)), vfs.OS.Remove(name))
 			case <-time.After(200 * time.Millisecond):
 			}
 		}

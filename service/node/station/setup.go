@@ -20,7 +20,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/localui"
@@ -143,7 +143,7 @@ func (f *Founding) options(code string) (setuppages.Options, error) {
 	state := f.Base.Setup()
 	return setuppages.Options{
 		Load:     func() ([]byte, error) { return config.ReadIfThere(state, 64<<10) },
-		Save:     func(b []byte) error { return journal.WriteFileAtomic(journal.OS, state, b, 0o600) },
+		Save:     func(b []byte) error { return vfs.WriteFileAtomic(vfs.OS, state, b, 0o600) },
 		Finish:   f.Finish,
 		Recovery: f.recovery,
 		Prefill:  prefillOf(s), Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
@@ -225,7 +225,7 @@ func (f *Founding) Secret() (Secret, error) {
 	if err != nil {
 		return s, err
 	}
-	return s, journal.WriteFileAtomic(journal.OS, f.secretFile(), b, 0o600)
+	return s, vfs.WriteFileAtomic(vfs.OS, f.secretFile(), b, 0o600)
 }
 
 // readFounding reads a setup's secret; nil: there is none, or none that is whole.
@@ -271,7 +271,7 @@ func (f *Founding) take(_ context.Context, b []byte) (setuppages.Taken, error) {
 		return setuppages.Taken{What: localui.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
 	}
 	if k, err := store.ParseKeys(b); err == nil {
-		if err := journal.WriteFileAtomic(journal.OS, f.TakenKey(), b, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, f.TakenKey(), b, 0o600); err != nil {
 			return setuppages.Taken{}, err
 		}
 		return setuppages.Taken{What: localui.Text{Vi: "tệp khóa của trạm", En: "the station's key file"}, KeyFile: true,

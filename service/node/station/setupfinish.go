@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
@@ -78,7 +79,7 @@ func (r *Running) SettleFounding() error {
 		return err
 	}
 	if s != nil {
-		keys, err := store.ReadKeys(journal.OS, r.Key)
+		keys, err := store.ReadKeys(vfs.OS, r.Key)
 		if err != nil {
 			return err
 		}
@@ -114,11 +115,11 @@ func (f *Founding) MakeStation(a setuppages.Answers, s Secret) error {
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	keys, err := store.ReadKeys(journal.OS, f.Key)
+	keys, err := store.ReadKeys(vfs.OS, f.Key)
 	if err != nil {
 		return err
 	}
-	g, err := store.Genesis(journal.OS, f.Dir, keys.Epoch)
+	g, err := store.Genesis(vfs.OS, f.Dir, keys.Epoch)
 	if err != nil {
 		return err
 	}
@@ -135,14 +136,14 @@ func (f *Founding) MakeStation(a setuppages.Answers, s Secret) error {
 // nobody has written into, because no station was ever opened without a
 // configuration.
 func (f *Founding) dropHalf(o store.InitOptions, s Secret) error {
-	keys, err := store.ReadKeys(journal.OS, f.Key)
+	keys, err := store.ReadKeys(vfs.OS, f.Key)
 	if errors.Is(err, store.ErrNoKeys) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	g, err := store.Genesis(journal.OS, f.Dir, keys.Epoch)
+	g, err := store.Genesis(vfs.OS, f.Dir, keys.Epoch)
 	if keys.Station == o.Station && err == nil && g.Origin.Mint == o.Mint && g.Unit == o.Unit {
 		return nil
 	}
@@ -175,7 +176,7 @@ func (r *Running) sealKeys(s Secret) error {
 	if err != nil {
 		return err
 	}
-	keys, err := store.ReadKeys(journal.OS, r.Key)
+	keys, err := store.ReadKeys(vfs.OS, r.Key)
 	if err != nil {
 		return err
 	}
@@ -183,7 +184,7 @@ func (r *Running) sealKeys(s Secret) error {
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(r.Dir, backups.SealedName), b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(r.Dir, backups.SealedName), b, 0o600)
 }
 
 // makeHead writes the head into the book and gives the password.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/clock"
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
@@ -91,7 +91,7 @@ func (f *Founding) keysOf(o rescue.Found) *store.Keys {
 		if name == "" {
 			continue
 		}
-		k, err := store.ReadKeys(journal.OS, name)
+		k, err := store.ReadKeys(vfs.OS, name)
 		if err == nil && o.Genesis.Key.Equal(k.Signer.Public()) {
 			return &k
 		}
@@ -176,7 +176,7 @@ func (f *Founding) keepLAN(dir string) error {
 	if err != nil || b == nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(dir, lanFile), b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, lanFile), b, 0o600)
 }
 
 // lanFile is the certificate of the LAN pages; localui.LANCertificate keeps it.

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/exchange/signers"
-	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/spoke"
 )
@@ -37,5 +37,5 @@ func (n *Node) fetchSignerRoots(ctx context.Context, client *spoke.Updates) erro
 	if err != nil {
 		return err
 	}
-	return journal.WriteFileAtomic(journal.OS, filepath.Join(n.Dir, inventory.SignerRootsName), file, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.Dir, inventory.SignerRootsName), file, 0o600)
 }

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
@@ -22,7 +22,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func create(t testing.TB, disk *crashfs.FS, name string) journal.File {
+func create(t testing.TB, disk *crashfs.FS, name string) vfs.File {
 	t.Helper()
 	f, err := disk.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
 	must(t, err)
@@ -43,7 +43,7 @@ func outcomes(t *testing.T, story func(*crashfs.FS), left func(*crashfs.FS) stri
 }
 
 func content(disk *crashfs.FS, name string) string {
-	b, err := journal.ReadFile(disk, name, 1<<20)
+	b, err := vfs.ReadFile(disk, name, 1<<20)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "gone"
 	}
@@ -106,7 +106,7 @@ func TestUnsyncedSizeMayStayOrNot(t *testing.T) {
 func TestUnsyncedNamesMayVanishOrComeBack(t *testing.T) {
 	story := func(disk *crashfs.FS) {
 		for _, name := range []string{"old", "gone"} {
-			must(t, journal.WriteFileAtomic(disk, "/"+name, []byte("1"), 0o600))
+			must(t, vfs.WriteFileAtomic(disk, "/"+name, []byte("1"), 0o600))
 		}
 		f := create(t, disk, "/tmp")
 		_, err := f.Write([]byte("2"))
@@ -129,9 +129,9 @@ func TestAtomicFileIsOldOrNew(t *testing.T) {
 	for n := 1; n <= 8; n++ {
 		for seed := range uint64(50) {
 			disk := crashfs.New(crashfs.Options{})
-			must(t, journal.WriteFileAtomic(disk, "/f", []byte("old"), 0o600))
+			must(t, vfs.WriteFileAtomic(disk, "/f", []byte("old"), 0o600))
 			disk.CutAt(n)
-			err := journal.WriteFileAtomic(disk, "/f", bytes.Repeat([]byte("new"), 700), 0o600)
+			err := vfs.WriteFileAtomic(disk, "/f", bytes.Repeat([]byte("new"), 700), 0o600)
 			disk.Crash(rand.New(rand.NewPCG(seed, 3)))
 			got := content(disk, "/f")
 			if got != "old" && got != string(bytes.Repeat([]byte("new"), 700)) {
@@ -273,7 +273,7 @@ func TestRenamedDirectoryIsThereOnce(t *testing.T) {
 		got := outcomes(t, func(disk *crashfs.FS) {
 			must(t, disk.MkdirAll("a/b/old", 0o700))
 			for _, name := range []string{"a/b/old/x", "a/b/old/y"} {
-				must(t, journal.WriteFileAtomic(disk, name, []byte(name[8:]), 0o600))
+				must(t, vfs.WriteFileAtomic(disk, name, []byte(name[8:]), 0o600))
 			}
 			must(t, disk.Rename("a/b/old", "a/b/new"))
 			if synced {

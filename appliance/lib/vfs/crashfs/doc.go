@@ -1,5 +1,5 @@
 // Package crashfs is a file system in memory whose power can be cut. It
-// implements journal.FS, for tests of what must survive.
+// implements vfs.FS, for tests of what must survive.
 //
 // It owns the fault model. After Crash:
 //

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"syscall"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 // Errors of calls that meet a fault.
@@ -50,8 +50,8 @@ type dirChange struct {
 }
 
 var (
-	_ journal.FS   = (*FS)(nil)
-	_ journal.File = (*file)(nil)
+	_ vfs.FS   = (*FS)(nil)
+	_ vfs.File = (*file)(nil)
 )
 
 // New makes an empty file system with the directories "/" and ".".
@@ -69,8 +69,8 @@ func pathError(op, name string, err error) error {
 	return &fs.PathError{Op: op, Path: name, Err: err}
 }
 
-// OpenFile is journal.FS.
-func (f *FS) OpenFile(name string, flag int, _ fs.FileMode) (journal.File, error) {
+// OpenFile is vfs.FS.
+func (f *FS) OpenFile(name string, flag int, _ fs.FileMode) (vfs.File, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	name = clean(name)
@@ -102,7 +102,7 @@ func (f *FS) OpenFile(name string, flag int, _ fs.FileMode) (journal.File, error
 	return h, nil
 }
 
-// ReadDir is journal.FS.
+// ReadDir is vfs.FS.
 func (f *FS) ReadDir(dir string) ([]string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -128,7 +128,7 @@ func (f *FS) ReadDir(dir string) ([]string, error) {
 	return names, nil
 }
 
-// Rename is journal.FS. A directory may be renamed only to a name that is not
+// Rename is vfs.FS. A directory may be renamed only to a name that is not
 // there, and when every name below it is synced.
 func (f *FS) Rename(oldname, newname string) error {
 	f.mu.Lock()
@@ -185,7 +185,7 @@ func move[T any](names map[string]T, from, to string) {
 	}
 }
 
-// Remove is journal.FS, for files and empty directories.
+// Remove is vfs.FS, for files and empty directories.
 func (f *FS) Remove(name string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -223,7 +223,7 @@ func (f *FS) removeDir(dir string) error {
 	return nil
 }
 
-// MkdirAll is journal.FS; the directories are durable at once.
+// MkdirAll is vfs.FS; the directories are durable at once.
 func (f *FS) MkdirAll(dir string, _ fs.FileMode) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -239,7 +239,7 @@ func (f *FS) MkdirAll(dir string, _ fs.FileMode) error {
 	return nil
 }
 
-// Stat is journal.FS; a directory has size 0.
+// Stat is vfs.FS; a directory has size 0.
 func (f *FS) Stat(name string) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -257,7 +257,7 @@ func (f *FS) Stat(name string) (int64, error) {
 	return node.data.size, nil
 }
 
-// SyncDir is journal.FS.
+// SyncDir is vfs.FS.
 func (f *FS) SyncDir(dir string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -299,7 +299,7 @@ func (c dirChange) apply(names map[string]*inode) {
 	}
 }
 
-// Free is journal.FS; without a quota it is a tebibyte.
+// Free is vfs.FS; without a quota it is a tebibyte.
 func (f *FS) Free(string) (uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

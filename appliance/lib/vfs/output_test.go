@@ -1,6 +1,6 @@
 //go:build unix
 
-package journal_test
+package vfs_test
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 )
 
 func wantContent(t *testing.T, name, want string, files int) {
@@ -32,12 +32,12 @@ func TestFailedWriteKeepsTheOldFile(t *testing.T) {
 		_, _ = io.WriteString(w, "ne")
 		return syscall.ENOSPC
 	}
-	for _, err := range []error{journal.WriteAtomic(journal.OS, name, 0o600, full), journal.WriteOutput(name, 0o600, full)} {
-		if !journal.IsNoSpace(err) {
+	for _, err := range []error{vfs.WriteAtomic(vfs.OS, name, 0o600, full), vfs.WriteOutput(name, 0o600, full)} {
+		if !vfs.IsNoSpace(err) {
 			t.Errorf("error = %v, want a full disk", err)
 		}
 	}
-	if err := journal.CreateOutputFile(name, []byte("new"), 0o600); !errors.Is(err, fs.ErrExist) {
+	if err := vfs.CreateOutputFile(name, []byte("new"), 0o600); !errors.Is(err, fs.ErrExist) {
 		t.Errorf("CreateOutputFile of an existing file: %v", err)
 	}
 	wantContent(t, name, "old", 1)
@@ -45,12 +45,12 @@ func TestFailedWriteKeepsTheOldFile(t *testing.T) {
 
 func TestWriteOutputRespectsTheUsersFiles(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "report")
-	must(t, journal.CreateOutputFile(name, []byte("old"), 0o600))
-	must(t, os.WriteFile(name+journal.TempSuffix, []byte("notes"), 0o600))
+	must(t, vfs.CreateOutputFile(name, []byte("old"), 0o600))
+	must(t, os.WriteFile(name+vfs.TempSuffix, []byte("notes"), 0o600))
 	must(t, os.Symlink(name, name+".link"))
-	must(t, journal.WriteOutputFile(name+".link", []byte("new"), 0o644))
+	must(t, vfs.WriteOutputFile(name+".link", []byte("new"), 0o644))
 	wantContent(t, name, "new", 3)
-	wantContent(t, name+journal.TempSuffix, "notes", 3)
+	wantContent(t, name+vfs.TempSuffix, "notes", 3)
 	if info, err := os.Stat(name); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("a private file became %v (%v)", info.Mode(), err)
 	}
@@ -60,7 +60,7 @@ func TestWriteOutputRespectsTheUsersFiles(t *testing.T) {
 	r, err := os.OpenFile(pipe, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	must(t, err)
 	defer r.Close()
-	must(t, journal.WriteOutputFile(pipe, []byte("piped"), 0o644))
+	must(t, vfs.WriteOutputFile(pipe, []byte("piped"), 0o644))
 	if got, err := io.ReadAll(r); string(got) != "piped" {
 		t.Errorf("the pipe gave %q, %v", got, err)
 	}

@@ -1,15 +1,13 @@
-package journal
+package vfs
 
 import (
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 )
 
-// TempSuffix ends the names under which files are written before they get their
-// real one. A file left with it after a crash is worth nothing.
+// TempSuffix is the suffix of temporary files. Any that a crash leaves behind can be deleted.
 const TempSuffix = ".tmp"
 
 // WriteAtomic replaces the file name with what write produces. After an error or a
@@ -91,37 +89,4 @@ func (t *TempFile) Discard() {
 	if !t.renamed {
 		_ = t.fsys.Remove(t.name)
 	}
-}
-
-// ReadFile reads a whole file of at most max bytes; a longer one is ErrTooLarge.
-func ReadFile(fsys FS, name string, max int64) ([]byte, error) {
-	f, err := fsys.OpenFile(name, os.O_RDONLY, 0)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	size, err := f.Size()
-	if err != nil {
-		return nil, err
-	}
-	if size > max {
-		return nil, fmt.Errorf("%w: %s has %d bytes, at most %d are read", ErrTooLarge, filepath.Base(name), size, max)
-	}
-	data := make([]byte, size)
-	if err := readFull(f, data, 0); err != nil {
-		return nil, fmt.Errorf("read %s: %w", filepath.Base(name), err)
-	}
-	return data, nil
-}
-
-// readFull fills p from off; a shorter file is io.ErrUnexpectedEOF.
-func readFull(f File, p []byte, off int64) error {
-	n, err := f.ReadAt(p, off)
-	if n == len(p) {
-		return nil
-	}
-	if err == nil || err == io.EOF {
-		err = io.ErrUnexpectedEOF
-	}
-	return err
 }

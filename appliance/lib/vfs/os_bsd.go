@@ -1,6 +1,6 @@
 //go:build darwin || freebsd
 
-package journal
+package vfs
 
 import (
 	"os"

@@ -1,4 +1,4 @@
-package journal
+package vfs
 
 import (
 	"errors"
@@ -26,9 +26,9 @@ func rename(oldname, newname string) error {
 	return nil
 }
 
-// isHeld says whether err is what a file gives that another process has open, or
-// has mapped. Access denied can also mean a right that is missing.
-func isHeld(err error) bool {
+// isBusy reports whether err may mean that another process has the file open or mapped.
+// ERROR_ACCESS_DENIED can also mean a missing permission.
+func isBusy(err error) bool {
 	return errors.Is(err, windows.ERROR_SHARING_VIOLATION) || errors.Is(err, windows.ERROR_LOCK_VIOLATION) ||
 		errors.Is(err, windows.ERROR_ACCESS_DENIED) || errors.Is(err, windows.ERROR_USER_MAPPED_FILE)
 }

@@ -1,6 +1,6 @@
 //go:build unix
 
-package journal
+package vfs
 
 import "os"
 
@@ -18,7 +18,7 @@ func syncDir(dir string) error {
 
 func rename(oldname, newname string) error { return os.Rename(oldname, newname) }
 
-// isHeld is never so: a file that is open can be renamed and removed.
-func isHeld(error) bool { return false }
+// isBusy returns false: Unix can rename and remove open files.
+func isBusy(error) bool { return false }
 
 func isNoSpaceOS(error) bool { return false }

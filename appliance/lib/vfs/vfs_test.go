@@ -1,4 +1,4 @@
-package journal_test
+package vfs_test
 
 import (
 	"bytes"
@@ -10,14 +10,14 @@ import (
 	"slices"
 	"testing"
 
-	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
-// TestFileSystemsBehaveAlike runs one suite against the real file system and the
-// one of the tests: what is proved on the second is meant for the first.
+// TestFileSystemsBehaveAlike runs one suite against OS and crashfs,
+// so that tests on crashfs hold for the real file system.
 func TestFileSystemsBehaveAlike(t *testing.T) {
-	for name, fsys := range map[string]journal.FS{"os": journal.OS, "crashfs": crashfs.New(crashfs.Options{})} {
+	for name, fsys := range map[string]vfs.FS{"os": vfs.OS, "crashfs": crashfs.New(crashfs.Options{})} {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "a", "b")
 			must(t, fsys.MkdirAll(dir, 0o700))
@@ -38,10 +38,10 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func fileSuite(t *testing.T, fsys journal.FS, name string) {
+func fileSuite(t *testing.T, fsys vfs.FS, name string) {
 	t.Helper()
 	if _, err := fsys.OpenFile(name, os.O_RDWR, 0o600); !errors.Is(err, fs.ErrNotExist) {
-		t.Fatalf("open what is not there: %v", err)
+		t.Fatalf("open a missing file: %v", err)
 	}
 	f, err := fsys.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	must(t, err)
@@ -66,11 +66,11 @@ func fileSuite(t *testing.T, fsys journal.FS, name string) {
 		t.Fatalf("closed twice: %v", err)
 	}
 	want := append(append([]byte("onetwo"), make([]byte, 8_994)...), 'f', 'a', 0, 0, 0)
-	got, err := journal.ReadFile(fsys, name, 9_005)
+	got, err := vfs.ReadFile(fsys, name, 9_005)
 	if err != nil || !bytes.Equal(got, want) {
 		t.Fatalf("content differs: %v", err)
 	}
-	if _, err := journal.ReadFile(fsys, name, 9_004); !errors.Is(err, journal.ErrTooLarge) {
+	if _, err := vfs.ReadFile(fsys, name, 9_004); !errors.Is(err, vfs.ErrTooLarge) {
 		t.Fatalf("a file over the limit: %v", err)
 	}
 	r, err := fsys.OpenFile(name, os.O_RDONLY, 0)
@@ -93,12 +93,12 @@ func fileSuite(t *testing.T, fsys journal.FS, name string) {
 	}
 }
 
-func nameSuite(t *testing.T, fsys journal.FS, dir string) {
+func nameSuite(t *testing.T, fsys vfs.FS, dir string) {
 	t.Helper()
 	at := func(name string) string { return filepath.Join(dir, name) }
-	must(t, journal.WriteFileAtomic(fsys, at("g"), []byte("first"), 0o600))
-	must(t, journal.WriteFileAtomic(fsys, at("g"), []byte("2nd"), 0o600))
-	if b, err := journal.ReadFile(fsys, at("g"), 100); err != nil || string(b) != "2nd" {
+	must(t, vfs.WriteFileAtomic(fsys, at("g"), []byte("first"), 0o600))
+	must(t, vfs.WriteFileAtomic(fsys, at("g"), []byte("2nd"), 0o600))
+	if b, err := vfs.ReadFile(fsys, at("g"), 100); err != nil || string(b) != "2nd" {
 		t.Fatalf("%q, %v", b, err)
 	}
 	must(t, fsys.Rename(at("f"), at("g")))
@@ -118,7 +118,7 @@ func nameSuite(t *testing.T, fsys journal.FS, dir string) {
 	must(t, fsys.Remove(at("sub")))
 	for _, err := range []error{fsys.Remove(at("g")), fsys.Rename(at("g"), at("h")), second(fsys.Stat(at("g"))), second(fsys.ReadDir(at("sub")))} {
 		if !errors.Is(err, fs.ErrNotExist) {
-			t.Fatalf("of what is not there: %v", err)
+			t.Fatalf("missing file: %v", err)
 		}
 	}
 }

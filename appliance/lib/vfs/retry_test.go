@@ -1,4 +1,4 @@
-package journal
+package vfs
 
 import (
 	"errors"
@@ -7,14 +7,13 @@ import (
 	"time"
 )
 
-// A virus scanner holds a file for a while, and nobody has to try again by hand.
-func TestAFileThatIsHeldIsWaitedFor(t *testing.T) {
+func TestRetry(t *testing.T) {
 	errHeld, errOther := errors.New("sharing violation"), errors.New("no such file")
 	held := func(err error) bool { return errors.Is(err, errHeld) }
 	for _, c := range []struct {
 		name    string
-		free    time.Duration // when the scanner lets go
-		then    error         // what the act gives then
+		free    time.Duration // when the file is released
+		then    error         // the result after that
 		want    error
 		atLeast time.Duration
 		atMost  time.Duration
@@ -22,12 +21,12 @@ func TestAFileThatIsHeldIsWaitedFor(t *testing.T) {
 		{"free", 0, nil, nil, 0, 0},
 		{"held a moment", 20 * time.Millisecond, nil, nil, 20 * time.Millisecond, 100 * time.Millisecond},
 		{"held for seconds", 3 * time.Second, nil, nil, 3 * time.Second, 3300 * time.Millisecond},
-		{"held for ever", time.Hour, nil, errHeld, patience, patience + time.Second},
+		{"held for ever", time.Hour, nil, errHeld, retryTimeout, retryTimeout + time.Second},
 		{"another error", 0, errOther, errOther, 0, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			err := patient(held, func() error {
+			err := retry(held, func() error {
 				if time.Since(began) < c.free {
 					return errHeld
 				}
