@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/stationpages"
 )
@@ -19,11 +20,11 @@ func (w *world) care(asked *[]string) stationpages.Care {
 	do := func(what string) { *asked = append(*asked, what) }
 	return stationpages.Care{
 		Warnings: func() []stationpages.Warning {
-			return []stationpages.Warning{{Text: localui.Text{Vi: "Ổ đĩa sắp hỏng. Sao lưu ngay ra USB và thay ổ đĩa."}, Bad: true}, {Text: localui.Text{Vi: "Ổ đĩa gần đầy, còn 700 MB.", En: "The disk is nearly full."}}}
+			return []stationpages.Warning{{Text: i18n.Text{Vi: "Ổ đĩa sắp hỏng. Sao lưu ngay ra USB và thay ổ đĩa."}, Bad: true}, {Text: i18n.Text{Vi: "Ổ đĩa gần đầy, còn 700 MB.", En: "The disk is nearly full."}}}
 		},
 		Machine: func(context.Context) []localui.Section {
-			return []localui.Section{{Title: localui.Text{Vi: "Ổ đĩa", En: "Disk"}, Rows: []localui.Row{
-				{Label: localui.Text{Vi: "Kiểu", En: "Kind"}, Value: localui.Text{Vi: "đĩa cứng", En: "hard disk"}, State: "warn", Hint: localui.Text{Vi: "thay ổ", En: "replace it"}}}}}
+			return []localui.Section{{Title: i18n.Text{Vi: "Ổ đĩa", En: "Disk"}, Rows: []localui.Row{
+				{Label: i18n.Text{Vi: "Kiểu", En: "Kind"}, Value: i18n.Text{Vi: "đĩa cứng", En: "hard disk"}, State: "warn", Hint: i18n.Text{Vi: "thay ổ", En: "replace it"}}}}}
 		},
 		Addresses: func() ([]string, string) { return []string{"https://192.168.1.10:8443"}, "AB CD EF 01" },
 		Backups: func() stationpages.BackupStatus {
@@ -36,11 +37,11 @@ func (w *world) care(asked *[]string) stationpages.Care {
 		MoveMeant: func() error { do("moved"); return nil },
 		BackupNow: func() { do("backup") },
 		Updates: func() stationpages.UpdateStatus {
-			return stationpages.UpdateStatus{Version: "1.4.0", Commit: "abc1234", Build: strings.Repeat("ab", 32), Previous: "1.3.0", Offered: "1.5.0", Refused: "1.4.9", Why: localui.Text{Vi: "Chương trình không trả lời trong 45 giây.", En: "no answer for 45 s"}}
+			return stationpages.UpdateStatus{Version: "1.4.0", Commit: "abc1234", Build: strings.Repeat("ab", 32), Previous: "1.3.0", Offered: "1.5.0", Refused: "1.4.9", Why: i18n.Text{Vi: "Chương trình không trả lời trong 45 giây.", En: "no answer for 45 s"}}
 		},
 		UpdateCheck: func(context.Context) error { do("check"); return nil },
 		UpdateApply: func(context.Context) error {
-			return localui.Refusal{Text: localui.Text{Vi: "Ổ đĩa còn quá ít chỗ.", En: "The disk has too little room."}}
+			return i18n.NewError("Ổ đĩa còn quá ít chỗ.", "The disk has too little room.")
 		},
 		UpdateBack: func(context.Context) error { return errors.New("engine words") },
 		Diagnosis:  func(_ context.Context, w io.Writer) error { _, err := io.WriteString(w, "PK"); return err },

@@ -6,13 +6,14 @@ import (
 	"io/fs"
 	"net"
 	"syscall"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Failure returns what to tell the user about an error. Go's error texts are English, so it
 // names only the class of the error; the caller logs the error.
 func (w Words) Failure(err error) string {
-	var refusal Refusal
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*i18n.Error](err); ok {
 		return refusal.In(w.Lang)
 	}
 	var op *net.OpError
@@ -34,7 +35,7 @@ func (w Words) Failure(err error) string {
 // FailureDetail is Failure followed by the error's own text. It is for technicians' pages,
 // such as the setup, where there is no log to read yet.
 func (w Words) FailureDetail(err error) string {
-	if errors.As(err, new(Refusal)) {
+	if errors.As(err, new(*i18n.Error)) {
 		return w.Failure(err)
 	}
 	return w.Failure(err) + " " + w.Text("failure.detail", "error", err.Error())

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/localui"
 	"tramxa/localui/stationpages"
 )
 
@@ -19,7 +19,7 @@ func TestFinalizePage(t *testing.T) {
 		o.Care.FinalizeState = func() stationpages.FinalizeState { return state }
 		o.Care.Finalize = func(context.Context) error {
 			if state != stationpages.FinalizeReady {
-				return localui.Refusal{Text: localui.Text{Vi: "Tỉnh chưa xong."}}
+				return i18n.NewError("Tỉnh chưa xong.", "")
 			}
 			state = stationpages.FinalizeDone
 			return w.station.Store().Raise(register.Newest())

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 )
 
@@ -27,7 +27,7 @@ func TestThePagesSayWhatTheLineDoes(t *testing.T) {
 		}
 		o.SetMetered = func(on bool) error {
 			if fixed.Load() {
-				return localui.Refusal{Text: localui.Text{Vi: "Hãy hỏi kỹ thuật viên."}}
+				return i18n.NewError("Hãy hỏi kỹ thuật viên.", "")
 			}
 			metered.Store(on)
 			return nil

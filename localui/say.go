@@ -1,37 +1,22 @@
 package localui
 
-// Text is a text said to people, in both languages.
-type Text struct{ Vi, En string }
-
-// In returns the text in a language.
-func (t Text) In(lang string) string {
-	if lang == "en" && t.En != "" {
-		return t.En
-	}
-	return t.Vi
-}
-
-// Refusal is an error that is said to people as it stands; its text ends with
-// what to do.
-type Refusal struct{ Text }
-
-func (r Refusal) Error() string { return r.En }
+import "tramxa/appliance/lib/i18n"
 
 // Progress takes how far a long work has come; total 0: not known. It may be
 // called as often as one likes.
-type Progress func(stage Text, done, total int64)
+type Progress func(stage i18n.Text, done, total int64)
 
 // Section is a part of a list of facts about a machine, for page and paper.
 type Section struct {
-	Title Text
+	Title i18n.Text
 	Rows  []Row
 }
 
 // Row is a fact with its judgement.
 type Row struct {
-	Label, Value Text
-	State        string // "good", "warn", "bad" or "": no judgement
-	Hint         Text   // what to do; may be empty
+	Label, Value i18n.Text
+	State        string    // "good", "warn", "bad" or "": no judgement
+	Hint         i18n.Text // what to do; may be empty
 }
 
 // SectionView is a Section in one language.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
 )
@@ -257,7 +258,7 @@ func TestSetupStepsAreNotJumpedOver(t *testing.T) {
 func TestSetupFinishesOnce(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("phieu")
-	f.fail = localui.Refusal{Text: localui.Text{Vi: "Đĩa đầy. Xóa bớt tệp.", En: "The disk is full. Delete files."}}
+	f.fail = i18n.NewError("Đĩa đầy. Xóa bớt tệp.", "The disk is full. Delete files.")
 	f.post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).is(http.StatusUnprocessableEntity).has("Đĩa đầy. Xóa bớt tệp.", "trừ mật khẩu")
 	f.fail = errors.New("input/output error")
 	if page := f.get("/"); page.path != "/cai-dat/truong-tram" {

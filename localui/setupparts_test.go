@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
 )
@@ -112,7 +113,7 @@ func TestClockGoneBackIsAskedAgain(t *testing.T) {
 }
 
 func machineFacts() []localui.Section {
-	text := func(s string) localui.Text { return localui.Text{Vi: s, En: "en " + s} }
+	text := func(s string) i18n.Text { return i18n.Text{Vi: s, En: "en " + s} }
 	return []localui.Section{{Title: text("Máy"), Rows: []localui.Row{
 		{Label: text("Bộ nhớ"), Value: text("2 GB"), State: "good"},
 		{Label: text("Đĩa"), Value: text("HDD 320 GB, 41.200 giờ"), State: "bad", Hint: text("Thay đĩa trong tháng này.")},
@@ -128,7 +129,7 @@ func TestDiskTestRunsBesideThePage(t *testing.T) {
 		o.Machine = machineFacts
 		o.DiskTest = func(_ context.Context, say localui.Progress) error {
 			begun++
-			say(localui.Text{Vi: "Ghi thử", En: "Writing"}, 30, 100)
+			say(i18n.Text{Vi: "Ghi thử", En: "Writing"}, 30, 100)
 			return <-release
 		}
 	})
@@ -183,10 +184,10 @@ func TestFilesOfTheProvince(t *testing.T) {
 			case "key":
 				return setuppages.Taken{KeyFile: true}, nil
 			}
-			return setuppages.Taken{}, localui.Refusal{Text: localui.Text{Vi: "Không phải tệp của tỉnh. Chọn seed.toml.", En: "Not a file of the province."}}
+			return setuppages.Taken{}, i18n.NewError("Không phải tệp của tỉnh. Chọn seed.toml.", "Not a file of the province.")
 		}
 		o.Sticks = func(context.Context) []setuppages.StickFile {
-			return []setuppages.StickFile{{ID: "sdb1/seed.toml", Label: localui.Text{Vi: "USB KINGSTON: seed.toml"}}}
+			return []setuppages.StickFile{{ID: "sdb1/seed.toml", Label: i18n.Text{Vi: "USB KINGSTON: seed.toml"}}}
 		}
 		o.TakeFrom = func(_ context.Context, id string) (setuppages.Taken, error) {
 			return o.Take(context.Background(), []byte("seed"))
@@ -237,10 +238,10 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 	release, got := make(chan error), ""
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Backups = func(context.Context) ([]setuppages.BackupChoice, error) {
-			return []setuppages.BackupChoice{{ID: "a", Label: localui.Text{Vi: "Xã Ia Grai, 19/03/2027"}, Detail: localui.Text{Vi: "USB, 12 MB"}, NeedsCode: true}}, nil
+			return []setuppages.BackupChoice{{ID: "a", Label: i18n.Text{Vi: "Xã Ia Grai, 19/03/2027"}, Detail: i18n.Text{Vi: "USB, 12 MB"}, NeedsCode: true}}, nil
 		}
 		o.Restore = func(_ context.Context, id, code string, say localui.Progress) error {
-			say(localui.Text{Vi: "Dựng lại sổ"}, 1, 2)
+			say(i18n.Text{Vi: "Dựng lại sổ"}, 1, 2)
 			got = id + " " + code
 			return <-release
 		}
@@ -251,7 +252,7 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}}).is(http.StatusUnprocessableEntity).has("cần mã khôi phục")
 	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}, "code": {"AAAAA"}}).is(http.StatusOK)
 	f.until("/cai-dat/khoi-phuc", "Dựng lại sổ")
-	release <- localui.Refusal{Text: localui.Text{Vi: "Mã không mở được bản sao. Gõ lại từ phiếu.", En: "The code does not open it."}}
+	release <- i18n.NewError("Mã không mở được bản sao. Gõ lại từ phiếu.", "The code does not open it.")
 	f.until("/cai-dat/khoi-phuc", "Mã không mở được")
 	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}, "code": {recoveryCode}}).is(http.StatusOK)
 	release <- nil

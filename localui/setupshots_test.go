@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
 )
@@ -23,19 +24,19 @@ func setupShots(t *testing.T) []shot {
 		f := newFirstStart(t, func(o *setuppages.Options) {
 			o.Machine = machineFacts
 			o.DiskTest = func(_ context.Context, say localui.Progress) error {
-				say(localui.Text{Vi: "Ghi rồi đọc lại", En: "Writing and reading back"}, 45, 100)
+				say(i18n.Text{Vi: "Ghi rồi đọc lại", En: "Writing and reading back"}, 45, 100)
 				<-t.Context().Done()
 				return nil
 			}
 			o.Take = func(context.Context, []byte) (setuppages.Taken, error) { return setuppages.Taken{}, nil }
 			o.Sticks = func(context.Context) []setuppages.StickFile {
-				return []setuppages.StickFile{{ID: "a", Label: localui.Text{Vi: "USB KINGSTON: seed.toml (trạm 135)"}}}
+				return []setuppages.StickFile{{ID: "a", Label: i18n.Text{Vi: "USB KINGSTON: seed.toml (trạm 135)"}}}
 			}
 			o.TakeFrom = func(context.Context, string) (setuppages.Taken, error) { return setuppages.Taken{}, nil }
 			o.Backups = func(context.Context) ([]setuppages.BackupChoice, error) {
 				return []setuppages.BackupChoice{
-					{ID: "a", Label: localui.Text{Vi: "Xã Ia Grai, trạm 135, ngày 19/03/2027"}, Detail: localui.Text{Vi: "USB KINGSTON · 12 MB · đã kiểm tra"}, NeedsCode: true},
-					{ID: "b", Label: localui.Text{Vi: "Xã Ia Grai, trạm 135, ngày 12/03/2027"}, Detail: localui.Text{Vi: "USB KINGSTON · 12 MB"}, NeedsCode: true},
+					{ID: "a", Label: i18n.Text{Vi: "Xã Ia Grai, trạm 135, ngày 19/03/2027"}, Detail: i18n.Text{Vi: "USB KINGSTON · 12 MB · đã kiểm tra"}, NeedsCode: true},
+					{ID: "b", Label: i18n.Text{Vi: "Xã Ia Grai, trạm 135, ngày 12/03/2027"}, Detail: i18n.Text{Vi: "USB KINGSTON · 12 MB"}, NeedsCode: true},
 				}, nil
 			}
 			o.Restore = func(context.Context, string, string, localui.Progress) error { return nil }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -45,7 +46,7 @@ func (w *world) updating(stage string) http.Handler {
 	care.Warnings, care.Moved = nil, nil
 	care.Updates = func() stationpages.UpdateStatus {
 		u := status()
-		u.Stage, u.Refused, u.Why = stage, "", localui.Text{}
+		u.Stage, u.Refused, u.Why = stage, "", i18n.Text{}
 		return u
 	}
 	h, err := stationpages.New(stationpages.Options{Book: w.station, Registrar: w.station.Registrar(), Auth: w.auth, Status: w.status,

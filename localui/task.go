@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Task is one long work in the background, told of on a page. The zero value is
@@ -13,7 +15,7 @@ type Task struct {
 	running bool
 	ended   bool
 	began   time.Time
-	stage   Text
+	stage   i18n.Text
 	done    int64
 	total   int64
 	err     error
@@ -36,7 +38,7 @@ func (t *Task) Start(work func(ctx context.Context, say Progress) error, after f
 	if t.running {
 		return false
 	}
-	t.running, t.ended, t.began, t.stage, t.done, t.total, t.err = true, false, time.Now(), Text{}, 0, 0, nil
+	t.running, t.ended, t.began, t.stage, t.done, t.total, t.err = true, false, time.Now(), i18n.Text{}, 0, 0, nil
 	go func() {
 		err := work(context.Background(), t.say)
 		if after != nil {
@@ -49,7 +51,7 @@ func (t *Task) Start(work func(ctx context.Context, say Progress) error, after f
 	return true
 }
 
-func (t *Task) say(stage Text, done, total int64) {
+func (t *Task) say(stage i18n.Text, done, total int64) {
 	t.Mu.Lock()
 	defer t.Mu.Unlock()
 	t.stage, t.done, t.total = stage, done, total

@@ -4,6 +4,8 @@ import (
 	_ "embed"
 	"encoding/json"
 	"sync"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Reason is a code for what speaks for or against one person.
@@ -53,8 +55,8 @@ func (r Reason) Against() bool {
 //go:embed reasons.json
 var reasonsJSON []byte
 
-var wordings = sync.OnceValue(func() map[Reason]struct{ Vi, En string } {
-	m := make(map[Reason]struct{ Vi, En string })
+var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
+	m := make(map[Reason]i18n.Text)
 	if err := json.Unmarshal(reasonsJSON, &m); err != nil {
 		panic("match: internal error: reasons.json: " + err.Error())
 	}
@@ -63,12 +65,8 @@ var wordings = sync.OnceValue(func() map[Reason]struct{ Vi, En string } {
 
 // Text words the reason in a language ("en", otherwise Vietnamese).
 func (r Reason) Text(lang string) string {
-	w, ok := wordings()[r]
-	switch {
-	case !ok:
-		return string(r)
-	case lang == "en":
-		return w.En
+	if t, ok := wordings()[r]; ok {
+		return t.In(lang)
 	}
-	return w.Vi
+	return string(r)
 }

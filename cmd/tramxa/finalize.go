@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -70,9 +71,9 @@ func runUpdateFinalize(ctx context.Context, args []string, std cliout.Stdio) err
 		return postFinalize(ctx, f, c, std.Out, func(a station.FinalizeAnswer) {
 			sayFinalized(std.Out, a.Level, a.Backup)
 			if a.Level < a.Newest {
-				say(std.Out, update.Text{
-					VI: fmt.Sprintf("Mức %d còn chờ máy chủ tỉnh. Khi tỉnh hoàn tất, hãy làm lại.", a.Newest),
-					EN: fmt.Sprintf("level %d waits for the province's hub; finalize again after it.", a.Newest)})
+				say(std.Out, i18n.Text{
+					Vi: fmt.Sprintf("Mức %d còn chờ máy chủ tỉnh. Khi tỉnh hoàn tất, hãy làm lại.", a.Newest),
+					En: fmt.Sprintf("level %d waits for the province's hub; finalize again after it.", a.Newest)})
 			}
 		})
 	})
@@ -91,11 +92,11 @@ func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std cliout.S
 	return withControl(ctx, dir, hubOpener(dir), func(c *control.Client) error {
 		return postFinalize(ctx, f, c, std.Out, func(a hubnode.FinalizeAnswer) {
 			sayFinalized(std.Out, a.InForce, a.Backup)
-			next := update.Text{VI: "Các trạm đã cập nhật giờ có thể hoàn tất. Thêm --stations để các trạm tự làm.",
-				EN: "updated stations can be finalized now; add --stations to order all of them to do so."}
+			next := i18n.Text{Vi: "Các trạm đã cập nhật giờ có thể hoàn tất. Thêm --stations để các trạm tự làm.",
+				En: "updated stations can be finalized now; add --stations to order all of them to do so."}
 			if a.Ordered >= a.InForce {
-				next = update.Text{VI: "Đã yêu cầu các trạm: trạm nào đã cập nhật sẽ tự hoàn tất ở lần liên lạc tới.",
-					EN: "the stations are ordered to finalize; each updated station does so at its next contact."}
+				next = i18n.Text{Vi: "Đã yêu cầu các trạm: trạm nào đã cập nhật sẽ tự hoàn tất ở lần liên lạc tới.",
+					En: "the stations are ordered to finalize; each updated station does so at its next contact."}
 			}
 			say(std.Out, next)
 		})
@@ -131,14 +132,14 @@ func sayFinalized(w io.Writer, level uint8, backup string) {
 	if backup != "" {
 		fmt.Fprintf(w, "bản sao lưu đã kiểm tra / verified backup: %s\n", backup)
 	}
-	say(w, update.Text{VI: fmt.Sprintf("Đã hoàn tất cập nhật: mức dữ liệu %d.", level), EN: fmt.Sprintf("the update is finalized: data level %d.", level)})
+	say(w, i18n.Text{Vi: fmt.Sprintf("Đã hoàn tất cập nhật: mức dữ liệu %d.", level), En: fmt.Sprintf("the update is finalized: data level %d.", level)})
 }
 
 // sayFinalizeNext names the finalize step if the confirmed version still needs it.
 func sayFinalizeNext(w io.Writer, st update.Status) {
 	if st.Trial == nil && st.Level < st.Current.Formats.Writes {
-		say(w, update.Text{
-			VI: fmt.Sprintf("Chức năng mới (mức dữ liệu %d) còn chờ bước hoàn tất, ở tỉnh trước, ở trạm sau: tramxa update finalize", st.Current.Formats.Writes),
-			EN: fmt.Sprintf("new features (data level %d) wait for the finalize step, first at the hub, then at its stations: tramxa update finalize", st.Current.Formats.Writes)})
+		say(w, i18n.Text{
+			Vi: fmt.Sprintf("Chức năng mới (mức dữ liệu %d) còn chờ bước hoàn tất, ở tỉnh trước, ở trạm sau: tramxa update finalize", st.Current.Formats.Writes),
+			En: fmt.Sprintf("new features (data level %d) wait for the finalize step, first at the hub, then at its stations: tramxa update finalize", st.Current.Formats.Writes)})
 	}
 }

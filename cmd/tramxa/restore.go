@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
-	"tramxa/localui"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -195,6 +195,6 @@ func compared(agrees bool) string {
 
 // differsText is the warning when the register made from a copy's journal is not
 // the one the copy states.
-var differsText = localui.Text{
+var differsText = i18n.Text{
 	Vi: "CHÚ Ý: nhật ký nguyên vẹn và trạm đã được khôi phục theo nhật ký, nhưng sổ dựng từ nhật ký khác với sổ mà bản sao ghi. Hãy báo tỉnh và giữ bản sao này.",
 	En: "ATTENTION: the journal is whole and the station is restored as the journal has it, but the register made from it is not the one the copy states. Tell the province and keep this copy."}

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
-	"tramxa/localui"
 	"tramxa/localui/setuppages"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -189,7 +189,7 @@ func TestAnswersAfterAnInterruption(t *testing.T) {
 	if err := os.Remove(filepath.Join(f.Dir, config.Name)); err != nil {
 		t.Fatal(err)
 	}
-	var no localui.Refusal
+	var no *i18n.Error
 	if err := f.Finish(t.Context(), founded); !isRefusal(err, &no) || !strings.Contains(no.Vi, "136") {
 		t.Errorf("over another book: %v", err)
 	}
@@ -201,8 +201,8 @@ func TestAnswersAfterAnInterruption(t *testing.T) {
 	}
 }
 
-func isRefusal(err error, no *localui.Refusal) bool {
-	r, ok := err.(localui.Refusal)
+func isRefusal(err error, no **i18n.Error) bool {
+	r, ok := err.(*i18n.Error)
 	*no = r
 	return ok
 }

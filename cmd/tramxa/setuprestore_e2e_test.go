@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
-	"tramxa/localui"
 	"tramxa/localui/setuppages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -47,7 +47,7 @@ func TestTheSetupBringsBackTheCopyThatWasChosen(t *testing.T) {
 		}
 	}
 	f := emptyPC(t)
-	var refused localui.Refusal
+	var refused *i18n.Error
 	if err := f.BringBack(t.Context(), frozenPlace(t, f.Base.Backups()), frozenCode(t), noProgress); !errors.As(err, &refused) {
 		t.Errorf("a place is no copy: %v", err)
 	}

@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
-	"tramxa/localui"
 	"tramxa/localui/setuppages"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -65,7 +65,7 @@ func emptyPC(t *testing.T) *station.Founding {
 	return &station.Founding{Running: r}
 }
 
-func noProgress(localui.Text, int64, int64) {}
+func noProgress(i18n.Text, int64, int64) {}
 
 // choices are the IDs of what the setup offers, the copies of the frozen place.
 func choices(t *testing.T, f *station.Founding) (list []setuppages.BackupChoice) {
@@ -95,7 +95,7 @@ func TestTheSetupRefusesACopyBesideNewerOnes(t *testing.T) {
 		if len(list) != 1 || list[0].NeedsCode || !strings.Contains(list[0].Detail.Vi, "cần USB cài đặt mới hơn") {
 			t.Fatalf("%+v", list)
 		}
-		var refused localui.Refusal
+		var refused *i18n.Error
 		err := f.BringBack(t.Context(), list[0].ID, "", noProgress)
 		if !errors.As(err, &refused) || !strings.Contains(refused.Vi, "USB mới hơn") || !strings.Contains(refused.En, "newer stick") {
 			t.Errorf("brought back: %v", err)

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/service/boot/disk"
 	"tramxa/service/boot/grubenv"
 	"tramxa/service/boot/guest"
@@ -24,9 +25,9 @@ import (
 
 // applyRoot leaves the newest system among the bundles for the system's unit to
 // write; no text and no error where there is nothing to do.
-func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (update.Text, error) {
+func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.Text, error) {
 	if _, err := guest.ReadState(); err != nil {
-		return update.Text{}, nil // no image
+		return i18n.Text{}, nil // no image
 	}
 	for _, f := range found {
 		if f.Err != nil {
@@ -36,14 +37,14 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (updat
 			continue
 		}
 		if err := c.slots.StageRoot(ctx, f.Bundle, station.ImageSystem()); err != nil {
-			return update.Text{}, err
+			return i18n.Text{}, err
 		}
-		return update.Text{
-			VI: "Hệ điều hành mới đang được ghi vào chỗ trống; có hiệu lực khi khởi động lại máy.",
-			EN: "the new system is being written beside the running one; it is tried when the machine starts next.",
+		return i18n.Text{
+			Vi: "Hệ điều hành mới đang được ghi vào chỗ trống; có hiệu lực khi khởi động lại máy.",
+			En: "the new system is being written beside the running one; it is tried when the machine starts next.",
 		}, nil
 	}
-	return update.Text{}, nil
+	return i18n.Text{}, nil
 }
 
 // rootMachine reads what a unit of the image machine asks for. Its directory
@@ -110,7 +111,7 @@ func runRootConfirm(_ context.Context, args []string, std cliout.Stdio) error {
 	if err = errors.Join(err, done()); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(std.Out, "system %s: %s (%d) %s\n", m.Running, r.Outcome, r.Sequence, r.Text.EN)
+	_, err = fmt.Fprintf(std.Out, "system %s: %s (%d) %s\n", m.Running, r.Outcome, r.Sequence, r.Text.En)
 	return err
 }
 

@@ -6,14 +6,15 @@ import (
 	"context"
 	"errors"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
 var errNoImage = errors.New("this machine does not run from a tramxa image")
 
-func (c *updateCall) applyRoot(context.Context, []update.Found) (update.Text, error) {
-	return update.Text{}, nil
+func (c *updateCall) applyRoot(context.Context, []update.Found) (i18n.Text, error) {
+	return i18n.Text{}, nil
 }
 
 func runRootApply(context.Context, []string, cliout.Stdio) error { return errNoImage }

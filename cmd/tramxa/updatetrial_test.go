@@ -83,10 +83,10 @@ func TestBadReleasesGoByThemselves(t *testing.T) {
 			if st.Current.Version != "1.0.0" || len(st.Left) != 1 || len(st.Untold) == 0 || st.Untold[len(st.Untold)-1].Outcome != update.OutcomeRolledBack {
 				t.Fatalf("%+v", st)
 			}
-			if page := s.page().get("/ky-thuat"); !strings.Contains(page, st.Left[0].Reason.VI) {
+			if page := s.page().get("/ky-thuat"); !strings.Contains(page, st.Left[0].Reason.Vi) {
 				t.Errorf("the page does not say why:\n%s", page)
 			}
-			if got := st.Left[0].Reason.EN; !strings.Contains(got, why) {
+			if got := st.Left[0].Reason.En; !strings.Contains(got, why) {
 				t.Errorf("left because %q, not because %q", got, why)
 			}
 		})

@@ -11,6 +11,7 @@ import (
 	"os"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -115,13 +116,13 @@ func (c *updateCall) places(ctx context.Context) ([]string, error) {
 
 // foundBundle is one line of 'update check'.
 type foundBundle struct {
-	Path     string        `json:"path"`
-	Version  string        `json:"version,omitempty"`
-	Sequence uint64        `json:"sequence,omitempty"`
-	Usable   bool          `json:"usable"`
-	Reason   string        `json:"reason,omitempty"`
-	Text     *update.Text  `json:"text,omitempty"`
-	Warnings []update.Text `json:"warnings,omitempty"`
+	Path     string      `json:"path"`
+	Version  string      `json:"version,omitempty"`
+	Sequence uint64      `json:"sequence,omitempty"`
+	Usable   bool        `json:"usable"`
+	Reason   string      `json:"reason,omitempty"`
+	Text     *i18n.Text  `json:"text,omitempty"`
+	Warnings []i18n.Text `json:"warnings,omitempty"`
 }
 
 func runUpdateCheck(ctx context.Context, args []string, std cliout.Stdio) error {
@@ -152,9 +153,9 @@ func runUpdateCheck(ctx context.Context, args []string, std cliout.Stdio) error 
 	if noBest != nil {
 		return explainUpdate(noBest)
 	}
-	say(std.Out, update.Text{
-		VI: fmt.Sprintf("Có thể cập nhật lên %s: tramxa update apply", best.Release.Version),
-		EN: fmt.Sprintf("%s may be installed: tramxa update apply", best.Release.Version),
+	say(std.Out, i18n.Text{
+		Vi: fmt.Sprintf("Có thể cập nhật lên %s: tramxa update apply", best.Release.Version),
+		En: fmt.Sprintf("%s may be installed: tramxa update apply", best.Release.Version),
 	})
 	return nil
 }
@@ -170,7 +171,7 @@ func (c *updateCall) judge(f update.Found) foundBundle {
 	if no := update.AsRefusal(err); no != nil {
 		b.Reason, b.Text = string(no.Reason), &no.Text
 	} else if err != nil {
-		b.Text = &update.Text{VI: err.Error(), EN: err.Error()}
+		b.Text = &i18n.Text{Vi: err.Error(), En: err.Error()}
 	}
 	return b
 }
@@ -186,7 +187,7 @@ func showFound(w io.Writer, b foundBundle) {
 }
 
 // say writes a sentence in both languages, Vietnamese first.
-func say(w io.Writer, t update.Text) { fmt.Fprintf(w, "%s\n%s\n", t.VI, t.EN) }
+func say(w io.Writer, t i18n.Text) { fmt.Fprintf(w, "%s\n%s\n", t.Vi, t.En) }
 
 // explainUpdate gives refusals their exit code and both languages.
 func explainUpdate(err error) error {
@@ -194,12 +195,12 @@ func explainUpdate(err error) error {
 	if !errors.As(err, &no) {
 		return err
 	}
-	return &cliout.Coded{Err: fmt.Errorf("%s\n%s", no.Text.VI, no.Text.EN), Code: cliout.ExitRefused}
+	return &cliout.Coded{Err: fmt.Errorf("%s\n%s", no.Text.Vi, no.Text.En), Code: cliout.ExitRefused}
 }
 
 // restarted lets the running service start again with what was changed. It says
 // what happens next.
-func (c *updateCall) restarted(ctx context.Context) update.Text {
+func (c *updateCall) restarted(ctx context.Context) i18n.Text {
 	base := installdir.Base(*c.base)
 	for _, dir := range []string{base.Station(), base.Hub()} {
 		running, err := control.Dial(ctx, dir)
@@ -211,11 +212,11 @@ func (c *updateCall) restarted(ctx context.Context) update.Text {
 		_ = running.Close()
 		var a station.RestartAnswer
 		if err == nil && json.Unmarshal(said.Bytes(), &a) == nil && len(a.WaitsFor) > 0 {
-			return update.Text{VI: "Dịch vụ tự khởi động lại khi việc đang chạy (nhập sổ, hoàn tác, sao lưu, kiểm tra) xong, nhưng không đợi việc nào quá hai giờ.",
-				EN: "the service starts again by itself when what is running (" + strings.Join(a.WaitsFor, ", ") + ") is done, but waits for nothing longer than two hours."}
+			return i18n.Text{Vi: "Dịch vụ tự khởi động lại khi việc đang chạy (nhập sổ, hoàn tác, sao lưu, kiểm tra) xong, nhưng không đợi việc nào quá hai giờ.",
+				En: "the service starts again by itself when what is running (" + strings.Join(a.WaitsFor, ", ") + ") is done, but waits for nothing longer than two hours."}
 		}
 		if err == nil {
-			return update.Text{VI: "Dịch vụ đang khởi động lại.", EN: "the service starts again now."}
+			return i18n.Text{Vi: "Dịch vụ đang khởi động lại.", En: "the service starts again now."}
 		}
 	}
 	words := "tramxa service restart"
@@ -224,7 +225,7 @@ func (c *updateCall) restarted(ctx context.Context) update.Text {
 			words += hubWord(true)
 		}
 	}
-	return update.Text{VI: "Có hiệu lực ở lần khởi động sau: " + words, EN: "takes effect when the service starts next: " + words}
+	return i18n.Text{Vi: "Có hiệu lực ở lần khởi động sau: " + words, En: "takes effect when the service starts next: " + words}
 }
 
 // settled refuses while a restart waits with what was decided before: the slots
@@ -243,7 +244,7 @@ func (c *updateCall) settled(ctx context.Context) error {
 }
 
 // done answers a verb that changed something.
-func (c *updateCall) done(ctx context.Context, outcome string, what update.Text) error {
+func (c *updateCall) done(ctx context.Context, outcome string, what i18n.Text) error {
 	next := c.restarted(ctx)
 	if *c.asJSON {
 		st, err := c.slots.Status()
@@ -290,9 +291,9 @@ func runUpdateApply(ctx context.Context, args []string, std cliout.Stdio) error 
 	if !root.IsZero() {
 		say(std.Err, root)
 	}
-	return errors.Join(explainUpdate(rootErr), c.done(ctx, update.OutcomeStaged, update.Text{
-		VI: fmt.Sprintf("Đã đặt phiên bản %s vào chỗ trống. Máy sẽ chạy thử; nếu lỗi thì tự quay lại.", best.Release.Version),
-		EN: fmt.Sprintf("version %s is in place beside the running one; it is tried, and left again by itself if it is bad.", best.Release.Version),
+	return errors.Join(explainUpdate(rootErr), c.done(ctx, update.OutcomeStaged, i18n.Text{
+		Vi: fmt.Sprintf("Đã đặt phiên bản %s vào chỗ trống. Máy sẽ chạy thử; nếu lỗi thì tự quay lại.", best.Release.Version),
+		En: fmt.Sprintf("version %s is in place beside the running one; it is tried, and left again by itself if it is bad.", best.Release.Version),
 	}))
 }
 
@@ -311,7 +312,7 @@ func runUpdateConfirm(ctx context.Context, args []string, std cliout.Stdio) erro
 	if *c.asJSON {
 		return cliout.WriteJSON(std.Out, map[string]any{"outcome": update.OutcomeConfirmed, "status": st})
 	}
-	say(std.Out, update.Text{VI: "Đã giữ phiên bản " + st.Current.Version + ".", EN: "version " + st.Current.Version + " is kept."})
+	say(std.Out, i18n.Text{Vi: "Đã giữ phiên bản " + st.Current.Version + ".", En: "version " + st.Current.Version + " is kept."})
 	sayFinalizeNext(std.Out, st)
 	return nil
 }
@@ -331,8 +332,8 @@ func runUpdateRollback(ctx context.Context, args []string, std cliout.Stdio) err
 	if err != nil {
 		return err
 	}
-	return c.done(ctx, update.OutcomeRolledBack, update.Text{
-		VI: "Quay lại phiên bản " + st.Current.Version + ". Dữ liệu đã nhập vẫn nguyên.",
-		EN: "back to version " + st.Current.Version + "; nothing that was entered is lost.",
+	return c.done(ctx, update.OutcomeRolledBack, i18n.Text{
+		Vi: "Quay lại phiên bản " + st.Current.Version + ". Dữ liệu đã nhập vẫn nguyên.",
+		En: "back to version " + st.Current.Version + "; nothing that was entered is lost.",
 	})
 }

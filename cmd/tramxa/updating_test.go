@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/service/node/station"
 )
 
@@ -46,7 +46,7 @@ func TestTakenWhileTheStationLooksByItself(t *testing.T) {
 		t.Errorf("pressed while it is fetched: %v, and %d more times", err, len(u.Wanted))
 	}
 	u.Offer.File = "/stick/2.tramup"
-	var refused localui.Refusal
+	var refused *i18n.Error
 	if err := u.Apply(t.Context()); !errors.As(err, &refused) {
 		t.Errorf("from a file: %v", err)
 	}

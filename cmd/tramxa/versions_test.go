@@ -16,12 +16,12 @@ import (
 	"sync"
 	"testing"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
-	"tramxa/localui"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/station"
@@ -269,8 +269,8 @@ func (v *versions) refusedBySetup(copied string) {
 	if len(old) != 1 {
 		v.t.Fatalf("%d copies are offered", len(old))
 	}
-	err = f.SettleOld(v.t.Context(), old[0], v.code, func(localui.Text, int64, int64) {})
-	var said localui.Refusal
+	err = f.SettleOld(v.t.Context(), old[0], v.code, func(i18n.Text, int64, int64) {})
+	var said *i18n.Error
 	if !errors.As(err, &said) || !strings.Contains(said.Vi, nextVersion) {
 		v.t.Errorf("the setup pages say %v", err)
 	}

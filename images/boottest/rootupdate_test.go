@@ -164,7 +164,7 @@ func (u *updated) outcome(sequence uint64, want string) {
 			err = json.Unmarshal([]byte(said), &got)
 		}
 		if err == nil && got.Sequence == sequence && got.Outcome == want {
-			u.t.Logf("system %d: %s after %.0f s: %s", sequence, want, time.Since(began).Seconds(), got.Text.EN)
+			u.t.Logf("system %d: %s after %.0f s: %s", sequence, want, time.Since(began).Seconds(), got.Text.En)
 			return
 		}
 		if got.Outcome == update.OutcomeFailed || time.Since(began) > patience {

@@ -24,10 +24,10 @@ func cardOfAlerts(w localui.Words, m *monitor.Monitor, now time.Time) *alertsCar
 	c := new(alertsCard)
 	for _, a := range m.Alerts() {
 		if len(c.Groups) == 0 || c.Groups[len(c.Groups)-1].Name != a.Name {
-			c.Groups = append(c.Groups, alertGroup{Name: a.Name, Class: "warn", Action: localui.Text(a.Action).In(w.Lang)})
+			c.Groups = append(c.Groups, alertGroup{Name: a.Name, Class: "warn", Action: a.Action.In(w.Lang)})
 		}
 		g := &c.Groups[len(c.Groups)-1]
-		line := localui.Check{Sign: "●", Text: localui.Text(a.Summary).In(w.Lang), Label: w.Text("alerts.pending", "at", w.Clock(a.Since, now))}
+		line := localui.Check{Sign: "●", Text: a.Summary.In(w.Lang), Label: w.Text("alerts.pending", "at", w.Clock(a.Since, now))}
 		if a.Status == monitor.Firing {
 			g.Class, line.Sign, line.Label = "bad", "⚠", w.Text("alerts.firing", "at", w.Clock(a.Since, now))
 		}

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 )
 
@@ -27,7 +28,7 @@ type Carried struct {
 // Courier takes the files of stations without a line.
 type Courier interface {
 	// Take returns a *Elsewhere when another server leads, and an error that wraps
-	// localui.ErrBadInput, or a localui.Refusal that says why, when the file cannot be taken.
+	// localui.ErrBadInput, or an *i18n.Error that says why, when the file cannot be taken.
 	Take(ctx context.Context, file []byte) (Carried, error)
 }
 
@@ -63,7 +64,7 @@ func (h *hubPages) carriedPost(w http.ResponseWriter, r *http.Request, v *localu
 	}
 	c, err := h.o.Courier.Take(r.Context(), file)
 	var elsewhere *Elsewhere
-	var no localui.Refusal
+	var no *i18n.Error
 	switch {
 	case errors.As(err, &no):
 		return h.carriedShow(w, v, http.StatusUnprocessableEntity, carriedBody{Wrong: v.Text("carried.wrong") + " " + no.In(v.Lang)})

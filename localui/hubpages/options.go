@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
-	"tramxa/localui"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/monitor"
 )
@@ -91,7 +91,7 @@ type Status struct {
 type Site struct {
 	Kind      string // office, phones
 	Addresses []string
-	Until     time.Time      // end of the certificate; zero: there is none
-	Own       bool           // of the hub's own authority, which renews it
-	Faults    []localui.Text // what is wrong and what to do
+	Until     time.Time   // end of the certificate; zero: there is none
+	Own       bool        // of the hub's own authority, which renews it
+	Faults    []i18n.Text // what is wrong and what to do
 }

@@ -5,9 +5,9 @@ import (
 	"net/http"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/replication/province/access"
-	"tramxa/replication/province/agency"
 )
 
 const restoredAt = "/sau-khoi-phuc"
@@ -54,8 +54,8 @@ func (h *hubPages) restoredPost(w http.ResponseWriter, r *http.Request, v *local
 		return localui.ErrBadInput
 	}
 	err := do(r.Context(), actorOf(r, v), access.Kind(r.PostForm.Get("kind")), r.PostForm["item"])
-	if fault, ok := errors.AsType[*agency.Fault](err); ok {
-		return h.restoredShow(w, r, v, fault.Text(v.Lang))
+	if fault, ok := errors.AsType[*i18n.Error](err); ok {
+		return h.restoredShow(w, r, v, fault.In(v.Lang))
 	}
 	if fault := accountFault(v.Words, err); fault != "" {
 		return h.restoredShow(w, r, v, fault)

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/replication/province/agency"
 )
@@ -47,12 +48,12 @@ type sharingBody struct {
 	Own                         any
 }
 
-// showSharing shows a page, with the words of what went wrong if that is an agency.Fault.
+// showSharing shows a page, with the words of what went wrong if that is an i18n.Error.
 func (h *hubPages) showSharing(w http.ResponseWriter, r *http.Request, v *localui.Visit, name, titleKey string, own any, wrong error) error {
 	b := sharingBody{Site: h.sharingSite(r), Done: r.URL.Query().Has("xong"), Manage: h.may(v, manage), Audit: h.may(v, audit), Public: h.o.Sharing.Public() != "", Own: own}
 	status := http.StatusOK
-	if f, ok := errors.AsType[*agency.Fault](wrong); ok {
-		status, b.Fault = http.StatusUnprocessableEntity, f.Text(v.Lang)
+	if f, ok := errors.AsType[*i18n.Error](wrong); ok {
+		status, b.Fault = http.StatusUnprocessableEntity, f.In(v.Lang)
 	} else if wrong != nil {
 		return wrong
 	}

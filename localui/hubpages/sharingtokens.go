@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/printout"
@@ -82,7 +83,7 @@ func grantOf(f url.Values, words localui.Words) (g agency.Grant, wrong error) {
 		d, err := population.ParseViDate(typed)
 		if typed != "" && (err != nil || d.IsZero()) {
 			text := words.Text("token.bad_date", "field", words.Text("token."+field))
-			wrong = &agency.Fault{Vi: text, En: text}
+			wrong = i18n.NewError(text, text)
 		}
 		return d
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/exchange/export"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -81,7 +82,7 @@ func (h *hubPages) standingOf(r *http.Request) (s stations.Standing, err error) 
 	if err == nil {
 		s, err = h.o.Stations.Office.Standing(n)
 	}
-	if errors.As(err, new(stations.Fault)) {
+	if errors.As(err, new(*i18n.Error)) {
 		err = localui.ErrNoStation
 	}
 	return s, err
@@ -136,7 +137,7 @@ func (h *hubPages) standingPost(w http.ResponseWriter, r *http.Request, v *local
 
 func (h *hubPages) decideAboutStation(r *http.Request, v *localui.Visit, s stations.Standing) (err error) {
 	if r.PostForm.Get("sure") == "" {
-		return stations.Fault{Vi: "Chưa làm gì. Hãy đánh dấu ô xác nhận rồi bấm lại.", En: "Nothing was done. Tick the box and press again."}
+		return i18n.NewError("Chưa làm gì. Hãy đánh dấu ô xác nhận rồi bấm lại.", "Nothing was done. Tick the box and press again.")
 	}
 	office, do, about := h.o.Stations.Office, r.PostForm.Get("do"), fmt.Sprint(s.Station)
 	switch do {

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/printout"
 	"tramxa/replication/fsm"
@@ -69,9 +70,9 @@ func (h *hubPages) viewOfInvited(i stations.Invited) invitedView {
 
 // stationFault words what an operator has got wrong. Other errors are returned.
 func stationFault(v *localui.Visit, err error) (text string, status int, _ error) {
-	var fault stations.Fault
+	var fault *i18n.Error
 	if errors.As(err, &fault) {
-		return localui.Text(fault).In(v.Lang), http.StatusUnprocessableEntity, nil
+		return fault.In(v.Lang), http.StatusUnprocessableEntity, nil
 	}
 	return "", http.StatusOK, err
 }
@@ -110,7 +111,7 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 func typedStation(text string) (journal.Station, error) {
 	n, err := strconv.ParseUint(cmp.Or(strings.TrimSpace(text), "0"), 10, 32)
 	if err != nil {
-		return 0, stations.Fault{Vi: "Số trạm chỉ gồm chữ số, ví dụ 12.", En: "A station's number has digits only, such as 12."}
+		return 0, i18n.NewError("Số trạm chỉ gồm chữ số, ví dụ 12.", "A station's number has digits only, such as 12.")
 	}
 	return journal.Station(n), nil
 }

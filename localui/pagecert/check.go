@@ -12,33 +12,33 @@ import (
 	"runtime"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
-	"tramxa/localui"
 )
 
 // maxFile bounds a PEM file: a chain has about 6 kB.
 const maxFile = 256 << 10
 
 // read reads a pair; nil with what is wrong when the files are none.
-func read(certFile, keyFile string) (*tls.Certificate, localui.Text) {
+func read(certFile, keyFile string) (*tls.Certificate, i18n.Text) {
 	cert, wrong := readPEM(certFile, "CERTIFICATE")
-	if wrong != (localui.Text{}) {
+	if wrong != (i18n.Text{}) {
 		return nil, wrong
 	}
 	key, wrong := readPEM(keyFile, "PRIVATE KEY")
-	if wrong != (localui.Text{}) {
+	if wrong != (i18n.Text{}) {
 		return nil, wrong
 	}
 	if bytes.Contains(key, []byte("ENCRYPTED")) {
-		return nil, fault("Khóa trong %s còn đặt mật khẩu. Bỏ mật khẩu: openssl pkey -in %[1]s -out khoa.pem",
+		return nil, i18n.Sprintf("Khóa trong %s còn đặt mật khẩu. Bỏ mật khẩu: openssl pkey -in %[1]s -out khoa.pem",
 			"The key in %s is locked with a password. Take it off: openssl pkey -in %[1]s -out key.pem", keyFile)
 	}
 	pair, err := match(cert, key)
 	if err != nil {
-		return nil, fault("Chứng thư %s và khóa %s không đi với nhau (%v). Lấy cả hai tệp của cùng một lần cấp.",
+		return nil, i18n.Sprintf("Chứng thư %s và khóa %s không đi với nhau (%v). Lấy cả hai tệp của cùng một lần cấp.",
 			"The certificate %s and the key %s do not belong together (%v). Take both files of the same issue.", certFile, keyFile, err)
 	}
-	return &pair, localui.Text{}
+	return &pair, i18n.Text{}
 }
 
 // match finds the certificate of the key among those of a file: what was turned from a
@@ -59,14 +59,14 @@ func match(certs, key []byte) (pair tls.Certificate, err error) {
 }
 
 // readPEM reads a file that has a block whose name ends with kind.
-func readPEM(name, kind string) ([]byte, localui.Text) {
+func readPEM(name, kind string) ([]byte, i18n.Text) {
 	b, err := vfs.ReadFile(vfs.OS, name, maxFile)
 	if errors.Is(err, os.ErrPermission) {
-		return nil, fault("tramxa không được quyền đọc %s. Cho người dùng của dịch vụ (tramxa) đọc tệp này.",
+		return nil, i18n.Sprintf("tramxa không được quyền đọc %s. Cho người dùng của dịch vụ (tramxa) đọc tệp này.",
 			"tramxa may not read %s. Let the user of the service (tramxa) read it.", name)
 	}
 	if err != nil {
-		return nil, fault("Không đọc được tệp chứng thư: %v", "A file of the certificate cannot be read: %v", err)
+		return nil, i18n.Sprintf("Không đọc được tệp chứng thư: %v", "A file of the certificate cannot be read: %v", err)
 	}
 	for rest := b; ; {
 		var block *pem.Block
@@ -74,10 +74,10 @@ func readPEM(name, kind string) ([]byte, localui.Text) {
 			break
 		}
 		if strings.HasSuffix(block.Type, kind) {
-			return b, localui.Text{}
+			return b, i18n.Text{}
 		}
 	}
-	return nil, fault("%s không có phần “%s” dạng PEM. Tệp .pfx thì gõ: openssl pkcs12 -nodes -in TỆP.pfx -out tat-ca.pem, rồi dùng tat-ca.pem cho cả chứng thư và khóa.",
+	return nil, i18n.Sprintf("%s không có phần “%s” dạng PEM. Tệp .pfx thì gõ: openssl pkcs12 -nodes -in TỆP.pfx -out tat-ca.pem, rồi dùng tat-ca.pem cho cả chứng thư và khóa.",
 		"%s has no PEM part %q. For a .pfx file type: openssl pkcs12 -nodes -in FILE.pfx -out all.pem, and take all.pem for both certificate and key.", name, kind)
 }
 
@@ -92,17 +92,17 @@ func missing(leaf *x509.Certificate, hosts []string) (list []string) {
 }
 
 // unsuited says what browsers, or people on this machine, would make of a pair.
-func (f *Files) unsuited(pair *tls.Certificate) (none localui.Text) {
+func (f *Files) unsuited(pair *tls.Certificate) (none i18n.Text) {
 	if list := missing(pair.Leaf, f.o.Hosts); len(list) > 0 {
-		return fault("Chứng thư không mang tên %s, trình duyệt sẽ báo lỗi. Nó mang tên: %s.",
+		return i18n.Sprintf("Chứng thư không mang tên %s, trình duyệt sẽ báo lỗi. Nó mang tên: %s.",
 			"The certificate does not stand for %s, so browsers warn. It stands for: %s.", strings.Join(list, ", "), strings.Join(pair.Leaf.DNSNames, ", "))
 	}
 	if !known(pair.Leaf.PublicKey) {
-		return fault("Trình duyệt không nhận loại khóa của chứng thư này. Xin cấp lại với khóa RSA 2048 hoặc ECDSA P-256.",
+		return i18n.Sprintf("Trình duyệt không nhận loại khóa của chứng thư này. Xin cấp lại với khóa RSA 2048 hoặc ECDSA P-256.",
 			"Browsers do not take this kind of key. Have the certificate issued for an RSA 2048 or ECDSA P-256 key.")
 	}
 	if info, err := os.Stat(f.o.Key); err == nil && runtime.GOOS != "windows" && info.Mode().Perm()&0o007 != 0 {
-		return fault("Ai dùng máy chủ này cũng đọc được khóa. Gõ: chmod o= %s",
+		return i18n.Sprintf("Ai dùng máy chủ này cũng đọc được khóa. Gõ: chmod o= %s",
 			"Everybody on this server can read the key. Type: chmod o= %s", f.o.Key)
 	}
 	return f.unknown(pair)
@@ -120,7 +120,7 @@ func known(key any) bool {
 
 // unknown says when browsers find no way from a certificate to an authority they know.
 // An office may have one of its own: then the file must lead up to it.
-func (f *Files) unknown(pair *tls.Certificate) (none localui.Text) {
+func (f *Files) unknown(pair *tls.Certificate) (none i18n.Text) {
 	roots, err := f.o.Roots()
 	if err != nil || roots.Equal(x509.NewCertPool()) { // this system cannot tell
 		return none
@@ -137,7 +137,7 @@ func (f *Files) unknown(pair *tls.Certificate) (none localui.Text) {
 	case !errors.As(err, &stranger):
 		return none
 	case len(pair.Certificate) == 1:
-		return fault("Tệp %s chỉ có một chứng thư, thiếu của nơi cấp. Dùng tệp đầy đủ (thường tên fullchain.pem).",
+		return i18n.Sprintf("Tệp %s chỉ có một chứng thư, thiếu của nơi cấp. Dùng tệp đầy đủ (thường tên fullchain.pem).",
 			"%s holds one certificate and not those of its issuers. Take the whole chain (mostly named fullchain.pem).", f.o.Cert)
 	case f.o.Public:
 		return NotPublic
@@ -147,7 +147,7 @@ func (f *Files) unknown(pair *tls.Certificate) (none localui.Text) {
 
 // NotPublic is what is wrong with a certificate of an office's own authority where
 // everybody's phone has to know it.
-var NotPublic = localui.Text{
+var NotPublic = i18n.Text{
 	Vi: "Điện thoại của cộng tác viên không biết nơi cấp chứng thư này. Cần chứng thư của một nơi cấp công khai.",
 	En: "The collaborators' phones do not know who issued this certificate. It takes one of a public authority.",
 }

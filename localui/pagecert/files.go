@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 )
 
 // Options say which files hold a certificate and what it is for.
@@ -31,7 +31,7 @@ type Files struct {
 	mu     sync.Mutex
 	looked time.Time
 	pair   *tls.Certificate // serves; nil: none has been there yet
-	fault  localui.Text     // of the files as they are now, but for dates
+	fault  i18n.Text        // of the files as they are now, but for dates
 }
 
 // lookEvery is how old what is known of the files may be.
@@ -76,7 +76,7 @@ func (f *Files) State() State {
 	s := State{Fault: f.fault}
 	if f.pair != nil {
 		s.Until = f.pair.Leaf.NotAfter
-		if s.Fault == (localui.Text{}) {
+		if s.Fault == (i18n.Text{}) {
 			s.Fault = dates(f.pair.Leaf, f.o.Now())
 		}
 	}
@@ -98,7 +98,7 @@ func (f *Files) look() {
 			f.pair = pair
 		}
 	}
-	if f.fault = wrong; wrong != before && wrong != (localui.Text{}) {
+	if f.fault = wrong; wrong != before && wrong != (i18n.Text{}) {
 		f.o.Log.Error("certificate for pages", "problem", wrong.En)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"crypto/tls"
 	"strings"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Managed serves a certificate that the hub renews by ACME. It falls back to manually installed
@@ -47,15 +49,15 @@ func (m Managed) State() State {
 		return m.Files.State()
 	}
 	if pair == nil {
-		return State{Fault: fault("Chưa có chứng thư. Gõ “tramxa hub acme start” để xin, hoặc “tramxa hub acme status” để xem lý do.",
+		return State{Fault: i18n.Sprintf("Chưa có chứng thư. Gõ “tramxa hub acme start” để xin, hoặc “tramxa hub acme status” để xem lý do.",
 			"There is no certificate yet. Order one with 'tramxa hub acme start', or see why with 'tramxa hub acme status'.")}
 	}
 	s := State{Until: pair.Leaf.NotAfter}
 	if list := missing(pair.Leaf, m.Hosts); len(list) > 0 {
-		s.Fault = fault("Chứng thư không mang tên %s. Gõ lại “tramxa hub acme start” với đủ các tên.",
+		s.Fault = i18n.Sprintf("Chứng thư không mang tên %s. Gõ lại “tramxa hub acme start” với đủ các tên.",
 			"The certificate does not cover %s. Run 'tramxa hub acme start' again with all names.", strings.Join(list, ", "))
 	} else if time.Until(s.Until) < soon(pair.Leaf) {
-		s.Fault = fault("Chứng thư chỉ dùng được đến ngày %s và chưa được gia hạn. Gõ “tramxa hub acme status” để xem lý do.",
+		s.Fault = i18n.Sprintf("Chứng thư chỉ dùng được đến ngày %s và chưa được gia hạn. Gõ “tramxa hub acme status” để xem lý do.",
 			"The certificate is valid only until %s and has not been renewed. 'tramxa hub acme status' says why.", s.Until.Local().Format("02/01/2006"))
 	}
 	return s

@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 )
 
 var day0 = time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)
@@ -119,7 +119,7 @@ func TestRenewedFilesAreTakenAndBrokenOnesAreNot(t *testing.T) {
 		t.Helper()
 		now = now.Add(lookEvery)
 		got := f.State().Fault
-		if want == "" && got != (localui.Text{}) || !strings.Contains(got.En, want) || (got.Vi == "") != (got.En == "") {
+		if want == "" && got != (i18n.Text{}) || !strings.Contains(got.En, want) || (got.Vi == "") != (got.En == "") {
 			t.Errorf("said %q, want %q", got, want)
 		}
 	}
@@ -182,7 +182,7 @@ func TestWrongFilesAreExplained(t *testing.T) {
 		}
 	}
 	o.put(slices.Concat([]byte("Bag Attributes\n"), key, certPEM(o.issuer), alone), slices.Concat(certPEM(o.issuer), key)) // out of a .pfx file
-	if got := o.open(&now, "tinh.example").State(); got.Fault != (localui.Text{}) || !got.Until.Equal(day0.AddDate(0, 0, 90)) {
+	if got := o.open(&now, "tinh.example").State(); got.Fault != (i18n.Text{}) || !got.Until.Equal(day0.AddDate(0, 0, 90)) {
 		t.Errorf("the issuer before the certificate: %+v", got)
 	}
 	o.put(cert, key)

@@ -2,22 +2,16 @@ package pagecert
 
 import (
 	"crypto/x509"
-	"fmt"
 	"time"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 )
 
 // State is how a certificate stands now.
 type State struct {
-	Until time.Time    // when it ends; zero: there is none, and nobody is served
-	Own   bool         // of the hub's own authority, which renews it
-	Fault localui.Text // what is wrong and what to do; none: nothing
-}
-
-// fault words what is wrong; both texts take the same arguments.
-func fault(vi, en string, args ...any) localui.Text {
-	return localui.Text{Vi: fmt.Sprintf(vi, args...), En: fmt.Sprintf(en, args...)}
+	Until time.Time // when it ends; zero: there is none, and nobody is served
+	Own   bool      // of the hub's own authority, which renews it
+	Fault i18n.Text // what is wrong and what to do; none: nothing
 }
 
 // soon is how long before its end somebody has to see to a certificate that nobody
@@ -27,17 +21,17 @@ func soon(leaf *x509.Certificate) time.Duration {
 }
 
 // dates says what is wrong with the dates of a certificate.
-func dates(leaf *x509.Certificate, now time.Time) (f localui.Text) {
+func dates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
 	day := leaf.NotAfter.Local().Format("02/01/2006")
 	switch {
 	case now.After(leaf.NotAfter):
-		return fault("Chứng thư đã hết hạn ngày %s, trình duyệt không cho vào. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
+		return i18n.Sprintf("Chứng thư đã hết hạn ngày %s, trình duyệt không cho vào. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
 			"The certificate ended on %s and browsers let nobody in. Renew it and replace the files; no restart is needed.", day)
 	case now.Before(leaf.NotBefore):
-		return fault("Chứng thư chỉ có hiệu lực từ %s. Đồng hồ máy chủ có đúng không?",
+		return i18n.Sprintf("Chứng thư chỉ có hiệu lực từ %s. Đồng hồ máy chủ có đúng không?",
 			"The certificate begins on %s only. Is the clock of this server right?", leaf.NotBefore.Local().Format("15:04 02/01/2006"))
 	case leaf.NotAfter.Sub(now) < soon(leaf):
-		return fault("Chứng thư sẽ hết hạn ngày %s. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
+		return i18n.Sprintf("Chứng thư sẽ hết hạn ngày %s. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
 			"The certificate ends on %s. Renew it and replace the files; no restart is needed.", day)
 	}
 	return f

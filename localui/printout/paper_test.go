@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 )
@@ -16,7 +17,7 @@ var sheetFacts = SheetFacts{Place: "Trạm y tế xã Ia Grai", Unit: "Xã Ia Gr
 	Date: population.Date{Year: 2027, Month: 3, Day: 20}, Code: "7KQ2MA-VX3P8C-0TWN5D-H4RJ9E-B6YZ1F", Asked: []int{1, 4}, Fingerprint: "AB12 CD34 EF56 7890"}
 
 func healthFacts() HealthFacts {
-	text := func(s string) localui.Text { return localui.Text{Vi: s} }
+	text := func(s string) i18n.Text { return i18n.Text{Vi: s} }
 	var rows []localui.Row
 	for range 15 {
 		rows = append(rows, localui.Row{Label: text("Đĩa cứng"), Value: text("WDC WD3200, 320 GB, 41.200 giờ chạy, 12 cung hỏng đã thay"), State: "warn", Hint: text("Sao lưu mỗi đêm ra USB và thay đĩa trong tháng này.")})

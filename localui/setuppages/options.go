@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 )
 
@@ -20,7 +21,7 @@ type Options struct {
 	Save func([]byte) error
 	// Finish makes the station and its head's account. It is called once at a
 	// time, goes on when the browser has gone, and never again after it answered
-	// nil; called again after an error it must find its way from there. A Refusal
+	// nil; called again after an error it must find its way from there. An *i18n.Error
 	// is shown as it stands, of other errors their text with a hint. Required.
 	Finish func(ctx context.Context, a Answers) error
 	// Recovery is what the recovery sheet shows: the same at every call until
@@ -45,7 +46,7 @@ type Options struct {
 	// CheckPin refuses what is no public key of a hub; nil: anything is taken.
 	CheckPin func(pin string) error
 	// Take reads a file the technician has brought: a seed, or the key file of an
-	// existing station, which it keeps outside the data for Restore. Refusal for
+	// existing station, which it keeps outside the data for Restore. An *i18n.Error for
 	// what it does not know. nil: no upload.
 	Take func(ctx context.Context, content []byte) (Taken, error)
 	// Sticks lists files of these kinds on sticks plugged in; TakeFrom reads one
@@ -136,21 +137,21 @@ type Recovery struct {
 
 // Taken is what a file gave. Zero fields leave the answers as they are.
 type Taken struct {
-	What    localui.Text // what kind of file it is, for the page
+	What    i18n.Text // what kind of file it is, for the page
 	Prefill Prefill
 	KeyFile bool // it was the key of an existing station, and is kept for Restore
 }
 
 // StickFile is a file found on a stick.
 type StickFile struct {
-	ID    string       // given back to TakeFrom; at most 200 bytes
-	Label localui.Text // kind, name, stick
+	ID    string    // given back to TakeFrom; at most 200 bytes
+	Label i18n.Text // kind, name, stick
 }
 
 // BackupChoice is a backup that could be restored.
 type BackupChoice struct {
-	ID        string       // given back to Restore; at most 200 bytes
-	Label     localui.Text // commune, station, day
-	Detail    localui.Text // where it lies, its size
-	NeedsCode bool         // the recovery code must be typed
+	ID        string    // given back to Restore; at most 200 bytes
+	Label     i18n.Text // commune, station, day
+	Detail    i18n.Text // where it lies, its size
+	NeedsCode bool      // the recovery code must be typed
 }

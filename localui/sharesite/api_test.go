@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/indicator"
@@ -212,7 +213,7 @@ func (w *world) openData(t *testing.T) {
 		}
 	}
 	refused := func(year int, incomplete bool) {
-		if _, err := opendata.Publish(t.Context(), w.office, "lan", year, incomplete); !errors.As(err, new(*agency.Fault)) {
+		if _, err := opendata.Publish(t.Context(), w.office, "lan", year, incomplete); !errors.As(err, new(*i18n.Error)) {
 			t.Errorf("%d: %v", year, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"golang.org/x/time/rate"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/staff"
 )
@@ -125,7 +126,7 @@ func (s *site) explain(err error, lang string) (status int, words string, header
 		seconds := strconv.Itoa(int(math.Ceil(time.Duration(wait).Seconds())))
 		return http.StatusTooManyRequests, text("agency.too_soon", "n", seconds), http.Header{"Retry-After": {seconds}}
 	}
-	f, _ := errors.AsType[*agency.Fault](err)
+	f, _ := errors.AsType[*i18n.Error](err)
 	switch f {
 	case nil:
 		if !errors.Is(err, context.Canceled) {
@@ -133,13 +134,13 @@ func (s *site) explain(err error, lang string) (status int, words string, header
 		}
 		return http.StatusServiceUnavailable, text("agency.busy"), http.Header{"Retry-After": {"30"}}
 	case agency.ErrToken, agency.ErrSuspended:
-		return http.StatusUnauthorized, f.Text(lang), http.Header{"Www-Authenticate": {"Bearer"}}
+		return http.StatusUnauthorized, f.In(lang), http.Header{"Www-Authenticate": {"Bearer"}}
 	case agency.ErrSpent:
-		return http.StatusTooManyRequests, f.Text(lang), http.Header{"Retry-After": {"3600"}}
+		return http.StatusTooManyRequests, f.In(lang), http.Header{"Retry-After": {"3600"}}
 	case agency.ErrScope, agency.ErrBorders:
-		return http.StatusForbidden, f.Text(lang), nil
+		return http.StatusForbidden, f.In(lang), nil
 	case agency.ErrChanged:
-		return http.StatusConflict, f.Text(lang), nil
+		return http.StatusConflict, f.In(lang), nil
 	}
-	return http.StatusUnprocessableEntity, f.Text(lang), nil
+	return http.StatusUnprocessableEntity, f.In(lang), nil
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
@@ -24,14 +25,14 @@ const OpenAt = At + "du-lieu-mo"
 // App is a page that a phone installs.
 type App struct {
 	Path, List string // List is "" for the indicators
-	Title      localui.Text
+	Title      i18n.Text
 }
 
 // Apps are the indicators and then the lists.
 func Apps() []App {
-	all := []App{{Path: At + "so-lieu/", Title: localui.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
+	all := []App{{Path: At + "so-lieu/", Title: i18n.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
 	for _, l := range agencylist.Lists() {
-		all = append(all, App{At + "danh-sach/" + l.Name + "/", l.Name, localui.Text{Vi: l.Vi, En: l.En}})
+		all = append(all, App{At + "danh-sach/" + l.Name + "/", l.Name, i18n.Text{Vi: l.Vi, En: l.En}})
 	}
 	return all
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/exchange/export"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -213,7 +214,7 @@ func (s *station) printPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	over, started := s.prints.start(v.User.Number, func(ctx context.Context, say localui.Progress) printed {
 		o.Progress = func(done, total int) {
-			say(localui.Text{Vi: "Đang soạn các tờ Sổ A0", En: "Making the sheets of the A0 book"}, int64(done), int64(total))
+			say(i18n.Text{Vi: "Đang soạn các tờ Sổ A0", En: "Making the sheets of the A0 book"}, int64(done), int64(total))
 		}
 		made := s.sheetsOf(ctx, o)
 		if made.err == nil && o.Covers && f.Get("noi") == "" {

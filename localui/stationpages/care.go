@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/localui"
 )
@@ -213,7 +214,7 @@ func (s *station) updatePost(w http.ResponseWriter, r *http.Request, v *localui.
 // sentence is what an error says to people: of a Refusal the text meant for
 // them; the words of another are the log's.
 func sentence(w localui.Words, err error) string {
-	var r localui.Refusal
+	var r *i18n.Error
 	if errors.As(err, &r) {
 		return r.In(w.Lang)
 	}

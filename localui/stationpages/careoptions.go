@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui"
 )
@@ -49,7 +50,7 @@ type Care struct {
 
 // Warning is one thing that somebody should do something about.
 type Warning struct {
-	Text localui.Text
+	Text i18n.Text
 	Bad  bool // it is urgent
 }
 
@@ -72,13 +73,13 @@ type BackupPlace struct {
 // UpdateStatus is which program runs and what may follow it.
 type UpdateStatus struct {
 	Version, Commit string
-	Build           string       // SHA-256 of the running program, hexadecimal
-	Development     bool         // built without release keys: takes no updates
-	Trial           bool         // not confirmed yet
-	Previous        string       // version it can return to; "" none
-	Offered         string       // version that is ready to be taken; "" none
-	Stage           string       // what is being done: "", checking, fetching, trying; waiting: for what runs to end, then the station starts again
-	Percent         int          // of fetching
-	Refused         string       // version that was tried and did not stay; "" none
-	Why             localui.Text // why
+	Build           string    // SHA-256 of the running program, hexadecimal
+	Development     bool      // built without release keys: takes no updates
+	Trial           bool      // not confirmed yet
+	Previous        string    // version it can return to; "" none
+	Offered         string    // version that is ready to be taken; "" none
+	Stage           string    // what is being done: "", checking, fetching, trying; waiting: for what runs to end, then the station starts again
+	Percent         int       // of fetching
+	Refused         string    // version that was tried and did not stay; "" none
+	Why             i18n.Text // why
 }

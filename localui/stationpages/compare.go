@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -65,7 +66,7 @@ func (s *station) compare(ctx context.Context, v intakeView, say localui.Progres
 		list = append(list, match.Person{Ref: uint64(len(list) + 1), Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Insurance: m.Insurance,
 			Mother: match.Kin{Name: p.Kin.Mother.Name}, Father: match.Kin{Name: p.Kin.Father.Name}})
 	}
-	say(localui.Text{Vi: "Đang so với sổ", En: "comparing with the book"}, 0, 0)
+	say(i18n.Text{Vi: "Đang so với sổ", En: "comparing with the book"}, 0, 0)
 	var book []match.Person
 	err := s.view(ctx, func(b *register.View) (err error) {
 		book, err = match.Book(b, true)

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -51,15 +52,21 @@ type held struct {
 
 // heldLine is a line of the file with what is the matter.
 type heldLine struct {
-	Sheet   string       `json:"sheet,omitempty"`
-	Line    int          `json:"line"`
-	Rows    int          `json:"rows,omitempty"` // of a whole sheet; Line is then 0
-	Name    string       `json:"name,omitempty"`
-	Href    string       `json:"href,omitempty"` // the person's page
-	Column  localui.Text `json:"column"`
-	Written string       `json:"written,omitempty"`
-	Why     localui.Text `json:"why"`
+	Sheet   string     `json:"sheet,omitempty"`
+	Line    int        `json:"line"`
+	Rows    int        `json:"rows,omitempty"` // of a whole sheet; Line is then 0
+	Name    string     `json:"name,omitempty"`
+	Href    string     `json:"href,omitempty"` // the person's page
+	Column  storedText `json:"column"`
+	Written string     `json:"written,omitempty"`
+	Why     storedText `json:"why"`
 }
+
+// storedText is an i18n.Text with the JSON keys of stored import results, "Vi" and "En".
+type storedText struct{ Vi, En string }
+
+// In returns the text in the given language.
+func (t storedText) In(lang string) string { return i18n.Text(t).In(lang) }
 
 // HasHealth reports whether the file says anything about mục II.
 func (o outcome) HasHealth() bool { return o.Health != importer.HealthCounts{} }
@@ -77,7 +84,7 @@ func (h *held) add(l heldLine) {
 
 // importOptions are those of an import by who handed the list in; stage tells the
 // page what is being done.
-func (s *station) importOptions(v intakeView, stage localui.Text, say localui.Progress) importer.Options {
+func (s *station) importOptions(v intakeView, stage i18n.Text, say localui.Progress) importer.Options {
 	o := s.o.Lists.Import()
 	o.Actor, o.Source = v.By, v.File
 	o.Progress = func(_ string, done, total int) { say(stage, int64(done), int64(total)) }
@@ -109,7 +116,7 @@ func (s *station) foresee(ctx context.Context, v intakeView, say localui.Progres
 		return nil, err
 	}
 	book := importer.Assemble(v.Plan, o)
-	res, err := importer.Foresee(ctx, book, s.importOptions(v, localui.Text{Vi: "Đang xem trước", En: "looking ahead"}, say))
+	res, err := importer.Foresee(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "looking ahead"}, say))
 	if err != nil {
 		return nil, err
 	}
@@ -143,16 +150,16 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 			names[x.At] = x.Member.Name
 		}
 	}
-	at := func(line int, c columnmap.Column, why localui.Text) heldLine {
+	at := func(line int, c columnmap.Column, why storedText) heldLine {
 		h := heldLine{Name: names[line], Why: why}
 		h.Sheet, h.Line = p.Where(line)
 		if c != "" {
-			h.Column = localui.Text{Vi: c.Label("vi"), En: c.Label("en")}
+			h.Column = storedText{Vi: c.Label("vi"), En: c.Label("en")}
 		}
 		return h
 	}
 	for _, r := range res.Refused {
-		h := at(r.Line, r.Column, localui.Text{Vi: r.Text("vi"), En: r.Text("en")})
+		h := at(r.Line, r.Column, storedText{Vi: r.Text("vi"), En: r.Text("en")})
 		if r.Person != 0 {
 			h.Href = "/nguoi/" + r.Person.String()
 			o.Counted.add(h)
@@ -160,18 +167,18 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 		o.Refused.add(h)
 	}
 	for _, l := range res.Lost {
-		h := at(l.Line, l.Column, localui.Text{Vi: l.Text("vi"), En: l.Text("en")})
+		h := at(l.Line, l.Column, storedText{Vi: l.Text("vi"), En: l.Text("en")})
 		h.Written = l.Written
 		o.Lost.add(h)
 	}
 	for _, d := range res.Doubles {
-		h := at(d.Line, "", localui.Text{})
+		h := at(d.Line, "", storedText{})
 		if other := book.Person(d.Other); d.Other != 0 && other != nil {
-			h.Why = localui.Text{Vi: other.Name + " · " + other.Born.Vi() + " (trong sổ)", En: other.Name + " · " + other.Born.Vi() + " (in the book)"}
+			h.Why = storedText{Vi: other.Name + " · " + other.Born.Vi() + " (trong sổ)", En: other.Name + " · " + other.Born.Vi() + " (in the book)"}
 		} else {
 			_, line := p.Where(d.OtherLine)
 			n := strconv.Itoa(line)
-			h.Why = localui.Text{Vi: names[d.OtherLine] + " (dòng " + n + ")", En: names[d.OtherLine] + " (line " + n + ")"}
+			h.Why = storedText{Vi: names[d.OtherLine] + " (dòng " + n + ")", En: names[d.OtherLine] + " (line " + n + ")"}
 		}
 		o.Doubles.add(h)
 	}
@@ -222,7 +229,7 @@ func (s *station) bring(by uint32, date population.Date) error {
 	now.By = by
 	s.imports.work(func(ctx context.Context, say localui.Progress) error {
 		f.book.SetDate(date)
-		res, err := importer.Run(ctx, f.book, s.importOptions(now, localui.Text{Vi: "Đang ghi vào sổ", En: "writing into the book"}, say))
+		res, err := importer.Run(ctx, f.book, s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "writing into the book"}, say))
 		if err != nil {
 			return err
 		}
@@ -247,13 +254,13 @@ func (s *station) takeBack(by uint32, op uint64) {
 			return err
 		}
 		u, err := s.o.Registrar.Undo(ctx, by, journal.Seq(op), func(done, total int) {
-			say(localui.Text{Vi: "Đang lấy lại", En: "taking back"}, int64(done), int64(total))
+			say(i18n.Text{Vi: "Đang lấy lại", En: "taking back"}, int64(done), int64(total))
 		})
 		if err != nil {
 			return err
 		}
 		if len(u.Findings) > 0 {
-			return localui.Refusal{Text: localui.Text{Vi: findingsText(u.Findings, "vi"), En: findingsText(u.Findings, "en")}}
+			return i18n.NewError(findingsText(u.Findings, "vi"), findingsText(u.Findings, "en"))
 		}
 		return s.imports.note(func(k *kept) {
 			var o outcome

@@ -199,7 +199,7 @@ func asideOf(p *columnmap.Plan) (list held) {
 			if a.Doubtful() != doubtful {
 				continue
 			}
-			l := heldLine{Written: a.Text, Why: localui.Text{Vi: a.Reason.Text("vi"), En: a.Reason.Text("en")}}
+			l := heldLine{Written: a.Text, Why: storedText{Vi: a.Reason.Text("vi"), En: a.Reason.Text("en")}}
 			if l.Sheet, l.Line = places.Where(a.At); l.Line == 0 {
 				l.Rows = a.Rows
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -76,7 +77,7 @@ func (s *station) sectorPage(w http.ResponseWriter, r *http.Request, v *localui.
 
 func (s *station) sectorLine(w localui.Words, l agencylist.List, day population.Date, f agencylist.Found) sectorLine {
 	of := url.Values{"ds": {l.Name}, "ngay": {day.String()}}
-	line := sectorLine{Title: localui.Text{Vi: l.Vi, En: l.En}.In(w.Lang), Form: l.Form, Blank: strings.Join(l.Blank(), " · "),
+	line := sectorLine{Title: i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang), Form: l.Form, Blank: strings.Join(l.Blank(), " · "),
 		Persons: len(f.Persons), Unsure: len(f.Unsure), Doubts: sectorAt + "?" + url.Values{"ngay": {day.Vi()}, "chua-ro": {l.Name}}.Encode()}
 	if line.Persons > 0 {
 		line.Download = s.downloadView(w, "co-quan", of)
@@ -91,7 +92,7 @@ func (s *station) sectorLine(w localui.Words, l agencylist.List, day population.
 // the book can be completed.
 func (s *station) sectorDoubts(book *register.View, w localui.Words, l agencylist.List, day population.Date, unsure []agencylist.Unsure, q url.Values) *listBody {
 	person := func(i int) *population.Person { return cmp.Or(book.Person(unsure[i].Person), new(population.Person)) }
-	missing := func(i int) string { return localui.Text{Vi: unsure[i].Missing.Vi, En: unsure[i].Missing.En}.In(w.Lang) }
+	missing := func(i int) string { return unsure[i].Missing.In(w.Lang) }
 	doubts := &list{Count: len(unsure), Columns: []listColumn{
 		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return orderOfName(person(i).Name) }},
 		{Label: "f.born", Class: "mono"},
@@ -107,7 +108,7 @@ func (s *station) sectorDoubts(book *register.View, w localui.Words, l agencylis
 	at := url.Values{"ngay": {day.Vi()}}
 	up := localui.Link{Href: sectorAt + "?" + at.Encode(), Label: w.Text("sector.title")}
 	at.Set("chua-ro", l.Name)
-	return &listBody{Up: up, Title: w.Text("sector.unsure_of", "list", localui.Text{Vi: l.Vi, En: l.En}.In(w.Lang)), About: w.Text("sector.unsure_about"),
+	return &listBody{Up: up, Title: w.Text("sector.unsure_of", "list", i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang)), About: w.Text("sector.unsure_about"),
 		List: doubts.view(w, sectorAt, at, q, "")}
 }
 

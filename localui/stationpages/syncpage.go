@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -126,7 +127,7 @@ func (s *station) meteredPost(w http.ResponseWriter, r *http.Request, v *localui
 		return localui.ErrNotFound
 	}
 	err := s.o.SetMetered(r.PostForm.Get("metered") != "")
-	var no localui.Refusal
+	var no *i18n.Error
 	if errors.As(err, &no) {
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
 	}

@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Finalize raises the data level and gives up rollback to a program that cannot read it.
@@ -33,7 +35,7 @@ func (t *stepper) finalized(level int) []Effect {
 	case t.s.Trial != nil:
 		return []Effect{No{errTrying(t.s)}}
 	case level > current.Formats.Writes:
-		return []Effect{No{refuse(ReasonFormats, text(
+		return []Effect{No{refuse(ReasonFormats, i18n.Sprintf(
 			"Phiên bản %s của máy này không ghi được dữ liệu mức %d. Hãy cập nhật trước.",
 			"version %s of this machine does not write data level %d; update it first", current.Version, level))}}
 	}

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // maxFound bounds how many bundles are looked at.
@@ -123,25 +125,25 @@ func (f openFile) open(trust Trust) (*Bundle, error) {
 
 // Best is the bundle with the highest sequence that may be installed here now,
 // with warnings. When there is none, the refusal is that of the highest.
-func (s *Store) Best(found []Found, c Choice) (Found, []Text, error) {
+func (s *Store) Best(found []Found, c Choice) (Found, []i18n.Text, error) {
 	var first error
 	for _, f := range found {
 		err := f.Err
 		if err == nil {
-			var warnings []Text
+			var warnings []i18n.Text
 			if warnings, err = s.Check(f.Release, c); err == nil {
 				return f, warnings, nil
 			}
 		}
 		if errors.Is(err, fs.ErrNotExist) {
-			err = &Refusal{ReasonSource, text(
+			err = &Refusal{ReasonSource, i18n.Sprintf(
 				"Không tìm thấy %s. Hãy kiểm tra lại tên hoặc cắm lại USB.",
 				"%s is not there; check the name, or plug the stick in again", f.Path), err}
 		}
 		first = cmp.Or(first, err)
 	}
 	if first == nil {
-		first = refuse(ReasonNothing, text(
+		first = refuse(ReasonNothing, i18n.Sprintf(
 			"Không tìm thấy gói cập nhật (*%s, hoặc trong thư mục %s). Hãy cắm USB, hoặc chỉ rõ tệp bằng --from.",
 			"no bundle was found (*%s, or in the folder %s); plug in the stick or name the file with --from", BundleExt, StickDir))
 	}

@@ -134,8 +134,8 @@ func TestPreflightRefusals(t *testing.T) {
 				return
 			}
 			no := refused(t, err, c.want)
-			if !strings.Contains(no.Text.VI, ".") {
-				t.Error(no.Text.VI)
+			if !strings.Contains(no.Text.Vi, ".") {
+				t.Error(no.Text.Vi)
 			}
 			if after := w.state(s); len(w.disk.Files()) != files || after.Count != before.Count {
 				t.Errorf("something was changed: %v", w.disk.Files())

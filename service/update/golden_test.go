@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files of formats that are not frozen yet")
@@ -56,7 +58,7 @@ func goldenState() State {
 	st, _ = Step(st, day, Confirmed{SHA256: Hash{1}})
 	st, _ = Step(st, day, Staged{Slot: SlotB, Program: Installed{Sequence: 43, Version: "1.3.0", SHA256: Hash{7}, Size: 16 << 20, Formats: oneTwo}})
 	st, _ = Step(st, day, Start{})
-	st, _ = Step(st, day, Failed{SHA256: Hash{7}, Reason: text("Phiên bản %s không chạy được: %s.", "version %s did not work: %s", "1.3.0", "said nothing for 60 s")})
+	st, _ = Step(st, day, Failed{SHA256: Hash{7}, Reason: i18n.Sprintf("Phiên bản %s không chạy được: %s.", "version %s did not work: %s", "1.3.0", "said nothing for 60 s")})
 	return st
 }
 

@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -21,7 +22,7 @@ const (
 
 // Needed checks a release that the hub offers and lists what this machine must
 // fetch of it: the patch from a program that it has, else the whole.
-func (s *Store) Needed(r Release) ([]Part, []Text, error) {
+func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
 	st, err := s.State()
 	if err != nil {
 		return nil, nil, err

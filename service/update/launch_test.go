@@ -229,7 +229,7 @@ func TestBadVersionsAreLeftByThemselves(t *testing.T) {
 			if st.Current.Version != "v1" || len(st.Left) != 1 || st.Left[0].Version != "v2" {
 				t.Fatalf("%+v", st)
 			}
-			t.Logf("%s: gone after %v: %s", behaviour, took.Round(10*time.Millisecond), st.Left[0].Reason.EN)
+			t.Logf("%s: gone after %v: %s", behaviour, took.Round(10*time.Millisecond), st.Left[0].Reason.En)
 		})
 	}
 }

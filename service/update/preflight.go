@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // margin is the disk space that an update must leave, in bytes.
@@ -23,10 +25,10 @@ type Question struct {
 
 // Preflight says whether a release may be installed. It touches nothing and is
 // asked before anything is touched. Warnings are for people and stop nothing.
-func Preflight(r Release, q Question) (warnings []Text, _ *Refusal) {
+func Preflight(r Release, q Question) (warnings []i18n.Text, _ *Refusal) {
 	f, ok := r.File(q.Machine.System, KindProgram)
 	if !ok {
-		return nil, refuse(ReasonSystem, text(
+		return nil, refuse(ReasonSystem, i18n.Sprintf(
 			"Gói cập nhật %s không có chương trình cho máy này (%s). Không có gì bị thay đổi. Hãy lấy gói dành cho máy này.",
 			"bundle %s has no program for this machine (%s); nothing was changed; get the bundle for this system", r.Version, q.Machine.System))
 	}
@@ -38,7 +40,7 @@ func Preflight(r Release, q Question) (warnings []Text, _ *Refusal) {
 		}
 	}
 	if q.Now.After(r.Expires) {
-		warnings = append(warnings, text(
+		warnings = append(warnings, i18n.Sprintf(
 			"Gói cập nhật đã quá hạn từ %s (theo đồng hồ máy này). Vẫn cài được; hãy hỏi tỉnh xem có gói mới hơn không.",
 			"the bundle expired on %s by this machine's clock; it is installed all the same; ask the province for a newer one", r.Expires.Format("2006-01-02")))
 	}
@@ -49,7 +51,7 @@ func checkChannel(r Release, _ ManifestFile, q Question) *Refusal {
 	if r.Channel == q.Channel {
 		return nil
 	}
-	return refuse(ReasonChannel, text(
+	return refuse(ReasonChannel, i18n.Sprintf(
 		"Gói cập nhật thuộc kênh %q, máy này nhận kênh %q. Không có gì bị thay đổi.",
 		"the bundle is of channel %q, this machine takes %q; nothing was changed", r.Channel, q.Channel))
 }
@@ -60,7 +62,7 @@ func checkOS(r Release, _ ManifestFile, q Question) *Refusal {
 		if o.System != system || q.Machine.OSVersion == "" || compareVersions(q.Machine.OSVersion, o.Version) >= 0 {
 			continue
 		}
-		return refuse(ReasonOS, text(
+		return refuse(ReasonOS, i18n.Sprintf(
 			"Phiên bản %s cần hệ điều hành %s %s trở lên, máy này là %s. Không có gì bị thay đổi. Hãy dùng USB cài hệ điều hành trạm.",
 			"version %s needs %s %s or later, this machine has %s; nothing was changed; use the stick with the station's own system", r.Version, o.System, o.Version, q.Machine.OSVersion))
 	}
@@ -72,7 +74,7 @@ func checkMemory(r Release, _ ManifestFile, q Question) *Refusal {
 	if q.Machine.RAM == 0 || q.Machine.RAM >= r.Requires.RAM-r.Requires.RAM/8 {
 		return nil
 	}
-	return refuse(ReasonMemory, text(
+	return refuse(ReasonMemory, i18n.Sprintf(
 		"Phiên bản %s cần %s bộ nhớ, máy này có %s. Không có gì bị thay đổi. Hãy thêm RAM hoặc giữ phiên bản đang chạy.",
 		"version %s needs %s of memory, this machine has %s; nothing was changed; add memory or stay with the running version", r.Version, bytesText(r.Requires.RAM), bytesText(q.Machine.RAM)))
 }
@@ -90,7 +92,7 @@ func checkDisk(r Release, f ManifestFile, q Question) *Refusal {
 func diskNeeded(f ManifestFile) int64 { return f.Size + 2*f.Packings[0].Size + margin }
 
 func errDiskFull(need, free int64) *Refusal {
-	return refuse(ReasonDisk, text(
+	return refuse(ReasonDisk, i18n.Sprintf(
 		"Ổ đĩa còn %s, cần %s để cập nhật. Không có gì bị thay đổi. Hãy dọn bớt ổ đĩa.",
 		"the disk has %s free, the update needs %s; nothing was changed; free some space first", bytesText(free), bytesText(need)))
 }
@@ -102,13 +104,13 @@ func checkOrder(r Release, f ManifestFile, q Question) *Refusal {
 	}
 	switch {
 	case f.SHA256 == cur.SHA256:
-		return refuse(ReasonCurrent, text("Máy đang chạy phiên bản %s rồi.", "version %s runs already", r.Version))
+		return refuse(ReasonCurrent, i18n.Sprintf("Máy đang chạy phiên bản %s rồi.", "version %s runs already", r.Version))
 	case r.Sequence < q.State.Highest && !keptPrevious(q.State, f):
-		return refuse(ReasonOlder, text(
+		return refuse(ReasonOlder, i18n.Sprintf(
 			"Gói cập nhật %s (số %d) cũ hơn phiên bản đã chạy (số %d). Không có gì bị thay đổi. Hãy lấy gói mới hơn.",
 			"bundle %s (number %d) is older than what has run here (number %d); nothing was changed; get a newer one", r.Version, r.Sequence, q.State.Highest))
 	case cur.Sequence < r.MinFrom:
-		return refuse(ReasonMinFrom, text(
+		return refuse(ReasonMinFrom, i18n.Sprintf(
 			"Không thể lên thẳng phiên bản %s từ phiên bản đang chạy (số %d): cần cài gói số %d trước. Không có gì bị thay đổi.",
 			"version %s cannot come directly over number %d: number %d must come before it; nothing was changed", r.Version, cur.Sequence, r.MinFrom))
 	}
@@ -125,7 +127,7 @@ func checkFormats(r Release, _ ManifestFile, q Question) *Refusal {
 	if r.Formats.Covers(q.State.Level) {
 		return nil
 	}
-	return refuse(ReasonFormats, text(
+	return refuse(ReasonFormats, i18n.Sprintf(
 		"Phiên bản %s không đọc được dữ liệu của máy này (mức %d). Không có gì bị thay đổi. Hãy lấy gói khác từ tỉnh.",
 		"version %s does not read this machine's data (level %d, it reads %d to %d); nothing was changed; ask the province for another bundle", r.Version, q.State.Level, r.Formats.Reads[0], r.Formats.Reads[1]))
 }
@@ -139,10 +141,9 @@ func checkMarks(r Release, f ManifestFile, q Question) *Refusal {
 	if m == nil || q.Again || m.Why == MarkUser && q.ByHand || m.Why == MarkUnproven && (q.ByHand || m.Times < maxUnproven) {
 		return nil
 	}
-	return refuse(ReasonFailed, Text{
-		VI: fmt.Sprintf("Phiên bản %s đã thử trên máy này và phải quay lại: %s Không có gì bị thay đổi. Muốn thử lại thì thêm --again.", r.Version, m.Reason.VI),
-		EN: fmt.Sprintf("version %s was tried on this machine and left again: %s; nothing was changed; --again tries it once more", r.Version, m.Reason.EN),
-	})
+	return refuse(ReasonFailed, i18n.Text{
+		Vi: fmt.Sprintf("Phiên bản %s đã thử trên máy này và phải quay lại: %s Không có gì bị thay đổi. Muốn thử lại thì thêm --again.", r.Version, m.Reason.Vi),
+		En: fmt.Sprintf("version %s was tried on this machine and left again: %s; nothing was changed; --again tries it once more", r.Version, m.Reason.En)})
 }
 
 // compareVersions compares numbers between dots; missing ones are 0.

@@ -2,6 +2,8 @@ package update
 
 import (
 	"errors"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Reason is why an update is refused; scripts and the province rely on these
@@ -33,14 +35,14 @@ const (
 // Nothing has been changed.
 type Refusal struct {
 	Reason Reason
-	Text   Text
+	Text   i18n.Text
 	Err    error // what led to it, may be nil
 }
 
-func (r *Refusal) Error() string { return r.Text.EN }
+func (r *Refusal) Error() string { return r.Text.En }
 func (r *Refusal) Unwrap() error { return r.Err }
 
-func refuse(why Reason, t Text) *Refusal { return &Refusal{Reason: why, Text: t} }
+func refuse(why Reason, t i18n.Text) *Refusal { return &Refusal{Reason: why, Text: t} }
 
 // AsRefusal finds the refusal in err, or makes one of the errors that reading a
 // bundle gives. nil when err is of another kind.
@@ -53,19 +55,19 @@ func AsRefusal(err error) *Refusal {
 	case errors.As(err, &r):
 		return r
 	case errors.Is(err, ErrDevelopment):
-		return &Refusal{ReasonDevelopment, text(
+		return &Refusal{ReasonDevelopment, i18n.Sprintf(
 			"Chương trình này là bản phát triển, không có khóa phát hành nên không nhận cập nhật. Hãy cài gói phát hành trước.",
 			"%s", ErrDevelopment), err}
 	case errors.Is(err, ErrUnsigned):
-		return &Refusal{ReasonUnsigned, text(
+		return &Refusal{ReasonUnsigned, i18n.Sprintf(
 			"Gói cập nhật không có đủ chữ ký phát hành hợp lệ. Không có gì bị thay đổi. Hãy lấy lại gói từ tỉnh.",
 			"%s; nothing was changed; get the bundle from the province again", err), err}
 	case errors.As(err, &src):
-		return &Refusal{ReasonSource, text(
+		return &Refusal{ReasonSource, i18n.Sprintf(
 			"Không đọc được hết gói cập nhật: USB bị rút ra hoặc bị hỏng. Không có gì bị thay đổi. Hãy cắm lại và làm lại.",
 			"%s: the stick was pulled out or is damaged; nothing was changed; plug it in again and repeat", err), err}
 	case errors.Is(err, ErrFormat):
-		return &Refusal{ReasonDamaged, text(
+		return &Refusal{ReasonDamaged, i18n.Sprintf(
 			"Gói cập nhật bị hỏng hoặc chép chưa hết. Không có gì bị thay đổi. Hãy chép lại gói.",
 			"%s; nothing was changed; copy the bundle again", err), err}
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/boot/grubenv"
 )
@@ -60,12 +61,12 @@ func (r Root) Bytes() ([]byte, error) { return canonical(r) }
 
 // RootResult is what came of it.
 type RootResult struct {
-	Format   string `json:"format"`
-	Version  int    `json:"version"`
-	Sequence uint64 `json:"sequence"`
-	Release  string `json:"release"`
-	Outcome  string `json:"outcome"` // OutcomeStaged, OutcomeConfirmed, OutcomeRolledBack, OutcomeFailed
-	Text     Text   `json:"text"`
+	Format   string    `json:"format"`
+	Version  int       `json:"version"`
+	Sequence uint64    `json:"sequence"`
+	Release  string    `json:"release"`
+	Outcome  string    `json:"outcome"` // OutcomeStaged, OutcomeConfirmed, OutcomeRolledBack, OutcomeFailed
+	Text     i18n.Text `json:"text"`
 }
 
 // RootMachine is the part of an image machine that root updates touch.
@@ -121,9 +122,9 @@ func (m RootMachine) Apply(ctx context.Context) (Release, error) {
 	outcome := RootResult{Format: rootFormat, Version: 1, Sequence: r.Sequence, Release: r.Version, Outcome: OutcomeStaged}
 	if err != nil {
 		outcome.Outcome = OutcomeFailed
-		outcome.Text = text("Không cập nhật được hệ điều hành: %s", "the system was not updated: %s", err).bounded()
+		outcome.Text = truncate(i18n.Sprintf("Không cập nhật được hệ điều hành: %s", "the system was not updated: %s", err))
 		if no := AsRefusal(err); no != nil {
-			outcome.Text = no.Text.bounded()
+			outcome.Text = truncate(no.Text)
 		}
 	}
 	if ctx.Err() != nil {
@@ -142,13 +143,13 @@ func (m RootMachine) apply(ctx context.Context) (Release, error) {
 		return r, err
 	}
 	if env.Slot != m.Running || !env.Good {
-		return r, refuse(ReasonTrying, text(
+		return r, refuse(ReasonTrying, i18n.Sprintf(
 			"Hệ điều hành đang chạy chưa được xác nhận. Hãy đợi vài phút rồi làm lại.",
 			"the running system (%s) is not confirmed yet; wait some minutes, then repeat", m.Running))
 	}
 	// A root that failed may be tried once more; the one that runs may not.
 	if r.Sequence < env.Seq || r.Sequence == env.Seq && !env.Rolled {
-		return r, refuse(ReasonOlder, text(
+		return r, refuse(ReasonOlder, i18n.Sprintf(
 			"Hệ điều hành trong gói (số %d) không mới hơn bản đã có (số %d).",
 			"the system in the bundle (number %d) is not newer than the one here (number %d)", r.Sequence, env.Seq))
 	}
@@ -221,7 +222,7 @@ func (m RootMachine) Confirm() (RootResult, error) {
 		return res, m.drop(isConfirm)
 	case env.Rolled:
 		res.Outcome = OutcomeRolledBack
-		res.Text = text(
+		res.Text = i18n.Sprintf(
 			"Hệ điều hành mới (số %d) không khởi động được; máy đã tự quay lại hệ cũ (%s).",
 			"the new system (number %d) did not start; the machine went back to the one before (%s) by itself", env.Seq, m.Running)
 	default:

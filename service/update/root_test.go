@@ -185,7 +185,7 @@ func TestRootIsWrittenTriedAndConfirmed(t *testing.T) {
 	pc.wantBoot(grubenv.B, 2)
 	res, err = pc.machine(grubenv.B).Confirm()
 	must(t, err)
-	if res.Outcome != OutcomeRolledBack || res.Sequence != 3 || res.Text.VI == "" {
+	if res.Outcome != OutcomeRolledBack || res.Sequence != 3 || res.Text.Vi == "" {
 		t.Fatalf("%+v", res)
 	}
 	// An older one is refused, the failed one may be tried again.

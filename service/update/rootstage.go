@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -120,7 +121,7 @@ func rootParts(r Release, system string, running Hash) ([]Part, error) {
 	for _, kind := range []string{KindRoot, KindKernel, KindInitrd} {
 		f, ok := r.File(system, kind)
 		if !ok {
-			return nil, refuse(ReasonSystem, text(
+			return nil, refuse(ReasonSystem, i18n.Sprintf(
 				"Gói này không có hệ điều hành cho máy này (%[2]s). Không có gì bị thay đổi.",
 				"the bundle has no %[1]s for %[2]s; nothing was changed; get the bundle of the image", kind, system))
 		}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // EnvLevel names the variable with the data-format level that a program is to
@@ -108,7 +110,7 @@ func (s *Store) try(st State, broken []Slot) (State, Run, error) {
 				}
 			}
 		case Stuck:
-			return next, Run{}, fmt.Errorf("%w: %s", ErrStuck, e.Text.EN)
+			return next, Run{}, fmt.Errorf("%w: %s", ErrStuck, e.Text.En)
 		case Run:
 			return next, e, nil
 		}
@@ -132,7 +134,7 @@ func (s *Store) Failed(p Program, reason string) error {
 	late := time.Since(s.start) >= lateAfter
 	return s.change(func(st State) (State, error) {
 		if slot := s.slotOf(st, p); p.Trial && slot != "" && slot == slotOnTrial(st) {
-			st, _ = Step(st, s.o.Now(), Failed{SHA256: st.In(slot).SHA256, Late: late, Reason: text(
+			st, _ = Step(st, s.o.Now(), Failed{SHA256: st.In(slot).SHA256, Late: late, Reason: i18n.Sprintf(
 				"Phiên bản %s không chạy được: %s.", "version %s did not work: %s", p.Label, reason)})
 		}
 		return st, nil
@@ -153,10 +155,10 @@ func (s *Store) slotOf(st State, p Program) Slot {
 func (s *Store) ConfirmNow() error {
 	return s.change(func(st State) (State, error) {
 		if st.Trial == nil {
-			return st, refuse(ReasonNothing, text("Không có phiên bản nào đang được thử.", "no version is on trial; there is nothing to confirm"))
+			return st, refuse(ReasonNothing, i18n.Sprintf("Không có phiên bản nào đang được thử.", "no version is on trial; there is nothing to confirm"))
 		}
 		if st.Trial.Tries == 0 {
-			return st, refuse(ReasonTrying, text(
+			return st, refuse(ReasonTrying, i18n.Sprintf(
 				"Phiên bản mới chưa được khởi động lần nào. Hãy khởi động lại dịch vụ trước.",
 				"the new version has not been started yet; restart the service first"))
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -24,7 +25,7 @@ type Choice struct {
 
 // Check says whether a release may be installed on this machine now. Nothing is
 // touched. The error is a *Refusal, or of reading the machine.
-func (s *Store) Check(r Release, c Choice) (warnings []Text, err error) {
+func (s *Store) Check(r Release, c Choice) (warnings []i18n.Text, err error) {
 	st, err := s.State()
 	if err != nil {
 		return nil, err
@@ -32,7 +33,7 @@ func (s *Store) Check(r Release, c Choice) (warnings []Text, err error) {
 	return s.check(st, r, c)
 }
 
-func (s *Store) check(st State, r Release, c Choice) ([]Text, error) {
+func (s *Store) check(st State, r Release, c Choice) ([]i18n.Text, error) {
 	free, err := s.fs.Free(s.o.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("ask for the free space: %w", err)
@@ -131,7 +132,7 @@ func (s *Store) bringIn(ctx context.Context, st State, r Release, p Installed, o
 		}
 	}
 	if errors.Is(err, ErrNoPart) {
-		return refuse(ReasonSystem, text(
+		return refuse(ReasonSystem, i18n.Sprintf(
 			"Gói này không mang chương trình cho máy này (%s). Không có gì bị thay đổi. Hãy lấy gói dành cho máy này.",
 			"this bundle does not carry the program for this machine (%s); nothing was changed; get the bundle for this system", s.o.Machine.System))
 	}

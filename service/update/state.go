@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/i18n"
 )
 
 const (
@@ -43,10 +44,10 @@ type Installed struct {
 
 // Trial is a program that has not yet proved itself. Only its starts count.
 type Trial struct {
-	Slot     Slot `json:"slot"`
-	Tries    int  `json:"tries"`    // starts
-	Failures int  `json:"failures"` // of them, those that failed while the launcher looked on
-	Last     Text `json:"last"`     // the last failure
+	Slot     Slot      `json:"slot"`
+	Tries    int       `json:"tries"`    // starts
+	Failures int       `json:"failures"` // of them, those that failed while the launcher looked on
+	Last     i18n.Text `json:"last"`     // the last failure
 }
 
 // Why a program is marked.
@@ -63,7 +64,7 @@ type Mark struct {
 	SHA256   Hash      `json:"sha256"`
 	Why      string    `json:"why"`
 	Times    int       `json:"times"`
-	Reason   Text      `json:"reason"`
+	Reason   i18n.Text `json:"reason"`
 	At       time.Time `json:"at"`
 }
 
@@ -83,7 +84,7 @@ type Report struct {
 	Sequence uint64    `json:"sequence"`
 	Version  string    `json:"version"`
 	Outcome  string    `json:"outcome"`
-	Reason   Text      `json:"reason"`
+	Reason   i18n.Text `json:"reason"`
 	At       time.Time `json:"at"` // by this machine's clock
 }
 

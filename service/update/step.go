@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Event is something that happened to the programs of a machine.
@@ -32,7 +34,7 @@ type (
 	// a while.
 	Failed struct {
 		SHA256 Hash
-		Reason Text
+		Reason i18n.Text
 		Late   bool
 	}
 	// Rollback: somebody wants the program before.
@@ -45,7 +47,7 @@ type (
 	Refused struct {
 		Sequence uint64
 		Version  string
-		Reason   Text
+		Reason   i18n.Text
 	}
 	// RootCame: this is what came of a root update.
 	RootCame struct{ Result RootResult }
@@ -83,7 +85,7 @@ type (
 	// have damaged, then say PutBackDone.
 	PutBack struct{ Sequence uint64 }
 	// Stuck: no program is whole that reads the data.
-	Stuck struct{ Text Text }
+	Stuck struct{ Text i18n.Text }
 	// No: the event is not possible; the state is unchanged.
 	No struct{ Refusal *Refusal }
 )
@@ -162,16 +164,16 @@ func (s State) clone() State {
 	return s
 }
 
-func (t *stepper) report(p Installed, outcome string, reason Text) {
+func (t *stepper) report(p Installed, outcome string, reason i18n.Text) {
 	t.s.Count++
-	t.s.Reports = append(t.s.Reports, Report{t.s.Count, p.Sequence, p.Version, outcome, reason.bounded(), t.at})
+	t.s.Reports = append(t.s.Reports, Report{t.s.Count, p.Sequence, p.Version, outcome, truncate(reason), t.at})
 	if n := len(t.s.Reports); n > maxReports {
 		t.s.Reports = t.s.Reports[n-maxReports:]
 	}
 }
 
-func (t *stepper) mark(p Installed, why string, reason Text) {
-	m := Mark{Sequence: p.Sequence, Version: p.Version, SHA256: p.SHA256, Why: why, Times: 1, Reason: reason.bounded(), At: t.at}
+func (t *stepper) mark(p Installed, why string, reason i18n.Text) {
+	m := Mark{Sequence: p.Sequence, Version: p.Version, SHA256: p.SHA256, Why: why, Times: 1, Reason: truncate(reason), At: t.at}
 	if old := t.s.mark(p.SHA256); old != nil && old.Why == why {
 		m.Times += old.Times
 	}
@@ -215,7 +217,7 @@ func (t *stepper) cleared(slot Slot) []Effect {
 		return []Effect{No{errTrying(t.s)}}
 	}
 	if slot == t.s.Current || slot == Factory {
-		return []Effect{No{refuse(ReasonTrying, text("Ngăn chứa đang được dùng.", "slot %s is in use", slot))}}
+		return []Effect{No{refuse(ReasonTrying, i18n.Sprintf("Ngăn chứa đang được dùng.", "slot %s is in use", slot))}}
 	}
 	t.s.put(slot, nil)
 	if t.s.Previous == slot {
@@ -233,7 +235,7 @@ func (t *stepper) staged(e Staged) []Effect {
 	if e.Keys.Number > t.s.KeySet {
 		t.s.KeySet, t.s.KeysHash = e.Keys.Number, e.Keys.Hash()
 	}
-	t.report(e.Program, OutcomeStaged, Text{})
+	t.report(e.Program, OutcomeStaged, i18n.Text{})
 	return nil
 }
 
@@ -253,7 +255,7 @@ func (t *stepper) start(broken []Slot) []Effect {
 		p := t.s.In(trial.Slot)
 		if trial.Tries == 0 {
 			effects = append(effects, Snapshot{p.Sequence})
-			t.report(*p, OutcomeTrying, Text{})
+			t.report(*p, OutcomeTrying, i18n.Text{})
 		}
 		trial.Tries++
 		return append(effects, Run{trial.Slot, true, t.s.Level})
@@ -278,10 +280,10 @@ func (t *stepper) confirmedChoice(broken []Slot) Effect {
 }
 
 // reportOnce reports unless the last report said the same.
-func (t *stepper) reportOnce(p Installed, outcome string, reason Text) {
+func (t *stepper) reportOnce(p Installed, outcome string, reason i18n.Text) {
 	if n := len(t.s.Reports); n > 0 {
 		last := t.s.Reports[n-1]
-		if last.Sequence == p.Sequence && last.Outcome == outcome && last.Reason == reason.bounded() {
+		if last.Sequence == p.Sequence && last.Outcome == outcome && last.Reason == truncate(reason) {
 			return
 		}
 	}
@@ -307,7 +309,7 @@ func (t *stepper) confirmed(sum Hash) {
 	}
 	t.s.Level = max(t.s.Level, level)
 	t.unmark(sum)
-	t.report(p, OutcomeConfirmed, Text{})
+	t.report(p, OutcomeConfirmed, i18n.Text{})
 }
 
 func (t *stepper) failed(e Failed) {
@@ -316,14 +318,14 @@ func (t *stepper) failed(e Failed) {
 		return // a confirmed program: the launcher starts it again
 	}
 	trial.Failures++
-	trial.Last = e.Reason.bounded()
+	trial.Last = truncate(e.Reason)
 	if trial.Failures >= maxFailures || e.Late {
 		t.back(MarkFailed, e.Reason)
 	}
 }
 
 // back ends a trial; the current program is what starts next.
-func (t *stepper) back(why string, reason Text) {
+func (t *stepper) back(why string, reason i18n.Text) {
 	slot := t.s.Trial.Slot
 	p := *t.s.In(slot)
 	t.s.Trial = nil
@@ -347,11 +349,11 @@ func (t *stepper) rollback() []Effect {
 	p := t.s.In(t.s.Previous)
 	switch {
 	case p == nil:
-		return []Effect{No{refuse(ReasonNoPrevious, text(
+		return []Effect{No{refuse(ReasonNoPrevious, i18n.Sprintf(
 			"Không có phiên bản trước để quay lại. Hãy dùng gói cập nhật.",
 			"no earlier program is kept to go back to; apply a bundle instead"))}}
 	case !p.Formats.Covers(t.s.Level):
-		return []Effect{No{refuse(ReasonFormats, text(
+		return []Effect{No{refuse(ReasonFormats, i18n.Sprintf(
 			"Phiên bản trước (%s) không đọc được dữ liệu hiện tại (mức %d) nên không thể quay lại.",
 			"the earlier program %s does not read the data, which are at level %d; stay, or apply a bundle", p.Version, t.s.Level))}}
 	}

@@ -85,7 +85,7 @@ func TestBadVersionGoesBackAndStaysAway(t *testing.T) {
 		t.Fatalf("%+v", st)
 	}
 	last := st.Reports[len(st.Reports)-1]
-	if last.Outcome != OutcomeRolledBack || last.Sequence != 3 || !strings.Contains(last.Reason.EN, "exit status 1") || !strings.Contains(last.Reason.VI, "không chạy được") {
+	if last.Outcome != OutcomeRolledBack || last.Sequence != 3 || !strings.Contains(last.Reason.En, "exit status 1") || !strings.Contains(last.Reason.Vi, "không chạy được") {
 		t.Fatalf("%+v", last)
 	}
 	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{ByHand: true}), ReasonFailed)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // TestSentencesAreWhole: every reading error has its sentence in both languages,
@@ -17,34 +19,34 @@ func TestSentencesAreWhole(t *testing.T) {
 		if no == nil || !errors.Is(no, err) {
 			t.Fatalf("%v: %v", err, no)
 		}
-		if s := no.Text.VI + no.Text.EN; strings.Contains(s, "%!") || !strings.Contains(no.Text.EN, err.Error()) {
+		if s := no.Text.Vi + no.Text.En; strings.Contains(s, "%!") || !strings.Contains(no.Text.En, err.Error()) {
 			t.Errorf("%q", no.Text)
 		}
 	}
 	if AsRefusal(nil) != nil || AsRefusal(errors.New("something else")) != nil {
 		t.Error("not every error is a refusal")
 	}
-	long := Text{VI: strings.Repeat("đã ", 200), EN: strings.Repeat("x", maxReason)}.bounded()
-	if len(long.VI) > maxReason || !strings.HasSuffix(long.VI, "…") || strings.ContainsRune(long.VI, '\uFFFD') || len(long.EN) != maxReason {
-		t.Errorf("%q", long.VI)
+	long := truncate(i18n.Text{Vi: strings.Repeat("đã ", 200), En: strings.Repeat("x", maxReason)})
+	if len(long.Vi) > maxReason || !strings.HasSuffix(long.Vi, "…") || strings.ContainsRune(long.Vi, '\uFFFD') || len(long.En) != maxReason {
+		t.Errorf("%q", long.Vi)
 	}
 }
 
 // TestSizesAreWrittenInTheLanguage: a size has the decimal mark of the sentence it
 // stands in.
 func TestSizesAreWrittenInTheLanguage(t *testing.T) {
-	for n, want := range map[int64]Text{
-		1 << 30:            {VI: "1,0 GB", EN: "1.0 GB"},
-		5<<30 + 512<<20:    {VI: "5,5 GB", EN: "5.5 GB"},
-		300<<20 - 1<<19:    {VI: "300 MB", EN: "300 MB"},
-		1<<30 - 24<<20 - 1: {VI: "1000 MB", EN: "1000 MB"},
+	for n, want := range map[int64]i18n.Text{
+		1 << 30:            {Vi: "1,0 GB", En: "1.0 GB"},
+		5<<30 + 512<<20:    {Vi: "5,5 GB", En: "5.5 GB"},
+		300<<20 - 1<<19:    {Vi: "300 MB", En: "300 MB"},
+		1<<30 - 24<<20 - 1: {Vi: "1000 MB", En: "1000 MB"},
 	} {
-		if got := bytesText(n); got.VI != want.VI || got.EN != want.EN {
-			t.Errorf("%d: %q and %q, want %q and %q", n, got.VI, got.EN, want.VI, want.EN)
+		if got := bytesText(n); got.Vi != want.Vi || got.En != want.En {
+			t.Errorf("%d: %q and %q, want %q and %q", n, got.Vi, got.En, want.Vi, want.En)
 		}
 	}
 	no := errDiskFull(3<<30, 512<<20).Text
-	if !strings.Contains(no.VI, "còn 512 MB, cần 3,0 GB") || !strings.Contains(no.EN, "has 512 MB free, the update needs 3.0 GB") {
-		t.Errorf("%q and %q", no.VI, no.EN)
+	if !strings.Contains(no.Vi, "còn 512 MB, cần 3,0 GB") || !strings.Contains(no.En, "has 512 MB free, the update needs 3.0 GB") {
+		t.Errorf("%q and %q", no.Vi, no.En)
 	}
 }

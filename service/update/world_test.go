@@ -175,7 +175,7 @@ func refused(t testing.TB, err error, want Reason) *Refusal {
 	if no.Reason != want {
 		t.Fatalf("refused because of %s (%v), want %s", no.Reason, no, want)
 	}
-	if no.Text.VI == "" || no.Text.EN == "" || no.Text.VI == no.Text.EN || strings.Contains(no.Text.VI+no.Text.EN, "%!") {
+	if no.Text.Vi == "" || no.Text.En == "" || no.Text.Vi == no.Text.En || strings.Contains(no.Text.Vi+no.Text.En, "%!") {
 		t.Fatalf("refusal without two sentences: %+v", no.Text)
 	}
 	return no

@@ -1,15 +1,15 @@
 package agencylist
 
-// Lack is something that the book does not know of a person.
-type Lack struct{ Vi, En string }
+import "tramxa/appliance/lib/i18n"
 
+// Names of the values that the register may lack for a person.
 var (
-	lackSex    = Lack{"giới tính", "sex"}
-	lackYear   = Lack{"năm sinh", "year of birth"}
-	lackBorn   = Lack{"ngày sinh", "date of birth"}
-	lackBirths = Lack{"ngày sinh của mẹ hoặc con", "date of birth of mother or child"}
-	lackNumber = Lack{"số định danh", "personal number"}
-	lackStay   = Lack{"thời gian tạm trú", "length of temporary stay"}
-	lackFather = Lack{"cha", "father"}
-	lackMother = Lack{"mẹ", "mother"}
+	lackSex    = i18n.Text{Vi: "giới tính", En: "sex"}
+	lackYear   = i18n.Text{Vi: "năm sinh", En: "year of birth"}
+	lackBorn   = i18n.Text{Vi: "ngày sinh", En: "date of birth"}
+	lackBirths = i18n.Text{Vi: "ngày sinh của mẹ hoặc con", En: "date of birth of mother or child"}
+	lackNumber = i18n.Text{Vi: "số định danh", En: "personal number"}
+	lackStay   = i18n.Text{Vi: "thời gian tạm trú", En: "length of temporary stay"}
+	lackFather = i18n.Text{Vi: "cha", En: "father"}
+	lackMother = i18n.Text{Vi: "mẹ", En: "mother"}
 )

@@ -3,6 +3,7 @@ package agencylist
 import (
 	"slices"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -82,7 +83,7 @@ type Found struct {
 // Unsure is somebody who may belong on a list; he is not on it.
 type Unsure struct {
 	Person  population.ID
-	Missing Lack // what the book would have to know
+	Missing i18n.Text // what the book would have to know
 }
 
 // Find looks through the book once for who is on each of the lists on a day, which is
@@ -117,12 +118,12 @@ func (f *Found) take(l List, at asker, p *population.Person) {
 
 // asks puts the conditions to a person, and returns the first that the book cannot
 // answer when none is failed.
-func (l List) asks(at asker, p *population.Person) (belongs population.Tri, missing Lack) {
+func (l List) asks(at asker, p *population.Person) (belongs population.Tri, missing i18n.Text) {
 	belongs = population.Yes
 	for _, c := range append(slices.Clip(l.who), usualResident) {
 		switch c.holds(at, p) {
 		case population.No:
-			return population.No, Lack{}
+			return population.No, i18n.Text{}
 		case population.Maybe:
 			if belongs == population.Yes {
 				belongs, missing = population.Maybe, c.needs

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 )
 
@@ -46,7 +47,7 @@ func (r *row) of(id population.ID, columns []column) []string {
 	return cells
 }
 
-func (r *row) lack(what Lack) { r.lacks = append(r.lacks, what.Vi) }
+func (r *row) lack(what i18n.Text) { r.lacks = append(r.lacks, what.Vi) }
 
 // remark says what the cells of the row lack.
 func (r *row) remark() string {
@@ -184,7 +185,7 @@ func mother(r *row) string {
 
 // parent is name and year of birth of a parent. Where the book names none, a child of
 // the head has the head.
-func parent(r *row, id population.ID, sex population.Sex, lack Lack) string {
+func parent(r *row, id population.ID, sex population.Sex, lack i18n.Text) string {
 	p := r.v.Person(id)
 	if p == nil && r.person.Relation == population.RelChild {
 		if h := r.v.Person(r.household.Head); h != nil && h.Sex == sex {

@@ -3,6 +3,7 @@ package agencylist
 import (
 	"slices"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -15,7 +16,7 @@ type asker struct {
 
 // condition is one thing that must hold for who is on a list.
 type condition struct {
-	needs Lack // what the book must know to answer
+	needs i18n.Text // what the book must know to answer
 	holds func(asker, *population.Person) population.Tri
 }
 
@@ -23,7 +24,7 @@ var (
 	male   = ofSex(population.Male)
 	female = ofSex(population.Female)
 
-	citizen = condition{Lack{}, func(_ asker, p *population.Person) population.Tri { return truth(p.Ethnicity != foreigner) }}
+	citizen = condition{i18n.Text{}, func(_ asker, p *population.Person) population.Tri { return truth(p.Ethnicity != foreigner) }}
 
 	// usualResident holds on every list, as it does in the reports.
 	usualResident = condition{lackStay, func(_ asker, p *population.Person) population.Tri {

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 )
 
@@ -65,10 +66,8 @@ const (
 //go:embed words.json
 var wordsJSON []byte
 
-type wording struct{ Vi, En string }
-
-var words = sync.OnceValue(func() map[string]wording {
-	m := make(map[string]wording)
+var words = sync.OnceValue(func() map[string]i18n.Text {
+	m := make(map[string]i18n.Text)
 	if err := json.Unmarshal(wordsJSON, &m); err != nil {
 		panic("roster: internal error: words.json: " + err.Error())
 	}
@@ -78,10 +77,7 @@ var words = sync.OnceValue(func() map[string]wording {
 // say words a key, with {} for each argument; ok is false when there are none.
 func say(key, lang string, args ...string) (string, bool) {
 	w, ok := words()[key]
-	text := w.Vi
-	if lang == "en" {
-		text = w.En
-	}
+	text := w.In(lang)
 	for _, a := range args {
 		text = strings.Replace(text, "{}", a, 1)
 	}

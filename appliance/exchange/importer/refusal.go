@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/rules"
 )
@@ -60,10 +61,8 @@ type Refusal struct {
 //go:embed reasons.json
 var reasonsJSON []byte
 
-type wording struct{ Vi, En string }
-
-var wordings = sync.OnceValue(func() map[Reason]wording {
-	m := make(map[Reason]wording)
+var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
+	m := make(map[Reason]i18n.Text)
 	if err := json.Unmarshal(reasonsJSON, &m); err != nil {
 		panic("importer: internal error: reasons.json: " + err.Error())
 	}
@@ -88,14 +87,10 @@ func (l Lost) Text(lang string) string {
 
 // ReasonText words a reason of this package or of roster.
 func ReasonText(r Reason, lang string) string {
-	w, ok := wordings()[r]
-	switch {
-	case !ok:
-		return r.Text(lang)
-	case lang == "en":
-		return w.En
+	if t, ok := wordings()[r]; ok {
+		return t.In(lang)
 	}
-	return w.Vi
+	return r.Text(lang)
 }
 
 func sortRefused(list []Refusal) {

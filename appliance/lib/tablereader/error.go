@@ -4,6 +4,8 @@ import (
 	_ "embed"
 	"encoding/json"
 	"sync"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Reason identifies the cause of an Error or a Warning. The values are keys of
@@ -44,17 +46,12 @@ func (e *Error) Text(lang string) string { return message(e.Reason, lang) }
 //go:embed words.json
 var wordsJSON []byte
 
-var words = sync.OnceValue(func() map[Reason]struct{ Vi, En string } {
-	m := make(map[Reason]struct{ Vi, En string })
+var words = sync.OnceValue(func() map[Reason]i18n.Text {
+	m := make(map[Reason]i18n.Text)
 	if err := json.Unmarshal(wordsJSON, &m); err != nil {
 		panic("table: internal error: words.json: " + err.Error())
 	}
 	return m
 })
 
-func message(key Reason, lang string) string {
-	if lang == "en" {
-		return words()[key].En
-	}
-	return words()[key].Vi
-}
+func message(key Reason, lang string) string { return words()[key].In(lang) }

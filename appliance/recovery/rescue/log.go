@@ -6,28 +6,30 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // Log is what a rescue did, in Vietnamese and English, to be printed and kept. Its
 // zero value is ready. It holds paths, numbers and times, and nothing of a person.
 type Log struct {
-	Now  func() time.Time    // nil: time.Now
-	Show func(vi, en string) // told each line as it comes; nil: nobody
+	Now  func() time.Time // nil: time.Now
+	Show func(i18n.Text)  // told each line as it comes; nil: nobody
 
 	mu    sync.Mutex
 	lines []line
 }
 
 type line struct {
-	at     time.Time
-	vi, en string
+	at   time.Time
+	text i18n.Text
 }
 
 // say adds a line of the table in text.go.
-func (l *Log) say(t text, args ...any) { l.Add(fmt.Sprintf(t.vi, args...), fmt.Sprintf(t.en, args...)) }
+func (l *Log) say(t i18n.Text, args ...any) { l.Add(i18n.Sprintf(t.Vi, t.En, args...)) }
 
 // Add adds a line.
-func (l *Log) Add(vi, en string) {
+func (l *Log) Add(t i18n.Text) {
 	if l == nil {
 		return
 	}
@@ -36,10 +38,10 @@ func (l *Log) Add(vi, en string) {
 		now = l.Now
 	}
 	l.mu.Lock()
-	l.lines = append(l.lines, line{now(), vi, en})
+	l.lines = append(l.lines, line{now(), t})
 	l.mu.Unlock()
 	if l.Show != nil {
-		l.Show(vi, en)
+		l.Show(t)
 	}
 }
 
@@ -49,10 +51,10 @@ func (l *Log) Text() string {
 	defer l.mu.Unlock()
 	var b strings.Builder
 	b.WriteString("NHẬT KÝ CỨU HỘ / RESCUE LOG\n")
-	for _, part := range []func(line) string{func(l line) string { return l.vi }, func(l line) string { return l.en }} {
+	for _, lang := range []string{"vi", "en"} {
 		b.WriteByte('\n')
 		for _, e := range l.lines {
-			fmt.Fprintf(&b, "%s  %s\n", e.at.Format("2006-01-02 15:04:05"), part(e))
+			fmt.Fprintf(&b, "%s  %s\n", e.at.Format("2006-01-02 15:04:05"), e.text.In(lang))
 		}
 	}
 	return b.String()

@@ -1,34 +1,33 @@
 package rescue
 
-// text is one sentence of a log with the same verbs in both languages.
-type text struct{ vi, en string }
+import "tramxa/appliance/lib/i18n"
 
 // The sentences. A test holds both languages to the same verbs.
 var (
-	sayCheck    = text{"kiểm tra %s (chỉ đọc)", "checking %s (only reading)"}
-	sayLane     = text{"  quyển %d: %d bản ghi nguyên vẹn, tới số %d", "  lane %d: %d records whole, up to %d"}
-	sayDamage   = text{"  HỎNG: tệp %s, byte %d đến %d, bản ghi %d đến %d", "  DAMAGED: file %s, bytes %d to %d, records %d to %d"}
-	sayItem     = text{"  HỎNG hoặc THIẾU: tệp %s", "  DAMAGED or MISSING: file %s"}
-	sayItemBack = text{"  đã lấy lại từ bản sao: tệp %s", "  restored from a copy: file %s"}
-	sayNoKey    = text{"  không có tệp khóa: không đọc được nội dung", "  no key file: the content cannot be read"}
-	sayCannot   = text{"  không xem được: %v", "  cannot be examined: %v"}
-	sayWhole    = text{"  nguyên vẹn", "  whole"}
-	sayTakeOff  = text{"lấy trạm từ %s ra %s (nơi cũ chỉ đọc)", "taking the station off %s to %s (the old place is only read)"}
-	sayCopied   = text{"  đã chép %d tệp, %d byte", "  copied %d files, %d bytes"}
-	sayUnread   = text{"  không đọc được: tệp %s, byte %d đến %d", "  cannot be read: file %s, bytes %d to %d"}
-	sayAside    = text{"cái đang có ở %s được đổi tên thành %s, không xóa gì", "what was at %s is renamed to %s, nothing is deleted"}
-	sayHealed   = text{"  quyển %d được làm lại: lấy về %d bản ghi, tới số %d", "  lane %d made anew: %d records brought back, up to %d"}
-	sayRefold   = text{"dựng lại sổ từ nhật ký tại %s", "making the register again from the journal at %s"}
-	sayState    = text{"  sổ tới bản ghi số %d, %d dòng, mã kiểm %x", "  register up to record %d, %d rows, hash %x"}
-	sayDiffers  = text{"  CHÚ Ý: nhật ký nguyên vẹn, nhưng sổ dựng từ nhật ký (%d dòng, mã kiểm %x) khác với bản sao ghi (%d dòng, mã kiểm %x). Trạm vẫn được khôi phục theo nhật ký; hãy báo tỉnh và giữ bản sao này",
-		"  ATTENTION: the journal is whole, but the register made from it (%d rows, hash %x) is not what the copy states (%d rows, hash %x). The station is restored as the journal has it; tell the province and keep this copy"}
-	sayKept      = text{"  cái đã chép được giữ ở %s, không xóa", "  what was copied is kept in %s, nothing is deleted"}
-	sayMove      = text{"chuyển trạm %d từ %s vào %s", "moving station %d from %s to %s"}
-	sayRestore   = text{"khôi phục trạm %d từ bản sao %s vào %s", "restoring station %d from the copy %s to %s"}
-	sayFromHub   = text{"lấy sổ của trạm %d từ máy chủ tỉnh vào %s", "taking the book of station %d from the province to %s"}
-	sayFetched   = text{"  quyển %d: lấy về %d bản ghi", "  lane %d: %d records taken"}
-	sayInPlace   = text{"xong: trạm %d ở %s", "done: station %d is at %s"}
-	sayNextHub   = text{"lần liên lạc tới, tỉnh sẽ nhận ra đây là bản khác của trạm và hỏi lại trước khi nhận tiếp", "at the next contact the province recognises another copy of the station and asks before it takes more"}
-	sayFailed    = text{"KHÔNG XONG: %v. Nơi cũ không bị thay đổi", "NOT DONE: %v. The old place is unchanged"}
-	sayKeyCopied = text{"tệp khóa được chép kèm: ai có USB này đọc được sổ", "the key file is copied along: who has this stick can read the book"}
+	sayCheck    = i18n.Text{Vi: "kiểm tra %s (chỉ đọc)", En: "checking %s (only reading)"}
+	sayLane     = i18n.Text{Vi: "  quyển %d: %d bản ghi nguyên vẹn, tới số %d", En: "  lane %d: %d records whole, up to %d"}
+	sayDamage   = i18n.Text{Vi: "  HỎNG: tệp %s, byte %d đến %d, bản ghi %d đến %d", En: "  DAMAGED: file %s, bytes %d to %d, records %d to %d"}
+	sayItem     = i18n.Text{Vi: "  HỎNG hoặc THIẾU: tệp %s", En: "  DAMAGED or MISSING: file %s"}
+	sayItemBack = i18n.Text{Vi: "  đã lấy lại từ bản sao: tệp %s", En: "  restored from a copy: file %s"}
+	sayNoKey    = i18n.Text{Vi: "  không có tệp khóa: không đọc được nội dung", En: "  no key file: the content cannot be read"}
+	sayCannot   = i18n.Text{Vi: "  không xem được: %v", En: "  cannot be examined: %v"}
+	sayWhole    = i18n.Text{Vi: "  nguyên vẹn", En: "  whole"}
+	sayTakeOff  = i18n.Text{Vi: "lấy trạm từ %s ra %s (nơi cũ chỉ đọc)", En: "taking the station off %s to %s (the old place is only read)"}
+	sayCopied   = i18n.Text{Vi: "  đã chép %d tệp, %d byte", En: "  copied %d files, %d bytes"}
+	sayUnread   = i18n.Text{Vi: "  không đọc được: tệp %s, byte %d đến %d", En: "  cannot be read: file %s, bytes %d to %d"}
+	sayAside    = i18n.Text{Vi: "cái đang có ở %s được đổi tên thành %s, không xóa gì", En: "what was at %s is renamed to %s, nothing is deleted"}
+	sayHealed   = i18n.Text{Vi: "  quyển %d được làm lại: lấy về %d bản ghi, tới số %d", En: "  lane %d made anew: %d records brought back, up to %d"}
+	sayRefold   = i18n.Text{Vi: "dựng lại sổ từ nhật ký tại %s", En: "making the register again from the journal at %s"}
+	sayState    = i18n.Text{Vi: "  sổ tới bản ghi số %d, %d dòng, mã kiểm %x", En: "  register up to record %d, %d rows, hash %x"}
+	sayDiffers  = i18n.Text{Vi: "  CHÚ Ý: nhật ký nguyên vẹn, nhưng sổ dựng từ nhật ký (%d dòng, mã kiểm %x) khác với bản sao ghi (%d dòng, mã kiểm %x). Trạm vẫn được khôi phục theo nhật ký; hãy báo tỉnh và giữ bản sao này",
+		En: "  ATTENTION: the journal is whole, but the register made from it (%d rows, hash %x) is not what the copy states (%d rows, hash %x). The station is restored as the journal has it; tell the province and keep this copy"}
+	sayKept      = i18n.Text{Vi: "  cái đã chép được giữ ở %s, không xóa", En: "  what was copied is kept in %s, nothing is deleted"}
+	sayMove      = i18n.Text{Vi: "chuyển trạm %d từ %s vào %s", En: "moving station %d from %s to %s"}
+	sayRestore   = i18n.Text{Vi: "khôi phục trạm %d từ bản sao %s vào %s", En: "restoring station %d from the copy %s to %s"}
+	sayFromHub   = i18n.Text{Vi: "lấy sổ của trạm %d từ máy chủ tỉnh vào %s", En: "taking the book of station %d from the province to %s"}
+	sayFetched   = i18n.Text{Vi: "  quyển %d: lấy về %d bản ghi", En: "  lane %d: %d records taken"}
+	sayInPlace   = i18n.Text{Vi: "xong: trạm %d ở %s", En: "done: station %d is at %s"}
+	sayNextHub   = i18n.Text{Vi: "lần liên lạc tới, tỉnh sẽ nhận ra đây là bản khác của trạm và hỏi lại trước khi nhận tiếp", En: "at the next contact the province recognises another copy of the station and asks before it takes more"}
+	sayFailed    = i18n.Text{Vi: "KHÔNG XONG: %v. Nơi cũ không bị thay đổi", En: "NOT DONE: %v. The old place is unchanged"}
+	sayKeyCopied = i18n.Text{Vi: "tệp khóa được chép kèm: ai có USB này đọc được sổ", En: "the key file is copied along: who has this stick can read the book"}
 )

@@ -9,29 +9,29 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
-	"tramxa/replication/province/agency"
 	"tramxa/replication/province/opendata"
 	"tramxa/replication/province/staff"
 )
 
 var (
-	errKind = agency.Faultf("Không có loại này.", "the kinds are account, token, invitation, opendata, stations, phones, dhis2, alerts and signers")
-	errFeed = agency.Faultf("Việc này làm bằng lệnh “tramxa hub feed” trên máy chủ.", "resume the feed with 'tramxa hub feed start', or end it with 'tramxa hub feed stop'")
-	errNone = agency.Faultf("Hãy chọn ít nhất một mục.", "name at least one item; 'tramxa hub access' lists them")
+	errKind = i18n.Errorf("Không có loại này.", "the kinds are account, token, invitation, opendata, stations, phones, dhis2, alerts and signers")
+	errFeed = i18n.Errorf("Việc này làm bằng lệnh “tramxa hub feed” trên máy chủ.", "resume the feed with 'tramxa hub feed start', or end it with 'tramxa hub feed stop'")
+	errNone = i18n.Errorf("Hãy chọn ít nhất một mục.", "name at least one item; 'tramxa hub access' lists them")
 
-	errInvitation = agency.Faultf("Giấy mời cũ không xác nhận được. Hãy bấm “Cấp lại” ở trang Trạm.",
+	errInvitation = i18n.Errorf("Giấy mời cũ không xác nhận được. Hãy bấm “Cấp lại” ở trang Trạm.",
 		"an invitation may have been used after the backup and cannot be confirmed; renew it with 'tramxa hub invite --station N'")
-	errReview      = agency.Faultf("Loại này chỉ rà soát chung, không xét từng mục.", "this kind is confirmed as a whole, without keys, and cannot be revoked here")
-	errNotRestored = agency.Faultf("Máy chủ tỉnh chưa từng khôi phục.", "the hub was never restored, so nothing is suspended")
+	errReview      = i18n.Errorf("Loại này chỉ rà soát chung, không xét từng mục.", "this kind is confirmed as a whole, without keys, and cannot be revoked here")
+	errNotRestored = i18n.Errorf("Máy chủ tỉnh chưa từng khôi phục.", "the hub was never restored, so nothing is suspended")
 )
 
 var shelves = map[Kind]docstore.Shelf[map[string]json.RawMessage]{Token: hub.TokenShelf, OpenData: hub.OpenDataShelf}
 
 // Confirm gives suspended items their access back or, for a kind that is not suspended, records
-// its review. Wrong input is an *agency.Fault and changes nothing.
+// its review. Wrong input is an *i18n.Error and changes nothing.
 func (o *Office) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	switch {
 	case kind == Invitation:
@@ -93,7 +93,7 @@ func (o *Office) each(ctx context.Context, kind Kind, keys []string, do func(*st
 	for _, key := range keys {
 		i := slices.IndexFunc(waiting, func(i Item) bool { return strings.EqualFold(i.Key, key) })
 		if i < 0 {
-			return agency.Faultf("“%.40s” không còn chờ xác nhận. Hãy xem lại danh sách.", "%.40q does not wait for confirmation; 'tramxa hub access' lists what does", key)
+			return i18n.Errorf("“%.40s” không còn chờ xác nhận. Hãy xem lại danh sách.", "%.40q does not wait for confirmation; 'tramxa hub access' lists what does", key)
 		}
 		found = append(found, waiting[i].Key)
 	}

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
@@ -71,29 +72,29 @@ func (g Grant) check(land *borders.Map) error {
 	}
 	switch n := utf8.RuneCountInString; {
 	case g.Agency == "" || g.Purpose == "":
-		return Faultf("Hãy ghi tên cơ quan và mục đích.", "name the agency and the purpose")
+		return i18n.Errorf("Hãy ghi tên cơ quan và mục đích.", "name the agency and the purpose")
 	case max(n(g.Agency), n(g.Purpose), n(g.Ground)) > maxWords:
-		return Faultf("Cơ quan, mục đích, căn cứ: mỗi ô nhiều nhất %d ký tự.", "agency, purpose and ground have at most %d characters each", maxWords)
+		return i18n.Errorf("Cơ quan, mục đích, căn cứ: mỗi ô nhiều nhất %d ký tự.", "agency, purpose and ground have at most %d characters each", maxWords)
 	case !g.Until.Exact() || g.Until.Days() < land.Day.Days() || g.Until.Days() > last.Days():
-		return Faultf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last day lies between today and %[2]s", last.Vi(), last)
+		return i18n.Errorf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last day lies between today and %[2]s", last.Vi(), last)
 	case !g.Day.IsZero() && !g.Day.Exact():
-		return Faultf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the day on which ages count needs day, month and year")
+		return i18n.Errorf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the day on which ages count needs day, month and year")
 	case g.Persons && (g.Ground == "" || len(g.Lists) == 0):
-		return Faultf("Muốn cho xem họ tên, hãy chọn danh sách và ghi căn cứ pháp lý.", "persons need at least one list and the legal ground")
+		return i18n.Errorf("Muốn cho xem họ tên, hãy chọn danh sách và ghi căn cứ pháp lý.", "persons need at least one list and the legal ground")
 	case g.Persons && !g.Ethnicity && slices.Contains(g.Lists, "support"):
-		return Faultf("Có tên trong danh sách phụ nữ được hỗ trợ có thể là do dân tộc. Hãy chọn cả cột dân tộc, hoặc bỏ danh sách này.",
+		return i18n.Errorf("Có tên trong danh sách phụ nữ được hỗ trợ có thể là do dân tộc. Hãy chọn cả cột dân tộc, hoặc bỏ danh sách này.",
 			"to be on the list support may tell a woman's ethnic group: grant that too, or leave the list out")
 	case g.Ethnicity && !g.Persons:
-		return Faultf("Cột dân tộc chỉ có khi cho xem họ tên.", "the ethnic group comes only with persons")
+		return i18n.Errorf("Cột dân tộc chỉ có khi cho xem họ tên.", "the ethnic group comes only with persons")
 	}
 	for _, name := range g.Lists {
 		if _, ok := agencylist.Named(name); !ok {
-			return Faultf("Không có danh sách %.40q. Có: %s.", "there is no list %.40q; there are %s", name, strings.Join(ListNames(), ", "))
+			return i18n.Errorf("Không có danh sách %.40q. Có: %s.", "there is no list %.40q; there are %s", name, strings.Join(ListNames(), ", "))
 		}
 	}
 	for _, code := range g.Communes {
 		if _, ok := land.Commune(code); !ok {
-			return Faultf("Tỉnh không có xã mã %.20q.", "the province has no commune with the code %.20q", code)
+			return i18n.Errorf("Tỉnh không có xã mã %.20q.", "the province has no commune with the code %.20q", code)
 		}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/exchange/agencylist"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/replication/fsm"
@@ -38,10 +39,10 @@ type ListPage struct {
 }
 
 // ErrChanged means that the next page would skip or repeat somebody.
-var ErrChanged = Faultf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: begin again without after")
+var ErrChanged = i18n.Errorf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: begin again without after")
 
 // ErrBorders keeps a token from opening persons whom nobody granted it.
-var ErrBorders = Faultf("Địa giới xã đã đổi từ khi cấp mã. Hãy xin tỉnh cấp mã mới.", "borders have changed since the token was issued: ask the province for a new one")
+var ErrBorders = i18n.Errorf("Địa giới xã đã đổi từ khi cấp mã. Hãy xin tỉnh cấp mã mới.", "borders have changed since the token was issued: ask the province for a new one")
 
 // member is somebody on a list.
 type member struct {
@@ -114,7 +115,7 @@ func placeOf(after string, all []member) (int, error) {
 	n, err := strconv.Atoi(number)
 	switch {
 	case err != nil || !two:
-		return 0, Faultf("after là giá trị next của trang trước.", "after is the value of next on the page before")
+		return 0, i18n.Errorf("after là giá trị next của trang trước.", "after is the value of next on the page before")
 	case n > len(all) || cursor(all[:n]) != after:
 		return 0, ErrChanged
 	}

@@ -3,6 +3,7 @@ package agency
 import (
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
@@ -40,7 +41,7 @@ func (o Office) Months(period string) (report.Months, error) {
 	}
 	m, err := report.ParseMonths(period)
 	if err != nil || m.From > now {
-		return m, Faultf("Hãy ghi một kỳ đã bắt đầu: tháng 2026-03, quý 2026-Q1 hoặc năm 2026.", "give a period that has begun: a month 2026-03, a quarter 2026-Q1 or a year 2026")
+		return m, i18n.Errorf("Hãy ghi một kỳ đã bắt đầu: tháng 2026-03, quý 2026-Q1 hoặc năm 2026.", "give a period that has begun: a month 2026-03, a quarter 2026-Q1 or a year 2026")
 	}
 	return m, nil
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
@@ -58,12 +59,12 @@ var secretForm = regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
 
 // Why a request gets nothing.
 var (
-	ErrToken = Faultf("Mã truy cập không đúng, đã hết hạn hoặc đã bị thu hồi. Hãy hỏi cơ quan dân số của tỉnh.",
+	ErrToken = i18n.Errorf("Mã truy cập không đúng, đã hết hạn hoặc đã bị thu hồi. Hãy hỏi cơ quan dân số của tỉnh.",
 		"the token is wrong, has expired or was revoked: ask the province's population office")
-	ErrSuspended = Faultf("Mã truy cập đang tạm ngưng vì máy chủ tỉnh vừa được khôi phục từ bản sao lưu. Hãy đề nghị cơ quan dân số của tỉnh xác nhận lại mã.",
+	ErrSuspended = i18n.Errorf("Mã truy cập đang tạm ngưng vì máy chủ tỉnh vừa được khôi phục từ bản sao lưu. Hãy đề nghị cơ quan dân số của tỉnh xác nhận lại mã.",
 		"the token is suspended because the hub was restored from a backup: ask the province's population office to confirm it")
-	ErrSpent = Faultf("Hôm nay mã này đã xem hết số người được phép. Ngày mai hãy xem tiếp.", "the token has read all the persons that it may today: go on tomorrow")
-	ErrScope = Faultf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not open this: ask the province's population office")
+	ErrSpent = i18n.Errorf("Hôm nay mã này đã xem hết số người được phép. Ngày mai hãy xem tiếp.", "the token has read all the persons that it may today: go on tomorrow")
+	ErrScope = i18n.Errorf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not open this: ask the province's population office")
 )
 
 func (k kept) on(day population.Date) Token {
@@ -92,7 +93,7 @@ type Issued struct {
 	Secret string `json:"token"`
 }
 
-// Issue makes a token, together with its line in the audit trail. A wrong grant is a *Fault.
+// Issue makes a token, together with its line in the audit trail. A wrong grant is an *i18n.Error.
 func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, error) {
 	land, err := o.Map(o.Today())
 	if err != nil {
@@ -108,7 +109,7 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := tokens.Get(v, id)
 		if d.Found() || !secretForm.MatchString(secret) {
-			return nil, Faultf("Mã %.8s đã cấp rồi và không hiện lại được. Nếu chưa kịp chép, hãy thu hồi nó rồi cấp mã mới.",
+			return nil, i18n.Errorf("Mã %.8s đã cấp rồi và không hiện lại được. Nếu chưa kịp chép, hãy thu hồi nó rồi cấp mã mới.",
 				"token %.8s was issued already and cannot be shown again; if it is lost, revoke it and issue another", id)
 		}
 		if err == nil {
@@ -129,7 +130,7 @@ func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) 
 	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := tokens.Get(v, strings.ToUpper(id))
 		if !d.Found() {
-			return nil, cmp.Or[error](err, Faultf("Không có mã này. Số hiệu của mã có 8 ký tự.", "there is no such token; its id has 8 characters"))
+			return nil, cmp.Or[error](err, i18n.Errorf("Không có mã này. Số hiệu của mã có 8 ký tự.", "there is no such token; its id has 8 characters"))
 		}
 		if t = d.Value.on(o.Today()); !t.Revoked.IsZero() {
 			return nil, err
@@ -197,7 +198,7 @@ func (o Office) Note(ctx context.Context, t Token, e staff.Entry, persons int) e
 		}
 		return []docstore.Edit{tokens.Put(d), line}, err
 	})
-	if err != nil && !errors.As(err, new(*Fault)) {
+	if err != nil && !errors.As(err, new(*i18n.Error)) {
 		return fmt.Errorf("%w: %w", staff.ErrUnrecorded, err)
 	}
 	return err

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/fsm"
@@ -33,7 +34,7 @@ func TestGrantsAreCheckedAndSecretsNotKept(t *testing.T) {
 		g := good
 		spoil(&g)
 		_, err := o.Issue(t.Context(), "lan", id, g)
-		if f, ok := errors.AsType[*agency.Fault](err); !ok || strings.Contains(f.Vi+f.En, "%!") {
+		if f, ok := errors.AsType[*i18n.Error](err); !ok || strings.Contains(f.Vi+f.En, "%!") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"testing"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/province/agency"
@@ -151,7 +152,7 @@ func TestPush(t *testing.T) {
 	m := fill(t, o, "xlsx", "XA2")
 	push(to, true)
 	for _, wrong := range []Server{{to.Address, "wrong"}, {to.Address, ""}, {server.URL + "/moved", to.Secret}} {
-		if _, err := Push(t.Context(), o, "lan", "2026-Q2", wrong, false); !errors.As(err, new(*agency.Fault)) {
+		if _, err := Push(t.Context(), o, "lan", "2026-Q2", wrong, false); !errors.As(err, new(*i18n.Error)) {
 			t.Errorf("%v: %v", wrong, err)
 		}
 	}
@@ -224,7 +225,7 @@ func FuzzMapping(f *testing.F) {
 	f.Add([]byte(head + "row,L 2,,Element0001,Girls000001\n"))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		m, err := parse(file, offered)
-		if err != nil && !errors.As(err, new(*agency.Fault)) || len(m) > len(offered) {
+		if err != nil && !errors.As(err, new(*i18n.Error)) || len(m) > len(offered) {
 			t.Errorf("%v, %v", m, err)
 		}
 	})

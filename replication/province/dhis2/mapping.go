@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/lib/tablewriter"
-	"tramxa/replication/province/agency"
 )
 
 // MaxFile bounds the file of a mapping, in bytes.
@@ -98,7 +98,7 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 	}
 	t, err := tablereader.Read(bytes.NewReader(file))
 	if e, ok := errors.AsType[*tablereader.Error](err); ok && e.Reason != tablereader.Empty {
-		return nil, agency.Faultf("Không đọc được bảng mã: %[1]s.", "this file is no mapping: %[2]s", e.Text("vi"), e.Text("en"))
+		return nil, i18n.Errorf("Không đọc được bảng mã: %[1]s.", "this file is no mapping: %[2]s", e.Text("vi"), e.Text("en"))
 	} else if err != nil {
 		return nil, errNoMapping
 	}
@@ -121,16 +121,16 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 	}
 	for i, n := range numbers {
 		if f := m.check(i, offered); f != nil {
-			return nil, agency.Faultf("Dòng %d: %[2]s", "line %d: %[3]s", n, f.Vi, f.En)
+			return nil, i18n.Errorf("Dòng %d: %[2]s", "line %d: %[3]s", n, f.Vi, f.En)
 		}
 	}
 	return m, nil
 }
 
 // ErrTooLarge reports a file larger than MaxFile.
-var ErrTooLarge = agency.Faultf("Tệp quá lớn: bảng mã tối đa %d MB.", "the file is too large: a mapping has at most %d MB", MaxFile>>20)
+var ErrTooLarge = i18n.Errorf("Tệp quá lớn: bảng mã tối đa %d MB.", "the file is too large: a mapping has at most %d MB", MaxFile>>20)
 
-var errNoMapping = agency.Faultf("Tệp này không phải bảng mã. Hãy tải bảng mã về, điền cột dhis2_id và giữ nguyên dòng đầu.",
+var errNoMapping = i18n.Errorf("Tệp này không phải bảng mã. Hãy tải bảng mã về, điền cột dhis2_id và giữ nguyên dòng đầu.",
 	"this file is no mapping: download the mapping, fill in the column dhis2_id and keep the first line")
 
 func lineOf(cells []string) Line {
@@ -142,29 +142,29 @@ func lineOf(cells []string) Line {
 }
 
 // check judges line i, also against those before it.
-func (m Mapping) check(i int, offered Mapping) *agency.Fault {
+func (m Mapping) check(i int, offered Mapping) *i18n.Error {
 	l := m[i]
 	fits := func(form *regexp.Regexp) bool {
 		return form.MatchString(l.ID) && (l.Combo == "" || form.MatchString(l.Combo))
 	}
 	switch {
 	case offered.find(l.Kind, l.Key).Kind == "":
-		return agency.Faultf("không có %.20q %.40q. Hãy giữ nguyên hai cột đầu.", "there is no %.20q %.40q: keep the first two columns", l.Kind, l.Key)
+		return i18n.Errorf("không có %.20q %.40q. Hãy giữ nguyên hai cột đầu.", "there is no %.20q %.40q: keep the first two columns", l.Kind, l.Key)
 	case m[:i].find(l.Kind, l.Key).Kind != "":
-		return agency.Faultf("%s đã có ở trên. Hãy xóa một dòng.", "%s stands above already: remove one line", l.Key)
+		return i18n.Errorf("%s đã có ở trên. Hãy xóa một dòng.", "%s stands above already: remove one line", l.Key)
 	case l.Combo != "" && l.Kind != kindRow:
-		return agency.Faultf("cột cuối chỉ dành cho dòng row.", "the last column is for lines of kind row alone")
+		return i18n.Errorf("cột cuối chỉ dành cho dòng row.", "the last column is for lines of kind row alone")
 	case l.Kind == kindScheme:
 		if s := m.scheme(l.Key); s != "UID" && s != "CODE" {
-			return agency.Faultf("hãy ghi uid hoặc code.", "write uid or code")
+			return i18n.Errorf("hãy ghi uid hoặc code.", "write uid or code")
 		}
 	case m.scheme(l.Kind) == "UID" && !fits(uidForm):
-		return agency.Faultf("UID có 11 chữ và số, bắt đầu bằng chữ. Nếu dùng mã, hãy ghi code ở dòng scheme.",
+		return i18n.Errorf("UID có 11 chữ và số, bắt đầu bằng chữ. Nếu dùng mã, hãy ghi code ở dòng scheme.",
 			"a UID has 11 letters and digits, a letter first; for codes write code in the line of kind scheme")
 	case !fits(codeForm):
-		return agency.Faultf("mã có từ 1 đến 50 ký tự.", "a code has 1 to 50 characters")
+		return i18n.Errorf("mã có từ 1 đến 50 ký tự.", "a code has 1 to 50 characters")
 	case slices.ContainsFunc(m[:i], l.overwrites):
-		return agency.Faultf("%s đã dùng ở trên: số này sẽ đè lên số kia.", "%s is used above: one value would overwrite the other", l.ID)
+		return i18n.Errorf("%s đã dùng ở trên: số này sẽ đè lên số kia.", "%s is used above: one value would overwrite the other", l.ID)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
@@ -101,7 +102,7 @@ func Import(ctx context.Context, o agency.Office, by string, file []byte) (Mappi
 		return nil, err
 	}
 	if units, rows := m.Filled(); units+rows == 0 {
-		return nil, agency.Faultf("Cột dhis2_id còn trống. Hãy điền, lưu tệp rồi nạp lại.", "the column dhis2_id is empty: fill it in, save the file and import it again")
+		return nil, i18n.Errorf("Cột dhis2_id còn trống. Hãy điền, lưu tệp rồi nạp lại.", "the column dhis2_id is empty: fill it in, save the file and import it again")
 	}
 	return m, docstore.Write(ctx, o.Hub, mappings.Set(only, m), staff.Entry{At: o.Now(), Who: by, What: "dhis2.mapping"}.Edit())
 }
@@ -114,7 +115,7 @@ func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 	if err := cmp.Or(err1, err2); err != nil {
 		return Export{}, err
 	}
-	noForm := agency.Faultf("Kỳ %s không có biểu. Hãy chọn một tháng, quý hoặc năm khác.", "%s has no form: choose another month, quarter or year", m)
+	noForm := i18n.Errorf("Kỳ %s không có biểu. Hãy chọn một tháng, quý hoặc năm khác.", "%s has no form: choose another month, quarter or year", m)
 	if m.Form() == "" {
 		return Export{}, noForm
 	}
@@ -127,7 +128,7 @@ func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 	}
 	e := kept.Value.export(m, sum)
 	if e.Values == 0 {
-		return e, agency.Faultf("Chưa có số nào để gửi: %d xã chưa khóa sổ, %d xã và %d chỉ tiêu của biểu %s chưa có trong bảng mã.",
+		return e, i18n.Errorf("Chưa có số nào để gửi: %d xã chưa khóa sổ, %d xã và %d chỉ tiêu của biểu %s chưa có trong bảng mã.",
 			"there is nothing to send: %d communes have not closed the period, the mapping lacks %d communes and %d rows of %s", len(e.Open), len(e.NoUnit), len(e.NoRow), e.Layout)
 	}
 	return e, nil

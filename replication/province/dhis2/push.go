@@ -13,7 +13,7 @@ import (
 	"time"
 	"unicode"
 
-	"tramxa/replication/province/agency"
+	"tramxa/appliance/lib/i18n"
 )
 
 const (
@@ -45,11 +45,11 @@ func (s Server) endpoint() (*url.URL, error) {
 	u, err := url.Parse(strings.TrimSpace(s.Address))
 	if err != nil || len(s.Address) > 200 || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" ||
 		u.Scheme != "https" && (u.Scheme != "http" || !net.ParseIP(u.Hostname()).IsLoopback()) {
-		return nil, agency.Faultf("Địa chỉ DHIS2 phải bắt đầu bằng https://, không kèm mật khẩu, dấu ? hay dấu #.",
+		return nil, i18n.Errorf("Địa chỉ DHIS2 phải bắt đầu bằng https://, không kèm mật khẩu, dấu ? hay dấu #.",
 			"the address of DHIS2 begins with https:// and has no password, no ? and no #")
 	}
 	if s.Secret == "" || strings.ContainsFunc(s.Secret, unicode.IsControl) {
-		return nil, agency.Faultf("Hãy nhập mã truy cập cá nhân của DHIS2, hoặc tên:mật khẩu.", "give a personal access token of DHIS2, or user:password, on one line")
+		return nil, i18n.Errorf("Hãy nhập mã truy cập cá nhân của DHIS2, hoặc tên:mật khẩu.", "give a personal access token of DHIS2, or user:password, on one line")
 	}
 	u.Path = strings.TrimSuffix(strings.TrimRight(u.Path, "/"), "/api") + "/api/dataValueSets"
 	return u, nil
@@ -85,7 +85,7 @@ func (s Server) post(ctx context.Context, body []byte, dryRun bool) (Outcome, er
 	client := http.Client{Timeout: patience, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	resp, err := client.Do(req)
 	if err != nil {
-		return Outcome{}, Unreachable{agency.Faultf("DHIS2 không trả lời. Hãy xem lại địa chỉ và mạng rồi gửi lại; gửi hai lần không sao. (%v)",
+		return Outcome{}, Unreachable{i18n.Errorf("DHIS2 không trả lời. Hãy xem lại địa chỉ và mạng rồi gửi lại; gửi hai lần không sao. (%v)",
 			"DHIS2 does not answer; check address and line, and send again, which does no harm: %v", err)}
 	}
 	defer resp.Body.Close()
@@ -95,10 +95,10 @@ func (s Server) post(ctx context.Context, body []byte, dryRun bool) (Outcome, er
 }
 
 // Unreachable says that no answer came.
-type Unreachable struct{ *agency.Fault }
+type Unreachable struct{ Err *i18n.Error }
 
-// Unwrap returns the words.
-func (u Unreachable) Unwrap() error { return u.Fault }
+func (u Unreachable) Error() string { return u.Err.Error() }
+func (u Unreachable) Unwrap() error { return u.Err }
 
 // summary is an ImportSummary. Since version 2.38 it comes as the Response of a message.
 type summary struct {
@@ -110,7 +110,7 @@ type summary struct {
 
 func readOutcome(status int, body io.Reader) (Outcome, error) {
 	if status == http.StatusUnauthorized || status == http.StatusForbidden {
-		return Outcome{}, agency.Faultf("DHIS2 không nhận mã truy cập này (HTTP %d). Hãy hỏi người quản trị DHIS2.",
+		return Outcome{}, i18n.Errorf("DHIS2 không nhận mã truy cập này (HTTP %d). Hãy hỏi người quản trị DHIS2.",
 			"DHIS2 does not accept this token or password (HTTP %d): ask its administrator", status)
 	}
 	var s summary
@@ -119,7 +119,7 @@ func readOutcome(status int, body io.Reader) (Outcome, error) {
 		s = *s.Response
 	}
 	if err != nil || status != http.StatusConflict && (status != http.StatusOK || s.ImportCount == nil) {
-		return Outcome{}, agency.Faultf("Địa chỉ này không trả lời như DHIS2 (HTTP %d). Hãy xem lại địa chỉ và mã truy cập.",
+		return Outcome{}, i18n.Errorf("Địa chỉ này không trả lời như DHIS2 (HTTP %d). Hãy xem lại địa chỉ và mã truy cập.",
 			"this address does not answer as DHIS2 does (HTTP %d): check address and token", status)
 	}
 	o := Outcome{Refused: status != http.StatusOK || s.Status != "SUCCESS" || len(s.Conflicts) > 0}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 // A Status is the state of an alert.
@@ -24,8 +26,8 @@ type Alert struct {
 	Status   Status            `json:"status"`
 	Severity string            `json:"severity"`
 	Labels   map[string]string `json:"labels"`
-	Summary  Text              `json:"summary"`
-	Action   Text              `json:"action,omitzero"`
+	Summary  i18n.Text         `json:"summary"`
+	Action   i18n.Text         `json:"action,omitzero"`
 	Since    time.Time         `json:"since,omitzero"` // when this node first saw it
 }
 

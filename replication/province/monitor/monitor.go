@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/servers"
@@ -243,6 +244,6 @@ func (m *Monitor) Test(ctx context.Context) ([]Delivery, error) {
 
 var testAlert = Alert{
 	Name: "TramxaTest", Status: Firing, Severity: "test", Labels: map[string]string{},
-	Summary: Text{"Đây là cảnh báo thử.", "This is a test alert."},
-	Action:  Text{"Không phải làm gì. Cảnh báo thật cũng sẽ đến địa chỉ này.", "Nothing needs to be done. Real alerts will arrive here too."},
+	Summary: i18n.Text{Vi: "Đây là cảnh báo thử.", En: "This is a test alert."},
+	Action:  i18n.Text{Vi: "Không phải làm gì. Cảnh báo thật cũng sẽ đến địa chỉ này.", En: "Nothing needs to be done. Real alerts will arrive here too."},
 }

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"tramxa/appliance/lib/i18n"
 )
 
 const password = "mật khẩu:@/"
@@ -88,7 +90,7 @@ func serveSMTP(t *testing.T, security, mechanism string) (*Email, <-chan string)
 
 func TestEmailKeepsTextOutOfHeaders(t *testing.T) {
 	summary := "Ổ đĩa /mnt/a\r\nBcc: other@tinh.example\r\n.\r\n" + strings.Repeat("đầy ", 100)
-	m := newMessage("n1", time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC), []Alert{{Status: Firing, Summary: Text{Vi: summary}}})
+	m := newMessage("n1", time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC), []Alert{{Status: Firing, Summary: i18n.Text{Vi: summary}}})
 	for security, mechanism := range map[string]string{StartTLS: "LOGIN", ImplicitTLS: "PLAIN"} {
 		e, messages := serveSMTP(t, security, mechanism)
 		if err := errors.Join(e.validate(), e.send(t.Context(), m)); err != nil {

@@ -7,15 +7,10 @@ import (
 	"time"
 	"unicode"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/province/servers"
 	"tramxa/replication/province/stations"
 )
-
-// Text is a text in Vietnamese and English.
-type Text struct {
-	Vi string `json:"vi"`
-	En string `json:"en"`
-}
 
 // A Rule fires when a gauge has stayed beyond a threshold for some time.
 type Rule struct {
@@ -25,71 +20,71 @@ type Rule struct {
 	Below     bool // fires below Threshold instead of above
 	Threshold float64
 	For       time.Duration
-	Summary   Text // {name} stands for the value of a label
-	Action    Text
+	Summary   i18n.Text // {name} stands for the value of a label
+	Action    i18n.Text
 }
 
 // Rules lists the alerts, the most urgent first.
 var Rules = []Rule{{
 	Name: "TramxaNoQuorum", Critical: true, Metric: quorum, Below: true, Threshold: 1, For: 30 * time.Second,
-	Summary: Text{"Cụm máy chủ ngừng nhận dữ liệu vì không đủ quá nửa số máy.", "The hub has no quorum and accepts no records."},
-	Action: Text{"Bật lại các máy đang tắt, kiểm tra điện và mạng giữa các máy. Đừng xóa hay phục hồi máy nào. Các trạm vẫn giữ dữ liệu và sẽ tự gửi lại.",
-		"Start the stopped nodes and check power and network. Do not wipe or restore a node. Stations keep their records and resend them."},
+	Summary: i18n.Text{Vi: "Cụm máy chủ ngừng nhận dữ liệu vì không đủ quá nửa số máy.", En: "The hub has no quorum and accepts no records."},
+	Action: i18n.Text{Vi: "Bật lại các máy đang tắt, kiểm tra điện và mạng giữa các máy. Đừng xóa hay phục hồi máy nào. Các trạm vẫn giữ dữ liệu và sẽ tự gửi lại.",
+		En: "Start the stopped nodes and check power and network. Do not wipe or restore a node. Stations keep their records and resend them."},
 }, {
 	Name: "TramxaNodeFault", Critical: true, Metric: faults, For: time.Minute,
-	Summary: Text{"Máy chủ {node} báo lỗi ổ đĩa hoặc dữ liệu.", "Node {node} reports a storage or state error."},
-	Action: Text{"Gõ “tramxa hub status” trên máy đó để xem lỗi. Sửa xong thì khởi động lại máy. Nếu ổ đĩa hỏng, bấm Thay máy ở trang Cụm máy chủ.",
-		"Run 'tramxa hub status' on that node to see the error, and restart it after the fix. If its disk is broken, replace the node."},
+	Summary: i18n.Text{Vi: "Máy chủ {node} báo lỗi ổ đĩa hoặc dữ liệu.", En: "Node {node} reports a storage or state error."},
+	Action: i18n.Text{Vi: "Gõ “tramxa hub status” trên máy đó để xem lỗi. Sửa xong thì khởi động lại máy. Nếu ổ đĩa hỏng, bấm Thay máy ở trang Cụm máy chủ.",
+		En: "Run 'tramxa hub status' on that node to see the error, and restart it after the fix. If its disk is broken, replace the node."},
 }, {
 	Name: "TramxaDiskLow", Critical: true, Metric: diskRatio, Below: true, Threshold: servers.LowDiskFactor, For: time.Minute,
-	Summary: Text{"Ổ dữ liệu của máy chủ {node} sắp đầy.", "The data disk of node {node} is nearly full."},
-	Action: Text{"Xóa các tệp không phải của tramxa hoặc mở rộng ổ đĩa. Đừng xóa gì trong thư mục dữ liệu của tramxa.",
-		"Remove unrelated files or enlarge the disk. Delete nothing in the node's directory."},
+	Summary: i18n.Text{Vi: "Ổ dữ liệu của máy chủ {node} sắp đầy.", En: "The data disk of node {node} is nearly full."},
+	Action: i18n.Text{Vi: "Xóa các tệp không phải của tramxa hoặc mở rộng ổ đĩa. Đừng xóa gì trong thư mục dữ liệu của tramxa.",
+		En: "Remove unrelated files or enlarge the disk. Delete nothing in the node's directory."},
 }, {
 	Name: "TramxaServerDown", Metric: serverUp, Below: true, Threshold: 1, For: 3 * time.Minute,
-	Summary: Text{"Máy chủ {server} không trả lời hoặc không theo kịp.", "Node {server} does not answer or does not keep up."},
-	Action: Text{"Kiểm tra điện, mạng và bật lại máy đó. Nếu nó mất ổ đĩa, bấm Thay máy ở trang Cụm máy chủ. Mất thêm một máy thì cụm có thể ngừng nhận.",
-		"Check its power and network and start it. If its disk is lost, replace the node. Another failure may stop the hub."},
+	Summary: i18n.Text{Vi: "Máy chủ {server} không trả lời hoặc không theo kịp.", En: "Node {server} does not answer or does not keep up."},
+	Action: i18n.Text{Vi: "Kiểm tra điện, mạng và bật lại máy đó. Nếu nó mất ổ đĩa, bấm Thay máy ở trang Cụm máy chủ. Mất thêm một máy thì cụm có thể ngừng nhận.",
+		En: "Check its power and network and start it. If its disk is lost, replace the node. Another failure may stop the hub."},
 }, {
 	Name: "TramxaBackupOld", Metric: backupAge, Threshold: servers.MaxBackupAge.Seconds(), For: 5 * time.Minute,
-	Summary: Text{"Máy chủ {node} không có bản sao mới trong {folder}.", "Node {node} has no recent backup in {folder}."},
-	Action: Text{"Kiểm tra ổ bản sao đã gắn và còn chỗ, rồi gõ “tramxa hub backup --to THƯ-MỤC” trên máy đó.",
-		"Check that the backup disk is mounted and has space, then run 'tramxa hub backup --to FOLDER' on that node."},
+	Summary: i18n.Text{Vi: "Máy chủ {node} không có bản sao mới trong {folder}.", En: "Node {node} has no recent backup in {folder}."},
+	Action: i18n.Text{Vi: "Kiểm tra ổ bản sao đã gắn và còn chỗ, rồi gõ “tramxa hub backup --to THƯ-MỤC” trên máy đó.",
+		En: "Check that the backup disk is mounted and has space, then run 'tramxa hub backup --to FOLDER' on that node."},
 }, {
 	Name: "TramxaBackupFailing", Metric: backupError, For: 5 * time.Minute,
-	Summary: Text{"Máy chủ {node} không sao lưu được vào {folder}.", "Node {node} cannot back up to {folder}."},
-	Action: Text{"Gõ “tramxa hub status” trên máy đó để xem lý do. Sửa xong thì gõ “tramxa hub backup --to THƯ-MỤC”.",
-		"Run 'tramxa hub status' on that node to see why. After the fix, run 'tramxa hub backup --to FOLDER'."},
+	Summary: i18n.Text{Vi: "Máy chủ {node} không sao lưu được vào {folder}.", En: "Node {node} cannot back up to {folder}."},
+	Action: i18n.Text{Vi: "Gõ “tramxa hub status” trên máy đó để xem lý do. Sửa xong thì gõ “tramxa hub backup --to THƯ-MỤC”.",
+		En: "Run 'tramxa hub status' on that node to see why. After the fix, run 'tramxa hub backup --to FOLDER'."},
 }, {
 	Name: "TramxaBackupNotConfigured", Metric: backupFolders, Below: true, Threshold: 1, For: time.Hour,
-	Summary: Text{"Chưa máy chủ nào sao lưu hằng đêm.", "No node takes nightly backups."},
-	Action: Text{"Ghi thư mục trên ổ bản sao vào dòng backup dưới [hub] trong tramxa.toml, rồi khởi động lại máy chủ.",
-		"Set backup under [hub] in tramxa.toml to a folder on another disk, and restart the node."},
+	Summary: i18n.Text{Vi: "Chưa máy chủ nào sao lưu hằng đêm.", En: "No node takes nightly backups."},
+	Action: i18n.Text{Vi: "Ghi thư mục trên ổ bản sao vào dòng backup dưới [hub] trong tramxa.toml, rồi khởi động lại máy chủ.",
+		En: "Set backup under [hub] in tramxa.toml to a folder on another disk, and restart the node."},
 }, {
 	Name: "TramxaCertificate", Metric: certProblem, For: 5 * time.Minute,
-	Summary: Text{"Chứng thư “{kind}” của máy chủ {node} sắp hết hạn hoặc không dùng được.", "The {kind} certificate of node {node} expires soon or cannot be served."},
-	Action: Text{"Với phones (điện thoại) và office (văn phòng): gõ “tramxa hub pages” trên máy đó và làm theo. Với node: bấm Thay máy ở trang Cụm máy chủ.",
-		"For phones and office, run 'tramxa hub pages' on that node and follow its advice. For node, replace the node."},
+	Summary: i18n.Text{Vi: "Chứng thư “{kind}” của máy chủ {node} sắp hết hạn hoặc không dùng được.", En: "The {kind} certificate of node {node} expires soon or cannot be served."},
+	Action: i18n.Text{Vi: "Với phones (điện thoại) và office (văn phòng): gõ “tramxa hub pages” trên máy đó và làm theo. Với node: bấm Thay máy ở trang Cụm máy chủ.",
+		En: "For phones and office, run 'tramxa hub pages' on that node and follow its advice. For node, replace the node."},
 }, {
 	Name: "TramxaCertificateRenewalFailing", Metric: acmeFailing, For: 30 * time.Minute,
-	Summary: Text{"Không xin hoặc gia hạn được chứng thư công khai.", "The public certificate cannot be obtained or renewed."},
-	Action: Text{"Gõ “tramxa hub acme status” để xem lý do. Kiểm tra tên miền và cổng 443 từ Internet, rồi gõ “tramxa hub acme renew”.",
-		"Run 'tramxa hub acme status' to see why. Check the DNS name and port 443 from the Internet, then run 'tramxa hub acme renew'."},
+	Summary: i18n.Text{Vi: "Không xin hoặc gia hạn được chứng thư công khai.", En: "The public certificate cannot be obtained or renewed."},
+	Action: i18n.Text{Vi: "Gõ “tramxa hub acme status” để xem lý do. Kiểm tra tên miền và cổng 443 từ Internet, rồi gõ “tramxa hub acme renew”.",
+		En: "Run 'tramxa hub acme status' to see why. Check the DNS name and port 443 from the Internet, then run 'tramxa hub acme renew'."},
 }, {
 	Name: "TramxaFeedFailing", Metric: feedFailing, For: 15 * time.Minute,
-	Summary: Text{"Dữ liệu không chuyển được sang PostgreSQL.", "The feed to PostgreSQL fails or is held."},
-	Action: Text{"Gõ “tramxa hub feed status” để xem lý do. Nếu máy chủ vừa được phục hồi, gõ “tramxa hub feed start”.",
-		"Run 'tramxa hub feed status' to see why. After a restore, run 'tramxa hub feed start'."},
+	Summary: i18n.Text{Vi: "Dữ liệu không chuyển được sang PostgreSQL.", En: "The feed to PostgreSQL fails or is held."},
+	Action: i18n.Text{Vi: "Gõ “tramxa hub feed status” để xem lý do. Nếu máy chủ vừa được phục hồi, gõ “tramxa hub feed start”.",
+		En: "Run 'tramxa hub feed status' to see why. After a restore, run 'tramxa hub feed start'."},
 }, {
 	Name: "TramxaStationSilent", Metric: stationSilence, Threshold: stations.SilentAfter.Seconds(), For: 5 * time.Minute,
-	Summary: Text{"Trạm {station} (mã xã {unit}) đã lâu không liên lạc.", "Station {station} (commune {unit}) is silent."},
-	Action: Text{"Gọi cho trạm: máy có bật không, có mạng không? Nếu không có mạng, nhờ trạm gửi tệp bằng USB.",
-		"Call the station: is its PC on and online? If it is offline, ask for a courier file."},
+	Summary: i18n.Text{Vi: "Trạm {station} (mã xã {unit}) đã lâu không liên lạc.", En: "Station {station} (commune {unit}) is silent."},
+	Action: i18n.Text{Vi: "Gọi cho trạm: máy có bật không, có mạng không? Nếu không có mạng, nhờ trạm gửi tệp bằng USB.",
+		En: "Call the station: is its PC on and online? If it is offline, ask for a courier file."},
 }, {
 	Name: "TramxaAlertDeliveryFailing", Metric: deliveryFailing, For: 5 * time.Minute,
-	Summary: Text{"Cảnh báo qua {channel} không đến được người nhận.", "Alerts by {channel} do not reach their recipients."},
-	Action: Text{"Gõ “tramxa hub alerts” để xem lý do. Sửa xong thì gõ “tramxa hub alerts test”.",
-		"Run 'tramxa hub alerts' to see why. After the fix, run 'tramxa hub alerts test'."},
+	Summary: i18n.Text{Vi: "Cảnh báo qua {channel} không đến được người nhận.", En: "Alerts by {channel} do not reach their recipients."},
+	Action: i18n.Text{Vi: "Gõ “tramxa hub alerts” để xem lý do. Sửa xong thì gõ “tramxa hub alerts test”.",
+		En: "Run 'tramxa hub alerts' to see why. After the fix, run 'tramxa hub alerts test'."},
 }}
 
 func (r *Rule) severity() string {
@@ -115,13 +110,13 @@ func (r *Rule) violated(value float64) bool {
 }
 
 // summary fills label values into the summary.
-func (r *Rule) summary(values []string) Text {
+func (r *Rule) summary(values []string) i18n.Text {
 	var pairs []string
 	for i, name := range r.Metric.Labels {
 		pairs = append(pairs, "{"+name+"}", values[i])
 	}
 	fill := strings.NewReplacer(pairs...)
-	return Text{fill.Replace(r.Summary.Vi), fill.Replace(r.Summary.En)}
+	return i18n.Text{Vi: fill.Replace(r.Summary.Vi), En: fill.Replace(r.Summary.En)}
 }
 
 // PrometheusRules returns Rules as a Prometheus rule file.
@@ -154,9 +149,9 @@ func PrometheusRules() string {
 // unreachable is the one alert that the hub cannot send itself.
 var unreachable = Rule{
 	Name: "TramxaUnreachable", Critical: true, Metric: quorum, For: 3 * time.Minute,
-	Summary: Text{"Prometheus không đọc được máy chủ tramxa nào.", "Prometheus reaches no tramxa node."},
-	Action: Text{"Kiểm tra điện, mạng và bật lại các máy chủ. Nếu máy vẫn chạy, gõ “tramxa hub metrics” để xem địa chỉ.",
-		"Check power and network and start the nodes. If they run, check the address with 'tramxa hub metrics'."},
+	Summary: i18n.Text{Vi: "Prometheus không đọc được máy chủ tramxa nào.", En: "Prometheus reaches no tramxa node."},
+	Action: i18n.Text{Vi: "Kiểm tra điện, mạng và bật lại các máy chủ. Nếu máy vẫn chạy, gõ “tramxa hub metrics” để xem địa chỉ.",
+		En: "Check power and network and start the nodes. If they run, check the address with 'tramxa hub metrics'."},
 }
 
 // oneLine returns s as valid UTF-8 with spaces in place of control characters.

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
@@ -40,12 +41,12 @@ const (
 )
 
 // ErrUnpublished means that a year has no file.
-var ErrUnpublished = agency.Faultf("Năm này chưa công bố.", "this year is not published")
+var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is not published")
 
 // Draft counts a year that is over, in the borders of its last day, and publishes nothing.
 func Draft(ctx context.Context, o agency.Office, year int) (Edition, []byte, error) {
 	if last := int(o.Today().Year) - 1; year < 2000 || year > last {
-		return Edition{}, nil, agency.Faultf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
+		return Edition{}, nil, i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
 	}
 	m := report.YearOf(population.MonthPeriod(year, 1))
 	sum, err1 := submissions.Form(ctx, o.Hub, submissions.Ask{Form: report.Overview, Months: m})
@@ -60,7 +61,7 @@ func Draft(ctx context.Context, o agency.Office, year int) (Edition, []byte, err
 		}
 	}
 	if len(list) == 0 {
-		return Edition{}, nil, agency.Faultf("Chưa xã nào có số liệu năm %d.", "no commune has figures of %d", year)
+		return Edition{}, nil, i18n.Errorf("Chưa xã nào có số liệu năm %d.", "no commune has figures of %d", year)
 	}
 	c := sum.Cover
 	f, err := write(year, unit{land.Province.Code, c.Place, c.Complete == c.Communes}, list)
@@ -95,7 +96,7 @@ func Publish(ctx context.Context, o agency.Office, by string, year int, incomple
 		return e, err
 	}
 	if e.Complete < e.Communes && !incomplete {
-		return e, agency.Faultf("Mới có %d trong %d xã khóa sổ đủ cả năm. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
+		return e, i18n.Errorf("Mới có %d trong %d xã khóa sổ đủ cả năm. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
 			"only %d of %d communes have closed the whole year: wait, or publish it as incomplete", e.Complete, e.Communes)
 	}
 	key := strconv.Itoa(year)
@@ -103,10 +104,10 @@ func Publish(ctx context.Context, o agency.Office, by string, year int, incomple
 		staff.Entry{At: o.Now(), Who: by, What: "open.publish", About: key + " " + e.SHA256}.Edit())
 	if errors.Is(err, docstore.ErrStale) {
 		if d, _ := editions.Read(o.Hub, key); d.Value.Suspended {
-			return e, agency.Faultf("Năm %d đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
+			return e, i18n.Errorf("Năm %d đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
 				"%d is published and suspended since the restore; see 'tramxa hub access'", year)
 		}
-		err = agency.Faultf("Năm %d đã công bố rồi. Chỉ gỡ và công bố lại khi số liệu sai.", "%d is published already; withdraw and publish it again only if it is wrong", year)
+		err = i18n.Errorf("Năm %d đã công bố rồi. Chỉ gỡ và công bố lại khi số liệu sai.", "%d is published already; withdraw and publish it again only if it is wrong", year)
 	}
 	return e, err
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -26,14 +27,13 @@ type Office struct {
 	Now func() time.Time
 }
 
-// Fault is what an operator has got wrong, with what to do. It wraps hub.ErrRefused.
-type Fault struct{ Vi, En string }
-
-func (f Fault) Error() string { return f.En }
-func (Fault) Unwrap() error   { return hub.ErrRefused }
+// refusal returns an error for an operator's mistake. It wraps hub.ErrRefused.
+func refusal(vi, en string) error {
+	return &i18n.Error{Text: i18n.Text{Vi: vi, En: en}, Err: hub.ErrRefused}
+}
 
 // ErrNoStation means that no station has the number.
-var ErrNoStation = Fault{"Tỉnh không có trạm mang số này. Xem lại danh sách trạm.", "the province has no station of this number; see the list of stations"}
+var ErrNoStation = refusal("Tỉnh không có trạm mang số này. Xem lại danh sách trạm.", "the province has no station of this number; see the list of stations")
 
 func keyOf(s journal.Station) string { return strconv.FormatUint(uint64(s), 10) }
 

@@ -59,12 +59,12 @@ type Letter struct {
 }
 
 var (
-	errUnit = Fault{"Mã xã gồm năm chữ số, ví dụ 23764.", "the code of a commune has five digits, such as 23764"}
-	errList = Fault{"Danh mục xã của tỉnh không có mã này. Xem lại mã, hoặc nạp danh mục mới.",
-		"the province's list of communes has no such code; check it, or import a newer list"}
-	errName  = Fault{"Tên trạm quá dài hoặc có ký tự lạ. Viết ngắn lại, trên một dòng.", "the station's name is too long or has odd characters; write it shorter, on one line"}
-	errTaken = Fault{"Số trạm này không cấp được nữa. Để trống thì tỉnh tự cấp số.", "this station number cannot be given; leave it out and the hub picks one"}
-	errNone  = Fault{"Không có giấy mời nào đang chờ cho số trạm này.", "no invitation waits for this station number"}
+	errUnit = refusal("Mã xã gồm năm chữ số, ví dụ 23764.", "the code of a commune has five digits, such as 23764")
+	errList = refusal("Danh mục xã của tỉnh không có mã này. Xem lại mã, hoặc nạp danh mục mới.",
+		"the province's list of communes has no such code; check it, or import a newer list")
+	errName  = refusal("Tên trạm quá dài hoặc có ký tự lạ. Viết ngắn lại, trên một dòng.", "the station's name is too long or has odd characters; write it shorter, on one line")
+	errTaken = refusal("Số trạm này không cấp được nữa. Để trống thì tỉnh tự cấp số.", "this station number cannot be given; leave it out and the hub picks one")
+	errNone  = refusal("Không có giấy mời nào đang chờ cho số trạm này.", "no invitation waits for this station number")
 
 	unitCode = regexp.MustCompile(`^[0-9]{5}$`)
 )

@@ -17,19 +17,19 @@ import (
 )
 
 var (
-	errClosed    = Fault{"Trạm này đã đóng hẳn. Hãy mời một trạm kế nhiệm.", "this station is closed for good; invite a successor"}
-	errSuccessor = Fault{"Trạm kế nhiệm phải là một trạm khác của cùng xã, chưa đóng.", "a successor is another station of the same commune that is not closed"}
-	errEmpty     = Fault{"Sổ của trạm kế nhiệm chưa có ai trong tháng ấy. Chờ trạm nhập sổ và gửi lên tỉnh, rồi chọn tháng nhập sổ.",
-		"the successor's book has nobody yet in that month; wait until it has imported and sent the book, and choose the month of the import"}
-	errTwice = Fault{"Một trong hai trạm đã có trạm kế nhiệm hoặc đang kế nhiệm trạm khác. Xem trang của hai trạm.",
-		"one of the two stations has a successor or succeeds another already; see their pages"}
-	errOwnPast = Fault{"Trạm ấy đã được tính với sổ riêng từ trước, nên không kế nhiệm được. Hãy mời một trạm mới.",
-		"that station has counted with a book of its own, so it cannot succeed another; invite a new one"}
-	errMonth = Fault{"Tháng bắt đầu không được sau tháng này, cũng không trước tháng trạm cũ bắt đầu được tính.",
-		"the first month is not after this month, and not before the old station began to count"}
+	errClosed    = refusal("Trạm này đã đóng hẳn. Hãy mời một trạm kế nhiệm.", "this station is closed for good; invite a successor")
+	errSuccessor = refusal("Trạm kế nhiệm phải là một trạm khác của cùng xã, chưa đóng.", "a successor is another station of the same commune that is not closed")
+	errEmpty     = refusal("Sổ của trạm kế nhiệm chưa có ai trong tháng ấy. Chờ trạm nhập sổ và gửi lên tỉnh, rồi chọn tháng nhập sổ.",
+		"the successor's book has nobody yet in that month; wait until it has imported and sent the book, and choose the month of the import")
+	errTwice = refusal("Một trong hai trạm đã có trạm kế nhiệm hoặc đang kế nhiệm trạm khác. Xem trang của hai trạm.",
+		"one of the two stations has a successor or succeeds another already; see their pages")
+	errOwnPast = refusal("Trạm ấy đã được tính với sổ riêng từ trước, nên không kế nhiệm được. Hãy mời một trạm mới.",
+		"that station has counted with a book of its own, so it cannot succeed another; invite a new one")
+	errMonth = refusal("Tháng bắt đầu không được sau tháng này, cũng không trước tháng trạm cũ bắt đầu được tính.",
+		"the first month is not after this month, and not before the old station began to count")
 )
 
-// ErrLoss comes with a Fault that names what a succession would take out of the counts.
+// ErrLoss comes with an *i18n.Error that names what a succession would take out of the counts.
 var ErrLoss = errors.New("--anyway does it all the same")
 
 // Replace lets the next PC that has the station's keys or its recovery code be the station.
@@ -127,11 +127,11 @@ func (o *Office) checkBooks(v *fsm.View, s hub.Succession, anyway bool) error {
 	case anyway || events == 0 && has >= had-had/20:
 		return nil
 	}
-	return fmt.Errorf("%w; %w", Fault{
+	return fmt.Errorf("%w; %w", refusal(
 		fmt.Sprintf("Chưa làm gì. Sổ cũ có %d người, sổ mới %d. Từ %s sổ cũ có %d lượt sinh, chết, đi, đến sẽ không còn được tính. "+
 			"Nên chờ sổ mới đủ người và chuyển giao từ tháng sau; hoặc đánh dấu “Vẫn chuyển giao”.", had, has, s.From.Vi(), events),
 		fmt.Sprintf("the old book has %d persons, the new one %d; %d births, deaths and moves of the old book from %s on would count no more; "+
-			"wait for the whole book and a later month", had, has, events, s.From)}, ErrLoss)
+			"wait for the whole book and a later month", had, has, events, s.From)), ErrLoss)
 }
 
 // succession adds one or changes its month. Those in force form lines without branches or

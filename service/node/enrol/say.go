@@ -1,20 +1,20 @@
 // Package enrol makes a PC a station by way of the hub's gate: a new one by an invitation,
 // a lost one by its recovery sheet. Setup pages and verbs share it. What people can put right
-// is a localui.Refusal that says who must do what.
+// is an *i18n.Error that says who must do what.
 package enrol
 
 import (
 	"errors"
 	"fmt"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
-	"tramxa/localui"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
 )
 
-var sentences = map[enrolment.Refusal]localui.Text{
+var sentences = map[enrolment.Refusal]i18n.Text{
 	enrolment.ErrCode: {Vi: "Mã mời gồm số trạm và ba nhóm bốn ký tự, ví dụ 7-K3QD-9XMA-T2WF. Xem lại trên giấy mời.",
 		En: "An invitation's code is the station's number and three groups of four characters, such as 7-K3QD-9XMA-T2WF. Look at the invitation again."},
 	enrolment.ErrAddress: {Vi: "Cần địa chỉ máy chủ tỉnh kèm cổng, ví dụ 10.0.0.1:8492. Trên giấy không có thì hỏi tỉnh.",
@@ -53,14 +53,14 @@ var sentences = map[enrolment.Refusal]localui.Text{
 func Say(err error) error {
 	var typo *backups.CodeError
 	var why enrolment.Refusal
-	var text localui.Text
+	var text i18n.Text
 	switch {
 	case errors.As(err, &typo) && typo.Group == 0:
-		text = localui.Text{Vi: "Mã khôi phục gồm năm nhóm, mỗi nhóm năm ký tự. Xem lại trên phiếu.", En: typo.Error()}
+		text = i18n.Text{Vi: "Mã khôi phục gồm năm nhóm, mỗi nhóm năm ký tự. Xem lại trên phiếu.", En: typo.Error()}
 	case typo != nil:
-		text = localui.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", typo.Group), En: typo.Error()}
+		text = i18n.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", typo.Group), En: typo.Error()}
 	case errors.Is(err, backups.ErrWrongCode):
-		text = localui.Text{Vi: "Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất.",
+		text = i18n.Text{Vi: "Mã này không mở được khóa của trạm: đây là phiếu của trạm khác, hoặc phiếu cũ. Xem lại số trạm, hoặc tìm phiếu mới nhất.",
 			En: backups.ErrWrongCode.Error()}
 	case errors.Is(err, spoke.ErrFenced):
 		text = sentences[enrolment.ErrWait]
@@ -69,7 +69,7 @@ func Say(err error) error {
 	default:
 		return err
 	}
-	said := localui.Refusal{Text: text}
+	said := &i18n.Error{Text: text}
 	switch {
 	case Passing(err):
 		return cliout.Unreachable(said, err.Error())

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/pagecert"
 	"tramxa/replication/province/acmecert"
 	"tramxa/service/node/config"
@@ -86,7 +86,7 @@ func (s *Site) Addresses() []string {
 type SiteStatus struct {
 	Addresses []string
 	State     pagecert.State
-	Faults    []localui.Text // what is wrong and what to do
+	Faults    []i18n.Text // what is wrong and what to do
 }
 
 // Status tells it; nil has none.
@@ -96,11 +96,11 @@ func (s *Site) Status() SiteStatus {
 		if p == nil {
 			continue
 		}
-		if _, fault := p.state(); fault != (localui.Text{}) {
+		if _, fault := p.state(); fault != (i18n.Text{}) {
 			out.Faults = append(out.Faults, fault)
 		}
 	}
-	if out.State.Fault != (localui.Text{}) {
+	if out.State.Fault != (i18n.Text{}) {
 		out.Faults = append(out.Faults, out.State.Fault)
 	}
 	return out
@@ -126,10 +126,10 @@ type port struct {
 
 	mu    sync.Mutex
 	at    string // host:port it listens on; "": not yet
-	fault localui.Text
+	fault i18n.Text
 }
 
-func (p *port) state() (at string, fault localui.Text) {
+func (p *port) state() (at string, fault i18n.Text) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.at == "" {
@@ -181,20 +181,20 @@ func (p *port) listen(log *slog.Logger) net.Listener {
 		p.fault = shut(p.addr, err)
 		return nil
 	}
-	p.at, p.fault = l.Addr().String(), localui.Text{}
+	p.at, p.fault = l.Addr().String(), i18n.Text{}
 	return l
 }
 
 // shut says why a port does not open.
-func shut(addr string, err error) localui.Text {
-	why := localui.Text{Vi: "Sửa địa chỉ bằng “tramxa hub pages”.", En: "Change the address with 'tramxa hub pages'."}
+func shut(addr string, err error) i18n.Text {
+	why := i18n.Text{Vi: "Sửa địa chỉ bằng “tramxa hub pages”.", En: "Change the address with 'tramxa hub pages'."}
 	switch {
 	case errors.Is(err, os.ErrPermission):
-		why = localui.Text{Vi: "Cổng dưới 1024 phải được hệ thống cho phép: xem docs/tinh.md.", En: "The system must allow ports below 1024: see docs/tinh.md."}
+		why = i18n.Text{Vi: "Cổng dưới 1024 phải được hệ thống cho phép: xem docs/tinh.md.", En: "The system must allow ports below 1024: see docs/tinh.md."}
 	case errors.Is(err, syscall.EADDRINUSE):
-		why = localui.Text{Vi: "Chương trình khác đang dùng cổng này: tắt nó hoặc chọn cổng khác.", En: "Another program has this port: stop it, or choose another port."}
+		why = i18n.Text{Vi: "Chương trình khác đang dùng cổng này: tắt nó hoặc chọn cổng khác.", En: "Another program has this port: stop it, or choose another port."}
 	}
-	return localui.Text{Vi: fmt.Sprintf("Không mở được %s (%v). %s", addr, err, why.Vi), En: fmt.Sprintf("%s does not open (%v). %s", addr, err, why.En)}
+	return i18n.Text{Vi: fmt.Sprintf("Không mở được %s (%v). %s", addr, err, why.Vi), En: fmt.Sprintf("%s does not open (%v). %s", addr, err, why.En)}
 }
 
 func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/courier"
@@ -56,7 +57,7 @@ func whyNot(err error) error {
 		{hub.ErrOtherRecords, "Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục thì phải nối mạng một lần."},
 	} {
 		if errors.Is(err, known.err) {
-			return localui.Refusal{Text: localui.Text{Vi: known.vi, En: "The reason: " + known.err.Error() + "."}}
+			return i18n.NewError(known.vi, "The reason: "+known.err.Error()+".")
 		}
 	}
 	return fmt.Errorf("%w: %w", localui.ErrBadInput, err)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/dhis2"
@@ -87,7 +88,7 @@ func share[Order any](w *work, verb string, do func(context.Context, Order) (any
 		switch result, err := do(r.Context(), order); {
 		case errors.As(err, new(dhis2.Unreachable)):
 			return cliout.Unreachable(err, "")
-		case errors.As(err, new(*agency.Fault)):
+		case errors.As(err, new(*i18n.Error)):
 			return cliout.Refusedf("%w", err)
 		case err != nil:
 			return err

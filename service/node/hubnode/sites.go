@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/pagecert"
@@ -36,7 +37,7 @@ type site struct {
 	kind  string
 	cert  httpserver.Certificate // nil: it cannot be served
 	root  []byte                 // of the hub's own authority; nil: the certificate is the office's own
-	fault localui.Text           // why it cannot be served
+	fault i18n.Text              // why it cannot be served
 	doors *httpserver.Site       // nil: not served
 	acme  *acmecert.Manager      // nil: the node does not run
 }
@@ -56,7 +57,7 @@ func sitesOf(dir string, c config.Hub, acme *acmecert.Manager, log cliout.Logger
 func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout.Logger) *site {
 	s := &site{Site: c, kind: kind, acme: acme}
 	if err := c.Check(kind); err != nil {
-		s.fault = localui.Text{Vi: fmt.Sprintf("Phần [hub.%s] của %s có lỗi: %v", kind, config.Name, err), En: fmt.Sprintf("[hub.%s] in %s is wrong: %v", kind, config.Name, err)}
+		s.fault = i18n.Text{Vi: fmt.Sprintf("Phần [hub.%s] của %s có lỗi: %v", kind, config.Name, err), En: fmt.Sprintf("[hub.%s] in %s is wrong: %v", kind, config.Name, err)}
 		return s
 	}
 	if c.Cert != "" {
@@ -71,13 +72,13 @@ func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout
 		return s
 	}
 	if kind == phones {
-		s.fault = localui.Text{Vi: "Trang cho điện thoại cần chứng thư của một nơi cấp công khai: --phones-cert acme, hoặc --phones-cert và --phones-key.",
+		s.fault = i18n.Text{Vi: "Trang cho điện thoại cần chứng thư của một nơi cấp công khai: --phones-cert acme, hoặc --phones-cert và --phones-key.",
 			En: "The phones' site needs a certificate of a public authority: --phones-cert acme, or --phones-cert and --phones-key."}
 		return s
 	}
 	key, err := identity.LoadPageKey(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		s.fault = localui.Text{Vi: "Máy này chưa có khóa để tự cấp chứng thư. Gõ một lần: tramxa hub pages --ca TỆP-KHÓA-GỐC",
+		s.fault = i18n.Text{Vi: "Máy này chưa có khóa để tự cấp chứng thư. Gõ một lần: tramxa hub pages --ca TỆP-KHÓA-GỐC",
 			En: "This node has no key yet to issue certificates with. Type once: tramxa hub pages --ca FILE"}
 		return s
 	}
@@ -86,7 +87,7 @@ func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout
 		a, err = pagecert.NewAuthority(key, c.Hosts())
 	}
 	if err != nil {
-		s.fault = localui.Text{Vi: fmt.Sprintf("Không cấp được chứng thư: %v", err), En: fmt.Sprintf("No certificate can be issued: %v", err)}
+		s.fault = i18n.Text{Vi: fmt.Sprintf("Không cấp được chứng thư: %v", err), En: fmt.Sprintf("No certificate can be issued: %v", err)}
 		return s
 	}
 	s.cert, s.root = a, a.Root()
@@ -144,7 +145,7 @@ type SiteAnswer struct {
 	Root        []byte    `json:"root,omitempty"`        // to be installed
 	Problems    []string  `json:"problems,omitempty"`
 
-	faults []localui.Text
+	faults []i18n.Text
 }
 
 // answer tells how a site stands, served or not.
@@ -157,11 +158,11 @@ func (s *site) answer() SiteAnswer {
 	case s.cert != nil:
 		st := s.cert.State()
 		a.Until = st.Until
-		if st.Fault != (localui.Text{}) {
-			a.faults = []localui.Text{st.Fault}
+		if st.Fault != (i18n.Text{}) {
+			a.faults = []i18n.Text{st.Fault}
 		}
 	default:
-		a.faults = []localui.Text{s.fault}
+		a.faults = []i18n.Text{s.fault}
 	}
 	if s.root != nil {
 		a.Root, a.Thumbprint, a.Fingerprint = s.root, hubpages.WindowsThumbprint(s.root), localui.Fingerprint(s.root)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
@@ -134,7 +135,7 @@ func (l lenient) Records(ctx context.Context, s journal.Stretch, fn func(journal
 			return err
 		}
 	}
-	l.log.Add(fmt.Sprintf("máy chủ tỉnh không trả lời: %v", err), fmt.Sprintf("the province does not answer: %v", err))
+	l.log.Add(i18n.Sprintf("máy chủ tỉnh không trả lời: %v", "the province does not answer: %v", err))
 	return nil
 }
 
@@ -157,8 +158,8 @@ func (m *Menu) healInPlace(ctx context.Context, f rescue.Found, keys store.Keys,
 		healed, err = store.HealJournal(ctx, o)
 	}
 	for _, h := range healed {
-		m.Log.Add(fmt.Sprintf("quyển %d được làm lại: lấy về %d bản ghi, tới số %d; cái hỏng được giữ ở %s", h.Lane, h.Fetched, h.Head, h.Aside),
-			fmt.Sprintf("lane %d made anew: %d records brought back, up to %d; the damaged one is kept in %s", h.Lane, h.Fetched, h.Head, h.Aside))
+		m.Log.Add(i18n.Sprintf("quyển %d được làm lại: lấy về %d bản ghi, tới số %d; cái hỏng được giữ ở %s",
+			"lane %d made anew: %d records brought back, up to %d; the damaged one is kept in %s", h.Lane, h.Fetched, h.Head, h.Aside))
 	}
 	return err
 }

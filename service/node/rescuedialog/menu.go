@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
@@ -33,17 +34,12 @@ var (
 	errOver = errors.New("the input has ended")
 )
 
-func (m *Menu) text(t two) string {
-	if m.Lang == "en" {
-		return t.en
-	}
-	return t.vi
-}
+func (m *Menu) text(t i18n.Text) string { return t.In(m.Lang) }
 
 // say prints a sentence on a line of its own.
-func (m *Menu) say(t two, args ...any) { fmt.Fprintln(m.Out, m.textf(t, args...)) }
+func (m *Menu) say(t i18n.Text, args ...any) { fmt.Fprintln(m.Out, m.textf(t, args...)) }
 
-func (m *Menu) textf(t two, args ...any) string {
+func (m *Menu) textf(t i18n.Text, args ...any) string {
 	if len(args) == 0 {
 		return m.text(t)
 	}
@@ -51,7 +47,7 @@ func (m *Menu) textf(t two, args ...any) string {
 }
 
 // ask reads a line. Its errors end the dialog.
-func (m *Menu) ask(t two, args ...any) (string, error) {
+func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	fmt.Fprint(m.Out, m.textf(t, args...))
 	line, err := m.In.ReadString('\n')
 	if err != nil && line == "" {
@@ -94,12 +90,7 @@ func (m *Menu) confirm(word string) error {
 
 func (m *Menu) run(ctx context.Context) error {
 	defer unmountRescued()
-	m.Log.Show = func(vi, en string) {
-		if m.Lang == "en" {
-			vi = en
-		}
-		fmt.Fprintln(m.Out, "  "+vi)
-	}
+	m.Log.Show = func(t i18n.Text) { fmt.Fprintln(m.Out, "  "+m.text(t)) }
 	acts := []func(context.Context) error{m.checkAll, m.mend, m.moving, m.restoring}
 	for ctx.Err() == nil {
 		fmt.Fprintf(m.Out, "\n%s\n\n%s\n\n", m.text(rtTitle), m.text(rtMain))
@@ -135,7 +126,7 @@ func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 		if h := cliout.Hint(err); h != "" {
 			fmt.Fprintln(m.Out, "  "+h)
 		}
-		m.Log.Add(fmt.Sprintf(rtFailed.vi, err), fmt.Sprintf(rtFailed.en, err))
+		m.Log.Add(i18n.Sprintf(rtFailed.Vi, rtFailed.En, err))
 	}
 	if len(m.Log.Text()) > before {
 		m.saveLog(ctx)
@@ -174,7 +165,7 @@ func (m *Menu) saveLog(ctx context.Context) {
 }
 
 // found looks for what there is and leaves only one kind.
-func (m *Menu) found(ctx context.Context, what rescue.What, none two) ([]rescue.Found, error) {
+func (m *Menu) found(ctx context.Context, what rescue.What, none i18n.Text) ([]rescue.Found, error) {
 	m.say(rtLooking)
 	list, err := m.search(ctx)
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
-	"tramxa/localui"
 	"tramxa/service/node/cliout"
 )
 
@@ -43,9 +43,9 @@ func RefuseCopy(err error, c backups.Copy) error {
 	if maker == "" {
 		maker = "?"
 	}
-	return localui.Refusal{Text: localui.Text{
-		Vi: fmt.Sprintf("Sổ này do phiên bản mới hơn của chương trình ghi (%s); máy này có %s. Không có gì thay đổi. Hãy cài bằng USB mới hơn rồi phục hồi lại.", maker, cliout.Version),
-		En: fmt.Sprintf("A newer version of the program wrote this book (%s); this is %s. Nothing was changed. Install from a newer stick, then restore again.", maker, cliout.Version)}}
+	return i18n.NewError(
+		fmt.Sprintf("Sổ này do phiên bản mới hơn của chương trình ghi (%s); máy này có %s. Không có gì thay đổi. Hãy cài bằng USB mới hơn rồi phục hồi lại.", maker, cliout.Version),
+		fmt.Sprintf("A newer version of the program wrote this book (%s); this is %s. Nothing was changed. Install from a newer stick, then restore again.", maker, cliout.Version))
 }
 
 // makerOf is the version of the program that made a copy; "": nobody knows.

@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
-	"tramxa/localui"
 	"tramxa/localui/stationpages"
 	"tramxa/replication/spoke"
 	"tramxa/service/installdir"
@@ -29,15 +29,15 @@ const (
 
 // Refusals of Node.finalize.
 var (
-	errHubNotFinal = localui.Refusal{Text: localui.Text{
-		Vi: "Máy chủ tỉnh chưa hoàn tất cập nhật. Hãy báo người vận hành ở tỉnh.",
-		En: "The province's hub is not finalized yet. Its operator must run 'tramxa hub finalize' first."}}
-	errHubNotHeard = localui.Refusal{Text: localui.Text{
-		Vi: "Trạm chưa liên lạc được với tỉnh. Hãy xem đường truyền, hoặc gửi tỉnh bằng USB, rồi làm lại.",
-		En: "The station cannot reach the province's hub. Check the connection or exchange a courier file, then try again."}}
-	errNoBackup = localui.Refusal{Text: localui.Text{
-		Vi: "Trạm không sao lưu được nên chưa thay đổi gì. Hãy xem ổ đĩa còn chỗ không rồi làm lại.",
-		En: "The backup failed, so nothing was changed. Check the free disk space, then try again."}}
+	errHubNotFinal = i18n.NewError(
+		"Máy chủ tỉnh chưa hoàn tất cập nhật. Hãy báo người vận hành ở tỉnh.",
+		"The province's hub is not finalized yet. Its operator must run 'tramxa hub finalize' first.")
+	errHubNotHeard = i18n.NewError(
+		"Trạm chưa liên lạc được với tỉnh. Hãy xem đường truyền, hoặc gửi tỉnh bằng USB, rồi làm lại.",
+		"The station cannot reach the province's hub. Check the connection or exchange a courier file, then try again.")
+	errNoBackup = i18n.NewError(
+		"Trạm không sao lưu được nên chưa thay đổi gì. Hãy xem ổ đĩa còn chỗ không rồi làm lại.",
+		"The backup failed, so nothing was changed. Check the free disk space, then try again.")
 )
 
 // FinalizeAnswer is the output of 'update finalize' on a station.
@@ -246,7 +246,7 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) error {
 		return cliout.Usagef("the backup folder must be an absolute path")
 	}
 	a, err := n.finalize(r.Context(), to)
-	if no := (localui.Refusal{}); errors.As(err, &no) {
+	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		code := cliout.ExitRefused
 		if no == errNoBackup {
 			code = cliout.ExitFailed

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
@@ -110,8 +110,8 @@ func (l *line) turn() {
 // setMetered is SetMetered for the pages.
 func (n *Node) setMetered(metered bool) error {
 	if os.Getenv("TRAMXA_METERED") != "" {
-		return localui.Refusal{Text: localui.Text{Vi: "Kỹ thuật viên đã đặt sẵn điều này cho máy (TRAMXA_METERED). Hãy hỏi kỹ thuật viên.",
-			En: "The technician has set this for the machine (TRAMXA_METERED). Ask the technician."}}
+		return i18n.NewError("Kỹ thuật viên đã đặt sẵn điều này cho máy (TRAMXA_METERED). Hãy hỏi kỹ thuật viên.",
+			"The technician has set this for the machine (TRAMXA_METERED). Ask the technician.")
 	}
 	return n.SetMetered(metered)
 }

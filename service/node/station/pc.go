@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui"
 	"tramxa/localui/stationpages"
@@ -120,7 +121,7 @@ func (p *PC) Sections(ctx context.Context) []localui.Section {
 			if r.Key != "" {
 				row.Label = said(r.Key, r.Values)
 			}
-			row.Value = localui.Text{Vi: r.Value, En: r.Value}
+			row.Value = i18n.Text{Vi: r.Value, En: r.Value}
 			if r.Text != "" {
 				row.Value = said(r.Text, r.Values)
 			}
@@ -131,8 +132,8 @@ func (p *PC) Sections(ctx context.Context) []localui.Section {
 	return out
 }
 
-func said(key string, values map[string]string) localui.Text {
-	return localui.Text{Vi: machine.Say("vi", key, values), En: machine.Say("en", key, values)}
+func said(key string, values map[string]string) i18n.Text {
+	return i18n.Text{Vi: machine.Say("vi", key, values), En: machine.Say("en", key, values)}
 }
 
 func stateOf(l machine.Level) string {

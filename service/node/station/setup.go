@@ -20,6 +20,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -268,18 +269,18 @@ func keyMark(k store.Keys) string {
 // take reads a file the technician has brought.
 func (f *Founding) take(_ context.Context, b []byte) (setuppages.Taken, error) {
 	if s, err := seed.Parse(b); err == nil {
-		return setuppages.Taken{What: localui.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
+		return setuppages.Taken{What: i18n.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
 	}
 	if k, err := store.ParseKeys(b); err == nil {
 		if err := vfs.WriteFileAtomic(vfs.OS, f.TakenKey(), b, 0o600); err != nil {
 			return setuppages.Taken{}, err
 		}
-		return setuppages.Taken{What: localui.Text{Vi: "tệp khóa của trạm", En: "the station's key file"}, KeyFile: true,
+		return setuppages.Taken{What: i18n.Text{Vi: "tệp khóa của trạm", En: "the station's key file"}, KeyFile: true,
 			Prefill: setuppages.Prefill{Station: uint32(k.Station)}}, nil
 	}
-	return setuppages.Taken{}, localui.Refusal{Text: localui.Text{
-		Vi: "Không phải tệp của tỉnh (seed.toml) hay tệp khóa của trạm. Xem lại trên USB, hoặc gõ tay.",
-		En: "This is neither the province's file (seed.toml) nor a station's key file. Look on the stick again, or type the values."}}
+	return setuppages.Taken{}, i18n.NewError(
+		"Không phải tệp của tỉnh (seed.toml) hay tệp khóa của trạm. Xem lại trên USB, hoặc gõ tay.",
+		"This is neither the province's file (seed.toml) nor a station's key file. Look on the stick again, or type the values.")
 }
 
 // sticks lists files of these kinds at the top of sticks that are plugged in.
@@ -298,7 +299,7 @@ func (f *Founding) sticks(ctx context.Context) []setuppages.StickFile {
 			for _, name := range names {
 				rel, _ := filepath.Rel(v.Dir, name)
 				label := rel + " (" + v.Label + ")"
-				list = append(list, setuppages.StickFile{ID: name, Label: localui.Text{Vi: label, En: label}})
+				list = append(list, setuppages.StickFile{ID: name, Label: i18n.Text{Vi: label, En: label}})
 			}
 		}
 	}
@@ -316,5 +317,5 @@ func (f *Founding) takeFrom(ctx context.Context, id string) (setuppages.Taken, e
 			return f.take(ctx, b)
 		}
 	}
-	return setuppages.Taken{}, localui.Refusal{Text: localui.Text{Vi: "Không đọc được tệp đó nữa. Cắm lại USB và thử lần nữa.", En: "That file cannot be read any more. Plug the stick in again and try once more."}}
+	return setuppages.Taken{}, i18n.NewError("Không đọc được tệp đó nữa. Cắm lại USB và thử lần nữa.", "That file cannot be read any more. Plug the stick in again and try once more.")
 }

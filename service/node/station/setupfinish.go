@@ -12,12 +12,12 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
-	"tramxa/localui"
 	"tramxa/localui/setuppages"
 	"tramxa/service/node/config"
 )
@@ -165,9 +165,9 @@ func occupied(g journal.Genesis) error {
 	if unit == "" {
 		unit = "?"
 	}
-	return localui.Refusal{Text: localui.Text{
-		Vi: fmt.Sprintf("Trên máy này đã có sổ hoặc khóa của trạm %d, xã %s; không có gì bị thay đổi. Quay lại và nhập đúng số trạm và xã đó, hoặc gọi tỉnh.", g.Origin.Station, unit),
-		En: fmt.Sprintf("There is a book or a key of station %d, commune %s, on this PC already; nothing was changed. Go back and give that station and commune, or call the province.", g.Origin.Station, unit)}}
+	return i18n.NewError(
+		fmt.Sprintf("Trên máy này đã có sổ hoặc khóa của trạm %d, xã %s; không có gì bị thay đổi. Quay lại và nhập đúng số trạm và xã đó, hoặc gọi tỉnh.", g.Origin.Station, unit),
+		fmt.Sprintf("There is a book or a key of station %d, commune %s, on this PC already; nothing was changed. Go back and give that station and commune, or call the province.", g.Origin.Station, unit))
 }
 
 // sealKeys writes the station's keys under the recovery code.
@@ -204,9 +204,9 @@ func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
 			return err
 		}
 	case written != a.HeadLogin: // of a finish that did not end
-		return localui.Refusal{Text: localui.Text{
-			Vi: fmt.Sprintf("Trưởng trạm đã được ghi vào sổ với tên đăng nhập “%s”. Quay lại và dùng tên đó.", written),
-			En: fmt.Sprintf("The head is in the book already with the login “%s”. Go back and use that one.", written)}}
+		return i18n.NewError(
+			fmt.Sprintf("Trưởng trạm đã được ghi vào sổ với tên đăng nhập “%s”. Quay lại và dùng tên đó.", written),
+			fmt.Sprintf("The head is in the book already with the login “%s”. Go back and use that one.", written))
 	}
 	if err := n.Auth.Add(ctx, 1, a.HeadLogin, a.HeadPassword); err != nil && !errors.Is(err, auth.ErrTaken) {
 		return err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/localui"
@@ -63,16 +64,16 @@ func (f *Founding) redeem(ctx context.Context) {
 
 // fromSheet brings a station back from the hub; see setuppages.Options.
 func (f *Founding) fromSheet(ctx context.Context, s setuppages.Sheet, say localui.Progress) error {
-	say(localui.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
+	say(i18n.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
 	c := config.Station{Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp, Metered: s.Metered}
 	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.keepLAN, Progress: func(p store.Progress) {
-		say(localui.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Taking the book back from the province"}, p.Done, p.Total)
+		say(i18n.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Taking the book back from the province"}, p.Done, p.Total)
 	}}
 	sheet := enrol.Sheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
 	if _, err := sheet.Return(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {
 		return enrol.Say(err)
 	}
-	say(localui.Text{Vi: "Đang nhận lại phiếu thu tin và bản ký", En: "Fetching slips and signed reports"}, 0, 0)
+	say(i18n.Text{Vi: "Đang nhận lại phiếu thu tin và bản ký", En: "Fetching slips and signed reports"}, 0, 0)
 	if files := FetchFiles(ctx, f.Dir, f.Log); files.Problem != "" || len(files.Missing) > 0 { // the status page names them
 		f.Log.Warn("not all files came back from the province", "missing", len(files.Missing), "problem", files.Problem)
 	}

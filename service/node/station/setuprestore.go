@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
@@ -49,11 +50,11 @@ func (f *Founding) OldOnes(ctx context.Context) ([]setuppages.BackupChoice, erro
 			day = o.Changed.In(clock.Country).Format("15:04 02/01/2006")
 		}
 		c := setuppages.BackupChoice{ID: oldID(o), NeedsCode: f.keysOf(o) == nil,
-			Label: localui.Text{Vi: fmt.Sprintf("Bản sao lưu trạm %d, xã %s, %s", station, o.Genesis.Unit, day),
+			Label: i18n.Text{Vi: fmt.Sprintf("Bản sao lưu trạm %d, xã %s, %s", station, o.Genesis.Unit, day),
 				En: fmt.Sprintf("Backup of station %d, commune %s, %s", station, o.Genesis.Unit, day)},
-			Detail: localui.Text{Vi: fmt.Sprintf("%s · %d KB", o.Path, o.Bytes>>10), En: fmt.Sprintf("%s · %d KB", o.Path, o.Bytes>>10)}}
+			Detail: i18n.Text{Vi: fmt.Sprintf("%s · %d KB", o.Path, o.Bytes>>10), En: fmt.Sprintf("%s · %d KB", o.Path, o.Bytes>>10)}}
 		if o.What == rescue.Station {
-			c.Label = localui.Text{Vi: fmt.Sprintf("Sổ trên ổ đĩa cũ: trạm %d, xã %s, %s", station, o.Genesis.Unit, day),
+			c.Label = i18n.Text{Vi: fmt.Sprintf("Sổ trên ổ đĩa cũ: trạm %d, xã %s, %s", station, o.Genesis.Unit, day),
 				En: fmt.Sprintf("The book on the old disk: station %d, commune %s, %s", station, o.Genesis.Unit, day)}
 		}
 		if o.Newer() != nil {
@@ -76,7 +77,7 @@ func oldID(o rescue.Found) string {
 // older copy beside it. It is listed so that people learn what they need for it.
 func newerChoice(o rescue.Found, c setuppages.BackupChoice) setuppages.BackupChoice {
 	if len(o.Genesis.Key) == 0 {
-		c.Label = localui.Text{Vi: "Sổ hoặc bản sao lưu do phiên bản mới hơn ghi", En: "A book or backup that a newer version wrote"}
+		c.Label = i18n.Text{Vi: "Sổ hoặc bản sao lưu do phiên bản mới hơn ghi", En: "A book or backup that a newer version wrote"}
 	}
 	c.NeedsCode = false
 	c.Detail.Vi += " · cần USB cài đặt mới hơn"
@@ -110,7 +111,7 @@ func (f *Founding) BringBack(ctx context.Context, id, typed string, say localui.
 			return f.SettleOld(ctx, o, typed, say)
 		}
 	}
-	return localui.Refusal{Text: localui.Text{Vi: "Bản đó không còn ở đây. Cắm lại USB và thử lần nữa.", En: "That copy is not there any more. Plug the stick in again and try once more."}}
+	return i18n.NewError("Bản đó không còn ở đây. Cắm lại USB và thử lần nữa.", "That copy is not there any more. Plug the stick in again and try once more.")
 }
 
 // SettleOld restores or moves what was found; typed is the recovery code.
@@ -124,7 +125,7 @@ func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, 
 		var wrong *backups.CodeError
 		switch {
 		case errors.As(err, &wrong):
-			return localui.Refusal{Text: localui.Text{Vi: fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", wrong.Group), En: wrong.Error()}}
+			return i18n.NewError(fmt.Sprintf("Mã khôi phục chưa đúng (nhóm %d). Xem lại trên phiếu.", wrong.Group), wrong.Error())
 		case err != nil:
 			return err
 		}
@@ -139,7 +140,7 @@ func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, 
 		c.Name, c.Hub, c.HubPin, c.Metered = info.Name, info.Hub, info.HubPin, info.Metered
 	}
 	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.settled(c, *keys), Progress: func(p store.Progress) {
-		stage := localui.Text{Vi: "Đang khôi phục", En: "Restoring"}
+		stage := i18n.Text{Vi: "Đang khôi phục", En: "Restoring"}
 		say(stage, p.Done, p.Total)
 	}}
 	bring := rescue.Restore

@@ -241,7 +241,7 @@ func (u *Updating) tell(ctx context.Context) {
 		return
 	}
 	for _, r := range reports {
-		err := client.Report(ctx, link.Report{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.VI})
+		err := client.Report(ctx, link.Report{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi})
 		if errors.Is(err, link.ErrSenseless) || errors.Is(err, link.ErrProtocol) {
 			u.n.log.Warn("the province does not understand how an update went; it is told nothing more of it", "error", err)
 			err = nil

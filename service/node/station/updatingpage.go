@@ -3,7 +3,7 @@ package station
 import (
 	"context"
 
-	"tramxa/localui"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/update"
@@ -38,7 +38,7 @@ func (u *Updating) status() stationpages.UpdateStatus {
 	}
 	if n := len(st.Left); n > 0 && st.Left[n-1].Sequence > st.Current.Sequence {
 		out.Refused = st.Left[n-1].Version
-		out.Why = localui.Text{Vi: st.Left[n-1].Reason.VI, En: st.Left[n-1].Reason.EN}
+		out.Why = st.Left[n-1].Reason
 	}
 	return out
 }
@@ -67,9 +67,9 @@ func (u *Updating) Apply(ctx context.Context) error {
 	case u.n.Works.Waiting():
 		return ErrRestartWaits
 	case u.n.Launcher.Trial():
-		return localui.Refusal{Text: localui.Text{Vi: "Một bản mới đang được thử. Đợi ba phút rồi bấm lại.", En: "A new version is on trial. Wait three minutes and press again."}}
+		return i18n.NewError("Một bản mới đang được thử. Đợi ba phút rồi bấm lại.", "A new version is on trial. Wait three minutes and press again.")
 	case o == nil || stage != "" && o.File != "":
-		return localui.Refusal{Text: localui.Text{Vi: "Không có bản mới nào để nhận lúc này. Bấm Tìm bản mới.", En: "There is no new version to take now. Press Look for a new version."}}
+		return i18n.NewError("Không có bản mới nào để nhận lúc này. Bấm Tìm bản mới.", "There is no new version to take now. Press Look for a new version.")
 	case stage == "fetching":
 		return nil // what was pressed for is going on
 	case o.File == "": // begins when the looking is done
@@ -94,13 +94,13 @@ func (u *Updating) back(context.Context) error {
 }
 
 // ErrRestartWaits answers a page that was opened before.
-var ErrRestartWaits = localui.Refusal{Text: localui.Text{Vi: "Trạm đang đợi việc đang chạy xong để khởi động lại. Đợi trạm khởi động lại rồi làm lại.",
-	En: "The station waits for what is running before it starts again. Wait for that, then do it again."}}
+var ErrRestartWaits = i18n.NewError("Trạm đang đợi việc đang chạy xong để khởi động lại. Đợi trạm khởi động lại rồi làm lại.",
+	"The station waits for what is running before it starts again. Wait for that, then do it again.")
 
 // refusalOf turns a refusal of package update into one that pages say.
 func refusalOf(err error) error {
 	if no := update.AsRefusal(err); no != nil {
-		return localui.Refusal{Text: localui.Text{Vi: no.Text.VI, En: no.Text.EN}}
+		return &i18n.Error{Text: no.Text}
 	}
 	return err
 }
