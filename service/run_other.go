@@ -4,10 +4,11 @@ package service
 
 import (
 	"context"
-	"errors"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // runManaged is for the service manager of Windows alone.
 func runManaged(context.Context, string, func(context.Context) error) error {
-	return errors.New("--service is for the service manager of Windows; leave it out here")
+	return hint.New("--service is for the service manager of Windows", "leave it out here")
 }

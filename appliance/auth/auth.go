@@ -17,6 +17,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -107,7 +108,8 @@ func Open(o Options) (*Auth, error) {
 		return nil, fmt.Errorf("read accounts: %w", err)
 	}
 	if a.file, err = parse(b); err != nil {
-		return nil, fmt.Errorf("accounts file %s: %w; the book is not affected, but no backup holds passwords: remove the file and set new ones with 'tramxa station user reset'", o.File, err)
+		return nil, hint.Wrap(fmt.Errorf("accounts file %s: %w", o.File, err),
+			"the book is not affected, but no backup holds passwords: remove the file and set new ones with 'tramxa station user reset'")
 	}
 	return a, a.skip(oldDevices)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
@@ -446,7 +447,7 @@ func ReadManifest(fsys vfs.FS, dir string) (Manifest, error) {
 	}
 	b, err := vfs.ReadFile(fsys, filepath.Join(dir, manifestName), MaxManifest)
 	if err != nil {
-		return Manifest{}, fmt.Errorf("%w: %w; hint: a backup without a manifest was never finished", ErrBadBackup, err)
+		return Manifest{}, hint.Wrap(fmt.Errorf("%w: %w", ErrBadBackup, err), "a backup without a manifest was never finished")
 	}
 	return parseManifest(b)
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // mostHeals bounds how often the view is made again while nothing is recorded: if
@@ -70,7 +72,7 @@ func (s *Store) makeAgain(old *view, why error, make maker) error {
 	}
 	for v == nil {
 		if s.healedInVain() {
-			return errors.Join(why, errors.New("it was made again too often; hint: check the memory and the disk of this machine"))
+			return errors.Join(why, hint.New("it was made again too often", "check the memory and the disk of this machine"))
 		}
 		if v, err = make(s.life, key, why); err != nil {
 			return err

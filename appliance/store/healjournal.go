@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -49,17 +50,16 @@ type LostError struct {
 	From, To journal.Seq // To 0: nobody can say how many, or whether there were any
 }
 
-// Error says which, and what a person can do.
-func (e *LostError) Error() string {
-	if e.To == 0 {
-		return fmt.Sprintf("%v: lane %d is damaged at its end, and nobody can say whether records from %d on were there; hint: nothing was changed; accept the end at %d, or restore a newer backup",
-			ErrLost, e.Lane, e.From, e.From-1)
-	}
-	return fmt.Sprintf("%v: lane %d, records %d to %d; hint: nothing was changed; give a backup that has them", ErrLost, e.Lane, e.From, e.To)
-}
+func (e *LostError) Error() string { return e.Unwrap().Error() }
 
-// Unwrap makes errors.Is(e, ErrLost) true.
-func (e *LostError) Unwrap() error { return ErrLost }
+// Unwrap returns ErrLost with the details and a hint.
+func (e *LostError) Unwrap() error {
+	if e.To == 0 {
+		return hint.Wrap(fmt.Errorf("%w: lane %d is damaged at its end, and nobody can say whether records from %d on were there", ErrLost, e.Lane, e.From),
+			fmt.Sprintf("nothing was changed; accept the end at %d, or restore a newer backup", e.From-1))
+	}
+	return hint.Wrap(fmt.Errorf("%w: lane %d, records %d to %d", ErrLost, e.Lane, e.From, e.To), "nothing was changed; give a backup that has them")
+}
 
 // HealJournal makes the damaged journals of a station that is not running anew:
 // good records from the damaged one, the others from a source. The new journal is
@@ -169,7 +169,7 @@ func (h *healer) heal(ctx context.Context) error {
 // examine says what is damaged and up to where there were records.
 func (h *healer) examine(ctx context.Context) (err error) {
 	if h.genesis, err = journal.ReadGenesis(h.o.FS, h.dir); err != nil {
-		return fmt.Errorf("%w; hint: the other lane's folder has the same file", err)
+		return hint.Wrap(err, "the other lane's folder has the same file")
 	}
 	r, err := VerifyLane(ctx, h.o, h.lane, h.o.Progress)
 	if err != nil && len(r.Damage) == 0 {

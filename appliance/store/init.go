@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -41,7 +42,8 @@ func Init(o InitOptions) (journal.Genesis, error) {
 		return journal.Genesis{}, errors.New("a station needs a directory, a key file, its number and its mint number")
 	}
 	if rel, err := filepath.Rel(o.Dir, o.KeyFile); err == nil && filepath.IsLocal(rel) {
-		return journal.Genesis{}, fmt.Errorf("key file %s lies inside the data directory: a thief or a copy of the one would have the other; hint: choose a place outside %s", o.KeyFile, o.Dir)
+		return journal.Genesis{}, hint.Wrap(fmt.Errorf("key file %s lies inside the data directory: a thief or a copy of the one would have the other", o.KeyFile),
+			fmt.Sprintf("choose a place outside %s", o.Dir))
 	}
 	switch _, err := journal.ReadGenesis(o.FS, laneDir(o.Dir, o.Epoch, journal.LaneRegister)); {
 	case err == nil:
@@ -63,7 +65,7 @@ func (o InitOptions) keys() (Keys, error) {
 	case err == nil && k.Station == o.Station && k.Epoch == o.Epoch:
 		return k, nil
 	case err == nil:
-		return Keys{}, fmt.Errorf("key file %s is station %d's: %w; hint: choose another place for the new one", o.KeyFile, k.Station, fs.ErrExist)
+		return Keys{}, hint.Wrap(fmt.Errorf("key file %s is station %d's: %w", o.KeyFile, k.Station, fs.ErrExist), "choose another place for the new one")
 	case !errors.Is(err, ErrNoKeys):
 		return Keys{}, err
 	}

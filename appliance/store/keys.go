@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -103,7 +104,7 @@ func ParseKeys(b []byte) (Keys, error) {
 func ReadKeys(fsys vfs.FS, name string) (Keys, error) {
 	b, err := vfs.ReadFile(fsys, name, 64<<10)
 	if errors.Is(err, fs.ErrNotExist) {
-		return Keys{}, fmt.Errorf("%w: %s; hint: plug in the medium it is on, or give its place", ErrNoKeys, name)
+		return Keys{}, hint.Wrap(fmt.Errorf("%w: %s", ErrNoKeys, name), "plug in the medium it is on, or give its place")
 	}
 	if err != nil {
 		return Keys{}, fmt.Errorf("read key file: %w", err)
@@ -115,7 +116,7 @@ func ReadKeys(fsys vfs.FS, name string) (Keys, error) {
 // one: keys overwritten are a register lost.
 func writeKeys(fsys vfs.FS, name string, k Keys) error {
 	if _, err := fsys.Stat(name); err == nil {
-		return fmt.Errorf("key file %s: %w; hint: it may be another station's, move it away only if you are sure", name, fs.ErrExist)
+		return hint.Wrap(fmt.Errorf("key file %s: %w", name, fs.ErrExist), "it may be another station's, move it away only if you are sure")
 	}
 	b, err := k.Marshal()
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -36,9 +37,12 @@ type LevelError struct {
 	InForce uint8 // what the station writes
 }
 
-func (e *LevelError) Error() string {
-	return fmt.Sprintf("entries of kind %s are not written yet: they need level %d, this station writes level %d; "+
-		"hint: finalize the update, first at the province's hub ('tramxa hub finalize'), then here ('tramxa update finalize')", e.Kind, e.Needs, e.InForce)
+func (e *LevelError) Error() string { return e.Unwrap().Error() }
+
+// Unwrap returns the message with a hint.
+func (e *LevelError) Unwrap() error {
+	return hint.Wrap(fmt.Errorf("entries of kind %s are not written yet: they need level %d, this station writes level %d", e.Kind, e.Needs, e.InForce),
+		"finalize the update, first at the province's hub ('tramxa hub finalize'), then here ('tramxa update finalize')")
 }
 
 // openLevel finds the level written before, and raises it to that of the options.

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // ErrLocked means that another process has the directory.
@@ -36,7 +38,7 @@ func takeLock(name string, now time.Time) (*lockFile, error) {
 		if !errors.Is(err, errWouldBlock) {
 			return nil, fmt.Errorf("lock the directory: %w", err)
 		}
-		return nil, fmt.Errorf("%w%s; hint: stop that one first, or give another directory", ErrLocked, describeHolder(f))
+		return nil, hint.Wrap(fmt.Errorf("%w%s", ErrLocked, describeHolder(f)), "stop that one first, or give another directory")
 	}
 	// A full disk refuses even this; it must not keep the station from starting.
 	if b, err := json.Marshal(lockHolder{PID: os.Getpid(), Boot: bootID(), Since: now.UTC().Format(time.RFC3339)}); err == nil && f.Truncate(0) == nil {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -55,7 +56,7 @@ var (
 	ErrTooLarge   = errors.New("too much for one command")
 	ErrRebuilding = errors.New("the register is being made again from the journal, this takes a moment")
 	ErrNotFolded  = errors.New("entry makes no sense to the register")
-	Err32Bit      = errors.New("this is a 32-bit program, and the database it uses corrupts its files on 32 bits; hint: install the 64-bit build")
+	Err32Bit      = hint.New("this is a 32-bit program, and the database it uses corrupts its files on 32 bits", "install the 64-bit build")
 	errBadView    = errors.New("the view is damaged")
 	errNotTrusted = errors.New("the view is not vouched for by a clean stop")
 )

@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -62,8 +63,8 @@ func (s *Store) makeRoom(need uint64) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: %d MiB free, the register needs %d MiB to open; hint: remove files that are not the station's",
-		ErrFull, free>>20, need>>20)
+	return hint.Wrap(fmt.Errorf("%w: %d MiB free, the register needs %d MiB to open",
+		ErrFull, free>>20, need>>20), "remove files that are not the station's")
 }
 
 // dropAside removes what setAside has kept.

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
@@ -156,7 +157,7 @@ func (s *Store) Inventory() *inventory.Inventory { return s.inventory }
 
 func noStation(dir string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%w: %s; hint: make one with init, or restore a backup", ErrNoStation, dir)
+		return hint.Wrap(fmt.Errorf("%w: %s", ErrNoStation, dir), "make one with init, or restore a backup")
 	}
 	return err
 }

@@ -1,6 +1,10 @@
 package store
 
-import "fmt"
+import (
+	"fmt"
+
+	"tramxa/appliance/lib/hint"
+)
 
 // ViewOptions are the sizes of the register's database in memory. The zero value
 // is for 1–2 GB of memory, a hard disk and up to 30,000 persons. Verify opens a
@@ -39,7 +43,7 @@ func (v ViewOptions) defaults() (ViewOptions, error) {
 			*part.size = defaultViewPart
 		}
 		if *part.size < part.low || *part.size > part.top {
-			return v, fmt.Errorf("view: a %s of %d bytes; hint: 0, or between %d and %d", part.name, *part.size, part.low, part.top)
+			return v, hint.Wrap(fmt.Errorf("view: a %s of %d bytes", part.name, *part.size), fmt.Sprintf("0, or between %d and %d", part.low, part.top))
 		}
 	}
 	return v, nil

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -146,7 +147,7 @@ func runProve(ctx context.Context, from string, number int, want restoresource.K
 		return restoresource.ExplainCopy(err, found.Backup)
 	}
 	if err != nil {
-		return cliout.WithHint(err, "this copy cannot be relied on; make a new one now, and try the older ones")
+		return hint.Wrap(err, "this copy cannot be relied on; make a new one now, and try the older ones")
 	}
 	incomplete := itemsError("this copy is incomplete", p.Items, "its journal is whole; 'tramxa doctor --heal --from' takes the rest from an older backup")
 	if asJSON {

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/courier"
 	"tramxa/service/node/cliout"
@@ -86,7 +87,7 @@ func runCourierImport(ctx context.Context, args []string, std cliout.Stdio) erro
 			return err
 		}
 		if got.Unknown {
-			return cliout.WithHint(fmt.Errorf("no such station: station %d is not registered, and nothing was taken", got.Station),
+			return hint.Wrap(fmt.Errorf("no such station: station %d is not registered, and nothing was taken", got.Station),
 				"register it with 'tramxa hub stations add'. If the hub was restored, also give the station the answer "+*out+": its next file then holds the whole book")
 		}
 		if *asJSON {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/synthetic"
@@ -157,7 +158,7 @@ func (d *demo) begin(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, e
 		d.log = cliout.NewLogger(d.say, slog.LevelDebug)
 	}
 	if _, err := os.Stat(filepath.Join(d.options.dir, "hub", "n1", config.Name)); err == nil {
-		return identity.Pin{}, cliout.WithHint(fmt.Errorf("%s holds a demo already", d.options.dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
+		return identity.Pin{}, hint.Wrap(fmt.Errorf("%s holds a demo already", d.options.dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
 	}
 	fmt.Fprintln(d.say, "making a hub of three nodes …")
 	pin, err := d.startHub(ctx, d.log)

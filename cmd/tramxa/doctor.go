@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
@@ -79,7 +80,7 @@ func runDoctor(ctx context.Context, args []string, std cliout.Stdio) error {
 		err = showDiagnosis(std.Out, d)
 	}
 	if err == nil && !d.Whole {
-		return cliout.WithHint(errors.New("the station is damaged"), "nothing was changed; copy the directory, stop the station, then 'tramxa doctor --heal' brings back what the province or a backup (--from) has")
+		return hint.New("the station is damaged", "nothing was changed; copy the directory, stop the station, then 'tramxa doctor --heal' brings back what the province or a backup (--from) has")
 	}
 	return err
 }
@@ -101,19 +102,19 @@ func stationSomewhere(ctx context.Context, dir string, base installdir.Base, std
 	}
 	list = rescuedialog.Only(list, rescue.Station)
 	if len(list) == 0 {
-		return "", cliout.WithHint(errors.New("no station found on this machine"), "plug in the disk or stick it is on, or give --dir; 'tramxa rescue' looks on all disks")
+		return "", hint.New("no station found on this machine", "plug in the disk or stick it is on, or give --dir; 'tramxa rescue' looks on all disks")
 	}
 	if len(list) > 1 {
 		err := errors.New("more than one station found")
 		for _, f := range list {
 			err = fmt.Errorf("%w; station %d at %s", err, f.Genesis.Origin.Station, f.Path)
 		}
-		return "", cliout.WithHint(err, "give --dir with one of them")
+		return "", hint.Wrap(err, "give --dir with one of them")
 	}
 	f := list[0]
 	fmt.Fprintf(std.Err, "station %d found at %s\n", f.Genesis.Origin.Station, f.Path)
 	if c, err := config.Read(f.Path); err != nil || c.Station == nil || !fileThere(c.Station.Key) {
-		return "", cliout.WithHint(fmt.Errorf("the station at %s is not set up on this machine", f.Path), "'tramxa rescue check' looks at it, 'tramxa rescue' moves it here")
+		return "", hint.Wrap(fmt.Errorf("the station at %s is not set up on this machine", f.Path), "'tramxa rescue check' looks at it, 'tramxa rescue' moves it here")
 	}
 	return f.Path, nil
 }
@@ -177,9 +178,9 @@ func showProblems(w io.Writer, list inventory.Problems) {
 }
 
 // itemsError returns an error if list is not empty. what says what lacks the items.
-func itemsError(what string, list inventory.Problems, hint string) error {
+func itemsError(what string, list inventory.Problems, advice string) error {
 	if len(list) == 0 {
 		return nil
 	}
-	return cliout.WithHint(fmt.Errorf("%s: %w", what, list), hint)
+	return hint.Wrap(fmt.Errorf("%s: %w", what, list), advice)
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/service/node/cliout"
 )
 
@@ -38,7 +39,7 @@ func (f *flags) parse(args []string, n int) ([]string, error) {
 				f.Usage()
 				return nil, cliout.ErrHelp
 			}
-			return nil, &cliout.Coded{Err: err, Code: cliout.ExitWrongUse, Hint: "'" + f.Name() + " --help' lists the flags"}
+			return nil, &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "'"+f.Name()+" --help' lists the flags")}
 		}
 		if f.NArg() == 0 {
 			break

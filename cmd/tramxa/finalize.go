@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 	"tramxa/service/installdir"
@@ -59,7 +60,7 @@ func runUpdateFinalize(ctx context.Context, args []string, std cliout.Stdio) err
 		return f.finalizeHub(ctx, base.Hub(), std)
 	}
 	if _, err := os.Stat(base.Station()); err != nil {
-		return cliout.WithHint(fmt.Errorf("no installed station or hub: %w", err), "name its directory with --base; a program that is run by hand needs no finalizing")
+		return hint.Wrap(fmt.Errorf("no installed station or hub: %w", err), "name its directory with --base; a program that is run by hand needs no finalizing")
 	}
 	if *f.stations {
 		return cliout.Usagef("--stations is for a hub")

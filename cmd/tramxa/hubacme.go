@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/province/acmecert"
 	"tramxa/service/node/cliout"
@@ -96,6 +97,6 @@ func showACME(w io.Writer, s acmecert.Status) error {
 	if _, err := io.WriteString(w, b.String()); err != nil || s.State != acmecert.Failing {
 		return err
 	}
-	return cliout.WithHint(errors.New(s.Error),
+	return hint.Wrap(errors.New(s.Error),
 		"the nodes must reach the CA, and the CA must reach the site by its name on port 443 or 80; 'tramxa hub acme renew' retries now")
 }

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
@@ -120,10 +121,10 @@ func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
 		return err
 	}
 	if err := showHubCode(code, ca != nil, asJSON, std.Out); err != nil {
-		return cliout.WithHint(fmt.Errorf("show the recovery code: %w", err), "nothing was changed: the code before goes on opening the copies")
+		return hint.Wrap(fmt.Errorf("show the recovery code: %w", err), "nothing was changed: the code before goes on opening the copies")
 	}
 	if err := k.Save(dir); err != nil {
-		return cliout.WithHint(fmt.Errorf("keep the key of the copies: %w", err), "the code just shown opens nothing: strike it out; the code before goes on opening the copies")
+		return hint.Wrap(fmt.Errorf("keep the key of the copies: %w", err), "the code just shown opens nothing: strike it out; the code before goes on opening the copies")
 	}
 	return hubnode.QueueAudit(dir, staff.Entry{At: time.Now(), Who: staff.Console, What: "hub.backup.code", From: node.ID})
 }
@@ -181,7 +182,7 @@ func (k hubKeysWanted) open(from string) (*hubbackup.Copy, error) {
 	}
 	keys, err := hubbackup.LoadKeys(k.file)
 	if err != nil {
-		return nil, cliout.WithHint(fmt.Errorf("key of the copy: %w", err), "give --key FILE, or --code and the recovery code")
+		return nil, hint.Wrap(fmt.Errorf("key of the copy: %w", err), "give --key FILE, or --code and the recovery code")
 	}
 	return hubbackup.Open(path, keys)
 }

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
@@ -99,9 +99,9 @@ func showFeed(w io.Writer, s pgfeed.Status) error {
 	_, err := fmt.Fprintf(w, "the feed of province %02d to %s, every %v, is %s\n", s.Province, s.To, time.Duration(s.Every)*time.Second, s.State)
 	switch s.State {
 	case pgfeed.Failing:
-		return cliout.WithHint(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Trouble), "it tries again by itself, and goes on where it was")
+		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Trouble), "it tries again by itself, and goes on where it was")
 	case pgfeed.Held:
-		return cliout.WithHint(errors.New("this hub was restored from a copy"), "when the stations have sent again, 'tramxa hub feed start' lets it go on")
+		return hint.New("this hub was restored from a copy", "when the stations have sent again, 'tramxa hub feed start' lets it go on")
 	}
 	return err
 }
@@ -123,9 +123,9 @@ func showFeedCounts(w io.Writer, c pgfeed.Checked) error {
 	err := t.Flush()
 	switch {
 	case len(c.Differ) > 0:
-		return cliout.WithHint(fmt.Errorf("rows of the stations %v were changed in the database", c.Differ), "'tramxa hub feed run --anew' writes them again")
+		return hint.Wrap(fmt.Errorf("rows of the stations %v were changed in the database", c.Differ), "'tramxa hub feed run --anew' writes them again")
 	case len(c.Behind) > 0:
-		return cliout.WithHint(fmt.Errorf("the database has not got the newest of the stations %v", c.Behind), "'tramxa hub feed run' sends it")
+		return hint.Wrap(fmt.Errorf("the database has not got the newest of the stations %v", c.Behind), "'tramxa hub feed run' sends it")
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/monitor"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -165,7 +166,7 @@ func showReceivers(w io.Writer, a hubnode.AlertsAnswer) error {
 
 func showAlertTest(w io.Writer, list []monitor.Delivery) (err error) {
 	if len(list) == 0 {
-		return cliout.WithHint(errors.New("alerts have no receiver"), "set one with 'tramxa hub alerts email' or 'tramxa hub alerts webhook'")
+		return hint.New("alerts have no receiver", "set one with 'tramxa hub alerts email' or 'tramxa hub alerts webhook'")
 	}
 	for _, d := range list {
 		if d.Error != "" {

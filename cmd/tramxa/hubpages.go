@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"encoding/pem"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -13,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -151,7 +151,7 @@ func showPages(w io.Writer, sites []hubnode.SiteAnswer, asJSON, root bool) error
 			return pem.Encode(w, &pem.Block{Type: "CERTIFICATE", Bytes: s.Root})
 		}
 	}
-	return cliout.WithHint(errors.New("no pages are served with a certificate of the hub's own authority"), "'tramxa hub pages --office :8443' serves some")
+	return hint.New("no pages are served with a certificate of the hub's own authority", "'tramxa hub pages --office :8443' serves some")
 }
 
 // takePageKey lets a node issue certificates for pages; caFile, "" for none, is perhaps

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
@@ -147,7 +148,7 @@ func tellLeftover(dir, what string, log cliout.Logger) {
 func emptyPlace(dir string) error {
 	names, err := os.ReadDir(dir)
 	if err == nil && len(names) > 0 {
-		return cliout.WithHint(fmt.Errorf("%s is not empty", dir), "choose another --dir; a node is never restored over anything")
+		return hint.Wrap(fmt.Errorf("%s is not empty", dir), "choose another --dir; a node is never restored over anything")
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -161,13 +162,13 @@ func (r hubRestoring) authority(c *hubbackup.Copy) (*identity.CA, error) {
 		ca, err := identity.LoadCA(r.ca)
 		switch {
 		case err == nil && ca.Pin() != c.Header.Pin:
-			return nil, cliout.WithHint(fmt.Errorf("%s is the authority of another hub", r.ca), "the stations know the hub by "+c.Manifest.Pin)
+			return nil, hint.Wrap(fmt.Errorf("%s is the authority of another hub", r.ca), "the stations know the hub by "+c.Manifest.Pin)
 		case err == nil || !errors.Is(err, os.ErrNotExist):
 			return ca, err
 		}
 	}
 	if c.CA == nil {
-		return nil, cliout.WithHint(errors.New("the hub's authority is needed to make a server that the stations know"),
+		return nil, hint.New("the hub's authority is needed to make a server that the stations know",
 			"--ca names its file; or --code opens it out of the copy, when it was put in with 'hub backup code --ca'")
 	}
 	if r.ca != "" {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/register"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -141,7 +142,7 @@ func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, 
 // explainLost says what to do with a node that must not vote any more.
 func explainLost(id string, err error) error {
 	if errors.Is(err, hub.ErrLogLost) || errors.Is(err, hub.ErrStateLost) {
-		return cliout.WithHint(err, "start the other nodes first, and this one again; if it says the same, make a new node under another name and run "+
+		return hint.Wrap(err, "start the other nodes first, and this one again; if it says the same, make a new node under another name and run "+
 			"'tramxa hub member replace "+id+" NEW=RAFT,LINK' on the one that leads")
 	}
 	return err

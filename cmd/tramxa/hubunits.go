@@ -9,6 +9,7 @@ import (
 	"os"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
@@ -50,7 +51,7 @@ func runHubUnits(ctx context.Context, args []string, std cliout.Stdio) error {
 		result.show(std.Err)
 	}
 	if n := len(result.Invalid); n > 0 {
-		return cliout.WithHint(fmt.Errorf("%d lines are invalid, the first: %s", n, result.Invalid[0]),
+		return hint.Wrap(fmt.Errorf("%d lines are invalid, the first: %s", n, result.Invalid[0]),
 			"nothing was taken; correct the file and import it again; --preview lists every invalid line")
 	}
 	var body bytes.Buffer

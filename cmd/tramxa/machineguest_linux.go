@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/service/boot/guest"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -79,7 +80,7 @@ func runMachineClock(_ context.Context, args []string, io cliout.Stdio) error {
 
 func notAnImage(err error) error {
 	if errors.Is(err, guest.ErrNoImage) {
-		return cliout.WithHint(err, "these verbs are for machines started from a tramxa stick or disk")
+		return hint.Wrap(err, "these verbs are for machines started from a tramxa stick or disk")
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
@@ -119,7 +120,7 @@ func runMachineDiskTest(ctx context.Context, args []string, io cliout.Stdio) err
 	if !found {
 		o.Progress = showDiskTest(io.Err)
 		if result, err = machine.DiskTest(ctx, *f.dir, o); err != nil {
-			return cliout.WithHint(err, "ổ đĩa không ghi được đúng / the disk does not write as it should: choose another, or free some room")
+			return hint.Wrap(err, "ổ đĩa không ghi được đúng / the disk does not write as it should: choose another, or free some room")
 		}
 	}
 	if *f.json {
@@ -184,7 +185,7 @@ func machineSheet(ctx context.Context, base string) (machine.Sheet, error) {
 	facts := machine.Look(ctx, base)
 	history, err := machine.ReadHistory(vfs.OS, filepath.Join(base, machine.WatchFile))
 	if err != nil {
-		return machine.Sheet{}, cliout.WithHint(err, "nothing of the station is in it; the station sets it aside at its next start")
+		return machine.Sheet{}, hint.Wrap(err, "nothing of the station is in it; the station sets it aside at its next start")
 	}
 	left, _ := machine.LoadSmart(vfs.OS, machine.SmartPath) // damaged is as not asked
 	s := machine.Truer(machine.AskSmart(ctx, facts.Disk.Device), left)

@@ -15,6 +15,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/service/node/cliout"
 )
 
@@ -63,8 +64,9 @@ func run(ctx context.Context, args []string, io cliout.Stdio) int {
 	if errors.Is(err, cliout.ErrHelp) {
 		return cliout.ExitDone
 	}
-	fmt.Fprintf(io.Err, "tramxa: %v\n", err)
-	if h := cliout.Hint(err); h != "" {
+	msg, h := hint.Split(err)
+	fmt.Fprintf(io.Err, "tramxa: %s\n", msg)
+	if h != "" {
 		fmt.Fprintf(io.Err, "hint: %s\n", h)
 	}
 	return cliout.Code(err)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
@@ -172,7 +173,7 @@ func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) e
 		return err
 	}
 	if h == nil {
-		return cliout.WithHint(cliout.Usagef("this station has no hub"), "put hub and hub_pin into "+config.Name+" of its directory")
+		return hint.Wrap(cliout.Usagef("this station has no hub"), "put hub and hub_pin into "+config.Name+" of its directory")
 	}
 	if err := station.BeforeRejoin(m.c); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/service/node/cliout"
@@ -125,8 +126,8 @@ func checkPaper(ctx context.Context, c *control.Client, code string, asJSON bool
 		}
 	}
 	if !a.Known {
-		return &cliout.Coded{Err: fmt.Errorf("this book never stood as %s says", code), Code: cliout.ExitRefused,
-			Hint: "look at the code again; else the sheet is of another station, or of records that a restored copy did not have"}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(fmt.Errorf("this book never stood as %s says", code),
+			"look at the code again; else the sheet is of another station, or of records that a restored copy did not have")}
 	}
 	if asJSON {
 		return nil

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/service"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -218,20 +219,20 @@ func explainService(err error, hub bool) error {
 	if err == nil || errors.As(err, &c) {
 		return err
 	}
-	refused := func(hint string) error { return &cliout.Coded{Err: err, Code: cliout.ExitRefused, Hint: hint} }
+	refused := func(advice string) error { return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, advice)} }
 	switch {
 	case errors.Is(err, service.ErrBadConfig):
-		return &cliout.Coded{Err: err, Code: cliout.ExitWrongUse, Hint: "--base and the program must lie where a service may reach them"}
+		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "--base and the program must lie where a service may reach them")}
 	case errors.Is(err, service.ErrNoRights):
-		return cliout.WithHint(err, "chạy lại với quyền quản trị / run it again with sudo, or on Windows from a prompt opened as administrator")
+		return hint.Wrap(err, "chạy lại với quyền quản trị / run it again with sudo, or on Windows from a prompt opened as administrator")
 	case errors.Is(err, service.ErrPackaged):
 		return refused("gói cài đặt lo việc này / the package does this: install or remove the package; 'tramxa service start" + hubWord(hub) + "' works")
 	case errors.Is(err, service.ErrForeign):
 		return refused("nothing was changed; rename or remove that file first if it is not wanted")
 	case errors.Is(err, service.ErrNotInstalled):
-		return cliout.WithHint(err, "tramxa service install"+hubWord(hub))
+		return hint.Wrap(err, "tramxa service install"+hubWord(hub))
 	case errors.Is(err, service.ErrNoManager):
-		return cliout.WithHint(err, "tramxa service run"+hubWord(hub)+" runs it in the foreground; or use the image, which brings its own system")
+		return hint.Wrap(err, "tramxa service run"+hubWord(hub)+" runs it in the foreground; or use the image, which brings its own system")
 	case errors.Is(err, service.ErrOldWindows):
 		return refused("chưa thay đổi gì trên máy; hãy dùng USB cài đặt (ảnh đĩa tramxa) để biến máy này thành trạm / nothing was changed; use the tramxa stick (the image) to make this PC a station")
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
@@ -142,7 +143,7 @@ func TestTheRescueDialogTakesAnOlderCopyOnlyKnowingly(t *testing.T) {
 	if err := os.Remove(filepath.Join(folder, "copies", "000001.json")); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := ask("ban cu"); !errors.Is(err, journal.ErrNewer) || !strings.Contains(cliout.Hint(err), "USB") {
-		t.Errorf("newer ones alone: %v; hint: %s", err, cliout.Hint(err))
+	if _, _, err := ask("ban cu"); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.From(err), "USB") {
+		t.Errorf("newer ones alone: %v; hint: %s", err, hint.From(err))
 	}
 }

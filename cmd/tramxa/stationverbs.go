@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/localui/stationpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -104,9 +105,9 @@ func (t *answerTally) verdict(lang string) error {
 	all := t.wrong + t.refused + t.recorded
 	switch {
 	case t.wrong > 0 && lang == "en":
-		return cliout.WithHint(fmt.Errorf("%d of %d commands were not understood or not taken", t.wrong, all), "each answer line says why")
+		return hint.Wrap(fmt.Errorf("%d of %d commands were not understood or not taken", t.wrong, all), "each answer line says why")
 	case t.wrong > 0:
-		return cliout.WithHint(fmt.Errorf("%d trên %d lệnh không đọc được hoặc không ghi được", t.wrong, all), "mỗi dòng trả lời nói rõ vì sao")
+		return hint.Wrap(fmt.Errorf("%d trên %d lệnh không đọc được hoặc không ghi được", t.wrong, all), "mỗi dòng trả lời nói rõ vì sao")
 	case t.refused > 0 && lang == "en":
 		return cliout.Refusedf("%d of %d commands were not recorded; each answer line says which rule", t.refused, all)
 	case t.refused > 0:

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/service/boot/disk"
 	"tramxa/service/boot/grubenv"
@@ -57,7 +58,7 @@ func rootMachine(name string, args []string, std cliout.Stdio) (update.RootMachi
 	}
 	st, err := guest.ReadState()
 	if err != nil {
-		return update.RootMachine{}, nil, cliout.WithHint(err, "elsewhere the system is not tramxa's to update")
+		return update.RootMachine{}, nil, hint.Wrap(err, "elsewhere the system is not tramxa's to update")
 	}
 	if len(st.Slot) != 1 || len(st.Parts) <= disk.RootB {
 		return update.RootMachine{}, nil, fmt.Errorf("this machine's slot is %q with %d partitions", st.Slot, len(st.Parts))

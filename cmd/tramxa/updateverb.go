@@ -11,6 +11,7 @@ import (
 	"os"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
@@ -78,7 +79,7 @@ func (c *updateCall) open(ctx context.Context, args []string) error {
 	}
 	base := installdir.Base(*c.base)
 	if _, err := os.Stat(*c.base); err != nil {
-		return cliout.WithHint(fmt.Errorf("no installed tramxa: %w", err), "install the package first, or name its directory with --base")
+		return hint.Wrap(fmt.Errorf("no installed tramxa: %w", err), "install the package first, or name its directory with --base")
 	}
 	if err := hubnode.BecomeOwner(*c.base); err != nil {
 		return err

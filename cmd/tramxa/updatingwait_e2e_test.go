@@ -13,6 +13,7 @@ import (
 	"slices"
 	"testing"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/synthetic"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/station"
@@ -106,7 +107,7 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	undo(undo(in.Outcome.Operation, "while it is undone"), "while it is redone")
 
 	ask("when nothing runs", station.RestartAnswer{Restarting: true})
-	if err := c.Call(t.Context(), http.MethodPost, "/v1/import", nil, bytes.NewReader(nil), io.Discard); err == nil || cliout.Hint(err) == "" {
+	if err := c.Call(t.Context(), http.MethodPost, "/v1/import", nil, bytes.NewReader(nil), io.Discard); err == nil || hint.From(err) == "" {
 		t.Errorf("an import began while the station starts again: %v", err)
 	}
 	came("when nothing runs")

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/service"
@@ -136,7 +137,7 @@ func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 		if !reflect.DeepEqual(calls, [][]string{{"import"}}) || l.Waiting() {
 			t.Fatalf("when the import has run for %v: %q", station.WorkPatience, calls)
 		}
-		if _, err := l.Begin("undo"); err == nil || cliout.Hint(err) == "" {
+		if _, err := l.Begin("undo"); err == nil || hint.From(err) == "" {
 			t.Errorf("a work began while the station starts again: %v", err)
 		}
 		hangs()

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/lib/hint"
 	"tramxa/localui"
 	"tramxa/localui/vitalforms"
 	"tramxa/service/node/cliout"
@@ -55,7 +56,7 @@ func runStationCertificates(ctx context.Context, args []string, std cliout.Stdio
 	}
 	for _, a := range acts {
 		if strings.Contains(*confirm, a.ID) && a.State != vitalforms.Recorded && a.State != vitalforms.Known {
-			return cliout.WithHint(cliout.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
+			return hint.Wrap(cliout.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
 		}
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/register"
 )
@@ -139,7 +140,8 @@ func (f *FSM) follows() error {
 	return f.View(func(v *View) error {
 		fold, err := v.Fold()
 		if err == nil && fold > uint32(register.Newest()) {
-			err = fmt.Errorf("%w: the state here has fold version %d, this program knows %d; start the newer version of tramxa that ran before", ErrNewer, fold, register.Newest())
+			err = hint.Wrap(fmt.Errorf("%w: the state here has fold version %d, this program knows %d", ErrNewer, fold, register.Newest()),
+				"start the newer version of tramxa that ran before")
 		}
 		return err
 	})

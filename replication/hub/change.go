@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // ErrMajority: after the change the living nodes would be no majority, and the hub
@@ -201,7 +203,7 @@ func (h *Hub) wantMajority(ctx context.Context, votes func(raft.Server) bool) er
 		}
 	}
 	if alive <= voters/2 {
-		return fmt.Errorf("%w: of the %d nodes that would vote %d answer; start the others, or add a node, first", ErrMajority, voters, alive)
+		return hint.Wrap(fmt.Errorf("%w: of the %d nodes that would vote %d answer", ErrMajority, voters, alive), "start the others, or add a node, first")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
@@ -30,7 +31,7 @@ func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circ
 		return err
 	})
 	if err == nil && fold < 2 {
-		err = fmt.Errorf("%w: a node of the hub runs an older program; update all of them first", ErrRefused)
+		err = hint.Wrap(fmt.Errorf("%w: a node of the hub runs an older program", ErrRefused), "update all of them first")
 	}
 	if err != nil {
 		return c, err

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
@@ -189,7 +190,7 @@ func (h *Hub) GrantStation(ctx context.Context) (Granted, error) {
 	err := h.fsm.View(func(v *fsm.View) error {
 		fold, err := v.Fold()
 		if err == nil && fold < foldMints {
-			err = fmt.Errorf("%w: a node of the hub runs an older program; update all of them first", ErrRefused)
+			err = hint.Wrap(fmt.Errorf("%w: a node of the hub runs an older program", ErrRefused), "update all of them first")
 		}
 		for n := uint32(h.FirstNumber()); err == nil && free == 0; n++ {
 			var known, taken bool

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
 )
@@ -30,7 +31,7 @@ func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) 
 	epochs := make(map[journal.Station]journal.Epoch)
 	err = h.fsm.View(func(v *fsm.View) error {
 		if err := mailThere(v); err != nil {
-			return fmt.Errorf("%w: a node of the hub runs an older program; update all of them first", ErrRefused)
+			return hint.Wrap(fmt.Errorf("%w: a node of the hub runs an older program", ErrRefused), "update all of them first")
 		}
 		return v.Stations(func(s fsm.StationRow) error {
 			if !s.Fenced {

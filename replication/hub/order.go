@@ -6,12 +6,13 @@ import (
 	"fmt"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 )
 
 // ErrOldNodes means that the hub's fold version has no desk yet.
-var ErrOldNodes = fmt.Errorf("%w: the hub's update is not finalized; update every node that runs an older program, then run 'tramxa hub finalize'", ErrRefused)
+var ErrOldNodes = hint.Wrap(fmt.Errorf("%w: the hub's update is not finalized", ErrRefused), "update every node that runs an older program, then run 'tramxa hub finalize'")
 
 // An order is repeated for orderPatience while no leader answers. One that lost its power
 // does not hang up, so a try ends after orderTry.

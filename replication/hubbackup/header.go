@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/identity"
 )
 
@@ -19,7 +20,7 @@ const (
 var ErrDamaged = errors.New("copy of the hub is damaged or not of this program")
 
 // ErrNewer: a newer tramxa made the copy.
-var ErrNewer = errors.New("copy of the hub was made by a newer tramxa; hint: restore it with that version or a later one")
+var ErrNewer = hint.New("copy of the hub was made by a newer tramxa", "restore it with that version or a later one")
 
 // Header is what a copy says without a key. It is certain only once the copy was
 // opened.

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/crypto/argon2"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/identity"
@@ -47,8 +48,8 @@ const (
 // Errors about keys.
 var (
 	ErrBadKeys   = errors.New("file with the key of a hub's copies is damaged or not of this program")
-	ErrWrongCode = errors.New("recovery code does not open this copy; hint: it is the code of another hub or node, or an older one")
-	ErrWrongKey  = errors.New("this key does not open this copy; hint: it is the key of another hub or node, or a later one; the recovery code of that time opens it")
+	ErrWrongCode = hint.New("recovery code does not open this copy", "it is the code of another hub or node, or an older one")
+	ErrWrongKey  = hint.New("this key does not open this copy", "it is the key of another hub or node, or a later one; the recovery code of that time opens it")
 )
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
@@ -73,7 +74,7 @@ func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey,
 		return k, errors.New("seal keys: a code is needed")
 	}
 	if ca != nil && (len(ca) != ed25519.PrivateKeySize || identity.Pin(ca.Public().(ed25519.PublicKey)) != pin) {
-		return k, errors.New("the authority is not this hub's; hint: its file was made by the first 'tramxa hub init'")
+		return k, hint.New("the authority is not this hub's", "its file was made by the first 'tramxa hub init'")
 	}
 	var random [16 + 12]byte
 	for _, p := range [][]byte{k.data[:], random[:]} {
@@ -167,7 +168,7 @@ func ParseKeys(b []byte) (Keys, error) {
 		return Keys{}, ErrBadKeys
 	}
 	if b[4] != version {
-		return Keys{}, fmt.Errorf("%w: version %d; hint: a newer tramxa made it", ErrBadKeys, b[4])
+		return Keys{}, hint.Wrap(fmt.Errorf("%w: version %d", ErrBadKeys, b[4]), "a newer tramxa made it")
 	}
 	k := Keys{Pin: identity.Pin(b[5:37])}
 	copy(k.data[:], b[37:69])

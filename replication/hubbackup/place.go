@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/identity"
 )
@@ -100,7 +101,7 @@ func findIn(at string, folders []string, number uint64) (best string, err error)
 			return "", fmt.Errorf("%s: %w", name, err)
 		}
 		if best != "" && (h.Pin != first.Pin || number != 0) {
-			return "", fmt.Errorf("%s holds copies of more than one node; hint: name the folder of one", at)
+			return "", hint.Wrap(fmt.Errorf("%s holds copies of more than one node", at), "name the folder of one")
 		}
 		if best == "" || h.Made.After(newest.Made) {
 			best, newest = name, h

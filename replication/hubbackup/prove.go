@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
@@ -89,7 +90,7 @@ func (r *careful) Read(p []byte) (int, error) {
 			return 0, fmt.Errorf("ask for free space: %w", err)
 		}
 		if free < proofReserve {
-			return 0, fmt.Errorf("%w: %d MiB are free in %s, %d MiB stay free; hint: make room there", ErrNoRoom, free>>20, r.dir, proofReserve>>20)
+			return 0, hint.Wrap(fmt.Errorf("%w: %d MiB are free in %s, %d MiB stay free", ErrNoRoom, free>>20, r.dir, proofReserve>>20), "make room there")
 		}
 		r.left = proofLookEvery
 	}

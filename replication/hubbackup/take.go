@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 )
@@ -140,7 +141,7 @@ func (o TakeOptions) fill(ctx context.Context, s *sealer, h Header, v *fsm.View)
 func (o TakeOptions) manifest(ctx context.Context, h Header, v *fsm.View) (m Manifest, err error) {
 	at := v.Applied()
 	if at.Index == 0 {
-		return m, errors.New("this node has no state yet; hint: is the hub running, and does this node reach the others?")
+		return m, hint.New("this node has no state yet", "is the hub running, and does this node reach the others?")
 	}
 	fold, err1 := v.Fold()
 	incarnation, err2 := v.Incarnation()
@@ -178,7 +179,7 @@ func (r *roomy) Write(p []byte) (int, error) {
 			return 0, fmt.Errorf("ask for free space: %w", err)
 		}
 		if free < r.o.Reserve+lookEvery {
-			return 0, fmt.Errorf("%w: %d MiB are free in %s, %d MiB stay free; hint: take another disk, or remove old copies", ErrNoRoom, free>>20, r.dir, r.o.Reserve>>20)
+			return 0, hint.Wrap(fmt.Errorf("%w: %d MiB are free in %s, %d MiB stay free", ErrNoRoom, free>>20, r.dir, r.o.Reserve>>20), "take another disk, or remove old copies")
 		}
 		r.left = lookEvery - len(p)
 	}

@@ -10,6 +10,7 @@ import (
 	"io"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 )
 
 const registrationFormat = "tramxa station registration 1"
@@ -137,7 +138,7 @@ func (r Registration) written(b []byte) error {
 		return fmt.Errorf("registration is not understood: %w", err)
 	}
 	if !bytes.Equal(got.Bytes(), bytes.TrimSpace(want)) {
-		return errors.New("registration is not as a station writes it: take the file anew from the station")
+		return hint.New("registration is not as a station writes it", "take the file anew from the station")
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/batch"
 )
 
@@ -17,7 +18,7 @@ import (
 const CapFetch = "fetch"
 
 // ErrNoFetch means that this hub cannot give records back.
-var ErrNoFetch = errors.New("the hub's program cannot give records back; hint: update the hub")
+var ErrNoFetch = hint.New("the hub's program cannot give records back", "update the hub")
 
 // Archive is what a hub gives back to stations. Its method is called from the
 // goroutines of many links at once.

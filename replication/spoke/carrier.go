@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/batch"
 	"tramxa/replication/courier"
 	"tramxa/replication/identity"
@@ -112,7 +113,7 @@ func (c *Carrier) writeLane(ctx context.Context, w *courier.Writer, l *lane) (ui
 var ErrNoAnswer = errors.New("this file is on its way to the province; the province gives another one back")
 
 // ErrOutdated means that the hub's state has changed since it wrote the file.
-var ErrOutdated = errors.New("this answer is out of date; send the province a new file")
+var ErrOutdated = hint.New("this answer is out of date", "send the province a new file")
 
 // Read takes the hub's answer: up to where it has the records. An answer that is older than
 // what is known changes nothing, unless the hub asks for records again; sending them twice

@@ -2,10 +2,10 @@ package spoke
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/courier"
 	"tramxa/replication/link"
 	"tramxa/replication/stationfiles"
@@ -133,4 +133,4 @@ func (f *Fetcher) Files(fn func(FileCaller) error) error {
 }
 
 // ErrNoFiles means that the hub stores no files of stations.
-var ErrNoFiles = errors.New("the hub stores no files yet; hint: update it and run 'tramxa hub finalize'")
+var ErrNoFiles = hint.New("the hub stores no files yet", "update it and run 'tramxa hub finalize'")

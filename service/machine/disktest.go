@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -136,7 +137,7 @@ func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error
 		return DiskResult{}, fmt.Errorf("disk test: %w", err)
 	}
 	if need := uint64(o.Size) + mostWrites*lineSize + testSpare; free < need {
-		return DiskResult{}, fmt.Errorf("%w: %d MiB free, %d MiB needed; hint: remove files that are not the station's", ErrNoRoom, free>>20, need>>20)
+		return DiskResult{}, hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB needed", ErrNoRoom, free>>20, need>>20), "remove files that are not the station's")
 	}
 	if err := t.begin(); err != nil {
 		return DiskResult{}, errors.Join(fmt.Errorf("disk test: %w", err), t.end())
@@ -270,7 +271,7 @@ func (t *diskTest) readBack(ctx context.Context) error {
 		t.result.Read = speed(int64(t.state.Slots)*blockSize, time.Since(start))
 	}
 	if bad > 0 {
-		return fmt.Errorf("%d of %d blocks came back different from what was written; hint: this disk must not hold a register, replace it", bad, t.state.Slots)
+		return hint.Wrap(fmt.Errorf("%d of %d blocks came back different from what was written", bad, t.state.Slots), "this disk must not hold a register, replace it")
 	}
 	return nil
 }
@@ -349,7 +350,7 @@ func (t *diskTest) compareAlive() error {
 		return err
 	}
 	if found.lies() || found.last != t.result.Promised {
-		return errors.New("blocks came back different from what was written; hint: this disk must not hold a register, replace it")
+		return hint.New("blocks came back different from what was written", "this disk must not hold a register, replace it")
 	}
 	return nil
 }

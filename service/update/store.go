@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -112,7 +113,7 @@ func (s *Store) program(st State, slot Slot) string {
 
 // ErrNoState is returned where a machine has no state yet and this process is
 // not its launcher, which makes it at the first start.
-var ErrNoState = errors.New("the service has not run on this machine yet; start it first")
+var ErrNoState = hint.New("the service has not run on this machine yet", "start it first")
 
 // factory is the launcher as a program in a slot.
 func (s *Store) factory() Installed {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 )
 
@@ -84,7 +85,7 @@ func allStrings(from map[string]any, into *map[string]string) bool {
 // SetColumn says what the column under a header holds.
 func (m *Mapping) SetColumn(header string, c Column) error {
 	if c != ColSkip && !slices.Contains(Columns(), c) {
-		return fmt.Errorf("%w: %q is no column; hint: one of %s, skip", ErrMapping, c, columnNames())
+		return hint.Wrap(fmt.Errorf("%w: %q is no column", ErrMapping, c), fmt.Sprintf("one of %s, skip", columnNames()))
 	}
 	if m.Columns == nil {
 		m.Columns = make(map[string]Column)
@@ -163,7 +164,7 @@ func (m Mapping) check() error {
 	for header, c := range m.Columns {
 		fold := foldHeader(header)
 		if other, twice := known[fold]; twice && other != c {
-			return fmt.Errorf("%w: one header is both %s and %s; hint: case, marks and signs do not tell headers apart", ErrMapping, min(c, other), max(c, other))
+			return hint.Wrap(fmt.Errorf("%w: one header is both %s and %s", ErrMapping, min(c, other), max(c, other)), "case, marks and signs do not tell headers apart")
 		}
 		known[fold] = c
 	}

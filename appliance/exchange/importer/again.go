@@ -2,10 +2,10 @@ package importer
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
@@ -15,7 +15,7 @@ import (
 // A file that was imported before may come again: an earlier release may have left some of its
 // rows and columns unread, or its unmatched rows may have answers now. Only what is new is written.
 
-var errAlreadyIn = fmt.Errorf("%w; hint: undo that import first", ErrAlreadyIn)
+var errAlreadyIn = hint.Wrap(ErrAlreadyIn, "undo that import first")
 
 // isNews reports whether the import adds anything to the book.
 func (r *Result) isNews() bool { return r.Taken+r.Changed > 0 }

@@ -7,7 +7,6 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/smallstep/pkcs7"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 )
 
@@ -25,9 +25,9 @@ const MaxRoots = 60_000
 
 // Errors of ReadRoots.
 var (
-	ErrNoCertificate = errors.New("the file holds no certificate; use the .cer, .crt, .pem or .p7b file that the certificate authority publishes")
-	ErrNotAuthority  = errors.New("this certificate belongs to a signer, not to a certificate authority; import the certificate of its issuer")
-	ErrTooLarge      = fmt.Errorf("certificates may take at most %d bytes; leave out or remove some", MaxRoots)
+	ErrNoCertificate = hint.New("the file holds no certificate", "use the .cer, .crt, .pem or .p7b file that the certificate authority publishes")
+	ErrNotAuthority  = hint.New("this certificate belongs to a signer, not to a certificate authority", "import the certificate of its issuer")
+	ErrTooLarge      = hint.Wrap(fmt.Errorf("certificates may take at most %d bytes", MaxRoots), "leave out or remove some")
 )
 
 // Roots are the certificate authorities that a province trusts. Intermediate authorities may be

@@ -20,6 +20,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 )
 
 // The file is text, version 1, frozen:
@@ -43,7 +44,7 @@ const (
 var text = base64.RawStdEncoding.Strict()
 
 // ErrDamaged is wrapped by errors about a file that cannot be read.
-var ErrDamaged = errors.New("the slip's file is damaged; hint: 'tramxa doctor --heal --from BACKUP' repairs it")
+var ErrDamaged = hint.New("the slip's file is damaged", "'tramxa doctor --heal --from BACKUP' repairs it")
 
 // crypt seals the lines of one file.
 type crypt struct{ aead cipher.AEAD }

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -52,7 +53,7 @@ func (g *Guard) Need(bytes uint64) error {
 		return fmt.Errorf("ask for free space: %w", err)
 	}
 	if free < bytes {
-		return fmt.Errorf("%w: %d MiB free, %d MiB are kept in reserve; hint: remove files that are not tramxa's", ErrFull, free>>20, bytes>>20)
+		return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are kept in reserve", ErrFull, free>>20, bytes>>20), "remove files that are not tramxa's")
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // Writer takes the rows of one table, the heads first.
@@ -32,7 +34,7 @@ func New(format string, w io.Writer, name string) (Writer, error) {
 	case "csv":
 		return newCSV(w)
 	}
-	return nil, fmt.Errorf("%q is no format of tables; hint: one of %s", format, strings.Join(Formats, ", "))
+	return nil, hint.Wrap(fmt.Errorf("%q is no format of tables", format), fmt.Sprintf("one of %s", strings.Join(Formats, ", ")))
 }
 
 // Type is the media type of a format.

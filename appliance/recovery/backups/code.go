@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"strings"
 	"unicode"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // The characters of a recovery code: no 0, O, 1 and I, which people confuse.
@@ -27,16 +29,15 @@ type CodeError struct {
 	What  string // in words, English
 }
 
-// Error says it with a hint.
-func (e *CodeError) Error() string {
-	if e.Group == 0 {
-		return fmt.Sprintf("%v: %s; hint: it has five groups of five characters, as the recovery sheet shows", ErrBadCode, e.What)
-	}
-	return fmt.Sprintf("%v: group %d: %s; hint: compare that group with the recovery sheet", ErrBadCode, e.Group, e.What)
-}
+func (e *CodeError) Error() string { return e.Unwrap().Error() }
 
-// Unwrap makes errors.Is(e, ErrBadCode) true.
-func (e *CodeError) Unwrap() error { return ErrBadCode }
+// Unwrap returns ErrBadCode with the details and a hint.
+func (e *CodeError) Unwrap() error {
+	if e.Group == 0 {
+		return hint.Wrap(fmt.Errorf("%w: %s", ErrBadCode, e.What), "it has five groups of five characters, as the recovery sheet shows")
+	}
+	return hint.Wrap(fmt.Errorf("%w: group %d: %s", ErrBadCode, e.Group, e.What), "compare that group with the recovery sheet")
+}
 
 // RecoveryCode opens the keys of a station that lost its machine: 100 random bits
 // in five groups of five characters, each group with a check character of its

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
@@ -30,7 +31,7 @@ func (n *Nightly) Once(ctx context.Context) (Status, error) {
 	now, _ := n.o.Now()
 	targets := quickFirst(n.o.Targets())
 	if len(targets) == 0 {
-		return n.Status(), errors.New("there is no place for backups; hint: plug in a stick with a folder " + StickFolder)
+		return n.Status(), hint.New("there is no place for backups", "plug in a stick with a folder "+StickFolder)
 	}
 	r := run{n: n, now: now}
 	for _, t := range targets {
@@ -315,7 +316,7 @@ func (n *Nightly) open(t Target) (*place, error) {
 		p.reserve = n.o.Reserve
 	}
 	if _, _, err := Copies(p.fs, p.folder); errors.Is(err, journal.ErrNewer) {
-		return p, fmt.Errorf("%w; hint: rename the folder, then a new one is begun, or install the newer version", err)
+		return p, hint.Wrap(err, "rename the folder, then a new one is begun, or install the newer version")
 	}
 	return p, p.fs.MkdirAll(p.folder, 0o700)
 }

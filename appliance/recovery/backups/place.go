@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
@@ -76,8 +77,8 @@ func (p *place) room(need uint64) error {
 		return fmt.Errorf("ask for free space: %w", err)
 	}
 	if free < need+p.reserve {
-		return fmt.Errorf("%w: %d MiB free, %d MiB are needed and %d MiB stay free; hint: use a larger stick or disk, or remove files from this one",
-			ErrNoRoom, free>>20, need>>20+1, p.reserve>>20)
+		return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are needed and %d MiB stay free",
+			ErrNoRoom, free>>20, need>>20+1, p.reserve>>20), "use a larger stick or disk, or remove files from this one")
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 )
@@ -40,7 +41,7 @@ func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 	for _, name := range names {
 		to := freeName(name + ".aside-" + t.Now().UTC().Format("20060102T150405"))
 		if err := vfs.OS.Rename(name, to); err != nil {
-			return aside, fmt.Errorf("set aside %s: %w; hint: stop the service first", name, err)
+			return aside, hint.Wrap(fmt.Errorf("set aside %s: %w", name, err), "stop the service first")
 		}
 		t.Log.say(sayAside, name, to)
 		aside = append(aside, to)

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 )
@@ -203,7 +204,7 @@ func room(fsys vfs.FS, dir string, need int64) error {
 		}
 		const beside = 64 << 20
 		if free < uint64(need)+beside {
-			return fmt.Errorf("%w: %d MiB free, %d MiB are needed; hint: use a larger stick or disk", ErrNoRoom, free>>20, (need+beside)>>20)
+			return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are needed", ErrNoRoom, free>>20, (need+beside)>>20), "use a larger stick or disk")
 		}
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
@@ -61,7 +62,7 @@ type Settled struct {
 func Move(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, error) {
 	t = t.defaults()
 	if store.InUse(f.Path) {
-		return Settled{}, fmt.Errorf("%w; hint: stop it first", store.ErrLocked)
+		return Settled{}, hint.Wrap(store.ErrLocked, "stop it first")
 	}
 	t.Log.say(sayMove, f.Genesis.Origin.Station, f.Path, t.Dir)
 	return t.settle(ctx, f, keys, func(dir string, s *Settled) error {
@@ -163,7 +164,7 @@ func (t Target) settle(ctx context.Context, f Found, keys store.Keys, fill func(
 		return s, err
 	}
 	if len(g.Key) == 0 {
-		return s, fmt.Errorf("%w: its genesis cannot be read: %s; hint: take another copy", store.ErrBadBackup, f.Problem)
+		return s, hint.Wrap(fmt.Errorf("%w: its genesis cannot be read: %s", store.ErrBadBackup, f.Problem), "take another copy")
 	}
 	if !g.Key.Equal(keys.Signer.Public()) {
 		return s, fmt.Errorf("%w: they are of another station than this", journal.ErrWrongKey)
@@ -244,7 +245,7 @@ func (t Target) look(keys store.Keys) error {
 		return err
 	}
 	if store.InUse(t.Dir) {
-		return fmt.Errorf("%s: %w; hint: stop the service first", t.Dir, store.ErrLocked)
+		return hint.Wrap(fmt.Errorf("%s: %w", t.Dir, store.ErrLocked), "stop the service first")
 	}
 	if t.SetAside {
 		return nil

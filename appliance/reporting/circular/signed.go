@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // The signed file: a line with the signature, then the JSON as it was signed.
@@ -32,7 +34,7 @@ func Sign(data []byte, sign func([]byte) []byte) ([]byte, error) {
 	}
 	head := header + base64.StdEncoding.EncodeToString(sign(append([]byte(domain), data...))) + "\n"
 	if len(head)+len(data) > MaxFile {
-		return nil, fmt.Errorf("%w: it is longer than %d bytes; make two of it, with some of the forms each", ErrFormat, MaxFile-len(head))
+		return nil, hint.Wrap(fmt.Errorf("%w: it is longer than %d bytes", ErrFormat, MaxFile-len(head)), "make two of it, with some of the forms each")
 	}
 	return append([]byte(head), data...), nil
 }

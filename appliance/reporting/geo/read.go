@@ -15,6 +15,8 @@ import (
 	"github.com/paulmach/orb"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // MaxFile bounds a file in bytes, maxRead the points joined from its arcs, maxObjects its objects.
@@ -28,7 +30,7 @@ const (
 var (
 	ErrFormat  = errors.New("not GeoJSON or TopoJSON with outlines: save the map as GeoJSON")
 	ErrLarge   = errors.New("the map is too large: save this province alone, or simplify it")
-	ErrCodes   = errors.New("no outline has the code of a commune of this province: add a column with the five digits")
+	ErrCodes   = hint.New("no outline has the code of a commune of this province", "add a column with the five digits")
 	ErrDegrees = errors.New("the points are not longitude and latitude in Viet Nam: save the map in WGS 84 (EPSG:4326)")
 )
 

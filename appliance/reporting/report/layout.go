@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/circular"
@@ -205,7 +206,7 @@ func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 		ids = append(ids, l.ID)
 	}
 	slices.Sort(ids)
-	return Layout{}, fmt.Errorf("%w: there is no layout %q; choose one of %s", ErrLayout, form, strings.Join(slices.Compact(ids), ", "))
+	return Layout{}, hint.Wrap(fmt.Errorf("%w: there is no layout %q", ErrLayout, form), fmt.Sprintf("choose one of %s", strings.Join(slices.Compact(ids), ", ")))
 }
 
 // layoutNamed returns the layout with an id, in force or not.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -134,7 +135,7 @@ func (inv *Inventory) Accept(name string) error {
 			return inv.store(k, name, content, true)
 		}
 		if !k.Backup && file != nil {
-			return fmt.Errorf("%w; hint: %s", bad, k.Remedy)
+			return hint.Wrap(bad, k.Remedy)
 		}
 		if err := inv.setAside(name, file); err != nil {
 			return err

@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // Values of Email.TLS.
@@ -192,7 +194,7 @@ func (e *Email) login(conn net.Conn, hello string) (*smtp.Client, error) {
 	}
 	if e.security() == StartTLS {
 		if ok, _ := c.Extension("STARTTLS"); !ok {
-			return nil, errors.New("the server does not offer STARTTLS; use '--tls none' for a relay on a trusted network")
+			return nil, hint.New("the server does not offer STARTTLS", "use '--tls none' for a relay on a trusted network")
 		}
 		if err := c.StartTLS(config); err != nil {
 			return nil, err

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 )
 
 //go:embed schema.sql
@@ -116,10 +117,10 @@ func (db *database) own(ctx context.Context, hub string, claim bool) error {
 	case len(rows) == 0:
 		_, err = db.query(ctx, 0, "INSERT INTO source (province, format, hub) VALUES ($1, $2, $3)", db.province, format, hub)
 	case rows[0][0] != strconv.Itoa(format):
-		return fmt.Errorf("%w: it has format %s and this program writes %d; update tramxa", ErrTaken, rows[0][0], format)
+		return hint.Wrap(fmt.Errorf("%w: it has format %s and this program writes %d", ErrTaken, rows[0][0], format), "update tramxa")
 	case rows[0][1] != hub:
-		return fmt.Errorf("%w: the hub %s feeds province %d; check the code, or, if this hub takes its place, run DELETE FROM %s.source there",
-			ErrTaken, rows[0][1], db.province, schemaOf(db.province))
+		return hint.Wrap(fmt.Errorf("%w: the hub %s feeds province %d",
+			ErrTaken, rows[0][1], db.province), fmt.Sprintf("check the code, or, if this hub takes its place, run DELETE FROM %s.source there", schemaOf(db.province)))
 	}
 	return err
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // ErrTarget means that a Target is not well written; the text says what to write.
@@ -68,7 +70,7 @@ func (t Target) config() (*pgconn.Config, error) {
 	}
 	for _, way := range append(c.Fallbacks, &pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
 		if !private(way) {
-			return nil, fmt.Errorf("%w: persons go to another machine only under TLS: add ?sslmode=verify-full, and &sslrootcert=FILE for an authority of its own", ErrTarget)
+			return nil, hint.Wrap(fmt.Errorf("%w: persons go to another machine only under TLS", ErrTarget), "add ?sslmode=verify-full, and &sslrootcert=FILE for an authority of its own")
 		}
 	}
 	if c.ConnectTimeout == 0 {

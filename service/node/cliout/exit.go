@@ -3,6 +3,8 @@ package cliout
 import (
 	"errors"
 	"fmt"
+
+	"tramxa/appliance/lib/hint"
 )
 
 // Exit codes of every verb; scripts rely on them.
@@ -18,11 +20,10 @@ const (
 // ErrHelp ends a verb that only showed its help.
 var ErrHelp = errors.New("help shown")
 
-// Coded is an error that knows its exit code and may carry a hint: what to do.
+// Coded is an error with an exit code.
 type Coded struct {
 	Err  error
 	Code int
-	Hint string
 }
 
 func (e *Coded) Error() string { return e.Err.Error() }
@@ -39,13 +40,8 @@ func Refusedf(format string, args ...any) error {
 }
 
 // Unreachable says that what the verb talks to does not answer.
-func Unreachable(err error, hint string) error {
-	return &Coded{Err: err, Code: exitUnreachable, Hint: hint}
-}
-
-// WithHint adds what to do to an error, which keeps its exit code.
-func WithHint(err error, hint string) error {
-	return &Coded{Err: err, Code: Code(err), Hint: hint}
+func Unreachable(err error, advice string) error {
+	return &Coded{Err: hint.Wrap(err, advice), Code: exitUnreachable}
 }
 
 // Code is the exit code for an error.
@@ -58,13 +54,4 @@ func Code(err error) int {
 		return exitRestart
 	}
 	return ExitFailed
-}
-
-// Hint is what to do about an error; "" when nobody said.
-func Hint(err error) string {
-	var c *Coded
-	if errors.As(err, &c) {
-		return c.Hint
-	}
-	return ""
 }

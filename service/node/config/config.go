@@ -14,6 +14,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
@@ -82,7 +83,7 @@ func Read(dir string) (File, error) {
 	name := filepath.Join(dir, Name)
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return File{}, cliout.WithHint(fmt.Errorf("%s holds no station and no hub", dir),
+		return File{}, hint.Wrap(fmt.Errorf("%s holds no station and no hub", dir),
 			"make one with 'tramxa station init' or 'tramxa hub init', or give its --dir")
 	}
 	if err != nil {
@@ -144,7 +145,7 @@ func (c *File) Environment(getenv func(string) string) error {
 func Write(dir string, c File) error {
 	name := filepath.Join(dir, Name)
 	if _, err := os.Stat(name); err == nil {
-		return cliout.WithHint(fmt.Errorf("%s is there already", name), "choose another --dir; an existing one is never overwritten")
+		return hint.Wrap(fmt.Errorf("%s is there already", name), "choose another --dir; an existing one is never overwritten")
 	}
 	b, err := toml.Marshal(c)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store"
 	"tramxa/replication/identity"
@@ -41,7 +42,7 @@ func InitStation(dir string, c Station, number, mint uint32, unit string) (ident
 		mint = number
 	}
 	if _, err := os.Stat(filepath.Join(dir, Name)); err == nil {
-		return identity.Registration{}, cliout.WithHint(fmt.Errorf("%s holds a station or hub already", dir), "choose another --dir; an existing one is never overwritten")
+		return identity.Registration{}, hint.Wrap(fmt.Errorf("%s holds a station or hub already", dir), "choose another --dir; an existing one is never overwritten")
 	}
 	g, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: c.Key, Station: journal.Station(number), Mint: mint, Unit: unit, Now: time.Now()})
 	if err != nil {

@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/node/cliout"
 )
@@ -184,11 +185,17 @@ type Problem struct {
 	Code  int    `json:"code"` // exit code of the verb
 }
 
+// NewProblem returns the Problem for err.
+func NewProblem(err error) Problem {
+	text, advice := hint.Split(err)
+	return Problem{Error: text, Hint: advice, Code: cliout.Code(err)}
+}
+
 // WriteProblem answers an error as a Problem, with its exit code and hint.
 func WriteProblem(w http.ResponseWriter, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusUnprocessableEntity)
-	_ = cliout.WriteJSON(w, Problem{Error: err.Error(), Hint: cliout.Hint(err), Code: cliout.Code(err)})
+	_ = cliout.WriteJSON(w, NewProblem(err))
 }
 
 // Call sends body to path and copies the answer to out.
@@ -231,7 +238,7 @@ func readProblem(resp *http.Response) error {
 	if json.Unmarshal(b, &p) != nil || p.Error == "" {
 		return fmt.Errorf("%s: %s", resp.Status, strings.TrimSpace(string(b)))
 	}
-	return &cliout.Coded{Err: errors.New(p.Error), Code: p.Code, Hint: p.Hint}
+	return &cliout.Coded{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
 }
 
 // ProblemIn reads a problem that stands in an answer, as it was written by problemOf.
@@ -240,7 +247,7 @@ func ProblemIn(b json.RawMessage) error {
 	if err := json.Unmarshal(b, &p); err != nil {
 		return err
 	}
-	return &cliout.Coded{Err: errors.New(p.Error), Code: p.Code, Hint: p.Hint}
+	return &cliout.Coded{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
 }
 
 // Get decodes the JSON answer of a GET into v.

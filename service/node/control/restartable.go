@@ -1,9 +1,9 @@
 package control
 
 import (
-	"errors"
 	"net/http"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
 )
@@ -16,7 +16,7 @@ func Restartable(report *service.Reporter, h http.Handler, again chan<- struct{}
 	mux.Handle("/", h)
 	mux.HandleFunc("POST /v1/restart", func(w http.ResponseWriter, r *http.Request) {
 		if report == nil {
-			WriteProblem(w, cliout.WithHint(errors.New("this was started by hand"), "stop it and start it again yourself"))
+			WriteProblem(w, hint.New("this was started by hand", "stop it and start it again yourself"))
 			return
 		}
 		if cliout.WriteJSON(w, map[string]bool{"restarting": true}) != nil {

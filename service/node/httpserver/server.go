@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"time"
 
-	"tramxa/service/node/cliout"
+	"tramxa/appliance/lib/hint"
 	"tramxa/service/node/config"
 )
 
@@ -31,7 +31,7 @@ func NewServer() *Server {
 func (p *Server) Serve(addr string, secure *tls.Config, h http.Handler) (string, error) {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
-		return "", cliout.WithHint(fmt.Errorf("listen for pages: %w", err), "another program has this address: stop it, or change the address in "+config.Name)
+		return "", hint.Wrap(fmt.Errorf("listen for pages: %w", err), "another program has this address: stop it, or change the address in "+config.Name)
 	}
 	at := l.Addr().String()
 	c := newCrowd(l, mostGuests)

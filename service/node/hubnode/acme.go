@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -39,7 +40,7 @@ func (n *Node) controlACME(w http.ResponseWriter, r *http.Request) (err error) {
 	case errors.Is(err, acmecert.ErrInvalid):
 		return cliout.Usagef("%v", err)
 	case errors.Is(err, acmecert.ErrOff):
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused, Hint: "turn it on with 'tramxa hub acme start'"}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "turn it on with 'tramxa hub acme start'")}
 	case err != nil:
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -81,11 +82,11 @@ func hubError(h *hub.Hub, err error) error {
 	switch {
 	case errors.Is(err, hub.ErrNotLeader):
 		if p, ok := h.Leader(); ok {
-			return cliout.WithHint(err, "run it on node "+p.ID)
+			return hint.Wrap(err, "run it on node "+p.ID)
 		}
-		return cliout.WithHint(err, "no node leads now: are two of the three running and reaching each other?")
+		return hint.Wrap(err, "no node leads now: are two of the three running and reaching each other?")
 	case errors.Is(err, hub.ErrUnknownOutcome), errors.Is(err, hub.ErrBusy):
-		return cliout.WithHint(err, "run it again; doing it twice does no harm")
+		return hint.Wrap(err, "run it again; doing it twice does no harm")
 	case errors.Is(err, hub.ErrRefused):
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
 	}
@@ -99,7 +100,7 @@ func addStation(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	}
 	reg, err := identity.ParseRegistration(b)
 	if err != nil {
-		return cliout.WithHint(err, "give the registration file that 'tramxa station init' wrote")
+		return hint.Wrap(err, "give the registration file that 'tramxa station init' wrote")
 	}
 	if err := h.RegisterStation(r.Context(), reg, r.URL.Query().Get("name")); err != nil {
 		return err
@@ -165,7 +166,7 @@ func importUnits(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if len(bad) > 0 {
-		return cliout.WithHint(fmt.Errorf("%d lines are not good, the first: %w", len(bad), bad[0]), "nothing was taken; mend the file and import it again")
+		return hint.Wrap(fmt.Errorf("%d lines are not good, the first: %w", len(bad), bad[0]), "nothing was taken; mend the file and import it again")
 	}
 	return cliout.WriteJSON(w, map[string]int{"taken": taken})
 }

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -98,7 +99,7 @@ func (h *hubCopies) take(ctx context.Context, place string) (*hubbackup.Copy, er
 // tell does one thing for a place at a time and remembers how it went.
 func (h *hubCopies) tell(place string, do func() (*hubbackup.Copy, error)) (*hubbackup.Copy, error) {
 	if !h.making.TryLock() {
-		return nil, cliout.WithHint(errors.New("a copy is being made"), "wait until it is finished")
+		return nil, hint.New("a copy is being made", "wait until it is finished")
 	}
 	defer h.making.Unlock()
 	c, err := do()
@@ -118,18 +119,18 @@ func (h *hubCopies) tell(place string, do func() (*hubbackup.Copy, error)) (*hub
 
 func (h *hubCopies) make(ctx context.Context, place string) (*hubbackup.Copy, error) {
 	if why := h.Sick(); why != "" { // and so no older copy goes for this one
-		return nil, cliout.WithHint(fmt.Errorf("no copy is made of a state that is not to be relied on: %s", why),
+		return nil, hint.Wrap(fmt.Errorf("no copy is made of a state that is not to be relied on: %s", why),
 			"earlier copies are kept; take a copy on another node, and restart this one")
 	}
 	k, err := hubbackup.LoadKeys(filepath.Join(h.dir, hubbackup.KeyName))
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, cliout.WithHint(errors.New("this node has no key for copies yet"), "make it once with 'tramxa hub backup code --dir "+h.dir+" --ca FILE', and lock the paper away")
+		return nil, hint.New("this node has no key for copies yet", "make it once with 'tramxa hub backup code --dir "+h.dir+" --ca FILE', and lock the paper away")
 	}
 	if err != nil {
 		return nil, err
 	}
 	if k.Pin != h.pin {
-		return nil, cliout.WithHint(fmt.Errorf("%s is of another hub", hubbackup.KeyName), "make one with 'tramxa hub backup code --dir "+h.dir+"'")
+		return nil, hint.Wrap(fmt.Errorf("%s is of another hub", hubbackup.KeyName), "make one with 'tramxa hub backup code --dir "+h.dir+"'")
 	}
 	accounts, err := usableAccounts(h.dir, h.hub)
 	if err != nil {
@@ -155,13 +156,13 @@ func (h *hubCopies) make(ctx context.Context, place string) (*hubbackup.Copy, er
 func ExplainCopy(err error) error {
 	switch {
 	case errors.Is(err, fsm.ErrDamaged):
-		return cliout.WithHint(err, "nothing was copied; restart this node: it comes back from its snapshot and the others; take the copy on another node meanwhile")
+		return hint.Wrap(err, "nothing was copied; restart this node: it comes back from its snapshot and the others; take the copy on another node meanwhile")
 	case errors.Is(err, fsm.ErrNewer):
-		return cliout.WithHint(err, "a newer tramxa made this copy: restore it with that version or a later one; nothing was changed")
+		return hint.Wrap(err, "a newer tramxa made this copy: restore it with that version or a later one; nothing was changed")
 	case errors.Is(err, os.ErrPermission) || isReadOnly(err):
-		return cliout.WithHint(err, "the service may write below /mnt, /media and its own directory; mount the disk there, writable for its user")
+		return hint.Wrap(err, "the service may write below /mnt, /media and its own directory; mount the disk there, writable for its user")
 	case errors.Is(err, hubbackup.ErrDamaged), errors.Is(err, hubbackup.ErrDiffers):
-		return cliout.WithHint(err, "this copy cannot be relied on; take a new one on another disk, and try the older ones")
+		return hint.Wrap(err, "this copy cannot be relied on; take a new one on another disk, and try the older ones")
 	}
 	return err
 }
@@ -247,10 +248,10 @@ func (h *hubCopies) Night(ctx context.Context, now time.Time, age time.Duration)
 // mount point of a disk that is not mounted it would be made on the system's own.
 func (h *hubCopies) mounted(place string) error {
 	if _, err := vfs.OS.ReadDir(place); err != nil {
-		return cliout.WithHint(fmt.Errorf("the folder for copies is not there: %w", err), "is the disk mounted? make the folder on it once; it is not made by itself")
+		return hint.Wrap(fmt.Errorf("the folder for copies is not there: %w", err), "is the disk mounted? make the folder on it once; it is not made by itself")
 	}
 	if h.besideData(place) {
-		return cliout.WithHint(fmt.Errorf("%s lies on the disk of the hub's own data", place), "is the other disk mounted? a copy here would be lost with the data")
+		return hint.Wrap(fmt.Errorf("%s lies on the disk of the hub's own data", place), "is the other disk mounted? a copy here would be lost with the data")
 	}
 	return nil
 }
@@ -271,14 +272,14 @@ func Stopped(dir string, log cliout.Logger) control.Opener {
 		}
 		state := filepath.Join(dir, "data", "state")
 		if _, err := vfs.OS.ReadDir(state); err != nil {
-			return nil, nil, cliout.WithHint(fmt.Errorf("this node has no state yet: %w", err), "start it once with 'tramxa hub run --dir "+dir+"'")
+			return nil, nil, hint.Wrap(fmt.Errorf("this node has no state yet: %w", err), "start it once with 'tramxa hub run --dir "+dir+"'")
 		}
 		f, err := fsm.Open(fsm.Options{Dir: state, BlockCache: 16 << 20, IndexCache: 16 << 20, Log: log.For("state", c.ID)})
 		if err != nil {
 			return nil, nil, err
 		}
 		if why := f.Damage(); why != nil {
-			return nil, nil, cliout.WithHint(errors.Join(why, f.Close()), "start the node: it comes back from its snapshot and the others; or take the copy on another node")
+			return nil, nil, hint.Wrap(errors.Join(why, f.Close()), "start the node: it comes back from its snapshot and the others; or take the copy on another node")
 		}
 		copies := &hubCopies{dir: dir, Config: c, pin: node.Pin, hub: f, leader: func() (hub.Peer, bool) { return hub.Peer{}, false }, log: log,
 			Sick: func() string { return "" }} // f has proven itself when it was opened

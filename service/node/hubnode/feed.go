@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -63,11 +64,11 @@ func feedError(err error) error {
 	_, unreached := errors.AsType[*pgconn.ConnectError](err)
 	switch {
 	case errors.Is(err, pgfeed.ErrTarget):
-		return &cliout.Coded{Err: err, Code: cliout.ExitWrongUse, Hint: "--to names the database, --province the code"}
+		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "--to names the database, --province the code")}
 	case errors.Is(err, pgfeed.ErrTaken):
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
 	case errors.Is(err, pgfeed.ErrHeld):
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused, Hint: "if this is the province's hub now, 'tramxa hub feed start' lets the feed go on"}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "if this is the province's hub now, 'tramxa hub feed start' lets the feed go on")}
 	case unreached:
 		return cliout.Unreachable(err, "does PostgreSQL (14 or later) run there, and are database, user and password right?")
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/forecast"
 	"tramxa/appliance/reporting/indicator"
@@ -65,7 +66,7 @@ func (n *Node) ofPlace(say func(http.ResponseWriter, *http.Request, figures.Land
 		return figures.Read(r.Context(), n.Hub, n.today(), day, func(land figures.Land) error {
 			place, ok := land.Find(r.FormValue("commune"))
 			if !ok {
-				return cliout.Usagef("the province has no commune %q on %s; 'tramxa hub borders' lists them", r.FormValue("commune"), day)
+				return hint.Wrap(cliout.Usagef("the province has no commune %q on %s", r.FormValue("commune"), day), "'tramxa hub borders' lists them")
 			}
 			return say(w, r, land, place)
 		})

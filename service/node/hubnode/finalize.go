@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
@@ -64,8 +65,8 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) (err error
 func (n *Node) finalize(ctx context.Context, to string) (backup string, err error) {
 	err = n.Finalize(ctx, func(ctx context.Context) error {
 		if _, err := os.Stat(filepath.Join(n.Copies.dir, hubbackup.KeyName)); errors.Is(err, os.ErrNotExist) {
-			return &cliout.Coded{Err: hubpages.ErrNoBackupKey, Code: cliout.ExitRefused,
-				Hint: "create it once with 'tramxa hub backup code --dir " + n.Copies.dir + " --ca FILE', then finalize again"}
+			return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(hubpages.ErrNoBackupKey,
+				"create it once with 'tramxa hub backup code --dir "+n.Copies.dir+" --ca FILE', then finalize again")}
 		}
 		if to == "" {
 			to = n.finalizeFolder()

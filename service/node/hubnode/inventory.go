@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/store/inventory"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
-	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 )
@@ -181,7 +181,7 @@ func usableAccounts(dir string, state hubbackup.Source) ([]byte, error) {
 		return v.Documents(hub.AccountShelf+"/", "", false, func(fsm.Document) bool { shared = true; return false })
 	})
 	if viewErr != nil || !shared {
-		return nil, cliout.WithHint(err, KindOf(FileKinds, config.AccountsFile).Remedy)
+		return nil, hint.Wrap(err, KindOf(FileKinds, config.AccountsFile).Remedy)
 	}
 	name := filepath.Join(dir, config.AccountsFile)
 	return nil, vfs.OS.Rename(name, name+damagedSuffix)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -30,7 +31,7 @@ func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	}
 	err := h.ChangeMembers(r.Context(), c)
 	if errors.Is(err, hub.ErrMajority) {
-		return &cliout.Coded{Err: cliout.WithHint(err, "'tramxa hub member list' says who answers"), Code: cliout.ExitRefused}
+		return &cliout.Coded{Err: hint.Wrap(err, "'tramxa hub member list' says who answers"), Code: cliout.ExitRefused}
 	}
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/monitor"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -161,5 +162,5 @@ func (s *metricsServer) move(addr string) error {
 	if old != "" && s.listen(old) != nil {
 		s.status.Listen = old // run retries
 	}
-	return cliout.WithHint(err, "nothing was changed; choose a free port on an address of this machine")
+	return hint.Wrap(err, "nothing was changed; choose a free port on an address of this machine")
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/report"
@@ -41,7 +42,7 @@ func (n *Node) openMonths(w *work) {
 
 func monthsError(err error) error {
 	if errors.Is(err, submissions.ErrCommune) {
-		return &cliout.Coded{Err: err, Code: cliout.ExitWrongUse, Hint: "'tramxa hub borders --on DAY' lists the communes of a day"}
+		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "'tramxa hub borders --on DAY' lists the communes of a day")}
 	}
 	if _, wrong := errors.AsType[*borders.Fault](err); wrong || errors.Is(err, calendar.ErrInvalid) {
 		return cliout.Usagef("%v", err)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -39,7 +40,7 @@ func (n *Node) answerMovers(w http.ResponseWriter, r *http.Request) error {
 	}
 	commune, list := r.FormValue("commune"), r.FormValue("list")
 	if _, ok := res.Map.Commune(commune); !ok && commune != "" {
-		return cliout.Usagef("the province has no commune %q; give its code of five digits", commune)
+		return hint.Wrap(cliout.Usagef("the province has no commune %q", commune), "give its code of five digits")
 	}
 	year, _ := strconv.Atoi(r.FormValue("year"))
 	a := MoversAnswer{Index: res.Index, Balance: res.Balance, Missing: res.Missing, Counts: make(map[string]int), Communes: make(map[string]string),

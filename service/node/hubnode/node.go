@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/batch"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubclock"
@@ -141,7 +142,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	ln := tune.Links
 	if ln == nil {
 		if ln, err = net.Listen("tcp", c.Link); err != nil {
-			return nil, errors.Join(cliout.WithHint(fmt.Errorf("listen for stations: %w", err), "is another hub node running on this address?"), h.Close())
+			return nil, errors.Join(hint.Wrap(fmt.Errorf("listen for stations: %w", err), "is another hub node running on this address?"), h.Close())
 		}
 	}
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -51,7 +52,7 @@ func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	sequence, err := strconv.ParseUint(q.Get("release"), 10, 60)
 	if err != nil {
-		return cliout.Usagef("a release is a number; 'tramxa hub release list' shows them")
+		return hint.Wrap(cliout.Usagef("a release is a number"), "'tramxa hub release list' shows them")
 	}
 	word := q.Get("ring")
 	switch word {
@@ -74,11 +75,11 @@ func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 func releaseError(h *hub.Hub, err error) error {
 	switch {
 	case errors.Is(err, hub.ErrOldPeer):
-		return cliout.WithHint(err, "start that node with this program first; --insist publishes all the same, and a node of an older program then stops until it is updated")
+		return hint.Wrap(err, "start that node with this program first; --insist publishes all the same, and a node of an older program then stops until it is updated")
 	case errors.Is(err, hub.ErrNoRoom):
-		return cliout.WithHint(err, "make room on the disk of this node; releases that two newer ones have replaced everywhere go by themselves")
+		return hint.Wrap(err, "make room on the disk of this node; releases that two newer ones have replaced everywhere go by themselves")
 	case errors.Is(err, hub.ErrAltered):
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused, Hint: "the bundle was damaged on its way: copy it again"}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "the bundle was damaged on its way: copy it again")}
 	case errors.Is(err, update.ErrFormat), errors.Is(err, update.ErrUnsigned), errors.Is(err, update.ErrDevelopment):
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
 	}

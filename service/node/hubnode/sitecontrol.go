@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
@@ -50,7 +51,7 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 	for _, site := range sitesOf(s.dir, c, nil, s.log) {
 		// With ACME the site must listen first, to answer the validation.
 		if a := site.answer(); a.Until.IsZero() && site.Cert != config.ACME {
-			return &cliout.Coded{Err: errors.New(a.Problems[0]), Code: cliout.ExitRefused, Hint: "nothing was changed"}
+			return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(a.Problems[0]), "nothing was changed")}
 		}
 	}
 	if err := config.ChangeHub(s.dir, func(c *config.Hub) { c.Office, c.Phones = want.Office, want.Phones }); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/hint"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -90,7 +91,7 @@ func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
 		err = q.carryOut(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
 	}
 	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
-		return cliout.WithHint(err, "until then '--role operator --factor=false' makes an operator of this node alone")
+		return hint.Wrap(err, "until then '--role operator --factor=false' makes an operator of this node alone")
 	}
 	if errors.As(err, new(staff.Refusal)) || errors.Is(err, auth.ErrWeak) || errors.Is(err, auth.ErrCommon) {
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}

@@ -3,13 +3,13 @@ package rescuedialog
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
@@ -132,7 +132,7 @@ func (c *Call) at(ctx context.Context, path string) (rescue.Found, error) {
 			return f, nil
 		}
 	}
-	return rescue.Found{}, cliout.WithHint(fmt.Errorf("there is no station and no copy at %s", path), "'tramxa rescue find' lists what there is")
+	return rescue.Found{}, hint.Wrap(fmt.Errorf("there is no station and no copy at %s", path), "'tramxa rescue find' lists what there is")
 }
 
 // said prints the log of what was done, or the answer as JSON.
@@ -159,13 +159,13 @@ func (c *Call) check(ctx context.Context, f rescue.Found) error {
 	}
 	switch {
 	case r.NoKey:
-		return cliout.WithHint(errors.New("there is no key file"), "give --key FILE")
+		return hint.New("there is no key file", "give --key FILE")
 	case r.Err != nil:
 		return restoresource.ExplainCopy(r.Err, f.Backup)
 	case len(r.Items) > 0 && len(r.Damage) == 0:
-		return cliout.WithHint(r.Items, "nothing was changed; the journal is whole, and 'tramxa doctor --heal --from COPY' repairs these files in a station")
+		return hint.Wrap(r.Items, "nothing was changed; the journal is whole, and 'tramxa doctor --heal --from COPY' repairs these files in a station")
 	case !r.Whole:
-		return cliout.WithHint(errors.New("it is damaged"), "nothing was changed; 'tramxa rescue move' with --from COPY makes a whole one elsewhere")
+		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from COPY makes a whole one elsewhere")
 	}
 	return nil
 }
@@ -240,7 +240,7 @@ func (c *Call) keysOf(f rescue.Found) (store.Keys, error) {
 	k := c.Keys
 	if k.File == "" && !k.Code {
 		if k.File = f.KeyFile; k.File == "" {
-			return store.Keys{}, cliout.WithHint(errors.New("no key file lies near the station"), "give --key FILE, or --code and the code from the recovery sheet")
+			return store.Keys{}, hint.New("no key file lies near the station", "give --key FILE, or --code and the code from the recovery sheet")
 		}
 	}
 	return k.Open(f)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
@@ -122,9 +123,10 @@ func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 		return nil
 	case err != nil:
 		err = restoresource.ExplainMending(err)
-		m.say(rtFailed, err)
-		if h := cliout.Hint(err); h != "" {
-			fmt.Fprintln(m.Out, "  "+h)
+		text, advice := hint.Split(err)
+		m.say(rtFailed, text)
+		if advice != "" {
+			fmt.Fprintln(m.Out, "  "+advice)
 		}
 		m.Log.Add(i18n.Sprintf(rtFailed.Vi, rtFailed.En, err))
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
@@ -35,7 +36,7 @@ func Find(from string, number int) (rescue.Found, error) {
 	switch {
 	case newer && len(list) > 0 && number == 0:
 		last := list[len(list)-1]
-		return rescue.Found{}, cliout.WithHint(err, fmt.Sprintf("use that version; --copy %d takes the newest that this one reads, up to record %d", last.Number, last.Manifest.Seq))
+		return rescue.Found{}, hint.Wrap(err, fmt.Sprintf("use that version; --copy %d takes the newest that this one reads, up to record %d", last.Number, last.Manifest.Seq))
 	case err != nil && !(newer && len(list) > 0):
 		return rescue.Found{}, ExplainNewer(err)
 	case len(list) == 0: // the error says what is missing
@@ -72,7 +73,7 @@ func oneStation(place string) error {
 	if len(folders) < 2 {
 		return nil
 	}
-	return cliout.WithHint(fmt.Errorf("%s holds copies of more than one station", place), "name the folder of one: "+strings.Join(folders, ", "))
+	return hint.Wrap(fmt.Errorf("%s holds copies of more than one station", place), "name the folder of one: "+strings.Join(folders, ", "))
 }
 
 // KeysWanted says how the keys of a copy come.
@@ -95,7 +96,7 @@ func (k KeysWanted) Open(f rescue.Found) (store.Keys, error) {
 	case k.File == "":
 		c, err := config.StationPart(k.Dir)
 		if err != nil {
-			return store.Keys{}, cliout.WithHint(err, "give --key FILE, or --code and the code from the recovery sheet")
+			return store.Keys{}, hint.Wrap(err, "give --key FILE, or --code and the code from the recovery sheet")
 		}
 		k.File = c.Key
 	}
@@ -115,7 +116,7 @@ func OpenWithCode(f rescue.Found, typed string) (store.Keys, error) {
 		b, err = f.Backup.Sealed()
 	}
 	if err != nil {
-		return store.Keys{}, cliout.WithHint(fmt.Errorf("the sealed keys: %w", err), "without "+backups.SealedName+" the code opens nothing; give the key file")
+		return store.Keys{}, hint.Wrap(fmt.Errorf("the sealed keys: %w", err), "without "+backups.SealedName+" the code opens nothing; give the key file")
 	}
 	keys, err := backups.OpenKeys(b, code)
 	if err != nil {

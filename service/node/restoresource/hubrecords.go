@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/replication/identity"
@@ -25,7 +26,7 @@ import (
 func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Logger) (store.Source, error) {
 	pin, err := identity.ParsePin(c.HubPin)
 	if err != nil {
-		return nil, cliout.WithHint(fmt.Errorf("hub_pin in %s: %w", config.Name, err), "'tramxa hub init' prints it")
+		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.Name, err), "'tramxa hub init' prints it")
 	}
 	now := clock.New(clock.Options{})
 	tls, err := identity.ClientTLS(identity.ClientOptions{Station: keys.Station, Key: keys.Signer, Pin: pin, Metered: c.Metered,
@@ -47,11 +48,11 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 func ExplainMending(err error) error {
 	switch {
 	case errors.Is(err, spoke.ErrFenced):
-		return cliout.WithHint(err, "if the other copy is off for good, 'tramxa hub stations replace STATION EPOCH' at the province lets this one take its place; then run it again")
+		return hint.Wrap(err, "if the other copy is off for good, 'tramxa hub stations replace STATION EPOCH' at the province lets this one take its place; then run it again")
 	case errors.Is(err, spoke.ErrUnregistered), errors.Is(err, spoke.ErrRejected):
 		return err
 	case errors.Is(err, store.ErrLocked):
-		return cliout.WithHint(err, "stop the station first")
+		return hint.Wrap(err, "stop the station first")
 	}
 	return ExplainNewer(err)
 }

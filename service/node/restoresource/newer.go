@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/service/node/cliout"
@@ -13,10 +14,10 @@ import (
 // ExplainNewer says what to do about a book or a copy that a newer version of the
 // program wrote. A hint that is there already stays. Other errors stay as they are.
 func ExplainNewer(err error) error {
-	if !errors.Is(err, journal.ErrNewer) || cliout.Hint(err) != "" {
+	if !errors.Is(err, journal.ErrNewer) || hint.From(err) != "" {
 		return err
 	}
-	return cliout.WithHint(err, fmt.Sprintf("không có gì thay đổi; hãy dùng USB, gói cài hoặc bản cập nhật mới hơn bản này (%s) / "+
+	return hint.Wrap(err, fmt.Sprintf("không có gì thay đổi; hãy dùng USB, gói cài hoặc bản cập nhật mới hơn bản này (%s) / "+
 		"nothing was changed; use a stick, package or update that is newer than this version (%s)", cliout.Version, cliout.Version))
 }
 
@@ -30,7 +31,7 @@ func ExplainCopy(err error, c backups.Copy) error {
 	if maker == "" {
 		return ExplainNewer(err)
 	}
-	return cliout.WithHint(err, fmt.Sprintf("không có gì thay đổi; bản sao do phiên bản %s ghi, đây là %s: hãy dùng USB, gói cài hoặc bản cập nhật từ %s trở lên / "+
+	return hint.Wrap(err, fmt.Sprintf("không có gì thay đổi; bản sao do phiên bản %s ghi, đây là %s: hãy dùng USB, gói cài hoặc bản cập nhật từ %s trở lên / "+
 		"nothing was changed; version %s made the copy, this is %s: use a stick, package or update of %s or later", maker, cliout.Version, maker, maker, cliout.Version, maker))
 }
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
-	"tramxa/service/node/cliout"
 )
 
 // TestOlderCopyBesideANewerOneIsNamed: the newest copy that this version reads is
@@ -29,8 +29,8 @@ func TestOlderCopyBesideANewerOneIsNamed(t *testing.T) {
 	b, err := store.Seal(map[string]any{"version": 2, "number": 2})
 	check(err)
 	check(os.WriteFile(filepath.Join(f.Path, "copies", "000002.json"), b, 0o600))
-	if _, err := Find(stick, 0); !errors.Is(err, journal.ErrNewer) || !strings.Contains(cliout.Hint(err), "--copy 1 takes the newest that this one reads, up to record 13") {
-		t.Errorf("without a number: %v; hint: %s", err, cliout.Hint(err))
+	if _, err := Find(stick, 0); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.From(err), "--copy 1 takes the newest that this one reads, up to record 13") {
+		t.Errorf("without a number: %v; hint: %s", err, hint.From(err))
 	}
 	if f, err := Find(stick, 1); err != nil || f.Backup.Number != 1 {
 		t.Errorf("copy 1: %+v, %v", f, err)
@@ -45,15 +45,15 @@ func TestOlderCopyBesideANewerOneIsNamed(t *testing.T) {
 		if gone != "" {
 			check(os.Remove(filepath.Join(other, "copies", gone)))
 		}
-		if _, err := Find(stick, 0); err == nil || !strings.Contains(err.Error(), "more than one station") || !strings.Contains(cliout.Hint(err), "station-8-00000000") {
-			t.Errorf("of two stations: %v; hint: %s", err, cliout.Hint(err))
+		if _, err := Find(stick, 0); err == nil || !strings.Contains(err.Error(), "more than one station") || !strings.Contains(hint.From(err), "station-8-00000000") {
+			t.Errorf("of two stations: %v; hint: %s", err, hint.From(err))
 		}
 	}
 	check(os.RemoveAll(other))
 	check(os.Remove(filepath.Join(f.Path, "copies", "000001.json")))
 	for _, number := range []int{0, 1, 2} {
-		if _, err := Find(stick, number); !errors.Is(err, journal.ErrNewer) || !strings.Contains(cliout.Hint(err), "nothing was changed") {
-			t.Errorf("only newer ones, number %d: %v; hint: %s", number, err, cliout.Hint(err))
+		if _, err := Find(stick, number); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.From(err), "nothing was changed") {
+			t.Errorf("only newer ones, number %d: %v; hint: %s", number, err, hint.From(err))
 		}
 	}
 }

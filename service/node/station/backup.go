@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"path/filepath"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store/inventory"
@@ -55,7 +56,7 @@ func (n *Node) besideBackup(to string) (sealed bool, err error) {
 		return false, err
 	}
 	if _, err := backups.ReadSealed(b); err != nil {
-		return false, cliout.WithHint(err, "the backup opens only with the key file; 'tramxa backup code' makes a new recovery code")
+		return false, hint.Wrap(err, "the backup opens only with the key file; 'tramxa backup code' makes a new recovery code")
 	}
 	return true, vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, backups.SealedName), b, 0o600)
 }

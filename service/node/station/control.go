@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -150,7 +151,7 @@ type RestartWaiting struct {
 // so is the answer.
 func (n *Node) handleRestart(w http.ResponseWriter, r *http.Request) error {
 	if n.Launcher == nil || n.Restart == nil {
-		return cliout.WithHint(errors.New("this station was started by hand"), "stop it and start it again yourself")
+		return hint.New("this station was started by hand", "stop it and start it again yourself")
 	}
 	answered, err := n.Works.Begin("")
 	if err != nil {
@@ -285,7 +286,7 @@ func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
 				continue
 			}
 			if number != 0 {
-				return cliout.Usagef("several users may write: say who with --as LOGIN")
+				return hint.Wrap(cliout.Usagef("several users may write"), "say who with --as LOGIN")
 			}
 			number = u.Number
 		}

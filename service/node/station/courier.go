@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/store"
 	"tramxa/localui/stationpages"
 	"tramxa/replication/courier"
@@ -97,7 +98,7 @@ func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) 
 	}
 	res, ok := results[folder]
 	if !ok {
-		return nil, errors.New("the file was not replayed; import it again")
+		return nil, hint.New("the file was not replayed", "import it again")
 	}
 	return &stationpages.LateFile{Records: len(records), Left: len(left.Left()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
 }
@@ -118,7 +119,7 @@ func (c carrier) branchFolder(records []journal.Record) (string, error) {
 			return filepath.Base(b.Folder), nil
 		}
 	}
-	return "", errors.New("the file's records were not stored; import it again")
+	return "", hint.New("the file's records were not stored", "import it again")
 }
 
 // Imported is the output of 'courier import' at a station.
@@ -151,7 +152,7 @@ func (n *Node) handleCourierImport(w http.ResponseWriter, r *http.Request) error
 	late, err := carrier{n}.Import(r.Context(), file)
 	switch {
 	case errors.Is(err, spoke.ErrUnregistered) && n.delivery().Forgotten():
-		return &cliout.Coded{Err: errForgotten, Code: cliout.ExitRefused, Hint: n.rejoinHint()}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(errForgotten, n.rejoinHint())}
 	case err != nil:
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
 	}

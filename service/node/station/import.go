@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -60,8 +61,8 @@ func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 		call.report(ImportLine{Columns: columnLines(plan, call.lang), Questions: questionLines(plan.Questions, call.lang)}, true)
 	}
 	if len(plan.Questions) > 0 && !call.preview {
-		call.report(ImportLine{Problem: problemOf(&cliout.Coded{Err: errors.New(plan.Questions[0].Text(call.lang)), Code: cliout.ExitRefused,
-			Hint: "nothing was written; answer the questions above and import again"})}, true)
+		call.report(ImportLine{Problem: problemOf(&cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(plan.Questions[0].Text(call.lang)),
+			"nothing was written; answer the questions above and import again")})}, true)
 		return nil
 	}
 	call.remembered = remembered
@@ -154,9 +155,9 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 
 func importHint(err error) error {
 	if errors.Is(err, importer.ErrAlreadyIn) {
-		return &cliout.Coded{Err: importer.ErrAlreadyIn, Code: cliout.ExitRefused, Hint: "undo the import first if it shall be taken again"}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyIn, "undo the import first if it shall be taken again")}
 	}
-	return cliout.WithHint(err, "the same file imported again goes on where it was")
+	return hint.Wrap(err, "the same file imported again goes on where it was")
 }
 
 func columnLines(p *columnmap.Plan, lang string) []columnLine {
@@ -213,7 +214,7 @@ func (n *Node) reporter(w http.ResponseWriter) func(v any, always bool) {
 }
 
 func problemOf(err error) json.RawMessage {
-	b, _ := json.Marshal(control.Problem{Error: err.Error(), Hint: cliout.Hint(err), Code: cliout.Code(err)})
+	b, _ := json.Marshal(control.NewProblem(err))
 	return b
 }
 

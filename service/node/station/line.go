@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/stationpages"
 	"tramxa/replication/identity"
@@ -125,7 +126,7 @@ func (n *Node) dialer() (*link.Dialer, error) {
 	}
 	pin, err := identity.ParsePin(n.Config.HubPin)
 	if err != nil {
-		return nil, cliout.WithHint(fmt.Errorf("hub_pin in %s: %w", config.Name, err), "'tramxa hub init' prints it")
+		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.Name, err), "'tramxa hub init' prints it")
 	}
 	tls, err := identity.ClientTLS(identity.ClientOptions{Station: n.Store().Origin().Station, Key: n.Store().Keys().Signer, Pin: pin, Metered: n.line.metered,
 		Clock: identity.Clock{Now: n.Clock().Now, Floor: n.Clock().Floor}, Sessions: &n.line.sessions})

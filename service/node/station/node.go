@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/store"
 	"tramxa/replication/link"
@@ -129,9 +130,9 @@ func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, 
 func explainOpen(err error, dir string) error {
 	switch {
 	case errors.Is(err, store.ErrLocked):
-		return cliout.WithHint(err, "một tramxa khác đang mở thư mục này / another tramxa has this directory open: stop it, or let it do the work")
+		return hint.Wrap(err, "một tramxa khác đang mở thư mục này / another tramxa has this directory open: stop it, or let it do the work")
 	case errors.Is(err, journal.ErrDamaged):
-		return cliout.WithHint(err, "nothing was changed; copy the directory, then 'tramxa doctor --dir "+dir+"' lists the damage; what the province has can be fetched from there, what a backup has from it")
+		return hint.Wrap(err, "nothing was changed; copy the directory, then 'tramxa doctor --dir "+dir+"' lists the damage; what the province has can be fetched from there, what a backup has from it")
 	}
 	return restoresource.ExplainNewer(err)
 }

@@ -11,6 +11,7 @@ import (
 
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/phonesync"
@@ -100,12 +101,12 @@ func (n *Node) handlePhoneInvite(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if int(n.Store().Level()) < population.KindPhonePaired.Level() {
-		return cliout.WithHint(cliout.Refusedf("this station writes no entries about phones yet"), "finalize the update, first at the hub ('tramxa hub finalize'), then here ('tramxa update finalize'); a new station needs only 'tramxa station sync'")
+		return hint.Wrap(cliout.Refusedf("this station writes no entries about phones yet"), "finalize the update, first at the hub ('tramxa hub finalize'), then here ('tramxa update finalize'); a new station needs only 'tramxa station sync'")
 	}
 	one, err := m.post.Invite(r.Context(), by, user, q.Get("health") != "")
 	switch {
 	case errors.Is(err, phonesync.ErrNoCollaborator):
-		return cliout.WithHint(cliout.Refusedf("%q is no collaborator of this station", q.Get("user")), "'tramxa station user list' names them")
+		return hint.Wrap(cliout.Refusedf("%q is no collaborator of this station", q.Get("user")), "'tramxa station user list' names them")
 	case errors.Is(err, phonesync.ErrNoAreas):
 		return cliout.Refusedf("%q has no area yet", q.Get("user"))
 	case err != nil:
@@ -141,7 +142,7 @@ func (n *Node) handlePhoneClose(w http.ResponseWriter, r *http.Request) error {
 			return cliout.WriteJSON(w, map[string]string{"closed": full})
 		}
 	}
-	return cliout.WithHint(cliout.Refusedf("there is no phone %q", id), "'tramxa station phone list' names them; eight digits are enough")
+	return hint.Wrap(cliout.Refusedf("there is no phone %q", id), "'tramxa station phone list' names them; eight digits are enough")
 }
 
 // phoneLetter is what became of a letter.

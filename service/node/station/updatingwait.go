@@ -1,13 +1,12 @@
 package station
 
 import (
-	"errors"
 	"net/http"
 	"slices"
 	"sync"
 	"time"
 
-	"tramxa/service/node/cliout"
+	"tramxa/appliance/lib/hint"
 )
 
 // WorkPatience is how long after its beginning a work holds a restart up, and how
@@ -41,7 +40,7 @@ func (l *LongWorks) Begin(name string) (end func(), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.going {
-		return nil, cliout.WithHint(errors.New("the station is starting again with another version"), "đợi một phút rồi làm lại / wait a minute, then do it again")
+		return nil, hint.New("the station is starting again with another version", "đợi một phút rồi làm lại / wait a minute, then do it again")
 	}
 	if l.running == nil {
 		l.running = make(map[*longWork]struct{})

@@ -9,6 +9,7 @@ import (
 	"net/http"
 
 	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -132,7 +133,7 @@ func (n *Node) AddUser(ctx context.Context, req UserRequest, role population.Rol
 		return 0, cliout.Refusedf("%w", errors.Join(errs...))
 	}
 	if err := n.Auth.Set(ctx, next, req.Login, req.Password); err != nil {
-		return 0, cliout.WithHint(err, "the user is in the book; give the password with 'tramxa station user reset "+req.Login+"'")
+		return 0, hint.Wrap(err, "the user is in the book; give the password with 'tramxa station user reset "+req.Login+"'")
 	}
 	return next, nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/lib/hint"
 	"tramxa/localui"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/vitalforms"
@@ -42,7 +43,7 @@ func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if err != nil {
-		return cliout.WithHint(err, "it can be run again: nothing is written twice")
+		return hint.Wrap(err, "it can be run again: nothing is written twice")
 	}
 	return cliout.WriteJSON(w, acts)
 }

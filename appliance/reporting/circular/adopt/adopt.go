@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/register/timeline"
@@ -21,7 +22,7 @@ var (
 	ErrNoProvince = errors.New("this station does not know the server of its province, so nothing can be proven to be signed by it")
 	ErrClosed     = errors.New("a form of this circular begins in a month that is closed here; the province must sign one that begins later")
 	ErrAgain      = errors.New("this circular is in force here already")
-	ErrNewer      = errors.New("this circular counts what this version of the program does not know yet: update tramxa first")
+	ErrNewer      = hint.New("this circular counts what this version of the program does not know yet", "update tramxa first")
 )
 
 // Change is what a circular would change at a station.
