@@ -1,10 +1,9 @@
 package printout
 
 import (
-	"golang.org/x/text/unicode/norm"
-
 	"tramxa/appliance/population"
 	"tramxa/localui"
+	"tramxa/localui/printout/pdf"
 )
 
 // HealthFacts are what a health sheet shows: facts about a PC, none of a person.
@@ -21,8 +20,8 @@ func HealthSheet(f HealthFacts) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.text("B", 18, 0, "L", p.vi.Text("health.title"))
-	p.text("", 10, 90, "L", p.en.Text("health.title"))
+	p.text(style{face: pdf.Bold, size: 20}, p.vi.Text("health.title"))
+	p.text(style{size: 12, colour: grey}, p.en.Text("health.title"))
 	if f.Place != "" {
 		p.fact(p.vi.Text("sheet.place"), f.Place)
 	}
@@ -38,14 +37,12 @@ func HealthSheet(f HealthFacts) ([]byte, error) {
 
 // healthRow writes one fact with its sign, and what to do about it.
 func (p *paper) healthRow(r localui.Row) {
-	p.font("B", 10, 0)
-	p.CellFormat(7, 6.5, localui.RowSigns[r.State], "", 0, "L", false, 0, "")
-	p.font("", 10, 60)
-	p.CellFormat(55, 6.5, norm.NFC.String(r.Label.Vi), "", 0, "L", false, 0, "")
-	p.font("B", 10, 0)
-	p.MultiCell(0, 6.5, norm.NFC.String(r.Value.Vi), "", "L", false)
+	const labelX, valueX, right = margin + 7, margin + 62, margin + textWidth
+	p.reserve(rowHeight)
+	p.symbol(margin, p.y, localui.RowSigns[r.State])
+	p.row(rowHeight, cell{labelX, valueX - labelX - 2, style{size: 12, colour: darkGrey}, r.Label.Vi},
+		cell{valueX, right - valueX, style{face: pdf.Bold, size: 12}, r.Value.Vi})
 	if r.Hint.Vi != "" {
-		p.SetX(margin + 7)
-		p.text("", 9, 60, "L", "→ "+r.Hint.Vi)
+		p.row(5, cell{labelX, right - labelX, style{size: 11, colour: darkGrey}, "→ " + r.Hint.Vi})
 	}
 }

@@ -22,6 +22,7 @@ func healthFacts() HealthFacts {
 	for range 15 {
 		rows = append(rows, localui.Row{Label: text("Đĩa cứng"), Value: text("WDC WD3200, 320 GB, 41.200 giờ chạy, 12 cung hỏng đã thay"), State: "warn", Hint: text("Sao lưu mỗi đêm ra USB và thay đĩa trong tháng này.")})
 	}
+	rows[1].State, rows[2].State, rows[3].State = "good", "bad", ""
 	return HealthFacts{Place: sheetFacts.Place, Date: sheetFacts.Date, Version: "test", Sections: []localui.Section{{Title: text("Máy"), Rows: rows}, {Title: text("Đĩa"), Rows: rows}}}
 }
 
@@ -81,7 +82,7 @@ func TestPaperReadsBack(t *testing.T) {
 	want := map[string][]string{
 		"recovery": {"PHIẾU KHÔI PHỤC", "Trạm y tế xã Ia Grai", "Xã Ia Grai, Gia Lai (23764)", "135", "20/03/2027", "7KQ2MA", "B6YZ1F", "▢", "AB12 CD34", "dựng lại sổ trên máy khác", "Người giữ phiếu"},
 		"poster":   {"https://192.168.1.10:8443", "9F2C", "Trạm y tế xã Ia Grai"},
-		"health":   {"PHIẾU SỨC KHỎE MÁY", "41.200 giờ chạy", "⚠", "thay đĩa trong tháng này"},
+		"health":   {"PHIẾU SỨC KHỎE MÁY", "41.200 giờ chạy", "⚠", "✓", "✕", "→", "thay đĩa trong tháng này"},
 	}
 	codes := map[string]string{"recovery": sheetFacts.Code, "poster": "https://192.168.1.10:8443"}
 	for name, b := range papers(t) {

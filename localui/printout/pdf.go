@@ -2,121 +2,186 @@ package printout
 
 import (
 	"bytes"
+	"strings"
 	"sync"
-	"time"
 
-	"codeberg.org/go-pdf/fpdf"
-	"github.com/go-fonts/dejavu/dejavusans"
-	"github.com/go-fonts/dejavu/dejavusansbold"
 	"golang.org/x/text/unicode/norm"
 
 	"tramxa/localui"
+	"tramxa/localui/printout/pdf"
 )
 
-// paper is one A4 document in portrait with Vietnamese text, in millimetres.
+// paper lays out an A4 portrait document from top to bottom. Lengths are in millimetres.
 type paper struct {
-	*fpdf.Fpdf
-	vi, en localui.Locale
+	vi, en        localui.Locale
+	title, footer string
+	pages         [][]func(*pdf.Canvas)
+	y             float64 // top of the next line
 }
 
 const (
-	paperWidth = 210
-	margin     = 20
-	textWidth  = paperWidth - 2*margin
+	paperWidth, paperHeight = 210, 297
+	margin, topMargin       = 20, 18
+	textWidth               = paperWidth - 2*margin
+	rowHeight               = 6.5
 )
+
+// Text colours.
+const (
+	darkGrey pdf.Colour = 0x3C3C3C
+	grey     pdf.Colour = 0x5A5A5A
+)
+
+// style describes how text is drawn. The zero face and colour are regular and black.
+type style struct {
+	face     pdf.Face
+	size     float64 // points
+	colour   pdf.Colour
+	centered bool
+}
+
+// cell is text that wraps within a column.
+type cell struct {
+	x, width float64
+	style
+	text string
+}
 
 // PaperLocales are read once: paper has both languages on it.
 var PaperLocales = sync.OnceValues(localui.LoadLocales)
 
-// newPaper begins a document; foot stands at the foot of every page.
-func newPaper(title, foot string) (*paper, error) {
+// newPaper starts a document that has footer on every page.
+func newPaper(title, footer string) (*paper, error) {
 	all, err := PaperLocales()
 	if err != nil {
 		return nil, err
 	}
-	p := &paper{fpdf.New("P", "mm", "A4", ""), all["vi"], all["en"]}
-	p.AddUTF8FontFromBytes("sans", "", dejavusans.TTF)
-	p.AddUTF8FontFromBytes("sans", "B", dejavusansbold.TTF)
-	p.SetTitle(title, true)
-	p.SetProducer("tramxa", true)
-	p.SetLang("vi")
-	p.SetCatalogSort(true) // equal facts give equal bytes
-	p.SetCreationDate(time.Unix(0, 0).UTC())
-	p.SetModificationDate(time.Unix(0, 0).UTC())
-	p.SetMargins(margin, 18, margin)
-	p.SetAutoPageBreak(true, 20)
-	p.SetFooterFunc(func() {
-		p.SetY(-14)
-		p.font("", 8, 90)
-		p.CellFormat(0, 5, norm.NFC.String(foot), "", 0, "C", false, 0, "")
+	p := &paper{vi: all["vi"], en: all["en"], title: title, footer: footer}
+	p.addPage()
+	return p, nil
+}
+
+func (p *paper) addPage() {
+	p.pages, p.y = append(p.pages, nil), topMargin
+	p.line(paperHeight-14, 5, cell{margin, textWidth, style{size: 9, colour: grey, centered: true}, p.footer})
+}
+
+// reserve starts a new page unless the current one has height left.
+func (p *paper) reserve(height float64) {
+	if p.y+height > paperHeight-margin {
+		p.addPage()
+	}
+}
+
+// draw adds a drawing to the current page.
+func (p *paper) draw(f func(*pdf.Canvas)) {
+	last := len(p.pages) - 1
+	p.pages[last] = append(p.pages[last], f)
+}
+
+// baseline returns the baseline that centers text of the given size between top and top+height.
+func baseline(top, height, size float64) float64 { return top + height/2 + size*0.1 }
+
+// line draws c on one line, without wrapping it or advancing p.y.
+func (p *paper) line(top, height float64, c cell) {
+	if c.centered {
+		c.x += (c.width - c.face.Width(c.size, c.text)) / 2
+	}
+	p.draw(func(canvas *pdf.Canvas) {
+		canvas.SetTextColour(c.colour)
+		canvas.Text(c.face, c.size, c.x, baseline(top, height, c.size), c.text)
 	})
-	p.AddPage()
-	return p, p.Error()
 }
 
-// font sets style ("" or "B"), size in points and grey (0 black).
-func (p *paper) font(style string, size float64, grey int) {
-	p.SetFont("sans", style, size)
-	p.SetTextColor(grey, grey, grey)
+// symbol draws a symbol at x in the row that starts at top.
+func (p *paper) symbol(x, top float64, s string) {
+	const size = 12
+	p.draw(func(c *pdf.Canvas) { c.Symbol(size, x, baseline(top, rowHeight, size), s) })
 }
 
-// text writes a paragraph over the whole width and a little space after it.
-func (p *paper) text(style string, size float64, grey int, align, s string) {
-	p.font(style, size, grey)
-	p.MultiCell(0, size*0.5, norm.NFC.String(s), "", align, false)
-	p.Ln(size * 0.12)
+// row wraps cells side by side and advances p.y. A long row continues on the next page.
+func (p *paper) row(lineHeight float64, cells ...cell) {
+	lines, n := make([][]string, len(cells)), 1
+	for i, c := range cells {
+		for s := range strings.Lines(norm.NFC.String(c.text)) {
+			lines[i] = append(lines[i], pdf.Wrap(c.face, c.size, c.width, s)...)
+		}
+		n = max(n, len(lines[i]))
+	}
+	for j := range n {
+		p.reserve(lineHeight)
+		for i, c := range cells {
+			if j < len(lines[i]) {
+				c.text = lines[i][j]
+				p.line(p.y, lineHeight, c)
+			}
+		}
+		p.y += lineHeight
+	}
 }
 
-// both writes a text in Vietnamese, and smaller in English.
-func (p *paper) both(size float64, key string, args ...any) {
-	p.text("", size, 0, "L", p.vi.Text(key, args...))
-	p.text("", size*0.8, 90, "L", p.en.Text(key, args...))
-	p.Ln(1)
+// text adds a full-width paragraph.
+func (p *paper) text(s style, text string) {
+	p.row(s.size*0.44, cell{margin, textWidth, s, text})
+	p.y += s.size * 0.1
 }
 
-// fact writes a label and its value on one line, or more.
+// both adds a message in Vietnamese and, in smaller type, in English.
+func (p *paper) both(key string) {
+	p.text(style{size: 12}, p.vi.Text(key))
+	p.text(style{size: 10, colour: grey}, p.en.Text(key))
+	p.y++
+}
+
+// fact adds a label and its value.
 func (p *paper) fact(label, value string) {
-	p.font("", 10, 90)
-	p.CellFormat(48, 6.5, norm.NFC.String(label), "", 0, "L", false, 0, "")
-	p.font("B", 10.5, 0)
-	p.MultiCell(0, 6.5, norm.NFC.String(value), "", "L", false)
+	const labelWidth = 48
+	p.row(rowHeight, cell{margin, labelWidth - 2, style{size: 12, colour: grey}, label},
+		cell{margin + labelWidth, textWidth - labelWidth, style{face: pdf.Bold, size: 12}, value})
 }
 
-// heading writes a heading with a rule below.
+// heading adds an underlined heading, on the same page as the row that follows it.
 func (p *paper) heading(s string) {
-	p.Ln(2)
-	p.font("B", 12, 0)
-	p.CellFormat(0, 7, norm.NFC.String(s), "B", 1, "L", false, 0, "")
-	p.Ln(2)
+	p.y += 2
+	p.reserve(9 + rowHeight)
+	p.row(7, cell{margin, textWidth, style{face: pdf.Bold, size: 14}, s})
+	y := p.y
+	p.draw(func(c *pdf.Canvas) { c.Line(margin, y, margin+textWidth, y, 0.2) })
+	p.y += 2
 }
 
-// qr draws the code of a text with its quiet rim inside a square.
+// qr draws text as a QR code that, with its quiet zone, fills a square.
 func (p *paper) qr(text string, x, y, side float64) error {
 	rows, err := qrSquares(text)
 	if err != nil {
 		return err
 	}
 	unit := side / float64(len(rows)+8)
-	p.SetFillColor(0, 0, 0)
+	var modules [][][2]float64
 	for i, row := range rows {
-		for j := 0; j < len(row); j++ {
-			w := 0
-			for j+w < len(row) && row[j+w] {
-				w++
-			}
-			if w > 0 {
-				p.Rect(x+float64(j+4)*unit, y+float64(i+4)*unit, float64(w)*unit, unit, "F")
-				j += w
+		for j, dark := range row {
+			if dark {
+				left, top, right, bottom := x+float64(j+4)*unit, y+float64(i+4)*unit, x+float64(j+5)*unit, y+float64(i+5)*unit
+				modules = append(modules, [][2]float64{{left, top}, {right, top}, {right, bottom}, {left, bottom}})
 			}
 		}
 	}
-	return p.Error()
+	p.draw(func(c *pdf.Canvas) { c.Path(pdf.Paint{Fill: pdf.Black}, modules) })
+	return nil
 }
 
-// bytes ends the document.
+// bytes returns the document as a PDF.
 func (p *paper) bytes() ([]byte, error) {
 	var b bytes.Buffer
-	if err := p.Output(&b); err != nil {
+	doc := pdf.New(&b, p.title)
+	for _, page := range p.pages {
+		_ = doc.Page(paperWidth, paperHeight, func(c *pdf.Canvas) { // Close returns the first error
+			for _, draw := range page {
+				draw(c)
+			}
+		})
+	}
+	if err := doc.Close(); err != nil {
 		return nil, err
 	}
 	return b.Bytes(), nil

@@ -1,6 +1,10 @@
 package printout
 
-import "errors"
+import (
+	"errors"
+
+	"tramxa/localui/printout/pdf"
+)
 
 // PosterFacts are what the poster on the wall shows; none of it is secret.
 type PosterFacts struct {
@@ -18,22 +22,22 @@ func Poster(f PosterFacts) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Ln(6)
-	p.text("B", 24, 0, "C", f.Place)
-	p.text("", 14, 0, "C", p.vi.Text("poster.about"))
+	p.y += 6
+	p.text(style{face: pdf.Bold, size: 28, centered: true}, f.Place)
+	p.text(style{size: 16, centered: true}, p.vi.Text("poster.about"))
 	const side = 110
-	if err := p.qr(f.Address, (paperWidth-side)/2, p.GetY()+2, side); err != nil {
+	if err := p.qr(f.Address, (paperWidth-side)/2, p.y+2, side); err != nil {
 		return nil, err
 	}
-	p.SetY(p.GetY() + side + 6)
-	p.text("B", 20, 0, "C", f.Address)
-	p.Ln(4)
+	p.y += side + 6
+	p.text(style{face: pdf.Bold, size: 26, centered: true}, f.Address)
+	p.y += 4
 	for _, key := range []string{"help.step2", "help.step3"} {
-		p.text("", 11, 0, "L", p.vi.Text(key))
+		p.text(style{size: 13}, p.vi.Text(key))
 	}
 	if f.Fingerprint != "" {
-		p.text("B", 10, 0, "L", f.Fingerprint)
+		p.text(style{face: pdf.Bold, size: 12}, f.Fingerprint)
 	}
-	p.text("", 11, 0, "L", p.vi.Text("help.step4"))
+	p.text(style{size: 13}, p.vi.Text("help.step4"))
 	return p.bytes()
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/population"
+	"tramxa/localui/printout/pdf"
 )
 
 // SheetFacts are what a recovery sheet shows. Code is the only secret on it.
@@ -31,9 +32,9 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.text("B", 20, 0, "C", p.vi.Text("sheet.title"))
-	p.text("", 10, 90, "C", p.en.Text("sheet.title"))
-	p.Ln(3)
+	p.text(style{face: pdf.Bold, size: 23, centered: true}, p.vi.Text("sheet.title"))
+	p.text(style{size: 12, colour: grey, centered: true}, p.en.Text("sheet.title"))
+	p.y += 3
 	p.fact(p.vi.Text("sheet.place"), f.Place)
 	unit := f.Unit
 	if f.Province != "" {
@@ -55,11 +56,11 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 		use = "sheet.what5"
 	}
 	for _, key := range []string{"sheet.what1", "sheet.what2", "sheet.what3", use} {
-		p.both(10.5, key)
+		p.both(key)
 	}
 	if f.Fingerprint != "" {
 		p.heading(p.vi.Text("sheet.fingerprint"))
-		p.text("", 9.5, 0, "L", f.Fingerprint)
+		p.text(style{size: 11}, f.Fingerprint)
 	}
 	p.signatures()
 	return p.bytes()
@@ -68,41 +69,29 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 // codeBlock writes the groups, three a line, and the QR code beside them.
 func (p *paper) codeBlock(f SheetFacts, groups []string) error {
 	const side, high, wide = 46, 18, 40
-	top := p.GetY()
+	top := p.y
 	for i, g := range groups {
 		x, y := float64(margin+i%3*wide), top+float64(i/3)*high+2
-		mark := ""
+		p.line(y, rowHeight, cell{x, wide, style{face: pdf.Bold, size: 13, colour: darkGrey}, fmt.Sprint(i + 1)})
 		if slices.Contains(f.Asked, i) {
-			mark = " ▢"
+			p.symbol(x+4, y, "▢")
 		}
-		p.SetXY(x, y)
-		p.font("B", 11, 60)
-		p.CellFormat(wide, 5, fmt.Sprint(i+1)+mark, "", 0, "L", false, 0, "")
-		p.SetXY(x, y+6)
-		p.font("B", 17, 0)
-		p.CellFormat(wide, 8, g, "", 0, "L", false, 0, "")
+		p.line(y+6, 8, cell{x, wide, style{face: pdf.Bold, size: 19}, g})
 	}
 	if err := p.qr(strings.Join(groups, "-"), paperWidth-margin-side, top, side); err != nil {
 		return err
 	}
-	p.SetXY(margin, top+max(side, float64((len(groups)+2)/3)*high+2))
+	p.y = top + max(side, float64((len(groups)+2)/3)*high+2)
 	return nil
 }
 
 // signatures leaves room for who made the sheet and who keeps it.
 func (p *paper) signatures() {
-	if p.GetY() > 240 {
-		p.AddPage()
-	}
-	p.SetY(max(p.GetY()+6, 235))
+	p.reserve(37)
+	top, s := max(p.y+6, 235), style{size: 12, centered: true}
 	for i, key := range []string{"sheet.signed_head", "sheet.signed_keeper"} {
-		p.SetXY(margin+float64(i)*textWidth/2, p.GetY())
-		p.font("", 10, 0)
-		p.CellFormat(textWidth/2, 6, p.vi.Text(key), "", 0, "C", false, 0, "")
-	}
-	p.Ln(22)
-	for i := range 2 {
-		p.SetXY(margin+float64(i)*textWidth/2, p.GetY())
-		p.CellFormat(textWidth/2, 5, "……………………………………", "", 0, "C", false, 0, "")
+		x := margin + float64(i)*textWidth/2
+		p.line(top, 6, cell{x, textWidth / 2, s, p.vi.Text(key)})
+		p.line(top+22, 5, cell{x, textWidth / 2, s, "……………………………………"})
 	}
 }

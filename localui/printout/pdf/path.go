@@ -5,6 +5,9 @@ import "fmt"
 // Colour is 0xRRGGBB; 0 is none.
 type Colour uint32
 
+// Black is the darkest Colour that is not the zero value.
+const Black Colour = 0x000001
+
 // Paint says how a path looks. Dash is the length of dashes and gaps; 0: a full line.
 type Paint struct {
 	Fill, Stroke Colour
@@ -39,6 +42,9 @@ func (c *Canvas) Path(p Paint, paths [][][2]float64) {
 		c.op("B* Q")
 	}
 }
+
+// SetTextColour sets the colour of the text that follows. The zero Colour restores black.
+func (c *Canvas) SetTextColour(rgb Colour) { c.colour(rgb, "rg") }
 
 func (c *Canvas) colour(rgb Colour, op string) {
 	c.op(fmt.Sprintf("%.3f %.3f %.3f %s", float64(rgb>>16)/255, float64(rgb>>8&255)/255, float64(rgb&255)/255, op))

@@ -41,7 +41,7 @@ func sample(t *testing.T, pages int) []byte {
 // TestFacesHaveTheLetters: a letter that is missing would be an empty box on paper.
 func TestFacesHaveTheLetters(t *testing.T) {
 	for face, font := range faceFonts {
-		for _, r := range norm.NFC.String(strings.Join(names, "")) + "–…•·×0123456789/.,:;()'’" {
+		for _, r := range norm.NFC.String(strings.Join(names, "")) + "–…•·×→°0123456789/.,:;()'’" {
 			if font().glyph(r) == 0 {
 				t.Errorf("%s has no %q (%U)", faceNames[face], r, r)
 			}
