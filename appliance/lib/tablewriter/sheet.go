@@ -30,7 +30,7 @@ var Formats = []string{"xlsx", "csv"}
 func New(format string, w io.Writer, name string) (Writer, error) {
 	switch format {
 	case "xlsx":
-		return newXLSX(w, name), nil
+		return &listWriter{w: w, name: name}, nil
 	case "csv":
 		return newCSV(w)
 	}

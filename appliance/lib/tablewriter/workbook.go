@@ -1,13 +1,10 @@
 package tablewriter
 
 import (
-	"archive/zip"
-	_ "embed"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
-	"sync"
-	"text/template"
 )
 
 // Table is a sheet of a workbook: a title, lines of text, and rows below heads. Without heads
@@ -30,67 +27,50 @@ type Cell struct {
 	Starred  bool
 }
 
-//go:embed workbook.xml.tmpl
-var workbookParts string
-
-// The first of the styles for numbers in the template: by decimals, and again with a star.
-const firstNumberStyle = 4
-
-var workbookTemplate = sync.OnceValue(func() *template.Template {
-	return template.Must(template.New("").Funcs(template.FuncMap{
-		"text": escape,
-		"add":  func(a, b int) int { return a + b },
-		"col":  func(i int) string { return column(i + 1) },
-		"style": func(c Cell) int {
-			if c.Starred {
-				return firstNumberStyle + 3 + min(c.Decimals, 2)
-			}
-			return firstNumberStyle + min(c.Decimals, 2)
-		},
-	}).Parse(workbookParts))
-})
-
-// placed is a table with its place in the workbook.
-type placed struct {
-	Table
-	N                 int
-	Name              string
-	Head, First, Last int // rows
+func (c Cell) numberStyle() int {
+	if c.Starred {
+		return styleStarred + min(c.Decimals, 2)
+	}
+	return styleNumber + min(c.Decimals, 2)
 }
 
-// WriteWorkbook writes small tables as the sheets of one XLSX file. Charts are the spreadsheet's
-// own, so they follow their cells.
+func textCells(texts []string) []Cell {
+	cells := make([]Cell, len(texts))
+	for i, s := range texts {
+		cells[i].Text = s
+	}
+	return cells
+}
+
+// WriteWorkbook writes tables as the sheets of one XLSX file. The charts are native
+// spreadsheet charts, so they update when their cells change.
 func WriteWorkbook(w io.Writer, tables []Table) error {
-	z := zip.NewWriter(w)
-	var err error
-	part := func(file, name string, data any) {
-		var to io.Writer
-		if err == nil {
-			to, err = z.Create(file)
-		}
-		if err == nil {
-			err = workbookTemplate().ExecuteTemplate(to, name, data)
-		}
-	}
-	var sheets []placed
+	var book workbook
 	for i, t := range tables {
-		head := len(t.Notes) + 3
-		sheets = append(sheets, placed{t, i + 1, strings.TrimSpace(sheetName(fmt.Sprintf("%d %s", i+1, t.Title))), head, head + 1, head + len(t.Rows)})
+		head := len(t.Notes) + 3 // after the title, the notes and a blank row
+		book.Sheets = append(book.Sheets, sheet{t, i + 1, strings.TrimSpace(sheetName(fmt.Sprintf("%d %s", i+1, t.Title))), head, head + 1, head + len(t.Rows)})
 	}
-	for _, file := range []string{"[Content_Types].xml", "_rels/.rels", "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/styles.xml"} {
-		part(file, file, sheets)
-	}
-	for _, s := range sheets {
-		files := []string{"xl/worksheets/sheet%d.xml"}
+	x := newXLSX(w, book)
+	for _, s := range book.Sheets {
+		widths, noteStyle, chart := slices.Repeat([]int{17}, 20), stylePlain, ""
+		widths[0] = 38
+		if len(s.Heads) == 0 {
+			widths[0], noteStyle = 120, styleWrapped
+		}
 		if s.Plotted > 0 {
-			files = append(files, "xl/worksheets/_rels/sheet%d.xml.rels", "xl/drawings/drawing%d.xml", "xl/drawings/_rels/drawing%d.xml.rels", "xl/charts/chart%d.xml")
+			chart = `<drawing r:id="rId1"/>`
 		}
-		for _, file := range files {
-			part(fmt.Sprintf(file, s.N), file, s)
+		x.beginSheet(s.N, widths, false)
+		x.writeRow(styleBold, Cell{Text: s.Title})
+		for _, note := range s.Notes {
+			x.writeRow(noteStyle, Cell{Text: note})
 		}
+		x.writeRow(stylePlain)
+		x.writeRow(styleHeader, textCells(s.Heads)...)
+		for _, row := range s.Rows {
+			x.writeRow(stylePlain, row...)
+		}
+		x.endSheet(chart)
 	}
-	if err != nil {
-		return err
-	}
-	return z.Close()
+	return x.close()
 }

@@ -3,149 +3,138 @@ package tablewriter
 import (
 	"archive/zip"
 	"bufio"
+	_ "embed"
 	"encoding/xml"
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+	"sync"
+	"text/template"
 )
 
-// The parts of a workbook with one sheet. Style 1 is the line of the heads; all
-// cells have the format "text", so that a number typed into one later keeps its
-// first zero. Style 2 is for the columns of Numbers.
+//go:embed workbook.xml.tmpl
+var partsText string
+
+// parts has a template for every part of an XLSX file except the worksheets.
+var parts = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("").Funcs(template.FuncMap{
+		"text": escape,
+		"add":  func(a, b int) int { return a + b },
+		"col":  column,
+	}).Parse(partsText))
+})
+
+// Indexes into cellXfs in the styles template.
 const (
-	xlsxHead  = `<?xml version="1.0" encoding="UTF-8" standalone="yes"?>` + "\n"
-	xlsxMain  = `xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"`
-	xlsxTypes = xlsxHead + `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">` +
-		`<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="xml" ContentType="application/xml"/>` +
-		`<Override PartName="/xl/workbook.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml"/>` +
-		`<Override PartName="/xl/styles.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.styles+xml"/>` +
-		`<Override PartName="/xl/worksheets/sheet1.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.worksheet+xml"/></Types>`
-	xlsxRels = xlsxHead + `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">` +
-		`<Relationship Id="rId1" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/officeDocument" Target="xl/workbook.xml"/></Relationships>`
-	xlsxBookRels = xlsxHead + `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">` +
-		`<Relationship Id="rId1" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/worksheet" Target="worksheets/sheet1.xml"/>` +
-		`<Relationship Id="rId2" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/styles" Target="styles.xml"/></Relationships>`
-	xlsxBook = xlsxHead + `<workbook ` + xlsxMain + ` xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships">` +
-		`<sheets><sheet name="%s" sheetId="1" r:id="rId1"/></sheets></workbook>`
-	xlsxStyles = xlsxHead + `<styleSheet ` + xlsxMain + `><fonts count="2"><font><sz val="11"/><name val="Calibri"/></font><font><b/><sz val="11"/><name val="Calibri"/></font></fonts>` +
-		`<fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
-		`<borders count="1"><border><left/><right/><top/><bottom/><diagonal/></border></borders>` +
-		`<cellStyleXfs count="1"><xf numFmtId="0" fontId="0" fillId="0" borderId="0"/></cellStyleXfs>` +
-		`<cellXfs count="3"><xf numFmtId="49" fontId="0" fillId="0" borderId="0" xfId="0" applyNumberFormat="1"/>` +
-		`<xf numFmtId="49" fontId="1" fillId="0" borderId="0" xfId="0" applyNumberFormat="1" applyFont="1"/>` +
-		`<xf numFmtId="3" fontId="0" fillId="0" borderId="0" xfId="0" applyNumberFormat="1"/></cellXfs></styleSheet>`
-	// The heads stay in sight when the list is moved.
-	xlsxTop = xlsxHead + `<worksheet ` + xlsxMain + `><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>`
+	stylePlain   = 0
+	styleBold    = 1
+	styleNumber  = 2 // plus the number of decimals, 0 to 2
+	styleStarred = 5 // like styleNumber, followed by an asterisk
+	styleHeader  = 8
+	styleWrapped = 9
 )
 
-// measured is how many rows say how wide the columns are.
-const measured = 200
-
-// maxName bounds the name of a sheet, in letters.
+// maxName is the maximum length of a sheet name, in characters.
 const maxName = 31
 
-// xlsxWriter writes a workbook with one sheet.
+// workbook describes an XLSX file to the templates.
+type workbook struct {
+	Sheets []sheet
+	// TextFormat gives cells the format "Text", so that an ID typed in later keeps its leading zero.
+	TextFormat bool
+}
+
+// sheet describes a worksheet and its chart, if Plotted > 0.
+type sheet struct {
+	Table
+	N                 int // position in the workbook, from 1
+	Name              string
+	Head, First, Last int // numbers of the header row and of the first and last data rows
+}
+
+// xlsxWriter streams a workbook one row at a time. After the first error
+// it writes nothing more, and close returns that error.
 type xlsxWriter struct {
-	zip   *zip.Writer
-	out   *bufio.Writer // the sheet; nil until the widths are known
-	name  string
-	first [][]string
-	rows  int
-	width int // the most cells of a row
-
-	numbers []int // columns; see Numbers
+	zip  *zip.Writer
+	buf  *bufio.Writer // the current part
+	rows int           // rows written to the current sheet
+	err  error
 }
 
-func newXLSX(w io.Writer, name string) *xlsxWriter {
-	return &xlsxWriter{zip: zip.NewWriter(w), name: name}
+// newXLSX writes every part of book except the worksheets. The caller then writes each
+// sheet with beginSheet, writeRow and endSheet.
+func newXLSX(w io.Writer, book workbook) *xlsxWriter {
+	x := &xlsxWriter{zip: zip.NewWriter(w), buf: bufio.NewWriterSize(io.Discard, 32<<10)}
+	for _, name := range []string{"[Content_Types].xml", "_rels/.rels", "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/styles.xml"} {
+		x.writePart(name, name, book)
+	}
+	for _, s := range book.Sheets {
+		if s.Plotted == 0 {
+			continue
+		}
+		for _, name := range []string{"xl/worksheets/_rels/sheet%d.xml.rels", "xl/drawings/drawing%d.xml", "xl/drawings/_rels/drawing%d.xml.rels", "xl/charts/chart%d.xml"} {
+			x.writePart(fmt.Sprintf(name, s.N), name, s)
+		}
+	}
+	return x
 }
 
-func (x *xlsxWriter) Numbers(columns ...int) { x.numbers = columns }
-
-func (x *xlsxWriter) Row(cells ...string) error {
-	x.width = max(x.width, len(cells))
-	if x.out != nil {
-		return x.write(cells)
+// writePart ends the current part and starts the next with the output of a template.
+func (x *xlsxWriter) writePart(file, templateName string, data any) {
+	var w io.Writer
+	if x.err == nil {
+		x.err = x.buf.Flush()
 	}
-	if x.first = append(x.first, append([]string(nil), cells...)); len(x.first) < measured {
-		return nil
+	if x.err == nil {
+		w, x.err = x.zip.Create(file)
 	}
-	return x.begin()
+	if x.err == nil {
+		x.buf.Reset(w)
+		x.err = parts().ExecuteTemplate(x.buf, templateName, data)
+	}
 }
 
-// begin writes all before the rows, and those that were held back.
-func (x *xlsxWriter) begin() error {
-	parts := [][2]string{{"[Content_Types].xml", xlsxTypes}, {"_rels/.rels", xlsxRels}, {"xl/workbook.xml", fmt.Sprintf(xlsxBook, escape(sheetName(x.name)))},
-		{"xl/_rels/workbook.xml.rels", xlsxBookRels}, {"xl/styles.xml", xlsxStyles}}
-	for _, p := range parts {
-		w, err := x.zip.Create(p[0])
-		if err != nil {
-			return err
-		}
-		if _, err := io.WriteString(w, p[1]); err != nil {
-			return err
-		}
+func (x *xlsxWriter) write(s string) {
+	if x.err == nil {
+		_, x.err = x.buf.WriteString(s)
 	}
-	w, err := x.zip.Create("xl/worksheets/sheet1.xml")
-	if err != nil {
-		return err
-	}
-	x.out = bufio.NewWriterSize(w, 32<<10)
-	_, _ = x.out.WriteString(xlsxTop) // a bufio.Writer keeps its error for the next write
-	for i := range max(1, x.width) {
-		widest := 6
-		for _, row := range x.first {
-			if i < len(row) {
-				widest = max(widest, min(50, utf8.RuneCountInString(row[i])+2))
-			}
-		}
-		fmt.Fprintf(x.out, `<col min="%d" max="%d" width="%d" style="0" customWidth="1"/>`, i+1, i+1, widest)
-	}
-	_, _ = x.out.WriteString("</cols><sheetData>")
-	for _, row := range x.first {
-		if err := x.write(row); err != nil {
-			return err
-		}
-	}
-	x.first = nil
-	return nil
 }
 
-func (x *xlsxWriter) write(cells []string) error {
+// beginSheet starts sheet n. Column widths are in characters. If freeze is set,
+// the first row stays visible while the sheet scrolls.
+func (x *xlsxWriter) beginSheet(n int, widths []int, freeze bool) {
+	x.rows = 0
+	x.writePart(fmt.Sprintf("xl/worksheets/sheet%d.xml", n), "sheetStart", map[string]any{"Widths": widths, "Freeze": freeze})
+}
+
+// writeRow appends a row whose text cells have the given style. It omits empty cells.
+func (x *xlsxWriter) writeRow(textStyle int, cells ...Cell) {
 	x.rows++
-	style := ""
-	if x.rows == 1 {
-		style = ` s="1"`
+	row, style := strconv.Itoa(x.rows), ""
+	if textStyle != stylePlain {
+		style = ` s="` + strconv.Itoa(textStyle) + `"`
 	}
-	row := strconv.Itoa(x.rows)
-	_, _ = x.out.WriteString(`<row r="` + row + `">`)
-	for i, s := range cells {
-		if n, err := strconv.Atoi(s); err == nil && x.rows > 1 && slices.Contains(x.numbers, i) {
-			fmt.Fprintf(x.out, `<c r="%s%s" s="2"><v>%d</v></c>`, column(i+1), row, n)
-		} else if s != "" {
-			_, _ = x.out.WriteString(`<c r="` + column(i+1) + row + `"` + style + ` t="inlineStr"><is><t xml:space="preserve">` + escape(s) + "</t></is></c>")
+	x.write(`<row r="` + row + `">`)
+	for i, c := range cells {
+		if c.Number {
+			x.write(fmt.Sprintf(`<c r="%s%s" s="%d"><v>%s</v></c>`, column(i+1), row, c.numberStyle(), strconv.FormatFloat(c.Value, 'f', -1, 64)))
+		} else if c.Text != "" {
+			x.write(`<c r="` + column(i+1) + row + `"` + style + ` t="inlineStr"><is><t xml:space="preserve">` + escape(c.Text) + "</t></is></c>")
 		}
 	}
-	_, err := x.out.WriteString("</row>")
-	return err
+	x.write("</row>")
 }
 
-func (x *xlsxWriter) Close() error {
-	if x.out == nil {
-		if err := x.begin(); err != nil {
-			return err
-		}
+// endSheet ends the current sheet. trailer holds the XML elements that follow the rows.
+func (x *xlsxWriter) endSheet(trailer string) { x.write("</sheetData>" + trailer + "</worksheet>") }
+
+func (x *xlsxWriter) close() error {
+	if x.err != nil {
+		return x.err
 	}
-	_, _ = x.out.WriteString("</sheetData>")
-	if x.rows > 1 && x.width > 0 {
-		fmt.Fprintf(x.out, `<autoFilter ref="A1:%s%d"/>`, column(x.width), x.rows)
-	}
-	_, _ = x.out.WriteString("</worksheet>")
-	if err := x.out.Flush(); err != nil {
+	if err := x.buf.Flush(); err != nil {
 		return err
 	}
 	return x.zip.Close()
