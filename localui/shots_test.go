@@ -11,11 +11,13 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages"
+	"tramxa/replication/province/movers"
 )
 
 // loggedIn serves pages as a browser with a login would see them; /shot answers
@@ -108,11 +110,11 @@ func (b *board) Report(ctx context.Context, station uint32, o report.Options) (r
 	return rep, err
 }
 
-func (b *board) Moves(context.Context) ([]hubpages.Move, error) {
-	return []hubpages.Move{
-		{Slip: "12-1527-M", From: 2, Given: day(2027, 3, 10), Persons: 5},
-		{Slip: "14-220-B", From: 4, To: 2, Given: day(2027, 2, 20), Taken: day(2027, 3, 1), Persons: 3, Arrived: 3},
-		{Slip: "14-231-K", From: 4, To: 3, Given: day(2027, 2, 1), Taken: day(2027, 2, 5), Persons: 4, Arrived: 3},
+func (b *board) Moves(context.Context) ([]movers.Handover, error) {
+	return []movers.Handover{
+		{Slip: population.NewID(12, 1527), From: 2, Given: day(2027, 3, 10), Persons: 5},
+		{Slip: population.NewID(14, 220), From: 4, To: 2, Given: day(2027, 2, 20), Taken: day(2027, 3, 1), Persons: 3, Arrived: 3},
+		{Slip: population.NewID(14, 231), From: 4, To: 3, Given: day(2027, 2, 1), Taken: day(2027, 2, 5), Persons: 4, Arrived: 3},
 	}, nil
 }
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"text/tabwriter"
 
-	"tramxa/replication/hub"
+	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -27,7 +27,7 @@ func runHubMoves(ctx context.Context, args []string, std cliout.Stdio) error {
 	})
 }
 
-func showMoves(w io.Writer, list []hub.Move) error {
+func showMoves(w io.Writer, list []movers.Handover) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "slip\tfrom station\tleft\tpersons\tto station\tarrived\tpersons\tstate")
 	for _, m := range list {

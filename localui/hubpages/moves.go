@@ -5,12 +5,14 @@ import (
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/journal"
 	"tramxa/localui"
+	"tramxa/replication/province/movers"
 )
 
 // moveLine is a household that moves, without a name.
 type moveLine struct {
-	Move
+	movers.Handover
 	FromName, ToName string
 	GivenOn, TakenOn string
 	localui.Check
@@ -27,15 +29,15 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	names := map[uint32]string{0: "–"}
-	name := func(station uint32) string {
-		return cmp.Or(names[station], v.Text("board.station", "n", station))
+	name := func(station journal.Station) string {
+		return cmp.Or(names[uint32(station)], v.Text("board.station", "n", uint32(station)))
 	}
 	for _, s := range stations {
 		names[s.Station] = lineOfBoard(v.Words, s, h.o.Now()).Title
 	}
 	lines := make([]moveLine, len(list))
 	for i, m := range list {
-		l := moveLine{Move: m, FromName: name(m.From), ToName: name(m.To), GivenOn: v.Date(m.Given), TakenOn: v.Date(m.Taken),
+		l := moveLine{Handover: m, FromName: name(m.From), ToName: name(m.To), GivenOn: v.Date(m.Given), TakenOn: v.Date(m.Taken),
 			Check: localui.Check{Class: "good", Sign: "✓", Text: v.Text("moves.arrived")}}
 		switch {
 		case m.Altered:

@@ -7,10 +7,10 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/monitor"
+	"tramxa/replication/province/movers"
 )
 
 // Options are what a hub node's pages need; serve them as a station's.
@@ -43,17 +43,7 @@ type Board interface {
 	// node's own register. An unknown station is ErrNoStation.
 	Report(ctx context.Context, station uint32, o report.Options) (*report.Report, error)
 	Status() Status
-	Moves(ctx context.Context) ([]Move, error) // those that wait first
-}
-
-// Move is a household that left a commune with a moving slip.
-type Move struct {
-	Slip             string
-	From, To         uint32 // stations; 0 none of this province, or nobody yet
-	Given, Taken     population.Date
-	Persons, Arrived int
-	Altered          bool   // what was taken in is not what was signed
-	Also             uint32 // another station that took them in
+	Moves(ctx context.Context) ([]movers.Handover, error) // those that wait first
 }
 
 // StationLine is a line of the board.

@@ -14,6 +14,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -50,7 +51,7 @@ func Handler(n *Node) http.Handler {
 		return cliout.WriteJSON(w, g)
 	})
 	handle("GET /v1/moves", func(w http.ResponseWriter, _ *http.Request) error {
-		list, err := h.Moves()
+		list, err := movers.Handovers(h)
 		if err != nil {
 			return err
 		}

@@ -18,6 +18,7 @@ import (
 	"tramxa/localui/sharesite"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/acmecert"
+	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
@@ -207,13 +208,8 @@ func (b Board) Report(ctx context.Context, station uint32, o report.Options) (*r
 }
 
 // Moves pairs the moving slips of all stations.
-func (b Board) Moves(context.Context) ([]hubpages.Move, error) {
-	list, err := b.N.Moves()
-	lines := make([]hubpages.Move, len(list))
-	for i, m := range list {
-		lines[i] = hubpages.Move{Slip: m.Slip.String(), From: uint32(m.From), To: uint32(m.To), Also: uint32(m.Also), Given: m.Given, Taken: m.Taken, Persons: m.Persons, Arrived: m.Arrived, Altered: m.Altered}
-	}
-	return lines, err
+func (b Board) Moves(context.Context) ([]movers.Handover, error) {
+	return movers.Handovers(b.N.Hub)
 }
 
 func (b Board) Status() hubpages.Status {
