@@ -3,12 +3,12 @@ package codelist_test
 import (
 	"encoding/csv"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"testing"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/population"
 )
 
@@ -16,23 +16,9 @@ import (
 // skips the test.
 func shared(t *testing.T, name string) *os.File {
 	t.Helper()
-	dir, err := os.Getwd()
+	f, err := os.Open(testfiles.Shared(t, name))
 	if err != nil {
 		t.Fatal(err)
-	}
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			break
-		}
-		up := filepath.Dir(dir)
-		if up == dir {
-			t.Skip("no go.mod above the test")
-		}
-		dir = up
-	}
-	f, err := os.Open(filepath.Join(dir, "..", "shared", "data", name))
-	if err != nil {
-		t.Skipf("%s is not beside the repository, so the comparison is left out", name)
 	}
 	t.Cleanup(func() { f.Close() })
 	return f

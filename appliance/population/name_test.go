@@ -1,14 +1,12 @@
 package population
 
 import (
-	"encoding/csv"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"golang.org/x/text/unicode/norm"
 
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/lib/testsize"
 )
 
@@ -89,8 +87,8 @@ func TestKeys(t *testing.T) {
 // by different hands, as the domain guide has it: the keys are right when the
 // figures are.
 func TestKeysJoinRealNames(t *testing.T) {
-	units := readShared(t, "communes_2025.csv")
-	people := readShared(t, "commune_population_2025.csv")
+	units := testfiles.SharedCSV(t, "communes_2025.csv")
+	people := testfiles.SharedCSV(t, "commune_population_2025.csv")
 	place := func(province, name string, key func(string) string) string {
 		for _, word := range []string{"tỉnh ", "thành phố ", "Thủ đô "} {
 			for _, w := range []string{word, norm.NFD.String(word)} {
@@ -133,33 +131,6 @@ func TestKeysJoinRealNames(t *testing.T) {
 			t.Errorf("%s: %d pairs alike, want %d", test.name, alike, want)
 		}
 	}
-}
-
-// readShared reads a table of the shared data beside the repository.
-func readShared(t *testing.T, name string) [][]string {
-	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			break
-		}
-		if dir == filepath.Dir(dir) {
-			t.Fatal("no go.mod above the test")
-		}
-		dir = filepath.Dir(dir)
-	}
-	f, err := os.Open(filepath.Join(dir, "..", "shared", "data", name))
-	if err != nil {
-		t.Skipf("the table %s is not beside the repository: skipped", name)
-	}
-	defer f.Close()
-	rows, err := csv.NewReader(f).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return rows[1:]
 }
 
 // TestKey2OfEveryLetter compares the quick way with the decomposition of Unicode.

@@ -1,53 +1,21 @@
 package synthetic_test
 
 import (
-	"encoding/csv"
 	"math"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
 )
-
-// shared reads a table of public figures that lies beside the repository, or
-// skips the test.
-func shared(t *testing.T, name string) [][]string {
-	t.Helper()
-	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			break
-		}
-		if up := filepath.Dir(dir); up != dir {
-			dir = up
-			continue
-		}
-		t.Skip("no go.mod above the test")
-	}
-	f, err := os.Open(filepath.Join(dir, "..", "shared", "data", name))
-	if err != nil {
-		t.Skipf("%s is not beside the repository, so the comparison is left out", name)
-	}
-	defer f.Close()
-	rows, err := csv.NewReader(f).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return rows[1:]
-}
 
 // Ages and sexes against the projection of the GSO itself, not the table typed
 // from it: the chi-square sum over 34 cells stays far below what a wrong table
 // would give.
 func TestAgesAndSexesFollowTheProjection(t *testing.T) {
-	rows := shared(t, "age_sex_2019_projection.csv")
+	rows := testfiles.SharedCSV(t, "age_sex_2019_projection.csv")
 	for name, f := range flavours() {
 		c := synthetic.New(synthetic.Options{Seed: 7, Persons: 20_000, Flavour: f})
 		var got, want [17][2]float64
@@ -86,7 +54,7 @@ func TestAgesAndSexesFollowTheProjection(t *testing.T) {
 
 // Surnames of the south against a list from the south.
 func TestSurnamesFollowTheList(t *testing.T) {
-	rows := shared(t, "surnames_uit.csv")
+	rows := testfiles.SharedCSV(t, "surnames_uit.csv")
 	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 20_000, Flavour: synthetic.DongNai})
 	got, all := make(map[string]float64), 0.0
 	for l := range c.People() {

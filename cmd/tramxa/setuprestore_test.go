@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
@@ -27,7 +28,7 @@ import (
 // of its station.
 func frozenPlace(t *testing.T, dir string) string {
 	t.Helper()
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join("..", "..", "appliance", "backups", "testdata", "place1"))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(testfiles.Path(t, "appliance/recovery/backups/testdata/place1"))); err != nil {
 		t.Fatal(err)
 	}
 	return filepath.Join(dir, "station-7-d86e846f")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/paulmach/orb"
 
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/reporting/geo"
 )
 
@@ -45,9 +46,9 @@ func TestValuesWrittenAlikeHaveOneShade(t *testing.T) {
 
 func TestTheMainlandFillsTheMapAndTheIslandsHaveBoxes(t *testing.T) {
 	for province, island := range map[string]string{"48": "20333", "56": "22736", "52": ""} {
-		file, err := os.ReadFile("../../../shared/data/map/" + province + ".topojson")
+		file, err := os.ReadFile(testfiles.Shared(t, "map/"+province+".topojson"))
 		if err != nil {
-			t.Skip("skipped: the maps are not beside the repository")
+			t.Fatal(err)
 		}
 		shapes, err := geo.Read(bytes.NewReader(file), regexp.MustCompile(`\b\d{5}\b`).FindAllString(string(file), -1))
 		if err != nil {

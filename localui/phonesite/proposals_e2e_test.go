@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"testing"
 
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -18,7 +19,7 @@ import (
 
 // TestShortDates runs the station's cases (p0's TestShortDates) in the phone's script.
 func TestShortDates(t *testing.T) {
-	cases, err := os.ReadFile("../p0/testdata/dates.json")
+	cases, err := os.ReadFile(testfiles.Path(t, "appliance/fieldwork/slipentry/testdata/dates.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"tramxa/appliance/lib/testfiles"
 )
 
 func must[T any](v T, err error) T {
@@ -51,9 +53,9 @@ func TestPapersGolden(t *testing.T) {
 }
 
 func TestSamplesHaveThePublishedFields(t *testing.T) {
-	table, err := os.ReadFile("../../../shared/data/gcs_gbt_fields.csv")
+	table, err := os.ReadFile(testfiles.Shared(t, "gcs_gbt_fields.csv"))
 	if err != nil {
-		t.Skip("the table of published fields is not beside the repository")
+		t.Fatal(err)
 	}
 	for tag, name := range map[string]string{"GIAYCHUNGSINH": "birth", "GIAYBAOTU": "death"} {
 		var got, want []string

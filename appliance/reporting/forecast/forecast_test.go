@@ -7,15 +7,16 @@ import (
 	"strconv"
 	"testing"
 
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/indicator"
 )
 
 // sweden returns the columns of the worked example, life tables for one newborn.
 func sweden(t *testing.T) map[string][]float64 {
-	f, err := os.Open("../../../shared/data/sweden1993_ccpm.csv")
+	f, err := os.Open(testfiles.Shared(t, "sweden1993_ccpm.csv"))
 	if err != nil {
-		t.Skip("skipped: sweden1993_ccpm.csv is not beside the repository")
+		t.Fatal(err)
 	}
 	defer f.Close()
 	rows, err := csv.NewReader(f).ReadAll()

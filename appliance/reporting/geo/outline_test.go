@@ -14,12 +14,14 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"tramxa/appliance/lib/testfiles"
 )
 
 func TestEveryProvinceFitsADocument(t *testing.T) {
-	files, _ := filepath.Glob("../../../shared/data/map/*.topojson")
+	files, _ := filepath.Glob(testfiles.Shared(t, "map/*.topojson"))
 	if len(files) == 0 {
-		t.Skip("skipped: the maps are not beside the repository")
+		t.Fatal("no maps")
 	}
 	all, alone := 0, 0
 	for _, name := range files {

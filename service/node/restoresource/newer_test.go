@@ -9,6 +9,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/testfiles"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 )
@@ -23,7 +24,7 @@ func TestOlderCopyBesideANewerOneIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	check(os.CopyFS(stick, os.DirFS(filepath.Join("..", "..", "..", "appliance", "backups", "testdata", "place1"))))
+	check(os.CopyFS(stick, os.DirFS(testfiles.Path(t, "appliance/recovery/backups/testdata/place1"))))
 	f, err := Find(stick, 0)
 	check(err)
 	b, err := store.Seal(map[string]any{"version": 2, "number": 2})
