@@ -9,18 +9,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// pkg is what 'go list' says of a package of this module.
+// pkg is a package as 'go list' prints it.
 type pkg struct {
 	ImportPath, Doc string
 	Imports, Deps   []string
 }
 
-// listPackages asks the go command for every package of the module, its tests
-// left aside: they may reach for whatever they prove.
+// listPackages returns the module's packages, without the imports of their tests.
 func listPackages(t *testing.T) []pkg {
 	t.Helper()
 	if _, err := exec.LookPath("go"); err != nil {
@@ -52,7 +52,7 @@ func listPackages(t *testing.T) []pkg {
 		}
 	}
 	if len(list) < 20 {
-		t.Fatalf("go list names %d packages of the module; the sentences would say nothing", len(list))
+		t.Fatalf("go list returned only %d packages of the module", len(list))
 	}
 	return list
 }
@@ -76,168 +76,177 @@ func moduleRoot(t *testing.T) string {
 	}
 }
 
-// sentence is one rule of what may know what.
-type sentence struct {
-	who    []string // these packages and all below them
-	never  []string // neither these nor any below them
-	direct bool     // only the imports themselves; else also what those reach
-	except []string // of who
-	why    string
+// An importRule forbids some packages to depend on others. A path stands for the package
+// and all packages below it, unless it ends in "/.". Paths without a dot in their first
+// element are in this module, unless they start with "std:".
+type importRule struct {
+	from, except []string // the packages that the rule applies to
+	deny, allow  []string // what they must not depend on, and the exceptions
+	direct       bool     // check only direct imports
+	reason       string
 }
 
-var sentences = []sentence{
-	{
-		who: []string{"tramxa/cmd/tramxa/rehearsal/families"}, never: []string{"tramxa"},
-		why: "the rehearsal's tally must not share code with the reports that it checks",
-	},
-	{
-		who: []string{"tramxa/appliance"}, never: []string{"tramxa/replication", "tramxa/localui", "tramxa/service"},
-		why: "a station keeps the book without a line, without pages and without a service manager: whatever is wrong with those, what was answered stays",
-	},
-	{
-		who:   []string{"tramxa/replication/batch", "tramxa/replication/link", "tramxa/replication/spoke"},
-		never: []string{"tramxa/appliance/population"},
-		why:   "the post does not open letters: what carries records must carry those of a newer program, and can leak no name it cannot read",
-	},
-	{
-		who:   []string{"tramxa/localui"},
-		never: []string{"github.com/dgraph-io/badger", "github.com/hashicorp/raft", "tramxa/appliance/store"}, direct: true,
-		why: "pages write through the registrar, where rules and roles are, and read through a view; a page with the store in its hand would be a second way in",
-	},
-	{
-		who: []string{"tramxa/localui/hubpages"}, never: []string{"tramxa/localui/stationpages", "tramxa/appliance/fieldwork/forms"},
-		why: "the province's pages have no way to a page about a person",
-	},
-	{
-		who: []string{"tramxa/appliance/fieldwork/forms"}, never: []string{"tramxa/localui"}, direct: true,
-		why: "slips and phones read the same forms, and have no pages",
-	},
-	{
-		who: []string{"tramxa"}, except: []string{"tramxa/localui/browsertest"},
-		never: []string{"tramxa/localui/browsertest"}, direct: true,
-		why: "it works pages for tests, and no program may carry it",
-	},
-	{
-		who: []string{"tramxa"}, except: []string{"tramxa/service"},
-		never: []string{"github.com/kardianos/service"}, direct: true,
-		why: "what differs between service managers is told in one place; everything else runs the same in the foreground, where it can be tested",
-	},
-	{
-		who: []string{"tramxa"}, except: []string{"tramxa/cmd"},
-		never: []string{"tramxa/cmd"},
-		why:   "an application is the top: what others want of it belongs below",
-	},
-	{
-		who:   []string{"tramxa/service/node/cliout", "tramxa/service/node/config", "tramxa/service/node/control", "tramxa/service/node/restoresource", "tramxa/service/node/httpserver", "tramxa/service/node/hubnode", "tramxa/service/node/rescuedialog", "tramxa/service/node/station"},
-		never: []string{"flag"}, direct: true,
-		why: "flags are read in one place, with the verbs; what serves them answers a page and another program just as well",
-	},
-	{
-		who:   []string{"tramxa/service/node/hubnode"},
-		never: []string{"tramxa/service/node/station"},
-		why:   "a server of the province and a station meet on the wire, as they do between two machines",
-	},
-}
+// core is the part of appliance that stores and validates the register.
+var core = []string{"appliance/.", "appliance/auth", "appliance/clock", "appliance/codelist", "appliance/journal", "appliance/match",
+	"appliance/population", "appliance/register", "appliance/registrar", "appliance/rules", "appliance/store"}
 
-// TestWhoKnowsWhom keeps the directions between the packages.
-func TestWhoKnowsWhom(t *testing.T) {
-	t.Parallel()
-	list := listPackages(t)
-	for _, s := range sentences {
-		met := 0
-		for _, p := range list {
-			if !below(p.ImportPath, s.who) || below(p.ImportPath, s.except) {
-				continue
-			}
-			met++
-			known := p.Deps
-			if s.direct {
-				known = p.Imports
-			}
-			for _, d := range known {
-				if below(d, s.never) {
-					t.Errorf("%s knows %s\n  why not: %s", p.ImportPath, d, s.why)
-				}
-			}
-		}
-		if met == 0 {
-			t.Errorf("no package is below %v any more: this sentence says nothing", s.who)
-		}
+// importRules are described in docs/architecture.md.
+func importRules() []importRule {
+	var rules []importRule
+	layers := []string{"cmd", "images", "service", "localui", "replication", "appliance"}
+	for i := 1; i < len(layers); i++ {
+		rules = append(rules, importRule{from: layers[i : i+1], deny: layers[:i], reason: "imports go one way: " + strings.Join(layers, " → ")})
 	}
+	for _, cmd := range []string{"cmd/fieldsim", "cmd/mkimage", "cmd/mkrules", "cmd/tramxa"} {
+		rules = append(rules, importRule{from: []string{cmd}, deny: []string{"cmd"}, allow: []string{cmd, "cmd/internal"}, reason: "commands are independent of each other"})
+	}
+	// Each group of appliance may import the core, lib, and the groups listed here.
+	for group, others := range map[string][]string{
+		"appliance/exchange":  nil,
+		"appliance/fieldwork": {"appliance/exchange"},
+		"appliance/recovery":  nil,
+		"appliance/reporting": nil,
+		"appliance/synthetic": {"appliance/reporting"},
+	} {
+		rules = append(rules, importRule{
+			from: []string{group}, deny: []string{"appliance"}, allow: slices.Concat(core, others, []string{"appliance/lib", group}), direct: true,
+			reason: "the groups of appliance are independent of each other",
+		})
+	}
+	return append(rules, []importRule{{
+		from: core, except: []string{"appliance/store/inventory"}, deny: []string{"appliance"}, allow: append([]string{"appliance/lib"}, core...), direct: true,
+		reason: "the core imports only the core and lib; inventory alone needs the format of every stored file",
+	}, {
+		from: []string{"appliance/lib"}, deny: layers, allow: []string{"appliance/lib"},
+		reason: "lib contains no domain code",
+	}, {
+		from: []string{"cmd/tramxa"}, deny: []string{"images"},
+		reason: "the product does not link the code that builds its packages",
+	}, {
+		from: layers, except: []string{"cmd", "service/node"}, deny: []string{"service/node"},
+		reason: "only commands assemble a station or a hub node",
+	}, {
+		from: []string{"replication"}, except: []string{"replication/province"}, deny: []string{"replication/province"},
+		reason: "replication works without the province's applications",
+	}, {
+		from: []string{"replication/batch", "replication/link", "replication/spoke"}, deny: []string{"appliance/population"},
+		reason: "the transport treats entries as opaque, so it can carry those of a newer version and cannot leak a name",
+	}, {
+		from: []string{"localui"}, deny: []string{"github.com/dgraph-io/badger", "github.com/hashicorp/raft", "appliance/store/."}, direct: true,
+		reason: "pages write through the registrar, which enforces rules and roles, and read through a view",
+	}, {
+		from: []string{"localui/hubpages"}, deny: []string{"localui/stationpages", "appliance/fieldwork/forms"},
+		reason: "the hub serves neither the station's person pages nor its forms",
+	}, {
+		from: layers, except: []string{"service"}, deny: []string{"github.com/kardianos/service"}, direct: true,
+		reason: "only package service deals with service managers",
+	}, {
+		from: []string{"service/node"}, deny: []string{"std:flag", "github.com/spf13", "github.com/kardianos/service"}, direct: true,
+		reason: "flags are parsed in cmd, and a node also runs in the foreground",
+	}, {
+		from: []string{"service/node/hubnode"}, deny: []string{"service/node/station"},
+		reason: "a hub node and a station communicate only over the network",
+	}, {
+		from: []string{"cmd/tramxa/."}, deny: []string{"localui/browsertest", "github.com/chromedp", "appliance/lib/testfiles"},
+		reason: "the product links no test support",
+	}, {
+		from: []string{"cmd/tramxa/rehearsal/families"}, deny: layers,
+		reason: "the rehearsal's tally must not share code with the reports that it checks",
+	}}...)
 }
 
-// TestSentencesSeeWhatIsThere proves that a breach would be found: the program
-// itself does reach everything.
-func TestSentencesSeeWhatIsThere(t *testing.T) {
-	t.Parallel()
-	for _, p := range listPackages(t) {
-		if p.ImportPath != "tramxa/cmd/tramxa" {
+// violations returns the forbidden dependencies among packages, and the number of packages
+// that the rule applies to.
+func (r importRule) violations(packages []pkg) (found []string, checked int) {
+	for _, p := range packages {
+		if !matches(p.ImportPath, r.from) || matches(p.ImportPath, r.except) {
 			continue
 		}
-		for _, want := range []string{"tramxa/appliance/population", "tramxa/replication", "github.com/dgraph-io/badger", "github.com/hashicorp/raft"} {
-			found := false
-			for _, d := range p.Deps {
-				found = found || below(d, []string{want})
-			}
-			if !found {
-				t.Errorf("the program does not reach %s", want)
+		checked++
+		deps := p.Deps
+		if r.direct {
+			deps = p.Imports
+		}
+		for _, d := range deps {
+			if matches(d, r.deny) && !matches(d, r.allow) {
+				found = append(found, p.ImportPath+" depends on "+d)
 			}
 		}
-		return
 	}
-	t.Error("the program is not among the packages")
+	return found, checked
 }
 
-func below(path string, trees []string) bool {
-	for _, tree := range trees {
-		if path == tree || strings.HasPrefix(path, tree+"/") {
-			return true
+func matches(path string, patterns []string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		pattern, std := strings.CutPrefix(pattern, "std:")
+		if first, _, _ := strings.Cut(pattern, "/"); !std && !strings.Contains(first, ".") {
+			pattern = "tramxa/" + pattern
+		}
+		pattern, exact := strings.CutSuffix(pattern, "/.")
+		return path == pattern || !exact && strings.HasPrefix(path, pattern+"/")
+	})
+}
+
+func TestImportRules(t *testing.T) {
+	t.Parallel()
+	packages := listPackages(t)
+	for _, r := range importRules() {
+		found, checked := r.violations(packages)
+		for _, v := range found {
+			t.Errorf("%s: %s", v, r.reason)
+		}
+		if checked == 0 {
+			t.Errorf("no package matches %v", r.from)
 		}
 	}
-	return false
+	// The binary has all of these dependencies, so a rule against one must find it.
+	for _, dep := range []string{"appliance/population", "appliance/store/.", "github.com/hashicorp/raft", "std:net/http"} {
+		if found, _ := (importRule{from: []string{"cmd/tramxa/."}, deny: []string{dep}}).violations(packages); len(found) == 0 {
+			t.Errorf("a rule against %s finds no violation", dep)
+		}
+	}
 }
 
-// TestEveryPackageSaysWhatItIs wants a package comment everywhere.
-func TestEveryPackageSaysWhatItIs(t *testing.T) {
+func TestPackageComments(t *testing.T) {
 	t.Parallel()
 	for _, p := range listPackages(t) {
 		if strings.TrimSpace(p.Doc) == "" {
-			t.Errorf("%s has no package comment: say what it owns and what it refuses", p.ImportPath)
+			t.Errorf("%s has no package comment", p.ImportPath)
 		}
 	}
 }
 
-// TestRepositorySpeaksOfNoMachine finds paths that exist on one machine only.
-func TestRepositorySpeaksOfNoMachine(t *testing.T) {
+// TestNoMachinePaths rejects paths that exist on one machine only.
+func TestNoMachinePaths(t *testing.T) {
 	t.Parallel()
-	// Written in pieces, so that this file is clean itself.
+	// Concatenated, so that this file passes the test.
 	places := []string{"/" + "root/go", "/" + "root/.", "/" + "work/", "/" + "tmp/brief", "/" + "home/"}
 	root := moduleRoot(t)
 	seen := 0
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && name != root:
-			return nil // a folder of a test that runs beside this one
+			return nil // removed by a concurrent test
 		case err != nil:
 			return err
 		case d.Name() == ".git" && d.IsDir():
 			return fs.SkipDir
-		case d.Name() == ".git": // a work tree's, which says where its repository is
+		case d.Name() == ".git": // in a git worktree, a file with the repository's path
 			return nil
 		case !d.Type().IsRegular():
 			return nil
 		}
 		b, err := os.ReadFile(name)
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil // a file of a test that runs beside this one
+			return nil // removed by a concurrent test
 		}
 		if err != nil || bytes.IndexByte(b, 0) >= 0 {
-			return err // the second: not a text
+			return err // nil for a binary file
 		}
 		seen++
 		for _, place := range places {
 			if i := bytes.Index(b, []byte(place)); i >= 0 {
-				t.Errorf("%s:%d speaks of %s", strings.TrimPrefix(name, root+string(filepath.Separator)), bytes.Count(b[:i], []byte("\n"))+1, place)
+				t.Errorf("%s:%d contains %s", strings.TrimPrefix(name, root+string(filepath.Separator)), bytes.Count(b[:i], []byte("\n"))+1, place)
 			}
 		}
 		return nil
@@ -246,6 +255,6 @@ func TestRepositorySpeaksOfNoMachine(t *testing.T) {
 		t.Fatal(err)
 	}
 	if seen < 100 {
-		t.Errorf("only %d texts were read", seen)
+		t.Errorf("only %d text files were read", seen)
 	}
 }
