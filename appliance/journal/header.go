@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hkdf"
 	"crypto/sha256"
@@ -9,6 +8,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+
+	"tramxa/appliance/lib/aesgcm"
 )
 
 // Segment header, version 1, frozen, 112 bytes, numbers big-endian:
@@ -82,14 +83,9 @@ func parseHeader(b []byte) (header, error) {
 	return h, nil
 }
 
-// derive returns 32 bytes for one use of the data key in one segment.
-func derive(key Key, salt [saltLen]byte, info string) ([]byte, error) {
-	return hkdf.Key(sha256.New, key.Bytes[:], salt[:], info, 32)
-}
-
 // keyCheck tells a wrong key from damage without giving the key away.
 func keyCheck(key Key, salt [saltLen]byte) (c [8]byte, err error) {
-	sum, err := derive(key, salt, checkInfo)
+	sum, err := hkdf.Key(sha256.New, key.Bytes[:], salt[:], checkInfo, 32)
 	copy(c[:], sum)
 	return c, err
 }
@@ -109,15 +105,7 @@ func newSealer(h header, key Key) (*sealer, error) {
 	if h.keyID != key.ID || subtle.ConstantTimeCompare(check[:], h.check[:]) != 1 {
 		return nil, fmt.Errorf("%w: segment %s needs key %d", ErrWrongKey, segmentName(h.number), h.keyID)
 	}
-	k, err := derive(key, h.salt, keyInfo)
-	if err != nil {
-		return nil, err
-	}
-	block, err := aes.NewCipher(k)
-	if err != nil {
-		return nil, err
-	}
-	aead, err := cipher.NewGCM(block)
+	aead, err := aesgcm.Derive(key.Bytes[:], h.salt[:], keyInfo)
 	if err != nil {
 		return nil, err
 	}

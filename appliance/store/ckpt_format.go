@@ -1,9 +1,6 @@
 package store
 
 import (
-	"crypto/aes"
-	"crypto/cipher"
-	"crypto/hkdf"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -12,6 +9,7 @@ import (
 	"hash/crc32"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/aesgcm"
 )
 
 // Checkpoint file, version 1, frozen; numbers big-endian:
@@ -42,9 +40,6 @@ const (
 	ckptZstd     = 1
 	ckptHeader   = 104
 	ckptSalt     = 32
-	ckptChunk    = 64 << 10
-	ckptTag      = 16
-	ckptLast     = 1 << 31
 	ckptWindow   = 256 << 10
 	maxRowKey    = 4 << 10
 	maxRowValue  = 1 << 20
@@ -115,49 +110,12 @@ func (h ckptHead) content() hash.Hash {
 	return s
 }
 
-// chunkSealer encrypts and opens the chunks of one checkpoint.
-type chunkSealer struct {
-	aead cipher.AEAD
-	head [sha256.Size]byte
-	next uint64
-}
-
-func newChunkSealer(h ckptHead, key journal.Key) (*chunkSealer, error) {
+// chunks returns the cipher for the chunks of a checkpoint with this header.
+func (h ckptHead) chunks(key journal.Key) (*aesgcm.ChunkCipher, error) {
 	if h.keyID != key.ID {
 		return nil, fmt.Errorf("%w: checkpoint needs key %d", journal.ErrWrongKey, h.keyID)
 	}
-	k, err := hkdf.Key(sha256.New, key.Bytes[:], h.salt[:], ckptKeyInfo, 32)
-	if err != nil {
-		return nil, err
-	}
-	block, err := aes.NewCipher(k)
-	if err != nil {
-		return nil, err
-	}
-	aead, err := cipher.NewGCM(block)
-	if err != nil {
-		return nil, err
-	}
-	return &chunkSealer{aead: aead, head: sha256.Sum256(h.marshal())}, nil
-}
-
-func (s *chunkSealer) nonce(last bool) []byte {
-	n := binary.BigEndian.AppendUint64(make([]byte, 0, 12), s.next)
-	s.next++
-	if last {
-		return append(n, 0, 0, 0, 1)
-	}
-	return append(n, 0, 0, 0, 0)
-}
-
-func (s *chunkSealer) seal(dst, plain []byte, last bool) []byte {
-	return s.aead.Seal(dst, s.nonce(last), plain, s.head[:])
-}
-
-func (s *chunkSealer) open(box []byte, last bool) ([]byte, error) {
-	p, err := s.aead.Open(box[:0], s.nonce(last), box, s.head[:])
-	if err != nil {
-		return nil, fmt.Errorf("%w: chunk %d does not decrypt", ErrBadCheckpoint, s.next-1)
-	}
-	return p, nil
+	aead, err := aesgcm.Derive(key.Bytes[:], h.salt[:], ckptKeyInfo)
+	sum := sha256.Sum256(h.marshal())
+	return &aesgcm.ChunkCipher{AEAD: aead, Data: sum[:], Prefixed: true}, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/aesgcm"
 )
 
 // readCheckpoint decodes a whole checkpoint, strictly, and gives its rows to row
@@ -22,7 +23,7 @@ import (
 // Memory is bounded whatever r holds.
 func readCheckpoint(ctx context.Context, r io.Reader, key journal.Key, accept func(CheckpointInfo) error, row func(key, value []byte) error) (journal.Hash, uint64, error) {
 	sum := sha256.New()
-	in := bufio.NewReaderSize(r, ckptChunk)
+	in := bufio.NewReaderSize(r, aesgcm.ChunkSize)
 	b := make([]byte, ckptHeader)
 	if _, err := io.ReadFull(in, b); err != nil {
 		return journal.Hash{}, 0, fmt.Errorf("%w: header: %w", ErrBadCheckpoint, err)
@@ -35,23 +36,25 @@ func readCheckpoint(ctx context.Context, r io.Reader, key journal.Key, accept fu
 	if err := accept(head.CheckpointInfo); err != nil {
 		return journal.Hash{}, 0, err
 	}
-	sealer, err := newChunkSealer(head, key)
+	c, err := head.chunks(key)
 	if err != nil {
 		return journal.Hash{}, 0, err
 	}
-	chunks := &chunkReader{ctx: ctx, r: io.TeeReader(in, sum), sealer: sealer}
+	chunks := aesgcm.NewReader(contextReader{ctx, io.TeeReader(in, sum)}, c, ErrBadCheckpoint)
 	z, err := zstd.NewReader(chunks, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
 		zstd.WithDecoderMaxWindow(ckptWindow), zstd.WithDecoderMaxMemory(64<<30))
 	if err != nil {
 		return journal.Hash{}, 0, err
 	}
 	defer z.Close()
-	rr := rowReader{r: bufio.NewReaderSize(z, ckptChunk), head: head}
+	rr := rowReader{r: bufio.NewReaderSize(z, aesgcm.ChunkSize), head: head}
 	content, n, err := rr.all(row)
 	if err != nil {
 		return journal.Hash{}, 0, err
 	}
-	if err := chunks.end(); err != nil {
+	if _, err := chunks.Read(make([]byte, 1)); err == nil {
+		return journal.Hash{}, 0, fmt.Errorf("%w: bytes after the rows", ErrBadCheckpoint)
+	} else if err != io.EOF {
 		return journal.Hash{}, 0, err
 	}
 	if err := endOfFile(in, sum.Sum(nil)); err != nil {
@@ -72,63 +75,17 @@ func endOfFile(in io.Reader, want []byte) error {
 	return nil
 }
 
-// chunkReader opens the chunks one by one; io.EOF after the one that says it is
-// the last.
-type chunkReader struct {
-	ctx    context.Context
-	r      io.Reader
-	sealer *chunkSealer
-	box    []byte
-	plain  []byte
-	last   bool
+// contextReader fails once its context is done.
+type contextReader struct {
+	ctx context.Context
+	r   io.Reader
 }
 
-func (c *chunkReader) Read(p []byte) (int, error) {
-	for len(c.plain) == 0 {
-		if c.last {
-			return 0, io.EOF
-		}
-		if err := c.chunk(); err != nil {
-			return 0, err
-		}
-	}
-	n := copy(p, c.plain)
-	c.plain = c.plain[n:]
-	return n, nil
-}
-
-func (c *chunkReader) chunk() error {
+func (c contextReader) Read(p []byte) (int, error) {
 	if err := c.ctx.Err(); err != nil {
-		return err
+		return 0, err
 	}
-	var size [4]byte
-	if _, err := io.ReadFull(c.r, size[:]); err != nil {
-		return fmt.Errorf("%w: chunk %d: %w", ErrBadCheckpoint, c.sealer.next, noEOF(err))
-	}
-	n := binary.BigEndian.Uint32(size[:])
-	c.last = n&ckptLast != 0
-	n &^= ckptLast
-	if n < ckptTag || n > ckptChunk+ckptTag || !c.last && n != ckptChunk+ckptTag {
-		return fmt.Errorf("%w: chunk %d has %d bytes", ErrBadCheckpoint, c.sealer.next, n)
-	}
-	c.box = append(c.box[:0], make([]byte, n)...)
-	if _, err := io.ReadFull(c.r, c.box); err != nil {
-		return fmt.Errorf("%w: chunk %d: %w", ErrBadCheckpoint, c.sealer.next, noEOF(err))
-	}
-	var err error
-	c.plain, err = c.sealer.open(c.box, c.last)
-	return err
-}
-
-// end checks that the stream was read to its end and that the last chunk is.
-func (c *chunkReader) end() error {
-	if n, err := c.Read(make([]byte, 1)); n != 0 || !errors.Is(err, io.EOF) {
-		if err != nil && !errors.Is(err, io.EOF) {
-			return err
-		}
-		return fmt.Errorf("%w: bytes after the rows", ErrBadCheckpoint)
-	}
-	return nil
+	return c.r.Read(p)
 }
 
 // rowReader decodes the plain stream.

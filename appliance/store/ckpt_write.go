@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -24,7 +25,7 @@ type rowSource func(row func(key, value []byte) error) error
 // number of rows. Memory does not grow with the register.
 func writeCheckpoint(w io.Writer, info CheckpointInfo, key journal.Key, salt [ckptSalt]byte, rows rowSource) (journal.Hash, uint64, error) {
 	head := ckptHead{CheckpointInfo: info, keyID: key.ID, salt: salt}
-	sealer, err := newChunkSealer(head, key)
+	c, err := head.chunks(key)
 	if err != nil {
 		return journal.Hash{}, 0, err
 	}
@@ -33,7 +34,7 @@ func writeCheckpoint(w io.Writer, info CheckpointInfo, key journal.Key, salt [ck
 	if _, err := out.Write(head.marshal()); err != nil {
 		return journal.Hash{}, 0, err
 	}
-	chunks := &chunkWriter{w: out, sealer: sealer, buf: make([]byte, 0, ckptChunk)}
+	chunks := aesgcm.NewWriter(out, c)
 	z, err := zstd.NewWriter(chunks, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(ckptWindow), zstd.WithLowerEncoderMem(true))
 	if err != nil {
 		return journal.Hash{}, 0, err
@@ -44,7 +45,7 @@ func writeCheckpoint(w io.Writer, info CheckpointInfo, key journal.Key, salt [ck
 		err = rw.end()
 	}
 	if err = errors.Join(err, z.Close()); err == nil {
-		err = chunks.close()
+		err = chunks.Close()
 	}
 	if err == nil {
 		_, err = w.Write(sum.Sum(nil))
@@ -86,44 +87,6 @@ func (r *rowWriter) row(key, value []byte) error {
 func (r *rowWriter) end() error {
 	b := binary.AppendUvarint([]byte{0}, r.n)
 	_, err := r.w.Write(r.content.Sum(b))
-	return err
-}
-
-// chunkWriter cuts a stream into sealed chunks. A full buffer is kept until more
-// comes, so that the last chunk can say that it is.
-type chunkWriter struct {
-	w      io.Writer
-	sealer *chunkSealer
-	buf    []byte // at most ckptChunk
-	box    []byte
-}
-
-func (c *chunkWriter) Write(p []byte) (int, error) {
-	n := len(p)
-	for len(p) > 0 {
-		if len(c.buf) == ckptChunk {
-			if err := c.flush(false); err != nil {
-				return 0, err
-			}
-		}
-		m := min(len(p), ckptChunk-len(c.buf))
-		c.buf = append(c.buf, p[:m]...)
-		p = p[m:]
-	}
-	return n, nil
-}
-
-func (c *chunkWriter) close() error { return c.flush(true) }
-
-func (c *chunkWriter) flush(last bool) error {
-	size := uint32(len(c.buf) + ckptTag)
-	if last {
-		size |= ckptLast
-	}
-	c.box = binary.BigEndian.AppendUint32(c.box[:0], size)
-	c.box = c.sealer.seal(c.box, c.buf, last)
-	c.buf = c.buf[:0]
-	_, err := c.w.Write(c.box)
 	return err
 }
 

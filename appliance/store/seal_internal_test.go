@@ -8,19 +8,20 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/aesgcm"
 )
 
 // sealPlain makes a checkpoint file whose plain stream is b, whatever b is.
 func sealPlain(t testing.TB, b []byte, key journal.Key) []byte {
 	t.Helper()
 	head := ckptHead{CheckpointInfo: testInfo(), keyID: key.ID}
-	sealer, err := newChunkSealer(head, key)
+	c, err := head.chunks(key)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
 	out.Write(head.marshal())
-	chunks := &chunkWriter{w: &out, sealer: sealer}
+	chunks := aesgcm.NewWriter(&out, c)
 	z, err := zstd.NewWriter(chunks, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(ckptWindow))
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +32,7 @@ func sealPlain(t testing.TB, b []byte, key journal.Key) []byte {
 	if err := z.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := chunks.close(); err != nil {
+	if err := chunks.Close(); err != nil {
 		t.Fatal(err)
 	}
 	sum := sha256.Sum256(out.Bytes())

@@ -2,17 +2,14 @@ package courier
 
 import (
 	"bytes"
-	"crypto/aes"
-	"crypto/cipher"
-	"crypto/hkdf"
 	"crypto/rand"
-	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/aesgcm"
 )
 
 // The file, version 1, frozen. Numbers are big-endian.
@@ -87,10 +84,8 @@ type Head struct {
 
 // Writer writes a file. Close ends it; without, it counts as cut.
 type Writer struct {
-	to   io.Writer
-	aead cipher.AEAD
-	head []byte
-	n    uint64
+	to io.Writer
+	c  *aesgcm.ChunkCipher
 }
 
 // New begins a file.
@@ -102,35 +97,26 @@ func New(to io.Writer, h Head, secret journal.Secret) (*Writer, error) {
 	if _, err := rand.Read(head[headSize-saltSize:]); err != nil {
 		return nil, err
 	}
-	aead, err := open(head, secret)
+	c, err := newCipher(head, secret)
 	if err != nil {
 		return nil, err
 	}
 	_, err = to.Write(head)
-	return &Writer{to: to, aead: aead, head: head}, err
+	return &Writer{to: to, c: c}, err
 }
 
-func open(head []byte, secret journal.Secret) (cipher.AEAD, error) {
-	key, err := hkdf.Key(sha256.New, secret[:], head[headSize-saltSize:], "tramxa courier v1"+string(head[len(magic)+1]), 32)
-	if err != nil {
-		return nil, err
-	}
-	b, err := aes.NewCipher(key)
-	if err != nil {
-		return nil, err
-	}
-	return cipher.NewGCM(b)
+// newCipher returns the cipher for the pieces of a file. A piece of kind 0 marks the end, so no nonce does.
+func newCipher(head []byte, secret journal.Secret) (*aesgcm.ChunkCipher, error) {
+	aead, err := aesgcm.Derive(secret[:], head[headSize-saltSize:], "tramxa courier v1"+string(head[len(magic)+1]))
+	return &aesgcm.ChunkCipher{AEAD: aead, Data: head, CounterOffset: 4}, err
 }
-
-func nonce(n uint64) []byte { return binary.BigEndian.AppendUint64(make([]byte, 4, 12), n) }
 
 // Put adds a piece.
 func (w *Writer) Put(k Kind, b []byte) error {
 	if len(b) > MaxPiece {
 		return fmt.Errorf("courier: a piece of %d bytes, at most %d", len(b), MaxPiece)
 	}
-	piece := w.aead.Seal(nil, nonce(w.n), append([]byte{byte(k)}, b...), w.head)
-	w.n++
+	piece := w.c.Seal(nil, append([]byte{byte(k)}, b...), false)
 	_, err := w.to.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(piece))), piece...))
 	return err
 }
@@ -169,7 +155,7 @@ func Read(file []byte, secret journal.Secret) ([]Piece, error) {
 		return nil, err
 	}
 	head, rest := file[:headSize], file[headSize:]
-	aead, err := open(head, secret)
+	c, err := newCipher(head, secret)
 	if err != nil {
 		return nil, err
 	}
@@ -179,13 +165,13 @@ func Read(file []byte, secret journal.Secret) ([]Piece, error) {
 			return nil, ErrCut
 		}
 		n := int64(binary.BigEndian.Uint32(rest))
-		if n > int64(MaxPiece+1+aead.Overhead()) {
+		if n > MaxPiece+1+aesgcm.Overhead {
 			return nil, ErrAltered
 		}
 		if n > int64(len(rest)-4) {
 			return nil, ErrCut
 		}
-		b, err := aead.Open(nil, nonce(uint64(len(pieces))), rest[4:4+n], head)
+		b, err := c.Open(nil, rest[4:4+n], false)
 		if err != nil || len(b) == 0 {
 			return nil, ErrAltered
 		}

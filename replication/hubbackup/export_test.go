@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"io"
 
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/replication/identity"
@@ -13,7 +14,7 @@ import (
 
 // CheapKeys is NewKeys with a derivation that costs nothing.
 func CheapKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey, rand io.Reader) (Keys, error) {
-	return newKeys(pin, code, ca, rand, 1, 8)
+	return newKeys(pin, code, ca, rand, aesgcm.Cost{Time: 1, Memory: 8})
 }
 
 // OpenOn is Open on another file system.
@@ -47,7 +48,7 @@ func Chunks(k Keys, head []byte, salt [32]byte, b []byte) ([]byte, error) {
 		return nil, err
 	}
 	var out bytes.Buffer
-	s := &sealer{to: &out, box: box}
+	s := aesgcm.NewWriter(&out, box)
 	if _, err := s.Write(b); err != nil {
 		return nil, err
 	}
@@ -61,7 +62,7 @@ func OpenChunks(k Keys, head []byte, salt [32]byte, b []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return io.ReadAll(newOpener(bytes.NewReader(b), box))
+	return io.ReadAll(aesgcm.NewReader(bytes.NewReader(b), box, ErrDamaged))
 }
 
 // ParseManifest decodes a manifest.
@@ -73,7 +74,7 @@ func MarshalManifest(m Manifest) ([]byte, error) { return m.marshal() }
 // HeaderSize and ChunkSize are bytes.
 const (
 	HeaderSize = headerSize
-	ChunkSize  = chunkSize
+	ChunkSize  = aesgcm.ChunkSize
 )
 
 // Encode gives the bytes of a header that was read.

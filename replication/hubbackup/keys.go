@@ -1,8 +1,6 @@
 package hubbackup
 
 import (
-	"crypto/aes"
-	"crypto/cipher"
 	"crypto/ed25519"
 	"crypto/hkdf"
 	"crypto/sha256"
@@ -14,8 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"golang.org/x/crypto/argon2"
-
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
@@ -35,14 +32,6 @@ const (
 	sealedSize  = sealedHead + sealedPlain + 16
 	kdfArgon2id = 1
 	cipherGCM   = 1
-	maxTime     = 16
-	maxMemory   = 256 << 10 // KiB; more is refused, not tried
-)
-
-// Cost of the derivation; the code has 100 random bits, so it is a second fence.
-const (
-	kdfTime   = 3
-	kdfMemory = 64 << 10 // KiB
 )
 
 // Errors about keys.
@@ -65,10 +54,10 @@ type Keys struct {
 // authority unless ca is nil, under the code. rand is crypto/rand.Reader but in
 // tests. It takes some tenths of a second and 64 MiB.
 func NewKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey, rand io.Reader) (Keys, error) {
-	return newKeys(pin, code, ca, rand, kdfTime, kdfMemory)
+	return newKeys(pin, code, ca, rand, aesgcm.DefaultCost)
 }
 
-func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey, rand io.Reader, time, memory uint32) (Keys, error) {
+func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey, rand io.Reader, cost aesgcm.Cost) (Keys, error) {
 	k := Keys{Pin: pin}
 	if codeText(code) == "" {
 		return k, errors.New("seal keys: a code is needed")
@@ -76,28 +65,26 @@ func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey,
 	if ca != nil && (len(ca) != ed25519.PrivateKeySize || identity.Pin(ca.Public().(ed25519.PublicKey)) != pin) {
 		return k, hint.New("the authority is not this hub's", "its file was made by the first 'tramxa hub init'")
 	}
-	var random [16 + 12]byte
-	for _, p := range [][]byte{k.data[:], random[:]} {
-		if _, err := io.ReadFull(rand, p); err != nil {
-			return k, fmt.Errorf("make keys: %w", err)
-		}
+	if _, err := io.ReadFull(rand, k.data[:]); err != nil {
+		return k, fmt.Errorf("make keys: %w", err)
+	}
+	wrap, err := aesgcm.NewKeyWrap(cost, rand)
+	if err != nil {
+		return k, fmt.Errorf("make keys: %w", err)
 	}
 	head := []byte{kdfArgon2id, cipherGCM, 0, 0}
-	head = binary.BigEndian.AppendUint32(head, time)
-	head = binary.BigEndian.AppendUint32(head, memory)
-	head = append(head, random[:]...)
+	head = binary.BigEndian.AppendUint32(head, wrap.Time)
+	head = binary.BigEndian.AppendUint32(head, wrap.Memory)
+	head = append(append(head, wrap.Salt[:]...), wrap.Nonce[:]...)
 	plain := make([]byte, sealedPlain)
 	copy(plain, k.data[:])
 	if ca != nil {
 		plain[32] = 1
 		copy(plain[33:], ca.Seed())
 	}
-	box, err := codeCipher(head, code)
-	if err != nil {
-		return k, err
-	}
-	copy(k.sealed[:], append(head, box.Seal(nil, head[28:40], plain, codeData(head, pin))...))
-	return k, nil
+	box, err := wrap.Seal(codeText(code), plain, codeData(head, pin))
+	copy(k.sealed[:], append(head, box...))
+	return k, err
 }
 
 // codeText is what the code's key is derived from: its 25 characters.
@@ -111,17 +98,10 @@ func codeData(head []byte, pin identity.Pin) []byte {
 	return append(append([]byte(nil), head...), pin[:]...)
 }
 
-func codeCipher(head []byte, code backups.RecoveryCode) (cipher.AEAD, error) {
-	time, memory := binary.BigEndian.Uint32(head[4:]), binary.BigEndian.Uint32(head[8:])
-	return gcm(argon2.IDKey([]byte(codeText(code)), head[12:28], time, memory, 1, 32))
-}
-
-func gcm(key []byte) (cipher.AEAD, error) {
-	block, err := aes.NewCipher(key)
-	if err != nil {
-		return nil, err
-	}
-	return cipher.NewGCM(block)
+// parseKeyWrap reads the parameters at the start of encrypted keys.
+func parseKeyWrap(b []byte) aesgcm.KeyWrap {
+	cost := aesgcm.Cost{Time: binary.BigEndian.Uint32(b[4:]), Memory: binary.BigEndian.Uint32(b[8:])}
+	return aesgcm.KeyWrap{Cost: cost, Salt: [16]byte(b[12:28]), Nonce: [12]byte(b[28:40])}
 }
 
 // checkSealed says whether sealed keys can be tried; what they cost is bounded.
@@ -129,8 +109,7 @@ func checkSealed(b []byte) error {
 	if b[0] != kdfArgon2id || b[1] != cipherGCM || b[2]|b[3] != 0 {
 		return fmt.Errorf("%w: another way of sealing", ErrBadKeys)
 	}
-	time, memory := binary.BigEndian.Uint32(b[4:]), binary.BigEndian.Uint32(b[8:])
-	if time == 0 || time > maxTime || memory < 8 || memory > maxMemory {
+	if !parseKeyWrap(b).Valid() {
 		return fmt.Errorf("%w: a number is out of its range", ErrBadKeys)
 	}
 	return nil
@@ -139,11 +118,7 @@ func checkSealed(b []byte) error {
 // openSealed opens sealed keys; ErrWrongCode. ca is nil when they hold none.
 func openSealed(sealed [sealedSize]byte, pin identity.Pin, code backups.RecoveryCode) (k Keys, ca ed25519.PrivateKey, err error) {
 	head := sealed[:sealedHead]
-	box, err := codeCipher(head, code)
-	if err != nil {
-		return k, nil, err
-	}
-	plain, err := box.Open(nil, head[28:40], sealed[sealedHead:], codeData(head, pin))
+	plain, err := parseKeyWrap(head).Open(codeText(code), sealed[sealedHead:], codeData(head, pin))
 	if err != nil {
 		return k, nil, ErrWrongCode
 	}
@@ -192,23 +167,16 @@ func (k Keys) Save(dir string) error {
 }
 
 // id names the data key without giving it away.
-func (k Keys) id() (id [8]byte) {
-	copy(id[:], derive(k.data, nil, "tramxa hub copy key id", 8))
-	return id
+func (k Keys) id() [8]byte {
+	id, _ := hkdf.Key(sha256.New, k.data[:], nil, "tramxa hub copy key id", 8) // fails only for lengths beyond 8 kB
+	return [8]byte(id)
 }
 
 // chunks is the cipher of the copy with this header.
-func (k Keys) chunks(head []byte, salt [32]byte) (cipher.AEAD, error) {
+func (k Keys) chunks(head []byte, salt [32]byte) (*aesgcm.ChunkCipher, error) {
 	sum := sha256.Sum256(head)
-	return gcm(derive(k.data, salt[:], "tramxa hub copy v1"+string(sum[:]), 32))
-}
-
-func derive(key [32]byte, salt []byte, info string, n int) []byte {
-	b, err := hkdf.Key(sha256.New, key[:], salt, info, n)
-	if err != nil {
-		panic("hubcopy: internal error: " + err.Error()) // only for lengths beyond 8 kB
-	}
-	return b
+	aead, err := aesgcm.Derive(k.data[:], salt[:], "tramxa hub copy v1"+string(sum[:]))
+	return &aesgcm.ChunkCipher{AEAD: aead, CounterOffset: 3}, err
 }
 
 // String does not show the key.

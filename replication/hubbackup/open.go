@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 )
@@ -92,7 +93,7 @@ func (c *Copy) unseal(f io.Reader) (io.Reader, error) {
 		return nil, err
 	}
 	c.Header = h
-	return newOpener(f, box), nil
+	return aesgcm.NewReader(f, box, ErrDamaged), nil
 }
 
 func (c *Copy) readManifest(r io.Reader) error {

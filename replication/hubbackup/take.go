@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
@@ -110,7 +111,7 @@ func (o TakeOptions) write(ctx context.Context, f vfs.File, dir string, h Header
 	if err == nil {
 		to := &roomy{ctx: ctx, to: f, o: o, dir: dir}
 		if _, err = to.Write(head); err == nil {
-			err = o.Hub.View(func(v *fsm.View) error { return o.fill(ctx, &sealer{to: to, box: box}, h, v) })
+			err = o.Hub.View(func(v *fsm.View) error { return o.fill(ctx, aesgcm.NewWriter(to, box), h, v) })
 		}
 	}
 	if err != nil {
@@ -120,7 +121,7 @@ func (o TakeOptions) write(ctx context.Context, f vfs.File, dir string, h Header
 }
 
 // fill writes manifest and state.
-func (o TakeOptions) fill(ctx context.Context, s *sealer, h Header, v *fsm.View) error {
+func (o TakeOptions) fill(ctx context.Context, s io.WriteCloser, h Header, v *fsm.View) error {
 	m, err := o.manifest(ctx, h, v)
 	if err != nil {
 		return err

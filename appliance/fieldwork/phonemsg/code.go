@@ -1,8 +1,6 @@
 package phonemsg
 
 import (
-	"crypto/aes"
-	"crypto/cipher"
 	"crypto/hkdf"
 	"crypto/pbkdf2"
 	"crypto/rand"
@@ -10,6 +8,8 @@ import (
 	"encoding/base32"
 	"fmt"
 	"strings"
+
+	"tramxa/appliance/lib/aesgcm"
 )
 
 // Code is an invitation for who cannot scan: 16 letters and digits. The invitation itself
@@ -83,17 +83,9 @@ func (c Code) String() string {
 	return c.text[:4] + "-" + c.text[4:8] + "-" + c.text[8:12] + "-" + c.text[12:]
 }
 
-func (c Code) aead() (cipher.AEAD, error) {
-	b, err := aes.NewCipher(c.key)
-	if err != nil {
-		return nil, err
-	}
-	return cipher.NewGCM(b)
-}
-
 // Seal makes the letter that waits in the code's mailbox.
 func (c Code) Seal(i Invitation) ([]byte, error) {
-	a, err := c.aead()
+	a, err := aesgcm.New(c.key)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +98,7 @@ func (c Code) Seal(i Invitation) ([]byte, error) {
 
 // Open reads what Seal made.
 func (c Code) Open(sealed []byte) (Invitation, error) {
-	a, err := c.aead()
+	a, err := aesgcm.New(c.key)
 	if err != nil {
 		return Invitation{}, err
 	}

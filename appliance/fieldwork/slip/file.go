@@ -4,11 +4,8 @@ package slip
 
 import (
 	"bytes"
-	"crypto/aes"
 	"crypto/cipher"
-	"crypto/hkdf"
 	"crypto/rand"
-	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
@@ -20,6 +17,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/lib/hint"
 )
 
@@ -50,15 +48,7 @@ var ErrDamaged = hint.New("the slip's file is damaged", "'tramxa doctor --heal -
 type crypt struct{ aead cipher.AEAD }
 
 func newCrypt(station []byte, name string, salt []byte) (crypt, error) {
-	key, err := hkdf.Key(sha256.New, station, salt, "tramxa slip v1 "+name, 32)
-	if err != nil {
-		return crypt{}, err
-	}
-	b, err := aes.NewCipher(key)
-	if err != nil {
-		return crypt{}, err
-	}
-	aead, err := cipher.NewGCM(b)
+	aead, err := aesgcm.Derive(station, salt, "tramxa slip v1 "+name)
 	return crypt{aead}, err
 }
 

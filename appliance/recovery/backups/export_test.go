@@ -4,12 +4,13 @@ import (
 	"io"
 	"time"
 
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/store"
 )
 
 // SealCheaply is SealKeys with a derivation that costs nothing.
 func SealCheaply(k store.Keys, c RecoveryCode, rand io.Reader) ([]byte, error) {
-	return sealKeys(k, c, rand, 1, 8)
+	return sealKeys(k, c, rand, aesgcm.Cost{Time: 1, Memory: 8})
 }
 
 // Surplus is Policy.surplus.

@@ -1,8 +1,6 @@
 package backups
 
 import (
-	"crypto/aes"
-	"crypto/cipher"
 	"crypto/ed25519"
 	"encoding/binary"
 	"errors"
@@ -10,9 +8,8 @@ import (
 	"hash/crc32"
 	"io"
 
-	"golang.org/x/crypto/argon2"
-
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/appliance/store"
 )
 
@@ -33,15 +30,6 @@ const (
 	sealedPlain   = 4 + 3*32
 )
 
-// Cost of the derivation. 64 MiB can be had on a PC with 1 GB; the code has 100
-// random bits, so the cost is a second fence and not the first.
-const (
-	kdfTime    = 3
-	kdfMemory  = 64 << 10 // KiB
-	maxKDFTime = 16
-	maxMemory  = 256 << 10 // KiB; more is refused, not tried
-)
-
 // Errors of OpenKeys.
 var (
 	ErrBadSealed = errors.New("file with the sealed keys is damaged or not of this program")
@@ -58,9 +46,7 @@ type SealedInfo struct {
 // sealedHead is the part before the ciphertext.
 type sealedHead struct {
 	SealedInfo
-	time, memory uint32
-	salt         [16]byte
-	nonce        [12]byte
+	wrap aesgcm.KeyWrap
 }
 
 func (h sealedHead) append(b []byte) []byte {
@@ -68,11 +54,11 @@ func (h sealedHead) append(b []byte) []byte {
 	b = append(b, sealedVersion, kdfArgon2id, cipherAESGCM, 0)
 	b = binary.BigEndian.AppendUint32(b, uint32(h.Station))
 	b = binary.BigEndian.AppendUint32(b, uint32(h.Epoch))
-	b = binary.BigEndian.AppendUint32(b, h.time)
-	b = binary.BigEndian.AppendUint32(b, h.memory)
+	b = binary.BigEndian.AppendUint32(b, h.wrap.Time)
+	b = binary.BigEndian.AppendUint32(b, h.wrap.Memory)
 	b = append(b, 1, 0, 0, 0) // threads
-	b = append(b, h.salt[:]...)
-	return append(b, h.nonce[:]...)
+	b = append(b, h.wrap.Salt[:]...)
+	return append(b, h.wrap.Nonce[:]...)
 }
 
 // parseSealed reads a whole file's frame: size, checksum, header.
@@ -96,10 +82,10 @@ func parseSealed(b []byte) (sealedHead, error) {
 	}
 	h := sealedHead{
 		SealedInfo: SealedInfo{Station: journal.Station(binary.BigEndian.Uint32(b[8:])), Epoch: journal.Epoch(binary.BigEndian.Uint32(b[12:]))},
-		time:       binary.BigEndian.Uint32(b[16:]), memory: binary.BigEndian.Uint32(b[20:]),
-		salt: [16]byte(b[28:44]), nonce: [12]byte(b[44:56]),
+		wrap: aesgcm.KeyWrap{Salt: [16]byte(b[28:44]), Nonce: [12]byte(b[44:56]),
+			Cost: aesgcm.Cost{Time: binary.BigEndian.Uint32(b[16:]), Memory: binary.BigEndian.Uint32(b[20:])}},
 	}
-	if h.Station == 0 || h.Epoch == 0 || h.time == 0 || h.time > maxKDFTime || h.memory < 8 || h.memory > maxMemory {
+	if h.Station == 0 || h.Epoch == 0 || !h.wrap.Valid() {
 		return bad("a number is out of its range")
 	}
 	return h, nil
@@ -111,31 +97,17 @@ func ReadSealed(b []byte) (SealedInfo, error) {
 	return h.SealedInfo, err
 }
 
-func (h sealedHead) aead(code RecoveryCode) (cipher.AEAD, error) {
-	block, err := aes.NewCipher(argon2.IDKey([]byte(code.text), h.salt[:], h.time, h.memory, 1, 32))
-	if err != nil {
-		return nil, err
-	}
-	return cipher.NewGCM(block)
-}
-
 // SealKeys seals a station's keys under the code. rand is crypto/rand.Reader but
 // in tests. It takes some tenths of a second and 64 MiB.
 func SealKeys(k store.Keys, code RecoveryCode, rand io.Reader) ([]byte, error) {
-	return sealKeys(k, code, rand, kdfTime, kdfMemory)
+	return sealKeys(k, code, rand, aesgcm.DefaultCost)
 }
 
-func sealKeys(k store.Keys, code RecoveryCode, rand io.Reader, time, memory uint32) ([]byte, error) {
+func sealKeys(k store.Keys, code RecoveryCode, rand io.Reader, cost aesgcm.Cost) ([]byte, error) {
 	if code.text == "" || k.Station == 0 || k.Epoch == 0 || len(k.Signer) != ed25519.PrivateKeySize {
 		return nil, errors.New("seal keys: a code and whole keys are needed")
 	}
-	h := sealedHead{SealedInfo: SealedInfo{Station: k.Station, Epoch: k.Epoch}, time: time, memory: memory}
-	for _, p := range [][]byte{h.salt[:], h.nonce[:]} {
-		if _, err := io.ReadFull(rand, p); err != nil {
-			return nil, fmt.Errorf("seal keys: %w", err)
-		}
-	}
-	aead, err := h.aead(code)
+	wrap, err := aesgcm.NewKeyWrap(cost, rand)
 	if err != nil {
 		return nil, fmt.Errorf("seal keys: %w", err)
 	}
@@ -143,8 +115,12 @@ func sealKeys(k store.Keys, code RecoveryCode, rand io.Reader, time, memory uint
 	plain = append(plain, k.Data.Bytes[:]...)
 	plain = append(plain, k.Secret[:]...)
 	plain = append(plain, k.Signer.Seed()...)
-	b := h.append(make([]byte, 0, SealedSize))
-	b = aead.Seal(b, h.nonce[:], plain, b)
+	b := sealedHead{SealedInfo{k.Station, k.Epoch}, wrap}.append(nil)
+	box, err := wrap.Seal(code.text, plain, b)
+	if err != nil {
+		return nil, fmt.Errorf("seal keys: %w", err)
+	}
+	b = append(b, box...)
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli))), nil
 }
 
@@ -154,11 +130,7 @@ func OpenKeys(b []byte, code RecoveryCode) (store.Keys, error) {
 	if err != nil {
 		return store.Keys{}, err
 	}
-	aead, err := h.aead(code)
-	if err != nil {
-		return store.Keys{}, err
-	}
-	plain, err := aead.Open(nil, h.nonce[:], b[sealedHeader:SealedSize-4], b[:sealedHeader])
+	plain, err := h.wrap.Open(code.text, b[sealedHeader:SealedSize-4], b[:sealedHeader])
 	if err != nil {
 		return store.Keys{}, ErrWrongCode
 	}

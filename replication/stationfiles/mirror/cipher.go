@@ -3,7 +3,6 @@ package mirror
 import (
 	"bytes"
 	"compress/flate"
-	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hkdf"
 	"crypto/hmac"
@@ -14,6 +13,7 @@ import (
 	"io"
 	"slices"
 
+	"tramxa/appliance/lib/aesgcm"
 	"tramxa/replication/stationfiles"
 )
 
@@ -49,11 +49,7 @@ func newKeys(dataKey []byte) (keys, error) {
 	if err != nil {
 		return keys{}, err
 	}
-	block, err := aes.NewCipher(k[:32])
-	if err != nil {
-		return keys{}, err
-	}
-	aead, err := cipher.NewGCM(block)
+	aead, err := aesgcm.New(k[:32])
 	return keys{aead, k[32:]}, err
 }
 
