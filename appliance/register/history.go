@@ -100,3 +100,13 @@ func (v *View) asOf(ref population.Ref, on population.Date, known uint64) ([]pop
 	}
 	return population.Until(live, on), nil
 }
+
+// Used reports whether id names anything in the register, or did in an annulled entry.
+func (v *View) Used(id population.ID) (bool, error) {
+	for _, t := range []population.EntityType{population.TypePerson, population.TypeHousehold, population.TypeArea, population.TypeHandover} {
+		if past, err := v.History(population.Ref{Type: t, ID: id}); err != nil || len(past) > 0 {
+			return true, err
+		}
+	}
+	return false, nil
+}

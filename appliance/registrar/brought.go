@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -60,8 +60,8 @@ func (t *turn) placeBrought() (map[population.ID]population.ID, error) {
 	}
 	book, ids := t.tx.View(), map[population.ID]population.ID{}
 	for _, m := range broughtMembers(t.cmd.Entries) {
-		here := handover.Identify(book, m)
-		used, err := handover.Used(book, m.ID)
+		here := match.Identify(book, m)
+		used, err := book.Used(m.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -79,7 +79,7 @@ func annulledPerson(book *register.View, m population.Member) bool {
 	past, err := book.History(population.Ref{Type: population.TypePerson, ID: m.ID})
 	return err == nil && book.Person(m.ID) == nil && slices.ContainsFunc(past, func(p register.Past) bool {
 		was := arriving(book.Written(p.Seq))
-		return was.ID == m.ID && handover.Agree(was.Facts, m.Facts)
+		return was.ID == m.ID && match.Agree(was.Facts, m.Facts)
 	})
 }
 

@@ -3,9 +3,7 @@ package store
 import (
 	"context"
 	"encoding/hex"
-	"strings"
 
-	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store/inventory"
@@ -44,10 +42,8 @@ func (s *Store) expectItems(ctx context.Context) error {
 			}
 		}
 		for _, op := range v.Operations() {
-			var k slip.Key
-			f := strings.Fields(op.Source) // "P0", month and area
-			if op.What == slip.Operation && op.Taken > 0 && len(f) == 3 && k.Month.UnmarshalText([]byte(f[1])) == nil && k.Area.UnmarshalText([]byte(f[2])) == nil {
-				names = append(names, k.Path())
+			if name, ok := inventory.ItemOf(op.What, op.Source); ok && op.Taken > 0 {
+				names = append(names, name)
 			}
 		}
 		return v.Err()

@@ -9,7 +9,6 @@ import (
 	"math/rand/v2"
 	"strconv"
 
-	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
@@ -134,7 +133,7 @@ func mintUsed(v *fsm.View, mint uint32) (used bool, err error) {
 	}
 	err = v.Stations(func(s fsm.StationRow) (err error) {
 		if !used {
-			used, err = handover.Used(v.Register(s.Station), population.NewID(population.Mint(mint), 1))
+			used, err = v.Register(s.Station).Used(population.NewID(population.Mint(mint), 1))
 		}
 		return err
 	})

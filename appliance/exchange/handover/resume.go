@@ -28,7 +28,7 @@ func Resume(book timeline.Book, person population.ID, method population.Code, si
 }
 
 // ResumeBrought is Resume for a person with the id of another commune, which the entries name.
-// known is the person's id in this book, as Identify returns it.
+// known is the person's id in this book, as match.Identify returns it.
 func ResumeBrought(book timeline.Book, brought, known population.ID, method population.Code, since, arrival population.Date) (list []population.Entry) {
 	if known == 0 {
 		if method != 0 {

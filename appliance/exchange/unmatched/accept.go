@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/rules"
@@ -68,7 +69,7 @@ func (it Item) arrive(book *register.View, w Welcome, came []Person) (list []pop
 		}
 		list = append(list, population.Arrival{Household: taken.Household, Member: m, FromUnit: it.Unit, From: it.Place, Reason: it.Why, Date: w.Date})
 		taken.Persons = append(taken.Persons, p.ID)
-		after = append(after, handover.ResumeBrought(book, p.ID, handover.Identify(book, m), p.Method, p.Since, w.Date)...)
+		after = append(after, handover.ResumeBrought(book, p.ID, match.Identify(book, m), p.Method, p.Since, w.Date)...)
 	}
 	return append(append(list, taken), after...)
 }

@@ -3,7 +3,6 @@ package unmatched
 import (
 	"slices"
 
-	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -135,13 +134,13 @@ func (it Item) Rest(book *register.View) (Item, bool) {
 // without a personal number who got a new id when taken in from the item's commune.
 func (it Item) identify(book *register.View, p Person) population.ID {
 	m := p.member()
-	if id := handover.Identify(book, m); id != 0 {
+	if id := match.Identify(book, m); id != 0 {
 		return id
 	}
-	collides, _ := handover.Used(book, p.ID) // true after an error
+	collides, _ := book.Used(p.ID) // true after an error
 	for _, id := range book.Similar(population.Key2(p.Name)) {
 		here := book.Person(id)
-		if here == nil || !here.Exists() || !handover.Agree(here.Facts, m.Facts) {
+		if here == nil || !here.Exists() || !match.Agree(here.Facts, m.Facts) {
 			continue
 		}
 		// Skip namesakes who came earlier, or who are another person of this item.

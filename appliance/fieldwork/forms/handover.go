@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 )
 
@@ -57,7 +58,7 @@ func (rd *Reading) brought() {
 				later = append(later, change)
 			}
 			taken.Persons = append(taken.Persons, a.Member.ID)
-			known[a.Member.ID] = handover.Identify(rd.sub.V, a.Member)
+			known[a.Member.ID] = match.Identify(rd.sub.V, a.Member)
 			list[i] = a
 		}
 		list = append(list, taken)

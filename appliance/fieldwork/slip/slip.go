@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"tramxa/appliance/population"
@@ -17,6 +18,16 @@ type Key struct {
 
 // Operation is the name in the register of the operation that approves a slip.
 const Operation = "slip"
+
+// Source returns the source of the operation that approves the slip: "P0", month and area.
+func (k Key) Source() string { return "P0 " + k.Month.String() + " " + k.Area.String() }
+
+// ParseSource is the inverse of Source.
+func ParseSource(source string) (k Key, ok bool) {
+	f := strings.Fields(source)
+	ok = len(f) == 3 && f[0] == "P0" && k.Month.UnmarshalText([]byte(f[1])) == nil && k.Area.UnmarshalText([]byte(f[2])) == nil
+	return k, ok
+}
 
 // Row is one line of a table as it was typed.
 type Row struct {

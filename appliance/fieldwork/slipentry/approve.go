@@ -50,14 +50,12 @@ const NoReason = "slip"
 // knows it as not approved. Approved again, it would all stand there twice.
 var ErrInBook = errors.New("the slip is in the book already")
 
-func source(k slip.Key) string { return "P0 " + k.Month.String() + " " + k.Area.String() }
-
 // InBook is the series that wrote a slip into the book without the slip knowing it; 0
 // there is none.
 func InBook(v *register.View, now slip.Slip) uint64 {
 	for _, o := range slices.Backward(v.Operations()) {
 		under := o.ID == now.Op() && (!o.Ended || now.State() == slip.Approved || now.State() == slip.Approving)
-		if o.What != Operation || o.Source != source(now.Key) || under || v.Undone(o.ID) {
+		if o.What != Operation || o.Source != now.Key.Source() || under || v.Undone(o.ID) {
 			continue
 		}
 		wrote := false
@@ -89,7 +87,7 @@ func (d Desk) Approve(ctx context.Context, actor uint32, k slip.Key, reason stri
 		case now.Op() != 0:
 			return now.Op(), nil
 		}
-		op, err := d.Registrar.Begin(ctx, actor, population.OperationBegun{What: Operation, Source: source(k), Rows: uint32(len(now.Rows))})
+		op, err := d.Registrar.Begin(ctx, actor, population.OperationBegun{What: Operation, Source: k.Source(), Rows: uint32(len(now.Rows))})
 		return uint64(op), err
 	}
 	write := func(now slip.Slip, op uint64) ([]string, error) {

@@ -120,6 +120,14 @@ var Kinds = []*Kind{
 	{ID: "set-aside", Class: Derived, Patterns: []string{damagedDir + "/", "journal/e*/lane?.bad-*/"}},
 }
 
+// ItemOf returns the name of the item, if any, from which an operation of the register was written.
+func ItemOf(operation, source string) (name string, ok bool) {
+	if k, ok := slip.ParseSource(source); ok && operation == slip.Operation {
+		return k.Path(), true
+	}
+	return "", false
+}
+
 // KindOf returns the kind of the named file, or nil if the station stores no such file.
 func KindOf(name string) *Kind {
 	if !fs.ValidPath(name) || strings.ContainsAny(name, "\\: \t\r\n") {

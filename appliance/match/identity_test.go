@@ -1,9 +1,9 @@
-package handover_test
+package match_test
 
 import (
 	"testing"
 
-	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 )
 
@@ -28,7 +28,7 @@ func TestAgree(t *testing.T) {
 		{facts("Võ Thị Nga", year, mai.Number), false},
 		{population.Facts{Name: mai.Name, Sex: population.Male, Born: born}, false},
 	} {
-		if handover.Agree(mai, c.other) != c.want || handover.Agree(c.other, mai) != c.want {
+		if match.Agree(mai, c.other) != c.want || match.Agree(c.other, mai) != c.want {
 			t.Errorf("%+v: want %t", c.other, c.want)
 		}
 	}

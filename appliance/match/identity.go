@@ -1,19 +1,6 @@
-package handover
+package match
 
-import (
-	"tramxa/appliance/population"
-	"tramxa/appliance/register"
-)
-
-// Used reports whether an id names anything in the book, or did in an annulled entry.
-func Used(book *register.View, id population.ID) (bool, error) {
-	for _, t := range []population.EntityType{population.TypePerson, population.TypeHousehold, population.TypeArea, population.TypeHandover} {
-		if past, err := book.History(population.Ref{Type: t, ID: id}); err != nil || len(past) > 0 {
-			return true, err
-		}
-	}
-	return false, nil
-}
+import "tramxa/appliance/population"
 
 // Persons is the part of a book that Identify reads.
 type Persons interface {
