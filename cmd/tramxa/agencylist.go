@@ -6,38 +6,38 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func runStationList(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station list", std)
+func stationListCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("list [NAME]", "Print a list of persons for another office, with the columns of its form",
+		"voters --date 2026-12-31 --purpose office --dir station > voters.csv")
+	cmd.Long = `NAME is first-grade, military, voters, insurance, elderly or support.`
 	dir := dirFlag(f, "station")
-	date := f.String("date", "", "day on which ages count, such as 2026-12-31; it may lie ahead")
-	purpose := f.String("purpose", "", "what the list is for; the access log keeps it")
+	date := f.String("date", "", "day on which ages are computed, such as 2026-12-31; may be in the future")
+	purpose := f.String("purpose", "", "purpose to record in the access log: work, check, report, office or move")
 	format := f.String("format", "csv", "csv, xlsx or json")
-	asJSON := f.Bool("json", false, "the same as --format json")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	if len(words) > 1 {
-		return cliout.Usagef("station list takes the name of one list")
-	}
-	if *asJSON {
-		*format = "json"
-	}
-	q := url.Values{"name": words, "date": {*date}, "purpose": {*purpose}, "format": {*format}}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		head, err := c.Send(ctx, http.MethodGet, "/v1/list", q, nil, std.Out)
-		if err != nil {
+	asJSON := f.Bool("json", false, "same as --format json")
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		if *asJSON {
+			*format = "json"
+		}
+		q := url.Values{"name": args, "date": {*date}, "purpose": {*purpose}, "format": {*format}}
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			head, err := c.Send(ctx, http.MethodGet, "/v1/list", q, nil, std.Out)
+			if err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(std.Err, "on the list: %s\n", head.Get(station.PersonsHeader))
+			if n := head.Get(station.UnsureHeader); err == nil && n != "0" {
+				_, err = fmt.Fprintf(std.Err, "perhaps on it too: %s\nhint: --format json names them and says what the book lacks; complete it and make the list again\n", n)
+			}
 			return err
-		}
-		_, err = fmt.Fprintf(std.Err, "on the list: %s\n", head.Get(station.PersonsHeader))
-		if n := head.Get(station.UnsureHeader); err == nil && n != "0" {
-			_, err = fmt.Fprintf(std.Err, "perhaps on it too: %s\nhint: --format json names them and says what the book lacks; complete it and make the list again\n", n)
-		}
-		return err
+		})
 	})
 }

@@ -15,11 +15,14 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
@@ -27,33 +30,29 @@ import (
 	"tramxa/service/node/station"
 )
 
-func backupVerb() verb {
-	return verb{name: "backup", args: "TO|verify FROM|code --dir D [--key FILE|--code] [--json]",
-		about: "copy the station to another place and prove the copy by reading it back; verify: prove a copy by restoring it into a temporary place; code: make a new recovery code for the station's keys and show it once", run: runBackup}
-}
-
-func runBackup(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("backup", std)
+func backupCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("backup TO", "Back up the station to a new or empty folder and verify the backup", "/media/usb/backup --dir station")
+	cmd.Long = `'station status' counts only the nightly backups, not this one.`
 	dir := dirFlag(f, "station")
-	key := f.String("key", "", "with verify: the station's key file; empty: that of --dir")
-	code := f.Bool("code", false, "with verify: the recovery code opens the keys that lie with the copy; it is read from the standard input")
-	number := f.Int("copy", 0, "with verify: number of the copy; 0: the newest")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	switch {
-	case len(words) == 2 && words[0] == "verify":
-		return runProve(ctx, words[1], *number, restoresource.KeysWanted{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
-	case len(words) != 1:
-		return cliout.Usagef("backup takes the folder TO, 'verify FROM', or 'code'")
-	case words[0] == "code":
-		return runNewCode(*dir, *asJSON, std)
-	case *key != "" || *code || *number != 0:
-		return cliout.Usagef("--key, --code and --copy belong to 'backup verify'")
-	}
-	return backupTo(ctx, words[0], *dir, *asJSON, std)
+	key := f.String("key", "", "the station's key file (default: that of --dir)")
+	code := f.Bool("code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
+	number := f.Int("copy", 0, "number of the backup (default: the newest)")
+	asJSON := jsonFlag(f)
+	cli.FlagsOf(f, "verify", "key", "code", "copy")
+	cli.Sub(cmd, "verify FROM", "Verify a backup by restoring it to a temporary folder",
+		"/media/usb/backup --dir station", func(ctx context.Context, args []string) error {
+			return verifyBackup(ctx, args[0], *number, restoresource.KeysWanted{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
+		})
+	cli.Sub(cmd, "code", "Create a new recovery code for the station's keys and print it once",
+		"--dir station", func(_ context.Context, _ []string) error {
+			return runNewCode(*dir, *asJSON, std)
+		})
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		if *key != "" || *code || *number != 0 {
+			return cliout.Usagef("--key, --code and --copy belong to 'backup verify'")
+		}
+		return backupTo(ctx, args[0], *dir, *asJSON, std)
+	})
 }
 
 func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio) error {
@@ -61,7 +60,7 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 	if err != nil {
 		return err
 	}
-	return stationVerbControl(ctx, dir, std, func(c *control.Client) error {
+	return withStation(ctx, dir, std, func(c *control.Client) error {
 		var b bytes.Buffer
 		if err := c.Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, &b); err != nil {
 			return err
@@ -123,8 +122,8 @@ func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
 	return err
 }
 
-// runProve proves a copy by restoring it.
-func runProve(ctx context.Context, from string, number int, want restoresource.KeysWanted, asJSON bool, std cliout.Stdio) error {
+// verifyBackup proves a copy by restoring it.
+func verifyBackup(ctx context.Context, from string, number int, want restoresource.KeysWanted, asJSON bool, std cliout.Stdio) error {
 	found, err := restoresource.Find(from, number)
 	if err != nil {
 		return err

@@ -13,8 +13,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/exchange/vitalcert"
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/localui"
 	"tramxa/localui/vitalforms"
 	"tramxa/service/node/cliout"
@@ -22,44 +25,47 @@ import (
 	"tramxa/service/node/station"
 )
 
-func runStationCertificates(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station certificates", std)
+func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("certificates FILE...", "Compare birth and death certificates (XML, ZIP) with the register and record them",
+		"gbt.xml --confirm ready --dir station")
 	dir := dirFlag(f, "station")
 	var q station.VitalRequest
-	confirm := f.String("confirm", "", "write 'ready': all that are; or the ids given, with commas between; empty: write nothing")
-	f.StringVar(&q.Reason, "reason", "", "with ids: why those that want a look are right")
-	f.StringVar(&q.As, "as", "", "login of who confirms; empty: the only user who may write")
-	f.StringVar(&q.Lang, "lang", "vi", "language of the sentences: vi or en")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	files, err1 := f.parse(args, -1)
-	locales, err2 := localui.LoadLocales()
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
-	}
-	if len(files) == 0 || locales[q.Lang] == nil || q.Reason != "" && (*confirm == "" || *confirm == vitalforms.Ready) {
-		return cliout.Usagef("station certificates takes XML or ZIP files; --lang is vi or en; --reason goes with --confirm ID")
-	}
-	words := localui.Words{Locale: locales[q.Lang], Lang: q.Lang}
-	q.Papers, err1 = readCertificates(words, files)
-	q.Confirm, err2 = chosenCertificates(q.Papers, *confirm)
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
-	}
-	acts, err := askAboutCertificates(ctx, *dir, std, q)
-	if err != nil {
-		return err
-	}
-	if *asJSON {
-		err = cliout.WriteJSON(std.Out, acts)
-	} else {
-		err = showCertificates(std.Out, words, acts)
-	}
-	for _, a := range acts {
-		if strings.Contains(*confirm, a.ID) && a.State != vitalforms.Recorded && a.State != vitalforms.Known {
-			return hint.Wrap(cliout.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
+	confirm := f.String("confirm", "", "certificates to record: ready for all that are ready, or comma-separated IDs (default: none)")
+	f.StringVar(&q.Reason, "reason", "", "with IDs: why the certificates that need review are correct")
+	f.StringVar(&q.As, "as", "", "login of the user who confirms (default: the only user who may write)")
+	f.StringVar(&q.Lang, "lang", "vi", "language of the messages: vi or en")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		locales, err := localui.LoadLocales()
+		if err != nil {
+			return err
 		}
-	}
-	return err
+		if locales[q.Lang] == nil || q.Reason != "" && (*confirm == "" || *confirm == vitalforms.Ready) {
+			return cliout.Usagef("station certificates takes XML or ZIP files; --lang is vi or en; --reason goes with --confirm ID")
+		}
+		words := localui.Words{Locale: locales[q.Lang], Lang: q.Lang}
+		var err1, err2 error
+		q.Papers, err1 = readCertificates(words, args)
+		q.Confirm, err2 = chosenCertificates(q.Papers, *confirm)
+		if err := cmp.Or(err1, err2); err != nil {
+			return err
+		}
+		acts, err := askAboutCertificates(ctx, *dir, std, q)
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			err = cliout.WriteJSON(std.Out, acts)
+		} else {
+			err = showCertificates(std.Out, words, acts)
+		}
+		for _, a := range acts {
+			if strings.Contains(*confirm, a.ID) && a.State != vitalforms.Recorded && a.State != vitalforms.Known {
+				return hint.Wrap(cliout.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
+			}
+		}
+		return err
+	})
 }
 
 func readCertificates(w localui.Words, files []string) (papers []vitalcert.Paper, _ error) {
@@ -101,7 +107,7 @@ func askAboutCertificates(ctx context.Context, dir string, std cliout.Stdio, q s
 		return nil, err
 	}
 	var b bytes.Buffer
-	err = stationVerbControl(ctx, dir, std, func(c *control.Client) error {
+	err = withStation(ctx, dir, std, func(c *control.Client) error {
 		return c.Call(ctx, http.MethodPost, "/v1/certificates", nil, bytes.NewReader(request), &b)
 	})
 	if err == nil {

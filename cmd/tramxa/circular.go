@@ -11,36 +11,35 @@ import (
 	"os"
 	"strconv"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/report"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
-// runHubCircular signs the forms and code lists of a circular, or gives a signed one to the
-// stations.
-func runHubCircular(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub circular", std)
-	dir := dirFlag(f, "hub node")
-	ca := f.String("ca", "", "file with the hub's authority, whose key stations know")
-	out := f.String("out", "", "the signed file to make, such as tt-05-2027"+circular.Extension)
-	by := f.String("by", operatorName(), "who does it, for the others to see")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, 2)
-	if err != nil {
-		return err
-	}
-	switch words[0] {
-	case "sign":
-		return signCircular(words[1], *ca, *out, *asJSON, std)
-	case "publish":
-		return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-			return sendFile(ctx, c, "/v1/circulars", url.Values{"by": {*by}}, words[1], std.Out)
+func hubCircularCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("circular", "Sign and publish new forms and code lists")
+	cmd.Long = "docs/extending.md describes the format."
+	c := newHubCall(f, std)
+	ca := f.String("ca", "", "file with the key of the hub's certificate authority")
+	out := f.String("out", "", "signed file to create, such as tt-05-2027"+circular.Extension)
+	by := byFlag(f)
+	cli.FlagsOf(f, "sign", "ca", "out")
+	cli.FlagsOf(f, "publish", "by", "dir")
+	cli.Sub(cmd, "sign FILE", "Sign a circular, given as JSON, so that stations can adopt it",
+		"tt.json --ca ca.key --out tt.tramxa-tt", func(_ context.Context, args []string) error {
+			return signCircular(args[0], *ca, *out, *c.asJSON, std)
 		})
-	}
-	return cliout.Usagef("hub circular takes: sign FILE.json, or publish FILE%s", circular.Extension)
+	cli.Sub(cmd, "publish FILE", "Publish a signed circular; each station fetches it within hours",
+		"tt.tramxa-tt --dir hub", func(ctx context.Context, args []string) error {
+			return c.postFile(ctx, "/v1/circulars", url.Values{"by": {by()}}, args[0])
+		})
+	return cmd
 }
 
 func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
@@ -76,26 +75,23 @@ func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
 	return err
 }
 
-// runStationAdopt puts a signed circular in force, or says what it would change.
-func runStationAdopt(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station adopt", std)
+func stationAdoptCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("adopt FILE", "Adopt forms and code lists that the province signed", "tt.tramxa-tt --preview --dir station")
 	dir := dirFlag(f, "station")
-	as := f.String("as", "", "login of the user who adopts it")
-	preview := f.Bool("preview", false, "say what would change and write nothing")
-	f.Bool("json", true, "it always answers JSON")
-	words, err := f.parse(args, 1)
-	if err != nil {
-		return err
-	}
-	file, err := os.Open(words[0])
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	q := url.Values{"as": {*as}, "preview": {strconv.FormatBool(*preview)}}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		_, err := c.Send(ctx, http.MethodPost, "/v1/circular", q, file, std.Out)
-		return err
+	as := f.String("as", "", "login of the user who adopts the circular")
+	preview := f.Bool("preview", false, "show what would change and write nothing")
+	f.Bool("json", true, "the output is always JSON")
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		file, err := os.Open(args[0])
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		q := url.Values{"as": {*as}, "preview": {strconv.FormatBool(*preview)}}
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			_, err := c.Send(ctx, http.MethodPost, "/v1/circular", q, file, std.Out)
+			return err
+		})
 	})
 }
 

@@ -6,42 +6,36 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
-const clockArgs = "[--confirm|--set 'YYYY-MM-DD HH:MM'] --dir D [--json]"
-
-func runStationClock(ctx context.Context, args []string, std cliout.Stdio) error {
-	return runClock(ctx, "station", args, std, func(dir string, fn func(*control.Client) error) error {
-		return stationVerbControl(ctx, dir, std, fn)
+func stationClockCommand(std cliout.Stdio) *cobra.Command {
+	return clockCommand("station", std, func(ctx context.Context, dir string, fn func(*control.Client) error) error {
+		return withStation(ctx, dir, std, fn)
 	})
 }
 
-func runHubClock(ctx context.Context, args []string, std cliout.Stdio) error {
-	return runClock(ctx, "hub", args, std, func(dir string, fn func(*control.Client) error) error {
-		return withControl(ctx, dir, hubOpener(dir), fn)
-	})
-}
-
-func runClock(ctx context.Context, of string, args []string, std cliout.Stdio, with func(string, func(*control.Client) error) error) error {
-	f := newFlags(of+" clock", std)
+func clockCommand(of string, std cliout.Stdio, with func(context.Context, string, func(*control.Client) error) error) *cobra.Command {
+	cmd, f := cli.New("clock", "Show the time and whether it is trusted; confirm or correct it", "--confirm", "--set '2027-03-05 14:30'")
 	dir := dirFlag(f, of)
-	confirm := f.Bool("confirm", false, "state that the system clock is right")
-	set := f.String("set", "", "state the date and time in Vietnam; the system clock is not changed")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	if *confirm && *set != "" {
-		return cliout.Usagef("give --confirm or --set, not both")
-	}
-	return with(*dir, func(c *control.Client) error {
-		if *confirm || *set != "" {
-			if err := c.Call(ctx, http.MethodPost, "/v1/clock", url.Values{"set": {*set}}, nil, io.Discard); err != nil {
-				return err
-			}
+	confirm := f.Bool("confirm", false, "confirm that the system clock is right")
+	set := f.String("set", "", "set the time in Vietnam, as 'YYYY-MM-DD HH:MM', without changing the system clock")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if *confirm && *set != "" {
+			return cliout.Usagef("give --confirm or --set, not both")
 		}
-		return printOrJSON(ctx, c, "/v1/clock", *asJSON, std.Out, cliout.ShowClock)
+		return with(ctx, *dir, func(c *control.Client) error {
+			if *confirm || *set != "" {
+				if err := c.Call(ctx, http.MethodPost, "/v1/clock", url.Values{"set": {*set}}, nil, io.Discard); err != nil {
+					return err
+				}
+			}
+			return printOrJSON(ctx, c, "/v1/clock", *asJSON, std.Out, cliout.ShowClock)
+		})
 	})
 }

@@ -9,8 +9,11 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/courier"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -19,91 +22,87 @@ import (
 	"tramxa/service/node/station"
 )
 
-func courierVerb() verb {
-	return verb{name: "courier", sub: []verb{
-		{name: "export", args: "--dir D --out FILE" + courier.Extension + " [--json]", about: "write what the province has not got in a sealed file, for a stick or a phone", run: runCourierExport},
-		{name: "import", args: "FILE" + courier.Extension + " --dir D [--out ANSWER" + courier.Extension + "] [--json]", about: "at the hub: take a station's file and write the answer that goes back; at the station: take that answer, or a replaced PC's file", run: runCourierImport},
-	}}
+func courierCommand(std cliout.Stdio) *cobra.Command {
+	return cli.Group("courier", "Carry records between a station and the hub in files",
+		courierExportCommand(std), courierImportCommand(std))
 }
 
-func runCourierExport(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("courier export", std)
+func courierExportCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("export", "Write the records that the hub lacks to an encrypted file", "--out tram-7.tramxa-thu --dir station")
 	dir := dirFlag(f, "station")
-	out := f.String("out", "", "the file to write")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	if *out == "" {
-		return cliout.Usagef("--out names the file to write, such as tram-7%s", courier.Extension)
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		records := ""
-		err := vfs.WriteOutput(*out, 0o600, func(w io.Writer) error {
-			head, err := c.Send(ctx, http.MethodGet, "/v1/courier", nil, nil, w)
-			records = head.Get(station.RecordsHeader)
+	out := f.String("out", "", "file to write")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if *out == "" {
+			return cliout.Usagef("--out names the file to write, such as tram-7%s", courier.Extension)
+		}
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			records := ""
+			err := vfs.WriteOutput(*out, 0o600, func(w io.Writer) error {
+				head, err := c.Send(ctx, http.MethodGet, "/v1/courier", nil, nil, w)
+				records = head.Get(station.RecordsHeader)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if *asJSON {
+				return cliout.WriteJSON(std.Out, map[string]any{"file": *out, "records": json.Number(records)})
+			}
+			_, err = fmt.Fprintf(std.Out, "%s records are in %s\nhint: at the province: 'tramxa courier import', or the page Nhận tệp của trạm; bring the answer back\n", records, *out)
 			return err
 		})
-		if err != nil {
-			return err
-		}
-		if *asJSON {
-			return cliout.WriteJSON(std.Out, map[string]any{"file": *out, "records": json.Number(records)})
-		}
-		_, err = fmt.Fprintf(std.Out, "%s records are in %s\nhint: at the province: 'tramxa courier import', or the page Nhận tệp của trạm; bring the answer back\n", records, *out)
-		return err
 	})
 }
 
-// runCourierImport takes a file where it belongs: what the folder is says which of the two.
-func runCourierImport(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("courier import", std)
+func courierImportCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("import FILE", "Import a courier file at the hub or at a station", "tram-7.tramxa-thu --dir hub")
+	cmd.Long = `At the hub, FILE comes from a station, and a reply is written for that station.
+At a station, FILE is that reply, or the file of a replaced PC.`
 	dir := dirFlag(f, "station or hub node")
-	out := f.String("out", "", "at the hub: the answer to write; else it lies beside the file")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, 1)
-	if err != nil {
-		return err
-	}
-	if _, err := config.StationPart(*dir); err == nil {
-		return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-			return takeAnswer(ctx, c, words[0], *asJSON, std.Out)
+	out := f.String("out", "", "at the hub: reply file to write (default: next to FILE)")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		if _, err := config.StationPart(*dir); err == nil {
+			return withStation(ctx, *dir, std, func(c *control.Client) error {
+				return takeAnswer(ctx, c, args[0], *asJSON, std.Out)
+			})
+		}
+		if *out == "" {
+			*out = strings.TrimSuffix(args[0], courier.Extension) + "-tra-loi" + courier.Extension
+		}
+		return withHub(ctx, *dir, func(c *control.Client) error {
+			var b bytes.Buffer
+			if err := sendFile(ctx, c, "/v1/courier", nil, args[0], &b); err != nil {
+				return err
+			}
+			var got hubnode.Carried
+			if err := json.Unmarshal(b.Bytes(), &got); err != nil {
+				return err
+			}
+			err := vfs.WriteOutputFile(*out, got.Answer, 0o600)
+			if err != nil {
+				return err
+			}
+			if got.Unknown {
+				return hint.Wrap(fmt.Errorf("no such station: station %d is not registered, and nothing was taken", got.Station),
+					"register it with 'tramxa hub stations add'. If the hub was restored, also give the station the answer "+*out+": its next file then holds the whole book")
+			}
+			if *asJSON {
+				return cliout.WriteJSON(std.Out, map[string]any{"station": got.Station, "records": got.Records, "new": got.New, "refused": got.Refused, "again": got.Again, "late": got.Late, "answer": *out})
+			}
+			_, err = fmt.Fprintf(std.Out, "station %d: %d records are here now, %d of %d batches were new\nthe answer for the station is %s\n", got.Station, got.Records, got.New, got.Batches, *out)
+			switch {
+			case got.Late > 0:
+				_, err = fmt.Fprintf(std.Out, "hint: the file is from a replaced PC, which is fenced; %d of its records are not here and were not taken. "+
+					"Keep the file and run 'tramxa courier import' with it on the station's new PC\n", got.Late)
+			case got.Refused != "":
+				_, err = fmt.Fprintf(std.Out, "hint: the station may not send: %s; the answer tells it\n", got.Refused)
+			case got.Again:
+				_, err = fmt.Fprintln(std.Out, "hint: the hub lacks records of this station; after the station has read the answer, its next file holds them")
+			}
+			return err
 		})
-	}
-	if *out == "" {
-		*out = strings.TrimSuffix(words[0], courier.Extension) + "-tra-loi" + courier.Extension
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		var b bytes.Buffer
-		if err := sendFile(ctx, c, "/v1/courier", nil, words[0], &b); err != nil {
-			return err
-		}
-		var got hubnode.Carried
-		if err := json.Unmarshal(b.Bytes(), &got); err != nil {
-			return err
-		}
-		err := vfs.WriteOutputFile(*out, got.Answer, 0o600)
-		if err != nil {
-			return err
-		}
-		if got.Unknown {
-			return hint.Wrap(fmt.Errorf("no such station: station %d is not registered, and nothing was taken", got.Station),
-				"register it with 'tramxa hub stations add'. If the hub was restored, also give the station the answer "+*out+": its next file then holds the whole book")
-		}
-		if *asJSON {
-			return cliout.WriteJSON(std.Out, map[string]any{"station": got.Station, "records": got.Records, "new": got.New, "refused": got.Refused, "again": got.Again, "late": got.Late, "answer": *out})
-		}
-		_, err = fmt.Fprintf(std.Out, "station %d: %d records are here now, %d of %d batches were new\nthe answer for the station is %s\n", got.Station, got.Records, got.New, got.Batches, *out)
-		switch {
-		case got.Late > 0:
-			_, err = fmt.Fprintf(std.Out, "hint: the file is from a replaced PC, which is fenced; %d of its records are not here and were not taken. "+
-				"Keep the file and run 'tramxa courier import' with it on the station's new PC\n", got.Late)
-		case got.Refused != "":
-			_, err = fmt.Fprintf(std.Out, "hint: the station may not send: %s; the answer tells it\n", got.Refused)
-		case got.Again:
-			_, err = fmt.Fprintln(std.Out, "hint: the hub lacks records of this station; after the station has read the answer, its next file holds them")
-		}
-		return err
 	})
 }
 

@@ -11,11 +11,14 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/synthetic"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
@@ -25,10 +28,6 @@ import (
 	"tramxa/service/node/hubnode"
 	"tramxa/service/node/station"
 )
-
-func demoVerb() verb {
-	return verb{name: "demo", args: "[--persons N] [--communes N] [--once] [--dir D] [--json]", about: "a station with an invented commune, or a province of them, and a three-node hub in one process, on loopback", run: runDemo}
-}
 
 // The demo's station. Ia Grai is a real commune; its people here are invented.
 const (
@@ -53,61 +52,60 @@ type demoOptions struct {
 	hubPage  string
 }
 
-func runDemo(ctx context.Context, args []string, std cliout.Stdio) (err error) {
-	f := newFlags("demo", std)
+func demoCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("demo", "Run a station with synthetic data and a three-node hub on loopback", "--persons 500", "--communes 12", "--once --json")
 	o := demoOptions{pace: time.Minute, unit: demoUnit}
-	f.StringVar(&o.dir, "dir", "", "keep everything in this directory; empty: leave nothing behind")
-	f.IntVar(&o.persons, "persons", 3000, "persons in the invented commune, 50 to 300,000; with --communes their average, by default 1,500")
-	f.IntVar(&o.communes, "communes", 0, "an invented province of so many communes, 2 to 40, each with its station")
+	f.StringVar(&o.dir, "dir", "", "directory in which to keep the data (default: a temporary one)")
+	f.IntVar(&o.persons, "persons", 3000, "persons in the commune, 50 to 300,000; with --communes, their average, 1,500 unless set")
+	f.IntVar(&o.communes, "communes", 0, "run a province with this many communes, 2 to 40, each with a station")
 	f.IntVar(&o.months, "months", 36, "with --communes: months of events, 3 to 180")
-	f.Int64Var(&o.seed, "seed", 1, "which invented commune")
-	f.BoolVar(&o.once, "once", false, "let the month happen at once, compare both ends, and end")
+	f.Int64Var(&o.seed, "seed", 1, "seed of the synthetic data")
+	f.BoolVar(&o.once, "once", false, "play the month without pauses, compare station and hub, and exit")
 	f.StringVar(&o.page, "page", "127.0.0.1:0", "address of the station's pages")
 	f.StringVar(&o.hubPage, "hub-page", "127.0.0.1:0", "address of the hub's pages")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	if o.persons < 50 || o.persons > 300_000 {
-		return cliout.Usagef("--persons is 50 to 300,000")
-	}
-	if err := o.checkProvince(f.FlagSet); err != nil {
-		return err
-	}
-	if o.dir == "" {
-		if o.dir, err = os.MkdirTemp("", "tramxa-demo-"); err != nil {
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) (err error) {
+		if o.persons < 50 || o.persons > 300_000 {
+			return cliout.Usagef("--persons is 50 to 300,000")
+		}
+		if err := o.checkProvince(f); err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, os.RemoveAll(o.dir)) }()
-	}
-	if o.communes > 0 {
-		return runProvince(ctx, o, std, *asJSON)
-	}
-	say := std.Err
-	d, err := startDemo(ctx, o, say)
-	if err != nil && !o.once {
-		return ignoreCancel(ctx, err)
-	}
-	if err != nil {
+		if o.dir == "" {
+			if o.dir, err = os.MkdirTemp("", "tramxa-demo-"); err != nil {
+				return err
+			}
+			defer func() { err = errors.Join(err, os.RemoveAll(o.dir)) }()
+		}
+		if o.communes > 0 {
+			return runProvince(ctx, o, std, *asJSON)
+		}
+		say := std.Err
+		d, err := startDemo(ctx, o, say)
+		if err != nil && !o.once {
+			return ignoreCancel(ctx, err)
+		}
+		if err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, d.close()) }()
+		if !o.once {
+			return ignoreCancel(ctx, d.play(ctx))
+		}
+		res, err := d.once(ctx)
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			err = cliout.WriteJSON(std.Out, res)
+		} else {
+			err = res.show(std.Out)
+		}
+		if err == nil && !res.good() {
+			return errors.New("station and hub do not agree")
+		}
 		return err
-	}
-	defer func() { err = errors.Join(err, d.close()) }()
-	if !o.once {
-		return ignoreCancel(ctx, d.play(ctx))
-	}
-	res, err := d.once(ctx)
-	if err != nil {
-		return err
-	}
-	if *asJSON {
-		err = cliout.WriteJSON(std.Out, res)
-	} else {
-		err = res.show(std.Out)
-	}
-	if err == nil && !res.good() {
-		return errors.New("station and hub do not agree")
-	}
-	return err
+	})
 }
 
 func ignoreCancel(ctx context.Context, err error) error {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -14,6 +13,8 @@ import (
 	"sync/atomic"
 	"text/tabwriter"
 	"time"
+
+	"github.com/spf13/pflag"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/reporting/calendar"
@@ -31,18 +32,16 @@ import (
 )
 
 // checkProvince checks the flags of a province, and gives its communes their default size.
-func (o *demoOptions) checkProvince(f *flag.FlagSet) error {
-	given := make(map[string]bool)
-	f.Visit(func(f *flag.Flag) { given[f.Name] = true })
+func (o *demoOptions) checkProvince(f *pflag.FlagSet) error {
 	switch {
-	case !given["communes"] && given["months"]:
+	case !f.Changed("communes") && f.Changed("months"):
 		return cliout.Usagef("--months goes with --communes")
-	case !given["communes"]:
+	case !f.Changed("communes"):
 	case o.communes < 2 || o.communes > 40:
 		return cliout.Usagef("--communes is 2 to 40")
 	case o.months < 3 || o.months > 180:
 		return cliout.Usagef("--months is 3 to 180")
-	case !given["persons"]:
+	case !f.Changed("persons"):
 		o.persons = 1500
 	case o.persons*o.communes > 300_000:
 		return cliout.Usagef("--communes times --persons is at most 300,000")

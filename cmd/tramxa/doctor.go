@@ -11,12 +11,15 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -25,64 +28,59 @@ import (
 	"tramxa/service/node/station"
 )
 
-func doctorVerb() verb {
-	return verb{name: "doctor", args: "[--dir D] [--heal [--from BACKUP] [--accept-end] [--accept-loss]|--rejoin|--branch] [--json]",
-		about: "verify a station and say what is damaged; repair the journal, slips and other stored files; lead a restored station back to the province's history", run: runDoctor}
-}
-
-func runDoctor(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("doctor", std)
+func doctorCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("doctor", "Verify a station's journals, slips and other files, or repair them",
+		"--dir station", "--heal --from /media/usb/backup --dir station")
 	dir := dirFlag(f, "station")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	heal := f.Bool("heal", false, "repair damaged journals and files from a backup or the province; the station must be stopped")
-	from := f.String("from", "", "with --heal: a backup, or a place of nightly backups")
-	acceptEnd := f.Bool("accept-end", false, "with --heal: let a journal end where its damaged end and everything else ends")
-	acceptLoss := f.Bool("accept-loss", false, "with --heal: give up what no copy has of damaged slips and other files")
-	rejoin := f.Bool("rejoin", false, "of a station restored from a backup: take back what the province has had since; the station must be stopped")
-	branch := f.Bool("branch", false, "show what was written on a restored station before it rejoined, as JSON lines")
-	base := f.String("base", string(installdir.Default()), "directory of the installed tramxa, where a station is looked for when --dir names none")
-	if _, err := f.parse(args, 0); err != nil {
+	asJSON := jsonFlag(f)
+	heal := f.Bool("heal", false, "repair the journals and files from a backup or the hub; stop the station first")
+	from := f.String("from", "", "with --heal: a backup, or a folder of nightly backups")
+	acceptEnd := f.Bool("accept-end", false, "with --heal: drop the damaged end of a journal if no source has those records")
+	acceptLoss := f.Bool("accept-loss", false, "with --heal: give up damaged slips and other files that no backup has")
+	rejoin := f.Bool("rejoin", false, "after a restore, fetch the newer records that the hub has; stop the station first")
+	branch := f.Bool("branch", false, "print the records written between a restore and --rejoin, as JSON lines")
+	base := f.String("base", string(installdir.Default()), "installation directory to search for a station when --dir is not set")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if !f.Changed("dir") && os.Getenv("TRAMXA_DIR") == "" {
+			var err error
+			if *dir, err = stationSomewhere(ctx, *dir, installdir.Base(*base), std); err != nil {
+				return err
+			}
+		}
+		switch {
+		case *heal && !*rejoin && !*branch:
+			return runHeal(ctx, *dir, *from, *acceptEnd, *acceptLoss, *asJSON, std)
+		case *heal || *from != "" || *acceptEnd || *acceptLoss || *rejoin && *branch:
+			return cliout.Usagef("--heal, --rejoin and --branch exclude each other; --from, --accept-end and --accept-loss belong to --heal")
+		case *rejoin:
+			return runRejoin(ctx, *dir, *asJSON, std)
+		case *branch:
+			return runBranch(ctx, *dir, std)
+		}
+		var d station.Diagnosis
+		err := withStation(ctx, *dir, std, func(c *control.Client) error {
+			var b bytes.Buffer
+			if err := c.Call(ctx, http.MethodPost, "/v1/verify", nil, nil, &b); err != nil {
+				return err
+			}
+			return json.Unmarshal(b.Bytes(), &d)
+		})
+		if errors.Is(err, journal.ErrDamaged) {
+			d, err = examineClosed(ctx, *dir, std)
+		}
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			err = cliout.WriteJSON(std.Out, d)
+		} else {
+			err = showDiagnosis(std.Out, d)
+		}
+		if err == nil && !d.Whole {
+			return hint.New("the station is damaged", "nothing was changed; copy the directory, stop the station, then 'tramxa doctor --heal' brings back what the province or a backup (--from) has")
+		}
 		return err
-	}
-	if !f.given("dir") && os.Getenv("TRAMXA_DIR") == "" {
-		var err error
-		if *dir, err = stationSomewhere(ctx, *dir, installdir.Base(*base), std); err != nil {
-			return err
-		}
-	}
-	switch {
-	case *heal && !*rejoin && !*branch:
-		return runHeal(ctx, *dir, *from, *acceptEnd, *acceptLoss, *asJSON, std)
-	case *heal || *from != "" || *acceptEnd || *acceptLoss || *rejoin && *branch:
-		return cliout.Usagef("--heal, --rejoin and --branch exclude each other; --from, --accept-end and --accept-loss belong to --heal")
-	case *rejoin:
-		return runRejoin(ctx, *dir, *asJSON, std)
-	case *branch:
-		return runBranch(ctx, *dir, std)
-	}
-	var d station.Diagnosis
-	err := stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		var b bytes.Buffer
-		if err := c.Call(ctx, http.MethodPost, "/v1/verify", nil, nil, &b); err != nil {
-			return err
-		}
-		return json.Unmarshal(b.Bytes(), &d)
 	})
-	if errors.Is(err, journal.ErrDamaged) {
-		d, err = examineClosed(ctx, *dir, std)
-	}
-	if err != nil {
-		return err
-	}
-	if *asJSON {
-		err = cliout.WriteJSON(std.Out, d)
-	} else {
-		err = showDiagnosis(std.Out, d)
-	}
-	if err == nil && !d.Whole {
-		return hint.New("the station is damaged", "nothing was changed; copy the directory, stop the station, then 'tramxa doctor --heal' brings back what the province or a backup (--from) has")
-	}
-	return err
 }
 
 // stationSomewhere finds the station of this machine when the directory that is

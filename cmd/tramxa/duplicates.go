@@ -9,37 +9,39 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func runStationDoubles(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station doubles", std)
+func stationDuplicatesCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("doubles", "List persons who may be registered twice, with similarity and reasons", "--dir station")
 	dir := dirFlag(f, "station")
-	lang := f.String("lang", "vi", "vi or en, of the reasons in the table")
-	asJSON := f.Bool("json", false, "answer as JSON, a line a pair")
-	lessSure := f.Bool("less-sure", false, "also list the less sure pairs, after the others")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	var query url.Values
-	if *lessSure {
-		query = url.Values{"less-sure": {"1"}}
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		if *asJSON {
-			return c.Call(ctx, http.MethodGet, "/v1/doubles", query, nil, std.Out)
+	lang := f.String("lang", "vi", "language of the reasons: vi or en")
+	asJSON := f.Bool("json", false, "print one JSON line per pair")
+	lessSure := f.Bool("less-sure", false, "also list pairs with a similarity of 8% to 30% (less_sure in JSON)")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		var query url.Values
+		if *lessSure {
+			query = url.Values{"less-sure": {"1"}}
 		}
-		table := &doublesTable{out: std.Out, lang: *lang}
-		if err := c.Call(ctx, http.MethodGet, "/v1/doubles", query, nil, table); err != nil {
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			if *asJSON {
+				return c.Call(ctx, http.MethodGet, "/v1/doubles", query, nil, std.Out)
+			}
+			table := &doublesTable{out: std.Out, lang: *lang}
+			if err := c.Call(ctx, http.MethodGet, "/v1/doubles", query, nil, table); err != nil {
+				return err
+			}
+			_, err := fmt.Fprintf(std.Out, "pairs: %d\n", table.pairs)
+			if err == nil && *lessSure {
+				_, err = fmt.Fprintf(std.Out, "less sure: %d\n", table.lessSure)
+			}
 			return err
-		}
-		_, err := fmt.Fprintf(std.Out, "pairs: %d\n", table.pairs)
-		if err == nil && *lessSure {
-			_, err = fmt.Fprintf(std.Out, "less sure: %d\n", table.lessSure)
-		}
-		return err
+		})
 	})
 }
 

@@ -11,40 +11,42 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func runStationExport(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station export", std)
+func stationExportCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("export", "Export the register as a table that 'station import' reads", "--out so.xlsx --dir station")
 	dir := dirFlag(f, "station")
-	out := f.String("out", "", "file to write, .xlsx or .csv; one that is there is replaced")
-	as := f.String("as", "", "login of the user whom the file is for; only a head or an officer gets mục II")
-	noHealth := f.Bool("no-health", false, "leave out mục II: methods, pregnancies, children, checks")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	format := strings.ToLower(strings.TrimPrefix(filepath.Ext(*out), "."))
-	if !slices.Contains(tablewriter.Formats, format) {
-		return cliout.Usagef("--out is a file whose name ends in .xlsx or .csv")
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		persons, health, err := exportTo(ctx, c, *out, url.Values{"format": {format}, "as": {*as}, "health": {strconv.FormatBool(!*noHealth)}})
-		if err != nil {
+	out := f.String("out", "", "file to write or replace, .xlsx or .csv")
+	as := f.String("as", "", "login of the user who gets the file; only a head or an officer gets health data")
+	noHealth := f.Bool("no-health", false, "leave out health data (mục II): methods, pregnancies, children, checks")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		format := strings.ToLower(strings.TrimPrefix(filepath.Ext(*out), "."))
+		if !slices.Contains(tablewriter.Formats, format) {
+			return cliout.Usagef("--out is a file whose name ends in .xlsx or .csv")
+		}
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			persons, health, err := exportTo(ctx, c, *out, url.Values{"format": {format}, "as": {*as}, "health": {strconv.FormatBool(!*noHealth)}})
+			if err != nil {
+				return err
+			}
+			if *asJSON {
+				return cliout.WriteJSON(std.Out, map[string]any{"file": *out, "persons": persons, "health": health})
+			}
+			_, err = fmt.Fprintf(std.Out, "%d persons are in %s\nhint: it shows their numbers in full; keep it as you keep the book\n", persons, *out)
+			if err == nil && health {
+				_, err = fmt.Fprintln(std.Out, "hint: it has health data (mục II); --no-health leaves that out")
+			}
 			return err
-		}
-		if *asJSON {
-			return cliout.WriteJSON(std.Out, map[string]any{"file": *out, "persons": persons, "health": health})
-		}
-		_, err = fmt.Fprintf(std.Out, "%d persons are in %s\nhint: it shows their numbers in full; keep it as you keep the book\n", persons, *out)
-		if err == nil && health {
-			_, err = fmt.Fprintln(std.Out, "hint: it has health data (mục II); --no-health leaves that out")
-		}
-		return err
+		})
 	})
 }
 

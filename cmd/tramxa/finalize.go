@@ -12,8 +12,12 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/cmd/internal/cli"
 	"tramxa/localui/stationpages"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -34,63 +38,63 @@ var finalizeNext = map[stationpages.FinalizeState]string{
 
 // finalizeFlags are the flags of 'update finalize' and 'hub finalize'.
 type finalizeFlags struct {
-	*flags
 	to       *string
 	stations *bool
 	asJSON   *bool
 }
 
-func newFinalizeFlags(name string, std cliout.Stdio) finalizeFlags {
-	f := newFlags(name, std)
-	return finalizeFlags{flags: f,
-		to:       f.String("to", "", "folder for the backup; empty: before-level-N beside the nightly backups"),
-		stations: f.Bool("stations", false, "on a hub: also order all stations to finalize"),
-		asJSON:   f.Bool("json", false, "answer as JSON"),
+func newFinalizeFlags(f *pflag.FlagSet) finalizeFlags {
+	return finalizeFlags{
+		to:       f.String("to", "", "folder for the backup (default: before-level-N next to the nightly backups)"),
+		stations: f.Bool("stations", false, "on a hub: also tell all stations to finalize"),
+		asJSON:   jsonFlag(f),
 	}
 }
 
-func runUpdateFinalize(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFinalizeFlags("update finalize", std)
-	baseDir := f.String("base", string(installdir.Default()), "directory that holds data, slots and backups")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	base := installdir.Base(*baseDir)
-	if _, err := os.Stat(filepath.Join(base.Hub(), config.Name)); err == nil {
-		return f.finalizeHub(ctx, base.Hub(), std)
-	}
-	if _, err := os.Stat(base.Station()); err != nil {
-		return hint.Wrap(fmt.Errorf("no installed station or hub: %w", err), "name its directory with --base; a program that is run by hand needs no finalizing")
-	}
-	if *f.stations {
-		return cliout.Usagef("--stations is for a hub")
-	}
-	if err := hubnode.BecomeOwner(*baseDir); err != nil {
-		return err
-	}
-	return stationVerbControl(ctx, base.Station(), std, func(c *control.Client) error {
-		return postFinalize(ctx, f, c, std.Out, func(a station.FinalizeAnswer) {
-			sayFinalized(std.Out, a.Level, a.Backup)
-			if a.Level < a.Newest {
-				say(std.Out, i18n.Text{
-					Vi: fmt.Sprintf("Mức %d còn chờ máy chủ tỉnh. Khi tỉnh hoàn tất, hãy làm lại.", a.Newest),
-					En: fmt.Sprintf("level %d waits for the province's hub; finalize again after it.", a.Newest)})
-			}
+func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("finalize", "Take a verified backup, give up rollback and enable the new features")
+	cmd.Long = `Finalize the hub before its stations.`
+	opts := newFinalizeFlags(f)
+	baseDir := baseFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		base := installdir.Base(*baseDir)
+		if _, err := os.Stat(filepath.Join(base.Hub(), config.Name)); err == nil {
+			return opts.finalizeHub(ctx, base.Hub(), std)
+		}
+		if _, err := os.Stat(base.Station()); err != nil {
+			return hint.Wrap(fmt.Errorf("no installed station or hub: %w", err), "name its directory with --base; a program that is run by hand needs no finalizing")
+		}
+		if *opts.stations {
+			return cliout.Usagef("--stations is for a hub")
+		}
+		if err := hubnode.BecomeOwner(*baseDir); err != nil {
+			return err
+		}
+		return withStation(ctx, base.Station(), std, func(c *control.Client) error {
+			return postFinalize(ctx, opts, c, std.Out, func(a station.FinalizeAnswer) {
+				sayFinalized(std.Out, a.Level, a.Backup)
+				if a.Level < a.Newest {
+					say(std.Out, i18n.Text{
+						Vi: fmt.Sprintf("Mức %d còn chờ máy chủ tỉnh. Khi tỉnh hoàn tất, hãy làm lại.", a.Newest),
+						En: fmt.Sprintf("level %d waits for the province's hub; finalize again after it.", a.Newest)})
+				}
+			})
 		})
 	})
 }
 
-func runHubFinalize(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFinalizeFlags("hub finalize", std)
-	dir := dirFlag(f.flags, "hub node")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	return f.finalizeHub(ctx, *dir, std)
+func hubFinalizeCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("finalize", "Back up, give up rollback and raise the data level", "--stations --dir hub")
+	cmd.Long = `Update all nodes first.`
+	opts := newFinalizeFlags(f)
+	dir := dirFlag(f, "hub node")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return opts.finalizeHub(ctx, *dir, std)
+	})
 }
 
 func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std cliout.Stdio) error {
-	return withControl(ctx, dir, hubOpener(dir), func(c *control.Client) error {
+	return withHub(ctx, dir, func(c *control.Client) error {
 		return postFinalize(ctx, f, c, std.Out, func(a hubnode.FinalizeAnswer) {
 			sayFinalized(std.Out, a.InForce, a.Backup)
 			next := i18n.Text{Vi: "Các trạm đã cập nhật giờ có thể hoàn tất. Thêm --stations để các trạm tự làm.",

@@ -1,54 +1,61 @@
 package main
 
 import (
-	"errors"
-	"flag"
-	"io"
+	"cmp"
+	"os"
+	"os/user"
 	"strings"
 
-	"tramxa/appliance/lib/hint"
+	"github.com/spf13/pflag"
+
+	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 )
 
-// flags is a flag set of one verb whose errors are wrong use, not a crash.
-type flags struct {
-	*flag.FlagSet
-	io cliout.Stdio
+const jsonUsage = "print JSON"
+
+func jsonFlag(f *pflag.FlagSet) *bool { return f.Bool("json", false, jsonUsage) }
+
+// dirFlag defines --dir, the data directory of a station or hub node.
+func dirFlag(f *pflag.FlagSet, of string) *string {
+	return f.String("dir", cmp.Or(os.Getenv("TRAMXA_DIR"), "tramxa-data"), "data directory of the "+of)
 }
 
-func newFlags(name string, std cliout.Stdio) *flags {
-	fs := flag.NewFlagSet("tramxa "+name, flag.ContinueOnError)
-	fs.SetOutput(io.Discard) // parse says it once, as every other error is said
-	return &flags{FlagSet: fs, io: std}
+func baseFlag(f *pflag.FlagSet) *string {
+	return f.String("base", string(installdir.Default()), "installation directory, which holds data, program versions and backups")
 }
 
-// given says whether a flag stands on the command line.
-func (f *flags) given(name string) (is bool) {
-	f.Visit(func(g *flag.Flag) { is = is || g.Name == name })
-	return is
-}
-
-// parse reads args and demands exactly n words after the flags; n < 0 leaves
-// the number to the verb. Flags may stand before and after the words.
-func (f *flags) parse(args []string, n int) ([]string, error) {
-	var words []string
-	for {
-		if err := f.Parse(args); err != nil {
-			if errors.Is(err, flag.ErrHelp) {
-				f.SetOutput(f.io.Out)
-				f.Usage()
-				return nil, cliout.ErrHelp
-			}
-			return nil, &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "'"+f.Name()+" --help' lists the flags")}
+// byFlag defines --by and returns a function that reports its value. The default is looked
+// up only then, because that can be slow on Windows.
+func byFlag(f *pflag.FlagSet) func() string {
+	by := f.String("by", "", "operator name to record (default: the current system user)")
+	return func() string {
+		if f.Changed("by") {
+			return *by
 		}
-		if f.NArg() == 0 {
-			break
+		if u, err := user.Current(); err == nil && u.Username != "" {
+			return u.Username[:min(len(u.Username), 64)]
 		}
-		words = append(words, f.Arg(0))
-		args = f.Args()[1:]
+		return "operator"
 	}
-	if n >= 0 && len(words) != n {
-		return nil, cliout.Usagef("%s takes %d words beside its flags, %d given", strings.TrimPrefix(f.Name(), "tramxa "), n, len(words))
+}
+
+// onlyFlags rejects all flags but --dir and --json, which a command would otherwise ignore.
+func onlyFlags(f *pflag.FlagSet, command string) (err error) {
+	f.VisitAll(func(g *pflag.Flag) {
+		if g.Changed && g.Name != "dir" && g.Name != "json" {
+			err = cliout.Usagef("%s does not take --%s", command, g.Name)
+		}
+	})
+	return err
+}
+
+// splitList returns the non-empty items of a comma-separated list.
+func splitList(list string) (items []string) {
+	for item := range strings.SplitSeq(list, ",") {
+		if item = strings.TrimSpace(item); item != "" {
+			items = append(items, item)
+		}
 	}
-	return words, nil
+	return items
 }

@@ -6,31 +6,31 @@ import (
 	"io"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/access"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func hubAccessVerb() verb {
-	return verb{name: "access", args: "list|confirm KIND [KEY…]|revoke KIND KEY… [--why TEXT] --dir D [--json]",
-		about: "after a restore: list the suspended accounts, tokens, invitations and open data, and confirm or revoke them", run: runHubAccess}
-}
-
-func runHubAccess(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub access", std)
-	c := sharingCall{dirFlag(f, "hub node"), f.Bool("json", false, "answer as JSON"), std.Out}
-	why := f.String("why", "", "the reason, for the audit trail")
-	words, err := f.parse(args, -1)
-	switch {
-	case err != nil:
-	case len(words) == 0 || len(words) == 1 && words[0] == "list":
-		_, err = tellSharing(ctx, c, "access/list", nil, showAccess)
-	case len(words) >= 2 && (words[0] == "confirm" || words[0] == "revoke"):
-		_, err = tellSharing(ctx, c, "access/"+words[0], hubnode.AccessRequest{Kind: access.Kind(words[1]), Keys: words[2:], Why: *why}, showAccess)
-	default:
-		err = cliout.Usagef("hub access takes: list, confirm KIND [KEY…], or revoke KIND KEY…; for example 'hub access confirm account lan'")
-	}
-	return err
+func hubAccessCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("access", "Review accounts, tokens and other access after a restore")
+	c := newHubCall(f, std)
+	why := f.String("why", "", "reason to record in the audit log")
+	cli.FlagsOf(f, "confirm revoke", "why")
+	cli.Default(cli.Sub(cmd, "list", "List what is suspended or needs review", "--dir hub", func(ctx context.Context, _ []string) error {
+		return callAndPrint(ctx, c, "access/list", nil, showAccess)
+	}))
+	cli.Sub(cmd, "confirm KIND [KEY...]", "Reactivate suspended access, or record a review",
+		"account lan --dir hub", func(ctx context.Context, args []string) error {
+			return callAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
+		}).Long = "KIND is account, token or opendata, with keys; or stations, phones, dhis2, alerts or signers, to record their review."
+	cli.Sub(cmd, "revoke KIND [KEY...]", "Revoke a suspended account, token, opendata year or invitation",
+		"account lan --dir hub", func(ctx context.Context, args []string) error {
+			return callAndPrint(ctx, c, "access/revoke", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
+		})
+	return cmd
 }
 
 // stepsAfterRestore tells the operator how to get into a restored hub.

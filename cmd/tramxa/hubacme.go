@@ -1,56 +1,55 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/acmecert"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
 
-func hubACMEVerb() verb {
-	return verb{name: "acme", args: "status|start --directory URL --agree-tos [--email ADDRESS] [--name NAME,…] [--roots FILE]|renew|stop --dir D [--json]",
-		about: "obtain and renew the public certificate for all nodes", run: runHubACME}
-}
-
-func runHubACME(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub acme", std)
+func hubACMECommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("acme", "Obtain and renew the public certificate for all nodes")
 	dir := dirFlag(f, "hub node")
 	var s acmecert.Settings
-	f.StringVar(&s.Directory, "directory", "", "start: URL of the CA's ACME directory; there is no default")
-	f.StringVar(&s.Email, "email", "", "start: contact address for the CA")
-	names := f.String("name", "", "start: DNS names, separated by commas; default: the names of the phones' site")
-	roots := f.String("roots", "", "start: PEM file that verifies the directory's HTTPS, for a private CA")
-	agreed := f.Bool("agree-tos", false, "start: accept the CA's terms of service")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
+	f.StringVar(&s.Directory, "directory", "", "URL of the CA's ACME directory (required)")
+	f.StringVar(&s.Email, "email", "", "contact address for the CA")
+	names := f.String("name", "", "comma-separated DNS names (default: those of the phones' site)")
+	roots := f.String("roots", "", "PEM file with the root certificates of a private CA's directory")
+	agreed := f.Bool("agree-tos", false, "accept the CA's terms of service")
+	asJSON := jsonFlag(f)
+	cli.FlagsOf(f, "start", "directory", "email", "name", "roots", "agree-tos")
+	withoutFlags := func(name string) cli.Action {
+		return func(ctx context.Context, _ []string) error {
+			if err := onlyFlags(f, name); err != nil {
+				return err
+			}
+			return postToHub(ctx, *dir, "/v1/acme/"+name, nil, s, *asJSON, std.Out, showACME)
+		}
 	}
-	command := cmp.Or(strings.Join(words, " "), "status")
-	switch command {
-	case "start":
-		if s.Directory == "" || !*agreed {
-			return cliout.Usagef("name the CA with --directory URL, read its terms of service and accept them with --agree-tos")
-		}
-		if err := completeACME(&s, *dir, *names, *roots); err != nil {
-			return err
-		}
-	case "status", "renew", "stop":
-		if err := onlyFlags(f, command); err != nil {
-			return err
-		}
-	default:
-		return cliout.Usagef("hub acme takes one of: status, start, renew, stop")
-	}
-	return postToHub(ctx, *dir, "/v1/acme/"+command, nil, s, *asJSON, std.Out, showACME)
+	cli.Default(cli.Sub(cmd, "status", "Show the certificate; exit with 1 after a failed attempt", "--dir hub", withoutFlags("status")))
+	cli.Sub(cmd, "start", "Obtain a certificate and keep renewing it",
+		"--directory https://ca.example/acme/directory --agree-tos --dir hub", func(ctx context.Context, _ []string) error {
+			if s.Directory == "" || !*agreed {
+				return cliout.Usagef("name the CA with --directory URL, read its terms of service and accept them with --agree-tos")
+			}
+			if err := completeACME(&s, *dir, *names, *roots); err != nil {
+				return err
+			}
+			return postToHub(ctx, *dir, "/v1/acme/start", nil, s, *asJSON, std.Out, showACME)
+		})
+	cli.Sub(cmd, "renew", "Order a new certificate now", "--dir hub", withoutFlags("renew"))
+	cli.Sub(cmd, "stop", "Stop renewing the certificate", "--dir hub", withoutFlags("stop"))
+	return cmd
 }
 
 // completeACME fills in the names and the roots.

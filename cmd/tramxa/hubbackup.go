@@ -16,8 +16,12 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/backups"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/staff"
@@ -28,32 +32,36 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-func hubBackupVerb() verb {
-	return verb{name: "backup", args: "--to PLACE|verify FROM|code --dir D [--ca FILE] [--copy N] [--key FILE|--code] [--json]",
-		about: "copy the whole hub into a folder on another disk, sealed, and prove the copy by restoring it; verify: prove a copy again; code: make the recovery code that opens the copies and show it once", run: runHubBackup}
-}
-
-func runHubBackup(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub backup", std)
+func hubBackupCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("backup", "Write an encrypted backup of the hub and verify it by restoring it", "--to /mnt/backup --dir hub")
 	dir := dirFlag(f, "hub node")
 	to := f.String("to", "", "folder on another disk")
-	ca := f.String("ca", "", "with code: file with the hub's authority, to be in the copies, sealed; without it, keep it safe by other means")
+	ca := f.String("ca", "", "key file of the hub's certificate authority, to include in backups, encrypted; otherwise keep it safe yourself")
 	want := hubKeyFlags(f, std)
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	want.dir = *dir
-	switch {
-	case len(words) == 2 && words[0] == "verify" && *to == "" && *ca == "":
-		return verifyHubCopy(ctx, words[1], *want, *asJSON, std)
-	case len(words) == 1 && words[0] == "code" && *to == "":
-		return newHubCode(*dir, *ca, *asJSON, std)
-	case len(words) == 0 && *to != "" && *ca == "":
+	asJSON := jsonFlag(f)
+	cli.FlagsOf(f, "backup", "to")
+	cli.FlagsOf(f, "code", "ca")
+	cli.FlagsOf(f, "verify", "copy", "key", "code")
+	errUsage := cliout.Usagef("hub backup takes --to PLACE, 'verify FROM', or 'code'")
+	cli.Sub(cmd, "verify FROM", "Verify a backup again", "/mnt/backup --dir hub", func(ctx context.Context, args []string) error {
+		if want.dir = *dir; *to != "" || *ca != "" {
+			return errUsage
+		}
+		return verifyHubCopy(ctx, args[0], *want, *asJSON, std)
+	})
+	cli.Sub(cmd, "code", "Create the recovery code for backups and print it once",
+		"--ca ca.key --dir hub", func(_ context.Context, _ []string) error {
+			if *to != "" {
+				return errUsage
+			}
+			return newHubCode(*dir, *ca, *asJSON, std)
+		})
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if *to == "" || *ca != "" {
+			return errUsage
+		}
 		return hubBackupTo(ctx, *to, *dir, *asJSON, std)
-	}
-	return cliout.Usagef("hub backup takes --to PLACE, 'verify FROM', or 'code'")
+	})
 }
 
 func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio) error {
@@ -149,11 +157,11 @@ type hubKeysWanted struct {
 	in     io.Reader
 }
 
-func hubKeyFlags(f *flags, std cliout.Stdio) *hubKeysWanted {
+func hubKeyFlags(f *pflag.FlagSet, std cliout.Stdio) *hubKeysWanted {
 	k := &hubKeysWanted{in: std.In}
-	f.IntVar(&k.number, "copy", 0, "number of the copy; 0: the newest")
-	f.StringVar(&k.file, "key", "", "the file "+hubbackup.KeyName+" of the node that made the copy")
-	f.BoolVar(&k.code, "code", false, "the recovery code opens the copy; it is read from the standard input")
+	f.IntVar(&k.number, "copy", 0, "number of the backup (default: the newest)")
+	f.StringVar(&k.file, "key", "", "the file "+hubbackup.KeyName+" of the node that made the backup")
+	f.BoolVar(&k.code, "code", false, "read the recovery code from standard input and decrypt the backup with it")
 	return k
 }
 

@@ -9,50 +9,67 @@ import (
 	"net/http"
 	"os"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/tablereader"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/borders"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func runHubBorders(ctx context.Context, args []string, std cliout.Stdio) error {
-	c := newMonthsCall("hub borders", std)
+func hubBordersCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("borders", "Record mergers, splits and renamings of communes")
+	c := newQueryCall(f, std)
 	var o borders.Order
 	var station stationList
-	c.pass("on", "the first day of a change, or the day to list, such as 2026-07-01")
-	c.StringVar(&o.To, "to", "", "the commune afterwards: its code, with kind and name if they are new")
-	c.StringVar(&o.Source, "source", "", "the resolution")
-	c.Var(&station, "station", "in whose book the list is, where the commune has several")
-	listFile := c.String("list", "", "text or Excel file: a hamlet, an area (3) or a household (3-12) on each line, or columns Địa bàn and Hộ số")
-	preview := c.Bool("preview", false, "show the change, and write nothing")
-	words, err := c.parse(args, -1)
-	switch {
-	case err != nil:
-		return err
-	case len(words) == 0 || len(words) == 1 && words[0] == "list":
-		return askMonths(ctx, c, http.MethodGet, "/v1/borders", showBorders)
-	case words[0] == "remove" && *preview:
-		return cliout.Usagef("--preview goes with merge, split and rename")
-	case len(words) == 2 && words[0] == "remove":
-		c.query.Set("id", words[1])
-		return askMonths(ctx, c, http.MethodDelete, "/v1/borders", func(w io.Writer, _ any) { fmt.Fprintln(w, "taken back:", words[1]) })
-	case len(words) < 2 || o.To == "" || !c.query.Has("on") || len(station) > 1:
-		return cliout.Usagef("hub borders takes: list, remove ID, or merge, split or rename with codes, --to and --on")
+	c.pass("on", "first `day` of the change, or the day to list, such as 2026-07-01")
+	f.StringVar(&o.To, "to", "", "resulting commune: its code, followed by kind and name if they are new")
+	f.StringVar(&o.Source, "source", "", "resolution that orders the change")
+	f.Func("station", "`number` of the station whose households are listed, if the commune has several", station.Set)
+	listFile := f.String("list", "", "text or Excel file: a hamlet, an area (3) or a household (3-12) on each line, or columns Địa bàn and Hộ số")
+	preview := f.Bool("preview", false, "show the change and write nothing")
+	cli.FlagsOf(f, "merge split rename", "to", "source", "station", "list", "preview")
+	cli.Default(cli.Sub(cmd, "list", "List the communes on a day, and all changes",
+		"--on 2026-07-01 --dir hub", func(ctx context.Context, _ []string) error {
+			return queryHub(ctx, c, http.MethodGet, "/v1/borders", showBorders)
+		}))
+	change := func(kind borders.Kind) cli.Action {
+		return func(ctx context.Context, args []string) error {
+			if o.To == "" || !c.query.Has("on") || len(station) > 1 {
+				return cliout.Usagef("hub borders %s needs --to and --on, and takes at most one --station", kind)
+			}
+			if o.Kind, o.From, o.Day = kind, args, c.query.Get("on"); len(station) == 1 {
+				o.Station = station[0]
+			}
+			return changeBorders(ctx, c.hubCall, o, *listFile, *preview)
+		}
 	}
-	if o.Kind, o.From, o.Day = borders.Kind(words[0]), words[1:], c.query.Get("on"); len(station) == 1 {
-		o.Station = station[0]
-	}
-	result := borderResult{Preview: *preview}
-	if *listFile != "" {
-		list, err := readBorderList(*listFile)
+	cli.Sub(cmd, "merge CODE...", "Merge communes", "23764 23767 --to 23764 --on 2026-07-01 --dir hub", change("merge"))
+	cli.Sub(cmd, "split CODE...", "Move the listed households to another commune", "23764 --list ho.xlsx --to 23767 --on 2026-07-01 --dir hub", change("split"))
+	cli.Sub(cmd, "rename CODE...", "Change the name or kind of a commune", "23764 --to '23764 Phường Ia Grai' --on 2026-07-01 --dir hub", change("rename"))
+	cli.Sub(cmd, "remove ID", "Undo a change; 'list' shows its ID", "ID --dir hub", func(ctx context.Context, args []string) error {
+		if *preview {
+			return cliout.Usagef("--preview goes with merge, split and rename")
+		}
+		c.query.Set("id", args[0])
+		return queryHub(ctx, c, http.MethodDelete, "/v1/borders", func(w io.Writer, _ any) { fmt.Fprintln(w, "taken back:", args[0]) })
+	})
+	return cmd
+}
+
+func changeBorders(ctx context.Context, c hubCall, o borders.Order, listFile string, preview bool) error {
+	result := borderResult{Preview: preview}
+	if listFile != "" {
+		list, err := readBorderList(listFile)
 		if err != nil {
 			return err
 		}
 		o.List, result.Review = list.String(), &list.Review
 	}
 	path := "/v1/borders"
-	if *preview {
+	if preview {
 		path += "/preview"
 	}
 	body, err := json.Marshal(o)
@@ -60,7 +77,7 @@ func runHubBorders(ctx context.Context, args []string, std cliout.Stdio) error {
 		return err
 	}
 	var out bytes.Buffer
-	err = withControl(ctx, *c.dir, hubOpener(*c.dir), func(node *control.Client) error {
+	err = withHub(ctx, *c.dir, func(node *control.Client) error {
 		return node.Call(ctx, http.MethodPost, path, nil, bytes.NewReader(body), &out)
 	})
 	if err != nil {
@@ -70,9 +87,9 @@ func runHubBorders(ctx context.Context, args []string, std cliout.Stdio) error {
 		return err
 	}
 	if *c.asJSON {
-		return cliout.WriteJSON(std.Out, result)
+		return cliout.WriteJSON(c.out, result)
 	}
-	result.show(std.Out)
+	result.show(c.out)
 	return nil
 }
 

@@ -7,36 +7,42 @@ import (
 	"os"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/dhis2"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func runHubDHIS2(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub dhis2", std)
-	c := sharingCall{dirFlag(f, "hub node"), f.Bool("json", false, "answer as JSON"), std.Out}
+func hubDHIS2Command(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("dhis2", "Export the communes' reports to DHIS2")
+	c := newHubCall(f, std)
 	var p hubnode.PushOrder
-	f.StringVar(&p.Period, "period", "", "2026-03, 2026-Q1 or 2026; none: last month")
-	f.StringVar(&p.Address, "to", "", "with push: the https address of DHIS2; none: that of last time")
-	f.BoolVar(&p.DryRun, "dry-run", false, "with push: DHIS2 checks and saves nothing")
-	words, err := f.parse(args, -1)
-	switch do := strings.Join(words, " "); {
-	case err != nil:
-		return err
-	case do == "mapping":
-		_, err = tellSharing(ctx, c, "dhis2/mapping", nil, func(w io.Writer, m dhis2.Mapping) error { return m.Write(w, "csv") })
-		return err
-	case len(words) == 2 && words[0] == "import":
-		return importMapping(ctx, c, words[1])
-	case do == "file":
+	f.StringVar(&p.Period, "period", "", "2026-03, 2026-Q1 or 2026 (default: last month)")
+	f.StringVar(&p.Address, "to", "", "HTTPS address of DHIS2 (default: the one used last)")
+	f.BoolVar(&p.DryRun, "dry-run", false, "let DHIS2 validate the values without saving them")
+	cli.FlagsOf(f, "file push", "period")
+	cli.FlagsOf(f, "push", "to", "dry-run")
+	cli.Sub(cmd, "mapping", "Print the table of communes and report rows as CSV",
+		"--dir hub > mapping.csv", func(ctx context.Context, _ []string) error {
+			return callAndPrint(ctx, c, "dhis2/mapping", nil, func(w io.Writer, m dhis2.Mapping) error { return m.Write(w, "csv") })
+		})
+	cli.Sub(cmd, "import FILE", "Import that table, filled in with DHIS2 IDs",
+		"mapping.csv --dir hub", func(ctx context.Context, args []string) error {
+			return importMapping(ctx, c, args[0])
+		})
+	cli.Sub(cmd, "file", "Print a period's dataValueSets", "--period 2026-03 --dir hub", func(ctx context.Context, _ []string) error {
 		return writeValueSet(ctx, c, p.Period, std)
-	case do == "push":
-		return pushValueSet(ctx, c, p, std)
-	}
-	return cliout.Usagef("hub dhis2 takes: mapping, import FILE, file, or push")
+	})
+	cli.Sub(cmd, "push", "Send a period's dataValueSets; reads a token or user:password from standard input",
+		"--to https://dhis2.example --dir hub < token.txt", func(ctx context.Context, _ []string) error {
+			return pushValueSet(ctx, c, p, std)
+		})
+	return cmd
 }
 
-func importMapping(ctx context.Context, c sharingCall, name string) error {
+func importMapping(ctx context.Context, c hubCall, name string) error {
 	f, err := os.Open(name)
 	if err != nil {
 		return err
@@ -46,16 +52,15 @@ func importMapping(ctx context.Context, c sharingCall, name string) error {
 	if err != nil {
 		return err
 	}
-	_, err = tellSharing(ctx, c, "dhis2/import", file, func(w io.Writer, m dhis2.Mapping) error {
+	return callAndPrint(ctx, c, "dhis2/import", file, func(w io.Writer, m dhis2.Mapping) error {
 		units, rows := m.Filled()
 		_, err := fmt.Fprintf(w, "the mapping has %d communes and %d rows\n", units, rows)
 		return err
 	})
-	return err
 }
 
-func writeValueSet(ctx context.Context, c sharingCall, period string, std cliout.Stdio) error {
-	set, err := askSharing[hubnode.ValueSet](ctx, c, "dhis2/file", period)
+func writeValueSet(ctx context.Context, c hubCall, period string, std cliout.Stdio) error {
+	set, err := callHub[hubnode.ValueSet](ctx, c, "dhis2/file", period)
 	if err == nil {
 		err = showValueSet(std.Err, set.Export)
 	}
@@ -65,14 +70,17 @@ func writeValueSet(ctx context.Context, c sharingCall, period string, std cliout
 	return cliout.WriteJSON(std.Out, set.File)
 }
 
-func pushValueSet(ctx context.Context, c sharingCall, p hubnode.PushOrder, std cliout.Stdio) (err error) {
+func pushValueSet(ctx context.Context, c hubCall, p hubnode.PushOrder, std cliout.Stdio) (err error) {
 	if !*c.asJSON {
 		fmt.Fprintln(std.Err, "mã truy cập DHIS2 / token or user:password:")
 	}
 	if p.Secret, err = readSecret(std.In); err != nil {
 		return err
 	}
-	e, err := tellSharing(ctx, c, "dhis2/push", p, showValueSet)
+	e, err := callHub[dhis2.Export](ctx, c, "dhis2/push", p)
+	if err == nil {
+		err = printResult(c, e, showValueSet)
+	}
 	if err == nil && e.Outcome.Refused {
 		return cliout.Refusedf("DHIS2 refuses values: mend what it names and push again")
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,43 +10,33 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func hubFeedVerbs() []verb {
-	return []verb{{name: "feed", args: "status|start [--every 15m]|stop|run [--anew]|check|schema [--to URL|-] [--province 52] --dir D [--json]",
-		about: "keep the province's registers in a PostgreSQL database; feed it once; count both sides; print its tables", run: runHubFeed}}
-}
-
-func runHubFeed(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub feed", std)
+func hubFeedCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("feed", "Replicate the province's registers to a PostgreSQL database")
 	c := feedCall{dir: dirFlag(f, "hub node"), out: std.Out}
-	f.StringVar(&c.URL, "to", "", "postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full; - reads it from the standard input; none: as it was started")
-	province := f.String("province", "", "code of the province; none: as it was started")
-	f.BoolVar(&c.Anew, "anew", false, "run: write all rows again")
-	f.BoolVar(&c.asJSON, "json", false, "answer as JSON")
-	every := f.Duration("every", 15*time.Minute, "start: rest between two passes")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	if err := c.read(*province, *every, std.In); err != nil {
-		return err
-	}
-	switch word := cmp.Or(strings.Join(words, " "), "status"); word {
-	case "status", "start", "stop":
-		return callFeed(ctx, c, word, showFeed)
-	case "run":
-		return callFeed(ctx, c, word, showFed)
-	case "check":
-		return callFeed(ctx, c, word, showFeedCounts)
-	case "schema":
-		return c.schema()
-	}
-	return cliout.Usagef("hub feed takes one of: status, start, stop, run, check, schema")
+	f.StringVar(&c.URL, "to", "", "postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, or - to read it from standard input (default: as started)")
+	province := f.String("province", "", "code of the province (default: as started)")
+	f.BoolVar(&c.Anew, "anew", false, "rewrite all rows")
+	f.BoolVar(&c.asJSON, "json", false, jsonUsage)
+	every := f.Duration("every", 15*time.Minute, "interval between passes")
+	cli.FlagsOf(f, "start", "every")
+	cli.FlagsOf(f, "run", "anew")
+	cmd.PersistentPreRunE = func(*cobra.Command, []string) error { return c.read(*province, *every, std.In) }
+	cli.Default(cli.Sub(cmd, "status", "Show the state; exit with 1 if failing, or held after a restore", "--dir hub", feedAction(&c, "status", showFeed)))
+	cli.Sub(cmd, "start", "Start the feed", "--to - --province 52 --dir hub < url.txt", feedAction(&c, "start", showFeed))
+	cli.Sub(cmd, "stop", "Stop the feed", "--dir hub", feedAction(&c, "stop", showFeed))
+	cli.Sub(cmd, "run", "Run one pass now", "--dir hub", feedAction(&c, "run", showFed))
+	cli.Sub(cmd, "check", "Compare the counts of hub and database; exit with 1 if they differ", "--dir hub", feedAction(&c, "check", showFeedCounts))
+	cli.Sub(cmd, "schema", "Print the SQL that creates the tables", "--province 52", func(context.Context, []string) error { return c.schema() })
+	return cmd
 }
 
 // feedCall is the command line of 'hub feed'.
@@ -87,8 +76,10 @@ func (c feedCall) schema() error {
 	return err
 }
 
-func callFeed[T any](ctx context.Context, c feedCall, word string, show func(io.Writer, T) error) error {
-	return postToHub(ctx, *c.dir, "/v1/feed/"+word, nil, c.FeedRequest, c.asJSON, c.out, show)
+func feedAction[T any](c *feedCall, name string, show func(io.Writer, T) error) cli.Action {
+	return func(ctx context.Context, _ []string) error {
+		return postToHub(ctx, *c.dir, "/v1/feed/"+name, nil, c.FeedRequest, c.asJSON, c.out, show)
+	}
 }
 
 func showFeed(w io.Writer, s pgfeed.Status) error {

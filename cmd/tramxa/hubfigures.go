@@ -11,57 +11,38 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"tramxa/appliance/lib/vfs"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubFiguresVerbs() []verb {
-	return []verb{
-		{name: "figures", args: "[--period 2026] [--commune CODE] [--borders DAY] --dir D [--json]", about: "all indicators of the province or a commune, with counts and intervals", run: runHubFigures},
-		{name: "forecast", args: "[--commune CODE] [--borders DAY] --dir D [--json]", about: "persons, first-grade places, screening money and the very old for ten years", run: runHubForecast},
-		{name: "yearbook", args: "--out FILE.pdf|FILE.xlsx [--year 2026] [--commune CODE] [--borders DAY] --dir D [--json]", about: "tables, charts and sentences about a year", run: runHubYearbook},
-		{name: "outlines", args: "FILE [--borders DAY] --dir D [--json]", about: "import the communes' outlines for the map, from GeoJSON or TopoJSON", run: runHubOutlines},
-	}
-}
-
 var figureFlagHelp = map[string]string{
-	"period":  "2026-03, 2026-Q1, 2026 or 2026-01..2026-05; default: the last twelve months that are over",
-	"commune": "code of a commune; default: the whole province",
-	"borders": "the day whose borders the communes have; default: today",
-	"year":    "default: the last one that is over",
-	"out":     "the file to write; it ends with .pdf or .xlsx",
+	"period":  "the `period`: 2026-03, 2026-Q1, 2026 or 2026-01..2026-05 (default: the last twelve full months)",
+	"commune": "`code` of a commune (default: the whole province)",
+	"borders": "use the commune borders of this `day` (default: today)",
+	"year":    "the `year` (default: the last full one)",
+	"out":     "`file` to write, .pdf or .xlsx",
 }
 
-// figuresAsked is the command line of one of these verbs.
-type figuresAsked struct {
-	query  url.Values
-	words  []string
-	dir    string
-	asJSON bool
-}
-
-func askFigures(verb string, args []string, std cliout.Stdio, words int, names ...string) (a figuresAsked, err error) {
-	f := newFlags(verb, std)
-	dir := dirFlag(f, "hub node")
-	f.BoolVar(&a.asJSON, "json", false, "answer as JSON")
-	a.query = url.Values{}
+// figureFlags defines the named flags and returns the query that they fill.
+func figureFlags(f *pflag.FlagSet, names ...string) url.Values {
+	q := url.Values{}
 	for _, name := range names {
-		f.Func(name, figureFlagHelp[name], func(value string) error { a.query.Set(name, value); return nil })
+		f.Func(name, figureFlagHelp[name], func(value string) error { q.Set(name, value); return nil })
 	}
-	a.words, err = f.parse(args, words)
-	a.dir = *dir
-	return a, err
+	return q
 }
 
-func runHubFigures(ctx context.Context, args []string, std cliout.Stdio) error {
-	a, err := askFigures("hub figures", args, std, 0, "period", "commune", "borders")
-	if err != nil {
-		return err
-	}
-	return withControl(ctx, a.dir, hubOpener(a.dir), func(c *control.Client) error {
-		return printOrJSON(ctx, c, "/v1/figures?"+a.query.Encode(), a.asJSON, std.Out, showFigures)
+func hubFiguresCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("figures", "Show all indicators, with counts and confidence intervals", "--period 2026 --dir hub")
+	c, q := newHubCall(f, std), figureFlags(f, "period", "commune", "borders")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/figures?"+q.Encode(), showFigures)
 	})
 }
 
@@ -84,13 +65,11 @@ func showFigures(w io.Writer, a hubnode.FiguresAnswer) error {
 	return t.Flush()
 }
 
-func runHubForecast(ctx context.Context, args []string, std cliout.Stdio) error {
-	a, err := askFigures("hub forecast", args, std, 0, "commune", "borders")
-	if err != nil {
-		return err
-	}
-	return withControl(ctx, a.dir, hubOpener(a.dir), func(c *control.Client) error {
-		return printOrJSON(ctx, c, "/v1/forecast?"+a.query.Encode(), a.asJSON, std.Out, showForecast)
+func hubForecastCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("forecast", "Forecast population, first-grade places, screening costs and the elderly for ten years", "--commune 23764 --dir hub")
+	c, q := newHubCall(f, std), figureFlags(f, "commune", "borders")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/forecast?"+q.Encode(), showForecast)
 	})
 }
 
@@ -103,40 +82,38 @@ func showForecast(w io.Writer, a hubnode.ForecastAnswer) error {
 	return t.Flush()
 }
 
-func runHubYearbook(ctx context.Context, args []string, std cliout.Stdio) error {
-	a, err := askFigures("hub yearbook", args, std, 0, "out", "year", "commune", "borders")
-	if err != nil {
+func hubYearbookCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("yearbook", "Write a year's tables, charts and summary to a file", "--out nien-giam.pdf --dir hub")
+	c, q := newHubCall(f, std), figureFlags(f, "out", "year", "commune", "borders")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		name := q.Get("out")
+		ending := strings.ToLower(filepath.Ext(name))
+		if ending != ".pdf" && ending != ".xlsx" {
+			return cliout.Usagef("--out names a file that ends with .pdf or .xlsx")
+		}
+		q.Set("format", ending[1:])
+		var file bytes.Buffer
+		err := withHub(ctx, *c.dir, func(node *control.Client) error {
+			return node.Call(ctx, http.MethodGet, "/v1/yearbook", q, nil, &file)
+		})
+		if err != nil {
+			return err
+		}
+		if err := vfs.WriteOutputFile(name, file.Bytes(), 0o644); err != nil {
+			return err
+		}
+		if *c.asJSON {
+			return cliout.WriteJSON(std.Out, map[string]any{"file": name, "bytes": file.Len()})
+		}
+		_, err = fmt.Fprintln(std.Out, "the yearbook is in", name)
 		return err
-	}
-	name := a.query.Get("out")
-	ending := strings.ToLower(filepath.Ext(name))
-	if ending != ".pdf" && ending != ".xlsx" {
-		return cliout.Usagef("--out names a file that ends with .pdf or .xlsx")
-	}
-	a.query.Set("format", ending[1:])
-	var file bytes.Buffer
-	err = withControl(ctx, a.dir, hubOpener(a.dir), func(c *control.Client) error {
-		return c.Call(ctx, http.MethodGet, "/v1/yearbook", a.query, nil, &file)
 	})
-	if err != nil {
-		return err
-	}
-	if err := vfs.WriteOutputFile(name, file.Bytes(), 0o644); err != nil {
-		return err
-	}
-	if a.asJSON {
-		return cliout.WriteJSON(std.Out, map[string]any{"file": name, "bytes": file.Len()})
-	}
-	_, err = fmt.Fprintln(std.Out, "the yearbook is in", name)
-	return err
 }
 
-func runHubOutlines(ctx context.Context, args []string, std cliout.Stdio) error {
-	a, err := askFigures("hub outlines", args, std, 1, "borders")
-	if err != nil {
-		return err
-	}
-	return withControl(ctx, a.dir, hubOpener(a.dir), func(c *control.Client) error {
-		return sendFile(ctx, c, "/v1/outlines", a.query, a.words[0], std.Out)
+func hubOutlinesCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("outlines FILE", "Import the communes' outlines for the map from GeoJSON or TopoJSON", "xa.geojson --dir hub")
+	c, q := newHubCall(f, std), figureFlags(f, "borders")
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		return c.postFile(ctx, "/v1/outlines", q, args[0])
 	})
 }

@@ -1,86 +1,51 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"text/tabwriter"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/hub"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubMemberVerb() verb {
-	return verb{name: "member", args: "list|add ID=RAFT,LINK|remove ID|replace OLD ID=RAFT,LINK --dir D [--json]",
-		about: "the nodes of the hub: let a new one in, take one out, put a new one in the place of one whose disk is lost", run: runHubMember}
+func hubMemberCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("member", "Add, remove and replace the hub's nodes")
+	c := newHubCall(f, std)
+	cli.Default(cli.Sub(cmd, "list", "List the nodes and their state", "--dir hub", func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/members", showMembers)
+	}))
+	cli.Sub(cmd, "add ID=RAFT,LINK", "Add a running node with an empty disk; it receives the state, then votes",
+		"n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
+			return addMember(ctx, c, args[0], url.Values{})
+		})
+	cli.Sub(cmd, "remove ID", "Remove a node permanently; refused if the rest would have no majority",
+		"n3 --dir hub", func(ctx context.Context, args []string) error {
+			return postQuery(ctx, c, "/v1/members", url.Values{"remove": args}, showMemberDone)
+		})
+	cli.Sub(cmd, "replace OLD ID=RAFT,LINK", "Replace a node whose disk is lost",
+		"n3 n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
+			return addMember(ctx, c, args[1], url.Values{"remove": {args[0]}})
+		})
+	return cmd
 }
 
-func runHubMember(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub member", std)
-	dir := dirFlag(f, "hub node")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	if len(words) == 0 {
-		words = []string{"list"}
-	}
-	q, err := memberQuery(words)
-	if err != nil {
-		return err
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		if q == nil {
-			return printOrJSON(ctx, c, "/v1/members", *asJSON, std.Out, showMembers)
-		}
-		if *asJSON {
-			return c.Call(ctx, http.MethodPost, "/v1/members", q, nil, std.Out)
-		}
-		var out bytes.Buffer
-		var done hubnode.MemberDone
-		if err := c.Call(ctx, http.MethodPost, "/v1/members", q, nil, &out); err != nil {
-			return err
-		}
-		if err := json.Unmarshal(out.Bytes(), &done); err != nil {
-			return err
-		}
-		return showMemberDone(std.Out, done)
-	})
-}
-
-// memberQuery reads the words after 'hub member'; nil is the list.
-func memberQuery(words []string) (url.Values, error) {
-	q := url.Values{}
-	node := ""
-	switch {
-	case words[0] == "list" && len(words) == 1:
-		return nil, nil
-	case words[0] == "remove" && len(words) == 2:
-		q.Set("remove", words[1])
-		return q, nil
-	case words[0] == "add" && len(words) == 2:
-		node = words[1]
-	case words[0] == "replace" && len(words) == 3:
-		q.Set("remove", words[1])
-		node = words[2]
-	default:
-		return nil, cliout.Usagef("hub member takes: list, add ID=RAFT,LINK, remove ID, or replace OLD ID=RAFT,LINK")
-	}
+// addMember adds node, given as ID=RAFT,LINK, to the request q and sends it.
+func addMember(ctx context.Context, c hubCall, node string, q url.Values) error {
 	var p peerList
 	if err := p.Set(node); err != nil {
-		return nil, cliout.Usagef("%v", err)
+		return cliout.Usagef("%v", err)
 	}
 	q.Set("id", p[0].ID)
 	q.Set("raft", p[0].Raft)
 	q.Set("link", p[0].Link)
-	return q, nil
+	return postQuery(ctx, c, "/v1/members", q, showMemberDone)
 }
 
 func showMemberDone(w io.Writer, d hubnode.MemberDone) error {

@@ -1,50 +1,40 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/monitor"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubMonitorVerbs() []verb {
-	return []verb{
-		{name: "metrics", args: "[--listen ADDRESS|none] --dir D [--json]", about: "show or change the address of this node's Prometheus metrics", run: runHubMetrics},
-		{name: "alerts", args: "list|email --smtp HOST:PORT --from A --to A,… [--user U] [--tls MODE]|webhook URL|-|off email|webhook|test|rules --dir D [--json]",
-			about: "list alerts; choose where all nodes send them; send a test alert; print the Prometheus rules", run: runHubAlerts},
-	}
-}
-
-func runHubMetrics(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub metrics", std)
+func hubMetricsCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("metrics", "Show or change the address of this node's Prometheus metrics", "--listen 10.52.0.11:8493 --dir hub")
 	dir := dirFlag(f, "hub node")
-	listen := f.String("listen", "", "serve /metrics at this address on the internal network, such as 10.52.0.11:8493; none: turn them off")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	switch *listen {
-	case "":
-		return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/metrics", *asJSON, std.Out, showMetrics)
-		})
-	case "none":
-		*listen = ""
-	}
-	return postToHub(ctx, *dir, "/v1/metrics", url.Values{"listen": {*listen}}, nil, *asJSON, std.Out, showMetrics)
+	listen := f.String("listen", "", "serve /metrics at this internal address, such as 10.52.0.11:8493; none turns metrics off")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		switch *listen {
+		case "":
+			return withHub(ctx, *dir, func(c *control.Client) error {
+				return printOrJSON(ctx, c, "/v1/metrics", *asJSON, std.Out, showMetrics)
+			})
+		case "none":
+			*listen = ""
+		}
+		return postToHub(ctx, *dir, "/v1/metrics", url.Values{"listen": {*listen}}, nil, *asJSON, std.Out, showMetrics)
+	})
 }
 
 func showMetrics(w io.Writer, m hubnode.MetricsAnswer) (err error) {
@@ -59,77 +49,57 @@ func showMetrics(w io.Writer, m hubnode.MetricsAnswer) (err error) {
 	return err
 }
 
-func runHubAlerts(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub alerts", std)
-	dir := dirFlag(f, "hub node")
+func hubAlertsCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("alerts", "Show alerts and choose where all nodes send them")
+	c := newHubCall(f, std)
 	var email monitor.Email
-	f.StringVar(&email.Server, "smtp", "", "email: the mail server, as HOST:PORT")
-	f.StringVar(&email.From, "from", "", "email: the sender's address")
-	to := f.String("to", "", "email: the recipients, separated by commas")
-	f.StringVar(&email.User, "user", "", "email: login at the mail server; the password is read from the standard input")
-	f.StringVar(&email.TLS, "tls", "", "email: starttls, tls or none; default: tls on port 465, none on loopback, otherwise starttls")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	command := cmp.Or(strings.Join(words, " "), "list")
-	receiver := monitor.Receiver{}
-	if len(words) == 2 && words[0] == monitor.WebhookChannel {
-		command, receiver.Webhook = words[0], monitor.Webhook(words[1])
-	}
-	if command != monitor.EmailChannel {
-		if err := onlyFlags(f, "this command"); err != nil {
-			return err
+	f.StringVar(&email.Server, "smtp", "", "mail server, as HOST:PORT")
+	f.StringVar(&email.From, "from", "", "sender's address")
+	to := f.String("to", "", "comma-separated recipients")
+	f.StringVar(&email.User, "user", "", "login at the mail server; the password is read from standard input")
+	f.StringVar(&email.TLS, "tls", "", "starttls, tls or none (default: tls on port 465, none on loopback, otherwise starttls)")
+	cli.FlagsOf(f, "email", "smtp", "from", "to", "user", "tls")
+	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) error {
+		if sub.Name() == monitor.EmailChannel {
+			return nil
 		}
+		return onlyFlags(f, "this command")
 	}
-	switch command {
-	case "rules":
-		return showRules(std.Out, *asJSON)
-	case "list":
-		return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/alerts", *asJSON, std.Out, showAlerts)
+	cli.Default(cli.Sub(cmd, "list", "List alerts and receivers", "--dir hub", func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/alerts", showAlerts)
+	}))
+	cli.Sub(cmd, "email", "Send alerts by email",
+		"--smtp mail.example:587 --from hub@example.org --to it@example.org --dir hub", func(ctx context.Context, _ []string) error {
+			if email.To = splitList(*to); email.User != "" {
+				var err error
+				if email.Password, err = readSecret(std.In); err != nil {
+					return err
+				}
+			}
+			return postToHub(ctx, *c.dir, "/v1/alerts/receiver", nil, monitor.Receiver{Email: &email}, *c.asJSON, std.Out, showReceivers)
 		})
-	case "test":
-		return postToHub(ctx, *dir, "/v1/alerts/test", nil, nil, *asJSON, std.Out, showAlertTest)
-	case "off " + monitor.EmailChannel, "off " + monitor.WebhookChannel:
-		return postToHub(ctx, *dir, "/v1/alerts/off", url.Values{"channel": {words[1]}}, nil, *asJSON, std.Out, showReceivers)
-	case monitor.EmailChannel:
-		if receiver.Email, email.To = &email, splitList(*to); email.User != "" {
-			email.Password, err = readSecret(std.In)
+	cli.Sub(cmd, "webhook URL", "Post alerts as JSON to URL; - reads the URL from standard input",
+		"- --dir hub < url.txt", func(ctx context.Context, args []string) error {
+			if args[0] == "-" {
+				line, _ := readSecret(std.In) // the node rejects an empty URL
+				args[0] = strings.TrimSpace(line)
+			}
+			return postToHub(ctx, *c.dir, "/v1/alerts/receiver", nil, monitor.Receiver{Webhook: monitor.Webhook(args[0])}, *c.asJSON, std.Out, showReceivers)
+		})
+	cli.Sub(cmd, "off email|webhook", "Remove a receiver", "webhook --dir hub", func(ctx context.Context, args []string) error {
+		if args[0] != monitor.EmailChannel && args[0] != monitor.WebhookChannel {
+			return cliout.Usagef("hub alerts off takes email or webhook")
 		}
-	case monitor.WebhookChannel:
-		if receiver.Webhook == "-" {
-			line, _ := readSecret(std.In) // the node rejects an empty URL
-			receiver.Webhook = monitor.Webhook(strings.TrimSpace(line))
-		}
-	default:
-		return cliout.Usagef("hub alerts takes one of: list, email, webhook URL, off email, off webhook, test, rules")
-	}
-	if err != nil {
-		return err
-	}
-	return postToHub(ctx, *dir, "/v1/alerts/receiver", nil, receiver, *asJSON, std.Out, showReceivers)
-}
-
-// onlyFlags rejects all flags but --dir and --json, which a command would otherwise ignore.
-func onlyFlags(f *flags, command string) (err error) {
-	f.Visit(func(g *flag.Flag) {
-		if g.Name != "dir" && g.Name != "json" {
-			err = cliout.Usagef("%s does not take --%s", command, g.Name)
-		}
+		return postToHub(ctx, *c.dir, "/v1/alerts/off", url.Values{"channel": args}, nil, *c.asJSON, std.Out, showReceivers)
 	})
-	return err
-}
-
-// splitList returns the non-empty items of a comma-separated list.
-func splitList(list string) (items []string) {
-	for item := range strings.SplitSeq(list, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			items = append(items, item)
-		}
-	}
-	return items
+	cli.Sub(cmd, "test", "Send a test alert from this node; exit with 1 if that fails",
+		"--dir hub", func(ctx context.Context, _ []string) error {
+			return postToHub(ctx, *c.dir, "/v1/alerts/test", nil, nil, *c.asJSON, std.Out, showAlertTest)
+		})
+	cli.Sub(cmd, "rules", "Print the Prometheus alerting rules", "> tramxa.rules.yml", func(_ context.Context, _ []string) error {
+		return showRules(std.Out, *c.asJSON)
+	})
+	return cmd
 }
 
 func showRules(w io.Writer, asJSON bool) error {
@@ -176,27 +146,4 @@ func showAlertTest(w io.Writer, list []monitor.Delivery) (err error) {
 		}
 	}
 	return err
-}
-
-// postToHub posts request as JSON and prints the result. An error from show is the command's
-// error, also with --json.
-func postToHub[T any](ctx context.Context, dir, path string, query url.Values, request any, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
-	return withControl(ctx, dir, hubOpener(dir), func(node *control.Client) error {
-		var body, response bytes.Buffer
-		var result T
-		if err := cliout.WriteJSON(&body, request); err != nil {
-			return err
-		}
-		if err := node.Call(ctx, http.MethodPost, path, query, &body, &response); err != nil {
-			return err
-		}
-		if err := json.Unmarshal(response.Bytes(), &result); err != nil {
-			return err
-		}
-		if !asJSON {
-			return show(out, result)
-		}
-		_, err := response.WriteTo(out)
-		return cmp.Or(err, show(io.Discard, result))
-	})
 }

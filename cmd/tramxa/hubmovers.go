@@ -11,47 +11,45 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/population"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubMoversVerbs() []verb {
-	return []verb{{name: "movers", args: "--dir D [--commune CODE] [--year Y] [--list waiting|doubts|moved] [--why TEXT] [--json]",
-		about: "the province's balance, origins and destinations; the persons in suspense, in two books, or paired", run: runHubMovers}}
-}
-
-func runHubMovers(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub movers", std)
+func hubMoversCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("movers", "Show the province's migration balance, origins and destinations",
+		"--year 2026 --dir hub", "--list waiting --why review --dir hub")
 	dir := dirFlag(f, "hub node")
-	commune := f.String("commune", "", "only what concerns the commune with this code")
-	year := f.Int("year", 0, "origins and destinations of this year; 0: of all")
-	list := f.String("list", "", "name the persons: waiting, doubts or moved; the look is recorded")
-	why := f.String("why", "", "the purpose of the look, for the audit trail")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	switch {
-	case *list != "" && !slices.Contains(movers.Lists(), *list):
-		return cliout.Usagef("--list is one of %s", strings.Join(movers.Lists(), ", "))
-	case *year != 0 && (*list != "" || *year < population.MinYear || *year > population.MaxYear):
-		return cliout.Usagef("--year is written like 2026, and does not go with --list")
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		var a hubnode.MoversAnswer
-		if err := c.Get(ctx, "/v1/movers", url.Values{"commune": {*commune}, "year": {strconv.Itoa(*year)}, "list": {*list}, "why": {*why}}, &a); err != nil {
-			return err
-		}
+	commune := f.String("commune", "", "limit the output to the commune with this code")
+	year := f.Int("year", 0, "year of the origins and destinations (default: all)")
+	list := f.String("list", "", "list persons: waiting, doubts or moved; the access is recorded in the audit log")
+	why := f.String("why", "", "purpose to record in the audit log")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		switch {
-		case *asJSON:
-			return cliout.WriteJSON(std.Out, a)
-		case *list != "":
-			return showMoverCases(std.Out, a)
+		case *list != "" && !slices.Contains(movers.Lists(), *list):
+			return cliout.Usagef("--list is one of %s", strings.Join(movers.Lists(), ", "))
+		case *year != 0 && (*list != "" || *year < population.MinYear || *year > population.MaxYear):
+			return cliout.Usagef("--year is written like 2026, and does not go with --list")
 		}
-		return showMovers(std.Out, a)
+		return withHub(ctx, *dir, func(c *control.Client) error {
+			var a hubnode.MoversAnswer
+			if err := c.Get(ctx, "/v1/movers", url.Values{"commune": {*commune}, "year": {strconv.Itoa(*year)}, "list": {*list}, "why": {*why}}, &a); err != nil {
+				return err
+			}
+			switch {
+			case *asJSON:
+				return cliout.WriteJSON(std.Out, a)
+			case *list != "":
+				return showMoverCases(std.Out, a)
+			}
+			return showMovers(std.Out, a)
+		})
 	})
 }
 

@@ -6,24 +6,23 @@ import (
 	"io"
 	"text/tabwriter"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
-func hubMovesVerb() verb {
-	return verb{name: "moves", args: "--dir D [--json]", about: "households that moved with a slip: who left where, who arrived where, who is still awaited", run: runHubMoves}
-}
-
-func runHubMoves(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub moves", std)
+func hubMovesCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("moves", "List households that moved with a slip: who left, arrived or is expected", "--dir hub")
+	cmd.Long = `In JSON, a move is "confirmed" once both sides agree.`
 	dir := dirFlag(f, "hub node")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		return printOrJSON(ctx, c, "/v1/moves", *asJSON, std.Out, showMoves)
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return withHub(ctx, *dir, func(c *control.Client) error {
+			return printOrJSON(ctx, c, "/v1/moves", *asJSON, std.Out, showMoves)
+		})
 	})
 }
 

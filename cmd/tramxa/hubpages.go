@@ -5,14 +5,17 @@ import (
 	"context"
 	"encoding/json"
 	"encoding/pem"
-	"flag"
 	"fmt"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -20,31 +23,26 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-func hubPagesVerb() verb {
-	return verb{name: "pages", args: "[--office ADDRESS|none --office-name NAME,… [--office-cert FILE --office-key FILE]] [--phones …] [--ca FILE] --dir D [--json|--root]",
-		about: "say how other machines reach the pages by https, and with which certificate; with flags, change it at once", run: runHubPages}
-}
-
 // siteFlags are the flags of a site, in 'hub init' and 'hub pages'.
 type siteFlags struct {
-	f                               *flags
+	f                               *pflag.FlagSet
 	name                            string
 	listen, names, cert, key, plain *string
 }
 
-func newSiteFlags(f *flags, name, what string) *siteFlags {
+func newSiteFlags(f *pflag.FlagSet, name, what string) *siteFlags {
 	return &siteFlags{f: f, name: name,
-		listen: f.String(name, "", "serve "+what+" to other machines by https at this address, such as :8443; none: no longer"),
-		names:  f.String(name+"-name", "", "what browsers type: names and addresses of all nodes, the same on each, with commas between"),
-		cert:   f.String(name+"-cert", "", "PEM file with the certificate and those of its issuers; it is read again when it is renewed; acme: no files, see 'hub acme'"),
-		key:    f.String(name+"-key", "", "PEM file with the key of the certificate"),
-		plain:  f.String(name+"-plain", "", "plain-http address that leads to https, such as :80; none: no longer"),
+		listen: f.String(name, "", "serve "+what+" over HTTPS at this address, such as :8443; none turns it off"),
+		names:  f.String(name+"-name", "", "comma-separated host names and addresses of all nodes; use the same list on each"),
+		cert:   f.String(name+"-cert", "", "PEM file with the certificate chain, reloaded when it changes; or acme (see 'hub acme')"),
+		key:    f.String(name+"-key", "", "PEM file with the certificate's key"),
+		plain:  f.String(name+"-plain", "", "HTTP address that redirects to HTTPS, such as :80; none turns it off"),
 	}
 }
 
 // given says whether any of them stands on the command line.
 func (s *siteFlags) given() (is bool) {
-	s.f.Visit(func(g *flag.Flag) { is = is || g.Name == s.name || strings.HasPrefix(g.Name, s.name+"-") })
+	s.f.VisitAll(func(g *pflag.Flag) { is = is || g.Changed && strings.HasPrefix(g.Name, s.name) })
 	return is
 }
 
@@ -93,50 +91,50 @@ func hostsOf(peers []config.Peer) (hosts []string) {
 	return hosts
 }
 
-func runHubPages(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub pages", std)
+func hubPagesCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("pages", "Show or change how other machines reach the pages over HTTPS", "--office :8443 --office-name hub.example --dir hub")
+	cmd.Long = "Changes take effect immediately. docs/tinh.md explains the setup."
 	dir := dirFlag(f, "hub node")
 	office := newSiteFlags(f, "office", "the office's pages")
-	phones := newSiteFlags(f, "phones", "the site of the collaborators' phones, which everybody may reach,")
-	ca := f.String("ca", "", "file with the hub's authority, once on a node of an earlier version, so that it can issue certificates")
-	root := f.Bool("root", false, "answer with the certificate of the hub's own authority, which people install on their devices")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	c, err := config.HubPart(*dir)
-	if err != nil {
-		return err
-	}
-	var want hubnode.SitesWanted
-	if want.Office, err = office.apply(c.Office, c.Peers); err != nil {
-		return err
-	}
-	if want.Phones, err = phones.apply(c.Phones, nil); err != nil {
-		return err
-	}
-	if err := takePageKey(*dir, *ca); err != nil {
-		return err
-	}
-	body, err := json.Marshal(want)
-	if err != nil {
-		return err
-	}
-	var out bytes.Buffer
-	err = withControl(ctx, *dir, hubnode.StoppedPages(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
-		if !office.given() && !phones.given() && *ca == "" {
-			return c.Call(ctx, http.MethodGet, "/v1/pages", nil, nil, &out)
+	phones := newSiteFlags(f, "phones", "the public site for collaborators' phones")
+	ca := f.String("ca", "", "key file of the hub's certificate authority; a node set up by an earlier version needs it once to issue certificates")
+	root := f.Bool("root", false, "print the hub's root certificate, which users install on their devices")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		c, err := config.HubPart(*dir)
+		if err != nil {
+			return err
 		}
-		return c.Call(ctx, http.MethodPost, "/v1/pages", nil, bytes.NewReader(body), &out)
+		var want hubnode.SitesWanted
+		if want.Office, err = office.apply(c.Office, c.Peers); err != nil {
+			return err
+		}
+		if want.Phones, err = phones.apply(c.Phones, nil); err != nil {
+			return err
+		}
+		if err := takePageKey(*dir, *ca); err != nil {
+			return err
+		}
+		body, err := json.Marshal(want)
+		if err != nil {
+			return err
+		}
+		var out bytes.Buffer
+		err = withControl(ctx, *dir, hubnode.StoppedPages(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
+			if !office.given() && !phones.given() && *ca == "" {
+				return c.Call(ctx, http.MethodGet, "/v1/pages", nil, nil, &out)
+			}
+			return c.Call(ctx, http.MethodPost, "/v1/pages", nil, bytes.NewReader(body), &out)
+		})
+		if err != nil {
+			return err
+		}
+		var sites []hubnode.SiteAnswer
+		if err := json.Unmarshal(out.Bytes(), &sites); err != nil {
+			return err
+		}
+		return showPages(std.Out, sites, *asJSON, *root)
 	})
-	if err != nil {
-		return err
-	}
-	var sites []hubnode.SiteAnswer
-	if err := json.Unmarshal(out.Bytes(), &sites); err != nil {
-		return err
-	}
-	return showPages(std.Out, sites, *asJSON, *root)
 }
 
 func showPages(w io.Writer, sites []hubnode.SiteAnswer, asJSON, root bool) error {

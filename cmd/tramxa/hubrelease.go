@@ -4,64 +4,41 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
-	"os/user"
 	"strconv"
 	"text/tabwriter"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
 )
 
-func hubReleaseVerb() verb {
-	return verb{name: "release", args: "list|publish BUNDLE|ring NUMBER 1|2|3|stop|resume NUMBER --dir D [--json]",
-		about: "releases of the program for the stations: which there are, let one go out ring by ring (1: one in a hundred, 2: one in ten, 3: all), stop it, let it go on", run: runHubRelease}
-}
-
-func runHubRelease(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub release", std)
-	dir := dirFlag(f, "hub node")
-	by := f.String("by", operatorName(), "who does it, for the others to see")
-	reason := f.String("reason", "", "why a release is stopped")
-	insist := f.Bool("insist", false, "publish although a node of the hub does not answer")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	if len(words) == 0 {
-		words = []string{"list"}
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		q := url.Values{"by": {*by}, "reason": {*reason}}
-		switch {
-		case words[0] == "list" && len(words) == 1:
-			return printOrJSON(ctx, c, "/v1/releases", *asJSON, std.Out, showReleases)
-		case words[0] == "publish" && len(words) == 2:
-			q.Set("insist", strconv.FormatBool(*insist))
-			return sendFile(ctx, c, "/v1/releases", q, words[1], std.Out)
-		case words[0] == "ring" && len(words) == 3:
-			q.Set("release", words[1])
-			q.Set("ring", words[2])
-			return c.Call(ctx, http.MethodPost, "/v1/releases/ring", q, nil, std.Out)
-		case words[0] == "resume" && len(words) == 2:
-			q.Set("release", words[1])
-			q.Set("ring", "resume")
-			return c.Call(ctx, http.MethodPost, "/v1/releases/ring", q, nil, std.Out)
-		}
-		return cliout.Usagef("hub release takes: list, publish BUNDLE, ring NUMBER 1|2|3|stop, or resume NUMBER")
+func hubReleaseCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("release", "Roll out program releases to the stations")
+	c := newHubCall(f, std)
+	by := byFlag(f)
+	reason := f.String("reason", "", "reason for stopping a release")
+	insist := f.Bool("insist", false, "publish even if a hub node is unreachable")
+	cli.FlagsOf(f, "publish", "insist")
+	cli.FlagsOf(f, "ring", "reason")
+	cli.FlagsOf(f, "publish ring resume", "by")
+	cli.Default(cli.Sub(cmd, "list", "List the releases and their progress", "--dir hub", func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/releases", showReleases)
+	}))
+	cli.Sub(cmd, "publish BUNDLE", "Upload a release bundle to the hub", "BUNDLE --dir hub", func(ctx context.Context, args []string) error {
+		return c.postFile(ctx, "/v1/releases", url.Values{"by": {by()}, "reason": {*reason}, "insist": {strconv.FormatBool(*insist)}}, args[0])
 	})
-}
-
-// operatorName is who the system says is at the keyboard.
-func operatorName() string {
-	if u, err := user.Current(); err == nil && u.Username != "" {
-		return u.Username[:min(len(u.Username), 64)]
-	}
-	return "operator"
+	cli.Sub(cmd, "ring NUMBER 1|2|3|stop", "Offer a release to 1% (1), 10% (2) or all (3) of the stations, or stop it",
+		"12 2 --dir hub", func(ctx context.Context, args []string) error {
+			return c.post(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": {args[0]}, "ring": {args[1]}})
+		})
+	cli.Sub(cmd, "resume NUMBER", "Resume a stopped release", "12 --dir hub", func(ctx context.Context, args []string) error {
+		return c.post(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": args, "ring": {"resume"}})
+	})
+	return cmd
 }
 
 func showReleases(w io.Writer, list []hub.ReleaseStatus) error {

@@ -12,9 +12,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
@@ -22,11 +25,6 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
 )
-
-func hubRestoreVerb() verb {
-	return verb{name: "restore", args: "--from FROM --dir NEW --id n4 --peer n4=RAFT,LINK --peer … [--ca FILE] [--copy N] (--key FILE|--code) [--json]",
-		about: "make a node of a new hub from a copy; every node of the new hub is made from the same copy with the same peers", run: runHubRestore}
-}
 
 // hubRestoring is what the verb was asked for.
 type hubRestoring struct {
@@ -36,56 +34,57 @@ type hubRestoring struct {
 	log           cliout.Logger
 }
 
-func runHubRestore(_ context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub restore", std)
+func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("restore", "Create a node of a new hub from a backup",
+		"--from /mnt/backup --code --id n4 --peer n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub")
+	cmd.Long = `Restore every node from the same backup with the same peers. Access stays suspended until it is confirmed: see 'hub access'.`
 	r := hubRestoring{log: cliout.NewLogger(std.Err, 0)}
-	dir := dirFlag(f, "node to be made")
-	f.StringVar(&r.from, "from", "", "a copy, or the place of copies: the newest is taken")
-	f.StringVar(&r.ca, "ca", "", "file with the hub's authority; when it is absent and the copy holds the authority, it is made")
+	dir := dirFlag(f, "new node")
+	f.StringVar(&r.from, "from", "", "a backup, or a folder of backups, of which the newest is used")
+	f.StringVar(&r.ca, "ca", "", "key file of the hub's certificate authority; created if it is missing and the backup has the key")
 	f.StringVar(&r.config.ID, "id", "n1", "name of this node")
 	f.StringVar(&r.config.Page, "page", config.DefaultHubPage, "address of the pages")
 	var peers peerList
-	f.Var(&peers, "peer", "a node of the new hub as ID=RAFTHOST:PORT,LINKHOST:PORT; give all of them, the same on each node")
+	f.Func("peer", "a `node` as ID=RAFTHOST:PORT,LINKHOST:PORT; repeat for every node of the new hub", peers.Set)
 	want := hubKeyFlags(f, std)
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	r.dir, r.want, r.config.Peers = *dir, *want, peers
-	if r.from == "" {
-		return cliout.Usagef("--from names the copy, or the place of copies")
-	}
-	if r.want.file == "" && !r.want.code {
-		return cliout.Usagef("--code takes the recovery code from the paper, or --key names the file %s of the node that made the copy", hubbackup.KeyName)
-	}
-	for _, p := range peers {
-		if p.ID == r.config.ID {
-			r.config.Raft, r.config.Link = p.Raft, p.Link
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(_ context.Context, _ []string) error {
+		r.dir, r.want, r.config.Peers = *dir, *want, peers
+		if r.from == "" {
+			return cliout.Usagef("--from names the copy, or the place of copies")
 		}
-	}
-	if r.config.Raft == "" {
-		return cliout.Usagef("this node, %s, must be among the --peer flags", r.config.ID)
-	}
-	a, err := r.run()
-	if err != nil {
-		return hubnode.ExplainCopy(err)
-	}
-	if *asJSON {
-		return cliout.WriteJSON(std.Out, a)
-	}
-	_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\n", a.ID, r.dir, a.Pin)
-	if err := errors.Join(err, sayHubCopy(std.Out, a.Copy)); err != nil {
+		if r.want.file == "" && !r.want.code {
+			return cliout.Usagef("--code takes the recovery code from the paper, or --key names the file %s of the node that made the copy", hubbackup.KeyName)
+		}
+		for _, p := range peers {
+			if p.ID == r.config.ID {
+				r.config.Raft, r.config.Link = p.Raft, p.Link
+			}
+		}
+		if r.config.Raft == "" {
+			return cliout.Usagef("this node, %s, must be among the --peer flags", r.config.ID)
+		}
+		a, err := r.run()
+		if err != nil {
+			return hubnode.ExplainCopy(err)
+		}
+		if *asJSON {
+			return cliout.WriteJSON(std.Out, a)
+		}
+		_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\n", a.ID, r.dir, a.Pin)
+		if err := errors.Join(err, sayHubCopy(std.Out, a.Copy)); err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(std.Out, "hint: make every node of the new hub from this same copy, number %d, with the same --peer flags, then start them. Stations send again by themselves what is newer than the copy.\n"+
+			"hint: never restore one server alone beside a server of this hub that runs: it has forgotten what it promised, and records shown as received could be lost. Stop all of them, then restore all of them.\n"+
+			"hint: this node makes no copies of its own until 'tramxa hub backup code --dir %s' was run on it and backup = [\"/mnt/…\"] stands under [hub] in its %s\n"+
+			"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'fence' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.Name, cliout.ShortTime(a.Copy.Made.Local()))
+		if err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(std.Out, "next: %s\n", strings.Join(a.Next, "\nnext: "))
 		return err
-	}
-	_, err = fmt.Fprintf(std.Out, "hint: make every node of the new hub from this same copy, number %d, with the same --peer flags, then start them. Stations send again by themselves what is newer than the copy.\n"+
-		"hint: never restore one server alone beside a server of this hub that runs: it has forgotten what it promised, and records shown as received could be lost. Stop all of them, then restore all of them.\n"+
-		"hint: this node makes no copies of its own until 'tramxa hub backup code --dir %s' was run on it and backup = [\"/mnt/…\"] stands under [hub] in its %s\n"+
-		"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'fence' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.Name, cliout.ShortTime(a.Copy.Made.Local()))
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(std.Out, "next: %s\n", strings.Join(a.Next, "\nnext: "))
-	return err
+	})
 }
 
 // hubRestored is what the verb answers.

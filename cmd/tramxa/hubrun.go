@@ -1,22 +1,21 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
-	"net/http"
 	"net/url"
-	"os"
 	"text/tabwriter"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"tramxa/appliance/lib/diskspace"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/register"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/service"
@@ -26,53 +25,41 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// hubOpener opens nothing by itself: a node alone cannot answer for its
-// cluster, so hub verbs want a running one.
-func hubOpener(dir string) control.Opener {
-	return func(context.Context) (http.Handler, func() error, error) {
-		if _, err := config.HubPart(dir); err != nil {
-			return nil, nil, err
-		}
-		return nil, nil, cliout.Unreachable(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")
-	}
-}
-
-func runHubRun(ctx context.Context, args []string, io cliout.Stdio) error {
-	f := newFlags("hub run", io)
+func hubRunCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("run", "Serve stations and pages until stopped", "--dir hub")
 	dir := dirFlag(f, "hub node")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	hubnode.BeFit()
-	log := cliout.NewLogger(io.Err, slog.LevelInfo)
-	tellLeftover(*dir, "remove it", log)
-	life, out := hubnode.Life{Report: service.Supervised()}, io.Out
-	if life.Report != nil {
-		out = io.Err // the standard output is the launcher's
-	}
-	ctx, stop := life.UntilStopped(ctx)
-	defer stop()
-	for {
-		err := runNode(ctx, *dir, life, out, log)
-		wait := healPause
-		switch {
-		case errors.Is(err, diskspace.ErrFull):
-			log.Error("the hub node waits for room on its disk", "error", err)
-			wait = fullPause
-		case errors.Is(err, fsm.ErrDamaged):
-			log.Error("the state of this node is damaged: it serves nobody until it has it from another node", "error", err)
-		default:
-			return err
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		hubnode.BeFit()
+		log := cliout.NewLogger(std.Err, slog.LevelInfo)
+		tellLeftover(*dir, "remove it", log)
+		life, out := hubnode.Life{Report: service.Supervised()}, std.Out
+		if life.Report != nil {
+			out = std.Err // the standard output is the launcher's
 		}
-		waited := life.Opening(ctx)
-		select {
-		case <-ctx.Done():
-			waited()
-			return err
-		case <-time.After(wait):
-			waited()
+		ctx, stop := life.UntilStopped(ctx)
+		defer stop()
+		for {
+			err := runNode(ctx, *dir, life, out, log)
+			wait := healPause
+			switch {
+			case errors.Is(err, diskspace.ErrFull):
+				log.Error("the hub node waits for room on its disk", "error", err)
+				wait = fullPause
+			case errors.Is(err, fsm.ErrDamaged):
+				log.Error("the state of this node is damaged: it serves nobody until it has it from another node", "error", err)
+			default:
+				return err
+			}
+			waited := life.Opening(ctx)
+			select {
+			case <-ctx.Done():
+				waited()
+				return err
+			case <-time.After(wait):
+				waited()
+			}
 		}
-	}
+	})
 }
 
 // healPause is between a life of a node that ended with a damaged state and the next,
@@ -148,82 +135,68 @@ func explainLost(id string, err error) error {
 	return err
 }
 
-func runHubStatus(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub status", std)
+func hubStatusCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("status", "Show the state of each node: lag, disk, backups and certificates", "--dir hub")
 	dir := dirFlag(f, "hub node")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, func(w io.Writer, s hubnode.StatusAnswer) error {
-			_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
-			for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Clock} {
-				if bad != "" {
-					_, err = fmt.Fprintf(w, "problem: %s\n", bad)
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return withHub(ctx, *dir, func(c *control.Client) error {
+			return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, func(w io.Writer, s hubnode.StatusAnswer) error {
+				_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
+				for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Clock} {
+					if bad != "" {
+						_, err = fmt.Fprintf(w, "problem: %s\n", bad)
+					}
 				}
-			}
-			if newest := uint32(register.Newest()); s.Fold < newest {
-				_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
-			}
-			if s.Volume != "" {
-				err = errors.Join(err, s.Volume.Show(w))
-			}
-			if s.Mail.Phones > 0 {
-				_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
-				err = errors.Join(err, err2)
-			}
-			return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknown(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowCopies(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
-				hubnode.ShowMonitoring(w, s.Monitoring))
+				if newest := uint32(register.Newest()); s.Fold < newest {
+					_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
+				}
+				if s.Volume != "" {
+					err = errors.Join(err, s.Volume.Show(w))
+				}
+				if s.Mail.Phones > 0 {
+					_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
+					err = errors.Join(err, err2)
+				}
+				return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknown(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowCopies(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
+					hubnode.ShowMonitoring(w, s.Monitoring))
+			})
 		})
 	})
 }
 
-func runHubStations(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub stations", std)
-	dir := dirFlag(f, "hub node")
-	name := f.String("name", "", "what the board calls the station")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	if len(words) == 0 {
-		words = []string{"list"}
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		switch {
-		case words[0] == "list" && len(words) == 1:
-			if err := printOrJSON(ctx, c, "/v1/stations", *asJSON, std.Out, showStations); err != nil || *asJSON {
+func hubStationsCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("stations", "List, register, fence and replace stations")
+	c := newHubCall(f, std)
+	name := f.String("name", "", "name of the station on the board")
+	cli.FlagsOf(f, "add", "name")
+	cli.Default(cli.Sub(cmd, "list", "List the stations, including unregistered ones that tried to connect",
+		"--dir hub", func(ctx context.Context, _ []string) error {
+			if err := getFromHub(ctx, c, "/v1/stations", showStations); err != nil || *c.asJSON {
 				return err
 			}
-			return printOrJSON(ctx, c, "/v1/stations/unknown", false, std.Out, hubnode.ShowUnknown)
-		case words[0] == "new" && len(words) == 1:
-			return grantStation(ctx, c, *asJSON, std.Out)
-		case words[0] == "add" && len(words) == 2:
-			return sendFile(ctx, c, "/v1/stations", url.Values{"name": {*name}}, words[1], std.Out)
-		case words[0] == "fence" && len(words) == 3:
-			return c.Call(ctx, http.MethodPost, "/v1/fence", url.Values{"station": {words[1]}, "epoch": {words[2]}}, nil, std.Out)
-		case words[0] == "replace" && len(words) == 3:
-			return c.Call(ctx, http.MethodPost, "/v1/replace", url.Values{"station": {words[1]}, "epoch": {words[2]}}, nil, std.Out)
-		}
-		return cliout.Usagef("hub stations takes: list, new, add FILE, fence STATION EPOCH, or replace STATION EPOCH")
+			return getFromHub(ctx, c, "/v1/stations/unknown", hubnode.ShowUnknown)
+		}))
+	cli.Sub(cmd, "new", "Allocate a station number, an epoch and a nationally unique mint number",
+		"--dir hub", func(ctx context.Context, _ []string) error {
+			return postQuery(ctx, c, "/v1/numbers", nil, showGranted)
+		})
+	cli.Sub(cmd, "add FILE", "Register a station from its registration file",
+		"registration.json --dir hub", func(ctx context.Context, args []string) error {
+			return c.postFile(ctx, "/v1/stations", url.Values{"name": {*name}}, args[0])
+		})
+	cli.Sub(cmd, "fence STATION EPOCH", "Stop accepting records from a station", "7 1 --dir hub", func(ctx context.Context, args []string) error {
+		return c.post(ctx, "/v1/fence", url.Values{"station": {args[0]}, "epoch": {args[1]}})
 	})
+	cli.Sub(cmd, "replace STATION EPOCH", "Let a new disk take a station's place",
+		"7 1 --dir hub", func(ctx context.Context, args []string) error {
+			return c.post(ctx, "/v1/replace", url.Values{"station": {args[0]}, "epoch": {args[1]}})
+		})
+	return cmd
 }
 
-// grantStation prints the numbers for a station that begins, and what to do with them.
-func grantStation(ctx context.Context, c *control.Client, asJSON bool, out io.Writer) error {
-	if asJSON {
-		return c.Call(ctx, http.MethodPost, "/v1/numbers", nil, nil, out)
-	}
-	var b bytes.Buffer
-	var g hub.Granted
-	if err := c.Call(ctx, http.MethodPost, "/v1/numbers", nil, nil, &b); err != nil {
-		return err
-	}
-	if err := json.Unmarshal(b.Bytes(), &g); err != nil {
-		return err
-	}
+// showGranted prints the numbers of a new station and how to use them.
+func showGranted(out io.Writer, g hub.Granted) error {
 	_, err := fmt.Fprintf(out, "station %d, epoch %d, mint number %d: kept for a new station\nhint: type them in its setup, or 'tramxa station init --station %d --mint %d …'; then 'hub stations add' its registration\n",
 		g.Station, g.Epoch, g.Mint, g.Station, g.Mint)
 	return err
@@ -251,21 +224,4 @@ func showStations(w io.Writer, list []hub.StationStatus) error {
 		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Local().Round(time.Second)), s.Watermark, s.Waiting, state)
 	}
 	return t.Flush()
-}
-
-func runHubReport(ctx context.Context, args []string, io cliout.Stdio) error {
-	return fetchReport(ctx, newReportFlags("hub report", "hub node", io), args, hubOpener)
-}
-
-// sendFile posts a file, "-" being the standard input of the process.
-func sendFile(ctx context.Context, c *control.Client, path string, q url.Values, name string, out io.Writer) error {
-	file := os.Stdin
-	if name != "-" {
-		var err error
-		if file, err = os.Open(name); err != nil {
-			return err
-		}
-		defer file.Close()
-	}
-	return c.Call(ctx, http.MethodPost, path, q, file, out)
 }

@@ -7,44 +7,43 @@ import (
 	"net/http"
 	"os"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/exchange/signers"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 )
 
-func hubSignersVerb() verb {
-	return verb{name: "signers", args: "list|import FILE|remove FINGERPRINT --dir D [--json]", about: "the certificate authorities by which stations check who signed a PDF or XML file", run: runHubSigners}
+func hubSignersCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("signers", "Manage the certificate authorities that stations trust for signed PDF and XML files")
+	c := newQueryCall(f, std)
+	cli.Default(cli.Sub(cmd, "list", "List the authorities", "--dir hub", func(ctx context.Context, _ []string) error {
+		return queryHub(ctx, c, http.MethodGet, "/v1/signers", showSigners)
+	}))
+	cli.Sub(cmd, "import FILE", "Import authorities from a PEM, DER or PKCS #7 file",
+		"roots.pem --dir hub", func(ctx context.Context, args []string) error {
+			file, err := os.Open(args[0])
+			if err != nil {
+				return err
+			}
+			defer file.Close()
+			c.body = io.LimitReader(file, signers.MaxRoots+1)
+			return queryHub(ctx, c, http.MethodPost, "/v1/signers", showSigners)
+		})
+	cli.Sub(cmd, "remove FINGERPRINT", "Remove an authority", "e5:98:e8:dd --dir hub", func(ctx context.Context, args []string) error {
+		c.query.Set("fingerprint", args[0])
+		return queryHub(ctx, c, http.MethodDelete, "/v1/signers", showSigners)
+	})
+	return cmd
 }
 
-func runHubSigners(ctx context.Context, args []string, std cliout.Stdio) error {
-	c := newMonthsCall("hub signers", std)
-	words, err := c.parse(args, -1)
-	if err != nil {
-		return err
+func showSigners(w io.Writer, list []signers.Authority) {
+	if len(list) == 0 {
+		fmt.Fprintln(w, "no certificate authority is imported; stations show \"signer not checked\"")
+		return
 	}
-	method := http.MethodGet
-	switch {
-	case len(words) == 0, len(words) == 1 && words[0] == "list":
-	case len(words) == 2 && words[0] == "import":
-		file, err := os.Open(words[1])
-		if err != nil {
-			return err
-		}
-		defer file.Close()
-		method, c.body = http.MethodPost, io.LimitReader(file, signers.MaxRoots+1)
-	case len(words) == 2 && words[0] == "remove":
-		method = http.MethodDelete
-		c.query.Set("fingerprint", words[1])
-	default:
-		return cliout.Usagef("hub signers takes: list, import FILE, or remove FINGERPRINT")
+	fmt.Fprintln(w, "name\tvalid until\tSHA-256 fingerprint")
+	for _, a := range list {
+		fmt.Fprintf(w, "%s\t%s\t%s\n", a.Name, a.Until, a.Fingerprint)
 	}
-	return askMonths(ctx, c, method, "/v1/signers", func(w io.Writer, list []signers.Authority) {
-		if len(list) == 0 {
-			fmt.Fprintln(w, "no certificate authority is imported; stations show \"signer not checked\"")
-			return
-		}
-		fmt.Fprintln(w, "name\tvalid until\tSHA-256 fingerprint")
-		for _, a := range list {
-			fmt.Fprintf(w, "%s\t%s\t%s\n", a.Name, a.Until, a.Fingerprint)
-		}
-	})
 }

@@ -8,52 +8,48 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"text/tabwriter"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/clock"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubStaffVerbs() []verb {
-	return []verb{
-		{name: "operator", args: "list|add LOGIN|reset LOGIN|role LOGIN ROLE|disable LOGIN|enable LOGIN|confirm LOGIN --dir D [--json]",
-			about: "who may log in at the hub; add and reset read a password from the standard input; reset also takes away the second factor of a lost phone", run: runHubOperator},
-		hubAccessVerb(),
-		{name: "audit", args: "[--who LOGIN] [--find TEXT] [--persons] [--from DAY] [--to DAY] --dir D [--json]", about: "who looked at or did what, the newest first", run: runHubAudit},
-	}
-}
-
-func runHubOperator(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub operator", std)
-	dir := dirFlag(f, "hub node")
+func hubOperatorCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("operator", "Manage the accounts that can log in to the hub")
+	c := newHubCall(f, std)
 	var q hubnode.OperatorRequest
-	f.StringVar(&q.Name, "name", "", "with add: her name, as on paper")
-	f.StringVar((*string)(&q.Role), "role", string(staff.Operator), "with add: operator, analyst, auditor or agency")
-	f.BoolVar(&q.MustFactor, "factor", true, "with add: she sets up a second factor at her first login")
-	f.StringVar(&q.Why, "why", "", "the reason, for the audit trail")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
+	f.StringVar(&q.Name, "name", "", "the user's full name")
+	f.StringVar((*string)(&q.Role), "role", string(staff.Operator), "operator, analyst, auditor or agency")
+	f.BoolVar(&q.MustFactor, "factor", true, "require the user to set up a second factor at the first login")
+	f.StringVar(&q.Why, "why", "", "reason to record in the audit log")
+	cli.FlagsOf(f, "add", "name", "role", "factor")
+	cli.Default(cli.Sub(cmd, "list", "List the accounts", "--dir hub", func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/operators", showOperators)
+	}))
+	change := func(do string) cli.Action {
+		return func(ctx context.Context, args []string) error {
+			if q.Do, q.Login = do, args[0]; do == "role" {
+				q.Role = staff.Role(args[1])
+			}
+			return withHub(ctx, *c.dir, func(node *control.Client) error { return sendOperator(ctx, node, q, *c.asJSON, std) })
+		}
 	}
-	switch {
-	case len(words) == 0 || len(words) == 1 && words[0] == "list":
-		return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/operators", *asJSON, std.Out, showOperators)
-		})
-	case len(words) == 3 && words[0] == "role":
-		q.Role = staff.Role(words[2])
-	case len(words) != 2 || !slices.Contains([]string{"add", "reset", "disable", "enable", "confirm"}, words[0]):
-		return cliout.Usagef("hub operator takes: list, add LOGIN, reset LOGIN, role LOGIN ROLE, disable LOGIN, enable LOGIN, or confirm LOGIN")
-	}
-	q.Do, q.Login = words[0], words[1]
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error { return sendOperator(ctx, c, q, *asJSON, std) })
+	cli.Sub(cmd, "add LOGIN", "Create an account on all nodes; reads the password from standard input", "lan --name 'Trần Thị Lan' --dir hub", change("add"))
+	cli.Sub(cmd, "reset LOGIN", "Set a new password, read from standard input, and remove the second factor", "lan --dir hub", change("reset")).
+		Long = "This is how the only operator regains access."
+	cli.Sub(cmd, "role LOGIN ROLE", "Set the role: operator, analyst, auditor or agency", "lan analyst --dir hub", change("role"))
+	cli.Sub(cmd, "disable LOGIN", "Disable an account and end its sessions; refused for the last operator", "lan --dir hub", change("disable"))
+	cli.Sub(cmd, "enable LOGIN", "Enable a disabled account", "lan --dir hub", change("enable"))
+	cli.Sub(cmd, "confirm LOGIN", "Reactivate an account that a restore suspended", "lan --dir hub", change("confirm"))
+	return cmd
 }
 
 func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequest, asJSON bool, std cliout.Stdio) (err error) {
@@ -105,36 +101,35 @@ func showOperators(w io.Writer, list []hubnode.OperatorLine) error {
 	return t.Flush()
 }
 
-func runHubAudit(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub audit", std)
+func hubAuditCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("audit", "Show the audit log, newest entry first", "--who lan --from 2027-01-01 --dir hub")
 	dir := dirFlag(f, "hub node")
-	who := f.String("who", "", "of this login only")
-	find := f.String("find", "", "lines with this text only, such as the id of a person")
-	from := f.String("from", "", "first day, like 2027-01-01")
+	who := f.String("who", "", "only entries of this login")
+	find := f.String("find", "", "only entries that contain this text, such as a person's ID")
+	from := f.String("from", "", "first day, such as 2027-01-01")
 	to := f.String("to", "", "last day")
-	persons := f.Bool("persons", false, "looks at persons only")
-	limit := f.Int("limit", 200, "so many lines at most")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	q := url.Values{"who": {*who}, "find": {*find}, "from": {*from}, "to": {*to}, "persons": {strconv.FormatBool(*persons)}, "limit": {strconv.Itoa(*limit)}}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		if *asJSON {
-			return c.Call(ctx, http.MethodGet, "/v1/audit", q, nil, std.Out)
-		}
-		var list []staff.Entry
-		if err := c.Get(ctx, "/v1/audit", q, &list); err != nil {
-			return err
-		}
-		t := tabwriter.NewWriter(std.Out, 2, 8, 2, ' ', 0)
-		fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
-		for _, e := range list {
-			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", e.At.In(clock.Country).Format(time.DateTime), e.Who, e.From, e.What, e.Why, e.About)
-		}
-		if len(list) == *limit {
-			fmt.Fprintln(t, "hint: there may be older lines; raise --limit")
-		}
-		return t.Flush()
+	persons := f.Bool("persons", false, "only accesses to personal data")
+	limit := f.Int("limit", 200, "maximum number of entries")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		q := url.Values{"who": {*who}, "find": {*find}, "from": {*from}, "to": {*to}, "persons": {strconv.FormatBool(*persons)}, "limit": {strconv.Itoa(*limit)}}
+		return withHub(ctx, *dir, func(c *control.Client) error {
+			if *asJSON {
+				return c.Call(ctx, http.MethodGet, "/v1/audit", q, nil, std.Out)
+			}
+			var list []staff.Entry
+			if err := c.Get(ctx, "/v1/audit", q, &list); err != nil {
+				return err
+			}
+			t := tabwriter.NewWriter(std.Out, 2, 8, 2, ' ', 0)
+			fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
+			for _, e := range list {
+				fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", e.At.In(clock.Country).Format(time.DateTime), e.Who, e.From, e.What, e.Why, e.About)
+			}
+			if len(list) == *limit {
+				fmt.Fprintln(t, "hint: there may be older lines; raise --limit")
+			}
+			return t.Flush()
+		})
 	})
 }

@@ -1,70 +1,40 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubStationsVerbs() []verb {
-	return []verb{
-		{name: "invite", args: "--unit CODE [--name N] [--station N]|--succeeds STATION|list|withdraw STATION --dir D [--json]",
-			about: "invite a station: a code for one PC and 72 hours", run: runHubInvite},
-		{name: "station", args: "N [replace|readmit|close|succeed NEW [--from 2026-03] [--anyway]] --dir D [--json]",
-			about: "how one station stands and who must do what; let a new PC in; let a replaced PC back in; close it for good; count another in its place", run: runHubStation},
-	}
-}
-
-func runHubInvite(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub invite", std)
-	dir := dirFlag(f, "hub node")
-	unit := f.String("unit", "", "code of the commune, five digits")
-	name := f.String("name", "", "what the pages call the station")
-	number := f.String("station", "", "number of a station that was invited or set up before; empty: a new one")
-	succeeds := f.String("succeeds", "", "number of the station whose place the new one is to take")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		switch {
-		case len(words) == 0 && *unit+*number+*succeeds != "":
-			q := url.Values{"unit": {*unit}, "name": {*name}, "station": {*number}, "succeeds": {*succeeds}}
-			return postAndShow(ctx, c, "/v1/invitations", q, *asJSON, std.Out, showInvitation)
-		case len(words) == 1 && words[0] == "list":
-			return printOrJSON(ctx, c, "/v1/invitations", *asJSON, std.Out, showInvited)
-		case len(words) == 2 && words[0] == "withdraw":
-			return postAndShow(ctx, c, "/v1/invitations/withdraw", url.Values{"station": {words[1]}}, *asJSON, std.Out, showInvited)
-		}
-		return cliout.Usagef("hub invite takes --unit CODE, --succeeds STATION, list, or withdraw STATION")
+func hubInviteCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("invite", "Create an invitation code, valid for one PC and 72 hours", "--unit 23764 --dir hub")
+	c := newHubCall(f, std)
+	unit := f.String("unit", "", "five-digit code of the commune")
+	name := f.String("name", "", "name of the station on the pages")
+	number := f.String("station", "", "number of a station that was invited or set up before (default: a new station)")
+	succeeds := f.String("succeeds", "", "number of the station that the new one will replace")
+	cli.FlagsOf(f, "invite", "unit", "name", "station", "succeeds")
+	cli.Sub(cmd, "list", "List the unused invitations", "--dir hub", func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/invitations", showInvited)
 	})
-}
-
-// postAndShow is printOrJSON for a request that changes something.
-func postAndShow[T any](ctx context.Context, c *control.Client, path string, q url.Values, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
-	if asJSON {
-		return c.Call(ctx, http.MethodPost, path, q, nil, out)
-	}
-	var b bytes.Buffer
-	if err := c.Call(ctx, http.MethodPost, path, q, nil, &b); err != nil {
-		return err
-	}
-	var v T
-	if err := json.Unmarshal(b.Bytes(), &v); err != nil {
-		return err
-	}
-	return show(out, v)
+	cli.Sub(cmd, "withdraw STATION", "Withdraw a station's invitation", "7 --dir hub", func(ctx context.Context, args []string) error {
+		return postQuery(ctx, c, "/v1/invitations/withdraw", url.Values{"station": args}, showInvited)
+	})
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if *unit+*number+*succeeds == "" {
+			return cliout.Usagef("hub invite takes --unit CODE, --succeeds STATION, list, or withdraw STATION")
+		}
+		return postQuery(ctx, c, "/v1/invitations", url.Values{"unit": {*unit}, "name": {*name}, "station": {*number}, "succeeds": {*succeeds}}, showInvitation)
+	})
 }
 
 func showInvitation(w io.Writer, l stations.Letter) error {
@@ -82,32 +52,33 @@ func showInvited(w io.Writer, list []stations.Invited) error {
 	return err
 }
 
-func runHubStation(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub station", std)
-	dir := dirFlag(f, "hub node")
-	anyway := f.Bool("anyway", false, "with succeed: also when persons or events drop out of the counts")
-	from := f.String("from", "", "with succeed: the first month in which the new station counts; empty: this one")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
+func hubStationCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("station N", "Show a station's state and who must do what", "7 --dir hub", "7 replace --dir hub")
+	cmd.Long = `The number may come before or after a subcommand.`
+	c := newHubCall(f, std)
+	anyway := f.Bool("anyway", false, "proceed even if persons or events drop out of the counts")
+	from := f.String("from", "", "first month in which the new station counts (default: this month)")
+	cli.FlagsOf(f, "succeed", "anyway", "from")
+	cli.ArgFirst(cmd)
+	change := func(do string) cli.Action {
+		return func(ctx context.Context, args []string) error {
+			return postQuery(ctx, c, "/v1/station", url.Values{"station": args, "do": {do}}, showStation)
+		}
 	}
-	var q url.Values
-	switch {
-	case len(words) == 1:
-		q = url.Values{}
-	case len(words) == 2 && (words[1] == "replace" || words[1] == "readmit" || words[1] == "close"):
-		q = url.Values{"do": {words[1]}}
-	case len(words) == 3 && words[1] == "succeed":
-		q = url.Values{"do": {words[1]}, "by": {words[2]}, "from": {*from}, "anyway": {fmt.Sprint(*anyway)}}
-	default:
-		return cliout.Usagef("hub station takes a number, and then nothing, replace, readmit, close, or succeed NEW")
-	}
-	q.Set("station", words[0])
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		return postAndShow(ctx, c, "/v1/station", q, *asJSON, std.Out, func(w io.Writer, s hubnode.StationAnswer) error {
-			_, err := fmt.Fprintf(w, "station %d of commune %s: %s; %d records\n%s\n", s.Station, s.Unit, s.State, s.Watermark, s.Advice)
-			return err
+	cli.Sub(cmd, "replace N", "Admit a new PC in place of the station's current one", "7 --dir hub", change("replace"))
+	cli.Sub(cmd, "readmit N", "Admit a replaced PC again", "7 --dir hub", change("readmit"))
+	cli.Sub(cmd, "close N", "Close a station permanently", "7 --dir hub", change("close"))
+	cli.Sub(cmd, "succeed N NEW", "Count station NEW in place of station N",
+		"7 8 --from 2026-03 --dir hub", func(ctx context.Context, args []string) error {
+			q := url.Values{"station": {args[0]}, "do": {"succeed"}, "by": {args[1]}, "from": {*from}, "anyway": {fmt.Sprint(*anyway)}}
+			return postQuery(ctx, c, "/v1/station", q, showStation)
 		})
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		return postQuery(ctx, c, "/v1/station", url.Values{"station": args}, showStation)
 	})
+}
+
+func showStation(w io.Writer, s hubnode.StationAnswer) error {
+	_, err := fmt.Fprintf(w, "station %d of commune %s: %s; %d records\n%s\n", s.Station, s.Unit, s.State, s.Watermark, s.Advice)
+	return err
 }

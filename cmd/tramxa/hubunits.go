@@ -8,36 +8,39 @@ import (
 	"net/http"
 	"os"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/tablereader"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
-func runHubUnits(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub units", std)
-	dir := dirFlag(f, "hub node")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	preview := f.Bool("preview", false, "with import: show what the file holds, and write nothing")
-	words, err := f.parse(args, -1)
-	switch {
-	case err != nil:
-		return err
-	case len(words) == 0 || len(words) == 1 && words[0] == "list":
-		return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/units", *asJSON, std.Out, showUnits)
+func hubUnitsCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("units", "Manage the dated list of communes")
+	c := newHubCall(f, std)
+	preview := f.Bool("preview", false, "list the units, skipped rows and unused columns, and write nothing")
+	cli.FlagsOf(f, "import", "preview")
+	cli.Default(cli.Sub(cmd, "list", "List the communes", "--dir hub", func(ctx context.Context, _ []string) error {
+		return getFromHub(ctx, c, "/v1/units", showUnits)
+	}))
+	cli.Sub(cmd, "import FILE", "Import communes from an Excel or CSV file",
+		"units.xlsx --dir hub", func(ctx context.Context, args []string) error {
+			return importUnits(ctx, args[0], *c.dir, *preview, *c.asJSON, std)
 		})
-	case len(words) != 2 || words[0] != "import":
-		return cliout.Usagef("hub units takes: list, or import FILE")
-	}
-	units, result, err := readUnitFile(words[1], std.In)
+	return cmd
+}
+
+func importUnits(ctx context.Context, name, dir string, preview, asJSON bool, std cliout.Stdio) error {
+	units, result, err := readUnitFile(name, std.In)
 	if err != nil {
 		return err
 	}
-	if *preview {
-		if *asJSON {
+	if preview {
+		if asJSON {
 			return cliout.WriteJSON(std.Out, result)
 		}
 		for _, u := range units.All() {
@@ -47,7 +50,7 @@ func runHubUnits(ctx context.Context, args []string, std cliout.Stdio) error {
 		_, err := fmt.Fprintln(std.Out, "preview: nothing was written")
 		return err
 	}
-	if !*asJSON {
+	if !asJSON {
 		result.show(std.Err)
 	}
 	if n := len(result.Invalid); n > 0 {
@@ -58,7 +61,7 @@ func runHubUnits(ctx context.Context, args []string, std cliout.Stdio) error {
 	if _, err := units.WriteTo(&body); err != nil {
 		return err
 	}
-	err = withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
+	err = withHub(ctx, dir, func(c *control.Client) error {
 		return c.Call(ctx, http.MethodPost, "/v1/units", nil, &body, io.Discard)
 	})
 	if err != nil {

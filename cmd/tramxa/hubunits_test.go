@@ -26,8 +26,8 @@ line 5: unknown kind, want Xã, Phường or Đặc khu
 preview: nothing was written
 `
 	var out strings.Builder
-	err := runHubUnits(t.Context(), []string{"import", "-", "--preview", "--dir", t.TempDir()}, cliout.Stdio{In: strings.NewReader(file), Out: &out, Err: &out})
-	if err != nil || out.String() != want {
-		t.Errorf("%v\n%s", err, &out)
+	code := run(t.Context(), []string{"hub", "units", "import", "-", "--preview", "--dir", t.TempDir()}, cliout.Stdio{In: strings.NewReader(file), Out: &out, Err: &out})
+	if code != cliout.ExitDone || out.String() != want {
+		t.Errorf("exit code %d\n%s", code, &out)
 	}
 }

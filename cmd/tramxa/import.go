@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
@@ -12,65 +13,73 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/tablereader"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func runStationImport(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station import", std)
+func stationImportCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("import FILE", "Import a register or a health list (mục II) from XLSX, XLS or text",
+		"so.xlsx --preview --dir station", "so.xlsx --answer month-first=yes --dir station")
+	cmd.Long = "docs/cli.md lists the questions about a file and their defaults."
 	dir := dirFlag(f, "station")
 	as := f.String("as", "", "login of the user who imports")
-	mapping := f.String("map", "", "file that says what the columns hold, as JSON or TOML: header = column")
-	preview := f.Bool("preview", false, "say what would happen and write nothing")
-	known := f.Bool("known-areas", false, "refuse lines of areas that are not in the book")
-	date := f.String("date", "", "the day that the file describes, such as 2026-01-01; empty: this month for an empty book, else the first open month")
-	lang := f.String("lang", "vi", "vi or en, of the reasons")
-	asJSON := f.Bool("json", false, "answer as JSON lines, progress among them")
+	mapping := f.String("map", "", "JSON or TOML file that maps headings to columns")
+	preview := f.Bool("preview", false, "show what would happen and write nothing")
+	known := f.Bool("known-areas", false, "reject rows whose area is not in the register")
+	date := f.String("date", "", "day that the file describes, such as 2026-01-01 (default: this month for an empty register, otherwise the first open month)")
+	lang := f.String("lang", "vi", "language of the messages: vi or en")
+	asJSON := f.Bool("json", false, "print JSON lines, including progress")
 	var said columnmap.Mapping
-	f.Func("column", `what a column holds, such as "HoTenKS=name"; may be repeated`, func(s string) error {
+	f.Func("column", "meaning of a column as `HEADING=MEANING`, such as HoTenKS=name; may be repeated", func(s string) error {
 		i := strings.LastIndexByte(s, '=')
 		return said.SetColumn(s[:max(i, 0)], columnmap.Column(s[i+1:]))
 	})
-	f.Func("answer", "answer to a question about the file, such as month-first=yes; may be repeated", pair(said.SetAnswer))
-	f.Func("value", `what a value of the file means, such as "Jarai=Gia Rai" or "sex:1=Nam"; may be repeated`,
+	f.Func("answer", "answer to a question about the file as `QUESTION=ANSWER`, such as month-first=yes; may be repeated", pair(said.SetAnswer))
+	f.Func("value", "meaning of a value as `WORD=MEANING`, such as 'Jarai=Gia Rai' or sex:1=Nam; may be repeated",
 		pair(func(written, meant string) { said.SetValue("", written, meant) }))
-	f.Func("hamlet", "the hamlet of a list that does not name it", func(s string) error { said.SetAnswer("hamlet", s); return nil })
-	f.Func("area", "the number of the area (địa bàn) of a list that does not name it", func(s string) error { said.SetAnswer("area", s); return nil })
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
+	f.Func("hamlet", "`name` of the hamlet, if the file lacks it", func(s string) error { said.SetAnswer("hamlet", s); return nil })
+	f.Func("area", "`number` of the area (địa bàn), if the file lacks it", func(s string) error { said.SetAnswer("area", s); return nil })
+	cli.FlagsOf(f, "import", "map", "preview", "known-areas", "date", "column", "answer", "value", "hamlet", "area")
+	cmd.Args = func(_ *cobra.Command, args []string) error {
+		if len(args) != 1 {
+			return cliout.Usagef("station import takes an Excel or CSV file, or: undo OPERATION")
+		}
+		return nil
 	}
-	show := &importShow{asJSON: *asJSON, out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
-	if f.given("lang") {
-		show.in = station.Tongue(*lang)
+	show := &importShow{out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
+	cmd.PersistentPreRun = func(*cobra.Command, []string) {
+		if show.asJSON = *asJSON; f.Changed("lang") {
+			show.in = station.Tongue(*lang)
+		}
 	}
-	if len(words) == 2 && words[0] == "undo" {
-		q := url.Values{"as": {*as}, "op": {words[1]}, "lang": {*lang}}
-		return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-			return show.finish(c.Call(ctx, http.MethodPost, "/v1/undo", q, nil, show))
+	cli.Sub(cmd, "undo OPERATION", "Undo a whole import", "2 --dir station", func(ctx context.Context, args []string) error {
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			return show.finish(c.Call(ctx, http.MethodPost, "/v1/undo", url.Values{"as": {*as}, "op": args, "lang": {*lang}}, nil, show))
 		})
-	}
-	if len(words) != 1 {
-		return cliout.Usagef("station import takes an Excel or CSV file, or: undo OPERATION")
-	}
-	q := url.Values{"as": {*as}, "source": {filepath.Base(words[0])}, "date": {*date}, "lang": {*lang},
-		"preview": {strconv.FormatBool(*preview)}, "known": {strconv.FormatBool(*known)}}
-	if err := sayMapping(q, *mapping, said); err != nil {
-		return err
-	}
-	file, err := os.Open(words[0])
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	if tooLarge, ok := errors.AsType[*tablereader.Error](tablereader.CheckSize(file)); ok {
-		return errors.New(tooLarge.Text(*lang))
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		return show.finish(c.Call(ctx, http.MethodPost, "/v1/import", q, file, show))
+	})
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		q := url.Values{"as": {*as}, "source": {filepath.Base(args[0])}, "date": {*date}, "lang": {*lang},
+			"preview": {strconv.FormatBool(*preview)}, "known": {strconv.FormatBool(*known)}}
+		if err := sayMapping(q, *mapping, said); err != nil {
+			return err
+		}
+		file, err := os.Open(args[0])
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		if tooLarge, ok := errors.AsType[*tablereader.Error](tablereader.CheckSize(file)); ok {
+			return errors.New(tooLarge.Text(*lang))
+		}
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			return show.finish(c.Call(ctx, http.MethodPost, "/v1/import", q, file, show))
+		})
 	})
 }
 
@@ -156,4 +165,14 @@ func (s *importShow) finish(err error) error {
 		return nil
 	}
 	return errors.New("the station broke off without an outcome; the same file imported again goes on where it was")
+}
+
+func (s *importShow) undone(u *station.UndoOutcome) error {
+	if len(u.Findings) > 0 {
+		return cliout.Refusedf("the operation cannot be undone: %s", u.Findings[0].Text)
+	}
+	if !s.asJSON {
+		fmt.Fprintf(s.out, "taken back: %d entries, %.1f s\nhint: 'tramxa station import undo %d' does it again\n", u.Entries, u.Seconds, u.Operation)
+	}
+	return nil
 }

@@ -13,9 +13,13 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/recovery/rescue"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -26,22 +30,21 @@ import (
 
 // gateFlags are those of the two verbs that make a station by way of the hub's gate.
 type gateFlags struct {
-	*flags
+	std    cliout.Stdio
 	dir    *string
 	hub    string
 	asJSON bool
 	config config.Station
 }
 
-func newGateFlags(name string, std cliout.Stdio) *gateFlags {
-	f := &gateFlags{flags: newFlags(name, std)}
-	f.dir = dirFlag(f.flags, "station")
-	f.StringVar(&f.hub, "hub", "", "host:port of a server of the province")
-	f.StringVar(&f.config.Key, "key", "", "file for the station's keys, outside the directory; empty: beside it")
-	f.StringVar(&f.config.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
-	f.BoolVar(&f.config.Metered, "metered", false, "the line costs by volume")
-	f.BoolVar(&f.asJSON, "json", false, "answer as JSON")
-	return f
+func newGateFlags(f *pflag.FlagSet, std cliout.Stdio) *gateFlags {
+	g := &gateFlags{std: std, dir: dirFlag(f, "station")}
+	f.StringVar(&g.hub, "hub", "", "address of a hub node, as HOST:PORT")
+	f.StringVar(&g.config.Key, "key", "", "file for the station's keys, outside the directory (default: next to it)")
+	f.StringVar(&g.config.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
+	f.BoolVar(&g.config.Metered, "metered", false, "the connection is charged by data volume")
+	f.BoolVar(&g.asJSON, "json", false, jsonUsage)
+	return g
 }
 
 // typedLine is the first line of the standard input.
@@ -51,41 +54,42 @@ func typedLine(std cliout.Stdio) string {
 	return s.Text()
 }
 
-func runStationJoin(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newGateFlags("station join", std)
-	words, err := f.parse(args, 1)
-	if err != nil {
-		return err
-	}
-	text, join := words[0], f.joinNew
-	if text == "-" {
-		text = typedLine(std)
-		var letter struct{ Text string } // the answer of 'hub invite --json'
-		if json.Unmarshal([]byte(text), &letter) == nil {
-			text = letter.Text
+func stationJoinCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("join CODE", "Create and register a station from the province's invitation", "CODE --hub hub.example:8492 --dir station")
+	cmd.Long = `It prints the new station's recovery code. If --dir already holds a station, that station is registered.
+If CODE is -, it is read from standard input.`
+	g := newGateFlags(f, std)
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		text, join := args[0], g.joinNew
+		if text == "-" {
+			text = typedLine(std)
+			var letter struct{ Text string } // the answer of 'hub invite --json'
+			if json.Unmarshal([]byte(text), &letter) == nil {
+				text = letter.Text
+			}
 		}
-	}
-	if _, err := os.Stat(filepath.Join(*f.dir, config.Name)); err == nil {
-		join = f.joinExisting
-	}
-	j, err := join(ctx, text)
-	switch {
-	case err != nil:
-		return enrol.Say(err)
-	case f.asJSON:
-		return cliout.WriteJSON(std.Out, j)
-	case j.Registered:
-		fmt.Fprintf(std.Out, "station %d of commune %s is in %s, and the province knows it\n", j.Station, j.Unit, j.Dir)
-	default:
-		fmt.Fprintf(std.Out, "station %d of commune %s is in %s; the line was cut, so it tells the province when it runs\n", j.Station, j.Unit, j.Dir)
-	}
-	if j.RecoveryCode != "" {
-		_, err = fmt.Fprintf(std.Out, "recovery code: %s\nhint: write it on paper with the station's number and the hub's address; it is shown this once. "+
-			"Then 'tramxa station run --dir %s'\n", j.RecoveryCode, j.Dir)
-	} else if j.Restart {
-		_, err = fmt.Fprintln(std.Out, "hint: it sends from its next start on")
-	}
-	return err
+		if _, err := os.Stat(filepath.Join(*g.dir, config.Name)); err == nil {
+			join = g.joinExisting
+		}
+		j, err := join(ctx, text)
+		switch {
+		case err != nil:
+			return enrol.Say(err)
+		case g.asJSON:
+			return cliout.WriteJSON(std.Out, j)
+		case j.Registered:
+			fmt.Fprintf(std.Out, "station %d of commune %s is in %s, and the province knows it\n", j.Station, j.Unit, j.Dir)
+		default:
+			fmt.Fprintf(std.Out, "station %d of commune %s is in %s; the line was cut, so it tells the province when it runs\n", j.Station, j.Unit, j.Dir)
+		}
+		if j.RecoveryCode != "" {
+			_, err = fmt.Fprintf(std.Out, "recovery code: %s\nhint: write it on paper with the station's number and the hub's address; it is shown this once. "+
+				"Then 'tramxa station run --dir %s'\n", j.RecoveryCode, j.Dir)
+		} else if j.Restart {
+			_, err = fmt.Fprintln(std.Out, "hint: it sends from its next start on")
+		}
+		return err
+	})
 }
 
 func (f *gateFlags) joinNew(ctx context.Context, text string) (j station.Joined, err error) {
@@ -117,7 +121,7 @@ func (f *gateFlags) joinExisting(ctx context.Context, text string) (j station.Jo
 		return j, err
 	}
 	var b bytes.Buffer
-	err = stationVerbControl(ctx, *f.dir, f.io, func(c *control.Client) error {
+	err = withStation(ctx, *f.dir, f.std, func(c *control.Client) error {
 		return c.Call(ctx, http.MethodPost, "/v1/join", nil, bytes.NewReader(request), &b)
 	})
 	if err == nil {
@@ -126,38 +130,39 @@ func (f *gateFlags) joinExisting(ctx context.Context, text string) (j station.Jo
 	return j, err
 }
 
-func runStationReturn(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newGateFlags("station return", std)
-	number := f.Uint("station", 0, "the station's number, as its recovery sheet has it")
-	aside := f.Bool("set-aside", false, "rename the station that is in --dir; nothing is deleted")
-	if _, err := f.parse(args, 0); err != nil {
+func stationReturnCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("return", "Restore a lost station and its files from the hub", "--station 7 --hub hub.example:8492 --dir station")
+	cmd.Long = `The recovery code is read from standard input.`
+	g := newGateFlags(f, std)
+	number := f.Uint("station", 0, "station number from the recovery sheet")
+	aside := f.Bool("set-aside", false, "rename the station that is already in --dir; nothing is deleted")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if *number == 0 || *number > uint(fsm.MaxStation) || g.hub == "" {
+			return cliout.Usagef("--station and --hub are as the recovery sheet has them; its code is read from the standard input")
+		}
+		dir, err1 := filepath.Abs(*g.dir)
+		key, err2 := filepath.Abs(cmp.Or(g.config.Key, dir+".key"))
+		if err := cmp.Or(err1, err2); err != nil {
+			return err
+		}
+		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
+		sheet := enrol.Sheet{Station: journal.Station(*number), Code: typedLine(std), Addresses: g.hub}
+		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
+		s, err := sheet.Return(ctx, g.config, t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
+		if err != nil {
+			return enrol.Say(err)
+		}
+		files := station.FetchFiles(ctx, dir, cliout.NewLogger(std.Err, slog.LevelWarn))
+		if g.asJSON {
+			return cliout.WriteJSON(std.Out, map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
+				"state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "from_hub": files})
+		}
+		for _, a := range s.Aside {
+			fmt.Fprintf(std.Out, "set aside: %s\n", a)
+		}
+		files.Show(std.Out)
+		_, err = fmt.Fprintf(std.Out, "station %d is back in %s with the %d records that the province had\n"+
+			"hint: write again from paper what the lost PC had not sent; give passwords with 'tramxa station user reset LOGIN --dir %[2]s'\n", *number, *g.dir, s.Seq)
 		return err
-	}
-	if *number == 0 || *number > uint(fsm.MaxStation) || f.hub == "" {
-		return cliout.Usagef("--station and --hub are as the recovery sheet has them; its code is read from the standard input")
-	}
-	dir, err1 := filepath.Abs(*f.dir)
-	key, err2 := filepath.Abs(cmp.Or(f.config.Key, dir+".key"))
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
-	}
-	fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-	sheet := enrol.Sheet{Station: journal.Station(*number), Code: typedLine(std), Addresses: f.hub}
-	t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
-	s, err := sheet.Return(ctx, f.config, t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
-	if err != nil {
-		return enrol.Say(err)
-	}
-	files := station.FetchFiles(ctx, dir, cliout.NewLogger(std.Err, slog.LevelWarn))
-	if f.asJSON {
-		return cliout.WriteJSON(std.Out, map[string]any{"station": *number, "dir": dir, "key": key, "sequence": s.Seq, "rows": s.State.Rows,
-			"state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "from_hub": files})
-	}
-	for _, a := range s.Aside {
-		fmt.Fprintf(std.Out, "set aside: %s\n", a)
-	}
-	files.Show(std.Out)
-	_, err = fmt.Fprintf(std.Out, "station %d is back in %s with the %d records that the province had\n"+
-		"hint: write again from paper what the lost PC had not sent; give passwords with 'tramxa station user reset LOGIN --dir %[2]s'\n", *number, *f.dir, s.Seq)
-	return err
+	})
 }

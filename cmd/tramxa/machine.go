@@ -8,125 +8,120 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 )
 
-// machineVerb is what this PC is and can do. None of it needs a station.
-func machineVerb() verb {
-	return verb{name: "machine", sub: append([]verb{
-		{name: "look", args: "[--dir D] [--json]", about: "say what this PC is, and how a station is set for it", run: runMachineLook},
-		{name: "disks", args: "[--json]", about: "list the disks and the sticks", run: runMachineDisks},
-		{name: "disktest", args: "[--dir D] [--for 40s] [--witness DIR] [--seen N] [--lang vi] [--json]", about: "try whether the disk keeps what it confirms; pull the plug meanwhile to be sure, and run it again", run: runMachineDiskTest},
-		{name: "smart", args: "[--dir D] [--out FILE] [--lang vi] [--json]", about: "ask the disk about its health; needs an administrator's rights", run: runMachineSmart},
-		{name: "sheet", args: "[--dir D] [--lang vi] [--json]", about: "print the health sheet of this PC", run: runMachineSheet},
-	}, machineGuestVerbs()...)}
+func machineCommand(std cliout.Stdio) *cobra.Command {
+	cmd := cli.Group("machine", "Inspect and test this PC; no station is needed",
+		machineLookCommand(std), machineDisksCommand(std), machineDiskTestCommand(std), machineSmartCommand(std), machineSheetCommand(std))
+	cmd.AddCommand(imageCommands(std)...)
+	return cmd
 }
 
 // machineFlags are those that the verbs share.
 type machineFlags struct {
-	*flags
 	dir, lang *string
 	json      *bool
 }
 
-func newMachineFlags(name string, io cliout.Stdio) machineFlags {
-	f := newFlags("machine "+name, io)
-	return machineFlags{flags: f,
-		dir:  f.String("dir", string(installdir.Default()), "directory on the disk that is meant"),
-		lang: f.String("lang", "vi", "language, vi or en"),
-		json: f.Bool("json", false, "answer as JSON"),
+func newMachineFlags(cmd *cobra.Command) machineFlags {
+	f := cmd.Flags()
+	m := machineFlags{
+		dir:  f.String("dir", string(installdir.Default()), "a directory on the disk to examine"),
+		lang: f.String("lang", "vi", "language: vi or en"),
+		json: jsonFlag(f),
 	}
-}
-
-func (f machineFlags) parse(args []string) error {
-	if _, err := f.flags.parse(args, 0); err != nil {
-		return err
-	}
-	if *f.lang != "vi" && *f.lang != "en" {
-		return cliout.Usagef("--lang is vi or en")
-	}
-	return nil
-}
-
-func runMachineLook(ctx context.Context, args []string, io cliout.Stdio) error {
-	f := newMachineFlags("look", io)
-	if err := f.parse(args); err != nil {
-		return err
-	}
-	facts := machine.Look(ctx, *f.dir)
-	profile := machine.NewProfile(facts)
-	if *f.json {
-		return cliout.WriteJSON(io.Out, map[string]any{"facts": facts, "profile": profile, "print": machine.PrintOf(facts)})
-	}
-	return machine.LookSheet(facts, profile).Write(io.Out, *f.lang)
-}
-
-func runMachineDisks(ctx context.Context, args []string, io cliout.Stdio) error {
-	f := newMachineFlags("disks", io)
-	if err := f.parse(args); err != nil {
-		return err
-	}
-	disks, err := machine.Disks(ctx)
-	if err != nil {
-		return err
-	}
-	volumes, err := machine.Removable(ctx)
-	if err != nil {
-		return err
-	}
-	if *f.json {
-		return cliout.WriteJSON(io.Out, map[string]any{"disks": disks, "removable": volumes})
-	}
-	size := func(n uint64) string {
-		return machine.Say(*f.lang, "sheet.measure", map[string]string{"value": machine.Bytes(n)})
-	}
-	for _, d := range disks {
-		system := ""
-		if d.Boot {
-			system = "  (hệ thống chạy từ đây / the system runs from it)"
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if *m.lang != "vi" && *m.lang != "en" {
+			return cliout.Usagef("--lang is vi or en")
 		}
-		fmt.Fprintf(io.Out, "%s  %s  %s  %s%s\n", d.Device, size(d.Size), d.Model, d.Bus, system)
-		for _, p := range d.Partitions {
-			fmt.Fprintf(io.Out, "  %s  %s  %s  %s\n", p.Device, size(p.Size), p.FS, p.Label)
-		}
+		return nil
 	}
-	for _, v := range volumes {
-		fmt.Fprintf(io.Out, "USB  %s  %s  %s / %s\n", v.Dir, v.Label, size(v.Free), size(v.Size))
-	}
-	return nil
+	return m
 }
 
-// runMachineDiskTest judges a test that the power has ended, else it tests.
-func runMachineDiskTest(ctx context.Context, args []string, io cliout.Stdio) error {
-	f := newMachineFlags("disktest", io)
-	length := f.Duration("for", 40*time.Second, "how long to write; give yourself time to pull the plug")
-	witness := f.String("witness", "", "folder on a stick, which notes what the disk has confirmed")
-	seen := f.Uint64("seen", 0, "the last number that was on the screen when the power went")
-	if err := f.parse(args); err != nil {
-		return err
-	}
-	if *length < time.Second || *length > time.Hour {
-		return cliout.Usagef("--for is between 1s and 1h")
-	}
-	o := machine.TestOptions{Facts: machine.Look(ctx, *f.dir), Duration: *length, Witness: *witness, Seen: *seen}
-	result, found, err := machine.DiskTestAfter(*f.dir, o)
-	if err != nil {
-		return err
-	}
-	if !found {
-		o.Progress = showDiskTest(io.Err)
-		if result, err = machine.DiskTest(ctx, *f.dir, o); err != nil {
-			return hint.Wrap(err, "ổ đĩa không ghi được đúng / the disk does not write as it should: choose another, or free some room")
+func machineLookCommand(std cliout.Stdio) *cobra.Command {
+	cmd, _ := cli.New("look", "Describe this PC and the station's settings for it")
+	m := newMachineFlags(cmd)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		facts := machine.Look(ctx, *m.dir)
+		profile := machine.NewProfile(facts)
+		if *m.json {
+			return cliout.WriteJSON(std.Out, map[string]any{"facts": facts, "profile": profile, "print": machine.PrintOf(facts)})
 		}
-	}
-	if *f.json {
-		return cliout.WriteJSON(io.Out, result)
-	}
-	return machine.DiskSheet(o.Facts, result).Write(io.Out, *f.lang)
+		return machine.LookSheet(facts, profile).Write(std.Out, *m.lang)
+	})
+}
+
+func machineDisksCommand(std cliout.Stdio) *cobra.Command {
+	cmd, _ := cli.New("disks", "List the disks and USB drives")
+	m := newMachineFlags(cmd)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		disks, err := machine.Disks(ctx)
+		if err != nil {
+			return err
+		}
+		volumes, err := machine.Removable(ctx)
+		if err != nil {
+			return err
+		}
+		if *m.json {
+			return cliout.WriteJSON(std.Out, map[string]any{"disks": disks, "removable": volumes})
+		}
+		size := func(n uint64) string {
+			return machine.Say(*m.lang, "sheet.measure", map[string]string{"value": machine.Bytes(n)})
+		}
+		for _, d := range disks {
+			system := ""
+			if d.Boot {
+				system = "  (hệ thống chạy từ đây / the system runs from it)"
+			}
+			fmt.Fprintf(std.Out, "%s  %s  %s  %s%s\n", d.Device, size(d.Size), d.Model, d.Bus, system)
+			for _, p := range d.Partitions {
+				fmt.Fprintf(std.Out, "  %s  %s  %s  %s\n", p.Device, size(p.Size), p.FS, p.Label)
+			}
+		}
+		for _, v := range volumes {
+			fmt.Fprintf(std.Out, "USB  %s  %s  %s / %s\n", v.Dir, v.Label, size(v.Free), size(v.Size))
+		}
+		return nil
+	})
+}
+
+func machineDiskTestCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("disktest", "Test whether the disk keeps confirmed writes", "--for 40s", "--seen 1234")
+	cmd.Long = `To be sure, pull the plug during the test and then run the command again.`
+	m := newMachineFlags(cmd)
+	length := f.Duration("for", 40*time.Second, "how long to write; allow time to pull the plug")
+	witness := f.String("witness", "", "folder on a USB drive that records which writes the disk confirmed")
+	seen := f.Uint64("seen", 0, "last number on the screen before the power was cut")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if *length < time.Second || *length > time.Hour {
+			return cliout.Usagef("--for is between 1s and 1h")
+		}
+		o := machine.TestOptions{Facts: machine.Look(ctx, *m.dir), Duration: *length, Witness: *witness, Seen: *seen}
+		result, found, err := machine.DiskTestAfter(*m.dir, o)
+		if err != nil {
+			return err
+		}
+		if !found {
+			o.Progress = showDiskTest(std.Err)
+			if result, err = machine.DiskTest(ctx, *m.dir, o); err != nil {
+				return hint.Wrap(err, "ổ đĩa không ghi được đúng / the disk does not write as it should: choose another, or free some room")
+			}
+		}
+		if *m.json {
+			return cliout.WriteJSON(std.Out, result)
+		}
+		return machine.DiskSheet(o.Facts, result).Write(std.Out, *m.lang)
+	})
 }
 
 // showDiskTest shows the number that the technician remembers.
@@ -145,38 +140,38 @@ func showDiskTest(w io.Writer) func(machine.TestProgress) {
 	}
 }
 
-func runMachineSmart(ctx context.Context, args []string, io cliout.Stdio) error {
-	f := newMachineFlags("smart", io)
-	out := f.String("out", "", "file to leave the answer in, for a service without rights ("+machine.SmartPath+")")
-	if err := f.parse(args); err != nil {
-		return err
-	}
-	s := machine.AskSmart(ctx, machine.Look(ctx, *f.dir).Disk.Device)
-	if *out != "" {
-		if err := os.MkdirAll(filepath.Dir(*out), 0o755); err != nil {
-			return err
+func machineSmartCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("smart", "Read the disk's SMART health data; needs administrator rights")
+	m := newMachineFlags(cmd)
+	out := f.String("out", "", "file in which to save the result for the unprivileged service ("+machine.SmartPath+")")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		s := machine.AskSmart(ctx, machine.Look(ctx, *m.dir).Disk.Device)
+		if *out != "" {
+			if err := os.MkdirAll(filepath.Dir(*out), 0o755); err != nil {
+				return err
+			}
+			return machine.SaveSmart(vfs.OS, *out, s)
 		}
-		return machine.SaveSmart(vfs.OS, *out, s)
-	}
-	if *f.json {
-		return cliout.WriteJSON(io.Out, s)
-	}
-	return machine.SmartSheet(s).Write(io.Out, *f.lang)
+		if *m.json {
+			return cliout.WriteJSON(std.Out, s)
+		}
+		return machine.SmartSheet(s).Write(std.Out, *m.lang)
+	})
 }
 
-func runMachineSheet(ctx context.Context, args []string, io cliout.Stdio) error {
-	f := newMachineFlags("sheet", io)
-	if err := f.parse(args); err != nil {
-		return err
-	}
-	sheet, err := machineSheet(ctx, *f.dir)
-	if err != nil {
-		return err
-	}
-	if *f.json {
-		return cliout.WriteJSON(io.Out, sheet)
-	}
-	return sheet.Write(io.Out, *f.lang)
+func machineSheetCommand(std cliout.Stdio) *cobra.Command {
+	cmd, _ := cli.New("sheet", "Print this PC's health sheet", "--lang en")
+	m := newMachineFlags(cmd)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		sheet, err := machineSheet(ctx, *m.dir)
+		if err != nil {
+			return err
+		}
+		if *m.json {
+			return cliout.WriteJSON(std.Out, sheet)
+		}
+		return sheet.Write(std.Out, *m.lang)
+	})
 }
 
 // machineSheet puts the health sheet together from what can be seen now and the

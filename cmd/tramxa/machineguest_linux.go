@@ -13,7 +13,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/boot/guest"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -21,61 +24,53 @@ import (
 	"tramxa/service/node/control"
 )
 
-// machineGuestVerbs are what units of the image start; on other systems they
-// refuse with a sentence.
-func machineGuestVerbs() []verb {
-	return []verb{
-		{name: "prepare", about: "(image) put data partition, seed and network in place; done once at a start", run: runMachinePrepare},
-		{name: "screen", about: "(image) say on this screen how the station can be reached, until stopped", run: runMachineScreen},
-		{name: "font", about: "(image) give this machine's screen Vietnamese letters of a readable size", run: runMachineFont},
-		{name: "stick", args: "NAME", about: "(image) mount the stick on a device for the station", run: runMachineStick},
-		{name: "clock", about: "(image) set this machine's clock to what the station was told", run: runMachineClock},
-		{name: "install", args: "[--unattended] [--disk DEVICE]", about: "(image) put this system on an internal disk; asks before it erases", run: runMachineInstall},
-	}
+// imageCommands returns the commands that the systemd units of the bootable image run.
+func imageCommands(std cliout.Stdio) []*cobra.Command {
+	return []*cobra.Command{machinePrepareCommand(std), machineScreenCommand(std), machineFontCommand(),
+		machineStickCommand(), machineClockCommand(std), machineInstallCommand(std)}
 }
 
-func runMachinePrepare(ctx context.Context, args []string, io cliout.Stdio) error {
-	if _, err := newFlags("machine prepare", io).parse(args, 0); err != nil {
-		return err
-	}
-	s, err := guest.Prepare(ctx, slog.New(slog.NewTextHandler(io.Err, nil)))
-	if err != nil {
-		return notAnImage(err)
-	}
-	if s.Data != "" {
-		// Not an error of this verb: the system comes up and the screen says so.
-		fmt.Fprintln(io.Err, "tramxa:", s.Data)
-	}
-	return nil
+func machinePrepareCommand(std cliout.Stdio) *cobra.Command {
+	cmd, _ := cli.New("prepare", "(image) Set up the data partition, seed and network at boot")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		s, err := guest.Prepare(ctx, slog.New(slog.NewTextHandler(std.Err, nil)))
+		if err != nil {
+			return notAnImage(err)
+		}
+		if s.Data != "" {
+			// Not an error of this verb: the system comes up and the screen says so.
+			fmt.Fprintln(std.Err, "tramxa:", s.Data)
+		}
+		return nil
+	})
 }
 
-func runMachineStick(_ context.Context, args []string, io cliout.Stdio) error {
-	words, err := newFlags("machine stick", io).parse(args, 1)
-	if err != nil {
-		return err
-	}
-	return notAnImage(guest.MountStick(words[0]))
+func machineStickCommand() *cobra.Command {
+	cmd, _ := cli.New("stick NAME", "(image) Mount a USB drive for the station", "sdb1")
+	return cli.Run(cmd, func(_ context.Context, args []string) error {
+		return notAnImage(guest.MountStick(args[0]))
+	})
 }
 
-func runMachineClock(_ context.Context, args []string, io cliout.Stdio) error {
-	if _, err := newFlags("machine clock", io).parse(args, 0); err != nil {
-		return err
-	}
-	if _, err := guest.ReadState(); err != nil {
-		return notAnImage(err)
-	}
-	// The directory belongs to the station's user: no link may lead out of it.
-	root, err := os.OpenRoot(string(installdir.Default()))
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	_, err = os.Stat(filepath.Join(installdir.Default().Station(), config.Name))
-	if err := guest.SetClock(root, err == nil); err != nil {
-		return err
-	}
-	fmt.Fprintln(io.Out, "the clock was set to", time.Now().UTC().Format(time.RFC3339))
-	return nil
+func machineClockCommand(std cliout.Stdio) *cobra.Command {
+	cmd, _ := cli.New("clock", "(image) Set the system clock to the time entered at the station")
+	return cli.Run(cmd, func(_ context.Context, _ []string) error {
+		if _, err := guest.ReadState(); err != nil {
+			return notAnImage(err)
+		}
+		// The directory belongs to the station's user: no link may lead out of it.
+		root, err := os.OpenRoot(string(installdir.Default()))
+		if err != nil {
+			return err
+		}
+		defer root.Close()
+		_, err = os.Stat(filepath.Join(installdir.Default().Station(), config.Name))
+		if err := guest.SetClock(root, err == nil); err != nil {
+			return err
+		}
+		fmt.Fprintln(std.Out, "the clock was set to", time.Now().UTC().Format(time.RFC3339))
+		return nil
+	})
 }
 
 func notAnImage(err error) error {
@@ -85,56 +80,55 @@ func notAnImage(err error) error {
 	return err
 }
 
-// runMachineScreen draws the screen anew whenever it changes.
-func runMachineScreen(ctx context.Context, args []string, std cliout.Stdio) error {
-	if _, err := newFlags("machine screen", std).parse(args, 0); err != nil {
-		return err
-	}
-	state, err := guest.ReadState()
-	if err != nil {
-		return notAnImage(err)
-	}
-	if state.Data != "" {
-		stop := servePlain(state)
-		defer stop()
-	}
-	serial := serialConsole()
-	answered, shown, said, font := time.Now(), "", "", "none yet"
-	for {
-		if now := guest.Framebuffer(); now != font {
-			// The graphics driver came up: it begins with a font of its own.
-			font, shown = now, ""
-			if err := guest.SetFont(ctx); err != nil {
-				fmt.Fprintln(std.Err, "tramxa:", err)
+func machineScreenCommand(std cliout.Stdio) *cobra.Command {
+	cmd, _ := cli.New("screen", "(image) Show on the console how to reach the station, until stopped")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		state, err := guest.ReadState()
+		if err != nil {
+			return notAnImage(err)
+		}
+		if state.Data != "" {
+			stop := servePlain(state)
+			defer stop()
+		}
+		serial := serialConsole()
+		answered, shown, said, font := time.Now(), "", "", "none yet"
+		for {
+			if now := guest.Framebuffer(); now != font {
+				// The graphics driver came up: it begins with a font of its own.
+				font, shown = now, ""
+				if err := guest.SetFont(ctx); err != nil {
+					fmt.Fprintln(std.Err, "tramxa:", err)
+				}
+			}
+			v := guest.View{Release: imageRelease(), State: state, LAN: guest.Addresses(), Available: guest.Available(), Clock: time.Now()}
+			if v.Station = askStation(ctx); v.Station.Stage != "" {
+				answered = time.Now()
+			}
+			v.Waiting = time.Since(answered)
+			if text := v.Text(); text != shown {
+				// Clear, go to the top, no cursor.
+				fmt.Fprint(std.Out, "\x1b[?25l\x1b[2J\x1b[H\n", strings.ReplaceAll(text, "\n", "\r\n"))
+				shown = text
+			}
+			if key := v.Station.Stage + strings.Join(v.LAN, " "); key != said && serial != "" {
+				said = key
+				_ = os.WriteFile(serial, []byte("\r\n"+v.Line()+"\r\n"), 0)
+			}
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-time.After(3 * time.Second):
 			}
 		}
-		v := guest.View{Release: imageRelease(), State: state, LAN: guest.Addresses(), Available: guest.Available(), Clock: time.Now()}
-		if v.Station = askStation(ctx); v.Station.Stage != "" {
-			answered = time.Now()
-		}
-		v.Waiting = time.Since(answered)
-		if text := v.Text(); text != shown {
-			// Clear, go to the top, no cursor.
-			fmt.Fprint(std.Out, "\x1b[?25l\x1b[2J\x1b[H\n", strings.ReplaceAll(text, "\n", "\r\n"))
-			shown = text
-		}
-		if key := v.Station.Stage + strings.Join(v.LAN, " "); key != said && serial != "" {
-			said = key
-			_ = os.WriteFile(serial, []byte("\r\n"+v.Line()+"\r\n"), 0)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(3 * time.Second):
-		}
-	}
+	})
 }
 
-func runMachineFont(ctx context.Context, args []string, io cliout.Stdio) error {
-	if _, err := newFlags("machine font", io).parse(args, 0); err != nil {
-		return err
-	}
-	return guest.SetFont(ctx)
+func machineFontCommand() *cobra.Command {
+	cmd, _ := cli.New("font", "(image) Load a readable Vietnamese console font")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return guest.SetFont(ctx)
+	})
 }
 
 // askStation asks the running station what to show.

@@ -2,5 +2,11 @@
 
 package main
 
-// machineGuestVerbs are the verbs of the bootable image, which is Linux.
-func machineGuestVerbs() []verb { return nil }
+import (
+	"github.com/spf13/cobra"
+
+	"tramxa/service/node/cliout"
+)
+
+// imageCommands returns no commands, because the bootable image runs Linux.
+func imageCommands(cliout.Stdio) []*cobra.Command { return nil }

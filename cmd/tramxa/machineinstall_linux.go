@@ -5,50 +5,51 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/boot/guest"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/rescuedialog"
 	"tramxa/service/seed"
 )
 
-// runMachineInstall puts the running stick's system on an internal disk: by a
-// dialog on the screen, or as the seed says.
-func runMachineInstall(ctx context.Context, args []string, io cliout.Stdio) error {
-	f := newFlags("machine install", io)
-	unattended := f.Bool("unattended", false, "do what the stick's seed says, without questions")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	state, err := guest.ReadState()
-	if err != nil {
-		return notAnImage(err)
-	}
-	if *unattended {
-		return installUnattended(ctx, state, io)
-	}
-	d := guest.Dialog{
-		In: bufio.NewReader(io.In), Out: io.Out, Memory: state.Memory, Station: guest.HasStation(),
-		Targets: func(ctx context.Context) ([]guest.Target, error) { return guest.FindTargets(ctx, state) },
-		Install: func(ctx context.Context, t guest.Target, take bool) error { return installTo(ctx, state, t, take, io) },
-	}
-	err = d.Run(ctx)
-	switch {
-	case errors.Is(err, guest.ErrQuit):
-		fmt.Fprint(io.Out, "\r\n  Không cài gì. Máy khởi động lại. / Nothing was installed. Starting again.\r\n")
-		return rescuedialog.RestartMachine(ctx, "reboot")
-	case err != nil:
-		fmt.Fprintf(io.Out, "\r\n  KHÔNG CÀI ĐƯỢC / THE INSTALLATION FAILED: %v\r\n  USB vẫn dùng được. / The stick is as it was.\r\n", err)
-		time.Sleep(20 * time.Second)
-		return err
-	}
-	fmt.Fprint(io.Out, "\r\n  XONG. Rút USB khi máy đã tắt, rồi bật lại. / DONE. Pull the stick out when the PC is off.\r\n  Bấm Enter để tắt máy. / Press Enter to switch off.")
-	_, _ = d.In.ReadString('\n')
-	return rescuedialog.RestartMachine(ctx, "poweroff")
+func machineInstallCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("install", "(image) Install this system on an internal disk; asks before erasing it")
+	unattended := f.Bool("unattended", false, "follow the seed on the USB drive without asking")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		state, err := guest.ReadState()
+		if err != nil {
+			return notAnImage(err)
+		}
+		if *unattended {
+			return installUnattended(ctx, state, std)
+		}
+		d := guest.Dialog{
+			In: bufio.NewReader(std.In), Out: std.Out, Memory: state.Memory, Station: guest.HasStation(),
+			Targets: func(ctx context.Context) ([]guest.Target, error) { return guest.FindTargets(ctx, state) },
+			Install: func(ctx context.Context, t guest.Target, take bool) error { return installTo(ctx, state, t, take, std) },
+		}
+		err = d.Run(ctx)
+		switch {
+		case errors.Is(err, guest.ErrQuit):
+			fmt.Fprint(std.Out, "\r\n  Không cài gì. Máy khởi động lại. / Nothing was installed. Starting again.\r\n")
+			return rescuedialog.RestartMachine(ctx, "reboot")
+		case err != nil:
+			fmt.Fprintf(std.Out, "\r\n  KHÔNG CÀI ĐƯỢC / THE INSTALLATION FAILED: %v\r\n  USB vẫn dùng được. / The stick is as it was.\r\n", err)
+			time.Sleep(20 * time.Second)
+			return err
+		}
+		fmt.Fprint(std.Out, "\r\n  XONG. Rút USB khi máy đã tắt, rồi bật lại. / DONE. Pull the stick out when the PC is off.\r\n  Bấm Enter để tắt máy. / Press Enter to switch off.")
+		_, _ = d.In.ReadString('\n')
+		return rescuedialog.RestartMachine(ctx, "poweroff")
+	})
 }
 
-func installTo(ctx context.Context, state guest.State, t guest.Target, take bool, io cliout.Stdio) error {
+func installTo(ctx context.Context, state guest.State, t guest.Target, take bool, std cliout.Stdio) error {
 	job, err := guest.NewJob(state, t)
 	if err != nil {
 		return err
@@ -59,7 +60,7 @@ func installTo(ctx context.Context, state guest.State, t guest.Target, take bool
 		text := fmt.Sprintf("  %s  %3d%%", step, 100*done/max(all, 1))
 		if text != last {
 			last = text
-			fmt.Fprint(io.Out, "\r"+text+"   ")
+			fmt.Fprint(std.Out, "\r"+text+"   ")
 		}
 	}
 	if take {
@@ -68,7 +69,7 @@ func installTo(ctx context.Context, state guest.State, t guest.Target, take bool
 	if err := job.Install(ctx); err != nil {
 		return err
 	}
-	fmt.Fprint(io.Out, "\r\n")
+	fmt.Fprint(std.Out, "\r\n")
 	if take {
 		return guest.LeaveStation()
 	}
@@ -77,22 +78,22 @@ func installTo(ctx context.Context, state guest.State, t guest.Target, take bool
 
 // installUnattended does what the seed says. What it refuses is no failure of
 // the start: the stick then runs as it does without the order.
-func installUnattended(ctx context.Context, state guest.State, io cliout.Stdio) error {
+func installUnattended(ctx context.Context, state guest.State, std cliout.Stdio) error {
 	s, err := guest.BootSeed()
 	if err != nil {
 		return err
 	}
 	t, err := unattendedTarget(ctx, state, s)
 	if err != nil {
-		fmt.Fprintf(io.Out, "tramxa: install: %v\n", err)
+		fmt.Fprintf(std.Out, "tramxa: install: %v\n", err)
 		return nil
 	}
-	fmt.Fprintf(io.Out, "tramxa: install: %s %s\n", t.Device(), t.Model)
-	quiet := cliout.Stdio{In: io.In, Out: discard{}, Err: io.Err}
+	fmt.Fprintf(std.Out, "tramxa: install: %s %s\n", t.Device(), t.Model)
+	quiet := cliout.Stdio{In: std.In, Out: io.Discard, Err: std.Err}
 	if err := installTo(ctx, state, t, false, quiet); err != nil {
 		return err
 	}
-	fmt.Fprintf(io.Out, "tramxa: install: done on %s\n", t.Device())
+	fmt.Fprintf(std.Out, "tramxa: install: done on %s\n", t.Device())
 	return rescuedialog.RestartMachine(ctx, "poweroff")
 }
 
@@ -109,8 +110,3 @@ func unattendedTarget(ctx context.Context, state guest.State, s seed.Seed) (gues
 	}
 	return guest.Choose(list, s.EraseDisk)
 }
-
-// discard is a writer for progress nobody sees.
-type discard struct{}
-
-func (discard) Write(p []byte) (int, error) { return len(p), nil }

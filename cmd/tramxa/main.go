@@ -1,107 +1,60 @@
 // Command tramxa is the commune station and the province hub in one program.
 //
-// One verb, one file. This package alone knows flags, the configuration file
-// and exit codes; libraries take Options. The outer contract (verbs, exit
-// codes, --json) is what scripts and technicians rely on: it changes only with
-// a note in the changelog.
+// This package defines the commands and their flags and formats their output. The work is done
+// by the packages under service/node, which also hold the configuration file (config) and the
+// exit codes (cliout). Scripts rely on commands, flags, exit codes and JSON output, so these
+// may be extended but not changed.
 package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 )
 
 func main() {
-	runActive(os.Args[1:], os.Stderr)
+	args := os.Args[1:]
+	runActive(expandVersion(args), os.Stderr)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	os.Exit(run(ctx, os.Args[1:], cliout.Stdio{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
+	os.Exit(run(ctx, args, cliout.Stdio{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
 }
 
-// verb is one word of the command line: either a leaf that runs, or a word
-// with further words below it.
-type verb struct {
-	name  string
-	args  string // shown in the usage
-	about string
-	run   func(ctx context.Context, args []string, io cliout.Stdio) error
-	sub   []verb
-}
-
-// verbs is the whole command line.
-func verbs() []verb {
-	return []verb{
-		demoVerb(),
-		stationVerb(),
-		hubVerb(),
-		courierVerb(),
-		backupVerb(),
-		restoreVerb(),
-		doctorVerb(),
-		rescueVerb(),
-		serviceVerb(),
-		updateVerb(),
-		machineVerb(),
-		versionVerb(),
-	}
-}
-
-// run finds the verb, runs it and turns its error into a sentence and an exit
-// code.
-func run(ctx context.Context, args []string, io cliout.Stdio) int {
-	err := dispatch(ctx, "tramxa", verbs(), args, io)
+// run executes a command line, prints its error and returns the exit code.
+func run(ctx context.Context, args []string, std cliout.Stdio) int {
+	err := cli.Execute(ctx, rootCommand(std), expandVersion(args))
 	if err == nil {
 		return cliout.ExitDone
 	}
-	if errors.Is(err, cliout.ErrHelp) {
-		return cliout.ExitDone
-	}
 	msg, h := hint.Split(err)
-	fmt.Fprintf(io.Err, "tramxa: %s\n", msg)
+	fmt.Fprintf(std.Err, "tramxa: %s\n", msg)
 	if h != "" {
-		fmt.Fprintf(io.Err, "hint: %s\n", h)
+		fmt.Fprintf(std.Err, "hint: %s\n", h)
 	}
 	return cliout.Code(err)
 }
 
-func dispatch(ctx context.Context, path string, vs []verb, args []string, io cliout.Stdio) error {
-	if len(args) == 0 || args[0] == "help" || args[0] == "-h" || args[0] == "--help" {
-		usage(io.Out, path, vs)
-		if len(args) == 0 {
-			return cliout.Usagef("which verb? see the list above")
-		}
-		return cliout.ErrHelp
-	}
-	for _, v := range vs {
-		if v.name != args[0] {
-			continue
-		}
-		if v.sub != nil {
-			return dispatch(ctx, path+" "+v.name, v.sub, args[1:], io)
-		}
-		return v.run(ctx, args[1:], io)
-	}
-	return cliout.Usagef("unknown verb %q after %q; '%s help' lists them", args[0], path, path)
+func rootCommand(std cliout.Stdio) *cobra.Command {
+	root := cli.Group("tramxa", "Keep a commune's population register and send it to the province",
+		demoCommand(std), stationCommand(std), hubCommand(std), courierCommand(std), backupCommand(std), restoreCommand(std), doctorCommand(std),
+		rescueCommand(std), serviceCommand(std), updateCommand(std), machineCommand(std), versionCommand(std))
+	root.Long = "TRAMXA_DIR sets the default of --dir.\nExit codes: 0 done, 1 failed, 2 wrong use, 3 refused by a rule, 4 not reachable."
+	root.Flags().Bool("version", false, "print the version, like 'tramxa version'")
+	return cli.Setup(root, std.Out, std.Err)
 }
 
-func usage(w io.Writer, path string, vs []verb) {
-	for _, v := range vs {
-		if v.sub != nil {
-			usage(w, path+" "+v.name, v.sub)
-			continue
-		}
-		line := path + " " + v.name
-		if v.args != "" {
-			line += " " + v.args
-		}
-		fmt.Fprintf(w, "%s\n      %s\n", line, v.about)
+// expandVersion replaces a leading --version with the version command.
+func expandVersion(args []string) []string {
+	if len(args) > 0 && (args[0] == "--version" || args[0] == "-version") {
+		return append([]string{"version"}, args[1:]...)
 	}
+	return args
 }

@@ -9,8 +9,11 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/journal"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
@@ -18,8 +21,6 @@ import (
 
 // stationList collects --station N.
 type stationList []journal.Station
-
-func (l *stationList) String() string { return "" }
 
 func (l *stationList) Set(s string) error {
 	n, err := strconv.ParseUint(s, 10, 24)
@@ -30,36 +31,34 @@ func (l *stationList) Set(s string) error {
 	return nil
 }
 
-// runHubNotice puts a notice on the first page of one, some or all stations.
-func runHubNotice(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("hub notice", std)
+func hubNoticeCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("notice TEXT", "Show a notice on the stations' home page", "'Thứ ba tới, 8 giờ.' --title 'Tập huấn' --dir hub")
+	cmd.Long = `If TEXT is -, it is read from standard input.`
 	dir := dirFlag(f, "hub node")
 	var o hubnode.NoticeOrder
-	f.StringVar(&o.Title, "title", "", "what it is about, in a few words")
-	f.StringVar(&o.By, "by", "", "who says it, as officers know it")
-	f.StringVar(&o.Until, "until", "", "last day on which it is shown, such as 2027-01-31; else until it is read")
-	f.Var((*stationList)(&o.To), "station", "number of a station; may be given several times; none: all stations")
-	f.Bool("json", true, "it always answers JSON")
-	words, err := f.parse(args, 1)
-	if err != nil {
-		return err
-	}
-	if o.Text = words[0]; o.Text == "-" {
-		b, err := io.ReadAll(io.LimitReader(std.In, 8*notice.MaxText))
+	f.StringVar(&o.Title, "title", "", "short title")
+	f.StringVar(&o.By, "by", "", "sender's name, as officers know it")
+	f.StringVar(&o.Until, "until", "", "last day on which it is shown, such as 2027-01-31 (default: until it is read)")
+	f.Func("station", "`number` of a station; may be repeated (default: all)", (*stationList)(&o.To).Set)
+	f.Bool("json", true, "the output is always JSON")
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		if o.Text = args[0]; o.Text == "-" {
+			b, err := io.ReadAll(io.LimitReader(std.In, 8*notice.MaxText))
+			if err != nil {
+				return err
+			}
+			o.Text = string(bytes.TrimSpace(b))
+		}
+		if _, err := o.Marshal(); err != nil {
+			return cliout.Usagef("%v", err)
+		}
+		b, err := json.Marshal(o)
 		if err != nil {
 			return err
 		}
-		o.Text = string(bytes.TrimSpace(b))
-	}
-	if _, err := o.Marshal(); err != nil {
-		return cliout.Usagef("%v", err)
-	}
-	b, err := json.Marshal(o)
-	if err != nil {
-		return err
-	}
-	return withControl(ctx, *dir, hubOpener(*dir), func(c *control.Client) error {
-		_, err := c.Send(ctx, http.MethodPost, "/v1/notices", nil, bytes.NewReader(b), std.Out)
-		return err
+		return withHub(ctx, *dir, func(c *control.Client) error {
+			_, err := c.Send(ctx, http.MethodPost, "/v1/notices", nil, bytes.NewReader(b), std.Out)
+			return err
+		})
 	})
 }

@@ -9,47 +9,55 @@ import (
 	"os"
 	"text/tabwriter"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func runStationPhone(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station phone", std)
+func stationPhoneCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("phone", "Manage the collaborators' phones")
 	dir := dirFlag(f, "station")
-	as := f.String("as", "", "login of the officer who invites or closes")
-	health := f.Bool("health", false, "the phone keeps the tables about health too")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	if len(words) == 0 {
-		words = []string{"list"}
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		q := url.Values{"as": {*as}}
-		switch {
-		case words[0] == "list" && len(words) == 1:
+	as := f.String("as", "", "login of the officer who does this")
+	health := f.Bool("health", false, "also send the health tables to the phone")
+	asJSON := jsonFlag(f)
+	cli.FlagsOf(f, "invite", "health")
+	cli.FlagsOf(f, "invite close", "as")
+	cli.Default(cli.Sub(cmd, "list", "List the phones", "--dir station", func(ctx context.Context, _ []string) error {
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
 			return printOrJSON(ctx, c, "/v1/phones", *asJSON, std.Out, showPhones)
-		case words[0] == "invite" && len(words) == 2:
-			if q.Set("user", words[1]); *health {
+		})
+	}))
+	cli.Sub(cmd, "invite LOGIN", "Create an invitation, valid for one phone and seven days",
+		"hoa --dir station", func(ctx context.Context, args []string) error {
+			q := url.Values{"as": {*as}, "user": args}
+			if *health {
 				q.Set("health", "1")
 			}
-			return c.Call(ctx, http.MethodPost, "/v1/phones", q, nil, std.Out)
-		case words[0] == "close" && len(words) == 2:
-			q.Set("id", words[1])
-			return c.Call(ctx, http.MethodPost, "/v1/phones/close", q, nil, std.Out)
-		case words[0] == "take" && len(words) == 2:
-			file, err := os.Open(words[1])
-			if err != nil {
-				return err
-			}
-			defer file.Close()
-			return c.Call(ctx, http.MethodPost, "/v1/phones/letters", nil, file, std.Out)
-		}
-		return cliout.Usagef("station phone takes: list, invite LOGIN, close ID, or take FILE")
-	})
+			return withStation(ctx, *dir, std, func(c *control.Client) error {
+				return c.Call(ctx, http.MethodPost, "/v1/phones", q, nil, std.Out)
+			})
+		})
+	cli.Sub(cmd, "close ID", "Revoke a phone's access, for example when it is lost",
+		"ID --dir station", func(ctx context.Context, args []string) error {
+			return withStation(ctx, *dir, std, func(c *control.Client) error {
+				return c.Call(ctx, http.MethodPost, "/v1/phones/close", url.Values{"as": {*as}, "id": args}, nil, std.Out)
+			})
+		})
+	cli.Sub(cmd, "take FILE", "Import the slips that a phone saved to a file",
+		"FILE --dir station", func(ctx context.Context, args []string) error {
+			return withStation(ctx, *dir, std, func(c *control.Client) error {
+				file, err := os.Open(args[0])
+				if err != nil {
+					return err
+				}
+				defer file.Close()
+				return c.Call(ctx, http.MethodPost, "/v1/phones/letters", nil, file, std.Out)
+			})
+		})
+	return cmd
 }
 
 func showPhones(w io.Writer, list []station.PhoneLine) error {

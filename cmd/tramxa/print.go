@@ -12,41 +12,45 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func runStationPrint(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station print", std)
+func stationPrintCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("print", "Print and verify the sheets of the A0 book")
 	dir := dirFlag(f, "station")
 	p := printA0{std: std}
-	f.StringVar(&p.out, "out", "", "file to write, .pdf; one that is there is replaced")
+	f.StringVar(&p.out, "out", "", "PDF file to write or replace")
 	f.StringVar(&p.hamlet, "hamlet", "", "one hamlet, by its current or a former name")
-	f.StringVar(&p.area, "area", "", "number or id of one area (địa bàn)")
-	f.StringVar(&p.collaborator, "collaborator", "", "number of one collaborator: her user number, or the one in the address of her page")
-	f.StringVar(&p.household, "household", "", "one household: area and number, such as 3-100, or its id")
-	f.StringVar(&p.since, "changed-since", "", "only sheets on which something was written since that day, with a mark beside it")
-	f.UintVar(&p.blank, "blank", 0, "so many empty sheets instead")
-	f.BoolVar(&p.asJSON, "json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	switch {
-	case err != nil:
-		return err
-	case len(words) == 2 && words[0] == "check":
-		return stationVerbControl(ctx, *dir, std, func(c *control.Client) error { return checkPaper(ctx, c, words[1], p.asJSON, std.Out) })
-	case len(words) != 1 || words[0] != "a0":
-		return cliout.Usagef("station print takes: a0, or check CODE")
-	case f.given("blank") && (p.blank == 0 || p.blank > station.MaxBlank):
-		return cliout.Usagef("--blank is a number of sheets from 1 to %d", station.MaxBlank)
-	}
-	if err := p.check(); err != nil {
-		return err
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error { return p.run(ctx, c) })
+	f.StringVar(&p.area, "area", "", "number or ID of one area (địa bàn)")
+	f.StringVar(&p.collaborator, "collaborator", "", "user number of one collaborator, or the number in the URL of the collaborator's page")
+	f.StringVar(&p.household, "household", "", "one household, by area and number (3-100) or by ID")
+	f.StringVar(&p.since, "changed-since", "", "only sheets that changed since this day, with the changes marked")
+	f.UintVar(&p.blank, "blank", 0, "print this many blank sheets instead")
+	f.BoolVar(&p.asJSON, "json", false, jsonUsage)
+	cli.FlagsOf(f, "a0", "out", "hamlet", "area", "collaborator", "household", "changed-since", "blank")
+	cli.Sub(cmd, "a0", "Write the sheets of the commune, or a part of it, to a PDF",
+		"--out so.pdf --household 3-100 --dir station", func(ctx context.Context, _ []string) error {
+			if f.Changed("blank") && (p.blank == 0 || p.blank > station.MaxBlank) {
+				return cliout.Usagef("--blank is a number of sheets from 1 to %d", station.MaxBlank)
+			}
+			if err := p.check(); err != nil {
+				return err
+			}
+			return withStation(ctx, *dir, std, func(c *control.Client) error { return p.run(ctx, c) })
+		})
+	cli.Sub(cmd, "check CODE", "Verify by the code in its footer that a sheet is from this register",
+		"3-1A2B3C4D --dir station", func(ctx context.Context, args []string) error {
+			return withStation(ctx, *dir, std, func(c *control.Client) error { return checkPaper(ctx, c, args[0], p.asJSON, std.Out) })
+		})
+	return cmd
 }
 
 // printA0 is what 'station print a0' was asked for.

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/reporting/geo"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
@@ -45,37 +47,41 @@ func manual(t *testing.T) map[string]string {
 	return pages
 }
 
-// leaves lists every verb that runs, as it is typed after "tramxa".
-func leaves(vs []verb, before string) []string {
-	var all []string
-	for _, v := range vs {
-		if v.sub != nil {
-			all = append(all, leaves(v.sub, before+v.name+" ")...)
-			continue
-		}
-		all = append(all, before+v.name)
+// allCommands returns cmd and all commands below it.
+func allCommands(cmd *cobra.Command) []*cobra.Command {
+	all := []*cobra.Command{cmd}
+	for _, sub := range cmd.Commands() {
+		all = append(all, allCommands(sub)...)
 	}
 	return all
 }
 
-// TestTheManualTypesWhatIsThere looks up every command of the manual's blocks,
-// and every verb in the page that lists them.
+// leaves lists the commands of one or two words that run or have flags, as typed after "tramxa".
+func leaves() (all []string) {
+	for _, top := range rootCommand(cliout.Stdio{}).Commands() {
+		if top.Runnable() {
+			all = append(all, top.Name())
+			continue
+		}
+		for _, sub := range top.Commands() {
+			all = append(all, top.Name()+" "+sub.Name())
+		}
+	}
+	return all
+}
+
+// TestTheManualTypesWhatIsThere looks up every command in the manual's code blocks.
 func TestTheManualTypesWhatIsThere(t *testing.T) {
 	t.Parallel()
-	known := leaves(verbs(), "")
+	known := leaves()
 	pages := manual(t)
 	for _, want := range []string{"\ngo run ./cmd/tramxa demo ", "\ngo test ./... "} {
 		if !strings.Contains(pages["README.md"], want) {
 			t.Errorf("the README lacks its command %q", strings.TrimSpace(want))
 		}
 	}
-	for _, leaf := range known {
-		if !regexp.MustCompile("(?m)^\\| `" + leaf + "[` ]").MatchString(pages["docs/verbs.md"]) {
-			t.Errorf("docs/verbs.md has no row for 'tramxa %s'", leaf)
-		}
-	}
 	found := 0
-	command := regexp.MustCompile(`(?m)(?:^|[;` + "`" + `] ?)(?:go run \./cmd/)?tramxa ([a-z]+(?: [a-z]+)?)`)
+	command := regexp.MustCompile(`(?m)(?:^|[;` + "`" + `] ?)(?:go run \./cmd/)?tramxa ([a-z]+(?: [a-z][a-z0-9-]*)?)`)
 	for name, text := range pages {
 		for _, block := range codeBlocks(text) {
 			for _, m := range command.FindAllStringSubmatch(block, -1) {
@@ -168,10 +174,10 @@ func TestEveryVerbAnswersJSON(t *testing.T) {
 	// Those that serve until they are stopped answer nothing; the demo has a test
 	// of its own.
 	p.met["station run"], p.met["hub run"], p.met["demo"] = true, true, true
-	for _, leaf := range leaves(verbs(), "") {
-		p.met[leaf] = p.met[leaf] || p.elsewhere(leaf)
+	for _, leaf := range leaves() {
+		p.met[leaf] = p.met[leaf] || p.elsewhere(leaf) || strings.HasPrefix(leaf, "completion ")
 	}
-	for _, leaf := range leaves(verbs(), "") {
+	for _, leaf := range leaves() {
 		if !p.met[leaf] {
 			t.Errorf("'tramxa %s' is not tried here", leaf)
 		}

@@ -2,18 +2,22 @@ package main
 
 import (
 	"context"
-	"io"
+	"log/slog"
 	"maps"
 	"net/http"
 	"net/url"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
+	"tramxa/service/node/station"
 )
 
 // reportFlags are the flags of 'station report' and 'hub report'.
 type reportFlags struct {
-	*flags
 	dir                           *string
 	period, area, hamlet, station *string
 	collaborator, lang            *string
@@ -22,23 +26,22 @@ type reportFlags struct {
 	place                         url.Values // of the hub
 }
 
-func newReportFlags(name, what string, io cliout.Stdio) *reportFlags {
-	f := newFlags(name, io)
-	r := &reportFlags{flags: f, dir: dirFlag(f, what)}
+func newReportFlags(f *pflag.FlagSet, what string) *reportFlags {
+	r := &reportFlags{dir: dirFlag(f, what)}
 	r.period = f.String("period", "", "month (2026-03), quarter (2026-Q1), year (2026) or span of months (2026-01..2026-05)")
-	r.form = f.String("form", "", "01-DSX, 02-DSX or 03-DSX; empty: the one for such a period")
-	f.StringVar(r.form, "layout", "", "one edition of a form, for any period: 01-DSX/2022-03 has the rows used until 2025")
-	r.area = f.String("area", "", "id of one area (địa bàn)")
+	r.form = f.String("form", "", "01-DSX, 02-DSX or 03-DSX (default: the form for a month, a quarter or a year, respectively)")
+	f.StringVar(r.form, "layout", "", "edition of a form to use for any period; 01-DSX/2022-03 has the rows used until 2025")
+	r.area = f.String("area", "", "ID of one area (địa bàn)")
 	r.hamlet = f.String("hamlet", "", "one hamlet, by its current or a former name")
-	r.collaborator = f.String("collaborator", "", "number of one collaborator: her user number, or the one in the address of her page")
-	r.station = f.String("station", "", "one station; empty: all together (hub only)")
-	r.lang = f.String("lang", "vi", "vi or en, of the text form")
+	r.collaborator = f.String("collaborator", "", "user number of one collaborator, or the number in the URL of the collaborator's page")
+	r.station = f.String("station", "", "at the hub: number of one station (default: all)")
+	r.lang = f.String("lang", "vi", "language of the text format: vi or en")
 	r.format = f.String("format", "text", "text, json, csv, xlsx or pdf")
-	r.json = f.Bool("json", false, "the same as --format json")
-	r.csv = f.Bool("csv", false, "the same as --format csv")
+	r.json = f.Bool("json", false, "same as --format json")
+	r.csv = f.Bool("csv", false, "same as --format csv")
 	if r.place = (url.Values{}); what == "hub node" {
 		communeFlag(f, r.place)
-		f.Func("borders", "the day whose borders count, such as 2025-06-30; else the last day of the period", func(s string) error {
+		f.Func("borders", "use the commune borders of this `day`, such as 2025-06-30 (default: the last day of the period)", func(s string) error {
 			r.place.Set("borders", s)
 			return nil
 		})
@@ -59,41 +62,27 @@ func (r *reportFlags) query() url.Values {
 	return q
 }
 
-// fetchReport runs a report verb against a directory.
-func fetchReport(ctx context.Context, r *reportFlags, args []string, open func(dir string) control.Opener) error {
-	if _, err := r.parse(args, 0); err != nil {
-		return err
-	}
-	if *r.period == "" {
-		return cliout.Usagef("--period is needed, for example --period 2026-03")
-	}
-	return withControl(ctx, *r.dir, open(*r.dir), func(c *control.Client) error {
-		return c.Call(ctx, http.MethodGet, "/v1/report", r.query(), nil, r.io.Out)
-	})
+func stationReportCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("report", "Print a report form and the population balance, as signed or counted now",
+		"--period 2026-03 --dir station", "--period 2026-Q4 --format pdf --dir station > q4.pdf")
+	cmd.Long = "docs/cli.md describes the JSON and CSV formats."
+	return cli.Run(cmd, newReportFlags(f, "station").action(std, func(dir string) control.Opener {
+		return station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn))
+	}))
 }
 
-// withControl reaches or opens dir, calls fn, and closes what it opened.
-func withControl(ctx context.Context, dir string, open control.Opener, fn func(*control.Client) error) (err error) {
-	c, err := control.Open(ctx, dir, open)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if e := c.Close(); err == nil {
-			err = e
+func hubReportCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("report", "Print a report form for a station, or for one, some or all communes", "--period 2026-03 --commune 23764 --dir hub")
+	return cli.Run(cmd, newReportFlags(f, "hub node").action(std, hubOpener))
+}
+
+func (r *reportFlags) action(std cliout.Stdio, open func(dir string) control.Opener) cli.Action {
+	return func(ctx context.Context, _ []string) error {
+		if *r.period == "" {
+			return cliout.Usagef("--period is needed, for example --period 2026-03")
 		}
-	}()
-	return fn(c)
-}
-
-// printOrJSON gets path and shows it: the JSON as it is, or as lines by show.
-func printOrJSON[T any](ctx context.Context, c *control.Client, path string, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
-	if asJSON {
-		return c.Call(ctx, http.MethodGet, path, nil, nil, out)
+		return withControl(ctx, *r.dir, open(*r.dir), func(c *control.Client) error {
+			return c.Call(ctx, http.MethodGet, "/v1/report", r.query(), nil, std.Out)
+		})
 	}
-	var v T
-	if err := c.Get(ctx, path, nil, &v); err != nil {
-		return err
-	}
-	return show(out, v)
 }

@@ -6,53 +6,58 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/recovery/rescue"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/rescuedialog"
 	"tramxa/service/node/restoresource"
 )
 
-func rescueVerb() verb {
-	return verb{name: "rescue", args: "[find|check PATH|takeoff PATH TO|rebuild PATH|move PATH --dir D] [--roots A,B] [--lang vi|en] [--json]",
-		about: "find stations and copies on all disks, check them, save them, move them here; without a word: a dialog on the screen", run: runRescue}
-}
-
-func runRescue(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("rescue", std)
+func rescueCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("rescue", "Find, verify, save and move stations and backups on any disk", "--lang en")
+	cmd.Long = `Without a subcommand, it starts an interactive dialog.`
 	c := rescuedialog.Call{Std: std, Log: &rescue.Log{}, Now: time.Now, Keys: restoresource.KeysWanted{In: std.In}, Volume: rescuedialog.RemovableVolumes}
-	base := f.String("base", string(installdir.Default()), "directory of the installed tramxa on this PC")
-	roots := f.String("roots", "", "folders to look in, with commas between; empty: all disks")
-	f.StringVar(&c.Lang, "lang", "vi", "vi or en")
-	f.BoolVar(&c.JSON, "json", false, "answer as JSON")
-	f.StringVar(&c.Dir, "dir", "", "with move: directory of the station to be made")
-	f.BoolVar(&c.Aside, "set-aside", false, "with move: rename the station that is in --dir; nothing is deleted")
-	f.StringVar(&c.From, "from", "", "with move: a copy that has the records a damaged journal lacks")
-	f.StringVar(&c.Keys.File, "key", "", "the station's key file; empty: the one found near it")
-	f.BoolVar(&c.Keys.Code, "code", false, "the recovery code opens the sealed keys; it is read from the standard input")
-	f.StringVar(&c.KeyTo, "key-to", "", "with move: where the key file is put; empty: beside --dir")
-	to := f.String("to", "", "folder for what is taken off and for the log, instead of a stick")
-	f.BoolVar(&c.With, "with-key", false, "with takeoff: copy the key file too; who has the copy can then read the book")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
+	base := f.String("base", string(installdir.Default()), "installation directory on this PC")
+	roots := f.String("roots", "", "comma-separated folders to search (default: all disks)")
+	f.StringVar(&c.Lang, "lang", "vi", "language: vi or en")
+	f.BoolVar(&c.JSON, "json", false, jsonUsage)
+	f.StringVar(&c.Dir, "dir", "", "directory of the new station")
+	f.BoolVar(&c.Aside, "set-aside", false, "rename the station that is already in --dir; nothing is deleted")
+	f.StringVar(&c.From, "from", "", "backup with the records that a damaged journal lacks")
+	f.StringVar(&c.Keys.File, "key", "", "the station's key file (default: the one found near it)")
+	f.BoolVar(&c.Keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys with it")
+	f.StringVar(&c.KeyTo, "key-to", "", "where to put the key file (default: next to --dir)")
+	to := f.String("to", "", "folder for saved data and the log, instead of a USB drive")
+	f.BoolVar(&c.With, "with-key", false, "also copy the key file; anyone with the copy can then read the register")
+	cli.FlagsOf(f, "move", "dir", "set-aside", "from", "key-to")
+	cli.FlagsOf(f, "takeoff", "with-key")
+	cmd.PersistentPreRunE = func(*cobra.Command, []string) error {
+		if c.Lang != "vi" && c.Lang != "en" {
+			return cliout.Usagef("--lang is vi or en")
+		}
+		abs, err := filepath.Abs(*base)
+		if err != nil {
+			return err
+		}
+		c.Base = installdir.Base(abs)
+		if *to != "" {
+			c.Volume = func(context.Context) []rescuedialog.Volume { return []rescuedialog.Volume{{Dir: *to}} }
+		}
+		if *roots != "" {
+			c.Roots = strings.Split(*roots, ",")
+		}
+		return nil
 	}
-	if c.Lang != "vi" && c.Lang != "en" {
-		return cliout.Usagef("--lang is vi or en")
+	step := func(name string) cli.Action {
+		return func(ctx context.Context, args []string) error { return c.Scripted(ctx, name, args) }
 	}
-	abs, err := filepath.Abs(*base)
-	if err != nil {
-		return err
-	}
-	c.Base = installdir.Base(abs)
-	if *to != "" {
-		c.Volume = func(context.Context) []rescuedialog.Volume { return []rescuedialog.Volume{{Dir: *to}} }
-	}
-	if *roots != "" {
-		c.Roots = strings.Split(*roots, ",")
-	}
-	if len(words) == 0 {
-		return c.Menu(ctx)
-	}
-	return c.Scripted(ctx, words)
+	cli.Sub(cmd, "find", "List the stations and backups on all disks", "--roots /mnt/old", step("find"))
+	cli.Sub(cmd, "check PATH", "Verify a station or backup", "/mnt/old/station", step("check"))
+	cli.Sub(cmd, "takeoff PATH TO", "Copy a station or backup to another disk", "/mnt/old/station /media/usb", step("takeoff"))
+	cli.Sub(cmd, "rebuild PATH", "Rebuild a station's register from its journal", "/mnt/old/station", step("rebuild"))
+	cli.Sub(cmd, "move PATH", "Set up a station on this PC from a station or backup", "/mnt/old/station --dir station", step("move"))
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return c.Menu(ctx) })
 }

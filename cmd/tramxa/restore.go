@@ -10,22 +10,20 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/restoresource"
 	"tramxa/service/node/station"
 )
-
-func restoreVerb() verb {
-	return verb{name: "restore", args: "FROM --dir D (--key FILE|--code) [--copy N] [--set-aside] [--from-hub [--hub HOST:PORT,… --hub-pin PIN]] [--json]",
-		about: "make a station in a new directory from a backup, or from what the province holds", run: runRestore}
-}
 
 // restoring is what the verb was asked for.
 type restoring struct {
@@ -40,62 +38,60 @@ type restoring struct {
 	keys    restoresource.KeysWanted
 }
 
-func runRestore(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("restore", std)
-	dir := dirFlag(f, "station to be made")
+func restoreCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("restore FROM", "Restore a station to a new directory from a backup or from the hub", "/media/usb/backup --code --dir station")
+	dir := dirFlag(f, "new station")
 	r := restoring{keys: restoresource.KeysWanted{In: std.In}}
-	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code: where it is to be made")
-	f.BoolVar(&r.keys.Code, "code", false, "the recovery code opens the keys that lie with the copy; it is read from the standard input")
-	f.IntVar(&r.copy, "copy", 0, "number of the copy; 0: the newest")
-	f.BoolVar(&r.aside, "set-aside", false, "rename the station that is in --dir; nothing is deleted")
-	f.BoolVar(&r.fromHub, "from-hub", false, "take the records from the province; FROM is a copy, or the station's registration.json")
-	f.StringVar(&r.hub, "hub", "", "with --from-hub: servers of the province; empty: as the copy says")
-	f.StringVar(&r.pin, "hub-pin", "", "with --from-hub: public key of the hub; empty: as the copy says")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, 1)
-	if err != nil {
-		return err
-	}
-	r.from, r.dir, r.shown = words[0], *dir, *dir
-	if r.keys.File == "" && !r.keys.Code {
-		return cliout.Usagef("--key names the station's key file, or --code takes the code from the recovery sheet")
-	}
-	s, files, err := r.run(ctx, std)
-	if err != nil {
-		return err
-	}
-	incomplete := itemsError("the station is restored and can be used, but it is not whole", s.Items,
-		"'tramxa doctor --heal --from BACKUP --dir "+r.shown+"' takes the rest from another backup")
-	if r.fromHub { // the province keeps the items apart from the records
-		incomplete = nil
-	}
-	var fetched *station.ReturnedFiles
-	if r.fromHub {
-		fetched = new(station.FetchFiles(ctx, r.dir, cliout.NewLogger(std.Err, slog.LevelWarn)))
-	}
-	if *asJSON {
-		out := map[string]any{"files": files, "sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]),
-			"compared": s.Agrees, "differs": s.Differs != nil, "taken": s.Taken, "aside": s.Aside, "key": r.keys.File, "from_hub": fetched}
-		if incomplete != nil {
-			out["damaged_items"] = s.Items
+	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code, where to create it")
+	f.BoolVar(&r.keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
+	f.IntVar(&r.copy, "copy", 0, "number of the backup (default: the newest)")
+	f.BoolVar(&r.aside, "set-aside", false, "rename the station that is already in --dir; nothing is deleted")
+	f.BoolVar(&r.fromHub, "from-hub", false, "fetch the records from the hub; FROM is a backup or the station's registration.json")
+	f.StringVar(&r.hub, "hub", "", "with --from-hub: comma-separated hub addresses (default: those in the backup)")
+	f.StringVar(&r.pin, "hub-pin", "", "with --from-hub: public key of the hub (default: the one in the backup)")
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		r.from, r.dir, r.shown = args[0], *dir, *dir
+		if r.keys.File == "" && !r.keys.Code {
+			return cliout.Usagef("--key names the station's key file, or --code takes the code from the recovery sheet")
 		}
-		return cmp.Or(cliout.WriteJSON(std.Out, out), incomplete)
-	}
-	for _, a := range s.Aside {
-		fmt.Fprintf(std.Out, "set aside: %s\n", a)
-	}
-	if r.fromHub {
-		fmt.Fprintf(std.Out, "taken from the province: %d records into %s\n", s.Taken, r.shown)
-		fetched.Show(std.Out)
-	} else {
-		fmt.Fprintf(std.Out, "restored %d files into %s\n", files, r.shown)
-	}
-	fmt.Fprintf(std.Out, "%d records, %d rows, state %x%s\n", s.Seq, s.State.Rows, s.State.Hash[:8], compared(s.Agrees))
-	if s.Differs != nil {
-		fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
-	}
-	_, err = fmt.Fprintf(std.Out, "hint: give passwords with 'tramxa station user reset LOGIN --dir %s'\n", r.shown)
-	return cmp.Or(err, incomplete)
+		s, files, err := r.run(ctx, std)
+		if err != nil {
+			return err
+		}
+		incomplete := itemsError("the station is restored and can be used, but it is not whole", s.Items,
+			"'tramxa doctor --heal --from BACKUP --dir "+r.shown+"' takes the rest from another backup")
+		if r.fromHub { // the province keeps the items apart from the records
+			incomplete = nil
+		}
+		var fetched *station.ReturnedFiles
+		if r.fromHub {
+			fetched = new(station.FetchFiles(ctx, r.dir, cliout.NewLogger(std.Err, slog.LevelWarn)))
+		}
+		if *asJSON {
+			out := map[string]any{"files": files, "sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]),
+				"compared": s.Agrees, "differs": s.Differs != nil, "taken": s.Taken, "aside": s.Aside, "key": r.keys.File, "from_hub": fetched}
+			if incomplete != nil {
+				out["damaged_items"] = s.Items
+			}
+			return cmp.Or(cliout.WriteJSON(std.Out, out), incomplete)
+		}
+		for _, a := range s.Aside {
+			fmt.Fprintf(std.Out, "set aside: %s\n", a)
+		}
+		if r.fromHub {
+			fmt.Fprintf(std.Out, "taken from the province: %d records into %s\n", s.Taken, r.shown)
+			fetched.Show(std.Out)
+		} else {
+			fmt.Fprintf(std.Out, "restored %d files into %s\n", files, r.shown)
+		}
+		fmt.Fprintf(std.Out, "%d records, %d rows, state %x%s\n", s.Seq, s.State.Rows, s.State.Hash[:8], compared(s.Agrees))
+		if s.Differs != nil {
+			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
+		}
+		_, err = fmt.Fprintf(std.Out, "hint: give passwords with 'tramxa station user reset LOGIN --dir %s'\n", r.shown)
+		return cmp.Or(err, incomplete)
+	})
 }
 
 func (r *restoring) run(ctx context.Context, std cliout.Stdio) (s rescue.Settled, files int, err error) {

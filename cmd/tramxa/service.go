@@ -8,38 +8,37 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 )
 
-func serviceVerb() verb {
-	return verb{name: "service", sub: []verb{
-		{name: "install", args: "[--hub] [--base DIR] [--print]", about: "let the station (or hub node) start with this machine", run: runServiceInstall},
-		{name: "uninstall", args: "[--hub]", about: "stop it and take it out of the machine's services; data and keys stay", run: runServiceUninstall},
-		{name: "start", args: "[--hub]", about: "start it and wait until it serves", run: serviceControl("start")},
-		{name: "stop", args: "[--hub]", about: "stop it cleanly", run: serviceControl("stop")},
-		{name: "restart", args: "[--hub]", about: "stop it and start it", run: serviceControl("restart")},
-		{name: "status", args: "[--hub] [--json]", about: "say how the service stands", run: runServiceStatus},
-		{name: "run", args: "[--hub] [--base DIR]", about: "what the service manager starts: the launcher", run: runServiceRun},
-	}}
+func serviceCommand(std cliout.Stdio) *cobra.Command {
+	return cli.Group("service", "Manage the system service of a station or hub node",
+		serviceInstallCommand(std), serviceUninstallCommand(std),
+		serviceControlCommand("start", "Start the service and wait until it is ready", std),
+		serviceControlCommand("stop", "Stop the service cleanly", std),
+		serviceControlCommand("restart", "Restart the service", std),
+		serviceStatusCommand(std), serviceRunCommand())
 }
 
 // serviceFlags are the flags that every word takes.
 type serviceFlags struct {
-	*flags
 	hub    *bool
 	base   *string
 	asJSON *bool
 }
 
-func newServiceFlags(name string, std cliout.Stdio) serviceFlags {
-	f := newFlags("service "+name, std)
-	return serviceFlags{flags: f,
-		hub:    f.Bool("hub", false, "the hub node, not the station"),
-		base:   f.String("base", string(installdir.Default()), "directory that holds data, slots and backups"),
-		asJSON: f.Bool("json", false, "answer as JSON"),
+func newServiceFlags(f *pflag.FlagSet) serviceFlags {
+	return serviceFlags{
+		hub:    f.Bool("hub", false, "act on the hub node's service instead of the station's"),
+		base:   baseFlag(f),
+		asJSON: jsonFlag(f),
 	}
 }
 
@@ -51,10 +50,7 @@ func (f serviceFlags) config() (service.Config, error) {
 }
 
 // manager reads the flags and finds the service manager.
-func (f serviceFlags) manager(args []string) (*service.Manager, error) {
-	if _, err := f.parse(args, 0); err != nil {
-		return nil, err
-	}
+func (f serviceFlags) manager() (*service.Manager, error) {
 	c, err := f.config()
 	if err != nil {
 		return nil, err
@@ -63,39 +59,42 @@ func (f serviceFlags) manager(args []string) (*service.Manager, error) {
 	return m, explainService(err, *f.hub)
 }
 
-func runServiceInstall(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newServiceFlags("install", std)
+func serviceInstallCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("install", "Install the service so that it starts with this machine", "--hub")
+	opts := newServiceFlags(f)
 	show := f.Bool("print", false, "only show what would be installed")
-	m, err := f.manager(args)
-	if err != nil {
-		return err
-	}
-	if *show {
-		text, err := m.Print()
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		m, err := opts.manager()
 		if err != nil {
-			return explainService(err, *f.hub)
+			return err
 		}
-		if *f.asJSON {
-			return cliout.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "text": text})
+		if *show {
+			text, err := m.Print()
+			if err != nil {
+				return explainService(err, *opts.hub)
+			}
+			if *opts.asJSON {
+				return cliout.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "text": text})
+			}
+			_, err = io.WriteString(std.Out, text)
+			return err
 		}
-		_, err = io.WriteString(std.Out, text)
+		change, err := m.Install(ctx)
+		if err != nil {
+			return explainService(err, *opts.hub)
+		}
+		if *opts.asJSON {
+			return cliout.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "change": change, "base": m.Config().Base})
+		}
+		said := map[service.Change]string{
+			service.Installed: "đã cài, chạy cùng máy / installed, starts with the machine",
+			service.Updated:   "đã cập nhật, có hiệu lực khi khởi động lại dịch vụ / updated, holds from the next start of the service",
+			service.Unchanged: "đã có sẵn, không đổi gì / there already, nothing changed",
+		}[change]
+		_, err = fmt.Fprintf(std.Out, "%s: %s\n%s: %s\nhint: tramxa service start%s\n", m.Config().Name(), said,
+			"dữ liệu / data", m.Config().Base, hubWord(*opts.hub))
 		return err
-	}
-	change, err := m.Install(ctx)
-	if err != nil {
-		return explainService(err, *f.hub)
-	}
-	if *f.asJSON {
-		return cliout.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "change": change, "base": m.Config().Base})
-	}
-	said := map[service.Change]string{
-		service.Installed: "đã cài, chạy cùng máy / installed, starts with the machine",
-		service.Updated:   "đã cập nhật, có hiệu lực khi khởi động lại dịch vụ / updated, holds from the next start of the service",
-		service.Unchanged: "đã có sẵn, không đổi gì / there already, nothing changed",
-	}[change]
-	_, err = fmt.Fprintf(std.Out, "%s: %s\n%s: %s\nhint: tramxa service start%s\n", m.Config().Name(), said,
-		"dữ liệu / data", m.Config().Base, hubWord(*f.hub))
-	return err
+	})
 }
 
 func hubWord(hub bool) string {
@@ -105,38 +104,42 @@ func hubWord(hub bool) string {
 	return ""
 }
 
-func runServiceUninstall(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newServiceFlags("uninstall", std)
-	m, err := f.manager(args)
-	if err != nil {
+func serviceUninstallCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("uninstall", "Stop and remove the service; data and keys are kept")
+	opts := newServiceFlags(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		m, err := opts.manager()
+		if err != nil {
+			return err
+		}
+		if err := m.Uninstall(ctx); err != nil {
+			return explainService(err, *opts.hub)
+		}
+		c := m.Config()
+		if *opts.asJSON {
+			return cliout.WriteJSON(std.Out, map[string]any{"name": c.Name(), "change": "uninstalled", "base": c.Base, "keys": c.Base.Keys()})
+		}
+		_, err = fmt.Fprintf(std.Out, "%s: đã gỡ, dữ liệu còn nguyên / removed, the data stays\n%s: %s\n%s: %s\n", c.Name(),
+			"dữ liệu / data", c.Base, "khóa / keys", c.Base.Keys())
 		return err
-	}
-	if err := m.Uninstall(ctx); err != nil {
-		return explainService(err, *f.hub)
-	}
-	c := m.Config()
-	if *f.asJSON {
-		return cliout.WriteJSON(std.Out, map[string]any{"name": c.Name(), "change": "uninstalled", "base": c.Base, "keys": c.Base.Keys()})
-	}
-	_, err = fmt.Fprintf(std.Out, "%s: đã gỡ, dữ liệu còn nguyên / removed, the data stays\n%s: %s\n%s: %s\n", c.Name(),
-		"dữ liệu / data", c.Base, "khóa / keys", c.Base.Keys())
-	return err
+	})
 }
 
-// serviceControl is start, stop or restart.
-func serviceControl(word string) func(context.Context, []string, cliout.Stdio) error {
-	return func(ctx context.Context, args []string, std cliout.Stdio) error {
-		f := newServiceFlags(word, std)
-		m, err := f.manager(args)
+// serviceControlCommand returns the command start, stop or restart.
+func serviceControlCommand(name, short string, std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New(name, short)
+	opts := newServiceFlags(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		m, err := opts.manager()
 		if err != nil {
 			return err
 		}
 		progress := func(text string) {
-			if !*f.asJSON {
+			if !*opts.asJSON {
 				fmt.Fprintf(std.Out, "… %s\n", text)
 			}
 		}
-		switch word {
+		switch name {
 		case "start":
 			err = m.Start(ctx, progress)
 		case "stop":
@@ -145,19 +148,22 @@ func serviceControl(word string) func(context.Context, []string, cliout.Stdio) e
 			err = m.Restart(ctx, progress)
 		}
 		if err != nil {
-			return explainService(err, *f.hub)
+			return explainService(err, *opts.hub)
 		}
-		return sayServiceStatus(ctx, m, *f.asJSON, std.Out)
-	}
+		return sayServiceStatus(ctx, m, *opts.asJSON, std.Out)
+	})
 }
 
-func runServiceStatus(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newServiceFlags("status", std)
-	m, err := f.manager(args)
-	if err != nil {
-		return err
-	}
-	return explainService(sayServiceStatus(ctx, m, *f.asJSON, std.Out), *f.hub)
+func serviceStatusCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("status", "Show the state of the service")
+	opts := newServiceFlags(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		m, err := opts.manager()
+		if err != nil {
+			return err
+		}
+		return explainService(sayServiceStatus(ctx, m, *opts.asJSON, std.Out), *opts.hub)
+	})
 }
 
 // sayServiceStatus prints the status. A service that is not installed or has
@@ -196,21 +202,21 @@ func sayServiceStatus(ctx context.Context, m *service.Manager, asJSON bool, out 
 	return err
 }
 
-func runServiceRun(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newServiceFlags("run", std)
-	managed := f.Bool("service", false, "started by the service manager of Windows")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	c, err := f.config()
-	if err != nil {
-		return err
-	}
-	source, err := programSource(c.Base)
-	if err != nil {
-		return err
-	}
-	return explainService(service.Run(ctx, service.RunOptions{Config: c, Source: source, Managed: *managed}), *f.hub)
+func serviceRunCommand() *cobra.Command {
+	cmd, f := cli.New("run", "Run the launcher; this is what the service manager starts")
+	opts := newServiceFlags(f)
+	managed := f.Bool("service", false, "set when the Windows service manager starts the program")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		c, err := opts.config()
+		if err != nil {
+			return err
+		}
+		source, err := programSource(c.Base)
+		if err != nil {
+			return err
+		}
+		return explainService(service.Run(ctx, service.RunOptions{Config: c, Source: source, Managed: *managed}), *opts.hub)
+	})
 }
 
 // explainService says what to do about a service that cannot be set up.

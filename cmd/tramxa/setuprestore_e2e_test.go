@@ -61,8 +61,8 @@ func TestARestoredRegisterThatDiffersIsSaid(t *testing.T) {
 	for copy, want := range map[string]bool{"1": false, "2": true} {
 		var out strings.Builder
 		std := cliout.Stdio{In: strings.NewReader(frozenCode(t) + "\n"), Out: &out, Err: io.Discard}
-		if err := runRestore(t.Context(), []string{stick, "--dir", filepath.Join(t.TempDir(), "station"), "--code", "--copy", copy}, std); err != nil {
-			t.Fatal(err)
+		if code := run(t.Context(), []string{"restore", stick, "--dir", filepath.Join(t.TempDir(), "station"), "--code", "--copy", copy}, std); code != cliout.ExitDone {
+			t.Fatalf("exit code %d\n%s", code, &out)
 		}
 		vi, en := strings.Index(out.String(), "CHÚ Ý: nhật ký nguyên vẹn"), strings.Index(out.String(), "ATTENTION: the journal is whole")
 		if (vi >= 0) != want || (en > vi) != want {

@@ -7,30 +7,27 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/url"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/internal/cli"
 	"tramxa/localui/stationpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func stationVerbControl(ctx context.Context, dir string, std cliout.Stdio, fn func(*control.Client) error) error {
-	return withControl(ctx, dir, station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn)), fn)
-}
-
-func runStationStatus(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station status", std)
+func stationStatusCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("status", "Show what is saved, what is pending and what the hub has", "--dir station")
 	dir := dirFlag(f, "station")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, showStatus)
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, showStatus)
+		})
 	})
 }
 
@@ -61,19 +58,19 @@ func showStatus(w io.Writer, s station.Status) error {
 	return nil
 }
 
-func runStationRecord(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station record", std)
+func stationRecordCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("record", "Record entries read as JSON lines from standard input", "--as lan --dir station < entries.jsonl")
+	cmd.Long = `It prints one JSON result per line. docs/cli.md describes both formats.`
 	dir := dirFlag(f, "station")
-	as := f.String("as", "", "login of the user who writes")
-	lang := f.String("lang", "vi", "vi or en, of the findings and of what is said at the end")
-	f.Bool("json", true, "answers are JSON lines always")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		tally := &answerTally{out: std.Out}
-		err := c.Call(ctx, http.MethodPost, "/v1/record", url.Values{"as": {*as}, "lang": {*lang}}, std.In, tally)
-		return errors.Join(err, tally.verdict(*lang))
+	as := f.String("as", "", "login of the user who records the entries")
+	lang := f.String("lang", "vi", "language of findings and errors: vi or en")
+	f.Bool("json", true, "the output is always JSON lines")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			tally := &answerTally{out: std.Out}
+			err := c.Call(ctx, http.MethodPost, "/v1/record", url.Values{"as": {*as}, "lang": {*lang}}, std.In, tally)
+			return errors.Join(err, tally.verdict(*lang))
+		})
 	})
 }
 
@@ -116,40 +113,34 @@ func (t *answerTally) verdict(lang string) error {
 	return nil
 }
 
-func runStationReport(ctx context.Context, args []string, std cliout.Stdio) error {
-	log := cliout.NewLogger(std.Err, slog.LevelWarn)
-	return fetchReport(ctx, newReportFlags("station report", "station", std), args, func(dir string) control.Opener { return station.Opener(dir, log) })
-}
-
-func runStationSync(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station sync", std)
+func stationSyncCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("sync", "Sync with the hub now, wait, and report what was sent", "--dir station")
 	dir := dirFlag(f, "station")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	if _, err := f.parse(args, 0); err != nil {
-		return err
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		if *asJSON {
-			return c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, std.Out)
-		}
-		var moved struct {
-			Moved, Waiting uint64
-			Files          uint64 `json:"files_waiting"`
-			OldHub         bool   `json:"hub_not_finalized"`
-		}
-		pr, pw := io.Pipe()
-		go func() { pw.CloseWithError(c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, pw)) }()
-		if err := json.NewDecoder(pr).Decode(&moved); err != nil {
-			return err
-		}
-		_, err := fmt.Fprintf(std.Out, "moved: %d\npending: %d\n", moved.Moved, moved.Waiting)
-		if why := "'tramxa station status --json' lists them"; moved.Files > 0 {
-			if moved.OldHub {
-				why = "the hub stores files once it is updated and finalized"
+	asJSON := jsonFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
+			if *asJSON {
+				return c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, std.Out)
 			}
-			_, err = fmt.Fprintf(std.Out, "files pending: %d (%s)\n", moved.Files, why)
-		}
-		return err
+			var moved struct {
+				Moved, Waiting uint64
+				Files          uint64 `json:"files_waiting"`
+				OldHub         bool   `json:"hub_not_finalized"`
+			}
+			pr, pw := io.Pipe()
+			go func() { pw.CloseWithError(c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, pw)) }()
+			if err := json.NewDecoder(pr).Decode(&moved); err != nil {
+				return err
+			}
+			_, err := fmt.Fprintf(std.Out, "moved: %d\npending: %d\n", moved.Moved, moved.Waiting)
+			if why := "'tramxa station status --json' lists them"; moved.Files > 0 {
+				if moved.OldHub {
+					why = "the hub stores files once it is updated and finalized"
+				}
+				_, err = fmt.Fprintf(std.Out, "files pending: %d (%s)\n", moved.Files, why)
+			}
+			return err
+		})
 	})
 }
 

@@ -5,6 +5,9 @@ import (
 	"io"
 	"log/slog"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
@@ -12,29 +15,28 @@ import (
 	"tramxa/service/node/station"
 )
 
-func runStationRun(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station run", std)
+func stationRunCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("run", "Serve the pages and sync with the hub until stopped", "--dir station")
 	dir := dirFlag(f, "station")
-	key := f.String("key", "", "file for the keys of a station that is set up now; empty: beside the directory")
-	base := f.String("base", "", "directory of an installed tramxa: with it the setup pages are served while there is no station yet")
-	if _, err := f.parse(args, 0); err != nil {
+	key := f.String("key", "", "file for the keys of a station that is about to be set up (default: next to the directory)")
+	base := f.String("base", "", "installation directory; if set, the setup pages are served until a station exists")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		r := &station.Running{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
+		if r.Report != nil {
+			r.Out = std.Err // the standard output is the launcher's
+		}
+		if r.Base != "" {
+			r.AtBase(f.Changed("dir"))
+		}
+		r.Log = cliout.NewLogger(io.MultiWriter(std.Err, r.Recent), slog.LevelInfo)
+		if err := r.LookAround(ctx); err != nil {
+			return err
+		}
+		r.PC.BeFit()
+		ctx, stop := station.UntilStopped(ctx, r.Report)
+		defer stop()
+		err := r.Run(ctx)
+		r.PC.Note(machine.Stopped{})
 		return err
-	}
-	r := &station.Running{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
-	if r.Report != nil {
-		r.Out = std.Err // the standard output is the launcher's
-	}
-	if r.Base != "" {
-		r.AtBase(f.given("dir"))
-	}
-	r.Log = cliout.NewLogger(io.MultiWriter(std.Err, r.Recent), slog.LevelInfo)
-	if err := r.LookAround(ctx); err != nil {
-		return err
-	}
-	r.PC.BeFit()
-	ctx, stop := station.UntilStopped(ctx, r.Report)
-	defer stop()
-	err := r.Run(ctx)
-	r.PC.Note(machine.Stopped{})
-	return err
+	})
 }

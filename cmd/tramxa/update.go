@@ -11,8 +11,12 @@ import (
 	"os"
 	"strings"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -22,54 +26,46 @@ import (
 	"tramxa/service/update"
 )
 
-func updateVerb() verb {
-	return verb{name: "update", sub: []verb{
-		{name: "check", args: "[--from FILE|DIR] [--json]", about: "look for a bundle and say whether it may be installed here; nothing is touched", run: runUpdateCheck},
-		{name: "apply", args: "[--from FILE|DIR] [--again] [--json]", about: "install a bundle beside the running version, to be tried and kept or left by itself", run: runUpdateApply},
-		{name: "confirm", args: "[--json]", about: "keep the version on trial now, without waiting for its proof", run: runUpdateConfirm},
-		{name: "finalize", args: "[--to FOLDER] [--stations] [--json]", about: "back up, give up rollback and enable the new version's features; a station's hub goes first", run: runUpdateFinalize},
-		{name: "rollback", args: "[--json]", about: "go back to the version before; entries stay", run: runUpdateRollback},
-		{name: "status", args: "[--json]", about: "say which version runs, which is kept, which was left and why", run: runUpdateStatus},
-		{name: "root-apply", args: "[--base DIR]", about: "on an image machine, for the system: write the waiting system to the partition that does not run", run: runRootApply},
-		{name: "root-confirm", args: "[--base DIR]", about: "on an image machine, for the system: the running system is good", run: runRootConfirm},
-		{name: "root-leave", args: "[--base DIR]", about: "on an image machine, for the system: start again when the running system has not proved itself by now", run: runRootLeave},
-	}}
+func updateCommand(std cliout.Stdio) *cobra.Command {
+	return cli.Group("update", "Install, confirm and roll back program updates",
+		updateCheckCommand(std), updateApplyCommand(std), updateConfirmCommand(std), updateFinalizeCommand(std),
+		updateRollbackCommand(std), updateStatusCommand(std),
+		rootUpdateCommand("root-apply", "(image) Write the pending system to the inactive partition", runRootApply, std),
+		rootUpdateCommand("root-confirm", "(image) Mark the running system as good", runRootConfirm, std),
+		rootUpdateCommand("root-leave", "(image) Reboot if the system on trial has not brought the station up", runRootLeave, std))
+}
+
+// rootUpdateCommand returns a command with which the bootable image updates its operating system.
+func rootUpdateCommand(name, short string, run func(ctx context.Context, base string, std cliout.Stdio) error, std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New(name, short)
+	base := baseFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return run(ctx, *base, std) })
 }
 
 // updateCall is one call of the update verb.
 type updateCall struct {
-	*flags
 	base   *string
 	asJSON *bool
 	from   *string
-	again  *bool
 	std    cliout.Stdio
 	slots  *update.Store
 
 	bundles *update.Collection // of verbs that look for one
 }
 
-func newUpdateCall(name string, std cliout.Stdio) *updateCall {
-	f := newFlags("update "+name, std)
-	c := &updateCall{flags: f, std: std,
-		base:   f.String("base", string(installdir.Default()), "directory that holds data, slots and backups"),
-		asJSON: f.Bool("json", false, "answer as JSON"),
-	}
-	return c
+func newUpdateCall(f *pflag.FlagSet, std cliout.Stdio) *updateCall {
+	return &updateCall{std: std, base: baseFlag(f), asJSON: jsonFlag(f)}
 }
 
 // choosing adds the flags of verbs that look for a bundle.
-func (c *updateCall) choosing() *updateCall {
-	c.from = c.String("from", "", "the bundle, or a folder with bundles; empty: every stick that is plugged in")
+func (c *updateCall) withFromFlag(f *pflag.FlagSet) *updateCall {
+	c.from = f.String("from", "", "a bundle, or a folder of bundles (default: all USB drives)")
 	return c
 }
 
 // open reads the flags and opens the slots. Bundles are opened first, with the
 // caller's rights: a stick may be closed to the service's user.
-func (c *updateCall) open(ctx context.Context, args []string) error {
-	if _, err := c.parse(args, 0); err != nil {
-		return err
-	}
+func (c *updateCall) open(ctx context.Context) error {
 	if c.from != nil {
 		places, err := c.places(ctx)
 		if err != nil {
@@ -126,39 +122,42 @@ type foundBundle struct {
 	Warnings []i18n.Text `json:"warnings,omitempty"`
 }
 
-func runUpdateCheck(ctx context.Context, args []string, std cliout.Stdio) error {
-	c := newUpdateCall("check", std).choosing()
-	if err := c.open(ctx, args); err != nil {
-		return err
-	}
-	defer c.bundles.Close()
-	found, err := c.slots.FindIn(c.bundles)
-	if err != nil {
-		return explainUpdate(err)
-	}
-	best, _, noBest := c.slots.Best(found, update.Choice{ByHand: true})
-	var list []foundBundle
-	for _, f := range found {
-		list = append(list, c.judge(f))
-	}
-	if *c.asJSON {
-		out := map[string]any{"found": list}
-		if noBest == nil {
-			out["best"] = best.Path
+func updateCheckCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("check", "Find a bundle and report whether it can be installed; changes nothing", "--from /media/usb")
+	c := newUpdateCall(f, std).withFromFlag(f)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if err := c.open(ctx); err != nil {
+			return err
 		}
-		return errors.Join(cliout.WriteJSON(std.Out, out), explainUpdate(noBest))
-	}
-	for _, b := range list {
-		showFound(std.Out, b)
-	}
-	if noBest != nil {
-		return explainUpdate(noBest)
-	}
-	say(std.Out, i18n.Text{
-		Vi: fmt.Sprintf("Có thể cập nhật lên %s: tramxa update apply", best.Release.Version),
-		En: fmt.Sprintf("%s may be installed: tramxa update apply", best.Release.Version),
+		defer c.bundles.Close()
+		found, err := c.slots.FindIn(c.bundles)
+		if err != nil {
+			return explainUpdate(err)
+		}
+		best, _, noBest := c.slots.Best(found, update.Choice{ByHand: true})
+		var list []foundBundle
+		for _, f := range found {
+			list = append(list, c.judge(f))
+		}
+		if *c.asJSON {
+			out := map[string]any{"found": list}
+			if noBest == nil {
+				out["best"] = best.Path
+			}
+			return errors.Join(cliout.WriteJSON(std.Out, out), explainUpdate(noBest))
+		}
+		for _, b := range list {
+			showFound(std.Out, b)
+		}
+		if noBest != nil {
+			return explainUpdate(noBest)
+		}
+		say(std.Out, i18n.Text{
+			Vi: fmt.Sprintf("Có thể cập nhật lên %s: tramxa update apply", best.Release.Version),
+			En: fmt.Sprintf("%s may be installed: tramxa update apply", best.Release.Version),
+		})
+		return nil
 	})
-	return nil
 }
 
 func (c *updateCall) judge(f update.Found) foundBundle {
@@ -259,82 +258,91 @@ func (c *updateCall) done(ctx context.Context, outcome string, what i18n.Text) e
 	return nil
 }
 
-func runUpdateApply(ctx context.Context, args []string, std cliout.Stdio) error {
-	c := newUpdateCall("apply", std).choosing()
-	c.again = c.Bool("again", false, "also a version that failed on this machine before")
-	if err := c.open(ctx, args); err != nil {
-		return err
-	}
-	defer c.bundles.Close()
-	if err := c.settled(ctx); err != nil {
-		return err
-	}
-	found, err := c.slots.FindIn(c.bundles)
-	if err != nil {
-		return explainUpdate(err)
-	}
-	choice := update.Choice{ByHand: true, Again: *c.again}
-	best, warnings, err := c.slots.Best(found, choice)
-	root, rootErr := c.applyRoot(ctx, found)
-	if err != nil && (root.IsZero() || rootErr != nil) {
-		return explainUpdate(errors.Join(err, rootErr))
-	}
-	for _, t := range warnings {
-		say(std.Err, t)
-	}
-	if err != nil { // the program is as new as the bundle, its system is not
-		say(std.Out, root)
+func updateApplyCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("apply", "Install a bundle on trial; a version that fails is rolled back automatically", "--from /media/usb")
+	c := newUpdateCall(f, std).withFromFlag(f)
+	again := f.Bool("again", false, "also accept a version that failed on this machine before")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if err := c.open(ctx); err != nil {
+			return err
+		}
+		defer c.bundles.Close()
+		if err := c.settled(ctx); err != nil {
+			return err
+		}
+		found, err := c.slots.FindIn(c.bundles)
+		if err != nil {
+			return explainUpdate(err)
+		}
+		choice := update.Choice{ByHand: true, Again: *again}
+		best, warnings, err := c.slots.Best(found, choice)
+		root, rootErr := c.applyRoot(ctx, found)
+		if err != nil && (root.IsZero() || rootErr != nil) {
+			return explainUpdate(errors.Join(err, rootErr))
+		}
+		for _, t := range warnings {
+			say(std.Err, t)
+		}
+		if err != nil { // the program is as new as the bundle, its system is not
+			say(std.Out, root)
+			return nil
+		}
+		if err := c.slots.StageBundle(ctx, best.Bundle, choice); err != nil {
+			return explainUpdate(err)
+		}
+		if !root.IsZero() {
+			say(std.Err, root)
+		}
+		return errors.Join(explainUpdate(rootErr), c.done(ctx, update.OutcomeStaged, i18n.Text{
+			Vi: fmt.Sprintf("Đã đặt phiên bản %s vào chỗ trống. Máy sẽ chạy thử; nếu lỗi thì tự quay lại.", best.Release.Version),
+			En: fmt.Sprintf("version %s is in place beside the running one; it is tried, and left again by itself if it is bad.", best.Release.Version),
+		}))
+	})
+}
+
+func updateConfirmCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("confirm", "Keep the version on trial without waiting for the trial to end")
+	c := newUpdateCall(f, std)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if err := c.open(ctx); err != nil {
+			return err
+		}
+		if err := c.slots.ConfirmNow(); err != nil {
+			return explainUpdate(err)
+		}
+		st, err := c.slots.Status()
+		if err != nil {
+			return err
+		}
+		if *c.asJSON {
+			return cliout.WriteJSON(std.Out, map[string]any{"outcome": update.OutcomeConfirmed, "status": st})
+		}
+		say(std.Out, i18n.Text{Vi: "Đã giữ phiên bản " + st.Current.Version + ".", En: "version " + st.Current.Version + " is kept."})
+		sayFinalizeNext(std.Out, st)
 		return nil
-	}
-	if err := c.slots.StageBundle(ctx, best.Bundle, choice); err != nil {
-		return explainUpdate(err)
-	}
-	if !root.IsZero() {
-		say(std.Err, root)
-	}
-	return errors.Join(explainUpdate(rootErr), c.done(ctx, update.OutcomeStaged, i18n.Text{
-		Vi: fmt.Sprintf("Đã đặt phiên bản %s vào chỗ trống. Máy sẽ chạy thử; nếu lỗi thì tự quay lại.", best.Release.Version),
-		En: fmt.Sprintf("version %s is in place beside the running one; it is tried, and left again by itself if it is bad.", best.Release.Version),
-	}))
+	})
 }
 
-func runUpdateConfirm(ctx context.Context, args []string, std cliout.Stdio) error {
-	c := newUpdateCall("confirm", std)
-	if err := c.open(ctx, args); err != nil {
-		return err
-	}
-	if err := c.slots.ConfirmNow(); err != nil {
-		return explainUpdate(err)
-	}
-	st, err := c.slots.Status()
-	if err != nil {
-		return err
-	}
-	if *c.asJSON {
-		return cliout.WriteJSON(std.Out, map[string]any{"outcome": update.OutcomeConfirmed, "status": st})
-	}
-	say(std.Out, i18n.Text{Vi: "Đã giữ phiên bản " + st.Current.Version + ".", En: "version " + st.Current.Version + " is kept."})
-	sayFinalizeNext(std.Out, st)
-	return nil
-}
-
-func runUpdateRollback(ctx context.Context, args []string, std cliout.Stdio) error {
-	c := newUpdateCall("rollback", std)
-	if err := c.open(ctx, args); err != nil {
-		return err
-	}
-	if err := c.settled(ctx); err != nil {
-		return err
-	}
-	if err := c.slots.Rollback(); err != nil {
-		return explainUpdate(err)
-	}
-	st, err := c.slots.Status()
-	if err != nil {
-		return err
-	}
-	return c.done(ctx, update.OutcomeRolledBack, i18n.Text{
-		Vi: "Quay lại phiên bản " + st.Current.Version + ". Dữ liệu đã nhập vẫn nguyên.",
-		En: "back to version " + st.Current.Version + "; nothing that was entered is lost.",
+func updateRollbackCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("rollback", "Return to the previous version; entries are kept")
+	c := newUpdateCall(f, std)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if err := c.open(ctx); err != nil {
+			return err
+		}
+		if err := c.settled(ctx); err != nil {
+			return err
+		}
+		if err := c.slots.Rollback(); err != nil {
+			return explainUpdate(err)
+		}
+		st, err := c.slots.Status()
+		if err != nil {
+			return err
+		}
+		return c.done(ctx, update.OutcomeRolledBack, i18n.Text{
+			Vi: "Quay lại phiên bản " + st.Current.Version + ". Dữ liệu đã nhập vẫn nguyên.",
+			En: "back to version " + st.Current.Version + "; nothing that was entered is lost.",
+		})
 	})
 }

@@ -50,12 +50,7 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.
 
 // rootMachine reads what a unit of the image machine asks for. Its directory
 // wants closing.
-func rootMachine(name string, args []string, std cliout.Stdio) (update.RootMachine, io.Closer, error) {
-	f := newFlags("update "+name, std)
-	base := f.String("base", string(installdir.Default()), "directory that holds data, slots and backups")
-	if _, err := f.parse(args, 0); err != nil {
-		return update.RootMachine{}, nil, err
-	}
+func rootMachine(base string) (update.RootMachine, io.Closer, error) {
 	st, err := guest.ReadState()
 	if err != nil {
 		return update.RootMachine{}, nil, hint.Wrap(err, "elsewhere the system is not tramxa's to update")
@@ -64,8 +59,8 @@ func rootMachine(name string, args []string, std cliout.Stdio) (update.RootMachi
 		return update.RootMachine{}, nil, fmt.Errorf("this machine's slot is %q with %d partitions", st.Slot, len(st.Parts))
 	}
 	// The directory belongs to the station's user: no link may lead out of it.
-	dir := filepath.Join(installdir.Base(*base).App(), "root")
-	inside, err := update.Inside(*base)
+	dir := filepath.Join(installdir.Base(base).App(), "root")
+	inside, err := update.Inside(base)
 	if err != nil {
 		return update.RootMachine{}, nil, err
 	}
@@ -75,8 +70,8 @@ func rootMachine(name string, args []string, std cliout.Stdio) (update.RootMachi
 
 // rootCall is rootMachine with a boot partition that may be written until the
 // returned function is called.
-func rootCall(name string, args []string, std cliout.Stdio) (update.RootMachine, func() error, error) {
-	m, inside, err := rootMachine(name, args, std)
+func rootCall(base string) (update.RootMachine, func() error, error) {
+	m, inside, err := rootMachine(base)
 	if err != nil {
 		return m, nil, err
 	}
@@ -90,8 +85,8 @@ func rootCall(name string, args []string, std cliout.Stdio) (update.RootMachine,
 	}, nil
 }
 
-func runRootApply(ctx context.Context, args []string, std cliout.Stdio) error {
-	m, done, err := rootCall("root-apply", args, std)
+func runRootApply(ctx context.Context, base string, std cliout.Stdio) error {
+	m, done, err := rootCall(base)
 	if err != nil {
 		return err
 	}
@@ -103,8 +98,8 @@ func runRootApply(ctx context.Context, args []string, std cliout.Stdio) error {
 	return err
 }
 
-func runRootConfirm(_ context.Context, args []string, std cliout.Stdio) error {
-	m, done, err := rootCall("root-confirm", args, std)
+func runRootConfirm(_ context.Context, base string, std cliout.Stdio) error {
+	m, done, err := rootCall(base)
 	if err != nil {
 		return err
 	}
@@ -120,8 +115,8 @@ func runRootConfirm(_ context.Context, args []string, std cliout.Stdio) error {
 // station is not up: the boot loader counts, and after the last try goes back to
 // the one before. A station that serves, or is still opening its book, is never
 // disturbed: the proof is on its way.
-func runRootLeave(ctx context.Context, args []string, std cliout.Stdio) error {
-	m, inside, err := rootMachine("root-leave", args, std)
+func runRootLeave(ctx context.Context, base string, std cliout.Stdio) error {
+	m, inside, err := rootMachine(base)
 	if err != nil {
 		return err
 	}

@@ -17,8 +17,8 @@ func (c *updateCall) applyRoot(context.Context, []update.Found) (i18n.Text, erro
 	return i18n.Text{}, nil
 }
 
-func runRootApply(context.Context, []string, cliout.Stdio) error { return errNoImage }
+func runRootApply(context.Context, string, cliout.Stdio) error { return errNoImage }
 
-func runRootConfirm(context.Context, []string, cliout.Stdio) error { return errNoImage }
+func runRootConfirm(context.Context, string, cliout.Stdio) error { return errNoImage }
 
-func runRootLeave(context.Context, []string, cliout.Stdio) error { return errNoImage }
+func runRootLeave(context.Context, string, cliout.Stdio) error { return errNoImage }

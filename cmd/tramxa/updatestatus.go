@@ -5,24 +5,30 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
-func runUpdateStatus(ctx context.Context, args []string, std cliout.Stdio) error {
-	c := newUpdateCall("status", std)
-	if err := c.open(ctx, args); err != nil {
-		return err
-	}
-	st, err := c.slots.Status()
-	if err != nil {
-		return err
-	}
-	if *c.asJSON {
-		return cliout.WriteJSON(std.Out, st)
-	}
-	showUpdateStatus(std.Out, st)
-	return nil
+func updateStatusCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("status", "Show the running, previous and rejected versions")
+	c := newUpdateCall(f, std)
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if err := c.open(ctx); err != nil {
+			return err
+		}
+		st, err := c.slots.Status()
+		if err != nil {
+			return err
+		}
+		if *c.asJSON {
+			return cliout.WriteJSON(std.Out, st)
+		}
+		showUpdateStatus(std.Out, st)
+		return nil
+	})
 }
 
 func showUpdateStatus(w io.Writer, st update.Status) {

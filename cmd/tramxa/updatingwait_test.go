@@ -61,8 +61,7 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stop()
-	c := newUpdateCall("rollback", cliout.Stdio{Out: io.Discard, Err: io.Discard})
-	*c.base = string(base)
+	c := &updateCall{base: new(string(base))}
 	if err := c.settled(t.Context()); err != nil {
 		t.Errorf("nothing waits: %v", err)
 	}

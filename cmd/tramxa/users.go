@@ -7,46 +7,48 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"text/tabwriter"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-func runStationUser(ctx context.Context, args []string, std cliout.Stdio) error {
-	f := newFlags("station user", std)
+func stationUserCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("user", "Manage the station's users")
+	cmd.Long = `Common passwords are rejected.`
 	dir := dirFlag(f, "station")
-	name := f.String("name", "", "name of the user, as on paper")
+	name := f.String("name", "", "the user's full name")
 	role := f.String("role", "officer", "head, officer, collaborator, technician or auditor")
-	as := f.String("as", "", "login of the head who adds; nobody for the first")
-	asJSON := f.Bool("json", false, "answer as JSON")
-	words, err := f.parse(args, -1)
-	if err != nil {
-		return err
-	}
-	if len(words) == 0 {
-		words = []string{"list"}
-	}
-	return stationVerbControl(ctx, *dir, std, func(c *control.Client) error {
-		switch {
-		case words[0] == "list" && len(words) == 1:
+	as := f.String("as", "", "login of the head who adds the user; not needed for the first user")
+	asJSON := jsonFlag(f)
+	cli.FlagsOf(f, "add", "name", "role", "as")
+	cli.Default(cli.Sub(cmd, "list", "List the users", "--dir station", func(ctx context.Context, _ []string) error {
+		return withStation(ctx, *dir, std, func(c *control.Client) error {
 			return printOrJSON(ctx, c, "/v1/users", *asJSON, std.Out, showUsers)
-		case words[0] == "add" && len(words) == 2, words[0] == "reset" && len(words) == 2:
-			password, err := readSecret(std.In)
-			if err != nil {
-				return err
-			}
-			b, err := json.Marshal(station.UserRequest{Login: words[1], Name: *name, Role: *role, Password: password, As: *as})
-			if err != nil {
-				return err
-			}
-			path := map[string]string{"add": "/v1/users", "reset": "/v1/password"}[words[0]]
-			return c.Call(ctx, http.MethodPost, path, url.Values{}, bytes.NewReader(b), std.Out)
+		})
+	}))
+	send := func(path string) cli.Action {
+		return func(ctx context.Context, args []string) error {
+			return withStation(ctx, *dir, std, func(c *control.Client) error {
+				password, err := readSecret(std.In)
+				if err != nil {
+					return err
+				}
+				b, err := json.Marshal(station.UserRequest{Login: args[0], Name: *name, Role: *role, Password: password, As: *as})
+				if err != nil {
+					return err
+				}
+				return c.Call(ctx, http.MethodPost, path, nil, bytes.NewReader(b), std.Out)
+			})
 		}
-		return cliout.Usagef("station user takes: list, add LOGIN, or reset LOGIN")
-	})
+	}
+	cli.Sub(cmd, "add LOGIN", "Add a user; reads the password from standard input", "lan --name 'Trần Thị Lan' --role head --dir station", send("/v1/users"))
+	cli.Sub(cmd, "reset LOGIN", "Set a new password, read from standard input", "lan --dir station", send("/v1/password"))
+	return cmd
 }
 
 func showUsers(w io.Writer, list []station.UserLine) error {

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"tramxa/cmd/internal/cli"
 	"tramxa/service/node/cliout"
 )
 
@@ -16,33 +19,28 @@ var version, commit = "dev", ""
 
 func init() { cliout.Version, cliout.Commit = version, commit }
 
-func versionVerb() verb {
-	return verb{name: "version", args: "[--is SHA256] [--json]", about: "say which program this is; with --is, whether its bytes have that hash", run: runVersion}
-}
-
-func runVersion(_ context.Context, args []string, io cliout.Stdio) error {
-	f := newFlags("version", io)
-	asJSON := f.Bool("json", false, "answer as JSON")
-	is := f.String("is", "", "refuse unless the SHA-256 of this program is `HASH`")
-	if _, err := f.parse(args, 0); err != nil {
+func versionCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("version", "Print this program's version and hash", "--json")
+	asJSON := jsonFlag(f)
+	is := f.String("is", "", "exit with 3 unless the SHA-256 of this program is `HASH`")
+	return cli.Run(cmd, func(_ context.Context, _ []string) error {
+		v, err := cliout.ReadBuild()
+		if err != nil && *is != "" {
+			return err
+		}
+		// A chroot without /proc does not show a program its own bytes; the rest is
+		// known all the same.
+		if err != nil {
+			fmt.Fprintf(std.Err, "tramxa: %v\n", err)
+		}
+		if *is != "" && !strings.EqualFold(*is, v.Build) {
+			return cliout.Refusedf("this program has the hash %s, not %s", v.Build, *is)
+		}
+		if *asJSON {
+			return cliout.WriteJSON(std.Out, v)
+		}
+		words := []string{"tramxa", v.Version, v.Commit, v.Go, v.System, v.Build}
+		_, err = fmt.Fprintln(std.Out, strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " "))
 		return err
-	}
-	v, err := cliout.ReadBuild()
-	if err != nil && *is != "" {
-		return err
-	}
-	// A chroot without /proc does not show a program its own bytes; the rest is
-	// known all the same.
-	if err != nil {
-		fmt.Fprintf(io.Err, "tramxa: %v\n", err)
-	}
-	if *is != "" && !strings.EqualFold(*is, v.Build) {
-		return cliout.Refusedf("this program has the hash %s, not %s", v.Build, *is)
-	}
-	if *asJSON {
-		return cliout.WriteJSON(io.Out, v)
-	}
-	words := []string{"tramxa", v.Version, v.Commit, v.Go, v.System, v.Build}
-	_, err = fmt.Fprintln(io.Out, strings.Join(slices.DeleteFunc(words, func(w string) bool { return w == "" }), " "))
-	return err
+	})
 }

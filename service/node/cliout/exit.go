@@ -17,9 +17,6 @@ const (
 	exitRestart     = 75 // of the supervised process: start it again
 )
 
-// ErrHelp ends a verb that only showed its help.
-var ErrHelp = errors.New("help shown")
-
 // Coded is an error with an exit code.
 type Coded struct {
 	Err  error

@@ -37,25 +37,20 @@ type Call struct {
 	Volume func(context.Context) []Volume // sticks and disks to write to
 }
 
-// Scripted does one act and answers.
-func (c *Call) Scripted(ctx context.Context, words []string) error {
-	want := map[string]int{"find": 1, "check": 2, "takeoff": 3, "rebuild": 2, "move": 2}
-	n, known := want[words[0]]
-	if !known || len(words) != n {
-		return cliout.Usagef("rescue takes: find, check PATH, takeoff PATH TO, rebuild PATH, move PATH --dir D, or nothing for the dialog")
-	}
-	if words[0] == "find" {
+// Scripted runs a subcommand of 'tramxa rescue'. The caller has checked the number of arguments.
+func (c *Call) Scripted(ctx context.Context, command string, args []string) error {
+	if command == "find" {
 		return c.find(ctx)
 	}
-	found, err := c.at(ctx, words[1])
+	found, err := c.at(ctx, args[0])
 	if err != nil {
 		return err
 	}
-	switch words[0] {
+	switch command {
 	case "check":
 		return c.check(ctx, found)
 	case "takeoff":
-		return c.takeOff(ctx, found, words[2])
+		return c.takeOff(ctx, found, args[1])
 	case "rebuild":
 		return c.rebuild(ctx, found)
 	}

@@ -1,0 +1,105 @@
+// Package cli builds the cobra command trees of tramxa and its tools.
+//
+// It adds two things to cobra. Command lines keep the syntax of the standard flag package,
+// which released versions used (see Execute). Wrong use of a command is reported as a
+// cliout usage error.
+package cli
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tramxa/appliance/lib/hint"
+	"tramxa/service/node/cliout"
+)
+
+// An Action runs a command with its positional arguments.
+type Action func(ctx context.Context, args []string) error
+
+// Group returns a command that only holds subcommands.
+func Group(name, short string, subcommands ...*cobra.Command) *cobra.Command {
+	cmd := &cobra.Command{Use: name, Short: short}
+	cmd.AddCommand(subcommands...)
+	return cmd
+}
+
+// New returns a command and its flags, which its subcommands inherit.
+//
+// use is the command's name followed by its arguments, as in "confirm KIND [KEY...]", and
+// determines how many arguments it accepts. Each example is what follows the command's name.
+func New(use, short string, examples ...string) (*cobra.Command, *pflag.FlagSet) {
+	cmd := &cobra.Command{Use: use, Short: short, Example: strings.Join(examples, "\n"), Args: checkArgs}
+	return cmd, cmd.PersistentFlags()
+}
+
+// Run sets the action of cmd and returns cmd.
+func Run(cmd *cobra.Command, action Action) *cobra.Command {
+	cmd.RunE = func(cmd *cobra.Command, args []string) error { return action(cmd.Context(), args) }
+	return cmd
+}
+
+// Sub adds a subcommand to parent and returns it. The parameters are those of New and Run.
+func Sub(parent *cobra.Command, use, short, example string, action Action) *cobra.Command {
+	cmd, _ := New(use, short, example)
+	parent.AddCommand(Run(cmd, action))
+	return cmd
+}
+
+// Default makes sub's parent run sub when no subcommand, or an empty one, is given.
+func Default(sub *cobra.Command) {
+	sub.Short += " (default)"
+	sub.Parent().RunE = sub.RunE
+	sub.Parent().Args = func(cmd *cobra.Command, args []string) error {
+		if len(args) == 1 && args[0] == "" {
+			return nil
+		}
+		return checkArgs(cmd, args)
+	}
+}
+
+// ArgFirst lets the first argument of cmd precede the name of a subcommand, so that
+// "station 7 close" means "station close 7".
+func ArgFirst(cmd *cobra.Command) { cmd.Annotations = map[string]string{argFirstKey: "true"} }
+
+// FlagsOf records that the named flags apply only to the commands in the space-separated
+// list. Other subcommands leave them out of their help but still accept them.
+func FlagsOf(f *pflag.FlagSet, commands string, names ...string) {
+	for _, name := range names {
+		f.Lookup(name).Annotations = map[string][]string{commandsKey: strings.Fields(commands)}
+	}
+}
+
+// Annotation keys.
+const (
+	argFirstKey = "arg-first"
+	commandsKey = "commands"
+)
+
+// checkArgs compares the number of arguments with the command's Use line.
+func checkArgs(cmd *cobra.Command, args []string) error {
+	_, want, _ := strings.Cut(cmd.Use, " ")
+	most := len(strings.Fields(want))
+	least := most - strings.Count(want, "[")
+	switch name := strings.TrimPrefix(cmd.CommandPath(), cmd.Root().Name()+" "); {
+	case len(args) >= least && (len(args) <= most || strings.Contains(want, "...")):
+		return nil
+	case most == 0 && cmd.HasSubCommands():
+		return unknownCommand(cmd, args[0])
+	case most == 0:
+		return usageError(cmd, "%s takes no arguments, %d given", name, len(args))
+	default:
+		return usageError(cmd, "%s takes %s; %d given", name, want, len(args))
+	}
+}
+
+func unknownCommand(parent *cobra.Command, name string) error {
+	return cliout.Usagef("unknown command %q after %q; '%[2]s help' lists them", name, parent.CommandPath())
+}
+
+// usageError returns a usage error with a hint that points to the help of cmd.
+func usageError(cmd *cobra.Command, format string, args ...any) error {
+	return hint.Wrap(cliout.Usagef(format, args...), "'"+cmd.CommandPath()+" --help' lists the flags and arguments")
+}

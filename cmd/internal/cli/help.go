@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// writeHelp replaces cobra's help, which would list every inherited flag as global.
+func writeHelp(w io.Writer, cmd *cobra.Command) {
+	fmt.Fprintf(w, "%s\n\nUsage:\n", strings.TrimSpace(cmd.Short+".\n\n"+cmd.Long))
+	if cmd.Runnable() {
+		fmt.Fprintf(w, "  %s [flags]\n", Synopsis(cmd))
+	}
+	if cmd.HasSubCommands() {
+		fmt.Fprintf(w, "  %s COMMAND [flags]\n\nCommands:\n", cmd.CommandPath())
+		t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+		listCommands(t, cmd)
+		_ = t.Flush() // like cobra, help ignores write errors
+	}
+	if flags := FlagHelp(cmd); flags != "" {
+		fmt.Fprintf(w, "\nFlags:\n%s", flags)
+	}
+	if examples := Examples(cmd); len(examples) > 0 {
+		fmt.Fprintf(w, "\nExamples:\n  %s\n", strings.Join(examples, "\n  "))
+	}
+	if cmd.HasSubCommands() {
+		fmt.Fprintf(w, "\nRun '%s COMMAND --help' for more about a command.\n", cmd.CommandPath())
+	}
+}
+
+// listCommands lists the subcommands of parent, with each group expanded in a paragraph.
+func listCommands(w io.Writer, parent *cobra.Command) {
+	afterGroup := false
+	for _, cmd := range parent.Commands() {
+		if !cmd.IsAvailableCommand() {
+			continue
+		}
+		if isGroup(cmd) || afterGroup {
+			fmt.Fprintln(w)
+		}
+		if afterGroup = isGroup(cmd); afterGroup {
+			listCommands(w, cmd)
+		} else {
+			fmt.Fprintf(w, "%s\t%s\n", Synopsis(cmd), cmd.Short)
+		}
+	}
+}
+
+// Synopsis returns the full name of cmd followed by its arguments.
+func Synopsis(cmd *cobra.Command) string {
+	return cmd.CommandPath() + strings.TrimPrefix(cmd.Use, cmd.Name())
+}
+
+// FlagHelp describes the flags that apply to cmd or its subcommands.
+func FlagHelp(cmd *cobra.Command) string {
+	shown := pflag.NewFlagSet("", pflag.ContinueOnError)
+	add := func(f *pflag.Flag) {
+		only := f.Annotations[commandsKey]
+		if only == nil || slices.Contains(only, cmd.Name()) {
+			shown.AddFlag(f)
+		} else if cmd.HasSubCommands() {
+			labeled := *f
+			labeled.Usage = "with " + strings.Join(only, ", ") + ": " + f.Usage
+			shown.AddFlag(&labeled)
+		}
+	}
+	cmd.LocalFlags().VisitAll(add)
+	cmd.InheritedFlags().VisitAll(add)
+	return shown.FlagUsagesWrapped(120)
+}
+
+// Examples returns complete example command lines for cmd. A command without examples
+// borrows those of its first subcommand.
+func Examples(cmd *cobra.Command) (lines []string) {
+	if cmd.Example == "" && cmd.HasSubCommands() {
+		return Examples(cmd.Commands()[0])
+	}
+	for example := range strings.SplitSeq(cmd.Example, "\n") {
+		lines = append(lines, strings.TrimSpace(cmd.CommandPath()+" "+example))
+	}
+	return lines
+}

@@ -1,0 +1,181 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"os"
+
+	"github.com/spf13/pflag"
+
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
+)
+
+// withControl reaches or opens dir, calls fn, and closes what it opened.
+func withControl(ctx context.Context, dir string, open control.Opener, fn func(*control.Client) error) (err error) {
+	c, err := control.Open(ctx, dir, open)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if e := c.Close(); err == nil {
+			err = e
+		}
+	}()
+	return fn(c)
+}
+
+func withStation(ctx context.Context, dir string, std cliout.Stdio, fn func(*control.Client) error) error {
+	return withControl(ctx, dir, station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn)), fn)
+}
+
+// withHub calls fn with a client of the hub node that runs in dir.
+func withHub(ctx context.Context, dir string, fn func(*control.Client) error) error {
+	return withControl(ctx, dir, hubOpener(dir), fn)
+}
+
+// hubOpener opens nothing by itself: a node alone cannot answer for its
+// cluster, so hub verbs want a running one.
+func hubOpener(dir string) control.Opener {
+	return func(context.Context) (http.Handler, func() error, error) {
+		if _, err := config.HubPart(dir); err != nil {
+			return nil, nil, err
+		}
+		return nil, nil, cliout.Unreachable(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")
+	}
+}
+
+// sendFile posts a file, "-" being the standard input of the process.
+func sendFile(ctx context.Context, c *control.Client, path string, q url.Values, name string, out io.Writer) error {
+	file := os.Stdin
+	if name != "-" {
+		var err error
+		if file, err = os.Open(name); err != nil {
+			return err
+		}
+		defer file.Close()
+	}
+	return c.Call(ctx, http.MethodPost, path, q, file, out)
+}
+
+// printOrJSON gets path and shows it: the JSON as it is, or as lines by show.
+func printOrJSON[T any](ctx context.Context, c *control.Client, path string, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
+	if asJSON {
+		return c.Call(ctx, http.MethodGet, path, nil, nil, out)
+	}
+	var v T
+	if err := c.Get(ctx, path, nil, &v); err != nil {
+		return err
+	}
+	return show(out, v)
+}
+
+// postAndShow is printOrJSON for a request that changes something.
+func postAndShow[T any](ctx context.Context, c *control.Client, path string, q url.Values, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
+	if asJSON {
+		return c.Call(ctx, http.MethodPost, path, q, nil, out)
+	}
+	var b bytes.Buffer
+	if err := c.Call(ctx, http.MethodPost, path, q, nil, &b); err != nil {
+		return err
+	}
+	var v T
+	if err := json.Unmarshal(b.Bytes(), &v); err != nil {
+		return err
+	}
+	return show(out, v)
+}
+
+// hubCall holds the --dir and --json flags of a hub command, and its output.
+type hubCall struct {
+	dir    *string
+	asJSON *bool
+	out    io.Writer
+}
+
+func newHubCall(f *pflag.FlagSet, std cliout.Stdio) hubCall {
+	return hubCall{dirFlag(f, "hub node"), jsonFlag(f), std.Out}
+}
+
+// post sends a request without a body and prints the response unchanged.
+func (c hubCall) post(ctx context.Context, path string, q url.Values) error {
+	return withHub(ctx, *c.dir, func(node *control.Client) error { return node.Call(ctx, http.MethodPost, path, q, nil, c.out) })
+}
+
+// postFile sends the named file and prints the response unchanged.
+func (c hubCall) postFile(ctx context.Context, path string, q url.Values, name string) error {
+	return withHub(ctx, *c.dir, func(node *control.Client) error { return sendFile(ctx, node, path, q, name, c.out) })
+}
+
+// getFromHub gets path from the hub node and prints it, as JSON or with show.
+func getFromHub[T any](ctx context.Context, c hubCall, path string, show func(io.Writer, T) error) error {
+	return withHub(ctx, *c.dir, func(node *control.Client) error { return printOrJSON(ctx, node, path, *c.asJSON, c.out, show) })
+}
+
+// postQuery is getFromHub for a request that changes something.
+func postQuery[T any](ctx context.Context, c hubCall, path string, q url.Values, show func(io.Writer, T) error) error {
+	return withHub(ctx, *c.dir, func(node *control.Client) error { return postAndShow(ctx, node, path, q, *c.asJSON, c.out, show) })
+}
+
+func callHub[T any](ctx context.Context, c hubCall, path string, request any) (result T, err error) {
+	body, err := json.Marshal(request)
+	if err != nil {
+		return result, err
+	}
+	var got bytes.Buffer
+	err = withHub(ctx, *c.dir, func(node *control.Client) error {
+		return node.Call(ctx, http.MethodPost, "/v1/"+path, nil, bytes.NewReader(body), &got)
+	})
+	if err == nil {
+		err = json.Unmarshal(got.Bytes(), &result)
+	}
+	return result, err
+}
+
+// callAndPrint posts request as JSON and prints the result, as JSON or with show.
+func callAndPrint[T any](ctx context.Context, c hubCall, path string, request any, show func(io.Writer, T) error) error {
+	result, err := callHub[T](ctx, c, path, request)
+	if err != nil {
+		return err
+	}
+	return printResult(c, result, show)
+}
+
+func printResult[T any](c hubCall, result T, show func(io.Writer, T) error) error {
+	if *c.asJSON {
+		return cliout.WriteJSON(c.out, result)
+	}
+	return show(c.out, result)
+}
+
+// postToHub posts request as JSON and prints the result. An error from show is the command's
+// error, also with --json.
+func postToHub[T any](ctx context.Context, dir, path string, query url.Values, request any, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
+	return withHub(ctx, dir, func(node *control.Client) error {
+		var body, response bytes.Buffer
+		var result T
+		if err := cliout.WriteJSON(&body, request); err != nil {
+			return err
+		}
+		if err := node.Call(ctx, http.MethodPost, path, query, &body, &response); err != nil {
+			return err
+		}
+		if err := json.Unmarshal(response.Bytes(), &result); err != nil {
+			return err
+		}
+		if !asJSON {
+			return show(out, result)
+		}
+		_, err := response.WriteTo(out)
+		return cmp.Or(err, show(io.Discard, result))
+	})
+}
