@@ -1,42 +1,41 @@
 package main
 
 import (
+	"context"
 	"errors"
-	"flag"
 	"fmt"
-	"io"
 	"os"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
+	"tramxa/cmd/internal/cli"
 	"tramxa/replication/batch"
 )
 
-// dictionary writes the records with which the batch codec primes its model:
-// days of invented communes, none of which any measurement uses. A dictionary
-// once shipped is frozen; a better one gets a new number.
-func dictionary(args []string, _ io.Writer) error {
-	fs := flag.NewFlagSet("dictionary", flag.ContinueOnError)
-	out := fs.String("o", "", "file to write")
-	if err := fs.Parse(args); err != nil {
-		return err
-	}
-	if *out == "" || fs.NArg() > 0 {
-		return errors.New("fieldsim dictionary -o FILE")
-	}
-	var all work
-	for seed := range int64(dictionaryCommunes) {
-		w, err := sample(1_000+seed, synthetic.Flavour(seed%3))
-		if err != nil {
-			return err
+func dictionaryCommand() *cobra.Command {
+	cmd, f := cli.New("dictionary", "Write the records that prime the batch codec's model", "-o dictionary.bin")
+	cmd.Long = "They come from synthetic communes that no measurement uses. A released dictionary never changes; a new one gets a new number."
+	out := f.String("o", "", "file to write")
+	return cli.Run(cmd, func(_ context.Context, _ []string) error {
+		if *out == "" {
+			return errors.New("fieldsim dictionary -o FILE")
 		}
-		all.records = append(all.records, w.records...)
-	}
-	b := batch.MarshalDictionary(all.records)
-	fmt.Fprintf(os.Stderr, "%d records, %d bytes\n", len(all.records), len(b))
-	return vfs.WriteOutputFile(*out, b, 0o644)
+		var all work
+		for seed := range int64(dictionaryCommunes) {
+			w, err := sample(1_000+seed, synthetic.Flavour(seed%3))
+			if err != nil {
+				return err
+			}
+			all.records = append(all.records, w.records...)
+		}
+		b := batch.MarshalDictionary(all.records)
+		fmt.Fprintf(os.Stderr, "%d records, %d bytes\n", len(all.records), len(b))
+		return vfs.WriteOutputFile(*out, b, 0o644)
+	})
 }
 
 const (

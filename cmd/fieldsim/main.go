@@ -10,6 +10,8 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"tramxa/cmd/internal/cli"
 )
 
 func main() {
@@ -22,25 +24,7 @@ func main() {
 }
 
 func run(ctx context.Context, args []string, stdout io.Writer) error {
-	verb := ""
-	if len(args) > 0 {
-		verb, args = args[0], args[1:]
-	}
-	switch verb {
-	case "book":
-		return book(args, stdout)
-	case "quality":
-		return measureQuality(args, stdout)
-	case "wire":
-		return wire(ctx, args, stdout)
-	case "phones":
-		return measurePhones(ctx, args, stdout)
-	case "size":
-		return measureSize(ctx, args, stdout)
-	case nodeVerb:
-		return phonesNode(ctx, args, stdout)
-	case "dictionary":
-		return dictionary(args, stdout)
-	}
-	return fmt.Errorf("unknown verb %q: there are wire, phones, size, quality, book and dictionary", verb)
+	root := cli.Group("fieldsim", "Measure tramxa with synthetic communes", wireCommand(stdout), phonesCommand(stdout),
+		sizeCommand(stdout), qualityCommand(stdout), bookCommand(stdout), dictionaryCommand(), phonesNodeCommand(stdout))
+	return cli.Execute(ctx, cli.Setup(root, stdout, os.Stderr), args)
 }

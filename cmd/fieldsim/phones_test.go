@@ -15,7 +15,7 @@ import (
 
 // TestMain lets this test be a node of the hub, as the program does.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == nodeVerb {
+	if len(os.Args) > 1 && os.Args[1] == nodeCommand {
 		main()
 		return
 	}

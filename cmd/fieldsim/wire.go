@@ -4,15 +4,17 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"tramxa/appliance/synthetic"
 	"tramxa/cmd/fieldsim/badline"
+	"tramxa/cmd/internal/cli"
 )
 
 // row is one measurement: bytes on the wire in both directions, IP headers
@@ -40,7 +42,7 @@ type row struct {
 	KeepAlives bool `json:"keepalives,omitempty"` // the kernel sends some, which a quick clock has too few of
 }
 
-// wireOptions are the flags of the verb.
+// wireOptions are the flags of the wire command.
 type wireOptions struct {
 	asJSON, processes     bool
 	persons, runs, faster int
@@ -51,34 +53,30 @@ type wireOptions struct {
 
 func (o *wireOptions) wants(work string) bool { return slices.Contains(o.works, work) }
 
-func readWire(args []string) (o wireOptions, err error) {
-	fs := flag.NewFlagSet("wire", flag.ContinueOnError)
-	fs.BoolVar(&o.asJSON, "json", false, "one JSON object a line")
-	fs.IntVar(&o.persons, "persons", 10_000, "size of the commune of work a")
-	fs.Int64Var(&o.seed, "seed", 1, "of the invented commune")
-	link := fs.String("link", "none", "none, 2g (64 kbit/s, 600 ms round trip, 5% lost), or cut (the same, every connection cut each 10 s)")
-	fs.IntVar(&o.runs, "runs", 5, "on a bad link: measure each row so many times")
-	works := fs.String("work", "a,b,c,day,idle,idle-free", "a first sync, b day's changes, c month's; with --processes also whole days")
-	peers := fs.String("peer", "tramxa,https-gzip", "who is measured")
-	fs.BoolVar(&o.processes, "processes", false, "between a hub and a station that run as the program they are")
-	fs.IntVar(&o.faster, "faster", 60, "with --processes: how much faster the clock of a whole day runs")
-	if err := fs.Parse(args); err != nil {
-		return o, err
-	}
-	o.works, o.peers = strings.Split(*works, ","), strings.Split(*peers, ",")
-	o.links, err = linksOf(*link)
-	if err != nil || fs.NArg() > 0 || o.runs < 1 || o.faster < 1 {
-		return o, errors.Join(errors.New("fieldsim wire [--json] [--persons N] [--seed N] [--work a,b,c] [--peer tramxa] [--link none|2g|cut] [--runs N] [--processes [--faster N]]"), err)
-	}
-	return o, nil
+func wireCommand(stdout io.Writer) *cobra.Command {
+	cmd, f := cli.New("wire", "Measure the traffic of a sync, compared with plain HTTPS", "--persons 2000 --link 2g")
+	var o wireOptions
+	f.BoolVar(&o.asJSON, "json", false, "print JSON lines")
+	f.IntVar(&o.persons, "persons", 10_000, "size of the commune of work a")
+	f.Int64Var(&o.seed, "seed", 1, "seed of the synthetic commune")
+	link := f.String("link", "none", "none, 2g (64 kbit/s, 600 ms round trip, 5% lost), or cut (the same, every connection cut each 10 s)")
+	f.IntVar(&o.runs, "runs", 5, "repetitions of each row on a bad link")
+	works := f.String("work", "a,b,c,day,idle,idle-free", "a first sync, b day's changes, c month's; with --processes also whole days")
+	peers := f.String("peer", "tramxa,https-gzip", "comma-separated peers to measure")
+	f.BoolVar(&o.processes, "processes", false, "measure between real hub and station processes")
+	f.IntVar(&o.faster, "faster", 60, "with --processes: how much faster the clock of a whole day runs")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) (err error) {
+		o.works, o.peers = strings.Split(*works, ","), strings.Split(*peers, ",")
+		o.links, err = linksOf(*link)
+		if err != nil || o.runs < 1 || o.faster < 1 {
+			return errors.Join(errors.New("fieldsim wire [--json] [--persons N] [--seed N] [--work a,b,c] [--peer tramxa] [--link none|2g|cut] [--runs N] [--processes [--faster N]]"), err)
+		}
+		return wire(ctx, o, stdout)
+	})
 }
 
 // wire prints what a contact costs, and what the same records cost a plain peer.
-func wire(ctx context.Context, args []string, stdout io.Writer) error {
-	o, err := readWire(args)
-	if err != nil {
-		return err
-	}
+func wire(ctx context.Context, o wireOptions, stdout io.Writer) error {
 	emit := printer(stdout, o.asJSON)
 	if o.processes {
 		if err := betweenProcesses(ctx, o, emit); err != nil {

@@ -3,14 +3,15 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
+
+	"github.com/spf13/cobra"
 
 	"tramxa/appliance/lib/vfs"
+	"tramxa/cmd/internal/cli"
 	"tramxa/images/pack"
 	"tramxa/localui/phonesite"
 	"tramxa/service/update"
@@ -32,74 +33,57 @@ type releaseOptions struct {
 	out1              io.Writer // progress, one line a file
 }
 
-func releaseCommand() command {
-	return command{name: "release",
-		args:  "--version V --out DIR [--keys DIR --passphrases FILE | --chain FILE] [--plan PLAN.toml] [--sequence N] [--older DIR]… [--channel NAME] [--min-from N] [--cert FILE --cert-key FILE] [--maintainer TEXT] [--homepage URL] [--all] [--dirty]",
-		about: "build every package of a release, its list of contents, checksums and update bundle, and with a plan the bootable image; the same commit gives the same bytes",
-		run:   runRelease}
+func releaseCommand(out io.Writer) *cobra.Command {
+	cmd, f := cli.New("release", "Build the packages, list of contents, checksums and update bundle of a release",
+		"--version 1.4.0 --out dist/1.4.0 --keys keys --passphrases passphrases.txt")
+	cmd.Long = "The same commit always gives the same bytes."
+	o := releaseOptions{out1: out}
+	version := f.String("version", "", "version number, such as 1.4.0 (required)")
+	f.StringVar(&o.out, "out", "", "directory to create (required)")
+	f.StringVar(&o.keys, "keys", "", "directory of the keys to sign with now")
+	f.StringVar(&o.passphrases, "passphrases", "", "with --keys: file with one passphrase per key, or - for standard input")
+	f.StringVar(&o.chain, "chain", "", "chain.json, if the key holders sign later with 'keys sign'")
+	f.StringVar(&o.cert, "cert", "", "Authenticode certificate for the Windows programs")
+	f.StringVar(&o.certKey, "cert-key", "", "key of that certificate")
+	f.StringVar(&o.plan, "plan", "", "also build the bootable image from this plan")
+	f.StringArrayVar(&o.older, "older", nil, "directory of an earlier release to update from; may be repeated")
+	f.StringVar(&o.channel, "channel", "stable", "release channel")
+	f.Uint64Var(&o.sequence, "sequence", 0, "sequence number of the release (default: the number of commits)")
+	f.Uint64Var(&o.minFrom, "min-from", 0, "lowest sequence number that may update to this release")
+	f.StringVar(&o.maintainer, "maintainer", "tramxa maintainers <maintainers@tramxa.example>", "maintainer named in the packages")
+	f.StringVar(&o.home, "homepage", "", "home page named in the packages")
+	f.BoolVar(&o.all, "all", false, "fail instead of skipping the Windows installer when its build tool is missing")
+	f.BoolVar(&o.dirty, "dirty", false, "allow uncommitted changes")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		if err := o.complete(*version); err != nil {
+			return err
+		}
+		src, err := readSource(ctx, o.dirty)
+		if err != nil {
+			return err
+		}
+		return makeRelease(ctx, o, src)
+	})
 }
 
-func runRelease(ctx context.Context, args []string, out io.Writer) error {
-	o, err := parseRelease(args)
-	if err != nil {
-		return err
-	}
-	o.out1 = out
-	src, err := readSource(ctx, o.dirty)
-	if err != nil {
-		return err
-	}
-	return makeRelease(ctx, o, src)
-}
-
-// list is a flag that may be repeated.
-type list []string
-
-func (l *list) String() string     { return strings.Join(*l, ",") }
-func (l *list) Set(s string) error { *l = append(*l, s); return nil }
-
-func parseRelease(args []string) (releaseOptions, error) {
-	var o releaseOptions
-	var older list
-	f := flag.NewFlagSet("release", flag.ContinueOnError)
-	version := f.String("version", "", "")
-	f.StringVar(&o.out, "out", "", "")
-	f.StringVar(&o.keys, "keys", "", "")
-	f.StringVar(&o.passphrases, "passphrases", "", "")
-	f.StringVar(&o.chain, "chain", "", "")
-	f.StringVar(&o.cert, "cert", "", "")
-	f.StringVar(&o.certKey, "cert-key", "", "")
-	f.StringVar(&o.plan, "plan", "", "")
-	f.Var(&older, "older", "")
-	f.StringVar(&o.channel, "channel", "stable", "")
-	f.Uint64Var(&o.sequence, "sequence", 0, "")
-	f.Uint64Var(&o.minFrom, "min-from", 0, "")
-	f.StringVar(&o.maintainer, "maintainer", "tramxa maintainers <maintainers@tramxa.example>", "")
-	f.StringVar(&o.home, "homepage", "", "")
-	f.BoolVar(&o.all, "all", false, "")
-	f.BoolVar(&o.dirty, "dirty", false, "")
-	if _, err := words(f, args, 0); err != nil {
-		return o, err
-	}
-	o.older = older
+// complete validates the flags and fills in the fields that derive from them.
+func (o *releaseOptions) complete(version string) error {
 	switch {
-	case *version == "" || o.out == "":
-		return o, fmt.Errorf("%w: --version and --out are needed", errUsage)
+	case version == "" || o.out == "":
+		return fmt.Errorf("%w: --version and --out are needed", errUsage)
 	case o.keys != "" && o.chain != "":
-		return o, fmt.Errorf("%w: --keys signs here, --chain leaves it to others; not both", errUsage)
+		return fmt.Errorf("%w: --keys signs here, --chain leaves it to others; not both", errUsage)
 	case o.keys != "" && o.passphrases == "":
-		return o, fmt.Errorf("%w: --keys needs --passphrases, a file with one line for each key (- reads the standard input)", errUsage)
+		return fmt.Errorf("%w: --keys needs --passphrases, a file with one line for each key (- reads the standard input)", errUsage)
 	case (o.cert == "") != (o.certKey == ""):
-		return o, fmt.Errorf("%w: --cert and --cert-key go together", errUsage)
+		return fmt.Errorf("%w: --cert and --cert-key go together", errUsage)
 	}
 	var err error
-	if o.version, err = pack.ParseVersion(*version); err != nil {
-		return o, fmt.Errorf("%w: %w", errUsage, err)
+	if o.version, err = pack.ParseVersion(version); err != nil {
+		return fmt.Errorf("%w: %w", errUsage, err)
 	}
-	if o.out, err = filepath.Abs(o.out); err != nil {
-		return o, err
-	}
-	return o, nil
+	o.out, err = filepath.Abs(o.out)
+	return err
 }
 
 // makeRelease fills o.out, which must not be there yet: a release is made whole,
