@@ -15,7 +15,7 @@ func TestFilesAreReplacedByOneFunction(t *testing.T) {
 	t.Parallel()
 	root := moduleRoot(t)
 	elsewhere := map[string]bool{"images": true, "cmd/mkimage": true, "cmd/fieldsim": true, // not on a station of Windows
-		"appliance/journal/fs_unix.go": true, "service/update/build.go": true}
+		"appliance/lib/vfs/os_unix.go": true, "service/update/build.go": true}
 	seen := 0
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
