@@ -89,16 +89,9 @@ func (v *View) NewestCircular() (index uint64, err error) {
 
 // Circulars calls fn for every circular, oldest first.
 func (v *View) Circulars(fn func(CircularRow) error) error {
-	prefix := stateKey(tableCircular)
-	return v.each(prefix, true, func(key, value []byte) error {
-		if len(key) != len(prefix)+8 {
-			return fmt.Errorf("circular key of %d bytes", len(key))
-		}
+	return scan(v, stateKey(tableCircular), 8, fn, func(id, value []byte) (CircularRow, error) {
 		r := tuple.NewReader(value)
-		row := CircularRow{binary.BigEndian.Uint64(key[len(prefix):]), readCircular(r)}
-		if err := r.Close(); err != nil {
-			return fmt.Errorf("row of table %q: %w", tableCircular, err)
-		}
-		return fn(row)
+		row := CircularRow{binary.BigEndian.Uint64(id), readCircular(r)}
+		return row, r.Close()
 	})
 }

@@ -192,16 +192,8 @@ func (v *View) Box(id BoxID) (BoxRow, bool, error) {
 
 // Boxes calls fn for every mailbox that has a row, by id.
 func (v *View) Boxes(fn func(BoxRow) error) error {
-	prefix := stateKey(tableBox)
-	return v.each(prefix, true, func(key, value []byte) error {
-		if len(key) != len(prefix)+len(BoxID{}) {
-			return fmt.Errorf("mailbox key of %d bytes", len(key))
-		}
-		b, err := decodeBox(BoxID(key[len(prefix):]), value)
-		if err != nil {
-			return fmt.Errorf("row of table %q: %w", tableBox, err)
-		}
-		return fn(b)
+	return scan(v, stateKey(tableBox), len(BoxID{}), fn, func(id, value []byte) (BoxRow, error) {
+		return decodeBox(BoxID(id), value)
 	})
 }
 

@@ -17,16 +17,8 @@ func (v *View) Release(sequence uint64) (ReleaseRow, bool, error) {
 
 // Releases calls fn for every release, oldest first.
 func (v *View) Releases(fn func(ReleaseRow) error) error {
-	prefix := stateKey(tableRelease)
-	return v.each(prefix, true, func(key, value []byte) error {
-		if len(key) != len(prefix)+8 {
-			return fmt.Errorf("release key of %d bytes", len(key))
-		}
-		r, err := decodeRelease(binary.BigEndian.Uint64(key[len(prefix):]), value)
-		if err != nil {
-			return fmt.Errorf("row of table %q: %w", tableRelease, err)
-		}
-		return fn(r)
+	return scan(v, stateKey(tableRelease), 8, fn, func(id, value []byte) (ReleaseRow, error) {
+		return decodeRelease(binary.BigEndian.Uint64(id), value)
 	})
 }
 
@@ -53,16 +45,8 @@ func (v *View) Outcome(sequence uint64, s journal.Station) (OutcomeRow, bool, er
 
 // Outcomes calls fn for every station that said something about a release.
 func (v *View) Outcomes(sequence uint64, fn func(OutcomeRow) error) error {
-	prefix := releaseKey(tableOutcome, sequence)
-	return v.each(prefix, true, func(key, value []byte) error {
-		if len(key) != len(prefix)+4 {
-			return fmt.Errorf("outcome key of %d bytes", len(key))
-		}
-		o, err := decodeOutcome(journal.Station(binary.BigEndian.Uint32(key[len(prefix):])), value)
-		if err != nil {
-			return fmt.Errorf("row of table %q: %w", tableOutcome, err)
-		}
-		return fn(o)
+	return scan(v, releaseKey(tableOutcome, sequence), 4, fn, func(id, value []byte) (OutcomeRow, error) {
+		return decodeOutcome(journal.Station(binary.BigEndian.Uint32(id)), value)
 	})
 }
 

@@ -83,16 +83,8 @@ func (v *View) Epoch(n journal.Station, e journal.Epoch) (EpochRow, bool, error)
 
 // Stations calls fn for every station in order of number.
 func (v *View) Stations(fn func(StationRow) error) error {
-	prefix := stateKey(tableStation)
-	return v.each(prefix, true, func(key, value []byte) error {
-		if len(key) != len(prefix)+4 {
-			return fmt.Errorf("station key of %d bytes", len(key))
-		}
-		s, err := decodeStation(journal.Station(binary.BigEndian.Uint32(key[len(prefix):])), value)
-		if err != nil {
-			return err
-		}
-		return fn(s)
+	return scan(v, stateKey(tableStation), 4, fn, func(id, value []byte) (StationRow, error) {
+		return decodeStation(journal.Station(binary.BigEndian.Uint32(id)), value)
 	})
 }
 
@@ -149,6 +141,21 @@ func (v *View) Archived(s journal.Station, e journal.Epoch, l journal.Lane, at j
 		err = fmt.Errorf("archived batch at %d of station %d is missing", first, s)
 	}
 	return b, err
+}
+
+// scan decodes the rows under prefix in key order and calls fn for each.
+// Every key must be prefix followed by an id of idSize bytes.
+func scan[T any](v *View, prefix []byte, idSize int, fn func(T) error, decode func(id, value []byte) (T, error)) error {
+	return v.each(prefix, true, func(key, value []byte) error {
+		if len(key) != len(prefix)+idSize {
+			return fmt.Errorf("row of table %q: key has %d bytes", prefix[1], len(key))
+		}
+		row, err := decode(key[len(prefix):], value)
+		if err != nil {
+			return fmt.Errorf("row of table %q: %w", prefix[1], err)
+		}
+		return fn(row)
+	})
 }
 
 // each visits the rows under prefix in key order. key and value are good only
