@@ -112,3 +112,27 @@ func (u *Updates) anyNode(ctx context.Context, fn func(ctx context.Context, c *h
 }
 
 func (u *Updates) address() string { return u.Addresses[u.next%len(u.Addresses)] }
+
+// getOptional downloads at most limit bytes from any node. It returns fallback if the hub
+// has no content or is too old to serve path.
+func (u *Updates) getOptional(ctx context.Context, path string, limit int, fallback []byte) (body []byte, err error) {
+	err = u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
+		body = fallback
+		resp, err := u.do(ctx, c, http.MethodGet, addr, path, nil, "")
+		if err != nil {
+			return err
+		}
+		defer resp.Body.Close()
+		if resp.failure != nil || resp.StatusCode != http.StatusOK {
+			return resp.failure
+		}
+		if body, err = io.ReadAll(io.LimitReader(resp.Body, int64(limit)+1)); err == nil && len(body) > limit {
+			err = fmt.Errorf("%w: response exceeds %d bytes", link.ErrProtocol, limit)
+		}
+		return err
+	})
+	if errors.Is(err, link.ErrNoPart) {
+		return fallback, nil
+	}
+	return body, err
+}
