@@ -1,3 +1,5 @@
+//go:build e2e
+
 package browsertest
 
 import (
@@ -5,24 +7,30 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/chromedp/cdproto/browser"
+	"github.com/chromedp/cdproto/dom"
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/cdproto/storage"
+	"github.com/chromedp/chromedp"
 )
 
 // Choose puts a file into an input for files, as the browser's own window does: a
 // click opens it, another takes the file.
 func (h *Hand) Choose(selector, file string) {
 	h.t.Helper()
-	var doc struct{ Root struct{ NodeID int } }
-	h.browser.ask(h.session, "DOM.getDocument", nil, &doc)
-	var input struct{ NodeID int }
-	h.browser.ask(h.session, "DOM.querySelector", map[string]any{"nodeId": doc.Root.NodeID, "selector": selector}, &input)
-	h.call("DOM.setFileInputFiles", map[string]any{"nodeId": input.NodeID, "files": []string{file}})
+	input := run(h, chromedp.Evaluate[*runtime.RemoteObject](`document.querySelector(`+quote(selector)+`)`))
+	call(h, dom.SetFileInputFiles, dom.SetFileInputFilesParams{ObjectID: input.ObjectID, Files: []string{file}})
 	h.note("“"+filepath.Base(file)+"”", 0, 2, 0)
 }
 
 // Downloads has the browser put what is downloaded into a folder.
 func (b *Browser) Downloads(dir string) {
 	b.t.Helper()
-	b.call("", "Browser.setDownloadBehavior", map[string]any{"behavior": "allow", "downloadPath": dir})
+	params := browser.SetDownloadBehaviorParams{Behavior: browser.SetDownloadBehaviorBehaviorAllow, DownloadPath: dir}
+	if _, err := chromedp.CallBrowser(b.ctx, browser.SetDownloadBehavior, params); err != nil {
+		b.t.Fatal(err)
+	}
 }
 
 // Downloaded waits for a file in the folder, takes it away and returns what is in it.
@@ -54,9 +62,9 @@ func (b *Browser) Downloaded(dir string) []byte {
 // The tab has to be there already, and the browser looks at most every half minute.
 func (h *Hand) Room(origin string, bytes int) {
 	h.t.Helper()
-	params := map[string]any{"origin": origin}
+	params := storage.OverrideQuotaForOriginParams{Origin: origin}
 	if bytes >= 0 {
-		params["quotaSize"] = bytes
+		params.QuotaSize = new(float64(bytes))
 	}
-	h.call("Storage.overrideQuotaForOrigin", params)
+	call(h, storage.OverrideQuotaForOrigin, params)
 }

@@ -1,21 +1,37 @@
+//go:build e2e
+
 package browsertest
 
 import (
-	"encoding/base64"
+	"context"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
+
+	"github.com/chromedp/cdproto"
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/cdproto/log"
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
 )
 
 // Hand works one tab as a person does, and counts.
 type Hand struct {
 	browser *Browser
 	t       testing.TB
-	session string
+	ctx     context.Context // of chromedp
 	list    []Step
+
+	mu      sync.Mutex
+	console []any // events since the last call to Console
 }
 
 // Step is something that had to be done, in the order in which it was.
@@ -27,29 +43,51 @@ type Step struct {
 	Typed  int // characters of values
 }
 
-func (h *Hand) call(method string, params map[string]any) json.RawMessage {
+// try runs a chromedp action in the tab, with a timeout.
+func try[T any](h *Hand, action chromedp.Action[T]) (T, error) {
+	ctx, cancel := context.WithTimeout(h.ctx, h.browser.patience+time.Minute)
+	defer cancel()
+	return chromedp.Run(ctx, action)
+}
+
+// run is like try but fails the test on error.
+func run[T any](h *Hand, action chromedp.Action[T]) T {
 	h.t.Helper()
-	return h.browser.call(h.session, method, params)
+	result, err := try(h, action)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return result
+}
+
+// call runs a DevTools command for which chromedp has no suitable action.
+func call[P, R any](h *Hand, command cdp.Command[P, R], params P) {
+	h.t.Helper()
+	if _, err := try(h, func(ctx context.Context, t *chromedp.Target) (R, error) { return cdp.Call(ctx, t, command, params) }); err != nil {
+		h.t.Fatalf("%s: %v", command.Method, err)
+	}
 }
 
 // Go opens another address in the tab, and returns when the page before is gone:
 // what is asked next, the new one answers.
 func (h *Hand) Go(address string) {
 	h.t.Helper()
-	h.leave("Page.navigate", map[string]any{"url": address})
+	leave(h, page.Navigate, page.NavigateParams{URL: address})
 }
 
 // Reload loads the page again, as Go does.
 func (h *Hand) Reload() {
 	h.t.Helper()
-	h.leave("Page.reload", nil)
+	leave(h, page.Reload, page.ReloadParams{})
 }
 
-func (h *Hand) leave(method string, params map[string]any) {
+// leave runs a navigation command and waits for the new document. Unlike chromedp.Navigate,
+// it does not wait for the load event, and it accepts the browser's error page.
+func leave[P, R any](h *Hand, command cdp.Command[P, R], params P) {
 	h.t.Helper()
 	const born = `String(performance.timeOrigin)`
 	before := h.Eval(born)
-	h.call(method, params)
+	call(h, command, params)
 	h.Until(born+` === `+quote(before)+` ? "" : "another page"`, "another page")
 }
 
@@ -62,19 +100,19 @@ func (h *Hand) Loaded() {
 // Size makes the window of the tab as large as a screen, in CSS pixels.
 func (h *Hand) Size(width, height int) {
 	h.t.Helper()
-	h.call("Emulation.setDeviceMetricsOverride", map[string]any{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600})
+	call(h, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: int64(width), Height: int64(height), DeviceScaleFactor: 1, Mobile: width < 600})
 }
 
 // Slow makes the processor so many times slower for the tab.
 func (h *Hand) Slow(times int) {
 	h.t.Helper()
-	h.call("Emulation.setCPUThrottlingRate", map[string]any{"rate": times})
+	call(h, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: float64(times)})
 }
 
 // Before has a script run in every page of the tab before the page's own.
 func (h *Hand) Before(script string) {
 	h.t.Helper()
-	h.call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": script})
+	call(h, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
 }
 
 // Console is what script and browser wrote into the console of the tab since it
@@ -83,15 +121,30 @@ func (h *Hand) Before(script string) {
 func (h *Hand) Console() (lines []string) {
 	h.t.Helper()
 	here := h.Eval(`location.href`) // what was written before comes before the answer
-	for _, line := range h.browser.console[h.session] {
-		var log struct{ Entry struct{ Source, URL string } }
-		if json.Unmarshal([]byte(line), &log) == nil && log.Entry.Source == "network" && log.Entry.URL == here {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, event := range h.console {
+		if e, ok := event.(*log.EventEntryAdded); ok && e.Entry.Source == "network" && e.Entry.URL == here {
 			continue
 		}
-		lines = append(lines, line)
+		line, err := json.Marshal(event)
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		lines = append(lines, string(line))
 	}
-	delete(h.browser.console, h.session)
+	h.console = nil
 	return lines
+}
+
+// recordConsole is the tab's event listener. It runs on chromedp's goroutine.
+func (h *Hand) recordConsole(event any) {
+	switch event.(type) {
+	case *runtime.EventConsoleAPICalled, *runtime.EventExceptionThrown, *log.EventEntryAdded:
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		h.console = append(h.console, event)
+	}
 }
 
 // Step begins a step; what is pressed, typed and clicked from now on is its.
@@ -117,7 +170,7 @@ func (h *Hand) Steps() []Step { return h.list }
 
 // keyCodes are what the browser's protocol wants of a key.
 var keyCodes = map[string]struct {
-	vk   int
+	vk   int64
 	text string
 }{"Enter": {13, "\r"}, "Tab": {9, ""}, "Space": {32, " "}, "ArrowDown": {40, ""}, "ArrowUp": {38, ""}, "Escape": {27, ""}, "/": {191, "/"}, "+": {107, "+"}, "F8": {119, ""}}
 
@@ -130,16 +183,14 @@ func (h *Hand) Press(names ...string) {
 		key, shift := strings.CutPrefix(key, "Shift+")
 		p := h.key(key)
 		if ctrl {
-			p["modifiers"] = 2
-			delete(p, "text")
+			p.Modifiers, p.Text = int64(chromedp.ModifierCtrl), ""
 		}
 		if shift {
-			p["modifiers"] = 8
+			p.Modifiers = int64(chromedp.ModifierShift)
 		}
-		h.call("Input.dispatchKeyEvent", p)
-		p["type"] = "keyUp"
-		delete(p, "text")
-		h.call("Input.dispatchKeyEvent", p)
+		call(h, input.DispatchKeyEvent, p)
+		p.Type, p.Text = input.DispatchKeyEventTypeKeyUp, ""
+		call(h, input.DispatchKeyEvent, p)
 		h.note(name, 1, 0, 0)
 	}
 }
@@ -148,14 +199,14 @@ func (h *Hand) Press(names ...string) {
 func (h *Hand) Hold(name string) {
 	h.t.Helper()
 	p := h.key(name)
-	p["autoRepeat"] = true
-	h.call("Input.dispatchKeyEvent", p)
+	p.AutoRepeat = new(true)
+	call(h, input.DispatchKeyEvent, p)
 }
 
-func (h *Hand) key(name string) map[string]any {
+func (h *Hand) key(name string) input.DispatchKeyEventParams {
 	h.t.Helper()
 	if len(name) == 1 && (name >= "0" && name <= "9" || name >= "A" && name <= "Z") {
-		return map[string]any{"type": "keyDown", "key": name, "windowsVirtualKeyCode": int(name[0]), "text": name}
+		return input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeKeyDown, Key: name, WindowsVirtualKeyCode: int64(name[0]), Text: name}
 	}
 	k, ok := keyCodes[name]
 	if !ok {
@@ -165,11 +216,7 @@ func (h *Hand) key(name string) map[string]any {
 	if name == "Space" {
 		key = " "
 	}
-	p := map[string]any{"type": "keyDown", "key": key, "code": name, "windowsVirtualKeyCode": k.vk}
-	if k.text != "" {
-		p["text"] = k.text
-	}
-	return p
+	return input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeKeyDown, Key: key, Code: name, WindowsVirtualKeyCode: k.vk, Text: k.text}
 }
 
 // Write types into what has the focus, at once.
@@ -178,8 +225,8 @@ func (h *Hand) Write(s string) { h.write(s, "“"+s+"”") }
 // Compose sets the text that an input method is composing, without committing it.
 func (h *Hand) Compose(s string) {
 	h.t.Helper()
-	n := len([]rune(s))
-	h.call("Input.imeSetComposition", map[string]any{"text": s, "selectionStart": n, "selectionEnd": n})
+	n := int64(len([]rune(s)))
+	call(h, input.ImeSetComposition, input.ImeSetCompositionParams{Text: s, SelectionStart: n, SelectionEnd: n})
 }
 
 // WriteSecret is Write of what no list may show.
@@ -187,7 +234,7 @@ func (h *Hand) WriteSecret(s string) { h.write(s, "“…”") }
 
 func (h *Hand) write(s, shown string) {
 	h.t.Helper()
-	h.call("Input.insertText", map[string]any{"text": s})
+	call(h, input.InsertText, input.InsertTextParams{Text: s})
 	h.note(shown, 0, 0, len([]rune(s)))
 }
 
@@ -216,9 +263,7 @@ func (h *Hand) ClickOn(element string) {
 			h.t.Fatalf("%s is nowhere to be clicked: %s", element, h.Page())
 		}
 	}
-	for _, kind := range []string{"mousePressed", "mouseReleased"} {
-		h.call("Input.dispatchMouseEvent", map[string]any{"type": kind, "x": at.X, "y": at.Y, "button": "left", "clickCount": 1})
-	}
+	run(h, chromedp.MouseClickXY(at.X, at.Y))
 	h.note("click", 0, 1, 0)
 }
 
@@ -237,20 +282,17 @@ func quote(s string) string {
 // no text.
 func (h *Hand) Eval(expression string) string {
 	h.t.Helper()
-	b, fault := h.browser.try(h.session, "Runtime.evaluate", map[string]any{"expression": expression, "returnByValue": true, "awaitPromise": true})
-	if strings.Contains(string(fault), "navigated") || strings.Contains(string(fault), "context") {
+	value, err := try(h, chromedp.Evaluate[any](expression, chromedp.EvalAwaitPromise))
+	if _, thrown := errors.AsType[*chromedp.ExceptionError](err); thrown {
 		return ""
 	}
-	if fault != nil {
-		h.t.Fatalf("%s: %s", expression, fault)
+	if e, ok := errors.AsType[*cdproto.Error](err); ok && (strings.Contains(e.Message, "navigated") || strings.Contains(e.Message, "context")) {
+		return ""
 	}
-	var out struct {
-		Result struct{ Value any }
+	if err != nil {
+		h.t.Fatalf("%s: %v", expression, err)
 	}
-	if err := json.Unmarshal(b, &out); err != nil {
-		h.t.Fatal(err)
-	}
-	s, _ := out.Result.Value.(string)
+	s, _ := value.(string)
 	return s
 }
 
@@ -297,20 +339,10 @@ func (h *Hand) Page() string {
 // Shot writes a picture of the whole page to a PNG file.
 func (h *Hand) Shot(file string) {
 	h.t.Helper()
-	h.call("Page.bringToFront", nil) // a tab behind another, which a link opened, may never be drawn
-	var m struct {
-		CSSContentSize struct{ Width, Height float64 }
-	}
-	h.browser.ask(h.session, "Page.getLayoutMetrics", nil, &m)
-	size := m.CSSContentSize
-	data := h.capture(map[string]any{"format": "png", "captureBeyondViewport": true,
-		"clip": map[string]any{"x": 0, "y": 0, "width": size.Width, "height": size.Height, "scale": 1}})
-	b, err := base64.StdEncoding.DecodeString(data)
+	call(h, page.BringToFront, cdp.Empty{}) // a tab behind another, which a link opened, may never be drawn
+	err := os.MkdirAll(filepath.Dir(file), 0o755)
 	if err == nil {
-		err = os.MkdirAll(filepath.Dir(file), 0o755)
-	}
-	if err == nil {
-		err = os.WriteFile(file, b, 0o644)
+		err = os.WriteFile(file, h.capture(), 0o644)
 	}
 	if err != nil {
 		h.t.Fatal(err)
@@ -321,25 +353,21 @@ func (h *Hand) Shot(file string) {
 // browser.
 func (h *Hand) Paper(file string) {
 	h.t.Helper()
-	var out struct{ Data []byte }
-	h.browser.ask(h.session, "Page.printToPDF", map[string]any{"paperWidth": 8.27, "paperHeight": 11.69}, &out)
-	if err := os.WriteFile(file, out.Data, 0o644); err != nil {
+	if err := os.WriteFile(file, run(h, chromedp.PrintToPDF(chromedp.PDFPaper(chromedp.PaperA4))), 0o644); err != nil {
 		h.t.Fatal(err)
 	}
 }
 
 // capture takes a picture; a page that just leaves for the next cannot be taken.
-func (h *Hand) capture(params map[string]any) string {
+func (h *Hand) capture() []byte {
 	h.t.Helper()
 	for end := time.Now().Add(h.browser.patience); ; time.Sleep(100 * time.Millisecond) {
-		b, fault := h.browser.try(h.session, "Page.captureScreenshot", params)
-		var out struct{ Data string }
-		err := json.Unmarshal(b, &out)
-		if fault == nil && err == nil {
-			return out.Data
+		png, err := try(h, chromedp.FullScreenshot(100)) // quality 100 selects PNG
+		if err == nil {
+			return png
 		}
 		if time.Now().After(end) {
-			h.t.Fatalf("no picture: %s %v", fault, err)
+			h.t.Fatalf("no picture: %v", err)
 		}
 	}
 }
