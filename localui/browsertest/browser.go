@@ -57,6 +57,7 @@ func Start(t testing.TB, o Options) *Browser {
 	options := []chromedp.ExecAllocatorOption{chromedp.ExecPath(Chromium), chromedp.Headless, chromedp.DisableGPU, chromedp.NoFirstRun,
 		chromedp.WindowSize(1366, 768), chromedp.UserDataDir(profile), chromedp.Env("TMPDIR=" + profile)}
 	flags := append([]string{"--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic", "--disable-dev-shm-usage"}, o.Flags...)
+	flags = append(flags, "--allow-pre-commit-input") // or Chromium drops input that arrives before a page's first frame
 	if o.Trusting {
 		flags = append(flags, "--host-resolver-rules=MAP *.example 127.0.0.1")
 		options = append(options, chromedp.Env("HOME="+profile))

@@ -324,10 +324,11 @@ func (h *Hand) At(path, selector string) {
 	h.Until(`document.readyState + " " + location.pathname + " " + (document.querySelector(`+quote(selector)+`) ? "there" : "")`, "complete "+path+" there")
 }
 
-// Focus waits until an element has the focus.
+// Focus waits until an element has the focus and the document is parsed. An autofocus
+// button can get the focus before its form exists.
 func (h *Hand) Focus(selector string) {
 	h.t.Helper()
-	h.Until(`document.activeElement && document.activeElement.matches(`+quote(selector)+`) ? "yes" : (document.activeElement || {}).outerHTML || "none"`, "yes")
+	h.Until(`document.readyState !== "loading" && document.activeElement && document.activeElement.matches(`+quote(selector)+`) ? "yes" : (document.activeElement || {}).outerHTML || "none"`, "yes")
 }
 
 // Page is where the tab is, and the text of the page, bounded.
