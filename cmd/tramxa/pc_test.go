@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/station"
+	"tramxa/service/node/pc"
 )
 
 // TestThePageSaysThatABridgeHidesTheDisk: the service has no right to ask the
@@ -24,7 +24,7 @@ func TestThePageSaysThatABridgeHidesTheDisk(t *testing.T) {
 	noError(t, os.WriteFile(filepath.Join(bin, "smartctl"), []byte(script), 0o755))
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 
-	p, err := station.OpenPC(t.TempDir(), machine.Facts{Disk: machine.Disk{Device: os.DevNull}}, cliout.NewLogger(nil, 0))
+	p, err := pc.Open(t.TempDir(), machine.Facts{Disk: machine.Disk{Device: os.DevNull}}, cliout.NewLogger(nil, 0))
 	noError(t, err)
 	p.SmartAt = filepath.Join(t.TempDir(), "smart.json")
 	page := func() string {

@@ -23,6 +23,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
+	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
 
@@ -52,7 +53,7 @@ func startFirst(t *testing.T, base installdir.Base) *firstStart {
 	}
 
 	f := &firstStart{t: t, base: base, stop: stop, done: make(chan error, 1)}
-	go func() { f.done <- r.Run(ctx); say.Close() }()
+	go func() { f.done <- setup.Run(ctx, r); say.Close() }()
 	in := bufio.NewReader(said)
 	code := make(chan string, 1)
 	line, err := in.ReadString('\n')
@@ -127,11 +128,11 @@ func (f *firstStart) end() {
 // code is the recovery code that the sheet shows.
 func (f *firstStart) code() string {
 	f.t.Helper()
-	b, err := os.ReadFile(filepath.Join(f.base.Keys(), station.FoundingSecret))
+	b, err := os.ReadFile(filepath.Join(f.base.Keys(), setup.FoundingSecret))
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	var s station.Secret
+	var s setup.Secret
 	if err := store.Unseal(b, &s); err != nil {
 		f.t.Fatal(err)
 	}

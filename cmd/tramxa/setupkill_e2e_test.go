@@ -23,6 +23,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
 
@@ -114,7 +115,7 @@ func TestKilledWhileTheStationIsMade(t *testing.T) {
 }
 
 // founder is a setup without its pages, over an empty base.
-func founder(t *testing.T) *station.Founding {
+func founder(t *testing.T) *setup.Founding {
 	t.Helper()
 	r := &station.Running{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
 	r.AtBase(false)
@@ -126,7 +127,7 @@ func founder(t *testing.T) *station.Founding {
 	if err := r.LookAround(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return &station.Founding{Running: r}
+	return &setup.Founding{Running: r}
 }
 
 var founded = setuppages.Answers{Unit: "23764", UnitName: "Xã Ia Grai", Place: "Trạm Ia Grai", Station: 135, Clock: setuppages.ClockAnswer{Confirmed: time.Unix(1800000000, 0)},
@@ -144,11 +145,11 @@ func TestSheetOpensAfterTheConfiguration(t *testing.T) {
 	if err := f.MakeStation(founded, s); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(f.TakenKey(), []byte("another station's"), 0o600); err != nil {
+	if err := os.WriteFile(setup.TakenKey(f.Running), []byte("another station's"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 { // the second time there is nothing to do
-		if err := f.SettleFounding(); err != nil {
+		if err := setup.SettleFounding(f.Running); err != nil {
 			t.Fatal(err)
 		}
 		sheetOpens(t, f.Base, s.Code)

@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/service/installdir"
-	"tramxa/service/node/station"
+	"tramxa/service/node/setup"
 )
 
 // sheetOpens wants the recovery code to open the station's keys, and nothing of
@@ -31,7 +31,7 @@ func sheetOpens(t *testing.T, base installdir.Base, typed string) {
 	if back, err := backups.OpenKeys(sealed, code); err != nil || back.Data != keys.Data || back.Secret != keys.Secret {
 		t.Errorf("the sheet's code does not open the station's keys: %v", err)
 	}
-	for _, name := range []string{filepath.Join(base.Keys(), station.FoundingSecret), filepath.Join(base.Keys(), "taken.key"), base.Setup()} {
+	for _, name := range []string{filepath.Join(base.Keys(), setup.FoundingSecret), filepath.Join(base.Keys(), "taken.key"), base.Setup()} {
 		if _, err := os.Stat(name); err == nil {
 			t.Errorf("%s is still there", name)
 		}

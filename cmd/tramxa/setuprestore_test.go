@@ -21,6 +21,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/rescuedialog"
+	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
 
@@ -58,19 +59,19 @@ func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 }
 
 // emptyPC is a setup on a PC with nothing but backups on it.
-func emptyPC(t *testing.T) *station.Founding {
+func emptyPC(t *testing.T) *setup.Founding {
 	t.Helper()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	recent := station.NewRecentLog()
 	r := &station.Running{Base: base, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
 	r.AtBase(false)
-	return &station.Founding{Running: r}
+	return &setup.Founding{Running: r}
 }
 
 func noProgress(i18n.Text, int64, int64) {}
 
 // choices are the IDs of what the setup offers, the copies of the frozen place.
-func choices(t *testing.T, f *station.Founding) (list []setuppages.BackupChoice) {
+func choices(t *testing.T, f *setup.Founding) (list []setuppages.BackupChoice) {
 	t.Helper()
 	all, err := f.OldOnes(t.Context())
 	if err != nil {

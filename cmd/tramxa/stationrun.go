@@ -12,6 +12,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
 
@@ -35,7 +36,7 @@ func stationRunCommand(std cliout.Stdio) *cobra.Command {
 		r.PC.BeFit()
 		ctx, stop := station.UntilStopped(ctx, r.Report)
 		defer stop()
-		err := r.Run(ctx)
+		err := setup.Run(ctx, r)
 		r.PC.Note(machine.Stopped{})
 		return err
 	})

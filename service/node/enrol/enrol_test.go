@@ -28,6 +28,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/enrol"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
 
@@ -91,7 +92,7 @@ func (b *browser) scan(text string) *browser {
 func (b *browser) setUp(r *station.Running) string {
 	b.get("/cai-dat/").post("/cai-dat/don-vi").post("/cai-dat/dong-ho").post("/cai-dat/may").post("/cai-dat/noi-tinh")
 	b.post("/cai-dat/truong-tram", "name", "Lê Thị Hoa", "login", "hoa", "password", password, "again", password)
-	code := must((&station.Founding{Running: r}).Secret()).Code
+	code := must((&setup.Founding{Running: r}).Secret()).Code
 	group := func(field string) string {
 		return strings.Split(code, "-")[must(strconv.Atoi(b.sees(`for="`+field+`">\D*(\d)`)))-1]
 	}

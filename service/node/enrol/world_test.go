@@ -24,6 +24,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
 
@@ -135,7 +136,7 @@ func emptyPC(t *testing.T) (_ *browser, _ *station.Running, off func()) {
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() {
-		if err := r.Run(ctx); err != nil {
+		if err := setup.Run(ctx, r); err != nil {
 			t.Error(err)
 		}
 	})

@@ -15,6 +15,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/pc"
 )
 
 // Care looks after what is around the book: the copies, the machine, the
@@ -23,7 +24,7 @@ type Care struct {
 	n       *Node
 	base    installdir.Base // "": run by hand
 	Backups *backups.Nightly
-	pc      *PC
+	pc      *pc.PC
 	updates *Updating // nil: not installed, or no launcher has run yet
 
 	wanted chan struct{} // somebody pressed the button: make a copy now
@@ -61,14 +62,14 @@ func NewCare(r *Running, n *Node) (*Care, error) {
 // ids and one for its installation first, so that the hub notices two of it; while that
 // cannot be written the machine is not noted either, and the next start tries again.
 func (c *Care) greet() {
-	if c.pc.moved() {
+	if c.pc.Moved() {
 		c.n.log.Warn("this book was on another machine before; the province will ask which of the two goes on")
 		if err := errors.Join(c.n.Store().BeginCopy(), c.n.forgetLine(), config.NewInstall(c.n.Dir)); err != nil {
 			c.n.log.Error("the copy is not marked yet", "error", err)
 			return
 		}
 	}
-	c.pc.started(c.n.Clock().Floor())
+	c.pc.Started(c.n.Clock().Floor())
 }
 
 // BackupInfo is what a restore needs beside the book and the keys.
@@ -123,7 +124,7 @@ func (c *Care) measure(ctx context.Context) {
 		case <-time.After(wait):
 		}
 		st := c.n.Status()
-		c.pc.measure(ctx, st.Free, st.Reserve)
+		c.pc.Measure(ctx, st.Free, st.Reserve)
 	}
 }
 
@@ -151,7 +152,7 @@ func (c *Care) copyWhenAsked(ctx context.Context) {
 // pages is what the pages show of it.
 func (c *Care) pages(d *httpserver.Doors) stationpages.Care {
 	p := stationpages.Care{
-		Warnings:  c.pc.warnings,
+		Warnings:  c.pc.Warnings,
 		Machine:   c.pc.Sections,
 		Moved:     func() bool { return c.pc.Watch.History().Moved },
 		MoveMeant: func() error { return c.pc.Watch.See(machine.Accepted{}) },

@@ -124,8 +124,8 @@ func (n *Node) Summary() Status {
 }
 
 // screen is what a console beside the machine shows of the running station.
-func (n *Node) screen() screen {
-	s := screen{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
+func (n *Node) screen() Screen {
+	s := Screen{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
 	if d := n.doors.Load(); d != nil {
 		s.Addresses, s.Mark = d.Addresses(), d.Fingerprint()
 	}
@@ -381,4 +381,13 @@ func lineProblem(err error) error {
 		return errors.New("the line is slow")
 	}
 	return err
+}
+
+// Screen is the status that the console of the bootable image shows.
+type Screen struct {
+	Stage     string   `json:"stage"` // setup, running
+	Code      string   `json:"code,omitempty"`
+	Addresses []string `json:"addresses"`
+	Mark      string   `json:"fingerprint,omitempty"`
+	Place     string   `json:"place,omitempty"`
 }

@@ -1,4 +1,3 @@
-// Package station is the station as a running process: its first start, pages, care of
-// the machine, updates, the practice commune, and what it answers the verbs. It refuses to
-// know flags.
+// Package station runs a station as a process. It serves the pages and the control API, syncs
+// with the hub, and manages backups, updates and the practice commune. It defines no flags.
 package station

@@ -24,6 +24,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/pc"
 	"tramxa/service/node/restoresource"
 )
 
@@ -142,7 +143,7 @@ func explainOpen(err error, dir string) error {
 func beSmall(ctx context.Context) {
 	p := machine.Look(ctx, "").Profile()
 	p.GCPercent = min(p.GCPercent, 40)
-	(&PC{profile: p}).BeFit()
+	(&pc.PC{Profile: p}).BeFit()
 }
 
 // Opener opens the station for one verb.

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"runtime"
 	"runtime/debug"
 	"time"
 
@@ -21,10 +20,10 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/pc"
 )
 
-// Running is one life of the station's process: from the setup pages where there
-// is no station yet, to the stop.
+// Running holds the settings of a station's process, from its start until it stops.
 type Running struct {
 	Dir    string
 	Key    string          // where a new station's keys go
@@ -33,7 +32,7 @@ type Running struct {
 	Out    io.Writer // for whoever started it; nil-safe lines, never the protocol
 	Log    cliout.Logger
 	Recent *RecentLog
-	PC     *PC
+	PC     *pc.PC
 
 	backFrom time.Time // not before it the station is led back to the hub's history
 }
@@ -73,27 +72,13 @@ func (r *Running) LookAround(ctx context.Context) (err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	r.PC, err = OpenPC(dir, machine.Look(ctx, dir), r.Log)
+	r.PC, err = pc.Open(dir, machine.Look(ctx, dir), r.Log)
 	return err
-}
-
-// BeFit sets the process for the machine it is on, unless the environment says
-// otherwise (GOMEMLIMIT, GOGC, GOMAXPROCS).
-func (p *PC) BeFit() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(p.profile.GCPercent)
-	}
-	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(p.profile.MemoryLimit)
-	}
-	if n := p.profile.MaxProcs; os.Getenv("GOMAXPROCS") == "" && n > 0 && n < runtime.NumCPU() {
-		runtime.GOMAXPROCS(n)
-	}
 }
 
 // Tune fits the store to the machine, and lets the launcher hear how the opening goes on.
 func (r *Running) Tune(o *appliance.Options) {
-	p := r.PC.profile
+	p := r.PC.Profile
 	o.View = store.ViewOptions{BlockCache: p.BlockCache, IndexCache: p.IndexCache, MemTable: p.MemTable}
 	o.CheckpointEvery = p.CheckpointEvery
 	o.Progress = func(p store.Progress) {
@@ -101,17 +86,8 @@ func (r *Running) Tune(o *appliance.Options) {
 	}
 }
 
-// Run serves the setup while there is no station, and then the station.
-func (r *Running) Run(ctx context.Context) error {
-	var d *httpserver.Doors
-	if _, err := os.Stat(filepath.Join(r.Dir, config.Name)); r.Base != "" && errors.Is(err, os.ErrNotExist) {
-		if d, err = r.setup(ctx); err != nil || ctx.Err() != nil {
-			return err
-		}
-	}
-	if err := r.SettleFounding(); err != nil { // the next start tries again
-		r.Log.Error("the setup is not ended: the recovery sheet opens nothing yet", "error", err)
-	}
+// Run serves the station until ctx is done. d is nil, or the listeners that the setup left open.
+func (r *Running) Run(ctx context.Context, d *httpserver.Doors) error {
 	for {
 		err := r.live(ctx, d)
 		var b *behind

@@ -1,4 +1,6 @@
-package station
+// Package setup handles the first start of an installed station. It serves the setup pages until
+// they have created or restored a station, and resumes after an interruption.
+package setup
 
 import (
 	"cmp"
@@ -33,13 +35,28 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/station"
 	"tramxa/service/seed"
 )
+
+// Run serves the setup pages while an installation has no station, and then runs the station.
+func Run(ctx context.Context, r *station.Running) error {
+	var d *httpserver.Doors
+	if _, err := os.Stat(filepath.Join(r.Dir, config.Name)); r.Base != "" && errors.Is(err, os.ErrNotExist) {
+		if d, err = setup(ctx, r); err != nil || ctx.Err() != nil {
+			return err
+		}
+	}
+	if err := SettleFounding(r); err != nil { // the next start tries again
+		r.Log.Error("the setup is not ended: the recovery sheet opens nothing yet", "error", err)
+	}
+	return r.Run(ctx, d)
+}
 
 // Founding is the first start of an installed tramxa: the setup pages until there
 // is a station.
 type Founding struct {
-	*Running
+	*station.Running
 	doors  *httpserver.Doors
 	opened chan struct{}
 }
@@ -51,7 +68,7 @@ const (
 )
 
 // firstConfig is how a station is served that nobody has configured yet.
-func (r *Running) firstConfig() (config.Station, error) {
+func firstConfig(r *station.Running) (config.Station, error) {
 	c := config.File{Station: &config.Station{Key: r.Key, Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp}}
 	return *c.Station, c.Environment(os.Getenv)
 }
@@ -59,13 +76,13 @@ func (r *Running) firstConfig() (config.Station, error) {
 // setup serves the pages of the first start until the station is made and its
 // first page is asked for, and returns the open doors. Nothing is lost when it
 // is interrupted: it goes on where it was.
-func (r *Running) setup(ctx context.Context) (*httpserver.Doors, error) {
+func setup(ctx context.Context, r *station.Running) (*httpserver.Doors, error) {
 	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return nil, err
 		}
 	}
-	c, err := r.firstConfig()
+	c, err := firstConfig(r)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +90,7 @@ func (r *Running) setup(ctx context.Context) (*httpserver.Doors, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.PC.started(clock.New(clock.Options{}).Floor())
+	r.PC.Started(clock.New(clock.Options{}).Floor())
 	f := &Founding{Running: r, doors: d, opened: make(chan struct{})}
 	if err := f.serve(ctx); err != nil {
 		return nil, errors.Join(err, d.Close())
@@ -115,19 +132,10 @@ func (f *Founding) serve(ctx context.Context) error {
 	return nil
 }
 
-// screen is what a console beside the machine shows.
-type screen struct {
-	Stage     string   `json:"stage"` // setup, running
-	Code      string   `json:"code,omitempty"`
-	Addresses []string `json:"addresses"`
-	Mark      string   `json:"fingerprint,omitempty"`
-	Place     string   `json:"place,omitempty"`
-}
-
 func (f *Founding) control(code string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) {
-		_ = cliout.WriteJSON(w, screen{Stage: "setup", Code: code, Addresses: f.doors.Addresses(), Mark: f.doors.Fingerprint()})
+		_ = cliout.WriteJSON(w, station.Screen{Stage: "setup", Code: code, Addresses: f.doors.Addresses(), Mark: f.doors.Fingerprint()})
 	})
 	return mux
 }
@@ -148,7 +156,7 @@ func (f *Founding) options(code string) (setuppages.Options, error) {
 		Finish:   f.Finish,
 		Recovery: f.recovery,
 		Prefill:  prefillOf(s), Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
-		Machine: func() []localui.Section { return f.PC.Sections(context.Background()) }, DiskTest: f.PC.diskTest,
+		Machine: func() []localui.Section { return f.PC.Sections(context.Background()) }, DiskTest: f.PC.DiskTest,
 		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
 		Backups:  f.OldOnes, Restore: f.BringBack,
 		Invited: f.invited, Return: f.fromSheet,
@@ -211,7 +219,7 @@ type Secret struct {
 
 // Secret is what the keys of the station to be made come from: made once, and kept until there is a station.
 func (f *Founding) Secret() (Secret, error) {
-	if s, err := readFounding(f.secretFile()); s != nil || err != nil {
+	if s, err := readFounding(secretFile(f.Running)); s != nil || err != nil {
 		return *cmp.Or(s, &Secret{}), err
 	}
 	code, err := backups.NewRecoveryCode(rand.Reader)
@@ -226,7 +234,7 @@ func (f *Founding) Secret() (Secret, error) {
 	if err != nil {
 		return s, err
 	}
-	return s, vfs.WriteFileAtomic(vfs.OS, f.secretFile(), b, 0o600)
+	return s, vfs.WriteFileAtomic(vfs.OS, secretFile(f.Running), b, 0o600)
 }
 
 // readFounding reads a setup's secret; nil: there is none, or none that is whole.
@@ -272,7 +280,7 @@ func (f *Founding) take(_ context.Context, b []byte) (setuppages.Taken, error) {
 		return setuppages.Taken{What: i18n.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
 	}
 	if k, err := store.ParseKeys(b); err == nil {
-		if err := vfs.WriteFileAtomic(vfs.OS, f.TakenKey(), b, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, TakenKey(f.Running), b, 0o600); err != nil {
 			return setuppages.Taken{}, err
 		}
 		return setuppages.Taken{What: i18n.Text{Vi: "tệp khóa của trạm", En: "the station's key file"}, KeyFile: true,

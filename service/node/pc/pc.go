@@ -1,9 +1,13 @@
-package station
+// Package pc monitors the computer that a station runs on. It records the machine's history and
+// disk health, reports them on the pages, and tunes the process for the hardware.
+package pc
 
 import (
 	"context"
 	"os"
 	"path/filepath"
+	"runtime"
+	"runtime/debug"
 	"sync"
 	"time"
 
@@ -20,7 +24,7 @@ import (
 type PC struct {
 	dir     string // of its history and of disk tests, on the station's disk
 	Facts   machine.Facts
-	profile machine.Profile
+	Profile machine.Profile
 	Watch   *machine.Watch
 	log     cliout.Logger
 	SmartAt string // where the job with rights leaves what the disk says
@@ -31,8 +35,8 @@ type PC struct {
 	Told  machine.Smart // what it said
 }
 
-// OpenPC reads the history and judges a disk test that the power has ended.
-func OpenPC(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
+// Open reads the history and judges a disk test that the power has ended.
+func Open(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -40,7 +44,7 @@ func OpenPC(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &PC{dir: dir, Facts: facts, profile: facts.Profile(), Watch: w, log: log, SmartAt: machine.SmartPath}
+	p := &PC{dir: dir, Facts: facts, Profile: facts.Profile(), Watch: w, log: log, SmartAt: machine.SmartPath}
 	if aside != nil {
 		log.Warn("the machine's history begins anew", "cause", aside)
 	}
@@ -61,14 +65,14 @@ func (p *PC) Note(o machine.Observation) {
 	}
 }
 
-// moved says whether the book was on another machine before: a copy of the whole
+// Moved says whether the book was on another machine before: a copy of the whole
 // disk, or the disk itself in another PC.
-func (p *PC) moved() bool {
+func (p *PC) Moved() bool {
 	return machine.Compare(p.Watch.History().Print, machine.PrintOf(p.Facts)) == machine.Different
 }
 
-// started is said once a process; floor is a moment known to have passed.
-func (p *PC) started(floor time.Time) {
+// Started is said once a process; floor is a moment known to have passed.
+func (p *PC) Started(floor time.Time) {
 	if p.seen {
 		return
 	}
@@ -76,8 +80,8 @@ func (p *PC) started(floor time.Time) {
 	p.Note(machine.Started{Boot: p.Facts.Boot, Clock: time.Now(), Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.PrintOf(p.Facts)})
 }
 
-// measure is the daily look: health of the disk, a synced write, room.
-func (p *PC) measure(ctx context.Context, free, reserve uint64) {
+// Measure is the daily look: health of the disk, a synced write, room.
+func (p *PC) Measure(ctx context.Context, free, reserve uint64) {
 	f := machine.Look(ctx, p.dir)
 	m := machine.Measured{At: time.Now(), Flush: f.Flush.Median, Free: free, Reserve: reserve, Heat: f.Heat}
 	if s := p.smart(ctx); s.Verdict != machine.Untold {
@@ -112,7 +116,7 @@ func (p *PC) askSmart(ctx context.Context) machine.Smart {
 // Sections are the health sheet.
 func (p *PC) Sections(ctx context.Context) []localui.Section {
 	h := p.Watch.History()
-	sheet := machine.NewSheet(p.Facts, p.profile, h.Tested, p.smart(ctx), p.Watch.Warnings())
+	sheet := machine.NewSheet(p.Facts, p.Profile, h.Tested, p.smart(ctx), p.Watch.Warnings())
 	var out []localui.Section
 	for _, s := range sheet.Sections {
 		sec := localui.Section{Title: said(s.Key, nil)}
@@ -146,8 +150,8 @@ func stateOf(l machine.Level) string {
 	return ""
 }
 
-// warnings are what somebody should do something about.
-func (p *PC) warnings() []stationpages.Warning {
+// Warnings are what somebody should do something about.
+func (p *PC) Warnings() []stationpages.Warning {
 	var out []stationpages.Warning
 	for _, w := range p.Watch.Warnings() {
 		out = append(out, stationpages.Warning{Text: said(w.Key, w.Values), Bad: w.Level == machine.Alarm})
@@ -155,8 +159,8 @@ func (p *PC) warnings() []stationpages.Warning {
 	return out
 }
 
-// diskTest measures the disk and tries whether it keeps what it confirms.
-func (p *PC) diskTest(ctx context.Context, say localui.Progress) error {
+// DiskTest measures the disk and tries whether it keeps what it confirms.
+func (p *PC) DiskTest(ctx context.Context, say localui.Progress) error {
 	r, err := machine.DiskTest(ctx, p.dir, machine.TestOptions{Facts: p.Facts, Progress: func(t machine.TestProgress) {
 		say(said("test."+t.Stage, nil), t.Done, t.Total)
 	}})
@@ -165,4 +169,18 @@ func (p *PC) diskTest(ctx context.Context, say localui.Progress) error {
 	}
 	p.Note(machine.Tested{Result: r})
 	return nil
+}
+
+// BeFit sets the process for the machine it is on, unless the environment says
+// otherwise (GOMEMLIMIT, GOGC, GOMAXPROCS).
+func (p *PC) BeFit() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(p.Profile.GCPercent)
+	}
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(p.Profile.MemoryLimit)
+	}
+	if n := p.Profile.MaxProcs; os.Getenv("GOMAXPROCS") == "" && n > 0 && n < runtime.NumCPU() {
+		runtime.GOMAXPROCS(n)
+	}
 }

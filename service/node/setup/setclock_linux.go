@@ -1,4 +1,4 @@
-package station
+package setup
 
 import (
 	"context"
@@ -20,7 +20,7 @@ const clockPatience = 20 * time.Second
 // clockSetter sets the PC's clock where the system below is tramxa's: it asks the
 // unit that may. Elsewhere nil: the clock is its owner's to set.
 func clockSetter(base installdir.Base) func(context.Context, time.Time) error {
-	if !onImage() {
+	if _, err := guest.ReadState(); err != nil {
 		return nil
 	}
 	return func(ctx context.Context, now time.Time) error {

@@ -1,4 +1,4 @@
-package station
+package setup
 
 import (
 	"context"
@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/localui/setuppages"
 	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 )
 
 // Finish makes the station and its head's account. Interrupted anywhere it goes
@@ -37,20 +38,20 @@ func (f *Founding) Finish(ctx context.Context, a setuppages.Answers) error {
 	if err := f.MakeStation(a, s); err != nil {
 		return err
 	}
-	if err := f.sealKeys(s); err != nil {
+	if err := sealKeys(f.Running, s); err != nil {
 		return err
 	}
 	if err := f.makeHead(ctx, a); err != nil {
 		return err
 	}
 	f.redeem(ctx)
-	return f.forgetFounding()
+	return forgetFounding(f.Running)
 }
 
 // forgetFounding removes what only the setup needed: the secret last, because as
 // long as it is there SettleFounding looks again.
-func (r *Running) forgetFounding() error {
-	return errors.Join(removeIfThere(r.Base.Setup()), removeIfThere(r.TakenKey()), removeIfThere(r.secretFile()))
+func forgetFounding(r *station.Running) error {
+	return errors.Join(removeIfThere(r.Base.Setup()), removeIfThere(TakenKey(r)), removeIfThere(secretFile(r)))
 }
 
 func removeIfThere(name string) error {
@@ -61,20 +62,20 @@ func removeIfThere(name string) error {
 }
 
 // secretFile is where the secret of a setup lies; see secret.
-func (r *Running) secretFile() string { return filepath.Join(filepath.Dir(r.Key), FoundingSecret) }
+func secretFile(r *station.Running) string { return filepath.Join(filepath.Dir(r.Key), FoundingSecret) }
 
 // TakenKey is where a key file that was brought is kept for the restore it
 // belongs to: a new station makes its own.
-func (r *Running) TakenKey() string { return filepath.Join(filepath.Dir(r.Key), "taken.key") }
+func TakenKey(r *station.Running) string { return filepath.Join(filepath.Dir(r.Key), "taken.key") }
 
 // SettleFounding ends a setup that the power has ended after the station got its
 // configuration. Without it the sheet that was printed would open nothing, and
 // the secret that the keys were made from would lie there for ever.
-func (r *Running) SettleFounding() error {
+func SettleFounding(r *station.Running) error {
 	if r.Base == "" {
 		return nil
 	}
-	s, err := readFounding(r.secretFile())
+	s, err := readFounding(secretFile(r))
 	if err != nil {
 		return err
 	}
@@ -84,12 +85,12 @@ func (r *Running) SettleFounding() error {
 			return err
 		}
 		if madeFrom(keys, *s) { // else a backup was brought back, which has its own sheet
-			if err := r.sealKeys(*s); err != nil {
+			if err := sealKeys(r, *s); err != nil {
 				return err
 			}
 		}
 	}
-	return r.forgetFounding()
+	return forgetFounding(r)
 }
 
 // madeFrom says whether keys were made from the secret.
@@ -171,7 +172,7 @@ func occupied(g journal.Genesis) error {
 }
 
 // sealKeys writes the station's keys under the recovery code.
-func (r *Running) sealKeys(s Secret) error {
+func sealKeys(r *station.Running, s Secret) error {
 	code, err := backups.ParseRecoveryCode(s.Code)
 	if err != nil {
 		return err
@@ -189,12 +190,12 @@ func (r *Running) sealKeys(s Secret) error {
 
 // makeHead writes the head into the book and gives the password.
 func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
-	n, err := Open(ctx, f.Dir, f.Log, f.Tune)
+	n, err := station.Open(ctx, f.Dir, f.Log, f.Tune)
 	if err != nil {
 		return err
 	}
 	defer n.Close()
-	written, err := n.headLogin(ctx)
+	written, err := headLogin(ctx, n)
 	switch {
 	case err != nil:
 		return err
@@ -216,7 +217,7 @@ func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
 
 // headLogin is the login of user 1, the head a station begins with; "" while the
 // book is empty.
-func (n *Node) headLogin(ctx context.Context) (login string, err error) {
+func headLogin(ctx context.Context, n *station.Node) (login string, err error) {
 	err = n.View(ctx, func(v *register.View) error {
 		if u := v.User(1); u != nil {
 			login = u.Login

@@ -1,4 +1,4 @@
-package station
+package setup
 
 import (
 	"context"
@@ -88,7 +88,7 @@ func newerChoice(o rescue.Found, c setuppages.BackupChoice) setuppages.BackupCho
 // keysOf are the keys that lie ready for it: on the same medium, or brought as a
 // file; nil: the recovery code must be typed.
 func (f *Founding) keysOf(o rescue.Found) *store.Keys {
-	for _, name := range []string{o.KeyFile, f.TakenKey()} {
+	for _, name := range []string{o.KeyFile, TakenKey(f.Running)} {
 		if name == "" {
 			continue
 		}
@@ -131,7 +131,7 @@ func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, 
 		}
 		keys = &k
 	}
-	c, err := f.firstConfig()
+	c, err := firstConfig(f.Running)
 	if err != nil {
 		return err
 	}
@@ -151,7 +151,7 @@ func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, 
 	if err != nil {
 		return restoresource.RefuseCopy(err, o.Backup)
 	}
-	if err := f.forgetFounding(); err != nil || s.Differs == nil {
+	if err := forgetFounding(f.Running); err != nil || s.Differs == nil {
 		return err
 	}
 	f.Log.Warn("the restored register is not the one the copy states", "error", s.Differs)

@@ -1,4 +1,4 @@
-package station
+package setup
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 	"tramxa/replication/enrolment"
 	"tramxa/service/node/config"
 	"tramxa/service/node/enrol"
+	"tramxa/service/node/station"
 )
 
 // gatePatience is how long the end of the setup waits for the hub. The station goes on by
@@ -74,8 +75,8 @@ func (f *Founding) fromSheet(ctx context.Context, s setuppages.Sheet, say localu
 		return enrol.Say(err)
 	}
 	say(i18n.Text{Vi: "Đang nhận lại phiếu thu tin và bản ký", En: "Fetching slips and signed reports"}, 0, 0)
-	if files := FetchFiles(ctx, f.Dir, f.Log); files.Problem != "" || len(files.Missing) > 0 { // the status page names them
+	if files := station.FetchFiles(ctx, f.Dir, f.Log); files.Problem != "" || len(files.Missing) > 0 { // the status page names them
 		f.Log.Warn("not all files came back from the province", "missing", len(files.Missing), "problem", files.Problem)
 	}
-	return f.forgetFounding()
+	return forgetFounding(f.Running)
 }
