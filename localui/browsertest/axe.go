@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// Accessible has axe-core look at the page for WCAG 2.2 AA and any more of its tags, and
-// fails the test on a finding. TRAMXA_AXE names the file axe.min.js; without it nobody looks.
+// Accessible runs axe-core on the page with the WCAG 2.2 AA rules and any further tags,
+// and fails the test on a violation. TRAMXA_AXE is the path of axe.min.js; if it is
+// unset, nothing is checked.
 func (h *Hand) Accessible(name string, tags ...string) {
 	h.t.Helper()
 	file := os.Getenv("TRAMXA_AXE")
@@ -29,7 +30,7 @@ func (h *Hand) Accessible(name string, tags ...string) {
 	if h.Eval(look) == "none" {
 		return
 	}
-	if found := h.Eval(look); found != "none" { // a live page may have drawn itself anew under the first look
-		h.t.Errorf("%s: axe finds\n%s", name, found)
+	if found := h.Eval(look); found != "none" { // a live page may have re-rendered during the first run
+		h.t.Errorf("%s: accessibility violations:\n%s", name, found)
 	}
 }

@@ -18,32 +18,31 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// Chromium is where Debian puts the browser.
+// Chromium is the path of Debian's chromium.
 const Chromium = "/usr/bin/chromium"
 
-// Options of a browser.
+// Options configures [Start].
 type Options struct {
-	Patience time.Duration // for one thing to come; 0: 2 min. It only ends what hangs; an emulated station takes longer
-	Flags    []string      // more flags of the browser
-	Profile  string        // of Profile, for one browser after the other; "": one of its own
-	Trusting bool          // it has installed the root of HubKey's hub, and finds every name below .example on this machine
+	Patience time.Duration // limit for each wait; 0 means 2 minutes
+	Flags    []string      // additional command-line flags
+	Profile  string        // a directory from [Profile], to share data between browsers; "" for a new one
+	Trusting bool          // trust the root certificate for [HubKey] and resolve *.example to loopback
 }
 
-// Browser is a running browser, worked by its debugging protocol. It belongs to
-// one test and one goroutine, and ends with the test.
+// Browser is a running Chromium. It stops when its test ends and is not safe for
+// concurrent use.
 type Browser struct {
-	t        testing.TB
-	ctx      context.Context // of chromedp
-	stop     func()          // kills the process and waits for it
-	patience time.Duration
+	t       testing.TB
+	ctx     context.Context // chromedp context of the browser
+	stop    func()          // kills the process and waits for it
+	timeout time.Duration
 }
 
-// Start starts a browser with a profile of its own; where none is installed the
-// test is skipped.
+// Start starts Chromium. It skips the test if Chromium is not installed.
 func Start(t testing.TB, o Options) *Browser {
 	t.Helper()
 	if _, err := os.Stat(Chromium); err != nil {
-		t.Skip("skipped: no chromium here")
+		t.Skip("skipped: chromium is not installed")
 	}
 	if o.Patience == 0 {
 		o.Patience = 2 * time.Minute
@@ -57,11 +56,11 @@ func Start(t testing.TB, o Options) *Browser {
 	options := []chromedp.ExecAllocatorOption{chromedp.ExecPath(Chromium), chromedp.Headless, chromedp.DisableGPU, chromedp.NoFirstRun,
 		chromedp.WindowSize(1366, 768), chromedp.UserDataDir(profile), chromedp.Env("TMPDIR=" + profile)}
 	flags := append([]string{"--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic", "--disable-dev-shm-usage"}, o.Flags...)
-	flags = append(flags, "--allow-pre-commit-input") // or Chromium drops input that arrives before a page's first frame
+	flags = append(flags, "--allow-pre-commit-input") // otherwise Chromium drops input that arrives before a page's first frame
 	if o.Trusting {
 		flags = append(flags, "--host-resolver-rules=MAP *.example 127.0.0.1")
 		options = append(options, chromedp.Env("HOME="+profile))
-		if err := trust(profile); err != nil {
+		if err := installRoot(profile); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -72,14 +71,14 @@ func Start(t testing.TB, o Options) *Browser {
 			options = append(options, chromedp.Flag(name, true))
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*o.Patience) // a test that hangs leaves no browser behind
+	ctx, cancel := context.WithTimeout(context.Background(), 10*o.Patience) // stops the browser if the test hangs
 	t.Cleanup(cancel)
 	ctx, stop := chromedp.NewExecAllocator(ctx, options...)
 	ctx, _ = chromedp.NewContext(ctx, chromedp.WithNewWindow(false)) // stop cancels it
 	t.Cleanup(func() {
 		// Close the browser gracefully first, or its child processes outlive it.
 		if ctx.Err() == nil && chromedp.FromContext(ctx).Browser != nil {
-			ctx, cancel := context.WithTimeout(ctx, farewell)
+			ctx, cancel := context.WithTimeout(ctx, shutdownTimeout)
 			defer cancel()
 			_ = chromedp.Cancel(ctx) // on failure, stop kills the browser
 		}
@@ -88,11 +87,11 @@ func Start(t testing.TB, o Options) *Browser {
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatal(err)
 	}
-	return &Browser{t: t, ctx: ctx, stop: stop, patience: o.Patience}
+	return &Browser{t: t, ctx: ctx, stop: stop, timeout: o.Patience}
 }
 
-// Kill ends the browser at once, as a phone does that needs the room. Another with the
-// same profile goes on.
+// Kill kills the browser, as a phone does when it runs out of memory. A new browser
+// with the same profile sees the data that was stored.
 func (b *Browser) Kill() {
 	b.t.Helper()
 	if err := chromedp.FromContext(b.ctx).Browser.Process().Kill(); err != nil {
@@ -101,19 +100,21 @@ func (b *Browser) Kill() {
 	b.stop()
 }
 
-// In lends the browser to a part of the test: to start another takes seconds.
-func (b *Browser) In(part testing.TB) *Browser {
-	whole := b.t
-	b.t = part
-	part.Cleanup(func() { b.t = whole })
+// In makes b report to a subtest until that subtest ends, and returns b. Sharing a
+// browser saves the seconds that it takes to start one.
+func (b *Browser) In(sub testing.TB) *Browser {
+	parent := b.t
+	b.t = sub
+	sub.Cleanup(func() { b.t = parent })
 	return b
 }
 
-// farewell is how long a browser may take to end by itself.
-const farewell = 10 * time.Second
+// shutdownTimeout is how long a browser may take to exit before it is killed.
+const shutdownTimeout = 10 * time.Second
 
-// Profile makes a folder for what browsers keep. It goes with the test: not TempDir, for a
-// process of a browser may write into it for a moment after the browser ended.
+// Profile creates a browser profile directory that is removed when the test ends. It
+// does not use t.TempDir, because child processes may still write to the directory just
+// after the browser exits.
 func Profile(t testing.TB) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "tramxa-browser")
@@ -121,14 +122,14 @@ func Profile(t testing.TB) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		for end := time.Now().Add(farewell); os.RemoveAll(dir) != nil && time.Now().Before(end); {
-			time.Sleep(soon)
+		for end := time.Now().Add(shutdownTimeout); os.RemoveAll(dir) != nil && time.Now().Before(end); {
+			time.Sleep(minPollInterval)
 		}
 	})
 	return dir
 }
 
-// Open opens a tab at an address, or an empty one, and puts a hand to it.
+// Open opens a tab and navigates to address, unless address is empty.
 func (b *Browser) Open(address string) *Hand {
 	b.t.Helper()
 	h := &Hand{browser: b, t: b.t}
@@ -143,7 +144,7 @@ func (b *Browser) Open(address string) *Hand {
 	call(h, css.Disable, cdp.Empty{})
 	call(h, dom.Disable, cdp.Empty{})
 	call(h, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
-	h.Before("window.print = () => {}") // there is no printer: see Paper
+	h.Before("window.print = () => {}") // there is no printer; tests use Hand.Paper
 	if address != "" {
 		h.Go(address)
 	}

@@ -1,11 +1,7 @@
-// Package browsertest works the pages in a real browser, Debian's chromium
-// without a screen, as a person does: keys, mouse, what has the focus. It counts
-// what had to be pressed, and knows the way from a technician's stick to the
-// first recorded birth, which the tests of the pages and of the booted image go
-// alike.
+// Package browsertest drives real browsers in end-to-end tests. It builds only with the
+// e2e tag, so no product binary can link it.
 //
-// Remote drives Firefox and WebKitGTK, with fewer methods.
-//
-// It is for tests: nothing of the product imports it. It refuses to know how the
-// pages are made; it sees what the browser shows.
+// [Start] runs headless Chromium through chromedp. A [Hand] sends key presses and
+// clicks as a user would, and counts them so that tests can limit the effort of a task.
+// [Remote] drives Firefox and WebKitGTK with a subset of the same methods.
 package browsertest

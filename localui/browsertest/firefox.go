@@ -34,7 +34,7 @@ user_pref("network.manage-offline-status", false);
 // WebDriver BiDi. It skips the test if the browser is not installed.
 func Firefox(t testing.TB, width, height int) *Remote {
 	t.Helper()
-	need(t, "firefox-esr")
+	requireProgram(t, "firefox-esr")
 	profile, b := Profile(t), &bidi{}
 	r := &Remote{t: t, p: b}
 	r.check(os.WriteFile(filepath.Join(profile, "user.js"), fmt.Appendf(nil, firefoxPrefs, deadProxy(t).Port), 0o600))

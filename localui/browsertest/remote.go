@@ -17,17 +17,17 @@ import (
 // remoteTimeout bounds the wait for one command or condition.
 const remoteTimeout = 2 * time.Minute
 
-// protocol is what Remote needs of WebDriver or WebDriver BiDi.
+// protocol is the part of WebDriver or WebDriver BiDi that Remote uses.
 type protocol interface {
 	navigate(url string) error
-	evaluate(expression string) (string, error) // of a promise for a string
+	evaluate(expression string) (string, error) // expression yields a promise for a string
 	perform(actions []any) error
 	screenshot() (base64PNG string, err error)
 }
 
-// Remote drives one tab of Firefox or WebKitGTK. Its methods behave like those of Hand.
+// Remote drives one tab of Firefox or WebKitGTK. Its methods behave like those of [Hand].
 type Remote struct {
-	Version string // of the browser
+	Version string // browser version
 
 	t testing.TB
 	p protocol
@@ -47,7 +47,8 @@ func (r *Remote) Go(address string) {
 	r.check(r.p.navigate(address))
 }
 
-// Eval evaluates an expression. It returns "" for an exception or a value that is no string.
+// Eval evaluates an expression. It returns "" if the expression throws or its value is
+// not a string.
 func (r *Remote) Eval(expression string) string {
 	r.t.Helper()
 	s, err := r.p.evaluate(`(async () => (` + expression + `))().then((v) => typeof v === "string" ? v : "", () => "")`)
@@ -78,7 +79,7 @@ func (r *Remote) await(expression string, ok func(string) bool) string {
 func (r *Remote) ClickOn(element string) {
 	r.t.Helper()
 	var last string
-	r.await(middleOf(element), func(got string) bool {
+	r.await(centerOf(element), func(got string) bool {
 		stable := got != "" && got == last
 		last = got
 		return stable
@@ -93,11 +94,11 @@ func (r *Remote) ClickOn(element string) {
 func (r *Remote) Write(s string) {
 	r.t.Helper()
 	if r.Eval(`String(document.execCommand("insertText", false, `+quote(s)+`))`) != "true" {
-		r.t.Fatalf("no field takes %q", s)
+		r.t.Fatalf("no focused field accepts %q", s)
 	}
 }
 
-// Shot saves a screenshot as a PNG file.
+// Shot saves the viewport as a PNG file.
 func (r *Remote) Shot(file string) {
 	r.t.Helper()
 	data, err := r.p.screenshot()
@@ -110,11 +111,11 @@ func (r *Remote) Shot(file string) {
 
 type object = map[string]any
 
-// need skips the test unless a program is installed.
-func need(t testing.TB, program string) {
+// requireProgram skips the test unless program is installed.
+func requireProgram(t testing.TB, program string) {
 	t.Helper()
 	if _, err := exec.LookPath(program); err != nil {
-		t.Skipf("skipped: no %s here", program)
+		t.Skipf("skipped: %s is not installed", program)
 	}
 }
 
@@ -126,7 +127,7 @@ func launch(t testing.TB, cmd *exec.Cmd) {
 	}
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(os.Interrupt)
-		kill := time.AfterFunc(farewell, func() { _ = cmd.Process.Kill() })
+		kill := time.AfterFunc(shutdownTimeout, func() { _ = cmd.Process.Kill() })
 		defer kill.Stop()
 		_ = cmd.Wait() // reports the signal
 	})

@@ -24,28 +24,28 @@ import (
 	"tramxa/replication/identity"
 )
 
-// TrustedHosts are what the browsers of tests take certificates of HubKey's hub for:
-// every name that ends with the first, and this machine.
+// TrustedHosts lists the names for which the test root certificate is valid: the
+// example domain and loopback.
 var TrustedHosts = []string{"example", "127.0.0.1"}
 
-// HubKey is the authority of a hub of which a browser with Options.Trusting has installed
-// the root for pages. Everybody knows this key.
+// HubKey returns the publicly known CA key of a test hub. A browser started with
+// Options.Trusting trusts that hub's page certificates.
 func HubKey() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(bytes.Repeat([]byte("tramxa!!"), 4))
 }
 
-// roots is the database in which Chromium looks for what its user has installed, as
-// .pki/nssdb/cert9.db in the home folder. It holds the root for TrustedHosts:
+// nssDatabase is Chromium's store of user-installed certificates,
+// ~/.pki/nssdb/cert9.db, gzipped. It holds the root for TrustedHosts and was made with:
 //
 //	certutil -d sql:DIR -N --empty-password
 //	certutil -d sql:DIR -A -t C,, -n tramxa -i root.crt
 //
 //go:embed testdata/cert9.db.gz
-var roots []byte
+var nssDatabase []byte
 
-// trust makes home one in which the root is installed.
-func trust(home string) error {
-	r, err := gzip.NewReader(bytes.NewReader(roots))
+// installRoot installs the test root certificate in a home directory.
+func installRoot(home string) error {
+	r, err := gzip.NewReader(bytes.NewReader(nssDatabase))
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func trust(home string) error {
 	return os.WriteFile(filepath.Join(dir, "cert9.db"), b, 0o600)
 }
 
-// authority signs for the pages of HubKey's hub.
+// authority returns the key and root certificate that sign the test hub's page certificates.
 func authority(t testing.TB) (*ecdsa.PrivateKey, *x509.Certificate) {
 	t.Helper()
 	key, err := identity.NewCA(HubKey()).PageKey()
@@ -78,7 +78,7 @@ func authority(t testing.TB) (*ecdsa.PrivateKey, *x509.Certificate) {
 	return key, root
 }
 
-// Roots are those that the browser has installed, for other clients.
+// Roots returns a pool with the test root certificate, for Go clients.
 func Roots(t testing.TB) *x509.CertPool {
 	t.Helper()
 	_, root := authority(t)
@@ -87,8 +87,8 @@ func Roots(t testing.TB) *x509.CertPool {
 	return pool
 }
 
-// Certify makes a certificate that the browser trusts, and its key, as PEM files have
-// them. hosts are names below TrustedHosts.
+// Certify returns a PEM certificate chain and key that the test browser trusts. hosts
+// must be within [TrustedHosts].
 func Certify(t testing.TB, days int, hosts ...string) (cert, key []byte) {
 	t.Helper()
 	ca, root := authority(t)
@@ -114,7 +114,7 @@ func Certify(t testing.TB, days int, hosts ...string) (cert, key []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The root goes along, so that a server sees a whole chain.
+	// Include the root so that a server has the complete chain.
 	cert = append(pemOf("CERTIFICATE", der), pemOf("CERTIFICATE", root.Raw)...)
 	return cert, pemOf("PRIVATE KEY", priv)
 }

@@ -23,13 +23,13 @@ import (
 // installed.
 func WebKit(t testing.TB, width, height int) *Remote {
 	t.Helper()
-	need(t, "WebKitWebDriver")
-	need(t, "Xvfb")
+	requireProgram(t, "WebKitWebDriver")
+	requireProgram(t, "Xvfb")
 	home, d := Profile(t), &webDriver{client: &http.Client{Timeout: remoteTimeout, Transport: &http.Transport{}}}
 	r := &Remote{t: t, p: d}
 	browsers, _ := filepath.Glob("/usr/lib/*/webkit*gtk-*/MiniBrowser") // the pattern is valid
 	if len(browsers) == 0 {
-		t.Skip("skipped: no MiniBrowser here")
+		t.Skip("skipped: MiniBrowser is not installed")
 	}
 
 	screen := exec.Command("Xvfb", "-displayfd", "1", "-nolisten", "tcp", "-screen", "0", "1024x1024x24")

@@ -8,13 +8,14 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Bar is a named value. Goal, where above 0, is marked on it.
+// Bar is a labeled value in a bar chart. A positive Goal is drawn as a mark on the bar.
 type Bar struct {
 	Name, Text  string
 	Value, Goal float64
 }
 
-// Bars draws bars below their names. full is the least value that fills the width.
+// Bars returns a horizontal bar chart with each bar below its name. goal is the legend
+// text for the goal marks. The axis extends at least to full.
 func Bars(title, goal string, full float64, bars []Bar) *Drawing {
 	below := 0.0
 	for _, b := range bars {
@@ -25,7 +26,7 @@ func Bars(title, goal string, full float64, bars []Bar) *Drawing {
 		y := d.height + 12
 		d.text(0, y, left, b.Name)
 		d.text(width, y, right, b.Text)
-		d.box(pdf.Paint{Fill: rule}, 0, y+4, width-2, 8)
+		d.box(pdf.Paint{Fill: gridColor}, 0, y+4, width-2, 8)
 		d.box(pdf.Paint{Fill: Blue}, below*scale, y+4, b.Value*scale, 8)
 		if b.Goal > 0 {
 			d.path(mark, orb.Point{b.Goal * scale, y + 2}, orb.Point{b.Goal * scale, y + 14})
@@ -36,14 +37,15 @@ func Bars(title, goal string, full float64, bars []Bar) *Drawing {
 	return d
 }
 
-// Ages are men and women by age group, the youngest first.
+// Ages holds the counts of men and women by age group, youngest first.
 type Ages struct {
 	Name  string
 	Sexes [2][]float64
 }
 
-// Pyramid draws the first of some ages as bars, and the others as outlines over them.
-func Pyramid(title string, sexes [2]string, groups []string, ages []Ages, number Number) *Drawing {
+// Pyramid returns a population pyramid. It draws ages[0] as bars and the others as
+// outlines over them.
+func Pyramid(title string, sexes [2]string, groups []string, ages []Ages, number NumberFormatter) *Drawing {
 	const row, top, gap = 12.0, 18, 20
 	values := []float64{0}
 	for _, a := range ages {
@@ -55,12 +57,12 @@ func Pyramid(title string, sexes [2]string, groups []string, ages []Ages, number
 		d.labels = append(d.labels, label{width / 2, bottom - row*float64(g) - 2.5, 10, middle, name})
 	}
 	for sex, side := range []float64{-1, 1} {
-		x := func(v float64) float64 { return width/2 + side*(gap+scale.part(v)*(width/2-gap-1)) }
+		x := func(v float64) float64 { return width/2 + side*(gap+scale.fraction(v)*(width/2-gap-1)) }
 		d.text(x(scale.high/2), 11, middle, sexes[sex])
 		d.text(x(0), bottom+14, middle, "0")
 		d.text(x(scale.high), bottom+14, anchor(sex), number(scale.high, 0))
 		for v := 0.0; v <= scale.high; v += scale.step {
-			d.path(pdf.Paint{Stroke: rule, Width: .7}, orb.Point{x(v), top}, orb.Point{x(v), bottom + 3})
+			d.path(pdf.Paint{Stroke: gridColor, Width: .7}, orb.Point{x(v), top}, orb.Point{x(v), bottom + 3})
 		}
 		keys[0] = key{ages[0].Name, pdf.Paint{Fill: [2]pdf.Colour{0x56B4E9, 0xE69F00}[sex]}}
 		for g, v := range ages[0].Sexes[sex] {

@@ -17,8 +17,8 @@ import (
 
 func plain(v float64, decimals int) string { return strconv.FormatFloat(v, 'f', decimals, 64) }
 
-// inside wants every point on the drawing. A point that is no number is not.
-func inside(t *testing.T, d *Drawing) {
+// checkBounds fails the test if a point is outside the drawing or is NaN.
+func checkBounds(t *testing.T, d *Drawing) {
 	t.Helper()
 	for _, s := range d.shapes {
 		for _, p := range slices.Concat(s.paths...) {
@@ -29,22 +29,22 @@ func inside(t *testing.T, d *Drawing) {
 	}
 }
 
-func TestOddValuesStayOnTheDrawing(t *testing.T) {
+func TestEdgeValuesStayInBounds(t *testing.T) {
 	for _, values := range [][]float64{{0, 0}, {7, 7}, {-3.5, 2}, {-2, -1}, {3_600_000, 3_600_001}, {.001, .002}} {
-		inside(t, Lines{Title: "lines", Times: []string{"a", "b", "c"}, Lines: []Line{{Values: []float64{values[0], math.NaN(), values[1]}}}}.Drawing(plain))
-		inside(t, Bars("bars", "", 0, []Bar{{Value: values[0]}, {Value: values[1]}}))
-		inside(t, Map{Title: "points", Classes: ClassesOf(values, 1), Areas: []Area{{Value: values[0], Point: orb.Point{108, 14}}, {Value: values[1]}}}.Drawing(plain))
+		checkBounds(t, Lines{Title: "lines", Times: []string{"a", "b", "c"}, Lines: []Line{{Values: []float64{values[0], math.NaN(), values[1]}}}}.Drawing(plain))
+		checkBounds(t, Bars("bars", "", 0, []Bar{{Value: values[0]}, {Value: values[1]}}))
+		checkBounds(t, Map{Title: "points", Classes: ClassesOf(values, 1), Areas: []Area{{Value: values[0], Point: orb.Point{108, 14}}, {Value: values[1]}}}.Drawing(plain))
 	}
 }
 
-func TestValuesWrittenAlikeHaveOneShade(t *testing.T) {
+func TestClassesUseRoundedValues(t *testing.T) {
 	c := ClassesOf([]float64{0, 0, 0, .04, 1, 2, 3, math.NaN()}, 1)
 	if c.paint(0) != c.paint(.04) || c.paint(0) == c.paint(1) || c.paint(3).Fill != shades[4] || c.paint(math.NaN()).Fill != noValue {
 		t.Errorf("classes %v", c.ranges)
 	}
 }
 
-func TestTheMainlandFillsTheMapAndTheIslandsHaveBoxes(t *testing.T) {
+func TestMapFitsMainlandAndInsetsIslands(t *testing.T) {
 	for province, island := range map[string]string{"48": "20333", "56": "22736", "52": ""} {
 		file, err := os.ReadFile(testfiles.Shared(t, "map/"+province+".topojson"))
 		if err != nil {
@@ -63,7 +63,7 @@ func TestTheMainlandFillsTheMapAndTheIslandsHaveBoxes(t *testing.T) {
 			m.Areas = append(m.Areas, a)
 		}
 		d := m.Drawing(plain)
-		inside(t, d)
+		checkBounds(t, d)
 		var mainland orb.MultiPoint
 		drawn := slices.DeleteFunc(d.shapes, func(s shape) bool { return s.tip == "" })
 		for _, s := range drawn {

@@ -7,18 +7,19 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// shades go from pale to dark, and all carry black letters.
+// shades run from light to dark. Black text is legible on all of them.
 var shades = []pdf.Colour{0xF4F9D0, 0xC7E9B4, 0x86CFBD, 0x4FB0CB, 0x3C86C6}
 
 const noValue pdf.Colour = 0xD9D9D9
 
-// Classes put values into shades. Maps that are compared share theirs.
+// Classes assigns a shade to each range of values on a map. Maps that are compared
+// should share their Classes.
 type Classes struct {
-	ranges   [][2]float64 // the lowest and the highest value of each
+	ranges   [][2]float64 // minimum and maximum of each class
 	decimals int
 }
 
-// ClassesOf makes up to five classes with about as many values in each.
+// ClassesOf splits values into at most five quantile classes. It ignores NaN.
 func ClassesOf(values []float64, decimals int) Classes {
 	c := Classes{decimals: decimals}
 	values = slices.DeleteFunc(slices.Sorted(slices.Values(values)), math.IsNaN)
@@ -33,7 +34,7 @@ func ClassesOf(values []float64, decimals int) Classes {
 	return c
 }
 
-// round makes values equal that are written alike.
+// round rounds v to the displayed precision, so that values that look equal get the same shade.
 func (c Classes) round(v float64) float64 {
 	return math.Round(v*math.Pow10(c.decimals)) / math.Pow10(c.decimals)
 }
@@ -46,7 +47,7 @@ func (c Classes) paint(v float64) pdf.Paint {
 	return p
 }
 
-func (c Classes) keys(number Number) (keys []key) {
+func (c Classes) keys(number NumberFormatter) (keys []key) {
 	for _, r := range c.ranges {
 		name := number(r[0], c.decimals)
 		if r[1] > r[0] {

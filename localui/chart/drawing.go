@@ -1,8 +1,12 @@
-// Package chart draws lines, bars, pyramids and maps once, for a page (SVG) and for paper (PDF).
-// Nothing needs a script or another host. Colours are Okabe and Ito's, and what they tell apart
-// also differs in dash, place or word.
+// Package chart draws line charts, bar charts, population pyramids and maps. The same
+// [Drawing] renders as SVG for a page and as vector graphics for a PDF.
 //
-// It refuses to know what a number means or how a language writes it.
+// The SVG needs no script and no external resource. Series use the Okabe-Ito palette
+// and also differ in dash, position or label, so color is never the only cue. Callers
+// supply all text and number formatting.
+//
+// The package does not use github.com/go-analyze/charts. Version 0.6.4 adds 2.56 MB to
+// the binary, and maps and PDF output would still need this code.
 package chart
 
 import (
@@ -17,26 +21,26 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Colours of the drawings.
+// Colors for series, text and grid lines.
 const (
 	Blue      pdf.Colour = 0x0072B2
 	Vermilion pdf.Colour = 0xD55E00
 	Ink       pdf.Colour = 0x1C2630
 	Grey      pdf.Colour = 0x6B7680
 	paleBlue  pdf.Colour = 0xCFE4F2
-	rule      pdf.Colour = 0xDDDDDD
+	gridColor pdf.Colour = 0xDDDDDD
 	white     pdf.Colour = 0xFFFFFF
 )
 
-// A drawing is as wide as a small phone, so that its letters keep their size there.
+// A drawing is as wide as a small phone's screen, so that its text is not scaled down there.
 const (
-	width  = 340
-	letter = 11
+	width    = 340
+	fontSize = 11
 )
 
-// Drawing is shapes and words. y grows downward.
+// Drawing is a chart laid out as shapes and labels. The y axis points down.
 type Drawing struct {
-	Title  string // for who cannot see it
+	Title  string // accessible name, for screen readers
 	height float64
 	shapes []shape
 	labels []label
@@ -48,7 +52,7 @@ type shape struct {
 	tip, href string
 }
 
-// anchor is the part of a label's width that lies left of its x.
+// anchor is the fraction of a label's width that lies to the left of its x.
 type anchor float64
 
 const (
@@ -72,26 +76,26 @@ func (d *Drawing) box(p pdf.Paint, x, y, w, h float64) {
 }
 
 func (d *Drawing) text(x, y float64, a anchor, text string) {
-	d.labels = append(d.labels, label{x, y, letter, a, text})
+	d.labels = append(d.labels, label{x, y, fontSize, a, text})
 }
 
-// room is about how wide a text is in the widest face that a browser may take.
-func room(text string) float64 { return float64(utf8.RuneCountInString(text)) * letter * .6 }
+// textWidth estimates the width of text in the widest font that a browser may choose.
+func textWidth(text string) float64 { return float64(utf8.RuneCountInString(text)) * fontSize * .6 }
 
-// key is an entry of a legend: a box where it has a fill, else a line.
+// key is a legend entry. It is drawn as a box if it has a fill, and otherwise as a line.
 type key struct {
 	name  string
 	paint pdf.Paint
 }
 
-// legend adds keys below all that is drawn.
+// legend appends a legend to the bottom of the drawing.
 func (d *Drawing) legend(keys ...key) {
 	x := float64(width)
 	for _, k := range keys {
 		if k.name == "" {
 			continue
 		}
-		if x+20+room(k.name) > width {
+		if x+20+textWidth(k.name) > width {
 			x, d.height = 1, d.height+17
 		}
 		y := d.height - 4
@@ -101,12 +105,12 @@ func (d *Drawing) legend(keys ...key) {
 			d.path(k.paint, orb.Point{x, y - 4}, orb.Point{x + 16, y - 4})
 		}
 		d.text(x+20, y, left, k.name)
-		x += 30 + room(k.name)
+		x += 30 + textWidth(k.name)
 	}
 }
 
-// SVG returns the drawing as a part of a page. Its links are for the mouse: the table beside
-// it has the same.
+// SVG returns the drawing as inline SVG. Its links are not keyboard-focusable, so the
+// page must offer the same links in a table.
 func (d *Drawing) SVG() template.HTML {
 	var b strings.Builder
 	fmt.Fprintf(&b, `<div role="figure" aria-label="%s"><svg class="chart" aria-hidden="true" viewBox="0 0 %d %.0f" stroke-linejoin="round" fill-rule="evenodd">`, html.EscapeString(d.Title), width, d.height)
@@ -151,10 +155,11 @@ func css(c pdf.Colour) string {
 	return fmt.Sprintf("#%06x", c)
 }
 
-// Height returns how high the drawing is at a width.
+// Height returns the height of the drawing when it is scaled to the given width.
 func (d *Drawing) Height(wide float64) float64 { return d.height * wide / width }
 
-// Draw puts the drawing on paper, from its upper left corner and at a width in millimetres.
+// Draw draws d on a PDF canvas with its top left corner at (x, y), scaled to the given
+// width in millimeters.
 func (d *Drawing) Draw(c *pdf.Canvas, x, y, wide float64) {
 	scale := wide / width
 	for _, s := range d.shapes {

@@ -9,10 +9,10 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Number writes a number with some decimals.
-type Number func(v float64, decimals int) string
+// NumberFormatter formats v with the given number of decimals.
+type NumberFormatter func(v float64, decimals int) string
 
-// Line has a value for each time; NaN where none is known.
+// Line is one series of a line chart, with a value for each time. NaN marks a missing value.
 type Line struct {
 	Name   string
 	Values []float64
@@ -20,7 +20,7 @@ type Line struct {
 	Dashed bool
 }
 
-// Lines is a chart over time. Low and High, where given, are the edges of a band.
+// Lines is a line chart over time. Low and High, if set, are the edges of a shaded band.
 type Lines struct {
 	Title     string
 	Times     []string
@@ -28,10 +28,10 @@ type Lines struct {
 	Band      string
 	Low, High []float64
 	FromZero  bool
-	Whole     bool // the values are counts
+	Whole     bool // the values are counts, so ticks are integers
 }
 
-// axis runs between round numbers.
+// axis is a value axis whose limits and step are round numbers.
 type axis struct {
 	low, high, step float64
 	decimals        int
@@ -61,10 +61,10 @@ func axisOf(values []float64, whole bool) axis {
 	return a
 }
 
-// part returns where a value lies, from 0 to 1.
-func (a axis) part(v float64) float64 { return (v - a.low) / (a.high - a.low) }
+// fraction returns the position of v on the axis, from 0 to 1.
+func (a axis) fraction(v float64) float64 { return (v - a.low) / (a.high - a.low) }
 
-// plot is the field of a chart over time.
+// plot is the plot area of a line chart.
 type plot struct {
 	axis
 	left  float64
@@ -74,10 +74,10 @@ type plot struct {
 const plotTop, plotHeight = 8, 150
 
 func (p plot) at(i int, v float64) orb.Point {
-	return orb.Point{p.left + (float64(i)+.5)*(width-14-p.left)/float64(p.times), plotTop + plotHeight*(1-p.part(v))}
+	return orb.Point{p.left + (float64(i)+.5)*(width-14-p.left)/float64(p.times), plotTop + plotHeight*(1-p.fraction(v))}
 }
 
-// runs returns the stretches of known values as points.
+// runs converts values to points and splits them at missing values.
 func (p plot) runs(values []float64) (runs [][]orb.Point) {
 	for i, v := range values {
 		if math.IsNaN(v) {
@@ -91,8 +91,8 @@ func (p plot) runs(values []float64) (runs [][]orb.Point) {
 	return runs
 }
 
-// Drawing draws the lines.
-func (c Lines) Drawing(number Number) *Drawing {
+// Drawing lays out the line chart.
+func (c Lines) Drawing(number NumberFormatter) *Drawing {
 	values := slices.Concat(c.Low, c.High)
 	for _, l := range c.Lines {
 		values = append(values, l.Values...)
@@ -101,7 +101,7 @@ func (c Lines) Drawing(number Number) *Drawing {
 		values = append(values, 0)
 	}
 	p := plot{axis: axisOf(values, c.Whole), times: max(len(c.Times), 1)}
-	p.left = max(room(number(p.high, p.decimals)), room(number(p.low, p.decimals))) + 8
+	p.left = max(textWidth(number(p.high, p.decimals)), textWidth(number(p.low, p.decimals))) + 8
 	d := &Drawing{Title: c.Title, height: plotTop + plotHeight + 22}
 	band, lows := pdf.Paint{Fill: paleBlue, Stroke: paleBlue, Width: 2}, p.runs(c.Low)
 	for i, high := range p.runs(c.High) {
@@ -120,15 +120,15 @@ func (c Lines) Drawing(number Number) *Drawing {
 	return d
 }
 
-func (d *Drawing) grid(p plot, times []string, number Number) {
+func (d *Drawing) grid(p plot, times []string, number NumberFormatter) {
 	for v := p.low; v < p.high+p.step/2; v += p.step {
 		y := p.at(0, v)[1]
-		d.path(pdf.Paint{Stroke: rule, Width: .7}, orb.Point{p.left, y}, orb.Point{width, y})
+		d.path(pdf.Paint{Stroke: gridColor, Width: .7}, orb.Point{p.left, y}, orb.Point{width, y})
 		d.text(p.left-4, y+4, right, number(v, p.decimals))
 	}
 	free := math.Inf(1)
 	for i, time := range slices.Backward(times) {
-		at, half := p.at(i, p.low), room(time)/2
+		at, half := p.at(i, p.low), textWidth(time)/2
 		if x := min(at[0], width-half-2); x+half < free && x > half {
 			d.path(pdf.Paint{Stroke: Grey, Width: .7}, at, orb.Point{at[0], at[1] + 4})
 			d.text(x, at[1]+16, middle, time)

@@ -11,30 +11,31 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Area is a commune or a hamlet on a map. It is drawn by its rings, else as a point. With
-// neither it stands in a row below the map.
+// Area is a commune or hamlet on a map. It is drawn as an outline if it has Rings, and
+// otherwise as a circle at Point. An Area with neither goes in a row below the map.
 type Area struct {
 	Code, Name string
 	Tip, Href  string
-	Value      float64    // NaN: none
-	Size       float64    // of its point, in any unit
-	Rings      []orb.Ring // in degrees, the largest first
+	Value      float64    // NaN if unknown
+	Size       float64    // relative size of the circle, in any unit
+	Rings      []orb.Ring // in degrees, largest first
 	Point      orb.Point
 	Marked     bool
 }
 
-// Map shows one value of each area.
+// Map is a choropleth map: it shades each area by its value.
 type Map struct {
 	Title   string
 	Areas   []Area
 	Classes Classes
-	None    string // what the legend calls an area without a value
+	None    string // legend text for areas without a value
 }
 
-// archipelago is far out at sea. A map with outlines shows both in boxes, whatever the province.
+// archipelago is an offshore island group. Every map with outlines shows both
+// archipelagos as insets, whatever the province.
 type archipelago struct {
 	code, name string
-	islands    []orb.Point // the main ones, for a map that has no outline of it
+	islands    []orb.Point // main islands, drawn if the map has no outline for the archipelago
 }
 
 var archipelagos = []archipelago{
@@ -42,8 +43,8 @@ var archipelagos = []archipelago{
 	{"22736", "QĐ. Trường Sa", []orb.Point{{111.9, 8.6}, {114.3, 11.4}, {114.4, 10.2}, {114.3, 9.9}, {112.9, 7.9}, {113.7, 9.0}, {115.8, 10.7}}},
 }
 
-// Drawing draws the map.
-func (m Map) Drawing(number Number) *Drawing {
+// Drawing lays out the map.
+func (m Map) Drawing(number NumberFormatter) *Drawing {
 	d := &Drawing{Title: m.Title}
 	var placed, rest []Area
 	var all orb.MultiPoint
@@ -76,7 +77,7 @@ func (m Map) Drawing(number Number) *Drawing {
 	return d
 }
 
-// fit returns the projection that puts degrees into a box, and the height that they take.
+// fit returns a projection from degrees into a box, and the height of the projected bounds.
 func fit(b orb.Bound, x, y, w, h float64) (to func(orb.Point) orb.Point, height float64) {
 	narrow := math.Cos(b.Center()[1] * math.Pi / 180)
 	scale := min(w/max((b.Right()-b.Left())*narrow, 1e-4), h/max(b.Top()-b.Bottom(), 1e-4))
@@ -102,7 +103,7 @@ func (m Map) outlines(d *Drawing, areas []Area, b orb.Bound) {
 			marked = paths
 		}
 		if len(paths) > 0 {
-			d.name(a.Name, paths[0])
+			d.labelOutline(a.Name, paths[0])
 		}
 	}
 	if marked != nil {
@@ -114,17 +115,18 @@ func (m Map) outlines(d *Drawing, areas []Area, b orb.Bound) {
 	d.height = height + 50
 }
 
-// name writes into an outline that has room for it.
-func (d *Drawing) name(name string, ring orb.Ring) {
+// labelOutline draws name inside ring if it fits.
+func (d *Drawing) labelOutline(name string, ring orb.Ring) {
 	const size = 8.5
 	at, _ := planar.CentroidArea(ring)
-	half := room(name) * size / letter / 2.3
+	half := textWidth(name) * size / fontSize / 2.3
 	if len(ring) > 3 && planar.RingContains(ring, orb.Point{at[0] - half, at[1]}) && planar.RingContains(ring, orb.Point{at[0] + half, at[1]}) {
 		d.labels = append(d.labels, label{at[0], at[1] + 3, size, middle, name})
 	}
 }
 
-// inset draws an archipelago in its box. The box has its shade, as the islands are too small for it.
+// inset draws an archipelago in a box. The box carries the shade, because the islands
+// are too small to show it.
 func (m Map) inset(d *Drawing, s archipelago, x, y float64) {
 	d.box(pdf.Paint{Fill: white, Stroke: Grey, Width: .4}, x, y, 70, 40)
 	if i := slices.IndexFunc(m.Areas, func(a Area) bool { return a.Code == s.code && a.Rings != nil }); i >= 0 {
@@ -154,7 +156,7 @@ func (m Map) point(d *Drawing, a Area, at orb.Point) {
 	d.labels = append(d.labels, label{at[0], at[1] + radius + 10, 8.5, middle, a.Name})
 }
 
-// rows puts areas of which no place is known below the map.
+// rows draws the areas that have no location in rows below the map.
 func (m Map) rows(d *Drawing, areas []Area) {
 	const inRow = 4
 	for row := range slices.Chunk(areas, inRow) {

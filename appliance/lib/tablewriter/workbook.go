@@ -7,18 +7,19 @@ import (
 	"strings"
 )
 
-// Table is a sheet of a workbook: a title, lines of text, and rows below heads. Without heads
-// it is a page of text.
+// Table is one sheet of a workbook: a title, notes, a header row and data rows. A Table
+// without Heads is a page of wrapped text.
 type Table struct {
 	Title   string
 	Notes   []string
 	Heads   []string
 	Rows    [][]Cell
-	Plotted int  // so many columns after the first make a chart beside the rows
-	Bars    bool // and not lines
+	Plotted int  // number of columns after the first to plot in a chart; 0 for no chart
+	Bars    bool // draw a bar chart instead of a line chart
 }
 
-// Cell is a text, or a number that is shown with up to two decimals, and with a star if wanted.
+// Cell holds Text or, if Number is set, a Value shown with up to two decimals. Starred
+// appends an asterisk to the number.
 type Cell struct {
 	Text     string
 	Number   bool

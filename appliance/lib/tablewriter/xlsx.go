@@ -140,7 +140,7 @@ func (x *xlsxWriter) close() error {
 	return x.zip.Close()
 }
 
-// column is the letters of the n-th column, from 1.
+// column returns the name of the nth column: A for 1, AA for 27.
 func column(n int) string {
 	s := ""
 	for ; n > 0; n = (n - 1) / 26 {
@@ -149,7 +149,7 @@ func column(n int) string {
 	return s
 }
 
-// sheetName makes a name that a spreadsheet takes.
+// sheetName turns s into a valid sheet name.
 func sheetName(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`[]:*?/\'`, r) {
@@ -165,13 +165,13 @@ func sheetName(s string) string {
 	return "1"
 }
 
-// coded is how a workbook writes what XML cannot hold: _x000B_. A text that looks
-// so has its own underscore coded.
-var coded = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
+// escapeSequence matches the notation _x000B_, which XLSX uses for characters that XML
+// cannot hold. Text that looks like it must have its first underscore escaped.
+var escapeSequence = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 
 func escape(s string) string {
 	if strings.Contains(s, "_x") {
-		s = coded.ReplaceAllStringFunc(s, func(m string) string { return "_x005F" + m })
+		s = escapeSequence.ReplaceAllStringFunc(s, func(m string) string { return "_x005F" + m })
 	}
 	var b strings.Builder
 	for _, r := range s {
@@ -182,6 +182,6 @@ func escape(s string) string {
 		b.WriteRune(r)
 	}
 	var out strings.Builder
-	_ = xml.EscapeText(&out, []byte(b.String())) // a Builder takes all
+	_ = xml.EscapeText(&out, []byte(b.String())) // a strings.Builder never fails
 	return out.String()
 }

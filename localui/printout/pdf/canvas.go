@@ -9,20 +9,19 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// perMM is points of 1/72 inch in a millimetre.
+// perMM is the number of points (1/72 inch) in a millimeter.
 const perMM = 72 / 25.4
 
-// Canvas is what is drawn on: a page or a stamp. Where lines cross, the later is
-// on top.
+// Canvas is the drawing surface of a page or a [Stamp]. Later drawing covers earlier drawing.
 type Canvas struct {
-	doc    *Document
-	height float64 // mm
-	b      []byte  // operators of the page's language
-	stamps []Stamp // used here
-	lean   bool
+	doc     *Document
+	height  float64 // mm
+	b       []byte  // content stream
+	stamps  []Stamp // stamps that the content refers to
+	slanted bool
 }
 
-// num writes a length in points.
+// num appends a length, converted to points.
 func (c *Canvas) num(mm float64) {
 	c.b = strconv.AppendFloat(c.b, math.Round(mm*perMM*100)/100, 'f', -1, 64)
 	c.b = append(c.b, ' ')
@@ -45,7 +44,7 @@ func (c *Canvas) Line(x1, y1, x2, y2, width float64) {
 	c.op("l S")
 }
 
-// Box draws the rim of a rectangle.
+// Box draws the outline of a rectangle with the given line width.
 func (c *Canvas) Box(x, y, w, h, width float64) {
 	c.num(width)
 	c.op("w")
@@ -55,7 +54,7 @@ func (c *Canvas) Box(x, y, w, h, width float64) {
 	c.op("re S")
 }
 
-// Text sets a line of text whose letters stand on y and begin at x.
+// Text draws one line of text that starts at x, with its baseline at y.
 func (c *Canvas) Text(f Face, size, x, y float64, text string) {
 	if text == "" {
 		return
@@ -63,11 +62,11 @@ func (c *Canvas) Text(f Face, size, x, y float64, text string) {
 	c.op("BT")
 	c.b = append(append(append(c.b, "/F"...), strconv.Itoa(int(f))...), ' ')
 	c.b = append(strconv.AppendFloat(c.b, size, 'f', -1, 64), " Tf "...)
-	if c.lean {
+	if c.slanted {
 		c.b = append(c.b, "1 0 0.2 1 "...)
 	}
 	c.point(x, y)
-	if c.lean {
+	if c.slanted {
 		c.op("Tm")
 	} else {
 		c.op("Td")
@@ -83,13 +82,13 @@ func (c *Canvas) Text(f Face, size, x, y float64, text string) {
 			c.glyph(f, letters[i])
 			continue
 		}
-		c.marked(f, size, letters[i], letters[i+1:end])
+		c.glyphWithMarks(f, size, letters[i], letters[i+1:end])
 		i = end - 1
 	}
 	c.op("> Tj ET")
 }
 
-// composed returns text in NFC: marks that are drawn separately do not stack above each other.
+// composed returns text in NFC, because combining marks that are drawn separately do not stack.
 func (c *Canvas) composed(text string) string {
 	if c.doc.Verbatim {
 		return text
@@ -97,22 +96,22 @@ func (c *Canvas) composed(text string) string {
 	return norm.NFC.String(text)
 }
 
-// Slanted sets a text in leaning letters, which no face of its own has.
+// Slanted is like [Canvas.Text] but skews the glyphs to imitate italics.
 func (c *Canvas) Slanted(f Face, size, x, y float64, text string) {
-	c.lean = true
+	c.slanted = true
 	c.Text(f, size, x, y, text)
-	c.lean = false
+	c.slanted = false
 }
 
-// marked sets a letter with marks of their own, in the middle of a text. It says
-// what the whole is, so that a reader does not take the mark for another word.
-func (c *Canvas) marked(f Face, size float64, letter rune, marks []rune) {
+// glyphWithMarks draws a letter and its combining marks within a text object. It sets
+// ActualText so that text extraction does not split the word at a mark.
+func (c *Canvas) glyphWithMarks(f Face, size float64, letter rune, marks []rune) {
 	font := faceFonts[f]()
 	c.b = append(c.b, "> Tj /Span<</ActualText<FEFF"+hex16(string(letter)+string(marks))+">>>BDC <"...)
 	c.glyph(f, letter)
 	c.b = append(c.b, "> Tj "...)
 	for _, mark := range marks {
-		dx, dy := font.over(mark, letter)
+		dx, dy := font.markOffset(mark, letter)
 		dx, width := dx*1000/font.em, font.width(font.glyph(mark))*1000/font.em
 		c.b = strconv.AppendFloat(c.b, float64(dy)*size/float64(font.em), 'f', 2, 64)
 		c.b = append(c.b, " Ts ["...)
@@ -132,17 +131,17 @@ func (c *Canvas) glyph(f Face, r rune) {
 	c.b = append(c.b, digits[n>>12], digits[n>>8&15], digits[n>>4&15], digits[n&15])
 }
 
-// Right is Text that ends at x.
+// Right is like [Canvas.Text] but right-aligns the text at x.
 func (c *Canvas) Right(f Face, size, x, y float64, text string) {
 	c.Text(f, size, x-f.Width(size, c.composed(text)), y, text)
 }
 
-// Center is Text with its middle at x.
+// Center is like [Canvas.Text] but centers the text on x.
 func (c *Canvas) Center(f Face, size, x, y float64, text string) {
 	c.Text(f, size, x-f.Width(size, c.composed(text))/2, y, text)
 }
 
-// Put sets a stamp on the canvas.
+// Put draws a stamp on the canvas.
 func (c *Canvas) Put(s Stamp) {
 	c.stamps = append(c.stamps, s)
 	c.b = append(c.b, "/S"...)
@@ -150,8 +149,8 @@ func (c *Canvas) Put(s Stamp) {
 	c.op(" Do")
 }
 
-// Wrap breaks a text into lines of at most width millimetres, at spaces; a word
-// that is longer is broken where it is full.
+// Wrap breaks text at spaces into lines of at most width millimeters. A word that is
+// wider than a line is split.
 func Wrap(f Face, size, width float64, text string) []string {
 	var lines []string
 	line := ""
@@ -172,7 +171,7 @@ func Wrap(f Face, size, width float64, text string) []string {
 				n = i
 			}
 			if n == 0 {
-				break // not even one letter has room
+				break // not even one character fits
 			}
 			lines, line = append(lines, line[:n]), line[n:]
 		}

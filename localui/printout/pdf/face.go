@@ -9,11 +9,11 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Face is one of the built-in faces. Both look like Times New Roman, in which
-// Vietnamese forms are printed.
+// Face selects an embedded font. Both are Liberation Serif, which matches the Times New
+// Roman of official Vietnamese forms.
 type Face int
 
-// The faces.
+// The embedded fonts.
 const (
 	Regular Face = iota
 	Bold
@@ -28,7 +28,7 @@ var (
 	}
 )
 
-// Width is the width in millimetres of a text set in one line.
+// Width returns the width in millimeters of text set on one line at the given size.
 func (f Face) Width(size float64, text string) float64 {
 	font, sum := faceFonts[f](), 0
 	for _, r := range text {
@@ -39,18 +39,18 @@ func (f Face) Width(size float64, text string) float64 {
 	return float64(sum) * size / float64(font.em) / perMM
 }
 
-// over tells how far the mark stands from its place behind the letter: the marks
-// of a font are drawn for one small letter, and every letter has its own middle
+// markOffset returns how far to move a combining mark from its default position so that
+// it sits on letter. A font positions its marks for a lower-case letter of one width
 // and height.
-func (f *truetype) over(mark, letter rune) (dx, dy int) {
+func (f *truetype) markOffset(mark, letter rune) (dx, dy int) {
 	left, _, right, top := f.box(f.glyph(letter))
 	if base := []rune(norm.NFD.String(string(letter))); len(base) == 2 && base[1] == horn {
-		left, _, right, top = f.box(f.glyph(base[0])) // the horn is no part of the middle
+		left, _, right, top = f.box(f.glyph(base[0])) // center the mark on the letter without its horn
 	}
 	markLeft, _, markRight, _ := f.box(f.glyph(mark))
 	_, _, _, low := f.box(f.glyph('x'))
 	dx = (left+right)/2 - (markLeft+markRight)/2 - f.width(f.glyph(letter))
-	if !below(mark) {
+	if !isBelow(mark) {
 		dy = max(0, top-low)
 	}
 	return dx, dy
@@ -58,5 +58,5 @@ func (f *truetype) over(mark, letter rune) (dx, dy int) {
 
 const horn = '\u031B'
 
-// below reports whether a mark stands under its letter.
-func below(mark rune) bool { return mark >= 0x0323 && mark <= 0x0333 }
+// isBelow reports whether a combining mark goes under its letter.
+func isBelow(mark rune) bool { return mark >= 0x0323 && mark <= 0x0333 }

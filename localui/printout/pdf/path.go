@@ -2,19 +2,20 @@ package pdf
 
 import "fmt"
 
-// Colour is 0xRRGGBB; 0 is none.
+// Colour is an RGB color, 0xRRGGBB. The zero value means no color.
 type Colour uint32
 
 // Black is the darkest Colour that is not the zero value.
 const Black Colour = 0x000001
 
-// Paint says how a path looks. Dash is the length of dashes and gaps; 0: a full line.
+// Paint is the style of a path. Dash is the length of dashes and gaps, or 0 for a solid line.
 type Paint struct {
 	Fill, Stroke Colour
 	Width, Dash  float64
 }
 
-// Path draws lines through points and fills what they enclose. A path inside another is a hole.
+// Path strokes and fills polylines. It fills by the even-odd rule, so a path inside
+// another is a hole.
 func (c *Canvas) Path(p Paint, paths [][][2]float64) {
 	c.op("q 1 j")
 	c.colour(p.Fill, "rg")
@@ -43,7 +44,7 @@ func (c *Canvas) Path(p Paint, paths [][][2]float64) {
 	}
 }
 
-// SetTextColour sets the colour of the text that follows. The zero Colour restores black.
+// SetTextColour sets the color of the text that follows. The zero Colour restores black.
 func (c *Canvas) SetTextColour(rgb Colour) { c.colour(rgb, "rg") }
 
 func (c *Canvas) colour(rgb Colour, op string) {

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// names have every letter of the languages spoken in the highlands; some are
-// letters with a mark that Unicode has no single letter for.
+// names covers the letters of Vietnamese and of the highland languages, some of which
+// have no precomposed form.
 var names = []string{"Nguyễn Thị Ánh Ngọc", "Đặng Đình Phước", "Rơ Châm H'Blơ̆", "Siu Čhĕp", "Ksor Ñin", "Y Blŭk Êban", "Ê Ƀlô̆ ê̆ ư̆ Ơ̆ Ê̆ Ư̆",
 	"ẮẰẲẴẶ ẤẦẨẪẬ ẾỀỂỄỆ ỐỒỔỖỘ ỚỜỞỠỢ ỨỪỬỮỰ ỲỶỸỴ", "ắằẳẵặ ấầẩẫậ ếềểễệ ốồổỗộ ớờởỡợ ứừửữự ỳỷỹỵ đ"}
 
@@ -38,8 +38,8 @@ func sample(t *testing.T, pages int) []byte {
 	return b.Bytes()
 }
 
-// TestFacesHaveTheLetters: a letter that is missing would be an empty box on paper.
-func TestFacesHaveTheLetters(t *testing.T) {
+// TestFontsCoverAlphabet guards against letters that would print as empty boxes.
+func TestFontsCoverAlphabet(t *testing.T) {
 	for face, font := range faceFonts {
 		for _, r := range norm.NFC.String(strings.Join(names, "")) + "–…•·×→°0123456789/.,:;()'’" {
 			if font().glyph(r) == 0 {
@@ -49,17 +49,17 @@ func TestFacesHaveTheLetters(t *testing.T) {
 	}
 }
 
-func TestSameDrawingSameBytes(t *testing.T) {
+func TestOutputIsDeterministic(t *testing.T) {
 	if !bytes.Equal(sample(t, 3), sample(t, 3)) {
-		t.Error("the second document is another one")
+		t.Error("two runs produced different bytes")
 	}
 }
 
-// TestTextReadsBack: what is printed can be searched and copied. TRAMXA_SHOTS names
-// the folder where the page is left to be looked at.
-func TestTextReadsBack(t *testing.T) {
+// TestTextExtraction checks that pdftotext recovers the text. If TRAMXA_SHOTS is set,
+// the PDF is left in that directory.
+func TestTextExtraction(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
-		t.Skip("skipped: no pdftotext here")
+		t.Skip("skipped: pdftotext is not installed")
 	}
 	dir := os.Getenv("TRAMXA_SHOTS")
 	if dir == "" {
@@ -69,15 +69,15 @@ func TestTextReadsBack(t *testing.T) {
 	if err := os.WriteFile(file, sample(t, 2), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, way := range []string{"-layout", "-raw"} {
-		out, err := exec.Command("pdftotext", way, file, "-").CombinedOutput()
+	for _, flag := range []string{"-layout", "-raw"} {
+		out, err := exec.Command("pdftotext", flag, file, "-").CombinedOutput()
 		if err != nil {
 			t.Fatal(err, string(out))
 		}
 		text := norm.NFC.String(string(out))
 		for _, name := range names {
 			if n := strings.Count(text, norm.NFC.String(name)); n != 4 {
-				t.Errorf("%s: %q stands %d times on two pages:\n%s", way, name, n, text)
+				t.Errorf("%s: %q appears %d times, want 4:\n%s", flag, name, n, text)
 			}
 		}
 	}
@@ -92,33 +92,33 @@ func TestWrap(t *testing.T) {
 		}
 	}
 	if got := strings.ReplaceAll(strings.Join(lines, ""), " ", ""); got != strings.ReplaceAll(text, " ", "") {
-		t.Errorf("wrapping lost something: %q", lines)
+		t.Errorf("Wrap lost text: %q", lines)
 	}
 	if lines := Wrap(Regular, 9, 0.1, "ab"); strings.Join(lines, "") != "ab" {
-		t.Errorf("in no room: %q", lines)
+		t.Errorf("Wrap with a tiny width: %q", lines)
 	}
 }
 
-// TestAStreamThatFails: the error of the first write that fails comes back.
-func TestAStreamThatFails(t *testing.T) {
-	d := New(&full{room: 5000}, "")
+// TestCloseErrors checks that Close reports a failed write and a document without pages.
+func TestCloseErrors(t *testing.T) {
+	d := New(&limitedWriter{remaining: 5000}, "")
 	for range 100 {
 		_ = d.Page(100, 100, func(c *Canvas) { c.Text(Regular, 9, 5, 5, "a") })
 	}
 	if err := d.Close(); err != errFull {
-		t.Errorf("closing said %v", err)
+		t.Errorf("Close = %v, want the write error", err)
 	}
 	if err := New(&bytes.Buffer{}, "").Close(); err == nil {
-		t.Error("a document without a page")
+		t.Error("Close accepted a document without pages")
 	}
 }
 
-type full struct{ room int }
+type limitedWriter struct{ remaining int }
 
 var errFull = os.ErrClosed
 
-func (f *full) Write(b []byte) (int, error) {
-	if f.room -= len(b); f.room < 0 {
+func (f *limitedWriter) Write(b []byte) (int, error) {
+	if f.remaining -= len(b); f.remaining < 0 {
 		return 0, errFull
 	}
 	return len(b), nil

@@ -5,13 +5,13 @@ import (
 	"hash/crc32"
 )
 
-// subset is what a document uses of a face. Every letter has a number of its own,
-// also where the font draws two alike, so that the text can be read back.
+// subset tracks the characters of a font that a document uses. Each character gets its
+// own number (CID), even if it shares a glyph, so that the text can be extracted.
 type subset struct {
 	font    *truetype
 	numbers map[rune]uint16
-	letters []rune   // by number; 0 stands for what the font has not
-	glyphs  []uint16 // by number
+	letters []rune   // indexed by CID; CID 0 is the missing glyph
+	glyphs  []uint16 // indexed by CID
 }
 
 func newSubset(f *truetype) *subset {
@@ -28,7 +28,7 @@ func (s *subset) number(r rune) uint16 {
 	return n
 }
 
-// tag tells subsets of one face apart, as the format wants: six capitals.
+// tag returns the six upper-case letters with which PDF prefixes the name of a font subset.
 func (s *subset) tag() string {
 	sum, tag := crc32.ChecksumIEEE([]byte(string(s.letters))), [6]byte{}
 	for i := range tag {
@@ -38,12 +38,12 @@ func (s *subset) tag() string {
 	return string(tag[:])
 }
 
-// toText is the table from numbers back to letters, by which text is searched and
-// copied.
-func (s *subset) toText() []byte {
+// toUnicode returns the CMap from CIDs to characters, which viewers need to search and
+// copy text.
+func (s *subset) toUnicode() []byte {
 	b := []byte("/CIDInit/ProcSet findresource begin 12 dict begin begincmap/CIDSystemInfo<</Registry(Adobe)/Ordering(UCS)/Supplement 0>>def/CMapName/Adobe-Identity-UCS def/CMapType 2 def\n" +
 		"1 begincodespacerange<0000><FFFF>endcodespacerange\n")
-	const most = 100 // lines in one table
+	const most = 100 // entries per bfchar block
 	for from := 0; from < len(s.letters); from += most {
 		part := s.letters[from:min(from+most, len(s.letters))]
 		b = fmt.Appendf(b, "%d beginbfchar\n", len(part))

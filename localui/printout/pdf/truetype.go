@@ -5,46 +5,46 @@ import (
 	"slices"
 )
 
-// truetype is a font file. The files are built in: one that is damaged panics when
-// it is first used, in any test.
+// truetype is a parsed TrueType font. The fonts are embedded in the binary, so the
+// parser panics on malformed data.
 type truetype struct {
-	tables  map[string][]byte
-	em      int      // units of a letter's square
-	wide    int      // glyphs with a width of their own; the rest have the last one's
-	glyphs  []uint32 // where each glyph begins in the table glyf, and the end
-	letters []uint16 // the glyph of every letter of 16 bits; 0 none
+	tables     map[string][]byte
+	em         int      // font units per em
+	numMetrics int      // number of entries in hmtx; later glyphs have the width of the last entry
+	offsets    []uint32 // offset of each glyph in the glyf table, and the end offset
+	cmap       []uint16 // glyph for each character of the Basic Multilingual Plane; 0 if missing
 }
 
 func readTrueType(b []byte) *truetype {
-	f := &truetype{tables: make(map[string][]byte), letters: make([]uint16, 1<<16)}
+	f := &truetype{tables: make(map[string][]byte), cmap: make([]uint16, 1<<16)}
 	for i := range int(u16(b, 4)) {
 		entry := b[12+16*i:]
 		at, size := u32(entry, 8), u32(entry, 12)
 		f.tables[string(entry[:4])] = b[at : at+size]
 	}
 	f.em = int(u16(f.tables["head"], 18))
-	f.wide = int(u16(f.tables["hhea"], 34))
+	f.numMetrics = int(u16(f.tables["hhea"], 34))
 	loca, long := f.tables["loca"], u16(f.tables["head"], 50) == 1
 	for i := range int(u16(f.tables["maxp"], 4)) + 1 {
 		if long {
-			f.glyphs = append(f.glyphs, u32(loca, 4*i))
+			f.offsets = append(f.offsets, u32(loca, 4*i))
 		} else {
-			f.glyphs = append(f.glyphs, 2*uint32(u16(loca, 2*i)))
+			f.offsets = append(f.offsets, 2*uint32(u16(loca, 2*i)))
 		}
 	}
-	f.readLetters()
+	f.readCmap()
 	return f
 }
 
-// readLetters reads the table cmap in its format 4, which every font has.
-func (f *truetype) readLetters() {
+// readCmap reads the format 4 subtable of the cmap table.
+func (f *truetype) readCmap() {
 	cmap := f.tables["cmap"]
 	for i := range int(u16(cmap, 2)) {
 		t := cmap[u32(cmap, 4+8*i+4):]
 		if u16(t, 0) != 4 {
 			continue
 		}
-		n := int(u16(t, 6)) // twice the number of ranges
+		n := int(u16(t, 6)) // segCountX2
 		ends, starts, deltas, offsets := t[14:], t[16+n:], t[16+2*n:], t[16+3*n:]
 		for k := 0; k < n; k += 2 {
 			for c := int(u16(starts, k)); c <= int(u16(ends, k)) && c < 0xFFFF; c++ {
@@ -55,32 +55,32 @@ func (f *truetype) readLetters() {
 					}
 				}
 				if g += u16(deltas, k); g != 0 {
-					f.letters[c] = g
+					f.cmap[c] = g
 				}
 			}
 		}
 		return
 	}
-	panic("pdf: a font without a table of letters")
+	panic("pdf: font has no format 4 cmap")
 }
 
-// glyph is what draws a letter, 0 where the font has nothing.
+// glyph returns the glyph index of r, or 0 if the font lacks it.
 func (f *truetype) glyph(r rune) uint16 {
-	if r < 0 || int(r) >= len(f.letters) {
+	if r < 0 || int(r) >= len(f.cmap) {
 		return 0
 	}
-	return f.letters[r]
+	return f.cmap[r]
 }
 
 func (f *truetype) outline(g uint16) []byte {
-	return f.tables["glyf"][f.glyphs[g]:f.glyphs[g+1]]
+	return f.tables["glyf"][f.offsets[g]:f.offsets[g+1]]
 }
 
 func (f *truetype) width(g uint16) int {
-	return int(u16(f.tables["hmtx"], 4*min(int(g), f.wide-1)))
+	return int(u16(f.tables["hmtx"], 4*min(int(g), f.numMetrics-1)))
 }
 
-// box is the rectangle around a glyph; zeros for one without an outline.
+// box returns the bounding box of a glyph, or zeros if it has no outline.
 func (f *truetype) box(g uint16) (left, bottom, right, top int) {
 	o := f.outline(g)
 	if len(o) == 0 {
@@ -89,16 +89,16 @@ func (f *truetype) box(g uint16) (left, bottom, right, top int) {
 	return i16(o, 2), i16(o, 4), i16(o, 6), i16(o, 8)
 }
 
-// subset is a font file with these glyphs only, numbered from 0 in their order.
-// The first must be the font's own first, for what is missing.
+// subset returns a font file with only the given glyphs, renumbered from 0 in order.
+// The first must be glyph 0, the missing glyph.
 func (f *truetype) subset(glyphs []uint16) []byte {
 	glyphs = slices.Clone(glyphs)
 	var glyf, loca, hmtx []byte
-	for i := 0; i < len(glyphs); i++ { // grows by the parts of composed glyphs
+	for i := 0; i < len(glyphs); i++ { // the loop appends the components of composite glyphs
 		g := glyphs[i]
 		loca = binary.BigEndian.AppendUint32(loca, uint32(len(glyf)))
 		glyf = append(glyf, f.outline(g)...)
-		eachPart(glyf[len(glyf)-len(f.outline(g)):], func(part []byte) {
+		eachComponent(glyf[len(glyf)-len(f.outline(g)):], func(part []byte) {
 			at := slices.Index(glyphs, u16(part, 0))
 			if at < 0 {
 				at = len(glyphs)
@@ -116,7 +116,7 @@ func (f *truetype) subset(glyphs []uint16) []byte {
 	loca = binary.BigEndian.AppendUint32(loca, uint32(len(glyf)))
 	n := uint16(len(glyphs))
 	head, hhea, maxp := slices.Clone(f.tables["head"]), slices.Clone(f.tables["hhea"]), slices.Clone(f.tables["maxp"])
-	binary.BigEndian.PutUint32(head[8:], 0) // the sum over all, set below
+	binary.BigEndian.PutUint32(head[8:], 0) // checksumAdjustment; fontFile sets it
 	binary.BigEndian.PutUint16(head[50:], 1)
 	binary.BigEndian.PutUint16(hhea[34:], n)
 	binary.BigEndian.PutUint16(maxp[4:], n)
@@ -125,9 +125,9 @@ func (f *truetype) subset(glyphs []uint16) []byte {
 	return out
 }
 
-// eachPart calls fn with the bytes of every reference that a composed glyph has to
-// another one.
-func eachPart(outline []byte, fn func(part []byte)) {
+// eachComponent calls fn for each component of a composite glyph, with a slice that
+// starts at the component's glyph index.
+func eachComponent(outline []byte, fn func(part []byte)) {
 	const words, scale, more, two, four = 1, 8, 32, 64, 128
 	if len(outline) == 0 || i16(outline, 0) >= 0 {
 		return
@@ -158,7 +158,7 @@ type fontTable struct {
 	data []byte
 }
 
-// fontFile puts tables, sorted by name, together.
+// fontFile assembles a font file from tables, which must be sorted by name.
 func fontFile(tables []fontTable) []byte {
 	tables = slices.DeleteFunc(tables, func(t fontTable) bool { return len(t.data) == 0 })
 	power, log := 1, 0
@@ -175,7 +175,7 @@ func fontFile(tables []fontTable) []byte {
 			head = at
 		}
 		out = append(out, t.name...)
-		for _, n := range []uint32{fontSum(t.data), uint32(at), uint32(len(t.data))} {
+		for _, n := range []uint32{checksum(t.data), uint32(at), uint32(len(t.data))} {
 			out = binary.BigEndian.AppendUint32(out, n)
 		}
 		at += (len(t.data) + 3) &^ 3
@@ -186,11 +186,11 @@ func fontFile(tables []fontTable) []byte {
 			out = append(out, 0)
 		}
 	}
-	binary.BigEndian.PutUint32(out[head+8:], 0xB1B0AFBA-fontSum(out))
+	binary.BigEndian.PutUint32(out[head+8:], 0xB1B0AFBA-checksum(out))
 	return out
 }
 
-func fontSum(b []byte) (sum uint32) {
+func checksum(b []byte) (sum uint32) {
 	for len(b) >= 4 {
 		sum, b = sum+u32(b, 0), b[4:]
 	}

@@ -14,8 +14,7 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 )
 
-// texts are what somebody may have typed, and what a spreadsheet may take for
-// something else.
+// texts are user inputs that a spreadsheet might misinterpret.
 var texts = []string{
 	"Nguyễn Văn An", "", "001234567890", "05/03/1980", "12.1", "=1+1", "+84 912", "-", "@SUM(A1)", "'=1+1", "''x", "'Bah", "\tx", "＝1",
 	`=HYPERLINK("http://example.invalid","x")`, "a,b;\"c\"", "hai\ndòng", "<b>&amp;", "_x0041_", " thụt vào ",
@@ -39,9 +38,8 @@ func write(t *testing.T, format string, rows ...[]string) []byte {
 	return b.Bytes()
 }
 
-// TestCSVKeepsText: what is written is read back, and no cell begins as a formula
-// does.
-func TestCSVKeepsText(t *testing.T) {
+// TestCSVRoundTrip also checks that no cell starts like a formula.
+func TestCSVRoundTrip(t *testing.T) {
 	b := write(t, "csv", texts)
 	rest, marked := bytes.CutPrefix(b, []byte("\ufeff"))
 	if !marked {
@@ -53,7 +51,7 @@ func TestCSVKeepsText(t *testing.T) {
 	}
 	for i, cell := range row {
 		if cell != "" && strings.ContainsAny(cell[:1], "=+-@\t\r") {
-			t.Errorf("%q runs in a spreadsheet", cell)
+			t.Errorf("%q would be evaluated as a formula", cell)
 		}
 		row[i] = tablewriter.Plain(cell)
 	}
@@ -62,7 +60,7 @@ func TestCSVKeepsText(t *testing.T) {
 	}
 }
 
-func FuzzGuard(f *testing.F) {
+func FuzzEscapeFormula(f *testing.F) {
 	for _, s := range texts {
 		f.Add(s)
 	}
@@ -73,9 +71,9 @@ func FuzzGuard(f *testing.F) {
 	})
 }
 
-// TestXLSXIsText: a workbook has one sheet whose cells are all strings, in rows as
-// they were given; more rows than say how wide the columns are.
-func TestXLSXIsText(t *testing.T) {
+// TestXLSXCellsAreText writes more than sampleRows rows, so it covers both buffered and
+// streamed rows.
+func TestXLSXCellsAreText(t *testing.T) {
 	rows := [][]string{{"Họ và tên", "Số định danh"}, texts}
 	for range 500 {
 		rows = append(rows, []string{"Trần Thị Bình", "064190012345"})
@@ -85,7 +83,7 @@ func TestXLSXIsText(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range z.File { // all parts are well formed
+	for _, f := range z.File { // every part must be well-formed XML
 		in, err := f.Open()
 		if err != nil {
 			t.Fatal(err)
@@ -123,7 +121,7 @@ func TestXLSXIsText(t *testing.T) {
 		got := make(map[string]string)
 		for _, c := range r.Cells {
 			if got[c.At] = c.Text; c.Formula != "" || c.Type != "inlineStr" {
-				t.Errorf("%s is no text: %+v", c.At, c)
+				t.Errorf("%s is not a text cell: %+v", c.At, c)
 			}
 		}
 		for j, want := range rows[i] {
@@ -137,6 +135,6 @@ func TestXLSXIsText(t *testing.T) {
 
 func TestUnknownFormat(t *testing.T) {
 	if _, err := tablewriter.New("ods", io.Discard, "x"); err == nil {
-		t.Error("ods was taken")
+		t.Error("New accepted the format ods")
 	}
 }

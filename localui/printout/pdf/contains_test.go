@@ -8,10 +8,9 @@ import (
 	"testing"
 )
 
-// TestASignedDocumentHoldsThePages: what is appended to a document, as signatures are,
-// changes nothing of its pages; another number on one of them is found. So is it when a
-// program writes the file anew.
-func TestASignedDocumentHoldsThePages(t *testing.T) {
+// TestContainsPages checks that appended data and a rewrite by qpdf are accepted, and
+// that a changed figure is not.
+func TestContainsPages(t *testing.T) {
 	drawn := func(number string) []byte {
 		var b bytes.Buffer
 		d := New(&b, "02-DSX")
@@ -28,25 +27,25 @@ func TestASignedDocumentHoldsThePages(t *testing.T) {
 	ours, other := drawn("14"), drawn("41")
 	signed := append(bytes.Clone(ours), "\n30 0 obj\n<</Type/Sig/ByteRange[0 1 2 3]/Contents<00>>>\nendobj\n"...)
 	if !Holds(signed, ours) || Holds(signed, other) || Holds(other, ours) || Holds(nil, ours) || Holds(ours, nil) || Holds(ours[:len(ours)/2], ours) {
-		t.Error("the pages of a signed document are not known again, or those of another are")
+		t.Error("signed document rejected, or a different document accepted")
 	}
 	if _, err := exec.LookPath("qpdf"); err != nil {
-		t.Skip("skipped: no qpdf here, which writes a document anew")
+		t.Skip("skipped: qpdf is not installed")
 	}
-	file, anew := filepath.Join(t.TempDir(), "a.pdf"), filepath.Join(t.TempDir(), "b.pdf")
+	file, rewritten := filepath.Join(t.TempDir(), "a.pdf"), filepath.Join(t.TempDir(), "b.pdf")
 	if err := os.WriteFile(file, ours, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, way := range []string{"--linearize", "--stream-data=uncompress", "--object-streams=generate"} {
-		if out, err := exec.Command("qpdf", way, file, anew).CombinedOutput(); err != nil {
+	for _, flag := range []string{"--linearize", "--stream-data=uncompress", "--object-streams=generate"} {
+		if out, err := exec.Command("qpdf", flag, file, rewritten).CombinedOutput(); err != nil {
 			t.Fatal(err, string(out))
 		}
-		b, err := os.ReadFile(anew)
+		b, err := os.ReadFile(rewritten)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if !Holds(b, ours) {
-			t.Errorf("%s: the pages are not known again", way)
+			t.Errorf("%s: rewritten document rejected", flag)
 		}
 	}
 }

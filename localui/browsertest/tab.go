@@ -23,29 +23,29 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// Hand works one tab as a person does, and counts.
+// Hand is a Chromium tab. It counts the keys and clicks that it sends.
 type Hand struct {
 	browser *Browser
 	t       testing.TB
-	ctx     context.Context // of chromedp
-	list    []Step
+	ctx     context.Context // chromedp context of the tab
+	steps   []Step
 
 	mu      sync.Mutex
 	console []any // events since the last call to Console
 }
 
-// Step is something that had to be done, in the order in which it was.
+// Step records the input that one step of a task required.
 type Step struct {
-	What   string // in the user's words
+	What   string // name of the step, as the user would say it
 	How    string
-	Keys   int // Enter, Tab, Space, digits of a list, Ctrl+Enter: one each
+	Keys   int // key presses; a combination such as Ctrl+Enter counts once
 	Clicks int
-	Typed  int // characters of values
+	Typed  int // characters typed into fields
 }
 
 // try runs a chromedp action in the tab, with a timeout.
 func try[T any](h *Hand, action chromedp.Action[T]) (T, error) {
-	ctx, cancel := context.WithTimeout(h.ctx, h.browser.patience+time.Minute)
+	ctx, cancel := context.WithTimeout(h.ctx, h.browser.timeout+time.Minute)
 	defer cancel()
 	return chromedp.Run(ctx, action)
 }
@@ -68,22 +68,22 @@ func call[P, R any](h *Hand, command cdp.Command[P, R], params P) {
 	}
 }
 
-// Go opens another address in the tab, and returns when the page before is gone:
-// what is asked next, the new one answers.
+// Go navigates to address and waits until the new document has replaced the old one.
 func (h *Hand) Go(address string) {
 	h.t.Helper()
-	leave(h, page.Navigate, page.NavigateParams{URL: address})
+	navigate(h, page.Navigate, page.NavigateParams{URL: address})
 }
 
-// Reload loads the page again, as Go does.
+// Reload reloads the page and waits as [Hand.Go] does.
 func (h *Hand) Reload() {
 	h.t.Helper()
-	leave(h, page.Reload, page.ReloadParams{})
+	navigate(h, page.Reload, page.ReloadParams{})
 }
 
-// leave runs a navigation command and waits for the new document. Unlike chromedp.Navigate,
-// it does not wait for the load event, and it accepts the browser's error page.
-func leave[P, R any](h *Hand, command cdp.Command[P, R], params P) {
+// navigate runs a navigation command and waits for the new document. Unlike
+// chromedp.Navigate, it does not wait for the load event, and it accepts the browser's
+// error page.
+func navigate[P, R any](h *Hand, command cdp.Command[P, R], params P) {
 	h.t.Helper()
 	const born = `String(performance.timeOrigin)`
 	before := h.Eval(born)
@@ -91,36 +91,36 @@ func leave[P, R any](h *Hand, command cdp.Command[P, R], params P) {
 	h.Until(born+` === `+quote(before)+` ? "" : "another page"`, "another page")
 }
 
-// Loaded waits until the page is whole, its script has run, its fonts are there.
+// Loaded waits until the page, its scripts and its fonts have loaded.
 func (h *Hand) Loaded() {
 	h.t.Helper()
 	h.Until(`document.fonts.ready.then(() => document.readyState)`, "complete")
 }
 
-// Size makes the window of the tab as large as a screen, in CSS pixels.
+// Size sets the viewport size in CSS pixels. Widths below 600 emulate a phone.
 func (h *Hand) Size(width, height int) {
 	h.t.Helper()
 	call(h, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: int64(width), Height: int64(height), DeviceScaleFactor: 1, Mobile: width < 600})
 }
 
-// Slow makes the processor so many times slower for the tab.
+// Slow slows the tab down by the given factor.
 func (h *Hand) Slow(times int) {
 	h.t.Helper()
 	call(h, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: float64(times)})
 }
 
-// Before has a script run in every page of the tab before the page's own.
+// Before runs script in every new document of the tab, before the page's own scripts.
 func (h *Hand) Before(script string) {
 	h.t.Helper()
 	call(h, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
 }
 
-// Console is what script and browser wrote into the console of the tab since it
-// was asked last: faults of the script, and what a page's own policy refused. A
-// page that comes with a status of an error is not one of them.
+// Console returns, as JSON, the console messages, uncaught exceptions and browser log
+// entries since the last call. It omits the entry for an HTTP error status of the
+// current page.
 func (h *Hand) Console() (lines []string) {
 	h.t.Helper()
-	here := h.Eval(`location.href`) // what was written before comes before the answer
+	here := h.Eval(`location.href`) // earlier events arrive before this response
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, event := range h.console {
@@ -147,35 +147,35 @@ func (h *Hand) recordConsole(event any) {
 	}
 }
 
-// Step begins a step; what is pressed, typed and clicked from now on is its.
-func (h *Hand) Step(what string) { h.list = append(h.list, Step{What: what}) }
+// Step starts a new [Step], to which all further input is added.
+func (h *Hand) Step(what string) { h.steps = append(h.steps, Step{What: what}) }
 
-// Beside counts what is pressed where this hand does not reach: the boot menu, a
-// warning of the browser, a printer's window.
+// Beside records input that a test cannot send, such as keys in the boot menu, a
+// certificate warning or the print dialog.
 func (h *Hand) Beside(what, how string, keys, clicks int) {
-	h.list = append(h.list, Step{What: what, How: how, Keys: keys, Clicks: clicks})
+	h.steps = append(h.steps, Step{What: what, How: how, Keys: keys, Clicks: clicks})
 }
 
-func (h *Hand) note(how string, keys, clicks, typed int) {
-	if len(h.list) == 0 {
+func (h *Hand) record(how string, keys, clicks, typed int) {
+	if len(h.steps) == 0 {
 		h.Step("")
 	}
-	s := &h.list[len(h.list)-1]
+	s := &h.steps[len(h.steps)-1]
 	s.How = strings.TrimSpace(s.How + " " + how)
 	s.Keys, s.Clicks, s.Typed = s.Keys+keys, s.Clicks+clicks, s.Typed+typed
 }
 
-// Steps are the steps so far.
-func (h *Hand) Steps() []Step { return h.list }
+// Steps returns the steps recorded so far.
+func (h *Hand) Steps() []Step { return h.steps }
 
-// keyCodes are what the browser's protocol wants of a key.
+// keyCodes maps key names to their Windows virtual key code and the text they insert.
 var keyCodes = map[string]struct {
 	vk   int64
 	text string
 }{"Enter": {13, "\r"}, "Tab": {9, ""}, "Space": {32, " "}, "ArrowDown": {40, ""}, "ArrowUp": {38, ""}, "Escape": {27, ""}, "/": {191, "/"}, "+": {107, "+"}, "F8": {119, ""}}
 
-// Press presses keys by name; "Ctrl+Enter" holds the one before the plus. A digit
-// or a letter is its own name.
+// Press presses and releases each key in turn. A name is a digit, an upper-case letter
+// or a key such as "Enter", with an optional "Ctrl+" or "Shift+" prefix.
 func (h *Hand) Press(names ...string) {
 	h.t.Helper()
 	for _, name := range names {
@@ -191,11 +191,11 @@ func (h *Hand) Press(names ...string) {
 		call(h, input.DispatchKeyEvent, p)
 		p.Type, p.Text = input.DispatchKeyEventTypeKeyUp, ""
 		call(h, input.DispatchKeyEvent, p)
-		h.note(name, 1, 0, 0)
+		h.record(name, 1, 0, 0)
 	}
 }
 
-// Hold is what a key held down sends after its first press; it counts nothing.
+// Hold sends one auto-repeat event for a key that is held down. The event is not counted.
 func (h *Hand) Hold(name string) {
 	h.t.Helper()
 	p := h.key(name)
@@ -210,7 +210,7 @@ func (h *Hand) key(name string) input.DispatchKeyEventParams {
 	}
 	k, ok := keyCodes[name]
 	if !ok {
-		h.t.Fatalf("no key %q", name)
+		h.t.Fatalf("unknown key %q", name)
 	}
 	key := name
 	if name == "Space" {
@@ -219,7 +219,7 @@ func (h *Hand) key(name string) input.DispatchKeyEventParams {
 	return input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeKeyDown, Key: key, Code: name, WindowsVirtualKeyCode: k.vk, Text: k.text}
 }
 
-// Write types into what has the focus, at once.
+// Write inserts s into the focused element in a single input event.
 func (h *Hand) Write(s string) { h.write(s, "“"+s+"”") }
 
 // Compose sets the text that an input method is composing, without committing it.
@@ -229,30 +229,31 @@ func (h *Hand) Compose(s string) {
 	call(h, input.ImeSetComposition, input.ImeSetCompositionParams{Text: s, SelectionStart: n, SelectionEnd: n})
 }
 
-// WriteSecret is Write of what no list may show.
+// WriteSecret is like [Hand.Write] but leaves s out of the recorded steps.
 func (h *Hand) WriteSecret(s string) { h.write(s, "“…”") }
 
 func (h *Hand) write(s, shown string) {
 	h.t.Helper()
 	call(h, input.InsertText, input.InsertTextParams{Text: s})
-	h.note(shown, 0, 0, len([]rune(s)))
+	h.record(shown, 0, 0, len([]rune(s)))
 }
 
-// Click clicks into the middle of the first thing that fits, when it is there and
-// keeps its place: what a page still adds above it would lead the click astray.
+// Click clicks the center of the first element that matches selector. It waits until
+// the element is visible and has stopped moving, because a layout shift would make the
+// click miss.
 func (h *Hand) Click(selector string) {
 	h.t.Helper()
 	h.ClickOn(`document.querySelector(` + quote(selector) + `)`)
 }
 
-// ClickOn is Click for the element that an expression gives; it is asked anew until the
-// click, so a page may draw itself again in between.
+// ClickOn is like [Hand.Click] but takes a JavaScript expression for the element. The
+// expression is evaluated repeatedly, so the page may re-render in the meantime.
 func (h *Hand) ClickOn(element string) {
 	h.t.Helper()
-	middle := middleOf(element)
+	center := centerOf(element)
 	var at struct{ X, Y float64 }
-	for end, last := time.Now().Add(h.browser.patience), ""; ; time.Sleep(100 * time.Millisecond) {
-		where := h.Eval(middle)
+	for end, last := time.Now().Add(h.browser.timeout), ""; ; time.Sleep(100 * time.Millisecond) {
+		where := h.Eval(center)
 		if where != "" && where == last {
 			if err := json.Unmarshal([]byte(where), &at); err != nil {
 				h.t.Fatalf("%s: %v", element, err)
@@ -260,26 +261,27 @@ func (h *Hand) ClickOn(element string) {
 			break
 		}
 		if last = where; time.Now().After(end) {
-			h.t.Fatalf("%s is nowhere to be clicked: %s", element, h.Page())
+			h.t.Fatalf("timed out waiting to click %s; page: %s", element, h.Page())
 		}
 	}
 	run(h, chromedp.MouseClickXY(at.X, at.Y))
-	h.note("click", 0, 1, 0)
+	h.record("click", 0, 1, 0)
 }
 
-// middleOf returns an expression for the middle of an element as JSON, or "" while it is covered.
-func middleOf(element string) string {
+// centerOf returns an expression for the center of an element as JSON, or "" while the
+// element is covered.
+func centerOf(element string) string {
 	return `(() => { const el = ` + element + `; el.scrollIntoView({ block: "center" }); const r = el.getBoundingClientRect(), x = r.x + r.width / 2, y = r.y + r.height / 2;
 		return el.contains(document.elementFromPoint(x, y)) ? JSON.stringify({ X: x, Y: y }) : ""; })()`
 }
 
 func quote(s string) string {
-	b, _ := json.Marshal(s) // a string always can be
+	b, _ := json.Marshal(s) // a string always marshals
 	return string(b)
 }
 
-// Eval evaluates an expression in the page; "" between two pages and for what is
-// no text.
+// Eval evaluates a JavaScript expression and awaits its result. It returns "" if the
+// result is not a string, the expression throws, or the page is navigating.
 func (h *Hand) Eval(expression string) string {
 	h.t.Helper()
 	value, err := try(h, chromedp.Evaluate[any](expression, chromedp.EvalAwaitPromise))
@@ -296,51 +298,51 @@ func (h *Hand) Eval(expression string) string {
 	return s
 }
 
-// soon is how long to wait before a page is asked again for the first time: most
-// things come at once.
-const soon = 5 * time.Millisecond
+// minPollInterval is the first delay between polls. It is short because most conditions
+// hold almost at once.
+const minPollInterval = 5 * time.Millisecond
 
-// later waits, and returns how long to wait the next time.
-func later(wait time.Duration) time.Duration {
+// backoff sleeps for wait and returns the next, longer delay.
+func backoff(wait time.Duration) time.Duration {
 	time.Sleep(wait)
 	return min(2*wait, 100*time.Millisecond)
 }
 
-// Until evaluates an expression until what it gives contains the text wanted.
+// Until polls expression until its value contains want.
 func (h *Hand) Until(expression, want string) {
 	h.t.Helper()
 	var got string
-	for end, again := time.Now().Add(h.browser.patience), soon; time.Now().Before(end); again = later(again) {
+	for end, wait := time.Now().Add(h.browser.timeout), minPollInterval; time.Now().Before(end); wait = backoff(wait) {
 		if got = h.Eval(expression); strings.Contains(got, want) {
 			return
 		}
 	}
-	h.t.Fatalf("%s gives %q, not %q; the page is %s", expression, got, want, h.Page())
+	h.t.Fatalf("%s = %q, want %q; page: %s", expression, got, want, h.Page())
 }
 
-// At waits for a page with something in it.
+// At waits until the page at path has loaded and has an element that matches selector.
 func (h *Hand) At(path, selector string) {
 	h.t.Helper()
 	h.Until(`document.readyState + " " + location.pathname + " " + (document.querySelector(`+quote(selector)+`) ? "there" : "")`, "complete "+path+" there")
 }
 
-// Focus waits until an element has the focus and the document is parsed. An autofocus
-// button can get the focus before its form exists.
+// Focus waits until the document is parsed and the focused element matches selector. An
+// autofocus button can get the focus before its form exists.
 func (h *Hand) Focus(selector string) {
 	h.t.Helper()
 	h.Until(`document.readyState !== "loading" && document.activeElement && document.activeElement.matches(`+quote(selector)+`) ? "yes" : (document.activeElement || {}).outerHTML || "none"`, "yes")
 }
 
-// Page is where the tab is, and the text of the page, bounded.
+// Page returns the tab's URL and up to 1,500 characters of its text.
 func (h *Hand) Page() string {
 	h.t.Helper()
 	return h.Eval(`location.href + ": " + (document.body ? document.body.innerText : "").replace(/\s+/g, " ").slice(0, 1500)`)
 }
 
-// Shot writes a picture of the whole page to a PNG file.
+// Shot saves the full page as a PNG file.
 func (h *Hand) Shot(file string) {
 	h.t.Helper()
-	call(h, page.BringToFront, cdp.Empty{}) // a tab behind another, which a link opened, may never be drawn
+	call(h, page.BringToFront, cdp.Empty{}) // a background tab may never be rendered
 	err := os.MkdirAll(filepath.Dir(file), 0o755)
 	if err == nil {
 		err = os.WriteFile(file, h.capture(), 0o644)
@@ -350,8 +352,7 @@ func (h *Hand) Shot(file string) {
 	}
 }
 
-// Paper prints the page on A4 into a PDF file, without head and foot of the
-// browser.
+// Paper prints the page to an A4 PDF file, without the browser's header and footer.
 func (h *Hand) Paper(file string) {
 	h.t.Helper()
 	if err := os.WriteFile(file, run(h, chromedp.PrintToPDF(chromedp.PDFPaper(chromedp.PaperA4))), 0o644); err != nil {
@@ -359,35 +360,36 @@ func (h *Hand) Paper(file string) {
 	}
 }
 
-// capture takes a picture; a page that just leaves for the next cannot be taken.
+// capture returns a PNG screenshot. A page cannot be captured while it navigates, so
+// capture waits for the next one.
 func (h *Hand) capture() []byte {
 	h.t.Helper()
-	for end := time.Now().Add(h.browser.patience); ; time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(h.browser.timeout); ; time.Sleep(100 * time.Millisecond) {
 		png, err := try(h, chromedp.FullScreenshot(100)) // quality 100 selects PNG
 		if err == nil {
 			return png
 		}
 		if time.Now().After(end) {
-			h.t.Fatalf("no picture: %v", err)
+			h.t.Fatalf("screenshot: %v", err)
 		}
 	}
 }
 
-// Total adds up all steps.
+// Total returns the sum of all steps.
 func (h *Hand) Total() (s Step) {
-	for _, l := range h.list {
+	for _, l := range h.steps {
 		s.Keys, s.Clicks, s.Typed = s.Keys+l.Keys, s.Clicks+l.Clicks, s.Typed+l.Typed
 	}
 	return s
 }
 
-// Log prints the list of steps.
+// Log writes the recorded steps to the test log as a table.
 func (h *Hand) Log() {
 	h.t.Helper()
-	h.t.Logf("%-36s %4s %6s  %s", "step", "keys", "clicks", "what is pressed and typed")
-	for _, l := range h.list {
+	h.t.Logf("%-36s %4s %6s  %s", "step", "keys", "clicks", "input")
+	for _, l := range h.steps {
 		h.t.Logf("%-36s %4d %6d  %s", l.What, l.Keys, l.Clicks, l.How)
 	}
 	sum := h.Total()
-	h.t.Logf("%-36s %4d %6d  %d together, and %d characters typed", "all", sum.Keys, sum.Clicks, sum.Keys+sum.Clicks, sum.Typed)
+	h.t.Logf("%-36s %4d %6d  %d in total, and %d characters typed", "all", sum.Keys, sum.Clicks, sum.Keys+sum.Clicks, sum.Typed)
 }

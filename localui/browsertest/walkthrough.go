@@ -11,21 +11,21 @@ import (
 	"time"
 )
 
-// MostPressed is how many keys and clicks lie at most between a technician's
-// stick and the first recorded birth.
+// MostPressed is the most key presses and clicks that a user may need between booting
+// the USB drive and recording the first birth.
 const MostPressed = 40
 
-// Way is what differs between the places where the way from the stick to the
-// first birth is gone. The stick knows station, unit, place and hub beforehand.
+// Way configures [Hand.FromStickToFirstBirth]. The seed file must already name the
+// station, unit, place and hub.
 type Way struct {
-	Code   string                            // on the station's screen; "": the browser is on the station itself
-	Groups func(first, second int) [2]string // groups of the recovery sheet by their numbers
-	Born   string                            // day of the first child's birth, dd/mm/yyyy
-	Shots  string                            // folder for a picture of every page; "": none
+	Code   string                            // setup code on the station's screen; "" if the browser runs on the station
+	Groups func(first, second int) [2]string // returns two groups of the recovery code, given their numbers
+	Born   string                            // the child's date of birth, dd/mm/yyyy
+	Shots  string                            // directory for a screenshot of every page; "" for none
 	shot   int
 }
 
-// Who is set up and recorded; invented.
+// The synthetic people and the password that the walkthrough enters.
 const (
 	Head     = "Nguyễn Thị Hương"
 	Password = "con mèo ăn khế"
@@ -33,17 +33,18 @@ const (
 	Child    = "Nguyễn Văn Dũng"
 )
 
-// FromStickToFirstBirth goes through the setup by keys as far as they reach, logs
-// in, makes the first area and household and records a birth there. It leaves the
-// hand at the page that says so.
+// FromStickToFirstBirth completes the setup by keyboard, logs in, creates the first
+// area and household, and records a birth. It returns on the confirmation page. The
+// tests of the pages and of the booted image share it.
 func (h *Hand) FromStickToFirstBirth(w Way) {
 	h.t.Helper()
 	h.setUp(&w)
-	h.firstBirth(&w)
+	h.recordFirstBirth(&w)
 }
 
-// page waits for a page of the way with the focus where it belongs.
-func (h *Hand) page(w *Way, path, there, focus string) {
+// expectPage waits for a page and its focused element, and takes a screenshot if w asks
+// for one.
+func (h *Hand) expectPage(w *Way, path, there, focus string) {
 	h.t.Helper()
 	h.At(path, there)
 	h.Focus(focus)
@@ -58,7 +59,7 @@ func (h *Hand) setUp(w *Way) {
 	h.t.Helper()
 	if w.Code != "" {
 		h.Step("Mã trên màn hình trạm")
-		h.page(w, "/", "form", "[name=code]")
+		h.expectPage(w, "/", "form", "[name=code]")
 		h.WriteSecret(w.Code)
 		h.Press("Enter")
 	}
@@ -70,11 +71,11 @@ func (h *Hand) setUp(w *Way) {
 		{"Nối với tỉnh", "/cai-dat/noi-tinh", "[name=station]"},
 	} {
 		h.Step(fmt.Sprint(i+1, " ", p.what))
-		h.page(w, p.path, "form", p.focus)
+		h.expectPage(w, p.path, "form", p.focus)
 		h.Press("Enter")
 	}
 	h.Step("6 Trưởng trạm")
-	h.page(w, "/cai-dat/truong-tram", "form", "[name=name]")
+	h.expectPage(w, "/cai-dat/truong-tram", "form", "[name=name]")
 	h.Write(Head)
 	h.Press("Tab")
 	h.Focus("[name=password]")
@@ -84,36 +85,36 @@ func (h *Hand) setUp(w *Way) {
 	h.Focus("[name=again]")
 	h.WriteSecret(Password)
 	h.Press("Enter")
-	h.sheet(w)
+	h.confirmRecoverySheet(w)
 	h.Step("8 Dữ liệu")
-	h.page(w, "/cai-dat/du-lieu", "form", "[name=data]")
+	h.expectPage(w, "/cai-dat/du-lieu", "form", "[name=data]")
 	h.Press("Enter")
 	h.Step("9 Xong")
-	h.page(w, "/cai-dat/xong", "form", "button")
+	h.expectPage(w, "/cai-dat/xong", "form", "button")
 	h.Press("Enter")
 	h.Step("Đăng nhập")
-	h.page(w, "/dang-nhap", "form", "[name=_password]")
+	h.expectPage(w, "/dang-nhap", "form", "[name=_password]")
 	h.WriteSecret(Password)
 	h.Press("Enter")
 }
 
-// sheet opens the sheet to print it, and types the two groups that are asked for.
-func (h *Hand) sheet(w *Way) {
+// confirmRecoverySheet opens the recovery sheet and types the two requested groups of the code.
+func (h *Hand) confirmRecoverySheet(w *Way) {
 	h.t.Helper()
 	h.Step("7 Phiếu khôi phục: mở")
-	h.page(w, "/cai-dat/phieu", "form", "a.btn")
+	h.expectPage(w, "/cai-dat/phieu", "form", "a.btn")
 	var asked [2]int
 	for i := range asked {
 		label := h.Eval(fmt.Sprintf(`document.querySelector("label[for=group%d]").innerText.replace(/\D/g, "")`, i+1))
 		n, err := strconv.Atoi(label)
 		if err != nil {
-			h.t.Fatalf("the page does not say which groups it wants: %q", label)
+			h.t.Fatalf("no group number in label %q", label)
 		}
 		asked[i] = n
 	}
 	groups := w.Groups(asked[0], asked[1])
 	h.Press("Enter")
-	// The PDF's own tab and the printer's window are not to be had without a screen.
+	// A headless browser has no PDF viewer and no print dialog.
 	h.Beside("7 Phiếu khôi phục: in", "Ctrl+P Enter Ctrl+W", 3, 0)
 	h.Step("7 Phiếu khôi phục: đối chiếu")
 	h.Focus("[name=group1]")
@@ -123,25 +124,25 @@ func (h *Hand) sheet(w *Way) {
 	h.Press("Enter")
 }
 
-func (h *Hand) firstBirth(w *Way) {
+func (h *Hand) recordFirstBirth(w *Way) {
 	h.t.Helper()
 	h.Step("Địa bàn đầu tiên")
-	h.page(w, "/", "a[href='/ghi/dia-ban']", ".main-act")
+	h.expectPage(w, "/", "a[href='/ghi/dia-ban']", ".main-act")
 	if h.Eval(`document.activeElement.getAttribute("href")`) == "/nhap" { // this commune has no file to import
 		h.Press("Tab")
 	}
 	h.Focus("a[href='/ghi/dia-ban']")
 	h.Press("Enter")
-	h.page(w, "/ghi/dia-ban", "#form", "[name=hamlet]")
+	h.expectPage(w, "/ghi/dia-ban", "#form", "[name=hamlet]")
 	h.Write("Thôn 1")
 	h.Press("Ctrl+Enter")
-	h.saved(w)
+	h.waitSaved(w)
 	h.Step("Hộ đầu tiên")
 	h.Press("Enter")
-	h.page(w, "/ghi/mo-ho", "#form", "[name='members[0].name']")
+	h.expectPage(w, "/ghi/mo-ho", "#form", "[name='members[0].name']")
 	h.Write(Mother)
 	h.Press("Enter")
-	h.Until(`document.querySelector("[name='members[0].sex']").value`, "female") // by her name
+	h.Until(`document.querySelector("[name='members[0].sex']").value`, "female") // inferred from the name
 	h.Press("Enter")
 	h.Focus("[name='members[0].born']")
 	h.Write("3/6/1998")
@@ -150,26 +151,26 @@ func (h *Hand) firstBirth(w *Way) {
 	h.Press("2") // married
 	h.Until(`document.querySelector("[name='members[0].marital']").value`, "2")
 	h.Press("Ctrl+Enter")
-	h.saved(w)
+	h.waitSaved(w)
 	h.Step("Sinh")
 	h.Press("1")
-	h.page(w, "/ghi/sinh", "#form", "[name='child.name']")
+	h.expectPage(w, "/ghi/sinh", "#form", "[name='child.name']")
 	h.Write(Child)
-	h.Press("Enter", "Enter") // a boy, by his name
+	h.Press("Enter", "Enter") // the sex is inferred from the name
 	h.Focus("[name='child.born']")
 	h.Write(w.Born)
 	h.Press("Ctrl+Enter")
-	h.saved(w)
+	h.waitSaved(w)
 }
 
-// saved waits for the page that says a record was saved, and says what was wrong
-// when it was not.
-func (h *Hand) saved(w *Way) {
+// waitSaved waits for the confirmation page. If the form is rejected, it fails the test
+// with the form's errors.
+func (h *Hand) waitSaved(w *Way) {
 	h.t.Helper()
-	for end, again := time.Now().Add(h.browser.patience), soon; time.Now().Before(end); again = later(again) {
+	for end, wait := time.Now().Add(h.browser.timeout), minPollInterval; time.Now().Before(end); wait = backoff(wait) {
 		at := h.Eval(`document.readyState + location.pathname`)
 		if path, ok := strings.CutPrefix(at, "complete/da-luu/"); ok {
-			h.page(w, "/da-luu/"+path, ".saved", "a.main-act")
+			h.expectPage(w, "/da-luu/"+path, ".saved", "a.main-act")
 			return
 		}
 		if text := h.Eval(`document.querySelector("#summary") ? document.querySelector("#summary").innerText : ""`); text != "" {

@@ -7,26 +7,27 @@ import (
 	"io"
 )
 
-// Holds reports whether a document still has every page, letter and number of one that was
-// drawn here. Whoever signs it may add to it, number its parts anew and pack them another
-// way. It cannot tell whether something was laid over a page, and knows no signatures.
+// Holds reports whether document contains every stream (page contents and fonts) of
+// drawn, a PDF from this package. Signing software may append data, renumber objects
+// and recompress streams. It does not detect content laid over a page and does not
+// verify signatures.
 func Holds(document, drawn []byte) bool {
 	has := make(map[[sha256.Size]byte]bool)
-	parts(document, func(part []byte) { has[sha256.Sum256(part)] = true })
+	eachStream(document, func(part []byte) { has[sha256.Sum256(part)] = true })
 	same, any := true, false
-	parts(drawn, func(part []byte) {
+	eachStream(drawn, func(part []byte) {
 		any = true
 		same = same && has[sha256.Sum256(part)]
 	})
 	return any && same
 }
 
-// maxPart bounds what one part of a document may be when it is unpacked.
-const maxPart = 16 << 20
+// maxStreamSize limits the decompressed size of one stream.
+const maxStreamSize = 16 << 20
 
-// parts calls fn with every stream of a document, unpacked where it was packed, without
-// the ends of lines that may follow it.
-func parts(document []byte, fn func(part []byte)) {
+// eachStream calls fn with every stream of document, decompressed and without trailing
+// newlines.
+func eachStream(document []byte, fn func(part []byte)) {
 	for {
 		before, rest, found := bytes.Cut(document, []byte("stream"))
 		if !found {
@@ -35,10 +36,10 @@ func parts(document []byte, fn func(part []byte)) {
 		document = rest
 		body := bytes.TrimPrefix(bytes.TrimPrefix(rest, []byte("\r")), []byte("\n"))
 		if bytes.HasSuffix(before, []byte("end")) || len(body) == len(rest) {
-			continue // a stream ends, or it is a word
+			continue // "endstream", or "stream" inside other text
 		}
 		if z, err := zlib.NewReader(bytes.NewReader(body)); err == nil {
-			if part, err := io.ReadAll(io.LimitReader(z, maxPart)); err == nil {
+			if part, err := io.ReadAll(io.LimitReader(z, maxStreamSize)); err == nil {
 				fn(bytes.TrimRight(part, "\r\n"))
 			}
 			continue

@@ -15,16 +15,15 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// Choose puts a file into an input for files, as the browser's own window does: a
-// click opens it, another takes the file.
+// Choose selects file in a file input. It counts two clicks, as the file dialog needs.
 func (h *Hand) Choose(selector, file string) {
 	h.t.Helper()
 	input := run(h, chromedp.Evaluate[*runtime.RemoteObject](`document.querySelector(`+quote(selector)+`)`))
 	call(h, dom.SetFileInputFiles, dom.SetFileInputFilesParams{ObjectID: input.ObjectID, Files: []string{file}})
-	h.note("“"+filepath.Base(file)+"”", 0, 2, 0)
+	h.record("“"+filepath.Base(file)+"”", 0, 2, 0)
 }
 
-// Downloads has the browser put what is downloaded into a folder.
+// Downloads makes the browser save downloads in dir.
 func (b *Browser) Downloads(dir string) {
 	b.t.Helper()
 	params := browser.SetDownloadBehaviorParams{Behavior: browser.SetDownloadBehaviorBehaviorAllow, DownloadPath: dir}
@@ -33,16 +32,17 @@ func (b *Browser) Downloads(dir string) {
 	}
 }
 
-// Downloaded waits for a file in the folder, takes it away and returns what is in it.
+// Downloaded waits for a download to complete in dir, removes the file and returns its
+// contents.
 func (b *Browser) Downloaded(dir string) []byte {
 	b.t.Helper()
-	for end := time.Now().Add(b.patience); time.Now().Before(end); time.Sleep(soon) {
+	for end := time.Now().Add(b.timeout); time.Now().Before(end); time.Sleep(minPollInterval) {
 		files, err := os.ReadDir(dir)
 		if err != nil {
 			b.t.Fatal(err)
 		}
 		if len(files) != 1 || strings.HasSuffix(files[0].Name(), ".crdownload") {
-			continue // on its way: then two names stand for it
+			continue // in progress: the final and the temporary name may both exist
 		}
 		name := filepath.Join(dir, files[0].Name())
 		content, err := os.ReadFile(name)
@@ -54,12 +54,13 @@ func (b *Browser) Downloaded(dir string) []byte {
 		}
 		return content
 	}
-	b.t.Fatal("nothing was downloaded")
+	b.t.Fatal("timed out waiting for a download")
 	return nil
 }
 
-// Room bounds what pages of an address may keep, in bytes, above 0; below 0 nothing does.
-// The tab has to be there already, and the browser looks at most every half minute.
+// Room limits the storage of origin to a positive number of bytes. A negative value
+// removes the limit. The tab must already be at origin, and the browser may take 30
+// seconds to notice the change.
 func (h *Hand) Room(origin string, bytes int) {
 	h.t.Helper()
 	params := storage.OverrideQuotaForOriginParams{Origin: origin}
