@@ -133,6 +133,22 @@ func TestXLSXCellsAreText(t *testing.T) {
 	}
 }
 
+func TestXLSXReportsWriteError(t *testing.T) {
+	r, closed := io.Pipe()
+	_ = r.Close()
+	w, err := tablewriter.New("xlsx", closed, "")
+	// Enough rows to fill the buffers, so that Row fails before Close does.
+	for i := 0; err == nil && i < 100_000; i++ {
+		err = w.Row(strconv.Itoa(i))
+	}
+	if closeErr := w.Close(); err != io.ErrClosedPipe || closeErr != io.ErrClosedPipe {
+		t.Errorf("Row = %v, Close = %v; want the write error from both", err, closeErr)
+	}
+	if err := tablewriter.WriteWorkbook(closed, []tablewriter.Table{{Title: "a"}}); err != io.ErrClosedPipe {
+		t.Errorf("WriteWorkbook = %v, want the write error", err)
+	}
+}
+
 func TestUnknownFormat(t *testing.T) {
 	if _, err := tablewriter.New("ods", io.Discard, "x"); err == nil {
 		t.Error("New accepted the format ods")
