@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // TestForgottenAndReplacedSayWhatToDo checks the pages of a station that the hub has forgotten,
@@ -14,25 +16,25 @@ import (
 func TestForgottenAndReplacedSayWhatToDo(t *testing.T) {
 	var state atomic.Value
 	state.Store([2]string{})
-	w := newWorld(t, func(w *world, o *stationpages.Options) {
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Courier = carrying{w}
-		o.Status = func() stationpages.Status {
-			s, now := w.status(), state.Load().([2]string)
+		o.Status = func() pagekit.Status {
+			s, now := w.Status(), state.Load().([2]string)
 			s.Line, s.Stopped, s.Acked = now[0], now[1], 0
 			return s
 		}
-	}).withUsers()
-	b := w.as("nam")
-	for _, line := range []string{stationpages.LineStopped, stationpages.LineNone} {
-		state.Store([2]string{line, stationpages.StoppedForgotten})
+	}).WithUsers()
+	b := w.Login("nam")
+	for _, line := range []string{pagekit.LineStopped, pagekit.LineNone} {
+		state.Store([2]string{line, pagekit.StoppedForgotten})
 		for _, path := range []string{"/trang-thai", "/mang-di"} {
-			page := b.get(path).is(http.StatusOK).has("Cần xử lý", "Sổ tại trạm vẫn còn đủ", "giấy mời cho đúng trạm số 7", "registration.json")
-			if strings.Contains(page.body, "chưa gửi lần nào") {
+			page := b.Get(path).Is(http.StatusOK).Has("Cần xử lý", "Sổ tại trạm vẫn còn đủ", "giấy mời cho đúng trạm số 7", "registration.json")
+			if strings.Contains(page.Body, "chưa gửi lần nào") {
 				t.Errorf("%s says that the station never sent", path)
 			}
-			checkPage(t, page, "vi")
+			pagetest.CheckPage(t, page, "vi")
 		}
 	}
-	state.Store([2]string{stationpages.LineStopped, stationpages.StoppedReplaced})
-	checkPage(t, b.get("/trang-thai").is(http.StatusOK).has("Cần xử lý", "Đừng ghi sổ ở đây nữa", "máy khác đã thay máy này"), "vi")
+	state.Store([2]string{pagekit.LineStopped, pagekit.StoppedReplaced})
+	pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).Has("Cần xử lý", "Đừng ghi sổ ở đây nữa", "máy khác đã thay máy này"), "vi")
 }

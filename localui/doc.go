@@ -3,8 +3,8 @@
 // on the server and work without script; one small script of our own makes them
 // quicker. The pages themselves are in the packages below.
 //
-// It owns the frame: login, guard, languages, certificates, templates, styles, the
-// script, and the locale files in which every string a user sees stands (findings of
+// It owns the frame: login, guard, languages, certificates, styles, the script, and the
+// shared templates and texts; a page package adds its own with Register (findings of
 // rules come worded from their pack). No page decides anything about the book: what may
 // be written is the registrar's and the rules' business, what is counted the report's.
 //

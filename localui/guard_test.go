@@ -11,11 +11,12 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // request asks the handler directly, so that Host, address and headers are as a
 // stranger could make them.
-func (w *world) request(method, target string, body string, set func(*http.Request)) *httptest.ResponseRecorder {
+func request(w *pagetest.Station, method, target string, body string, set func(*http.Request)) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(method, target, strings.NewReader(body))
 	r.Host, r.RemoteAddr = "127.0.0.1:8480", "127.0.0.1:50000"
 	if body != "" {
@@ -25,18 +26,18 @@ func (w *world) request(method, target string, body string, set func(*http.Reque
 		set(r)
 	}
 	rec := httptest.NewRecorder()
-	w.pages.ServeHTTP(rec, r)
+	w.Pages.ServeHTTP(rec, r)
 	return rec
 }
 
 func TestOnlyKnownHostsAreAnswered(t *testing.T) {
-	w := newWorld(t).withUsers()
+	w := pagetest.New(t).WithUsers()
 	for host, want := range map[string]int{
 		"127.0.0.1:8480": http.StatusOK, "localhost": http.StatusOK, "[::1]:8480": http.StatusOK, "tram.lan:8443": http.StatusOK, "TRAM.LAN": http.StatusOK,
 		"evil.example": http.StatusMisdirectedRequest, "127.0.0.1.evil.example": http.StatusMisdirectedRequest, "": http.StatusMisdirectedRequest,
 		"192.168.1.10": http.StatusMisdirectedRequest, "tram.lan.evil.example:8443": http.StatusMisdirectedRequest, "\x00": http.StatusMisdirectedRequest,
 	} {
-		rec := w.request(http.MethodGet, "/dang-nhap", "", func(r *http.Request) { r.Host = host })
+		rec := request(w, http.MethodGet, "/dang-nhap", "", func(r *http.Request) { r.Host = host })
 		if rec.Code != want {
 			t.Errorf("Host %q: %d, want %d", host, rec.Code, want)
 		}
@@ -44,27 +45,27 @@ func TestOnlyKnownHostsAreAnswered(t *testing.T) {
 }
 
 func TestInTheClearOnlyThisMachineIsAnswered(t *testing.T) {
-	w := newWorld(t).withUsers()
-	if rec := w.request(http.MethodGet, "/dang-nhap", "", func(r *http.Request) { r.RemoteAddr = "192.168.1.20:4000" }); rec.Code != http.StatusForbidden {
+	w := pagetest.New(t).WithUsers()
+	if rec := request(w, http.MethodGet, "/dang-nhap", "", func(r *http.Request) { r.RemoteAddr = "192.168.1.20:4000" }); rec.Code != http.StatusForbidden {
 		t.Fatalf("in the clear from the LAN: %d", rec.Code)
 	}
-	rec := w.request(http.MethodPost, "https://tram.lan/dang-nhap", "_login=huong&_password="+url.QueryEscape(password), func(r *http.Request) {
+	rec := request(w, http.MethodPost, "https://tram.lan/dang-nhap", "_login=huong&_password="+url.QueryEscape(pagetest.Password), func(r *http.Request) {
 		r.Host, r.RemoteAddr = "tram.lan", "192.168.1.20:4000"
 	})
 	c := rec.Result().Cookies()
 	if rec.Code != http.StatusSeeOther || len(c) != 1 || c[0].Name != "__Host-tramxa" || !c[0].Secure || !c[0].HttpOnly || c[0].SameSite != http.SameSiteStrictMode || c[0].Path != "/" {
 		t.Fatalf("over TLS: %d, %v", rec.Code, c)
 	}
-	rec = w.request(http.MethodPost, "/dang-nhap", "_login=huong&_password="+url.QueryEscape(password), nil)
+	rec = request(w, http.MethodPost, "/dang-nhap", "_login=huong&_password="+url.QueryEscape(pagetest.Password), nil)
 	if c = rec.Result().Cookies(); len(c) != 1 || !strings.HasPrefix(c[0].Name, "tramxa") || !c[0].HttpOnly || c[0].SameSite != http.SameSiteStrictMode {
 		t.Fatalf("on this machine: %v", c)
 	}
 }
 
 func TestFormsOfOtherSitesAreRefused(t *testing.T) {
-	w := newWorld(t).withUsers()
+	w := pagetest.New(t).WithUsers()
 	for _, h := range []http.Header{{"Sec-Fetch-Site": {"cross-site"}}, {"Origin": {"https://evil.example"}}, {"Origin": {"null"}}} {
-		rec := w.request(http.MethodPost, "/dang-nhap", "_login=huong&_password=x", func(r *http.Request) {
+		rec := request(w, http.MethodPost, "/dang-nhap", "_login=huong&_password=x", func(r *http.Request) {
 			for k, v := range h {
 				r.Header[k] = v
 			}
@@ -76,14 +77,14 @@ func TestFormsOfOtherSitesAreRefused(t *testing.T) {
 }
 
 func TestBodiesAreBounded(t *testing.T) {
-	w := newWorld(t).withUsers()
-	ids := w.family()
-	b := w.as("nam")
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	b := w.Login("nam")
 	f := url.Values{"ho": {ids[0].String()}, "note": {strings.Repeat("a", 70<<10)}}
-	head := w.head()
-	b.post("/ghi/sinh", f).is(http.StatusRequestEntityTooLarge).has("quá lớn")
-	w.browser().post("/dang-nhap", f).is(http.StatusRequestEntityTooLarge)
-	if w.head() != head {
+	head := w.Head()
+	b.Post("/ghi/sinh", f).Is(http.StatusRequestEntityTooLarge).Has("quá lớn")
+	w.NewBrowser().Post("/dang-nhap", f).Is(http.StatusRequestEntityTooLarge)
+	if w.Head() != head {
 		t.Fatal("recorded")
 	}
 }
@@ -91,14 +92,14 @@ func TestBodiesAreBounded(t *testing.T) {
 // TestEveryPage asks for every page in both languages: it is there, small, and
 // carries the headers.
 func TestEveryPage(t *testing.T) {
-	w := newWorld(t).withUsers()
-	ids := w.family()
-	b := w.as("huong")
-	_, f := openForm(b, "/ghi/chuyen-di?ho="+ids[0].String(), map[string]string{"date": "02/03/2027", "persons": ids[3].String(), "to": "Huế"})
-	b.post("/ghi/chuyen-di", f).is(http.StatusOK)
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	b := w.Login("huong")
+	_, f := pagetest.OpenForm(b, "/ghi/chuyen-di?ho="+ids[0].String(), map[string]string{"date": "02/03/2027", "persons": ids[3].String(), "to": "Huế"})
+	b.Post("/ghi/chuyen-di", f).Is(http.StatusOK)
 	ho, nguoi := ids[0].String(), ids[2].String()
 	var area population.ID
-	w.view(func(v *register.View) { area = v.AreaByNumber(1) })
+	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
 	pages := []string{"/", "/them", "/tim?q=nguyen", "/tim?q=nguyen&viec=chet", "/tim?q=12&viec=sinh", "/tim?q=chi&tat-ca=1", "/tim", "/ho/" + ho, "/nguoi/" + nguoi, "/nguoi/" + ids[3].String(),
 		"/dia-ban", "/dia-ban?mo=" + area.String(), "/bien-dong", "/bien-dong?ky=2027-03&loai=departure", "/thang", "/thang?ky=2027-03&so=7", "/thang?ky=2027-Q1", "/thang?ky=2027", "/thang?ky=2027-01..2027-02", "/thang?ky=2027-03&so=balance.departures&diaban=" + area.String(),
 		"/ghi", "/nguoi-dung", "/trang-thai", "/da-luu/7", "/dinh-chinh/6", "/huy/6", "/ghi/dia-ban?diaban=" + area.String()}
@@ -115,18 +116,18 @@ func TestEveryPage(t *testing.T) {
 			if strings.Contains(path, "?") {
 				sep = "&"
 			}
-			page := b.get(path + sep + "lang=" + lang).is(http.StatusOK)
-			checkPage(t, page, lang)
+			page := b.Get(path + sep + "lang=" + lang).Is(http.StatusOK)
+			pagetest.CheckPage(t, page, lang)
 		}
 	}
 	for _, path := range []string{"/khong-co", "/ho/12-1-A", "/ho/x", "/nguoi/" + ho, "/ghi/khong-co", "/thang?ky=2027-Q5", "/da-luu/999", "/dinh-chinh/1", "/huy/abc", "/thang?so=99"} {
-		page := b.get(path).is(http.StatusNotFound)
-		checkPage(t, page, "en")
+		page := b.Get(path).Is(http.StatusNotFound)
+		pagetest.CheckPage(t, page, "en")
 	}
-	if csv := b.get("/thang.csv?ky=2027-03").is(http.StatusOK); !bytes.HasPrefix([]byte(csv.body), []byte("\xef\xbb\xbf")) || !strings.Contains(csv.header.Get("Content-Disposition"), "01-DSX-2027-03.csv") {
-		t.Fatalf("%s", csv.header)
+	if csv := b.Get("/thang.csv?ky=2027-03").Is(http.StatusOK); !bytes.HasPrefix([]byte(csv.Body), []byte("\xef\xbb\xbf")) || !strings.Contains(csv.Header.Get("Content-Disposition"), "01-DSX-2027-03.csv") {
+		t.Fatalf("%s", csv.Header)
 	}
-	looks := strings.Join(w.looks, "\n")
+	looks := strings.Join(w.AccessLog, "\n")
 	for _, want := range []string{"household " + ho, "person " + nguoi, "list ", "export "} {
 		if !strings.Contains(looks, want) {
 			t.Errorf("the access log has no %q", want)
@@ -134,47 +135,23 @@ func TestEveryPage(t *testing.T) {
 	}
 }
 
-// maxPage is what a first page may have in all: page, style sheet and script.
-const maxPage = 60 << 10
-
-func checkPage(t *testing.T, page answer, lang string) {
-	t.Helper()
-	for name, want := range map[string]string{"Content-Security-Policy": "default-src 'self'", "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer",
-		"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Resource-Policy": "same-origin", "Cache-Control": "no-store"} {
-		if !strings.Contains(page.header.Get(name), want) {
-			t.Errorf("%s: %s is %q", page.path, name, page.header.Get(name))
-		}
-	}
-	if !strings.Contains(page.body, `<html lang="`+lang+`">`) {
-		t.Errorf("%s is not in %q", page.path, lang)
-	}
-	if len(page.body) > maxPage/2 {
-		t.Errorf("%s has %d bytes", page.path, len(page.body))
-	}
-	for _, bad := range []string{"<no value>", "ZgotmplZ", " style=", "onclick=", "%!"} {
-		if strings.Contains(page.body, bad) {
-			t.Errorf("%s contains %q", page.path, bad)
-		}
-	}
-}
-
 func TestFirstPageIsSmall(t *testing.T) {
-	w := newWorld(t).withUsers()
-	b := w.as("huong")
-	page := b.get("/").is(http.StatusOK)
-	sum := len(page.body)
-	for _, part := range strings.Split(page.body, `"`) {
+	w := pagetest.New(t).WithUsers()
+	b := w.Login("huong")
+	page := b.Get("/").Is(http.StatusOK)
+	sum := len(page.Body)
+	for _, part := range strings.Split(page.Body, `"`) {
 		if strings.HasPrefix(part, "/static/") {
-			asset := b.get(part).is(http.StatusOK)
-			if !strings.Contains(asset.header.Get("Cache-Control"), "immutable") {
-				t.Errorf("%s: %s", part, asset.header.Get("Cache-Control"))
+			asset := b.Get(part).Is(http.StatusOK)
+			if !strings.Contains(asset.Header.Get("Cache-Control"), "immutable") {
+				t.Errorf("%s: %s", part, asset.Header.Get("Cache-Control"))
 			}
-			sum += len(asset.body)
+			sum += len(asset.Body)
 		}
 	}
 	t.Logf("first page in all: %d bytes, uncompressed", sum)
-	if sum > maxPage {
-		t.Fatalf("first page in all: %d bytes, more than %d", sum, maxPage)
+	if sum > pagetest.MaxPage {
+		t.Fatalf("first page in all: %d bytes, more than %d", sum, pagetest.MaxPage)
 	}
 }
 

@@ -1,16 +1,11 @@
 package localui
 
 import (
-	"embed"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"net/http"
 	"strings"
 )
-
-//go:embed locale/*.json
-var localeFiles embed.FS
 
 // Languages in the order in which they are offered; the first is the default.
 var Languages = []string{"vi", "en"}
@@ -24,14 +19,8 @@ func LoadLocales() (map[string]Locale, error) {
 	all := make(map[string]Locale, len(Languages))
 	for _, lang := range Languages {
 		l := make(Locale)
-		files, err := fs.Glob(localeFiles, "locale/*"+lang+".json") // vi.json, setup.vi.json, …
-		if err != nil {
+		if err := eachFile("locale/"+lang+".json", l.add); err != nil {
 			return nil, err
-		}
-		for _, name := range files {
-			if err := l.read(name); err != nil {
-				return nil, err
-			}
 		}
 		all[lang] = l
 	}
@@ -51,19 +40,15 @@ func LoadLocales() (map[string]Locale, error) {
 	return all, nil
 }
 
-// read adds the strings of a file; a key stands in one file.
-func (l Locale) read(name string) error {
-	b, err := localeFiles.ReadFile(name)
-	if err != nil {
-		return err
-	}
+// add adds the texts of a JSON file. A duplicate key is an error.
+func (l Locale) add(_ string, data []byte) error {
 	more := make(Locale)
-	if err := json.Unmarshal(b, &more); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+	if err := json.Unmarshal(data, &more); err != nil {
+		return err
 	}
 	for key, text := range more {
 		if _, twice := l[key]; twice {
-			return fmt.Errorf("%s: %q stands in another file too", name, key)
+			return fmt.Errorf("duplicate key %q", key)
 		}
 		l[key] = text
 	}

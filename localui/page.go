@@ -3,6 +3,7 @@ package localui
 import (
 	"bytes"
 	"embed"
+	"errors"
 	"fmt"
 	"html/template"
 	"io/fs"
@@ -12,8 +13,35 @@ import (
 	"sync"
 )
 
-//go:embed templates/*.html
-var templateFiles embed.FS
+//go:embed templates/*.html locale
+var files embed.FS
+
+// registered holds the files of this package and of those that called Register.
+var registered = []fs.FS{files}
+
+// Register adds a package's templates (templates/*.html) and texts (locale/vi.json, locale/en.json).
+// Call it from an init function. Template names and text keys are global and must be unique.
+func Register(fsys fs.FS) { registered = append(registered, fsys) }
+
+// eachFile calls fn with the base name and content of every registered file that matches pattern.
+func eachFile(pattern string, fn func(name string, data []byte) error) error {
+	for _, fsys := range registered {
+		names, err := fs.Glob(fsys, pattern)
+		if err != nil {
+			return err
+		}
+		for _, name := range names {
+			data, err := fs.ReadFile(fsys, name)
+			if err == nil {
+				err = fn(path.Base(name), data)
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+		}
+	}
+	return nil
+}
 
 // Page is what every template gets; Body is the page's own.
 type Page struct {
@@ -67,32 +95,35 @@ func newRenderer() (*Renderer, error) {
 	return r, nil
 }
 
-// parsePages reads the files of templates/: those whose name begins with an
-// underscore are shared, each of the others is a page.
+// parsePages parses the registered templates. The layout and the files whose names begin with an
+// underscore are shared; every other file is a page.
 func parsePages(lang string, l Locale, a *assets) (map[string]*template.Template, error) {
 	base := template.New("").Funcs(l.funcs(lang)).Funcs(template.FuncMap{"asset": a.url})
-	base, err := base.ParseFS(templateFiles, "templates/layout.html", "templates/_*.html")
-	if err != nil {
-		return nil, err
-	}
-	names, err := fs.Glob(templateFiles, "templates/*.html")
+	pages := make(map[string]string)
+	err := eachFile("templates/*.html", func(name string, data []byte) (err error) {
+		switch {
+		case base.Lookup(name) != nil || pages[name] != "":
+			err = errors.New("duplicate template name")
+		case name == "layout.html" || strings.HasPrefix(name, "_"):
+			_, err = base.New(name).Parse(string(data))
+		default:
+			pages[name] = string(data)
+		}
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
 	set := make(map[string]*template.Template)
-	for _, name := range names {
-		short := strings.TrimSuffix(path.Base(name), ".html")
-		if short == "layout" || strings.HasPrefix(short, "_") {
-			continue
-		}
+	for name, text := range pages {
 		t, err := base.Clone()
 		if err == nil {
-			t, err = t.ParseFS(templateFiles, name)
+			_, err = t.New(name).Parse(text)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("page %s: %w", short, err)
+			return nil, fmt.Errorf("page %s: %w", name, err)
 		}
-		set[short] = t
+		set[strings.TrimSuffix(name, ".html")] = t
 	}
 	return set, nil
 }

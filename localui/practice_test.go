@@ -1,10 +1,7 @@
 package localui_test
 
 import (
-	"io/fs"
-	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -19,25 +16,19 @@ func TestEveryFormSaysItsBook(t *testing.T) {
 		"/so-lieu-truoc/tep": true,                       // not offered there
 		"/giay-to":           true, "/giay-to/tep": true, // nor certificates
 		"/thang/ban-ky?ky={{$.Body.Ky}}&amp;key={{.}}": true} // nor are papers taken back
-	ofTheHub := strings.Fields("borders carried finalize-hub operators releases sharing-dhis2 sharing-grant sharing-open sharing-tokens signers standing stations")
 	seen := 0
-	err := fs.WalkDir(os.DirFS("templates"), ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || strings.HasPrefix(name, "setup-") {
-			return err
+	for name, text := range readFiles(t, ".html", ".") {
+		if dir, _, _ := strings.Cut(name, "/"); dir == "hubpages" || dir == "setuppages" || name == "templates/login.html" {
+			continue
 		}
-		if name == "login.html" || slices.Contains(ofTheHub, strings.TrimSuffix(name, ".html")) {
-			return nil
-		}
-		b, err := os.ReadFile("templates/" + name)
-		for _, m := range form.FindAllStringSubmatch(string(b), -1) {
+		for _, m := range form.FindAllStringSubmatch(text, -1) {
 			seen++
 			if !free[m[1]] && !strings.Contains(m[2], `{{template "tap"}}`) {
 				t.Errorf("%s: the form to %s is not marked", name, m[1])
 			}
 		}
-		return err
-	})
-	if err != nil || seen < 12 {
-		t.Errorf("%d forms seen, %v", seen, err)
+	}
+	if seen < 12 {
+		t.Errorf("%d forms seen", seen)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tramxa/localui/hubpages"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // shelf is releases in memory: there is no hub in this package's tests, the
@@ -31,7 +32,7 @@ func (s *shelf) SetRing(_ context.Context, sequence uint64, ring int, by string)
 }
 
 func invented() *shelf {
-	ago := func(d time.Duration) time.Time { return start.Add(-d) }
+	ago := func(d time.Duration) time.Time { return pagetest.Start.Add(-d) }
 	return &shelf{list: []hubpages.ReleaseLine{
 		{Sequence: 9, Version: "1.9.0", By: "lan", Published: ago(30 * time.Hour), Ring: 1, Stopped: true, Parts: 12, Held: 12, Bytes: 140 << 20,
 			Stop:  hubpages.ReleaseStop{Ring: 1, Bad: 1, Tried: 2, Station: 12, Text: "trang không trả lời trong 3 phút"},
@@ -48,47 +49,47 @@ func invented() *shelf {
 // TestReleasesPage: what stands where, why one was stopped, and the buttons that
 // go with each state.
 func TestReleasesPage(t *testing.T) {
-	w := newWorld(t).withUsers()
+	w := pagetest.New(t).WithUsers()
 	s := invented()
-	options := hubpages.Options{Board: &board{w}, Auth: w.auth, Now: func() time.Time { return start }}
+	options := hubpages.Options{Board: &board{w}, Auth: w.Auth, Now: func() time.Time { return pagetest.Start }}
 	without, err := hubpages.New(options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.server.Config.Handler = without
-	b := w.as("huong")
-	if page := b.get("/"); strings.Contains(page.body, "/phat-hanh") {
+	w.Server.Config.Handler = without
+	b := w.Login("huong")
+	if page := b.Get("/"); strings.Contains(page.Body, "/phat-hanh") {
 		t.Error("a page that is not there stands in the menu")
 	}
-	b.get("/phat-hanh").is(http.StatusNotFound)
+	b.Get("/phat-hanh").Is(http.StatusNotFound)
 	options.Releases = s
 	with, err := hubpages.New(options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.server.Config.Handler = with
-	page := b.get("/phat-hanh").is(http.StatusOK).has("Bản 1.9.0", "Đã dừng", "Vòng 1: 1 trong 2 trạm đã thử phải lùi về bản cũ, gần nhất là trạm 12: trang không trả lời trong 3 phút",
+	w.Server.Config.Handler = with
+	page := b.Get("/phat-hanh").Is(http.StatusOK).Has("Bản 1.9.0", "Đã dừng", "Vòng 1: 1 trong 2 trạm đã thử phải lùi về bản cũ, gần nhất là trạm 12: trang không trả lời trong 3 phút",
 		"Cho đi tiếp ở vòng 1", "Đang ở vòng 2", "Cho sang vòng 3", "Cho mọi trạm", "Đã được thay", "11/12")
-	checkPage(t, page, "vi")
-	if n := strings.Count(page.body, "Dừng bản này"); n != 2 {
+	pagetest.CheckPage(t, page, "vi")
+	if n := strings.Count(page.Body, "Dừng bản này"); n != 2 {
 		t.Errorf("%d releases can be stopped, want 2", n)
 	}
-	checkPage(t, b.get("/phat-hanh?lang=en").is(http.StatusOK).has("went back, the last was station 12"), "en")
-	b.get("/?lang=vi").is(http.StatusOK).has(`href="/phat-hanh"`, "1.8.2", "đã lùi khỏi bản 9")
+	pagetest.CheckPage(t, b.Get("/phat-hanh?lang=en").Is(http.StatusOK).Has("went back, the last was station 12"), "en")
+	b.Get("/?lang=vi").Is(http.StatusOK).Has(`href="/phat-hanh"`, "1.8.2", "đã lùi khỏi bản 9")
 	for _, form := range []url.Values{{"so": {"8"}, "vong": {"3"}}, {"so": {"9"}, "vong": {"1"}}, {"so": {"7"}, "vong": {"0"}}} {
-		b.post("/phat-hanh", form).is(http.StatusOK).has("Đã ghi vào cụm")
+		b.Post("/phat-hanh", form).Is(http.StatusOK).Has("Đã ghi vào cụm")
 	}
 	if got := strings.Join(s.set, ", "); got != "8 to 3 by huong, 9 to 1 by huong, 7 to 0 by huong" {
 		t.Error(got)
 	}
 	for _, form := range []url.Values{{"so": {"8"}, "vong": {"4"}}, {"so": {"8"}, "vong": {"-1"}}, {"so": {"x"}, "vong": {"1"}}, {}} {
-		b.post("/phat-hanh", form).is(http.StatusNotFound)
+		b.Post("/phat-hanh", form).Is(http.StatusNotFound)
 	}
 	s.err = hubpages.ErrNotLeader
-	b.post("/phat-hanh", url.Values{"so": {"8"}, "vong": {"3"}}).is(http.StatusConflict).has("Mở trang của máy n1")
+	b.Post("/phat-hanh", url.Values{"so": {"8"}, "vong": {"3"}}).Is(http.StatusConflict).Has("Mở trang của máy n1")
 	s.err = errors.New("raft: apply failed")
-	b.post("/phat-hanh", url.Values{"so": {"8"}, "vong": {"3"}}).is(http.StatusConflict).has("Chưa đổi được gì: Chưa làm được", "Chi tiết kỹ thuật: raft: apply failed")
+	b.Post("/phat-hanh", url.Values{"so": {"8"}, "vong": {"3"}}).Is(http.StatusConflict).Has("Chưa đổi được gì: Chưa làm được", "Chi tiết kỹ thuật: raft: apply failed")
 	s.list = nil
-	checkPage(t, b.get("/phat-hanh").is(http.StatusOK).has("tramxa hub release publish"), "vi")
-	w.browser().get("/phat-hanh").has("_password") // nobody without a login
+	pagetest.CheckPage(t, b.Get("/phat-hanh").Is(http.StatusOK).Has("tramxa hub release publish"), "vi")
+	w.NewBrowser().Get("/phat-hanh").Has("_password") // nobody without a login
 }

@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/browsertest"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // TestScriptInABrowser: what script adds works in a real browser under the
@@ -25,13 +26,13 @@ func TestScriptInABrowser(t *testing.T) {
 	part("what is filled in", filledInABrowser)
 	part("what is left out", leftOutInABrowser)
 	part("a head who dies", deadHeadInABrowser)
-	w := newWorld(t).withUsers()
-	ids := w.family()
-	token, _, err := w.auth.Login(context.Background(), "huong", password, "127.0.0.1")
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	token, _, err := w.Auth.Login(context.Background(), "huong", pagetest.Password, "127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(loggedIn(w.pages, token, nil))
+	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
 	defer srv.Close()
 	h := b.Open(srv.URL + "/ghi/sinh?ho=" + ids[0].String())
 	h.Until(`document.readyState + " " + (document.querySelector("#form") ? "form" : "")`, "complete form")
@@ -64,8 +65,8 @@ func TestScriptInABrowser(t *testing.T) {
 	h.Until(`document.readyState + " " + (document.querySelector("[name='members[3].name']") ? document.querySelector("[name='members[3].name']").value : "")`, "complete Lê Văn Tư")
 	h.Until(`document.querySelector("[name='members[2].name']").value`, "Lê Thị Ba")
 	h.Until(`document.querySelector("[name=key]").value`, key)
-	head := w.must(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: day(2027, 3, 1)}).Seqs[0]
-	h.Until(`document.querySelector("#pill").textContent`, "Chờ gửi "+num(head))
+	head := w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: pagetest.Day(2027, 3, 1)}).Seqs[0]
+	h.Until(`document.querySelector("#pill").textContent`, "Chờ gửi "+pagetest.Num(head))
 	h.Go(srv.URL + "/tim")
 	h.Until(`document.readyState + (document.querySelector("#hits") ? " hits" : "")`, "complete hits")
 	type1("q", "binh")
@@ -77,7 +78,7 @@ func TestScriptInABrowser(t *testing.T) {
 func sheetInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("truong-tram")
-	h := b.Open(f.w.server.URL + "/cai-dat/phieu")
+	h := b.Open(f.Station.Server.URL + "/cai-dat/phieu")
 	box := func(n string) string { return `document.querySelector("[name=group` + n + `]").value` }
 	for _, pasted := range []string{"ABC123DEF456", "ABC123-DEF456", " ABC 123 - DEF 456 "} {
 		h.At("/cai-dat/phieu", "#proof")
@@ -105,7 +106,7 @@ func sheetInABrowser(t *testing.T, b *browsertest.Browser) {
 func heldKeyInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("dong-ho")
-	h := b.Open(f.w.server.URL + "/cai-dat/may")
+	h := b.Open(f.Station.Server.URL + "/cai-dat/may")
 	h.At("/cai-dat/may", "form")
 	h.Focus("button")
 	h.Eval(`addEventListener("submit", () => { document.title = "sent"; })`) // it comes before the key's answer
@@ -124,7 +125,7 @@ func heldKeyInABrowser(t *testing.T, b *browsertest.Browser) {
 func filledInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("don-vi")
-	h := b.Open(f.w.server.URL + "/cai-dat/dong-ho")
+	h := b.Open(f.Station.Server.URL + "/cai-dat/dong-ho")
 	h.At("/cai-dat/dong-ho", "form")
 	h.Focus("[name=date]")
 	h.Until(`document.activeElement.selectionStart + "-" + document.activeElement.selectionEnd`, "0-10")
@@ -132,24 +133,10 @@ func filledInABrowser(t *testing.T, b *browsertest.Browser) {
 	h.Until(`"|" + document.activeElement.value + "|"`, "|21/03/2027|")
 }
 
-// officerAt opens a page of a family as the officer.
-func officerAt(t *testing.T, b *browsertest.Browser, page func(ids []population.ID) string) (*world, []population.ID, *browsertest.Hand) {
-	w := newWorld(t).withUsers()
-	ids := w.family()
-	w.account("nam")
-	token, _, err := w.auth.Login(t.Context(), "nam", password, "127.0.0.1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	srv := httptest.NewServer(loggedIn(w.pages, token, nil))
-	t.Cleanup(srv.Close)
-	return w, ids, b.Open(srv.URL + page(ids))
-}
-
 // leftOutInABrowser: from the summary of a form that was refused a key leads into the
 // field that was left out, and a digit answers there.
 func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
-	_, _, h := officerAt(t, b, func(ids []population.ID) string { return "/ghi/sinh?ho=" + ids[0].String() })
+	_, _, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/sinh?ho=" + ids[0].String() })
 	h.At("/ghi/sinh", "#form")
 	h.Focus("[name='child.name']")
 	h.Write("Nguyễn Ngọc Mai") // a boy or a girl
@@ -179,7 +166,7 @@ func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
 // deadHeadInABrowser: who follows a head who died is proposed and seen, and the death
 // is taken back by its reason and Enter.
 func deadHeadInABrowser(t *testing.T, b *browsertest.Browser) {
-	w, ids, h := officerAt(t, b, func(ids []population.ID) string { return "/ghi/chet?nguoi=" + ids[1].String() })
+	w, ids, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/chet?nguoi=" + ids[1].String() })
 	h.At("/ghi/chet", "#form")
 	h.Focus("[name=date]")
 	h.Until(`(e => e.offsetParent ? e.selectedOptions[0].text : "not seen")(document.querySelector("[name='hc.head']"))`, "Trần Thị Bình")
@@ -187,7 +174,7 @@ func deadHeadInABrowser(t *testing.T, b *browsertest.Browser) {
 	h.Press("Ctrl+Enter")
 	h.Until(`document.readyState + location.pathname`, "complete/da-luu/")
 	head := func() (id population.ID) {
-		w.view(func(v *register.View) { id = v.Household(ids[0]).Head })
+		w.View(func(v *register.View) { id = v.Household(ids[0]).Head })
 		return id
 	}
 	if got := head(); got != ids[2] {

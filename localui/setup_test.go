@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 const someCommunes = `province_code,province,commune_code,kind,name,valid_from,valid_to
@@ -28,12 +29,9 @@ const someCommunes = `province_code,province,commune_code,kind,name,valid_from,v
 
 const recoveryCode = "7KQ2MA-VX3P8C-0TWN5D-H4RJ9E-B6YZ1F"
 
-// patience ends what hangs; nothing takes so long.
-const patience = 2 * time.Minute
-
 // firstStart is a machine without a station, its setup and a browser on it.
 type firstStart struct {
-	*browser
+	*pagetest.Browser
 	o       setuppages.Options
 	mu      sync.Mutex
 	kept    []byte
@@ -50,7 +48,7 @@ func newFirstStart(t testing.TB, tune func(*setuppages.Options)) *firstStart {
 	if err != nil || len(bad) > 0 {
 		t.Fatal(err, bad)
 	}
-	f := &firstStart{now: start, trusted: true}
+	f := &firstStart{now: pagetest.Start, trusted: true}
 	f.o = setuppages.Options{
 		Load: func() ([]byte, error) { f.mu.Lock(); defer f.mu.Unlock(); return f.kept, nil },
 		Save: func(b []byte) error { f.mu.Lock(); defer f.mu.Unlock(); f.kept = b; return nil },
@@ -78,7 +76,7 @@ func newFirstStart(t testing.TB, tune func(*setuppages.Options)) *firstStart {
 	if tune != nil {
 		tune(&f.o)
 	}
-	f.browser = &browser{w: &world{t: t}}
+	f.Browser = &pagetest.Browser{Station: &pagetest.Station{T: t}}
 	f.restart()
 	return f
 }
@@ -86,14 +84,14 @@ func newFirstStart(t testing.TB, tune func(*setuppages.Options)) *firstStart {
 // restart begins the program anew: what is not kept is gone. The browser is new
 // too.
 func (f *firstStart) restart() {
-	f.w.t.Helper()
+	f.Station.T.Helper()
 	h, err := setuppages.New(f.o)
 	if err != nil {
-		f.w.t.Fatal(err)
+		f.Station.T.Fatal(err)
 	}
-	f.w.pages, f.w.server = h, httptest.NewServer(h)
-	f.w.t.Cleanup(f.w.server.Close)
-	f.browser = f.w.browser()
+	f.Station.Pages, f.Station.Server = h, httptest.NewServer(h)
+	f.Station.T.Cleanup(f.Station.Server.Close)
+	f.Browser = f.Station.NewBrowser()
 }
 
 // steps are right answers to every step.
@@ -117,11 +115,11 @@ func goodAnswers() []struct {
 }
 
 // proof types the two groups that the page asks for.
-func proof(page answer) url.Values {
+func proof(page pagetest.Response) url.Values {
 	groups := strings.Split(recoveryCode, "-")
 	f := url.Values{}
 	for i, g := range groups {
-		if label := "Nhóm " + string(rune('1'+i)) + " ▢"; strings.Contains(page.body, label) {
+		if label := "Nhóm " + string(rune('1'+i)) + " ▢"; strings.Contains(page.Body, label) {
 			if f.Get("group1") == "" {
 				f.Set("group1", strings.ToLower(g))
 			} else {
@@ -133,20 +131,20 @@ func proof(page answer) url.Values {
 }
 
 // through takes the steps up to and with the one named.
-func (f *firstStart) through(last string) answer {
-	f.w.t.Helper()
-	var page answer
+func (f *firstStart) through(last string) pagetest.Response {
+	f.Station.T.Helper()
+	var page pagetest.Response
 	for i, s := range goodAnswers() {
 		if s.slug == "phieu" {
-			s.form = proof(f.get("/cai-dat/phieu"))
+			s.form = proof(f.Get("/cai-dat/phieu"))
 		}
-		page = f.post("/cai-dat/"+s.slug, s.form).is(http.StatusOK)
+		page = f.Post("/cai-dat/"+s.slug, s.form).Is(http.StatusOK)
 		next := "/cai-dat/xong"
 		if i+1 < len(goodAnswers()) {
 			next = "/cai-dat/" + goodAnswers()[i+1].slug
 		}
-		if page.path != next {
-			f.w.t.Fatalf("after %s: %s\n%s", s.slug, page.path, page.text())
+		if page.Path != next {
+			f.Station.T.Fatalf("after %s: %s\n%s", s.slug, page.Path, page.Text())
 		}
 		if s.slug == last {
 			break
@@ -157,17 +155,17 @@ func (f *firstStart) through(last string) answer {
 
 func TestSetupGoesThrough(t *testing.T) {
 	f := newFirstStart(t, nil)
-	if page := f.get("/").is(http.StatusOK); page.path != "/cai-dat/ngon-ngu" {
-		t.Fatalf("begins at %s", page.path)
+	if page := f.Get("/").Is(http.StatusOK); page.Path != "/cai-dat/ngon-ngu" {
+		t.Fatalf("begins at %s", page.Path)
 	}
-	f.through("du-lieu").has("Trạm đã sẵn sàng", "huong", "https://192.168.1.10:8443", "9F2C 11AB", "<svg")
+	f.through("du-lieu").Has("Trạm đã sẵn sàng", "huong", "https://192.168.1.10:8443", "9F2C 11AB", "<svg")
 	if len(f.made) != 1 {
 		t.Fatalf("made %d stations", len(f.made))
 	}
 	a := f.made[0]
 	if a.Language != "vi" || a.Unit != "23764" || a.UnitName != "Xã Ia Grai" || a.Province != "Gia Lai" || a.Place != "Trạm y tế xã Ia Grai" ||
 		a.Station != 135 || a.Mint != 0 || len(a.Hub) != 2 || a.HubPin != "hub-0123456789abcdef" || a.HeadName != "Nguyễn Thị Hương" || a.HeadLogin != "huong" ||
-		a.HeadPassword != "con mèo ăn khế" || a.Data != setuppages.DataPractice || a.Clock.Off != 0 || !a.Clock.Confirmed.Equal(start) {
+		a.HeadPassword != "con mèo ăn khế" || a.Data != setuppages.DataPractice || a.Clock.Off != 0 || !a.Clock.Confirmed.Equal(pagetest.Start) {
 		t.Fatalf("%+v", a)
 	}
 }
@@ -179,9 +177,9 @@ func TestSetupIsResumed(t *testing.T) {
 	steps := goodAnswers()
 	for i, s := range steps {
 		if s.slug == "phieu" {
-			s.form = proof(f.get("/cai-dat/phieu"))
+			s.form = proof(f.Get("/cai-dat/phieu"))
 		}
-		f.post("/cai-dat/"+s.slug, s.form).is(http.StatusOK)
+		f.Post("/cai-dat/"+s.slug, s.form).Is(http.StatusOK)
 		if s.slug == "du-lieu" {
 			break
 		}
@@ -190,18 +188,18 @@ func TestSetupIsResumed(t *testing.T) {
 		if s.slug == "truong-tram" || s.slug == "phieu" {
 			want = "/cai-dat/truong-tram"
 		}
-		page := f.get("/").is(http.StatusOK)
-		if page.path != want {
-			t.Fatalf("after %s and a restart: %s, not %s", s.slug, page.path, want)
+		page := f.Get("/").Is(http.StatusOK)
+		if page.Path != want {
+			t.Fatalf("after %s and a restart: %s, not %s", s.slug, page.Path, want)
 		}
 		if want == "/cai-dat/truong-tram" && s.slug != "noi-tinh" {
-			page.has("Nguyễn Thị Hương", `value="huong"`, "nhập lại mật khẩu")
-			page = f.post(want, url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {"con mèo ăn khế"}, "again": {"con mèo ăn khế"}}).is(http.StatusOK)
+			page.Has("Nguyễn Thị Hương", `value="huong"`, "nhập lại mật khẩu")
+			page = f.Post(want, url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {"con mèo ăn khế"}, "again": {"con mèo ăn khế"}}).Is(http.StatusOK)
 		}
 		if s.slug == "phieu" {
 			// The proof holds: the page is only passed through.
-			page.has("Đã đối chiếu phiếu")
-			f.post("/cai-dat/phieu", url.Values{}).is(http.StatusOK)
+			page.Has("Đã đối chiếu phiếu")
+			f.Post("/cai-dat/phieu", url.Values{}).Is(http.StatusOK)
 		}
 	}
 	if len(f.made) != 1 || f.made[0].HeadPassword != "con mèo ăn khế" || f.made[0].Station != 135 {
@@ -213,7 +211,7 @@ func TestSetupIsResumed(t *testing.T) {
 func TestSetupKeepsNoSecret(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("phieu")
-	f.post("/cai-dat/truong-tram", url.Values{"name": {"Lan"}, "password": {"một hai ba bốn"}, "again": {"một hai ba năm"}}).is(http.StatusUnprocessableEntity)
+	f.Post("/cai-dat/truong-tram", url.Values{"name": {"Lan"}, "password": {"một hai ba bốn"}, "again": {"một hai ba năm"}}).Is(http.StatusUnprocessableEntity)
 	kept := string(f.kept)
 	for _, secret := range append(strings.Split(recoveryCode, "-"), "con mèo", "một hai", "khế") {
 		if strings.Contains(strings.ToLower(kept), strings.ToLower(secret)) {
@@ -224,7 +222,7 @@ func TestSetupKeepsNoSecret(t *testing.T) {
 		t.Errorf("not kept: %s", kept)
 	}
 	for _, page := range []string{"truong-tram", "phieu", "du-lieu"} {
-		if body := f.get("/cai-dat/" + page).body; strings.Contains(body, "con mèo") || strings.Contains(body, recoveryCode[:6]) {
+		if body := f.Get("/cai-dat/" + page).Body; strings.Contains(body, "con mèo") || strings.Contains(body, recoveryCode[:6]) {
 			t.Errorf("%s shows a secret", page)
 		}
 	}
@@ -236,21 +234,21 @@ func TestSetupStepsAreNotJumpedOver(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("dong-ho")
 	for _, slug := range []string{"noi-tinh", "truong-tram", "phieu", "du-lieu", "xong"} {
-		if page := f.get("/cai-dat/" + slug).is(http.StatusOK); page.path != "/cai-dat/may" {
-			t.Errorf("GET %s leads to %s", slug, page.path)
+		if page := f.Get("/cai-dat/" + slug).Is(http.StatusOK); page.Path != "/cai-dat/may" {
+			t.Errorf("GET %s leads to %s", slug, page.Path)
 		}
 	}
-	f.post("/cai-dat/du-lieu", url.Values{"data": {"empty"}})
-	f.post("/cai-dat/mo", nil)
+	f.Post("/cai-dat/du-lieu", url.Values{"data": {"empty"}})
+	f.Post("/cai-dat/mo", nil)
 	if len(f.made) != 0 || f.opened != 0 {
 		t.Fatal("made without answers")
 	}
-	if page := f.get("/cai-dat/don-vi").is(http.StatusOK); page.path != "/cai-dat/don-vi" {
-		t.Errorf("back is not possible: %s", page.path)
+	if page := f.Get("/cai-dat/don-vi").Is(http.StatusOK); page.Path != "/cai-dat/don-vi" {
+		t.Errorf("back is not possible: %s", page.Path)
 	}
-	f.get("/cai-dat/khong-co").is(http.StatusNotFound)
-	f.get("/khong-co").is(http.StatusNotFound)
-	f.post("/cai-dat/xong", nil)
+	f.Get("/cai-dat/khong-co").Is(http.StatusNotFound)
+	f.Get("/khong-co").Is(http.StatusNotFound)
+	f.Post("/cai-dat/xong", nil)
 }
 
 // TestSetupFinishesOnce: two presses at once make one station; a failed one
@@ -259,23 +257,23 @@ func TestSetupFinishesOnce(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("phieu")
 	f.fail = i18n.NewError("Đĩa đầy. Xóa bớt tệp.", "The disk is full. Delete files.")
-	f.post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).is(http.StatusUnprocessableEntity).has("Đĩa đầy. Xóa bớt tệp.", "trừ mật khẩu")
+	f.Post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).Is(http.StatusUnprocessableEntity).Has("Đĩa đầy. Xóa bớt tệp.", "trừ mật khẩu")
 	f.fail = errors.New("input/output error")
-	if page := f.get("/"); page.path != "/cai-dat/truong-tram" {
-		t.Fatalf("after a failure: %s", page.path)
+	if page := f.Get("/"); page.Path != "/cai-dat/truong-tram" {
+		t.Fatalf("after a failure: %s", page.Path)
 	}
-	f.post("/cai-dat/truong-tram", goodAnswers()[5].form).is(http.StatusOK)
-	f.post("/cai-dat/phieu", nil).is(http.StatusOK)
-	f.post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).is(http.StatusUnprocessableEntity).has("input/output error")
+	f.Post("/cai-dat/truong-tram", goodAnswers()[5].form).Is(http.StatusOK)
+	f.Post("/cai-dat/phieu", nil).Is(http.StatusOK)
+	f.Post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).Is(http.StatusUnprocessableEntity).Has("input/output error")
 	f.fail = nil
-	f.post("/cai-dat/truong-tram", goodAnswers()[5].form).is(http.StatusOK)
-	f.post("/cai-dat/phieu", nil).is(http.StatusOK)
+	f.Post("/cai-dat/truong-tram", goodAnswers()[5].form).Is(http.StatusOK)
+	f.Post("/cai-dat/phieu", nil).Is(http.StatusOK)
 	var both sync.WaitGroup
 	for range 2 {
 		both.Go(func() {
-			req, _ := http.NewRequest(http.MethodPost, f.w.server.URL+"/cai-dat/du-lieu", strings.NewReader("data=import"))
+			req, _ := http.NewRequest(http.MethodPost, f.Station.Server.URL+"/cai-dat/du-lieu", strings.NewReader("data=import"))
 			req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-			res, err := f.client.Do(req)
+			res, err := f.Client.Do(req)
 			if err != nil || res.StatusCode != http.StatusOK || res.Request.URL.Path != "/cai-dat/xong" {
 				t.Errorf("%v %v", res, err)
 				return
@@ -287,16 +285,16 @@ func TestSetupFinishesOnce(t *testing.T) {
 	if len(f.made) != 1 || f.made[0].Data != setuppages.DataImport {
 		t.Fatalf("made %+v", f.made)
 	}
-	f.get("/cai-dat/don-vi").has("Trạm đã sẵn sàng")
-	f.post("/cai-dat/mo", nil).is(http.StatusOK).has("Đang mở trạm")
-	f.post("/cai-dat/mo", nil).is(http.StatusOK)
+	f.Get("/cai-dat/don-vi").Has("Trạm đã sẵn sàng")
+	f.Post("/cai-dat/mo", nil).Is(http.StatusOK).Has("Đang mở trạm")
+	f.Post("/cai-dat/mo", nil).Is(http.StatusOK)
 	for _, at := range []string{"/", "/nhap"} { // who chose to import is led there
-		if page := f.get(at).is(http.StatusOK).has("Đang mở trạm"); page.header.Get("Refresh") != "2; url=/nhap" {
-			t.Errorf("%s: Refresh %q", at, page.header.Get("Refresh"))
+		if page := f.Get(at).Is(http.StatusOK).Has("Đang mở trạm"); page.Header.Get("Refresh") != "2; url=/nhap" {
+			t.Errorf("%s: Refresh %q", at, page.Header.Get("Refresh"))
 		}
 	}
 	times := func() int { f.mu.Lock(); defer f.mu.Unlock(); return f.opened }
-	for end := time.Now().Add(patience); times() == 0 && time.Now().Before(end); { // it is called beside the answer
+	for end := time.Now().Add(pagetest.Timeout); times() == 0 && time.Now().Before(end); { // it is called beside the answer
 		time.Sleep(10 * time.Millisecond)
 	}
 	if n := times(); n != 1 {
@@ -319,21 +317,21 @@ func TestEverySetupPage(t *testing.T) {
 			if strings.Contains(path, "?") {
 				sep = "&"
 			}
-			checkPage(t, f.get("/cai-dat/"+path+sep+"lang="+lang).is(http.StatusOK), lang)
+			pagetest.CheckPage(t, f.Get("/cai-dat/"+path+sep+"lang="+lang).Is(http.StatusOK), lang)
 		}
 	}
-	f.get("/cai-dat/ngon-ngu?lang=vi")
-	f.post("/cai-dat/du-lieu", url.Values{"data": {"empty"}}).is(http.StatusOK)
+	f.Get("/cai-dat/ngon-ngu?lang=vi")
+	f.Post("/cai-dat/du-lieu", url.Values{"data": {"empty"}}).Is(http.StatusOK)
 	for _, lang := range []string{"vi", "en"} {
-		checkPage(t, f.get("/cai-dat/xong?lang="+lang).is(http.StatusOK), lang)
-		checkPage(t, f.get("/cai-dat/khoi-phuc?lang="+lang).is(http.StatusOK), lang)
+		pagetest.CheckPage(t, f.Get("/cai-dat/xong?lang="+lang).Is(http.StatusOK), lang)
+		pagetest.CheckPage(t, f.Get("/cai-dat/khoi-phuc?lang="+lang).Is(http.StatusOK), lang)
 	}
 	for _, pdf := range []string{"phieu.pdf", "ap-phich.pdf", "may.pdf"} {
-		if b := f.get("/cai-dat/" + pdf).is(http.StatusOK); !strings.HasPrefix(b.body, "%PDF-") || !strings.Contains(b.header.Get("Content-Disposition"), "inline") {
+		if b := f.Get("/cai-dat/" + pdf).Is(http.StatusOK); !strings.HasPrefix(b.Body, "%PDF-") || !strings.Contains(b.Header.Get("Content-Disposition"), "inline") {
 			t.Errorf("%s is no PDF", pdf)
 		}
 	}
-	if body := f.get("/healthz").body; body != "setup\n" {
+	if body := f.Get("/healthz").Body; body != "setup\n" {
 		t.Errorf("healthz says %q", body)
 	}
 }
@@ -341,8 +339,34 @@ func TestEverySetupPage(t *testing.T) {
 // TestATabLeftFromTheSetupGoesOn: the station that took the setup's place knows
 // its addresses.
 func TestATabLeftFromTheSetupGoesOn(t *testing.T) {
-	w := newWorld(t).withUsers()
-	if page := w.browser().get("/cai-dat/xong").is(http.StatusOK); !strings.HasPrefix(page.path, "/dang-nhap") {
-		t.Fatal(page.path)
+	w := pagetest.New(t).WithUsers()
+	if page := w.NewBrowser().Get("/cai-dat/xong").Is(http.StatusOK); !strings.HasPrefix(page.Path, "/dang-nhap") {
+		t.Fatal(page.Path)
+	}
+}
+
+// TestLoginIsFilledInAfterTheSetup: the browser that made the station need not
+// type the login again; another one knows nothing of it.
+func TestLoginIsFilledInAfterTheSetup(t *testing.T) {
+	f := newFirstStart(t, nil)
+	f.through("du-lieu")
+	f.Post("/cai-dat/mo", nil)
+	w := pagetest.New(t).WithUsers()
+	at, err := url.Parse(f.Station.Server.URL + "/dang-nhap")
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := w.NewBrowser()
+	to, err := url.Parse(w.Server.URL + "/dang-nhap")
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.Client.Jar.SetCookies(to, f.Client.Jar.Cookies(at))
+	page := b.Get("/dang-nhap").Is(http.StatusOK).Has(`name="_login" type="text" value="huong"`)
+	if !strings.Contains(page.Focus(), "_password") {
+		t.Errorf("the focus is in %s", page.Focus())
+	}
+	if page := w.NewBrowser().Get("/dang-nhap"); !strings.Contains(page.Focus(), "_login") || strings.Contains(page.Body, "huong") {
+		t.Errorf("another browser: the focus is in %s", page.Focus())
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/setuppages"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // TestFromStickToFirstBirth goes through the setup with keys alone, in a real
@@ -22,19 +23,19 @@ import (
 // place and the first birth is recorded. It prints what had to be done. On the
 // booted image package boottest goes the same way.
 func TestFromStickToFirstBirth(t *testing.T) {
-	var w *world
+	var w *pagetest.Station
 	var serving atomic.Value // of handlers
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Prefill = setuppages.Prefill{Language: "vi", Station: 7, Unit: "23764", Hub: []string{"hub1.example:8470"}, HubPin: "hub-0123456789abcdef"}
 		o.Machine = machineFacts
 		o.Finish = func(ctx context.Context, a setuppages.Answers) error {
-			w = newWorld(t)
-			w.must(0, population.UserCreated{Login: a.HeadLogin, Name: a.HeadName, Role: population.RoleHead})
-			return w.auth.Add(ctx, 1, a.HeadLogin, a.HeadPassword)
+			w = pagetest.New(t)
+			w.MustRecord(0, population.UserCreated{Login: a.HeadLogin, Name: a.HeadName, Role: population.RoleHead})
+			return w.Auth.Add(ctx, 1, a.HeadLogin, a.HeadPassword)
 		}
-		o.Opened = func() { serving.Store(&w.pages) }
+		o.Opened = func() { serving.Store(&w.Pages) }
 	})
-	serving.Store(&f.w.pages)
+	serving.Store(&f.Station.Pages)
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) { (*serving.Load().(*http.Handler)).ServeHTTP(rw, r) }))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL)
@@ -50,7 +51,7 @@ func TestFromStickToFirstBirth(t *testing.T) {
 		t.Errorf("%d clicks and keys, at most %d are wanted", sum.Keys+sum.Clicks, browsertest.MostPressed)
 	}
 	births := 0
-	w.view(func(v *register.View) {
+	w.View(func(v *register.View) {
 		_ = v.Households(func(home *population.Household) bool {
 			for _, id := range v.Members(home.ID) {
 				if v.Person(id).Name == browsertest.Child {

@@ -14,14 +14,14 @@ import (
 func TestSetupFromAnotherMachine(t *testing.T) {
 	f := newFirstStart(t, nil)
 	far := func(method, path, body, from string, cookies ...*http.Cookie) *httptest.ResponseRecorder {
-		return f.w.request(method, "https://tram.lan"+path, body, func(r *http.Request) {
+		return request(f.Station, method, "https://tram.lan"+path, body, func(r *http.Request) {
 			r.Host, r.RemoteAddr = "tram.lan", from+":4000"
 			for _, c := range cookies {
 				r.AddCookie(c)
 			}
 		})
 	}
-	if rec := f.w.request(http.MethodGet, "/cai-dat/ngon-ngu", "", func(r *http.Request) { r.RemoteAddr = "192.168.1.20:4000" }); rec.Code != http.StatusForbidden {
+	if rec := request(f.Station, http.MethodGet, "/cai-dat/ngon-ngu", "", func(r *http.Request) { r.RemoteAddr = "192.168.1.20:4000" }); rec.Code != http.StatusForbidden {
 		t.Fatalf("in the clear: %d", rec.Code)
 	}
 	for _, path := range []string{"/", "/cai-dat/phieu.pdf", "/cai-dat/ngon-ngu", "/cai-dat/may.pdf"} {
@@ -66,7 +66,7 @@ func TestSetupFromAnotherMachine(t *testing.T) {
 func TestSetupWithoutACodeIsForThisMachine(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) { o.SetupCode = "" })
 	for _, body := range []string{"", "code="} {
-		rec := f.w.request(http.MethodPost, "https://tram.lan/cai-dat/ma", body, func(r *http.Request) { r.Host, r.RemoteAddr = "tram.lan", "192.168.1.20:1" })
+		rec := request(f.Station, http.MethodPost, "https://tram.lan/cai-dat/ma", body, func(r *http.Request) { r.Host, r.RemoteAddr = "tram.lan", "192.168.1.20:1" })
 		if rec.Code != http.StatusForbidden {
 			t.Fatalf("%d", rec.Code)
 		}

@@ -5,6 +5,8 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // TestSetupRefusesNonsense: each wrong field gets its own sentence beside it and
@@ -54,17 +56,17 @@ func TestSetupRefusesNonsense(t *testing.T) {
 		{"truong-tram", "phieu", url.Values{"group1": {"AAAAAA"}, "group2": {"BBBBBB"}}, "Không giống trên phiếu"},
 		{"phieu", "du-lieu", url.Values{"data": {"everything"}}, "Chọn một cách"},
 	} {
-		if c.after != "" && !strings.Contains(f.get("/").path, c.slug) {
+		if c.after != "" && !strings.Contains(f.Get("/").Path, c.slug) {
 			f.kept = nil
 			f.restart()
 			f.through(c.after)
 		}
-		page := f.post("/cai-dat/"+c.slug, c.form).is(http.StatusUnprocessableEntity).has(c.want, `role="alert"`)
-		checkPage(t, page, "vi")
+		page := f.Post("/cai-dat/"+c.slug, c.form).Is(http.StatusUnprocessableEntity).Has(c.want, `role="alert"`)
+		pagetest.CheckPage(t, page, "vi")
 	}
 	if len(f.made) != 0 {
 		t.Fatal("made a station out of nonsense")
 	}
-	f.get("/cai-dat/truong-tram")
-	f.post("/cai-dat/don-vi", url.Values{"unit": {strings.Repeat("9", 70<<10)}}).is(http.StatusRequestEntityTooLarge)
+	f.Get("/cai-dat/truong-tram")
+	f.Post("/cai-dat/don-vi", url.Values{"unit": {strings.Repeat("9", 70<<10)}}).Is(http.StatusRequestEntityTooLarge)
 }

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // TestClockIsConfirmedOrCorrected: as shown it is right; otherwise it is set or
@@ -27,13 +28,13 @@ func TestClockIsConfirmedOrCorrected(t *testing.T) {
 		off          time.Duration
 		battery, can bool
 	}{
-		"right":              {pc: start},
-		"minutes off":        {pc: start, date: "20/03/2027", hour: "9:30", off: 30 * time.Minute},
-		"a minute off":       {pc: start, date: "20/03/2027", hour: "9:01"},
-		"years behind":       {pc: start.AddDate(-10, 0, 0), date: "20032027", hour: "9h00", off: start.Sub(start.AddDate(-10, 0, 0)), battery: true},
-		"years behind, set":  {pc: start.AddDate(-10, 0, 0), date: "20/3/2027", hour: "9", off: start.Sub(start.AddDate(-10, 0, 0)), battery: true, can: true},
-		"ahead":              {pc: start.AddDate(0, 0, 3), date: "20/03/2027", hour: "09:00", off: -72 * time.Hour, battery: true},
-		"before the program": {pc: time.Date(2002, 1, 1, 0, 0, 0, 0, time.UTC), date: "20/03/2027", hour: "09:00", off: start.Sub(time.Date(2002, 1, 1, 0, 0, 0, 0, time.UTC)), battery: true},
+		"right":              {pc: pagetest.Start},
+		"minutes off":        {pc: pagetest.Start, date: "20/03/2027", hour: "9:30", off: 30 * time.Minute},
+		"a minute off":       {pc: pagetest.Start, date: "20/03/2027", hour: "9:01"},
+		"years behind":       {pc: pagetest.Start.AddDate(-10, 0, 0), date: "20032027", hour: "9h00", off: pagetest.Start.Sub(pagetest.Start.AddDate(-10, 0, 0)), battery: true},
+		"years behind, set":  {pc: pagetest.Start.AddDate(-10, 0, 0), date: "20/3/2027", hour: "9", off: pagetest.Start.Sub(pagetest.Start.AddDate(-10, 0, 0)), battery: true, can: true},
+		"ahead":              {pc: pagetest.Start.AddDate(0, 0, 3), date: "20/03/2027", hour: "09:00", off: -72 * time.Hour, battery: true},
+		"before the program": {pc: time.Date(2002, 1, 1, 0, 0, 0, 0, time.UTC), date: "20/03/2027", hour: "09:00", off: pagetest.Start.Sub(time.Date(2002, 1, 1, 0, 0, 0, 0, time.UTC)), battery: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			set = nil
@@ -49,7 +50,7 @@ func TestClockIsConfirmedOrCorrected(t *testing.T) {
 			})
 			f.now = c.pc
 			f.through("don-vi")
-			form := f.get("/cai-dat/dong-ho").is(http.StatusOK).hidden()
+			form := f.Get("/cai-dat/dong-ho").Is(http.StatusOK).Hidden()
 			if form.Get("shown") == "" {
 				t.Fatal("the page says not what it shows")
 			}
@@ -62,34 +63,34 @@ func TestClockIsConfirmedOrCorrected(t *testing.T) {
 			}
 			form.Set("date", date)
 			form.Set("time", hour)
-			page := f.post("/cai-dat/dong-ho", form).is(http.StatusOK)
+			page := f.Post("/cai-dat/dong-ho", form).Is(http.StatusOK)
 			if c.battery {
-				if page.path != "/cai-dat/dong-ho" {
+				if page.Path != "/cai-dat/dong-ho" {
 					t.Fatal("nothing is said of the battery")
 				}
-				form = page.has("pin CMOS").hidden()
+				form = page.Has("pin CMOS").Hidden()
 				_, as, _ = strings.Cut(form.Get("shown"), " ")
 				date, hour, _ = strings.Cut(as, " ")
 				form.Set("date", date)
 				form.Set("time", hour)
-				page = f.post("/cai-dat/dong-ho", form).is(http.StatusOK)
+				page = f.Post("/cai-dat/dong-ho", form).Is(http.StatusOK)
 			}
-			if page.path != "/cai-dat/may" {
-				t.Fatalf("stays at %s: %s", page.path, page.text())
+			if page.Path != "/cai-dat/may" {
+				t.Fatalf("stays at %s: %s", page.Path, page.Text())
 			}
 			if c.can != (len(set) == 1) {
 				t.Errorf("set %v", set)
 			}
 			for _, s := range goodAnswers()[3:] {
 				if s.slug == "phieu" {
-					s.form = proof(f.get("/cai-dat/phieu"))
+					s.form = proof(f.Get("/cai-dat/phieu"))
 				}
-				f.post("/cai-dat/"+s.slug, s.form).is(http.StatusOK)
+				f.Post("/cai-dat/"+s.slug, s.form).Is(http.StatusOK)
 			}
 			if len(f.made) != 1 {
 				t.Fatal("not made")
 			}
-			if got := f.made[0].Clock; got.Off != c.off || got.Battery != c.battery || got.Confirmed.Sub(start).Abs() > 31*time.Minute {
+			if got := f.made[0].Clock; got.Off != c.off || got.Battery != c.battery || got.Confirmed.Sub(pagetest.Start).Abs() > 31*time.Minute {
 				t.Errorf("%+v", got)
 			}
 		})
@@ -103,12 +104,12 @@ func TestClockGoneBackIsAskedAgain(t *testing.T) {
 	f.through("may")
 	f.now = f.now.AddDate(-8, 0, 0)
 	f.restart()
-	if page := f.get("/"); page.path != "/cai-dat/dong-ho" {
-		t.Fatalf("at %s", page.path)
+	if page := f.Get("/"); page.Path != "/cai-dat/dong-ho" {
+		t.Fatalf("at %s", page.Path)
 	}
-	f.post("/cai-dat/dong-ho", goodAnswers()[2].form).is(http.StatusOK).has("pin CMOS")
-	if page := f.get("/"); page.path != "/cai-dat/noi-tinh" {
-		t.Fatalf("at %s", page.path)
+	f.Post("/cai-dat/dong-ho", goodAnswers()[2].form).Is(http.StatusOK).Has("pin CMOS")
+	if page := f.Get("/"); page.Path != "/cai-dat/noi-tinh" {
+		t.Fatalf("at %s", page.Path)
 	}
 }
 
@@ -134,39 +135,39 @@ func TestDiskTestRunsBesideThePage(t *testing.T) {
 		}
 	})
 	f.through("dong-ho")
-	f.get("/cai-dat/may").is(http.StatusOK).has("41.200 giờ", "Thay đĩa", "Có chỗ xấu", "Thử đĩa")
-	f.post("/cai-dat/may/thu", nil).is(http.StatusOK)
-	f.post("/cai-dat/may/thu", nil).is(http.StatusOK)
+	f.Get("/cai-dat/may").Is(http.StatusOK).Has("41.200 giờ", "Thay đĩa", "Có chỗ xấu", "Thử đĩa")
+	f.Post("/cai-dat/may/thu", nil).Is(http.StatusOK)
+	f.Post("/cai-dat/may/thu", nil).Is(http.StatusOK)
 	page := f.until("/cai-dat/may", "30%")
-	if page.header.Get("Refresh") != "2; url=/cai-dat/may" || begun != 1 {
-		t.Fatalf("Refresh %q, begun %d times", page.header.Get("Refresh"), begun)
+	if page.Header.Get("Refresh") != "2; url=/cai-dat/may" || begun != 1 {
+		t.Fatalf("Refresh %q, begun %d times", page.Header.Get("Refresh"), begun)
 	}
-	page.has("Ghi thử")
-	if page := f.post("/cai-dat/may", nil).is(http.StatusOK); page.path != "/cai-dat/noi-tinh" {
+	page.Has("Ghi thử")
+	if page := f.Post("/cai-dat/may", nil).Is(http.StatusOK); page.Path != "/cai-dat/noi-tinh" {
 		t.Fatal("the test holds the setup up")
 	}
 	release <- errors.New("disk lies")
 	f.until("/cai-dat/may", "disk lies")
-	f.post("/cai-dat/may/thu", nil).is(http.StatusOK)
+	f.Post("/cai-dat/may/thu", nil).Is(http.StatusOK)
 	release <- nil
-	if page := f.until("/cai-dat/may", "Đã thử đĩa xong"); page.header.Get("Refresh") != "" {
+	if page := f.until("/cai-dat/may", "Đã thử đĩa xong"); page.Header.Get("Refresh") != "" {
 		t.Fatal("goes on asking")
 	}
-	if pdf := f.get("/cai-dat/may.pdf").is(http.StatusOK); !strings.HasPrefix(pdf.body, "%PDF-") || pdf.header.Get("Content-Type") != "application/pdf" {
+	if pdf := f.Get("/cai-dat/may.pdf").Is(http.StatusOK); !strings.HasPrefix(pdf.Body, "%PDF-") || pdf.Header.Get("Content-Type") != "application/pdf" {
 		t.Fatal("no health sheet")
 	}
 }
 
 // until asks for a page until it has a text.
-func (f *firstStart) until(path, want string) answer {
-	f.w.t.Helper()
-	var page answer
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-		if page = f.get(path); strings.Contains(page.body, want) {
+func (f *firstStart) until(path, want string) pagetest.Response {
+	f.Station.T.Helper()
+	var page pagetest.Response
+	for end := time.Now().Add(pagetest.Timeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+		if page = f.Get(path); strings.Contains(page.Body, want) {
 			return page
 		}
 	}
-	return page.has(want)
+	return page.Has(want)
 }
 
 // TestFilesOfTheProvince: a seed fills in the fields, a key is kept by the
@@ -194,16 +195,16 @@ func TestFilesOfTheProvince(t *testing.T) {
 		}
 	})
 	f.through("noi-tinh")
-	f.get("/cai-dat/noi-tinh")
-	f.upload("").is(http.StatusUnprocessableEntity).has("Không phải tệp của tỉnh")
-	f.upload("other").is(http.StatusUnprocessableEntity).has("của đơn vị 23767")
-	f.upload(strings.Repeat("x", 70<<10)).is(http.StatusRequestEntityTooLarge)
-	f.upload("key").is(http.StatusOK).has("Đã nhận khóa của một trạm đã có", `value="135"`, "hub2.tinh.example:8470")
-	f.get("/cai-dat/noi-tinh").has("USB KINGSTON: seed.toml")
-	f.post("/cai-dat/noi-tinh/usb", url.Values{"id": {"../etc/passwd"}}).is(http.StatusUnprocessableEntity).has("Không còn thấy tệp đó")
-	f.post("/cai-dat/noi-tinh/usb", url.Values{"id": {"sdb1/seed.toml"}}).is(http.StatusOK).has("Đã đọc tệp", `value="136"`, "hub3.example:8470")
-	f.get("/cai-dat/noi-tinh").has("hub-fe…543210")
-	f.post("/cai-dat/noi-tinh/tep", nil).is(http.StatusBadRequest)
+	f.Get("/cai-dat/noi-tinh")
+	f.upload("").Is(http.StatusUnprocessableEntity).Has("Không phải tệp của tỉnh")
+	f.upload("other").Is(http.StatusUnprocessableEntity).Has("của đơn vị 23767")
+	f.upload(strings.Repeat("x", 70<<10)).Is(http.StatusRequestEntityTooLarge)
+	f.upload("key").Is(http.StatusOK).Has("Đã nhận khóa của một trạm đã có", `value="135"`, "hub2.tinh.example:8470")
+	f.Get("/cai-dat/noi-tinh").Has("USB KINGSTON: seed.toml")
+	f.Post("/cai-dat/noi-tinh/usb", url.Values{"id": {"../etc/passwd"}}).Is(http.StatusUnprocessableEntity).Has("Không còn thấy tệp đó")
+	f.Post("/cai-dat/noi-tinh/usb", url.Values{"id": {"sdb1/seed.toml"}}).Is(http.StatusOK).Has("Đã đọc tệp", `value="136"`, "hub3.example:8470")
+	f.Get("/cai-dat/noi-tinh").Has("hub-fe…543210")
+	f.Post("/cai-dat/noi-tinh/tep", nil).Is(http.StatusBadRequest)
 	if len(took) != 4 {
 		t.Fatalf("took %d files", len(took))
 	}
@@ -213,8 +214,8 @@ func TestFilesOfTheProvince(t *testing.T) {
 }
 
 // upload sends a file as a browser does.
-func (f *firstStart) upload(content string) answer {
-	f.w.t.Helper()
+func (f *firstStart) upload(content string) pagetest.Response {
+	f.Station.T.Helper()
 	var b bytes.Buffer
 	m := multipart.NewWriter(&b)
 	part, err := m.CreateFormFile("file", "seed.toml")
@@ -222,14 +223,14 @@ func (f *firstStart) upload(content string) answer {
 		_, err = part.Write([]byte(content))
 	}
 	if err = errors.Join(err, m.Close()); err != nil {
-		f.w.t.Fatal(err)
+		f.Station.T.Fatal(err)
 	}
-	req, err := http.NewRequest(http.MethodPost, f.w.server.URL+"/cai-dat/noi-tinh/tep", &b)
+	req, err := http.NewRequest(http.MethodPost, f.Station.Server.URL+"/cai-dat/noi-tinh/tep", &b)
 	if err != nil {
-		f.w.t.Fatal(err)
+		f.Station.T.Fatal(err)
 	}
 	req.Header.Set("Content-Type", m.FormDataContentType())
-	return f.do(req)
+	return f.Do(req)
 }
 
 // TestRestoreInsteadOfANewStation: chosen, with its code, shown while it runs;
@@ -246,21 +247,21 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 			return <-release
 		}
 	})
-	f.get("/cai-dat/ngon-ngu").has("/cai-dat/khoi-phuc")
-	f.get("/cai-dat/khoi-phuc").is(http.StatusOK).has("Xã Ia Grai, 19/03/2027", "USB, 12 MB")
-	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"b"}}).is(http.StatusUnprocessableEntity).has("Chọn một bản sao lưu")
-	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}}).is(http.StatusUnprocessableEntity).has("cần mã khôi phục")
-	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}, "code": {"AAAAA"}}).is(http.StatusOK)
+	f.Get("/cai-dat/ngon-ngu").Has("/cai-dat/khoi-phuc")
+	f.Get("/cai-dat/khoi-phuc").Is(http.StatusOK).Has("Xã Ia Grai, 19/03/2027", "USB, 12 MB")
+	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"b"}}).Is(http.StatusUnprocessableEntity).Has("Chọn một bản sao lưu")
+	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}}).Is(http.StatusUnprocessableEntity).Has("cần mã khôi phục")
+	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}, "code": {"AAAAA"}}).Is(http.StatusOK)
 	f.until("/cai-dat/khoi-phuc", "Dựng lại sổ")
 	release <- i18n.NewError("Mã không mở được bản sao. Gõ lại từ phiếu.", "The code does not open it.")
 	f.until("/cai-dat/khoi-phuc", "Mã không mở được")
-	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}, "code": {recoveryCode}}).is(http.StatusOK)
+	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}, "code": {recoveryCode}}).Is(http.StatusOK)
 	release <- nil
 	f.until("/cai-dat/khoi-phuc", "Đã khôi phục xong")
 	if got != "a "+recoveryCode || len(f.made) != 0 {
 		t.Fatalf("%q, made %d", got, len(f.made))
 	}
-	if page := f.get("/cai-dat/don-vi").has("Trạm đã sẵn sàng"); strings.Contains(page.body, "báo tỉnh trước") {
+	if page := f.Get("/cai-dat/don-vi").Has("Trạm đã sẵn sàng"); strings.Contains(page.Body, "báo tỉnh trước") {
 		t.Error("a restore that agrees is warned of")
 	}
 }
@@ -275,8 +276,8 @@ func TestARestoreThatDiffersIsInPlaceAndSaysSo(t *testing.T) {
 			return fmt.Errorf("restored: %w", setuppages.ErrDiffers)
 		}
 	})
-	f.get("/cai-dat/ngon-ngu")
-	f.post("/cai-dat/khoi-phuc", url.Values{"id": {"a#1"}}).is(http.StatusOK)
+	f.Get("/cai-dat/ngon-ngu")
+	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a#1"}}).Is(http.StatusOK)
 	f.until("/cai-dat/khoi-phuc", "Đã khôi phục xong")
-	f.get("/cai-dat/xong").has("Trạm đã sẵn sàng", "Chú ý: nhật ký nguyên vẹn", "báo tỉnh")
+	f.Get("/cai-dat/xong").Has("Trạm đã sẵn sàng", "Chú ý: nhật ký nguyên vẹn", "báo tỉnh")
 }

@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // setupShots are the pages of the first start, each in a setup that has come that
@@ -57,7 +58,7 @@ func setupShots(t *testing.T) []shot {
 	add("unit-one", "ngon-ngu", "/cai-dat/don-vi?q=ia+grai", nil, nil)
 	add("unit-typed", "ngon-ngu", "/cai-dat/don-vi", url.Values{"unit": {"2376"}, "unit_name": {""}, "place": {""}}, nil)
 	add("clock", "don-vi", "/cai-dat/dong-ho", nil, func(o *setuppages.Options) {
-		o.Clock = func() (time.Time, bool) { return start.AddDate(-9, 0, 0), false }
+		o.Clock = func() (time.Time, bool) { return pagetest.Start.AddDate(-9, 0, 0), false }
 	})
 	add("clock-off", "don-vi", "/cai-dat/dong-ho", url.Values{"date": {"20/03/2037"}, "time": {"09:30"}}, nil)
 	add("machine", "dong-ho", "/cai-dat/may", nil, nil)
@@ -93,6 +94,6 @@ func asSent(f *firstStart, path string, form url.Values) http.Handler {
 				r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 			}
 		}
-		f.w.pages.ServeHTTP(w, r)
+		f.Station.Pages.ServeHTTP(w, r)
 	})
 }

@@ -31,22 +31,22 @@ func TestUnitIsFoundAsPeopleType(t *testing.T) {
 		{"khong co", "", "", "", "23764"},
 		{"<script>", "", "", "", "<script>"},
 	} {
-		page := f.get("/cai-dat/don-vi?q=" + url.QueryEscape(c.q) + "&tinh=" + c.tinh).is(http.StatusOK)
-		if agree := `name="unit" value="` + c.chosen + `"`; c.chosen != "" && !strings.Contains(page.body, agree) {
-			t.Errorf("%q %s: %s is not offered:\n%s", c.q, c.tinh, c.chosen, page.text())
+		page := f.Get("/cai-dat/don-vi?q=" + url.QueryEscape(c.q) + "&tinh=" + c.tinh).Is(http.StatusOK)
+		if agree := `name="unit" value="` + c.chosen + `"`; c.chosen != "" && !strings.Contains(page.Body, agree) {
+			t.Errorf("%q %s: %s is not offered:\n%s", c.q, c.tinh, c.chosen, page.Text())
 		}
-		if c.chosen == "" && strings.Contains(page.body, `name="unit" value=`) {
+		if c.chosen == "" && strings.Contains(page.Body, `name="unit" value=`) {
 			t.Errorf("%q %s: one is chosen", c.q, c.tinh)
 		}
-		if c.listed != "" && !strings.Contains(page.body, `?ma=`+c.listed) {
+		if c.listed != "" && !strings.Contains(page.Body, `?ma=`+c.listed) {
 			t.Errorf("%q %s: %s is not listed", c.q, c.tinh, c.listed)
 		}
-		if c.not != "" && strings.Contains(page.body, c.not) {
+		if c.not != "" && strings.Contains(page.Body, c.not) {
 			t.Errorf("%q %s: %s should not be there", c.q, c.tinh, c.not)
 		}
 	}
-	f.get("/cai-dat/don-vi?ma=23767").is(http.StatusOK).has("Xã Ia O", "Trạm y tế xã Ia O")
-	f.get("/cai-dat/don-vi?q=khong+co").has("Không có đơn vị nào")
+	f.Get("/cai-dat/don-vi?ma=23767").Is(http.StatusOK).Has("Xã Ia O", "Trạm y tế xã Ia O")
+	f.Get("/cai-dat/don-vi?q=khong+co").Has("Không có đơn vị nào")
 }
 
 // TestUnitNotInTheList: code and name are typed, with a list and without one.
@@ -54,10 +54,10 @@ func TestUnitNotInTheList(t *testing.T) {
 	for name, tune := range map[string]func(*setuppages.Options){"list": nil, "no list": func(o *setuppages.Options) { o.Units = nil }} {
 		f := newFirstStart(t, tune)
 		f.through("ngon-ngu")
-		f.get("/cai-dat/don-vi?tay=1").is(http.StatusOK).has(`name="unit_name"`)
-		f.post("/cai-dat/don-vi", url.Values{"unit": {"99123"}, "unit_name": {"  Xã   Mới "}, "place": {""}}).is(http.StatusOK)
-		if page := f.get("/cai-dat/don-vi").has(`value="Xã Mới"`, `value="99123"`); !strings.Contains(page.body, "Trạm y tế xã Mới") {
-			t.Errorf("%s: %s", name, page.text())
+		f.Get("/cai-dat/don-vi?tay=1").Is(http.StatusOK).Has(`name="unit_name"`)
+		f.Post("/cai-dat/don-vi", url.Values{"unit": {"99123"}, "unit_name": {"  Xã   Mới "}, "place": {""}}).Is(http.StatusOK)
+		if page := f.Get("/cai-dat/don-vi").Has(`value="Xã Mới"`, `value="99123"`); !strings.Contains(page.Body, "Trạm y tế xã Mới") {
+			t.Errorf("%s: %s", name, page.Text())
 		}
 	}
 }
@@ -67,18 +67,18 @@ func TestPrefillOnlyNeedsToBeAgreedTo(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Prefill = setuppages.Prefill{Language: "en", Station: 135, Mint: 7, Unit: "23764", Place: "Trạm Ia Grai", Hub: []string{"hub1.example:8470"}, HubPin: "hub-0123456789abcdef"}
 	})
-	if page := f.get("/").is(http.StatusOK); !strings.Contains(page.body, `<html lang="en">`) {
+	if page := f.Get("/").Is(http.StatusOK); !strings.Contains(page.Body, `<html lang="en">`) {
 		t.Fatal("not in the seed's language")
 	}
-	f.post("/cai-dat/ngon-ngu", url.Values{"language": {"en"}})
-	f.get("/cai-dat/don-vi").has(`name="unit" value="23764"`, `value="Trạm Ia Grai"`)
-	f.post("/cai-dat/don-vi", url.Values{"unit": {"23764"}, "place": {"Trạm Ia Grai"}})
-	f.post("/cai-dat/dong-ho", goodAnswers()[2].form)
-	f.post("/cai-dat/may", nil)
-	f.get("/cai-dat/noi-tinh").has(`value="135"`, `value="7"`, `value="hub1.example:8470"`, `value="hub-0123456789abcdef"`, "hub-01…abcdef")
-	page := f.post("/cai-dat/noi-tinh", url.Values{"station": {"135"}, "mint": {"7"}, "hub": {"hub1.example:8470"}, "pin": {"hub-0123456789abcdef"}})
-	if page.path != "/cai-dat/truong-tram" {
-		t.Fatal(page.path)
+	f.Post("/cai-dat/ngon-ngu", url.Values{"language": {"en"}})
+	f.Get("/cai-dat/don-vi").Has(`name="unit" value="23764"`, `value="Trạm Ia Grai"`)
+	f.Post("/cai-dat/don-vi", url.Values{"unit": {"23764"}, "place": {"Trạm Ia Grai"}})
+	f.Post("/cai-dat/dong-ho", goodAnswers()[2].form)
+	f.Post("/cai-dat/may", nil)
+	f.Get("/cai-dat/noi-tinh").Has(`value="135"`, `value="7"`, `value="hub1.example:8470"`, `value="hub-0123456789abcdef"`, "hub-01…abcdef")
+	page := f.Post("/cai-dat/noi-tinh", url.Values{"station": {"135"}, "mint": {"7"}, "hub": {"hub1.example:8470"}, "pin": {"hub-0123456789abcdef"}})
+	if page.Path != "/cai-dat/truong-tram" {
+		t.Fatal(page.Path)
 	}
 }
 
@@ -101,9 +101,9 @@ func TestUnitNameFromTheStick(t *testing.T) {
 			o.Prefill = setuppages.Prefill{Unit: "23764", Place: place}
 		})
 		f.through("ngon-ngu")
-		page := f.get("/cai-dat/don-vi").is(http.StatusOK).has(`name="unit_name" type="text" value="` + html.EscapeString(c.name) + `"`)
-		if !strings.Contains(page.focus(), c.focus) {
-			t.Errorf("%q: the focus is in %s", place, page.focus())
+		page := f.Get("/cai-dat/don-vi").Is(http.StatusOK).Has(`name="unit_name" type="text" value="` + html.EscapeString(c.name) + `"`)
+		if !strings.Contains(page.Focus(), c.focus) {
+			t.Errorf("%q: the focus is in %s", place, page.Focus())
 		}
 	}
 }

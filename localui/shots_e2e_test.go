@@ -5,21 +5,26 @@ package localui_test
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
 	"tramxa/localui/browsertest"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagetest"
 )
 
 // TestScreenshots takes pictures of the main pages of an invented commune, to be
@@ -30,31 +35,31 @@ func TestScreenshots(t *testing.T) {
 		t.Skip("TRAMXA_SHOTS names no folder")
 	}
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
-	var p province
-	w := newWorld(t, withProvince(&p), func(w *world, o *stationpages.Options) { o.Care = w.care(new([]string)) }, withPapers, signing(new(string)), withNotice, func(w *world, o *stationpages.Options) { o.Courier = carrying{w} },
-		func(_ *world, o *stationpages.Options) {
+	var p pagetest.FakeProvince
+	w := pagetest.New(t, pagetest.WithProvince(&p), func(w *pagetest.Station, o *stationpages.Options) { o.Care = w.FakeCare(new([]string)) }, pagetest.WithPapers, pagetest.WithMovingSlips(new(string)), pagetest.WithNotice, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = carrying{w} },
+		func(_ *pagetest.Station, o *stationpages.Options) {
 			o.SyncNow, o.SetMetered = func() {}, func(bool) error { return nil }
 		})
-	home := w.commune(1200)
-	w.account("truongtram")
-	token, _, err := w.auth.Login(context.Background(), "truongtram", password, "127.0.0.1")
+	home := commune(w, 1200)
+	w.AddAccount("truongtram")
+	token, _, err := w.Auth.Login(context.Background(), "truongtram", pagetest.Password, "127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(loggedIn(w.pages, token, w.badBirth(home.Head, home.ID)))
+	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, badBirth(w, home.Head, home.ID)))
 	defer srv.Close()
-	waiting := w.updating("waiting")
-	waitingSrv := httptest.NewServer(loggedIn(waiting, token, nil))
+	waiting := w.Updating("waiting")
+	waitingSrv := httptest.NewServer(pagetest.LoggedIn(waiting, token, nil))
 	defer waitingSrv.Close()
-	hub, hubToken := w.hub()
-	hubSrv := httptest.NewServer(loggedIn(hub, hubToken, nil))
+	hub, hubToken := hubPages(w)
+	hubSrv := httptest.NewServer(pagetest.LoggedIn(hub, hubToken, nil))
 	defer hubSrv.Close()
-	if err := review.Begin(context.Background(), w.station.Registrar(), 1, review.Review{Years: "2026–2030", Renews: true}); err != nil {
+	if err := review.Begin(context.Background(), w.App.Registrar(), 1, review.Review{Years: "2026–2030", Renews: true}); err != nil {
 		t.Fatal(err)
 	}
 	month := "2027-01"
-	w.signedMonth(population.MonthPeriod(2027, 1))
-	woman := w.followed()
+	signedMonth(w, population.MonthPeriod(2027, 1))
+	woman := followed(w)
 	for _, shot := range append(setupShots(t), []shot{
 		{"home", srv.URL + "/"},
 		{"menu", srv.URL + "/them"},
@@ -85,7 +90,7 @@ func TestScreenshots(t *testing.T) {
 		{"sorted", srv.URL + "/thang?ky=" + month + "&so=balance.registered&xep=ten&trang=1"},
 		{"print", srv.URL + "/in-so"},
 		{"courier", srv.URL + "/mang-di"},
-		{"moving", srv.URL + w.movedAway()},
+		{"moving", srv.URL + movedAway(w)},
 		{"moving-in", srv.URL + "/nhan-ho"},
 		{"sector", srv.URL + "/nhap/co-quan"},
 		{"review", srv.URL + "/ra-soat"},
@@ -98,7 +103,7 @@ func TestScreenshots(t *testing.T) {
 		{"care-waiting-apply", waitingSrv.URL + "/ky-thuat?xong=ap-dung"},
 		{"care-waiting-back", waitingSrv.URL + "/ky-thuat?xong=quay-lai"},
 		{"machine", srv.URL + "/ky-thuat/may"},
-		{"login", w.server.URL + "/dang-nhap"},
+		{"login", w.Server.URL + "/dang-nhap"},
 		{"hub", hubSrv.URL + "/"},
 		{"rollup", hubSrv.URL + "/tong-hop?ky=" + month},
 		{"carried", hubSrv.URL + "/mang-den"},
@@ -125,7 +130,7 @@ func TestScreenshots(t *testing.T) {
 type shot struct{ name, url string }
 
 // badBirth is a birth with the wrong mother, a day to come and an odd weight.
-func (w *world) badBirth(mother, home population.ID) func() (string, url.Values) {
+func badBirth(w *pagetest.Station, mother, home population.ID) func() (string, url.Values) {
 	return func() (string, url.Values) {
 		return "/ghi/sinh", url.Values{"ho": {home.String()}, "child.name": {"Nguyễn Văn Dũng"}, "child.sex": {"male"}, "child.born": {"05/04/2027"},
 			"child.relation": {"3"}, "child.mother": {mother.String()}, "order": {"1"}, "weight": {"1200"}}
@@ -134,14 +139,14 @@ func (w *world) badBirth(mother, home population.ID) func() (string, url.Values)
 
 // commune writes an invented commune and its first months into the station, and
 // returns a household with some of everything.
-func (w *world) commune(persons int) *population.Household {
-	w.t.Helper()
-	c := synthetic.New(synthetic.Options{Seed: 4, Persons: persons, Mint: 12, Start: day(2027, 1, 1), Unit: 23764})
+func commune(w *pagetest.Station, persons int) *population.Household {
+	w.T.Helper()
+	c := synthetic.New(synthetic.Options{Seed: 4, Persons: persons, Mint: 12, Start: pagetest.Day(2027, 1, 1), Unit: 23764})
 	write := func(actor uint32, es []population.Entry) {
-		w.t.Helper()
-		a, err := w.station.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "đã hỏi lại cộng tác viên"})
+		w.T.Helper()
+		a, err := w.App.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "đã hỏi lại cộng tác viên"})
 		if err != nil || a.Status != registrar.StatusRecorded {
-			w.t.Fatalf("%v %s %v", err, a.Status, a.Findings)
+			w.T.Fatalf("%v %s %v", err, a.Status, a.Findings)
 		}
 	}
 	for i, e := range c.Setup() {
@@ -164,15 +169,15 @@ func (w *world) commune(persons int) *population.Household {
 	for list := range slices.Chunk(c.Methods(), registrar.MaxEntries) {
 		write(2, list)
 	}
-	for p := population.PeriodOf(day(2027, 1, 1)); p <= population.PeriodOf(day(2027, 3, 1)); p = p.Next() {
+	for p := population.PeriodOf(pagetest.Day(2027, 1, 1)); p <= population.PeriodOf(pagetest.Day(2027, 3, 1)); p = p.Next() {
 		var act []population.Entry
 		last := -1
 		for _, ev := range slices.Concat(c.Month(p), []synthetic.Event{{Act: -2}}, c.Health(p), []synthetic.Event{{Act: -3}}) {
 			if ev.Act != last && act != nil {
 				// What would be after the station's today is left out.
-				a, err := w.station.Registrar().Record(context.Background(), 2, registrar.Command{Entries: act, ConfirmAll: "đã hỏi lại"})
+				a, err := w.App.Registrar().Record(context.Background(), 2, registrar.Command{Entries: act, ConfirmAll: "đã hỏi lại"})
 				if err != nil {
-					w.t.Fatal(err)
+					w.T.Fatal(err)
 				}
 				_ = a
 				act = nil
@@ -185,7 +190,7 @@ func (w *world) commune(persons int) *population.Household {
 	}
 	var best *population.Household
 	most := 0
-	w.view(func(v *register.View) {
+	w.View(func(v *register.View) {
 		_ = v.Households(func(h *population.Household) bool {
 			past, err := v.History(population.Ref{Type: population.TypeHousehold, ID: h.ID})
 			if n := len(past)*2 + len(v.Members(h.ID)); err == nil && n > most && !h.Closed && len(v.Members(h.ID)) > 3 {
@@ -200,9 +205,9 @@ func (w *world) commune(persons int) *population.Household {
 }
 
 // followed is the woman of whom most is written in mục II.
-func (w *world) followed() (who population.Person) {
+func followed(w *pagetest.Station) (who population.Person) {
 	most := 0
-	w.view(func(v *register.View) {
+	w.View(func(v *register.View) {
 		_ = v.Healths(func(h *population.HealthState) bool { // a failure sticks in v
 			if n := len(h.Methods) + 3*len(h.Pregnancies); n > most && v.Person(h.ID).Active() {
 				most, who = n, *v.Person(h.ID)
@@ -211,4 +216,45 @@ func (w *world) followed() (who population.Person) {
 		})
 	})
 	return who
+}
+
+// movedAway lets a household leave, and returns where its moving slip is.
+func movedAway(w *pagetest.Station) (at string) {
+	w.T.Helper()
+	var gone *population.Household
+	w.View(func(v *register.View) {
+		for _, h := range v.HouseholdsOf(v.AreaByNumber(2)) {
+			if n := len(v.Members(h.ID)); gone == nil && n > 3 && n <= handover.MaxPersons {
+				gone = h
+			}
+		}
+	})
+	leave := population.Departure{Household: gone.ID, Persons: w.Members(gone.ID), Whole: true, Date: pagetest.Day(2027, 3, 10), To: "Phường Diên Hồng"}
+	at = "/giay-chuyen-di/" + strconv.FormatUint(w.MustRecord(1, leave).Seqs[0], 10)
+	b := w.Login("truongtram")
+	b.Post(at, b.Get(at).Hidden()).Is(http.StatusOK).Has("Giấy số")
+	return at
+}
+
+// signedMonth signs January and takes a death of it back, for the pictures.
+func signedMonth(w *pagetest.Station, p population.Period) {
+	w.T.Helper()
+	var e population.ReportSigned
+	var death uint64
+	w.View(func(v *register.View) {
+		r, err := report.Compute(v, report.Options{From: p})
+		if err != nil {
+			w.T.Fatal(err)
+		}
+		e = report.Sign(r)
+		err = v.EntriesOfPeriod(p, func(l population.Located) bool { death = l.Seq; return false }, population.KindDeath)
+		if err != nil || death == 0 {
+			w.T.Fatal("nobody died: ", err)
+		}
+	})
+	e.Issue, e.Date, e.Signers = 1, p.Next().First(), []population.Signer{{As: 1, Name: "Trần Văn Nam", User: 1}, {As: 2, Name: "Nguyễn Thị Hương"}}
+	w.MustRecord(1, population.PeriodClosed{Period: p}, e)
+	if _, err := w.App.Registrar().TakeBack(context.Background(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil {
+		w.T.Fatal(err)
+	}
 }

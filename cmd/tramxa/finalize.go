@@ -18,7 +18,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/cmd/internal/cli"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -29,11 +29,11 @@ import (
 )
 
 // finalizeNext is what 'station status' says that the newest data level waits for.
-var finalizeNext = map[stationpages.FinalizeState]string{
-	stationpages.FinalizeTrial:   "the version on trial to be confirmed, then 'tramxa update finalize'",
-	stationpages.FinalizeContact: "a contact with the hub",
-	stationpages.FinalizeHub:     "the hub's operator to run 'tramxa hub finalize'",
-	stationpages.FinalizeReady:   "'tramxa update finalize'",
+var finalizeNext = map[pagekit.FinalizeState]string{
+	pagekit.FinalizeTrial:   "the version on trial to be confirmed, then 'tramxa update finalize'",
+	pagekit.FinalizeContact: "a contact with the hub",
+	pagekit.FinalizeHub:     "the hub's operator to run 'tramxa hub finalize'",
+	pagekit.FinalizeReady:   "'tramxa update finalize'",
 }
 
 // finalizeFlags are the flags of 'update finalize' and 'hub finalize'.

@@ -14,7 +14,7 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -51,7 +51,7 @@ func showStatus(w io.Writer, s station.Status) error {
 	if s.Full {
 		fmt.Fprintln(w, "disk: nearly full, nothing is written until there is room")
 	}
-	if next := finalizeNext[stationpages.FinalizeState(s.Finalize)]; next != "" {
+	if next := finalizeNext[pagekit.FinalizeState(s.Finalize)]; next != "" {
 		fmt.Fprintf(w, "data level %d; new features wait for %s\n", s.Level, next)
 	}
 	s.Backup.Show(w)

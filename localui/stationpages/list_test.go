@@ -1,4 +1,4 @@
-package stationpages
+package stationpages_test
 
 import (
 	"bytes"
@@ -10,23 +10,24 @@ import (
 
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
 )
 
 // numbered is a list of households 1-1 to 1-n; every tenth has no number, and the odd
 // ones are in Làng Kép.
-func numbered(n int) *list {
+func numbered(n int) *pagekit.List {
 	home := func(i int) string {
 		if i%10 == 9 {
 			return ""
 		}
 		return fmt.Sprintf("1-%d", i+1)
 	}
-	return &list{Count: n, Columns: []listColumn{
-		{Label: "f.household_number", Name: "ho", Order: func(i int) string { return orderOfText(home(i)) }}, {Label: "f.hamlet"}, {},
-	}, Row: func(i int) []listCell {
-		return []listCell{{Text: home(i)}, {Text: hamlet(i)}, {Text: "Mở", Href: "/x", Button: true}}
+	return &pagekit.List{Count: n, Columns: []pagekit.Column{
+		{Label: "f.household_number", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(home(i)) }}, {Label: "f.hamlet"}, {},
+	}, Row: func(i int) []pagekit.Cell {
+		return []pagekit.Cell{{Text: home(i)}, {Text: hamlet(i)}, {Text: "Mở", Href: "/x", Button: true}}
 	},
-		Filters: []listFilter{{Name: "thon", Label: "f.hamlet", Of: hamlet}}}
+		Filters: []pagekit.Filter{{Name: "thon", Label: "f.hamlet", Of: hamlet}}}
 }
 
 func hamlet(i int) string { return []string{"Làng Dút", "Làng Kép"}[i%2] }
@@ -38,8 +39,8 @@ func TestAListIsSortedNarrowedAndPagedByItsAddress(t *testing.T) {
 	}
 	w, l := localui.Words{Locale: all["vi"], Lang: "vi"}, numbered(27_000)
 	of := url.Values{"ky": {"2027-01"}}
-	first := l.view(w, "/x", of, url.Values{sortedBy: {"-ho"}, "thon": {"Làng Dút"}, "other": {"1"}}, "#ds")
-	if len(first.Rows) != rowsPerPage || first.Total != 13_500 || first.Span != "1–300 trong 13.500" || first.Prev != "" {
+	first := l.View(w, "/x", of, url.Values{"xep": {"-ho"}, "thon": {"Làng Dút"}, "other": {"1"}}, "#ds")
+	if len(first.Rows) != pagekit.RowsPerPage || first.Total != 13_500 || first.Span != "1–300 trong 13.500" || first.Prev != "" {
 		t.Fatalf("%d rows of %d, %q", len(first.Rows), first.Total, first.Span)
 	}
 	if got := first.Rows[0][0].Text + " " + first.Rows[1][0].Text; got != "1-26999 1-26997" {
@@ -51,23 +52,23 @@ func TestAListIsSortedNarrowedAndPagedByItsAddress(t *testing.T) {
 	if h := first.Heads[0]; h.Sorted != "descending" || h.Href != "/x?ky=2027-01&thon=L%C3%A0ng+D%C3%BAt&xep=ho#ds" || first.Heads[1].Href != "" {
 		t.Errorf("heading %+v", h)
 	}
-	if want := []localui.KeptField{{Name: "ky", Value: "2027-01"}, {Name: sortedBy, Value: "-ho"}}; !slices.Equal(first.Kept, want) {
+	if want := []localui.KeptField{{Name: "ky", Value: "2027-01"}, {Name: "xep", Value: "-ho"}}; !slices.Equal(first.Kept, want) {
 		t.Errorf("the filters keep %v", first.Kept)
 	}
 	if o := first.Filters[0].Options; len(o) != 2 || o[0].Label != "Làng Dút (13.500)" || !o[0].On || o[1].On {
 		t.Errorf("offered %+v", o)
 	}
 
-	last := l.view(w, "/x", of, url.Values{sortedBy: {"-ho"}, pageNo: {"99999"}}, "")
+	last := l.View(w, "/x", of, url.Values{"xep": {"-ho"}, pagekit.PageParam: {"99999"}}, "")
 	if n := len(last.Rows); last.Next != "" || last.Rows[n-1][0].Text != "" || !strings.Contains(last.Prev, "trang=88&") {
 		t.Errorf("what has no number is not last, or the last page is not: %q %q", last.Prev, last.Next)
 	}
-	for _, bad := range []url.Values{{sortedBy: {"x"}}, {sortedBy: {""}}, {pageNo: {"-1"}}, {pageNo: {"x"}}} {
-		if got := l.view(w, "/x", nil, bad, "").Rows[1][0].Text; got != "1-2" {
+	for _, bad := range []url.Values{{"xep": {"x"}}, {"xep": {""}}, {pagekit.PageParam: {"-1"}}, {pagekit.PageParam: {"x"}}} {
+		if got := l.View(w, "/x", nil, bad, "").Rows[1][0].Text; got != "1-2" {
 			t.Errorf("%v: the second row is %s", bad, got)
 		}
 	}
-	if none := l.view(w, "/x", nil, url.Values{"thon": {"x"}}, ""); none.Total != 0 || none.Next != "" {
+	if none := l.View(w, "/x", nil, url.Values{"thon": {"x"}}, ""); none.Total != 0 || none.Next != "" {
 		t.Errorf("%+v", none)
 	}
 }
@@ -82,7 +83,7 @@ func TestTheFileHasTheRowsOfAllPages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := numbered(2000).write(localui.Words{Locale: all["vi"], Lang: "vi"}, url.Values{"thon": {"Làng Kép"}, sortedBy: {"-ho"}}, out); err != nil {
+	if err := numbered(2000).Write(localui.Words{Locale: all["vi"], Lang: "vi"}, url.Values{"thon": {"Làng Kép"}, "xep": {"-ho"}}, out); err != nil {
 		t.Fatal(err)
 	}
 	if err := out.Close(); err != nil {

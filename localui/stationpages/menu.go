@@ -6,12 +6,14 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/pagekit"
 )
 
 // frameOf returns the menu and the sync status for a user. A group links to its first page;
 // the layout lists the pages of the current group, and /them lists all.
 func (s *station) frameOf(v *localui.Visit) localui.Frame {
-	f := localui.Frame{Pill: pill(v.Words, s.o.Status()), Live: s.o.Changed != nil, Alert: s.clockAlert(v)}
+	f := localui.Frame{Pill: adminpages.Pill(v.Words, s.o.Status()), Live: s.o.Changed != nil, Alert: s.admin.ClockAlert(v)}
 	group := func(key string, tab bool, pages ...localui.MenuItem) {
 		pages = slices.DeleteFunc(pages, func(p localui.MenuItem) bool { return p.Href == "" })
 		if len(pages) == 0 {
@@ -31,45 +33,45 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 	}
 	if v.User.Role == population.RoleTechnician {
 		group("", true, page(true, "/trang-thai", "menu.sync"))
-		group("", true, page(true, "/ky-thuat", "menu.care", finalizeAt))
-		group("", true, page(!s.Entered, passwordAt, "account.password"))
+		group("", true, page(true, "/ky-thuat", "menu.care", pagekit.FinalizePath))
+		group("", true, page(!s.Entered, pagekit.PasswordPath, "account.password"))
 		return f
 	}
 	f.Search = true
-	writes, reads, head := mayWrite(v.User), slices.Contains(rolesAll, v.User.Role), v.User.Role == population.RoleHead
+	writes, reads, head := pagekit.MayWrite(v.User), slices.Contains(pagekit.RolesWholeBook, v.User.Role), v.User.Role == population.RoleHead
 	lists := writes && s.o.Lists != nil
 	group("", true, page(true, "/", "menu.today"))
 	group("menu.write", true,
-		page(writes, "/ghi", "menu.forms", takeAt, vitalAt),
-		page(writes && s.o.Slips != nil, slipAt, "menu.slips"),
-		page(writes && s.o.Phones != nil, phonesAt, "menu.phones"),
-		page(writes && s.o.Suspense != nil, suspenseAt, "menu.suspense"),
+		page(writes, "/ghi", "menu.forms", pagekit.TakeSlipPath, pagekit.VitalPath),
+		page(writes && s.o.Slips != nil, pagekit.SlipPath, "menu.slips"),
+		page(writes && s.o.Phones != nil, pagekit.PhonesPath, "menu.phones"),
+		page(writes && s.o.Suspense != nil, pagekit.SuspensePath, "menu.suspense"),
 		page(reads, "/bien-dong", "menu.events", "/da-luu", "/dinh-chinh", "/huy"))
 	group("menu.areas", true,
 		page(true, "/dia-ban", "menu.households", "/ho", "/nguoi"),
-		page(reads, hamletsAt, "hamlets.title"),
-		page(reads, collaboratorsAt, "collaborators.title"),
-		page(writes, printAt, "print.title"),
+		page(reads, pagekit.HamletsPath, "hamlets.title"),
+		page(reads, pagekit.CollaboratorsPath, "collaborators.title"),
+		page(writes, pagekit.PrintPath, "print.title"),
 		page(lists, localui.ImportAt, "menu.import"))
 	group("menu.checks", false,
 		page(reads, "/nguoi-trung", "menu.doubles"),
-		page(writes, kinAt, "menu.kin"),
-		page(writes, visitorsAt, "menu.visitors"),
-		page(writes, overdueAt, "overdue.title"),
-		page(lists, compareAt, "menu.compare"),
-		page(writes, reviewAt, "review.title"))
+		page(writes, pagekit.KinPath, "menu.kin"),
+		page(writes, pagekit.VisitorsPath, "menu.visitors"),
+		page(writes, pagekit.OverduePath, "overdue.title"),
+		page(lists, pagekit.ComparePath, "menu.compare"),
+		page(writes, pagekit.ReviewPath, "review.title"))
 	group("menu.month", true,
-		page(reads, "/thang", "menu.reports", figuresAt, targetsAt),
+		page(reads, "/thang", "menu.reports", pagekit.FiguresPath, pagekit.TargetsPath),
 		page(reads, dashboard.DashboardAt, "menu.atlas", dashboard.MapAt),
-		page(writes, openingAt, "opening.title", totalsAt),
-		page(writes, signerAt, "signer.title"),
-		page(writes && s.o.Circulars != nil, circularAt, "menu.circular"))
+		page(writes, pagekit.OpeningPath, "opening.title", pagekit.TotalsPath),
+		page(writes, pagekit.SignerPath, "signer.title"),
+		page(writes && s.o.Circulars != nil, pagekit.CircularPath, "menu.circular"))
 	group("menu.station", false,
-		page(true, "/trang-thai", "menu.sync", courierAt, leftAt),
+		page(true, "/trang-thai", "menu.sync", pagekit.CourierPath, pagekit.LeftoverPath),
 		page(head, "/nguoi-dung", "menu.users"),
-		page(head, casesAt, "menu.cases"),
+		page(head, pagekit.CasesPath, "menu.cases"),
 		page(head, "/ky-thuat", "menu.care"),
-		page(writes, finalizeAt, "finalize.title"),
-		page(!s.Entered, passwordAt, "account.password"))
+		page(writes, pagekit.FinalizePath, "finalize.title"),
+		page(!s.Entered, pagekit.PasswordPath, "account.password"))
 	return f
 }

@@ -3,7 +3,6 @@ package stationpages
 import (
 	"context"
 	"log/slog"
-	"time"
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/handover"
@@ -13,63 +12,14 @@ import (
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/calendar"
-)
-
-// Book is the register of a station, read. *appliance.Station is one.
-type Book interface {
-	View(ctx context.Context, fn func(*register.View) error) error
-}
-
-// Status is the station at one moment. Nothing in it is of a person.
-type Status struct {
-	Station    uint32
-	Epoch      uint32
-	Unit       string // commune code at the beginning of the epoch
-	Head       uint64 // last record durable here
-	Acked      uint64 // last record the province has
-	AckedAt    time.Time
-	AccessHead uint64 // last record of the access log
-	Now        time.Time
-	Trusted    bool // whether the clock can be believed
-	Today      population.Date
-	Line       string // one of the Line… constants; the spoke's stages
-	Connected  bool
-	Takes      time.Duration // until what is being sent is there; 0: not known
-	Metered    bool          // the line costs by volume
-	Leaves     time.Time     // when what waits is sent by itself; zero: nothing waits for a moment
-	Hub        string        // address of the hub's node connected, or tried last
-	Problem    string        // of the line, as the engine says it; "" none
-	Stopped    string        // why the line is LineStopped: one of the Stopped… constants, "" something else
-	Left       int           // commands that wait in Options.Left
-	Failed     string        // not "": nothing is written until the next start
-	Full       bool          // the disk is nearly full, nothing is written
-	FreeMB     uint64
-	Rebuilding bool
-	Checkpoint uint64 // sequence of the newest checkpoint
-	Version    string // of the program
-	Level      uint8  // up to which entries are written; 0 is 1
-
-	FilesWaiting int // files whose content the province has not confirmed
-}
-
-func (s Status) waiting() uint64 {
-	if s.Head > s.Acked {
-		return s.Head - s.Acked
-	}
-	return 0
-}
-
-// Looks at the book that are kept in the access log (Options.Access).
-const (
-	LookPerson    = "person"
-	LookHousehold = "household"
-	LookPrint     = "household:print" // with numbers in full
-	LookList      = "list"            // the persons behind a number
-	LookExport    = "export"          // a report was downloaded
-	LookHealth    = "health"          // mục II: contraception, pregnancies, checks
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/importpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/reportpages"
+	"tramxa/localui/stationpages/slippages"
 )
 
 // Options are what a station's pages need.
@@ -80,23 +30,23 @@ const (
 // IdleTimeout 2 min and MaxHeaderBytes 16 KiB; no WriteTimeout, because of the
 // websocket. Shutdown does not end websockets: cancel the server's BaseContext.
 type Options struct {
-	Province Province // nil: no invitation is taken, and nothing is said of the keys
+	Province adminpages.Province // nil: no invitation is taken, and nothing is said of the keys
 
-	Book      Book                   // required
+	Book      pagekit.Book           // required
 	Registrar *registrar.Registrar   // required
 	Auth      *auth.Auth             // required
-	Status    func() Status          // required; called for every page
+	Status    func() pagekit.Status  // required; called for every page
 	Changed   func() <-chan struct{} // a channel closed at the next change of Status; nil: the pill is not live
 	SyncNow   func()                 // exchange with the hub now; nil: no button
 	// SetMetered says whether the line costs by volume; nil: it cannot be changed here.
 	SetMetered func(metered bool) error
-	// Access keeps a look at personal data (one of the Look… constants) in the
+	// Access keeps a look at personal data (one of pagekit's Look constants) in the
 	// access log; ref is the person or household, 0 for lists. An error refuses
 	// the page. nil: not kept.
 	Access func(ctx context.Context, actor uint32, look string, ref population.ID) error
 	// Seen reads who looked at persons and households out of the access log, oldest first;
 	// nil: an extract does not say.
-	Seen func(ctx context.Context, of ...population.ID) ([]Seen, error)
+	Seen func(ctx context.Context, of ...population.ID) ([]bookpages.Seen, error)
 	// HeadCode is the code by which paper names the book as it was at a record
 	// (journal.HeadCode); nil: paper has none.
 	HeadCode  func(seq uint64) (string, error)
@@ -107,29 +57,29 @@ type Options struct {
 	// PracticeOf: in the real book's pages the practice commune that can be
 	// entered, in the commune's own (Practice) itself; nil: there is none.
 	PracticeOf Practice
-	Care       Care
+	Care       adminpages.Care
 	// Lists: books are imported and lists compared on the pages; nil: they are not.
-	Lists *ListOptions
+	Lists *importpages.ListOptions
 	// Papers holds signed papers that are too large for an entry; it is never swept. nil:
 	// none are taken back.
 	Papers *cryptfile.Drawer
 	// SignerRoots returns the certificate authorities that the province trusts; nil: none.
 	SignerRoots func() signers.Roots
-	Slips       *slip.Slips // what collaborators hand in is typed here; nil: it is not
-	Left        Leftovers   // nil: nothing can be left over
-	Phones      *Phones     // of the collaborators; nil: none are invited
+	Slips       *slip.Slips          // what collaborators hand in is typed here; nil: it is not
+	Left        adminpages.Leftovers // nil: nothing can be left over
+	Phones      *slippages.Phones    // of the collaborators; nil: none are invited
 	// SignSlip signs the slips that families take to another commune; nil: there are none,
 	// for an invented book must not reach a real one.
 	SignSlip func(handover.Slip) ([]byte, error)
 	Notices  *notice.Board   // of the province, for the first page; nil: none come
 	Suspense *unmatched.List // movers and doubles between communes; nil: there is no province
 	// Courier carries records and receipts as files; nil: it does not.
-	Courier Courier
-	Files   Files // nil: no files are replicated
+	Courier adminpages.Courier
+	Files   adminpages.Files // nil: no files are replicated
 	// Circulars: forms and code lists that the province signed can be adopted; nil: there
 	// is no province.
-	Circulars Circulars
-	Clock     *Clock                   // nil: the time cannot be confirmed here
+	Circulars reportpages.Circulars
+	Clock     *adminpages.Clock        // nil: the time cannot be confirmed here
 	Calendar  func() calendar.Calendar // the province's deadlines and holidays; nil: none
 	Log       *slog.Logger
 }

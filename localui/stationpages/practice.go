@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
 )
 
 // Practice is the commune of invented persons beside the real book: a station of
@@ -74,6 +75,6 @@ func (s *station) practiceRoutes() {
 		s.Mux.HandleFunc("POST /tap-lam/ra", s.leavePractice)
 		s.Handle("POST /tap-lam/lam-lai", nil, s.resetPractice)
 	default:
-		s.Handle("POST /tap-lam", rolesRead, s.enterPractice)
+		s.Handle("POST /tap-lam", pagekit.RolesRead, s.enterPractice)
 	}
 }

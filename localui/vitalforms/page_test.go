@@ -19,6 +19,8 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/importpages"
+	"tramxa/localui/stationpages/pagekit"
 )
 
 func TestFilesGoThroughThePage(t *testing.T) {
@@ -26,8 +28,8 @@ func TestFilesGoThroughThePage(t *testing.T) {
 	accounts := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
 	must(0, accounts.Add(t.Context(), 1, "lan", "gao trang nuoc trong"))
 	site := httptest.NewServer(must(stationpages.New(stationpages.Options{Book: b.station, Registrar: b.station.Registrar(), Auth: accounts,
-		Status: func() stationpages.Status { return stationpages.Status{Today: b.Today} },
-		Lists:  &stationpages.ListOptions{Drawer: must(cryptfile.Open(t.TempDir(), make([]byte, 32), nil))}})))
+		Status: func() pagekit.Status { return pagekit.Status{Today: b.Today} },
+		Lists:  &importpages.ListOptions{Drawer: must(cryptfile.Open(t.TempDir(), make([]byte, 32), nil))}})))
 	defer site.Close()
 	client, page := &http.Client{Jar: must(cookiejar.New(nil))}, ""
 	load := func(r *http.Response, err error) {

@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/localui"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
 )
@@ -151,10 +151,10 @@ func stateOf(l machine.Level) string {
 }
 
 // Warnings are what somebody should do something about.
-func (p *PC) Warnings() []stationpages.Warning {
-	var out []stationpages.Warning
+func (p *PC) Warnings() []adminpages.Warning {
+	var out []adminpages.Warning
 	for _, w := range p.Watch.Warnings() {
-		out = append(out, stationpages.Warning{Text: said(w.Key, w.Values), Bad: w.Level == machine.Alarm})
+		out = append(out, adminpages.Warning{Text: said(w.Key, w.Values), Bad: w.Level == machine.Alarm})
 	}
 	return out
 }

@@ -16,7 +16,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/store"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/node/config"
 )
 
@@ -68,11 +68,11 @@ type leftovers struct {
 
 	mu   sync.Mutex
 	open []string // folders that have some
-	list []stationpages.Left
+	list []adminpages.Left
 }
 
 // Left lists them.
-func (l *leftovers) Left() []stationpages.Left {
+func (l *leftovers) Left() []adminpages.Left {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.list
@@ -145,7 +145,7 @@ func (l *leftovers) writeAgain(ctx context.Context) error {
 type replayResult struct {
 	recorded int // by this replay
 	present  int // in the book before this replay
-	left     []stationpages.Left
+	left     []adminpages.Left
 }
 
 // all replays the unfinished branches and returns the results by folder name.
@@ -161,7 +161,7 @@ func (l *leftovers) all(ctx context.Context) (map[string]replayResult, error) {
 	}
 	results := map[string]replayResult{}
 	var open, whole []string
-	var left []stationpages.Left
+	var left []adminpages.Left
 	for _, b := range branches {
 		name := filepath.Base(b.Folder)
 		if b.Lane != journal.LaneRegister || slices.Contains(finished.Done, name) {
@@ -220,7 +220,7 @@ func (l *leftovers) branch(ctx context.Context, o store.Options, b store.Branch)
 		case begins && begun.What == importOperation:
 			imports.files[cmd[0].Seq] = begun.Source
 		case cmd[0].Entry.Kind() != population.KindOperationEnded:
-			left := stationpages.Left{At: clock.Stamp(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
+			left := adminpages.Left{At: clock.Stamp(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
 			present := false
 			err := l.n.View(ctx, func(v *register.View) error {
 				left.File, left.Imported = imports.file(v, uint64(env.Op))

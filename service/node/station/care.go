@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tramxa/appliance/recovery/backups"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
@@ -150,8 +150,8 @@ func (c *Care) copyWhenAsked(ctx context.Context) {
 }
 
 // pages is what the pages show of it.
-func (c *Care) pages(d *httpserver.Doors) stationpages.Care {
-	p := stationpages.Care{
+func (c *Care) pages(d *httpserver.Doors) adminpages.Care {
+	p := adminpages.Care{
 		Warnings:  c.pc.Warnings,
 		Machine:   c.pc.Sections,
 		Moved:     func() bool { return c.pc.Watch.History().Moved },
@@ -179,11 +179,11 @@ func (c *Care) pages(d *httpserver.Doors) stationpages.Care {
 	return p
 }
 
-func (c *Care) backupStatus() stationpages.BackupStatus {
+func (c *Care) backupStatus() adminpages.BackupStatus {
 	st := c.Backups.Status()
-	out := stationpages.BackupStatus{Running: st.Running}
+	out := adminpages.BackupStatus{Running: st.Running}
 	for _, p := range st.Places {
-		l := stationpages.BackupPlace{Name: p.Label, At: p.Made, Bytes: p.Bytes, Proven: p.Proven == backups.Restored || p.Proven == backups.Read,
+		l := adminpages.BackupPlace{Name: p.Label, At: p.Made, Bytes: p.Bytes, Proven: p.Proven == backups.Restored || p.Proven == backups.Read,
 			Problem: string(p.Problem), Other: p.Kind != backups.Local}
 		out.Places = append(out.Places, l)
 	}

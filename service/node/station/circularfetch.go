@@ -16,7 +16,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/circular"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/reportpages"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -140,7 +140,7 @@ func (c circulars) known(ctx context.Context) (have []link.Hash, err error) {
 }
 
 // lying reads the folder. It skips a damaged file, which is therefore fetched again.
-func (c circulars) lying() (list []stationpages.Circulated) {
+func (c circulars) lying() (list []reportpages.Circulated) {
 	pin, err := identity.ParsePin(c.n.Config.HubPin)
 	if err != nil {
 		return nil
@@ -152,14 +152,14 @@ func (c circulars) lying() (list []stationpages.Circulated) {
 			_, err = circular.Open(file, ed25519.PublicKey(pin[:]))
 		}
 		if err == nil {
-			list = append(list, stationpages.Circulated{Name: filepath.Base(name), File: file})
+			list = append(list, reportpages.Circulated{Name: filepath.Base(name), File: file})
 		}
 	}
 	return list
 }
 
 // Waiting are the circulars of the province that this station did not adopt yet.
-func (c circulars) Waiting(v *register.View) (list []stationpages.Circulated) {
+func (c circulars) Waiting(v *register.View) (list []reportpages.Circulated) {
 	adopted := make(map[string]bool)
 	for _, l := range v.Layouts() {
 		if e, ok := l.Entry.(population.LayoutAdopted); ok {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/store"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
@@ -90,15 +90,15 @@ func isUnknown(line spoke.Status, acked uint64) bool {
 func stoppedBy(err error) string {
 	switch {
 	case isBehind(err):
-		return stationpages.StoppedBehind
+		return pagekit.StoppedBehind
 	case errors.Is(err, spoke.ErrUnregistered):
-		return stationpages.StoppedUnknown
+		return pagekit.StoppedUnknown
 	case errors.Is(err, spoke.ErrClosed):
-		return stationpages.StoppedClosed
+		return pagekit.StoppedClosed
 	case errors.Is(err, spoke.ErrReplaced):
-		return stationpages.StoppedReplaced
+		return pagekit.StoppedReplaced
 	case errors.Is(err, spoke.ErrFenced):
-		return stationpages.StoppedCopy
+		return pagekit.StoppedCopy
 	}
 	return ""
 }

@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -89,7 +89,7 @@ type Status struct {
 	Accounts int       `json:"accounts"`
 	Keys     string    `json:"sealed_keys"` // no_code, here, at_hub
 
-	Files *stationpages.FileStatus `json:"files,omitempty"` // slips, signed reports and the like
+	Files *adminpages.FileStatus `json:"files,omitempty"` // slips, signed reports and the like
 
 	Forgotten bool `json:"forgotten,omitempty"` // the hub had records and no longer knows the station
 

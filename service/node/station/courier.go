@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/store"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/courier"
 	"tramxa/replication/identity"
 	"tramxa/replication/spoke"
@@ -51,7 +51,7 @@ func (c carrier) Export(ctx context.Context, to io.Writer) (uint64, error) {
 }
 
 // Import takes the province's answer, or a file that a replaced PC wrote for the province.
-func (c carrier) Import(ctx context.Context, file []byte) (*stationpages.LateFile, error) {
+func (c carrier) Import(ctx context.Context, file []byte) (*adminpages.LateFile, error) {
 	s, err := c.open(true)
 	if err != nil {
 		return nil, err
@@ -70,13 +70,13 @@ func (c carrier) Import(ctx context.Context, file []byte) (*stationpages.LateFil
 // importLate records again what a replaced PC's file holds and the book lacks. What the rules
 // do not let through is listed for people, as after a rejoin. Importing a file again replays it
 // again, so the result describes the book as it is now.
-func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) (*stationpages.LateFile, error) {
+func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) (*adminpages.LateFile, error) {
 	n := c.n
 	n.line.late.Lock()
 	defer n.line.late.Unlock()
 	records, err := s.Late(file)
 	if err != nil || len(records) == 0 {
-		return &stationpages.LateFile{}, err
+		return &adminpages.LateFile{}, err
 	}
 	if err := BeforeRejoin(store.Options{Dir: n.Dir, KeyFile: n.Config.Key}); err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) 
 	if !ok {
 		return nil, hint.New("the file was not replayed", "import it again")
 	}
-	return &stationpages.LateFile{Records: len(records), Left: len(left.Left()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
+	return &adminpages.LateFile{Records: len(records), Left: len(left.Left()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
 }
 
 // branchFolder returns the name of the folder in which Store.AddBranch has stored records.
@@ -124,9 +124,9 @@ func (c carrier) branchFolder(records []journal.Record) (string, error) {
 
 // Imported is the output of 'courier import' at a station.
 type Imported struct {
-	Acked   uint64                 `json:"acked"`
-	Waiting uint64                 `json:"waiting"`
-	Late    *stationpages.LateFile `json:"late,omitempty"`
+	Acked   uint64               `json:"acked"`
+	Waiting uint64               `json:"waiting"`
+	Late    *adminpages.LateFile `json:"late,omitempty"`
 }
 
 // RecordsHeader tells a verb how many records are in the file it gets.

@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 )
 
@@ -28,7 +28,7 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return cliout.Usagef("%v", err)
 	}
-	if err := n.looked(r.Context(), 0, stationpages.LookExport, 0); err != nil {
+	if err := n.looked(r.Context(), 0, pagekit.LookExport, 0); err != nil {
 		return err
 	}
 	persons, health, reader := 0, r.URL.Query().Get("health") != "false", uint32(0)
@@ -48,7 +48,7 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 		return err
 	})
 	if err == nil && health {
-		err = n.looked(r.Context(), reader, stationpages.LookHealth, 0)
+		err = n.looked(r.Context(), reader, pagekit.LookHealth, 0)
 		w.Header().Set(HealthHeader, "true")
 	}
 	if err == nil {

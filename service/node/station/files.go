@@ -14,7 +14,7 @@ import (
 
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store/inventory"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/fsm"
 	"tramxa/replication/spoke"
 	"tramxa/replication/stationfiles/mirror"
@@ -68,13 +68,13 @@ func (n *Node) hubLacksFiles() bool {
 }
 
 // fileStatus returns what the hub has of the station's files.
-func (n *Node) fileStatus(ctx context.Context, withLog bool) (stationpages.FileStatus, error) {
+func (n *Node) fileStatus(ctx context.Context, withLog bool) (adminpages.FileStatus, error) {
 	m, err := n.mirror()
 	if err != nil {
-		return stationpages.FileStatus{}, err
+		return adminpages.FileStatus{}, err
 	}
 	st, err := m.Status(ctx, withLog)
-	return stationpages.FileStatus{Status: st, HubTooOld: n.hubLacksFiles()}, err
+	return adminpages.FileStatus{Status: st, HubTooOld: n.hubLacksFiles()}, err
 }
 
 // filesWaiting returns the number of files whose content the hub has not confirmed. If that
@@ -95,7 +95,7 @@ func (n *Node) filesWaiting() int {
 }
 
 // fileSummary returns the files' part of 'station status', or nil if there are none.
-func (n *Node) fileSummary() *stationpages.FileStatus {
+func (n *Node) fileSummary() *adminpages.FileStatus {
 	st, err := n.fileStatus(context.Background(), false)
 	if err != nil || st.Stored == 0 && len(st.Items) == 0 {
 		return nil
@@ -103,10 +103,10 @@ func (n *Node) fileSummary() *stationpages.FileStatus {
 	return &st
 }
 
-// stationFiles implements stationpages.Files.
+// stationFiles implements adminpages.Files.
 type stationFiles struct{ n *Node }
 
-func (f stationFiles) Status(ctx context.Context) (stationpages.FileStatus, error) {
+func (f stationFiles) Status(ctx context.Context) (adminpages.FileStatus, error) {
 	return f.n.fileStatus(ctx, true)
 }
 

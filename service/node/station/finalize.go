@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -60,22 +60,22 @@ func (n *Node) finalizeTarget() uint8 {
 	return min(hub.Level, register.Newest())
 }
 
-func (n *Node) finalizeState() stationpages.FinalizeState {
+func (n *Node) finalizeState() pagekit.FinalizeState {
 	level := n.Store().Level()
 	if level >= register.Newest() {
-		return stationpages.FinalizeDone
+		return pagekit.FinalizeDone
 	}
 	switch target := n.finalizeTarget(); {
 	case target == 0:
-		return stationpages.FinalizeContact
+		return pagekit.FinalizeContact
 	case target <= level:
-		return stationpages.FinalizeHub
+		return pagekit.FinalizeHub
 	default:
 		if slots, _ := n.slots(); n.Works.Waiting() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
-			return stationpages.FinalizeTrial
+			return pagekit.FinalizeTrial
 		}
 	}
-	return stationpages.FinalizeReady // finalize reports unreadable slots
+	return pagekit.FinalizeReady // finalize reports unreadable slots
 }
 
 // finalize raises the station's data level as far as its hub allows. The backup goes to
@@ -217,7 +217,7 @@ func (n *Node) followHub(ctx context.Context) error {
 				sp.Now()
 			}
 		}
-		if hub, _ := n.hubLevel(); hub.Ordered <= level || hub.Ordered < n.finalizeTarget() || n.finalizeState() != stationpages.FinalizeReady {
+		if hub, _ := n.hubLevel(); hub.Ordered <= level || hub.Ordered < n.finalizeTarget() || n.finalizeState() != pagekit.FinalizeReady {
 			continue
 		}
 		if _, err := n.finalize(ctx, ""); err != nil && ctx.Err() == nil {

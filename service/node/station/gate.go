@@ -17,7 +17,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/identity"
@@ -137,17 +137,17 @@ func (n *Node) depositNow(ctx context.Context) {
 	n.deposit(ctx)
 }
 
-// province is stationpages.Province.
+// province is adminpages.Province.
 type province struct{ *Node }
 
 func (n province) Keys() string {
 	switch sealed, at := n.sealedKeys(); {
 	case sealed == nil:
-		return stationpages.KeysNoCode
+		return adminpages.KeysNoCode
 	case at == nil:
-		return stationpages.KeysHere
+		return adminpages.KeysHere
 	}
-	return stationpages.KeysAtHub
+	return adminpages.KeysAtHub
 }
 
 func (n province) Refused() error {

@@ -11,7 +11,7 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
@@ -198,13 +198,13 @@ const offlineAfter = 45 * time.Second
 func lineOf(st spoke.Status, now time.Time) string {
 	switch {
 	case st.Stage == spoke.StageStopped:
-		return stationpages.LineStopped
+		return pagekit.LineStopped
 	case !st.Down.IsZero() && now.Sub(st.Down) > offlineAfter:
-		return stationpages.LineWaiting
+		return pagekit.LineWaiting
 	case st.Under:
-		return stationpages.LineSending
+		return pagekit.LineSending
 	case st.Stage == spoke.StageConnecting:
-		return stationpages.LineConnecting
+		return pagekit.LineConnecting
 	}
-	return stationpages.LineIdle
+	return pagekit.LineIdle
 }

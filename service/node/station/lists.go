@@ -9,7 +9,7 @@ import (
 
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/lib/cryptfile"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/importpages"
 )
 
 // listsDir is where lists lie, in the station's directory, while somebody works on
@@ -59,7 +59,7 @@ func (e *errands) Run(ctx context.Context) error {
 }
 
 // lists lets the pages take in lists of persons; the parts are to be run.
-func (n *Node) lists() (o *stationpages.ListOptions, parts []func(context.Context) error, err error) {
+func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context) error, err error) {
 	unit, err := strconv.ParseUint(n.Store().Genesis().Unit, 10, 32)
 	if err != nil {
 		return nil, nil, err
@@ -70,7 +70,7 @@ func (n *Node) lists() (o *stationpages.ListOptions, parts []func(context.Contex
 		return nil, nil, err
 	}
 	e := newErrands(&n.Works)
-	o = &stationpages.ListOptions{Drawer: d, Memory: &importer.Memory{Dir: n.Dir, Inventory: n.Store().Inventory()}, Work: e.begin,
+	o = &importpages.ListOptions{Drawer: d, Memory: &importer.Memory{Dir: n.Dir, Inventory: n.Store().Inventory()}, Work: e.begin,
 		Import: func() importer.Options {
 			return importer.Options{Registrar: n.Registrar(), Store: n.Store(), Unit: uint32(unit)}
 		}}

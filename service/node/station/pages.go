@@ -13,13 +13,17 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/store/inventory"
 	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/importpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/httpserver"
 )
 
 // showPages puts the station's pages behind the doors; lists may be nil.
-func (n *Node) showPages(d *httpserver.Doors, lists *stationpages.ListOptions, out io.Writer) error {
+func (n *Node) showPages(d *httpserver.Doors, lists *importpages.ListOptions, out io.Writer) error {
 	code, err := httpserver.SetupCode()
 	if err != nil {
 		return err
@@ -34,7 +38,7 @@ func (n *Node) showPages(d *httpserver.Doors, lists *stationpages.ListOptions, o
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Suspense: n.suspense(), Log: n.log.For("pages", n.Dir),
 	}
 	o.Calendar = n.provinceCalendar
-	o.Clock = &stationpages.Clock{Status: n.Clock().Status, Confirm: n.ConfirmClock}
+	o.Clock = &adminpages.Clock{Status: n.Clock().Status, Confirm: n.ConfirmClock}
 	if !n.Practice {
 		o.Courier, o.Province, o.Files = carrier{n}, province{n}, stationFiles{n}
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
@@ -87,11 +91,11 @@ func (n *Node) looked(ctx context.Context, actor uint32, look string, ref popula
 	return n.Looked(ctx, actor, appliance.Look{What: look, Of: ref})
 }
 
-func (n *Node) seen(ctx context.Context, of ...population.ID) ([]stationpages.Seen, error) {
+func (n *Node) seen(ctx context.Context, of ...population.ID) ([]bookpages.Seen, error) {
 	list, err := n.Seen(ctx, of...)
-	out := make([]stationpages.Seen, len(list))
+	out := make([]bookpages.Seen, len(list))
 	for i, l := range list {
-		out[i] = stationpages.Seen{At: l.At, Actor: l.Actor, Look: l.What}
+		out[i] = bookpages.Seen{At: l.At, Actor: l.Actor, Look: l.What}
 	}
 	return out, err
 }
@@ -104,12 +108,12 @@ func (n *Node) syncNow() {
 }
 
 // pageStatus is the station for the pages.
-func (n *Node) pageStatus() stationpages.Status {
+func (n *Node) pageStatus() pagekit.Status {
 	st := n.Status()
-	s := stationpages.Status{
+	s := pagekit.Status{
 		Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Head: uint64(st.Head), Acked: uint64(st.Acked.Seq), AckedAt: st.Acked.At, AccessHead: uint64(st.AccessHead),
-		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: stationpages.LineNone,
+		Now: st.Now, Trusted: st.Trusted, Today: st.Today, Line: pagekit.LineNone,
 		Full: st.Full, FreeMB: st.Free >> 20, Rebuilding: st.Rebuilding, Checkpoint: uint64(st.Checkpoint), Version: cliout.ReadVersion().Version, Level: n.Store().Level(),
 	}
 	s.FilesWaiting = n.filesWaiting()
@@ -130,13 +134,13 @@ func (n *Node) pageStatus() stationpages.Status {
 			s.Problem = line.LastError.Error()
 		}
 		if line.Stage == spoke.StageStopped || isUnknown(line, s.Acked) {
-			s.Line, s.Stopped = stationpages.LineStopped, stoppedBy(line.LastError)
+			s.Line, s.Stopped = pagekit.LineStopped, stoppedBy(line.LastError)
 		}
 	}
 	if n.delivery().Forgotten() {
-		s.Stopped = stationpages.StoppedForgotten
-		if s.Line != stationpages.LineNone {
-			s.Line = stationpages.LineStopped
+		s.Stopped = pagekit.StoppedForgotten
+		if s.Line != pagekit.LineNone {
+			s.Line = pagekit.LineStopped
 		}
 	}
 	return s

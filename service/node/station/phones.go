@@ -18,7 +18,8 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/slippages"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
@@ -126,7 +127,7 @@ func (n *Node) openPost(slips *slip.Slips) (*phonesync.Post, error) {
 			return offlinebook.Cut(v, offlinebook.Areas{IDs: areas, Health: health, Today: n.Status().Today})
 		},
 		Given: func(ctx context.Context, user uint32, area population.ID) error {
-			return n.looked(ctx, user, stationpages.LookExport+":phone", area)
+			return n.looked(ctx, user, pagekit.LookExport+":phone", area)
 		},
 	})
 }
@@ -246,8 +247,8 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 }
 
 // pages are what the station's pages get.
-func (m *phoneMail) pages() *stationpages.Phones {
-	p := &stationpages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Post().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
+func (m *phoneMail) pages() *slippages.Phones {
+	p := &slippages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Post().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
 	if len(m.n.Config.Hub) > 0 {
 		p.Fetch = m.now
 	}

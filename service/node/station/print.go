@@ -15,7 +15,8 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 )
 
@@ -44,10 +45,10 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 			return code, err
 		}
 		o.Progress = func(done, total int) { report(A0Line{Done: done, Total: total}, false) }
-		sheets, err = stationpages.WriteA0(r.Context(), &out, v, o)
+		sheets, err = bookpages.WriteA0(r.Context(), &out, v, o)
 		return err
 	})
-	if errors.Is(err, stationpages.ErrNoSheets) {
+	if errors.Is(err, bookpages.ErrNoSheets) {
 		err = cliout.Refusedf("no household of the book is meant")
 	}
 	if err != nil {
@@ -60,17 +61,17 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 }
 
 // lookedAtA0 keeps in the access log whose sheets were printed.
-func (n *Node) lookedAtA0(ctx context.Context, o stationpages.A0Options) error {
+func (n *Node) lookedAtA0(ctx context.Context, o bookpages.A0Options) error {
 	switch {
 	case o.Blank > 0:
 		return nil
 	case o.Household != 0:
-		return n.looked(ctx, 0, stationpages.LookPrint, o.Household)
+		return n.looked(ctx, 0, pagekit.LookPrint, o.Household)
 	}
-	return n.looked(ctx, 0, stationpages.LookExport+":a0", 0)
+	return n.looked(ctx, 0, pagekit.LookExport+":a0", 0)
 }
 
-func a0Options(v *register.View, q url.Values) (o stationpages.A0Options, err error) {
+func a0Options(v *register.View, q url.Values) (o bookpages.A0Options, err error) {
 	o.Scope.Hamlet = q.Get("hamlet")
 	if s := q.Get("area"); s != "" {
 		if o.Scope.Area, err = areaNamed(v, s); err != nil {

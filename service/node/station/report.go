@@ -6,7 +6,7 @@ import (
 
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/reportpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -33,7 +33,7 @@ func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 		if err != nil || !asPDF {
 			return err
 		}
-		return stationpages.WriteReport(&paper, v, rep, stationpages.PaperOptions{Place: place, Mark: n.headCode})
+		return reportpages.WriteReport(&paper, v, rep, reportpages.PaperOptions{Place: place, Mark: n.headCode})
 	})
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 )
 
@@ -38,7 +38,7 @@ func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 			return cliout.Usagef("%v, json", err)
 		}
 	}
-	if err := n.looked(r.Context(), 0, stationpages.LookExport+":"+list.Name+":"+q.Get("purpose"), 0); err != nil {
+	if err := n.looked(r.Context(), 0, pagekit.LookExport+":"+list.Name+":"+q.Get("purpose"), 0); err != nil {
 		return err
 	}
 	var found agencylist.Found

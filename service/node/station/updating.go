@@ -21,7 +21,7 @@ type Updating struct {
 	store *update.Store
 
 	mu      sync.Mutex
-	Stage   string // "", checking, fetching; see stationpages.UpdateStatus
+	Stage   string // "", checking, fetching; see adminpages.UpdateStatus
 	percent int
 	Offer   *Offered
 	atHand  *Offered // the province's last offer, while it has no other

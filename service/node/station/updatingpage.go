@@ -4,18 +4,18 @@ import (
 	"context"
 
 	"tramxa/appliance/lib/i18n"
-	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
 
 // status is what the pages show.
-func (u *Updating) status() stationpages.UpdateStatus {
+func (u *Updating) status() adminpages.UpdateStatus {
 	v, err := cliout.ReadBuild()
 	if err != nil {
 		v = cliout.ReadVersion()
 	}
-	out := stationpages.UpdateStatus{Version: v.Version, Commit: v.Commit, Build: v.Build, Trial: u.n.Launcher.Trial()}
+	out := adminpages.UpdateStatus{Version: v.Version, Commit: v.Commit, Build: v.Build, Trial: u.n.Launcher.Trial()}
 	u.mu.Lock()
 	out.Stage, out.Percent = u.Stage, u.percent
 	if u.Offer != nil {

@@ -1,0 +1,69 @@
+//go:build e2e
+
+package localui_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/browsertest"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestFromTheLastSlipToTheLetter: when the slips are in, the signed report and its letter
+// are a few clicks away. The officer's own words in the letter are not counted.
+func TestFromTheLastSlipToTheLetter(t *testing.T) {
+	const mostClicks, mostKeys = 7, 0
+	h := browsertest.Start(t, browsertest.Options{}).Open("")
+	w := pagetest.New(t)
+	commune(w, 1200)
+	w.AddAccount("truongtram")
+	token, _, err := w.Auth.Login(t.Context(), "truongtram", pagetest.Password, "127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	printed := make(chan string, 8) // what went to the printer
+	pages := pagetest.LoggedIn(w.Pages, token, nil)
+	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		pages.ServeHTTP(rw, r)
+		if strings.HasPrefix(rw.Header().Get("Content-Type"), "application/pdf") {
+			printed <- r.URL.Path
+		}
+	}))
+	defer srv.Close()
+	began := time.Now()
+	h.Size(1366, 768)
+	h.Go(srv.URL + "/")
+	h.At("/", "#buoc-sign")
+	h.Click(`#buoc-sign a[href="/thang/khoa?ky=2027-02"]`)
+	h.At("/thang/khoa", "form[action='/thang/khoa'] .main-act")
+	h.Click("form[action='/thang/khoa'] .main-act")
+	h.At("/thang", `a[href^="/thang/cong-van"]`)
+	h.Click(`a[href^="/thang/cong-van"]`)
+	h.At("/thang/cong-van", "form.letter .main-act")
+	h.Click("form.letter .main-act")
+	if at := <-printed; at != "/thang/cong-van" {
+		t.Errorf("%s was printed, not the letter", at)
+	}
+	h.Click(`form.letter a[href="/thang?ky=2027-02"]`)
+	h.At("/thang", `a[href^="/thang.pdf"]`)
+	h.Click(`a[href^="/thang.pdf"]`)
+	if at := <-printed; at != "/thang.pdf" {
+		t.Errorf("%s was printed, not the report", at)
+	}
+	sum := h.Total()
+	t.Logf("%d clicks, %d keys, %v of scripted work", sum.Clicks, sum.Keys+sum.Typed, time.Since(began).Round(100*time.Millisecond))
+	if sum.Clicks > mostClicks || sum.Keys+sum.Typed > mostKeys {
+		t.Errorf("%+v", sum)
+	}
+	w.View(func(v *register.View) {
+		if reports := v.Month(population.MonthPeriod(2027, 2)).Reports; len(reports) != 1 {
+			t.Errorf("%d reports are signed", len(reports))
+		}
+	})
+}

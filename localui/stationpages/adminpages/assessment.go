@@ -1,0 +1,115 @@
+package adminpages
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// assessmentBody is the sheet that the law on personal data asks for: what is processed,
+// for what, and how it is guarded. The program fills in what it knows; people tick the rest
+// on paper once a year.
+type assessmentBody struct {
+	Date  string
+	Facts []pagekit.Fact
+	Asks  []string // what only people can say
+}
+
+// assessmentAsks are the keys of what people look after.
+var assessmentAsks = [...]string{"assess.ask.room", "assess.ask.password", "assess.ask.paper", "assess.ask.stick", "assess.ask.left", "assess.ask.phone", "assess.ask.lists", "assess.ask.told"}
+
+func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	st := s.Status()
+	b := assessmentBody{Date: v.Date(s.Today())}
+	add := func(key, value string) { b.Facts = append(b.Facts, pagekit.Fact{Label: v.Text(key), Value: value}) }
+	add("assess.purpose", v.Text("assess.purpose.text"))
+	add("assess.kinds", v.Text("assess.kinds.text"))
+	err := s.View(r.Context(), func(book *register.View) error {
+		persons := 0
+		err := book.Persons(func(p *population.Person) bool {
+			if p.Active() {
+				persons++
+			}
+			return true
+		})
+		add("assess.persons", v.Num(persons))
+		add("assess.users", usersByRole(v.Words, book))
+		add("assess.cases", s.casesOfTheYear(v.Words, book))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	add("assess.at_rest", v.Text("assess.at_rest.text"))
+	add("assess.log", v.Text("assess.log.text", "n", v.Num(st.AccessHead)))
+	if s.Care.Backups != nil {
+		add("assess.copies", copiesInWords(v.Words, s.Care.Backups(), st.Now))
+	}
+	add("assess.version", st.Version)
+	if s.Care.Warnings != nil {
+		var texts []string
+		for _, warning := range s.Care.Warnings() {
+			texts = append(texts, warning.Text.In(v.Lang))
+		}
+		if len(texts) == 0 {
+			texts = []string{v.Text("assess.no_warning")}
+		}
+		add("assess.warnings", strings.Join(texts, " · "))
+	}
+	for _, key := range assessmentAsks {
+		b.Asks = append(b.Asks, v.Text(key))
+	}
+	return s.Show(w, v, http.StatusOK, "assessment", v.Text("assess.title"), b)
+}
+
+func usersByRole(w localui.Words, book *register.View) string {
+	var parts []string
+	for _, r := range []population.Role{population.RoleHead, population.RoleOfficer, population.RoleCollaborator, population.RoleAuditor, population.RoleTechnician} {
+		n := 0
+		for _, u := range book.Users() {
+			if u.Role == r && !u.Disabled {
+				n++
+			}
+		}
+		if n > 0 {
+			parts = append(parts, pagekit.RoleName(w, r)+": "+w.Num(n))
+		}
+	}
+	return strings.Join(parts, " · ")
+}
+
+// casesOfTheYear counts the requests and incidents of the last twelve months.
+func (s *Pages) casesOfTheYear(w localui.Words, book *register.View) string {
+	requests, incidents, late := 0, 0, 0
+	for _, c := range book.Cases() {
+		if s.Today().Days()-c.Steps[0].Entry.When().Days() > 365 {
+			continue
+		}
+		switch c.What {
+		case caseRequest:
+			requests++
+		case caseIncident:
+			incidents++
+		}
+		if s.caseLine(book, c).Late {
+			late++
+		}
+	}
+	return w.Text("assess.cases.text", "requests", w.Num(requests), "incidents", w.Num(incidents), "late", w.Num(late))
+}
+
+func copiesInWords(w localui.Words, st BackupStatus, now time.Time) string {
+	var parts []string
+	for _, l := range Backups(w, st, now).Lines {
+		parts = append(parts, l.Name+": "+l.When+" ("+l.Text+")")
+	}
+	if len(parts) == 0 {
+		return w.Text("never")
+	}
+	return strings.Join(parts, " · ")
+}

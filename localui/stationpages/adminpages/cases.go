@@ -1,0 +1,209 @@
+package adminpages
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+func (s *Pages) caseRoutes() {
+	s.Handle("GET "+pagekit.CasesPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		person, _ := population.ParseID(r.URL.Query().Get("nguoi"))
+		return s.casesShow(w, r, v, casesBody{Person: person})
+	})
+	s.Handle("POST "+pagekit.CasesPath, pagekit.RolesWrite, s.caseNote)
+	s.Handle("GET "+pagekit.CasesPath+"/kiem-tra", pagekit.RolesWrite, s.assessment)
+}
+
+// Codes of what a case is (codelist.Case) and of the step that begins and ends it
+// (codelist.CaseStep).
+const (
+	caseRequest  population.Code = 1
+	caseIncident population.Code = 2
+
+	stepReceived population.Code = 1
+	stepRefused  population.Code = 3
+	stepClosed   population.Code = 5
+)
+
+// dueAfter is by when a step must be followed by the next: a request is answered within
+// two working days, and the ministry hears of an incident within 72 hours.
+func dueAfter(what, step population.Code, date population.Date, province calendar.Calendar) population.Date {
+	if step != stepReceived {
+		return population.Date{}
+	}
+	switch what {
+	case caseRequest:
+		return province.After(date, 2)
+	case caseIncident:
+		return date.AddDays(3)
+	}
+	return population.Date{}
+}
+
+// casesBody is the page of the registers that the law on personal data asks for.
+type casesBody struct {
+	Cases  []caseLine
+	Whats  []localui.OptionView
+	Steps  []localui.OptionView
+	Today  string
+	Key    string
+	Person population.ID // whom a new case is about; 0: nobody of the book
+	Name   string
+	Text   string // as typed
+	Wrong  string
+}
+
+type caseLine struct {
+	Number uint32
+	What   population.Code
+	Person *localui.Link
+	Sheet  string // the extract for the person
+	Due    population.Date
+	Late   bool
+	Open   bool
+	Steps  []caseStep
+}
+
+type caseStep struct {
+	Date population.Date
+	Step population.Code
+	Text string
+}
+
+func (s *Pages) casesShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b casesBody) error {
+	var err error
+	if b.Key, err = s.NewFormKey(v); err != nil {
+		return err
+	}
+	b.Today = s.Today().Vi()
+	b.Whats = pagekit.CodeOptions(v.Words, codelist.Case)
+	b.Steps = pagekit.CodeOptions(v.Words, codelist.CaseStep)[1:] // it was received already
+	err = s.View(r.Context(), func(book *register.View) error {
+		for _, c := range book.Cases() {
+			b.Cases = append(b.Cases, s.caseLine(book, c))
+		}
+		if p := book.Person(b.Person); b.Person != 0 && p != nil {
+			b.Name = p.Name
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	slices.Reverse(b.Cases)
+	slices.SortStableFunc(b.Cases, func(a, c caseLine) int { return openFirst(a) - openFirst(c) })
+	status := http.StatusOK
+	if b.Wrong != "" {
+		status = http.StatusUnprocessableEntity
+	}
+	return s.Show(w, v, status, "cases", v.Text("cases.title"), b)
+}
+
+func openFirst(c caseLine) int {
+	if c.Open {
+		return 0
+	}
+	return 1
+}
+
+func (s *Pages) caseLine(book *register.View, c population.Case) caseLine {
+	l := caseLine{Number: c.Number, What: c.What, Due: c.Due}
+	for _, at := range c.Steps {
+		e := at.Entry.(population.CaseNoted)
+		l.Steps = append(l.Steps, caseStep{e.Date, e.Step, e.Text})
+		l.Open = e.Step != stepClosed && e.Step != stepRefused
+	}
+	l.Late = l.Open && !c.Due.IsZero() && c.Due.Days() < s.Today().Days()
+	if p := book.Person(c.Person); c.Person != 0 && p != nil {
+		l.Person = &localui.Link{Href: "/nguoi/" + c.Person.String(), Label: p.Name}
+		l.Sheet = "/nguoi/" + c.Person.String() + "/trich-luc"
+	}
+	return l
+}
+
+// caseNote writes a step of a case; without a number it opens one.
+func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	key, err := registrar.ParseKey(r.PostForm.Get("key"))
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	e := population.CaseNoted{What: codeIn(r, "viec"), Step: codeIn(r, "buoc"), Text: strings.TrimSpace(r.PostForm.Get("noi-dung"))}
+	e.Person, _ = population.ParseID(r.PostForm.Get("nguoi"))
+	b := casesBody{Person: e.Person, Text: e.Text}
+	if e.Date, err = population.ParseViDate(r.PostForm.Get("ngay")); err != nil || !e.Date.Exact() || e.Date.Days() > s.Today().Days() {
+		b.Wrong = v.Text("cases.date_wrong")
+		return s.casesShow(w, r, v, b)
+	}
+	if e.Text == "" {
+		b.Wrong = v.Text("cases.text_wrong")
+		return s.casesShow(w, r, v, b)
+	}
+	number, _ := strconv.ParseUint(r.PostForm.Get("so"), 10, 32)
+	written := false // by the first of two clicks
+	err = s.View(r.Context(), func(book *register.View) error {
+		if _, written = book.Repeat(key.Device, key.Seq); written {
+			return nil
+		}
+		cases := book.Cases()
+		if number == 0 {
+			e.Number, e.Step = 1, stepReceived
+			if n := len(cases); n > 0 {
+				e.Number = cases[n-1].Number + 1
+			}
+			return nil
+		}
+		at := slices.IndexFunc(cases, func(c population.Case) bool { return uint64(c.Number) == number })
+		if at < 0 {
+			return localui.ErrNotFound
+		}
+		e.Number, e.What = cases[at].Number, cases[at].What
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if written {
+		http.Redirect(w, r, pagekit.CasesPath, http.StatusSeeOther)
+		return nil
+	}
+	e.Due = dueAfter(e.What, e.Step, e.Date, s.Calendar())
+	a, err := s.Record(r, v, e)
+	if err != nil {
+		return err
+	}
+	if a.Status != registrar.StatusRecorded {
+		return localui.ErrBadInput // a list of the form was left out
+	}
+	http.Redirect(w, r, pagekit.CasesPath, http.StatusSeeOther)
+	return nil
+}
+
+func codeIn(r *http.Request, name string) population.Code {
+	n, _ := strconv.ParseUint(r.PostForm.Get(name), 10, 8)
+	return population.Code(n)
+}
+
+// CaseTodos are the requests and incidents whose time is running.
+func (s *Pages) CaseTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	n, late := 0, false
+	for _, c := range book.Cases() {
+		if l := s.caseLine(book, c); l.Open && !l.Due.IsZero() {
+			n++
+			late = late || l.Late
+		}
+	}
+	if n == 0 {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("cases.todo", "n", strconv.Itoa(n)), Href: pagekit.CasesPath, Warn: late}}, nil
+}

@@ -1,0 +1,61 @@
+package adminpages_test
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestWhoAsksForHerData: a request is written down with the day by which it is answered,
+// the extract has what the book says and who looked, and a step closes the case.
+func TestWhoAsksForHerData(t *testing.T) {
+	var w *pagetest.Station
+	w = pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
+		o.Seen = func(_ context.Context, of ...population.ID) (list []bookpages.Seen, err error) {
+			for _, look := range w.AccessLog { // as the access log of the world keeps them
+				what, id, _ := strings.Cut(look, " ")
+				for _, wanted := range of {
+					if id == wanted.String() {
+						list = append(list, bookpages.Seen{At: pagetest.Start, Actor: 2, Look: what})
+					}
+				}
+			}
+			return list, nil
+		}
+	}).WithUsers()
+	ids := w.AddFamily()
+	w.MustRecord(2, population.ContraceptionStarted{Person: ids[2], Method: 5, How: 1, Date: pagetest.Day(2027, 2, 3)})
+	b := w.Login("nam")
+	b.Get("/nguoi/" + ids[2].String()).Is(http.StatusOK).Has("/trich-luc")
+	b.Get("/nguoi/"+ids[2].String()+"/trich-luc").Is(http.StatusOK).Has("Trần Thị Bình", "Thuốc uống tránh thai", "Ai đã xem", "Trang của người này", "Trần Văn Nam")
+	w.Login("kiem").Get("/nguoi/" + ids[2].String() + "/trich-luc").Is(http.StatusForbidden)
+
+	page := b.Get("/ho-so-du-lieu?nguoi=" + ids[2].String()).Is(http.StatusOK).Has("Trần Thị Bình")
+	form := page.Hidden()
+	form.Set("viec", "1")
+	form.Set("ngay", "19/03/2027") // a Friday
+	b.Post("/ho-so-du-lieu", form).Is(http.StatusUnprocessableEntity).Has("Hãy ghi nội dung")
+	form.Set("noi-dung", "Hỏi sổ ghi gì về mình <script>")
+	late := url.Values{"key": form["key"], "viec": {"1"}, "ngay": {"21/03/2027"}, "noi-dung": {"ngày mai"}}
+	b.Post("/ho-so-du-lieu", late).Is(http.StatusUnprocessableEntity).Has("không sau hôm nay", "ngày mai")
+	b.Post("/ho-so-du-lieu", form).Is(http.StatusOK)
+	b.Post("/ho-so-du-lieu", form).Is(http.StatusOK) // a double click
+	page = b.Get("/ho-so-du-lieu").Is(http.StatusOK).Has("Số 1: Yêu cầu về dữ liệu cá nhân", "Trả lời trước hết ngày 23/03/2027", "&lt;script&gt;")
+	if strings.Contains(page.Body, "Số 2:") {
+		t.Error("a double click has made two cases")
+	}
+	b.Get("/").Is(http.StatusOK).Has("Việc về dữ liệu cá nhân cần trả lời đúng hạn: 1")
+	b.Post("/ho-so-du-lieu", url.Values{"key": {page.Hidden().Get("key")}, "so": {"1"}, "buoc": {"5"}, "ngay": {"20/03/2027"}, "noi-dung": {"Đã đưa trích lục"}})
+	b.Get("/ho-so-du-lieu").Is(http.StatusOK).Has("Đã xong", "Đã đưa trích lục")
+	if home := b.Get("/"); strings.Contains(home.Body, "cần trả lời đúng hạn") {
+		t.Error("a case that is closed still waits")
+	}
+	b.Get("/ho-so-du-lieu/kiem-tra").Is(http.StatusOK).Has("1 yêu cầu, 0 sự cố, 0 việc quá hạn", "Viên chức dân số: 1", "Người đã nghỉ việc")
+}

@@ -1,0 +1,177 @@
+package adminpages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// Clock is the station's clock as the pages need it.
+type Clock struct {
+	Status  func() clock.Status
+	Confirm func(time.Time) error
+}
+
+func (s *Pages) clockRoutes() {
+	if s.Clock == nil {
+		return
+	}
+	s.latest.Query = s.findLatest
+	s.Handle("GET "+pagekit.ClockPath, nil, s.clockPage)
+	s.Handle("POST "+pagekit.ClockPath, rolesLine, s.clockPost)
+}
+
+func formatTime(t time.Time) string { return t.In(clock.Country).Format("15:04 02/01/2006") }
+
+// ClockAlert is the line above every page while the clock is doubted or differs from the hub's.
+func (s *Pages) ClockAlert(v *localui.Visit) localui.Link {
+	if s.Clock == nil {
+		return localui.Link{}
+	}
+	switch c := s.Clock.Status(); {
+	case c.Doubt != "":
+		return localui.Link{Href: pagekit.ClockPath, Label: v.Text("clock.alert", "system", formatTime(c.Wall))}
+	case !c.Hub.IsZero():
+		return localui.Link{Href: pagekit.ClockPath, Label: v.Text("clock.alert.hub", "hub", formatTime(c.Hub))}
+	}
+	return localui.Link{}
+}
+
+type clockBody struct {
+	Doubt               string
+	Time, System, Floor string
+	Hub                 string
+	CanSet, CanConfirm  bool
+	Shown               int64 // the system clock that the confirm button names, in Unix seconds
+	Date, Hour, Error   string
+	Closed              string // the last closed month, if it has not ended
+	Future              []localui.Link
+}
+
+func (s *Pages) clockPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.clockShow(w, r, v, http.StatusOK, clockBody{})
+}
+
+func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b clockBody) error {
+	c := s.Clock.Status()
+	b.Doubt, b.Time, b.System, b.Floor, b.Shown = string(c.Doubt), formatTime(c.Time), formatTime(c.Wall), formatTime(c.Floor), c.Wall.Unix()
+	b.CanSet = slices.Contains(rolesLine, v.User.Role)
+	b.CanConfirm = b.CanSet && c.Wall.After(clock.Earliest) && (c.Doubt != "" || !clock.Agree(c.Wall, c.Time))
+	if !c.Hub.IsZero() {
+		b.Hub = formatTime(c.Hub)
+	}
+	if pagekit.MayWrite(v.User) && c.Doubt == "" {
+		latest, _, _ := s.latest.Get(s.Status().Head, true)
+		for _, e := range s.inFuture(latest) {
+			b.Future = append(b.Future, localui.Link{Href: fmt.Sprint("/da-luu/", e.seq), Label: v.Text("kind."+e.kind.String()) + " · " + v.Date(e.day)})
+		}
+		err := s.View(r.Context(), func(book *register.View) error {
+			if last := book.LastClosed(); last >= s.ThisMonth() {
+				b.Closed = v.Text("clock.closed", "period", v.Period(last), "next", v.Period(last.Next()))
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	p := s.Page(v, v.Text("clock.title"), b)
+	p.Alert = localui.Link{}
+	return s.Write(w, status, "clock", p)
+}
+
+func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f, wall := r.PostForm, s.Clock.Status().Wall
+	b := clockBody{Date: localui.CleanLine(f.Get("ngay")), Hour: localui.CleanLine(f.Get("gio"))}
+	t := wall
+	if f.Has("dung") { // the button confirms the time that it showed, not a later jump
+		if shown, err := strconv.ParseInt(f.Get("dung"), 10, 64); err != nil || !clock.Agree(wall, time.Unix(shown, 0)) {
+			b.Error = v.Text("clock.changed")
+		}
+	} else {
+		day, err := population.ParseViDate(b.Date)
+		hour, minute, ok := localui.ParseTimeOfDay(b.Hour)
+		if err != nil || !day.Exact() || !ok {
+			b.Error = v.Text("clock.unreadable")
+		}
+		t = time.Date(int(day.Year), time.Month(day.Month), int(day.Day), hour, minute, 0, 0, clock.Country)
+	}
+	if b.Error == "" {
+		if err := s.Clock.Confirm(t); errors.Is(err, clock.ErrImplausible) {
+			b.Error = v.Text("clock.implausible")
+		} else if err != nil {
+			return err
+		}
+	}
+	if b.Error != "" {
+		return s.clockShow(w, r, v, http.StatusUnprocessableEntity, b)
+	}
+	http.Redirect(w, r, pagekit.ClockPath, http.StatusSeeOther)
+	return nil
+}
+
+// datedEntry is an entry with the first day on which it has happened and counts.
+type datedEntry struct {
+	seq  uint64
+	kind population.Kind
+	day  population.Date
+}
+
+// findLatest returns the entries with the latest days among the newest records. The result
+// does not depend on the clock, so it stays valid when the clock is corrected.
+func (s *Pages) findLatest(ctx context.Context) (list []datedEntry, at uint64, err error) {
+	const scanned, kept = 3000, 200
+	err = s.View(ctx, func(book *register.View) error {
+		at = uint64(book.Applied())
+		for seq := at; seq > 0 && seq+scanned > at; seq-- {
+			e, live := book.Entry(seq)
+			if e == nil || !live || e.Counted() == 0 {
+				continue
+			}
+			day := e.Counted().First()
+			if !e.When().IsZero() {
+				day = e.When().First()
+			}
+			list = append(list, datedEntry{seq, e.Kind(), day})
+		}
+		return nil
+	})
+	slices.SortStableFunc(list, func(a, b datedEntry) int { return cmp.Compare(b.day.Days(), a.day.Days()) })
+	return slices.Clone(list[:min(len(list), kept)]), at, err
+}
+
+// inFuture returns the entries of a result of findLatest that are dated after today.
+func (s *Pages) inFuture(latest []datedEntry) []datedEntry {
+	today := s.Today().Days()
+	if i := slices.IndexFunc(latest, func(e datedEntry) bool { return e.day.Days() <= today }); i >= 0 {
+		return latest[:i]
+	}
+	return latest
+}
+
+// ClockTodos is the to-do line for what was entered under a clock that was ahead.
+// Such entries are missing from the month in which they happened.
+func (s *Pages) ClockTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
+	st := s.Status()
+	if s.Clock == nil || !st.Trusted {
+		return nil, nil
+	}
+	if n := len(s.inFuture(s.latest.Peek(st.Head))); n > 0 {
+		lines = append(lines, pagekit.Todo{Text: v.Text("clock.todo", "n", v.Num(n)), Href: pagekit.ClockPath, Warn: true})
+	}
+	if last := book.LastClosed(); last >= s.ThisMonth() {
+		lines = append(lines, pagekit.Todo{Text: v.Text("clock.closed", "period", v.Period(last), "next", v.Period(last.Next())), Href: pagekit.ClockPath, Warn: true})
+	}
+	return lines, nil
+}

@@ -1,0 +1,124 @@
+package adminpages
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/courier"
+	"tramxa/replication/spoke"
+)
+
+// Courier writes what waits for the province in a file, and takes the province's answer.
+type Courier interface {
+	Export(ctx context.Context, to io.Writer) (records uint64, err error)
+	// Import also takes a file that a replaced PC wrote for the province, and then returns a LateFile.
+	Import(ctx context.Context, file []byte) (*LateFile, error)
+}
+
+// LateFile is the result of importing a replaced PC's file.
+type LateFile struct {
+	Records int `json:"records"` // that this journal lacked
+	Left    int `json:"left"`    // commands that wait in Options.Left
+
+	// Each command in those records is counted in one of these fields.
+	Recorded    int `json:"recorded"`     // recorded again by this import
+	Present     int `json:"present"`      // already in the book
+	NotRecorded int `json:"not_recorded"` // listed in Options.Left
+}
+
+// lateCounts formats Recorded, Present and NotRecorded for the redirect after an import.
+const lateCounts = "%d,%d,%d"
+
+func (s *Pages) courierRoutes() {
+	if s.Courier == nil {
+		return
+	}
+	roles := []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
+	s.Handle("GET "+pagekit.CourierPath, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		b := courierBody{Done: r.URL.Query().Get("xong") != ""}
+		var late LateFile
+		if _, err := fmt.Sscanf(r.URL.Query().Get("may-cu"), lateCounts, &late.Recorded, &late.Present, &late.NotRecorded); err == nil {
+			b.Late = &late
+		}
+		return s.courierShow(w, v, http.StatusOK, b)
+	})
+	s.Handle("POST "+pagekit.CourierPath, roles, s.courierFile)
+	s.Handle("POST "+localui.AnswerAt, roles, s.courierAnswer)
+}
+
+type courierBody struct {
+	pagekit.Status
+	Waiting uint64
+	Done    bool
+	Late    *LateFile
+	Wrong   string
+}
+
+func (s *Pages) courierShow(w http.ResponseWriter, v *localui.Visit, status int, b courierBody) error {
+	st := s.Status()
+	b.Status, b.Waiting = st, st.Unsent()
+	return s.Show(w, v, status, "courier", v.Text("courier.title"), b)
+}
+
+// courierFile sends the file that is carried to the province.
+func (s *Pages) courierFile(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	var b bytes.Buffer
+	if _, err := s.Courier.Export(r.Context(), &b); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="tram-%d-gui-tinh%s"`, s.Status().Station, courier.Extension))
+	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
+	_, _ = b.WriteTo(w)
+	return nil
+}
+
+func (s *Pages) courierAnswer(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	file, err := pagekit.ReadUpload(r, courier.MaxFile)
+	if err == nil && file == nil {
+		return s.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("courier.none")})
+	}
+	var late *LateFile
+	if err == nil {
+		late, err = s.Courier.Import(r.Context(), file)
+	}
+	if err == nil {
+		done := "?xong=1"
+		if late != nil {
+			done = "?may-cu=" + fmt.Sprintf(lateCounts, late.Recorded, late.Present, late.NotRecorded)
+		}
+		http.Redirect(w, r, pagekit.CourierPath+done, http.StatusSeeOther)
+		return nil
+	}
+	key := courierProblem(err)
+	if key == "" {
+		return err
+	}
+	return s.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text(key)})
+}
+
+// courierProblem says why an answer is not taken, if that lies in the file or in what the
+// province said; "" otherwise.
+func courierProblem(err error) string {
+	for _, known := range []struct {
+		err error
+		key string
+	}{
+		{spoke.ErrNoAnswer, "courier.own"}, {courier.ErrNotCourier, "courier.other"}, {courier.ErrNewer, "courier.newer"},
+		{courier.ErrCut, "courier.cut"}, {courier.ErrAltered, "courier.altered"}, {spoke.ErrOutdated, "courier.outdated"}, {spoke.ErrReplaced, "sync.replaced"},
+		{spoke.ErrFenced, "courier.stopped"}, {spoke.ErrForked, "courier.behind"}, {spoke.ErrRewound, "courier.behind"}, {spoke.ErrUnregistered, "courier.unknown"},
+	} {
+		if errors.Is(err, known.err) {
+			return known.key
+		}
+	}
+	return ""
+}

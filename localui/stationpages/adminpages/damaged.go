@@ -1,0 +1,226 @@
+package adminpages
+
+import (
+	"encoding/hex"
+	"errors"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/store/inventory"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// damagedAt is the page that lists the stored items that are damaged or missing.
+const damagedAt = "/tep-hong"
+
+// maxDamagedLines bounds the page when a whole folder is lost.
+const maxDamagedLines = 200
+
+type damagedBody struct {
+	Note, NoteClass string
+	Lines           []damagedLine
+	More            int
+}
+
+type damagedLine struct {
+	Name, Title, Href string
+	Fault, Advice     string
+	Accept            string // label of the button that accepts the loss; "" if there is none
+}
+
+func (s *Pages) damagedRoutes() {
+	if s.Care.Inventory == nil {
+		return
+	}
+	s.Handle("GET "+damagedAt, rolesLine, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return s.showDamaged(w, r, v, http.StatusOK, damagedBody{})
+	})
+	s.Handle("POST "+damagedAt, rolesLine, s.damagedPost)
+}
+
+// problems returns the items that are known not to be whole.
+func (s *Pages) problems() inventory.Problems {
+	if s.Care.Inventory == nil {
+		return nil
+	}
+	return s.Care.Inventory.Problems()
+}
+
+// IsDamaged verifies the named item and reports whether it is a problem.
+func (s *Pages) IsDamaged(name string) bool {
+	if s.Care.Inventory != nil {
+		s.Care.Inventory.Suspect(name)
+	}
+	return slices.ContainsFunc(s.problems(), func(p inventory.Problem) bool { return p.Name == name })
+}
+
+// itemsCheck is the inventory's row in the table of checks.
+func (s *Pages) itemsCheck(v *localui.Visit) []localui.Check {
+	if s.Care.Inventory == nil {
+		return nil
+	}
+	c := localui.Check{Label: v.Text("damaged.check"), Class: "good", Sign: "✓", Text: v.Text("damaged.none")}
+	if n := len(s.problems()); n > 0 {
+		c.Class, c.Sign, c.Text = "bad", "✕", v.Text("damaged.todo", "n", n)
+		if slices.Contains(rolesLine, v.User.Role) {
+			c.Href = damagedAt
+		}
+	}
+	return []localui.Check{c}
+}
+
+func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	if n := len(s.problems()); n > 0 {
+		return []pagekit.Todo{{Text: v.Text("damaged.todo", "n", n), Href: damagedAt, Warn: true}}, nil
+	}
+	return nil, nil
+}
+
+// OrDamaged wraps a handler of a slip, so that a slip that cannot be read leads to the page
+// that says what to do.
+func (s *Pages) OrDamaged(h localui.Handler) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		err := h(w, r, v)
+		if !errors.Is(err, slip.ErrDamaged) || s.Care.Inventory == nil {
+			return err
+		}
+		s.Log.Error("localui: a slip cannot be read", "error", err)
+		b := damagedBody{Note: v.Text("damaged.slip"), NoteClass: "bad"}
+		if r.Method == http.MethodPost {
+			b.Note = v.Text("damaged.slip_post")
+		}
+		return s.showDamaged(w, r, v, http.StatusConflict, b)
+	}
+}
+
+func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	before := len(s.problems())
+	switch name := r.PostForm.Get("tep"); r.PostForm.Get("viec") {
+	case "lay-lai":
+		if err := s.Care.RepairItems(r.Context()); err != nil {
+			return err
+		}
+		left := len(s.problems())
+		b := damagedBody{Note: v.Text("damaged.repaired", "n", max(before-left, 0)), NoteClass: "good"}
+		if left > 0 {
+			b.Note, b.NoteClass = v.Text("damaged.not_repaired", "n", max(before-left, 0), "left", left), "warn"
+		}
+		return s.showDamaged(w, r, v, http.StatusOK, b)
+	case "chap-nhan":
+		if k := inventory.KindOf(name); !k.Managed() || !k.Backup {
+			return localui.ErrBadInput
+		}
+		if !pagekit.MayWrite(v.User) {
+			return localui.ErrForbidden
+		}
+		if err := s.Care.Inventory.Accept(name); err != nil {
+			return err
+		}
+		s.Log.Warn("localui: the loss of a stored item is accepted", "item", name, "user", v.User.Number)
+		to := damagedAt
+		if k, ok := slip.ParseName(path.Base(name)); ok {
+			to = pagekit.SlipURL(k)
+		}
+		http.Redirect(w, r, to, http.StatusSeeOther)
+		return nil
+	}
+	return localui.ErrBadInput
+}
+
+func (s *Pages) showDamaged(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b damagedBody) error {
+	list := s.problems()
+	slices.Reverse(list) // the newest slips first
+	b.More = max(len(list)-maxDamagedLines, 0)
+	err := s.View(r.Context(), func(book *register.View) error {
+		for _, p := range list[:len(list)-b.More] {
+			b.Lines = append(b.Lines, s.damagedLine(v, book, p))
+		}
+		return book.Err()
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, status, "damaged", v.Text("damaged.title"), b)
+}
+
+// damagedKinds maps the ID of a durable kind to the keys of its name and of the advice for
+// a loss that no copy repairs.
+var damagedKinds = map[string][2]string{
+	inventory.Slip:         {"damaged.kind.slip", "damaged.advice.slip"},
+	inventory.SignedPDF:    {"damaged.kind.pdf", "damaged.advice.pdf"},
+	inventory.CoverLetter:  {"damaged.kind.letter", "damaged.advice.letter"},
+	inventory.HamletPoints: {"damaged.kind.points", "damaged.advice.points"},
+	inventory.Phone:        {"damaged.kind.phone", "damaged.advice.phone"},
+	"notices":              {"damaged.kind.notices", "damaged.advice.notices"},
+	"import-mappings":      {"damaged.kind.imports", "damaged.advice.imports"},
+	"accounts":             {"damaged.kind.accounts", "damaged.advice.technician"},
+	"sealed-keys":          {"damaged.kind.keys", "damaged.advice.technician"},
+}
+
+var damagedFaults = map[inventory.Fault]string{
+	inventory.Damaged: "damaged.fault.damaged", inventory.Missing: "damaged.fault.missing", inventory.Incomplete: "damaged.fault.incomplete",
+}
+
+// damagedLine describes a problem in the officer's words.
+func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.Problem) damagedLine {
+	keys, ok := damagedKinds[p.Kind]
+	if !ok {
+		keys = [2]string{"damaged.kind.other", "damaged.advice.technician"}
+	}
+	l := damagedLine{Name: p.Name, Title: v.Text(keys[0]), Advice: v.Text(keys[1]), Fault: v.Text(damagedFaults[p.Fault])}
+	if pagekit.MayWrite(v.User) && inventory.KindOf(p.Name).Backup {
+		l.Accept = v.Text("damaged.accept")
+	}
+	base := path.Base(p.Name)
+	switch p.Kind {
+	case inventory.Slip:
+		if k, ok := slip.ParseName(base); ok {
+			l.Title += ": " + v.Period(k.Month) + ", " + pagekit.AreaNameOn(v.Words, book, k.Area, k.Month.Last())
+			if p.Fault == inventory.Incomplete {
+				l.Href = pagekit.SlipURL(k)
+			}
+		}
+	case inventory.SignedPDF:
+		if d, ok := documentOf(book, base, s.ThisMonth()); ok {
+			l.Title += ": " + v.Period(d.Period) + ", " + d.Name
+			l.Href = pagekit.ReportURL(report.Months{From: d.Period, To: d.Period}, "") + "#ban-ky"
+		}
+	case inventory.CoverLetter:
+		var m report.Months
+		from, to, _ := strings.Cut(strings.TrimPrefix(base, inventory.LetterPrefix), "_")
+		if m.From.UnmarshalText([]byte(from)) == nil && m.To.UnmarshalText([]byte(to)) == nil {
+			l.Title, l.Href = l.Title+": "+reports.MonthsName(v.Words, m), pagekit.LetterURL(m)
+		}
+	case inventory.HamletPoints:
+		l.Href = pagekit.PointsPath
+	}
+	if !pagekit.MayWrite(v.User) {
+		l.Href = ""
+	}
+	return l
+}
+
+// documentOf finds the kept document with the given digest in the thirty years up to now.
+func documentOf(book *register.View, digest string, now population.Period) (population.KeptDocument, bool) {
+	for p := now; p > now-30*12; p-- {
+		for _, d := range book.Month(p).Documents {
+			if hex.EncodeToString(d.Digest) == digest {
+				return d, true
+			}
+		}
+	}
+	return population.KeptDocument{}, false
+}
+
+// ShowDamagedPDF answers a request for a signed PDF that is damaged.
+func (s *Pages) ShowDamagedPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.showDamaged(w, r, v, http.StatusConflict, damagedBody{Note: v.Text("damaged.pdf"), NoteClass: "bad"})
+}

@@ -1,0 +1,70 @@
+package adminpages
+
+import (
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// FinalizeTodos is the home page's reminder.
+func (s *Pages) FinalizeTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	if s.FinalizeState() == pagekit.FinalizeDone {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("finalize.todo"), Href: pagekit.FinalizePath}}, nil
+}
+
+type finalizeBody struct {
+	Blocked  bool     // the user asked for a feature above the level
+	Unsaved  bool     // and submitted a form
+	Wait     string   // "" when the update is finalized
+	Features []string // unavailable until then
+	Button   string   // label; "" if the user cannot finalize
+	Ready    bool
+	Error    string
+}
+
+func (s *Pages) finalizePage(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
+	return s.finalizeShow(w, v, http.StatusOK, finalizeBody{})
+}
+
+func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int, b finalizeBody) error {
+	state := s.FinalizeState()
+	if state != pagekit.FinalizeDone || b.Blocked {
+		b.Wait, b.Ready = s.LevelNote(v.Words), state == pagekit.FinalizeReady
+		if !s.CanRecord(population.KindReportSigned) {
+			b.Features = append(b.Features, v.Text("finalize.level2"))
+		}
+		b.Features = append(b.Features, v.Text("finalize.level5"))
+	}
+	if s.Care.Finalize != nil && slices.Contains(rolesCare, v.User.Role) {
+		switch state {
+		case pagekit.FinalizeReady:
+			b.Button = v.Text("finalize.title")
+		case pagekit.FinalizeContact, pagekit.FinalizeHub:
+			b.Ready, b.Button = true, v.Text("finalize.ask_hub")
+		}
+	}
+	return s.Show(w, v, status, "finalize", v.Text("finalize.title"), b)
+}
+
+func (s *Pages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Care.Finalize == nil {
+		return localui.ErrNotFound
+	}
+	if err := s.Care.Finalize(r.Context()); err != nil {
+		s.Log.Warn("localui: finalize", "error", err)
+		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: sentence(v.Words, err)})
+	}
+	http.Redirect(w, r, pagekit.FinalizePath, http.StatusSeeOther)
+	return nil
+}
+
+// BlockedPage answers a request for a feature above the station's data level.
+func (s *Pages) BlockedPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.finalizeShow(w, v, http.StatusConflict, finalizeBody{Blocked: true, Unsaved: r.Method == http.MethodPost})
+}

@@ -1,0 +1,49 @@
+package adminpages_test
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+func TestFinalizePage(t *testing.T) {
+	state := pagekit.FinalizeHub
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Care.FinalizeState = func() pagekit.FinalizeState { return state }
+		o.Care.Finalize = func(context.Context) error {
+			if state != pagekit.FinalizeReady {
+				return i18n.NewError("Tỉnh chưa xong.", "")
+			}
+			state = pagekit.FinalizeDone
+			return w.App.Store().Raise(register.Newest())
+		}
+	}).WithUsers()
+	officer, head := w.Login("nam"), w.Login("huong")
+
+	officer.Get("/").Is(http.StatusOK).Has(`href="/hoan-tat"`)
+	officer.Get("/hoan-tat").Is(http.StatusOK).Has("Đang chờ tỉnh")
+	head.Get("/thon/"+population.NewID(12, 1).String()).Is(http.StatusConflict).Has("chưa hoàn tất cập nhật", "Đang chờ tỉnh")
+	head.Post("/hoan-tat", url.Values{}).Is(http.StatusUnprocessableEntity).Has("Chưa hoàn tất.", "Tỉnh chưa xong.")
+
+	state = pagekit.FinalizeReady
+	if page := officer.Get("/hoan-tat").Has("Trưởng trạm hoặc kỹ thuật viên"); strings.Contains(page.Body, `action="/hoan-tat"`) {
+		t.Error("an officer is offered the button")
+	}
+	officer.Post("/hoan-tat", url.Values{}).Is(http.StatusForbidden)
+	head.Get("/ky-thuat").Has(`href="/hoan-tat"`)
+	head.Get("/hoan-tat").Has(`action="/hoan-tat"`, "không quay về phiên bản trước")
+	head.Post("/hoan-tat", url.Values{})
+	head.Get("/hoan-tat").Has("Đã hoàn tất cập nhật")
+	if strings.Contains(officer.Get("/").Body, "/hoan-tat") {
+		t.Error("the home page still asks to finalize")
+	}
+}

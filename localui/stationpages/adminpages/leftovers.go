@@ -1,0 +1,111 @@
+package adminpages
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// Left is a command that was recorded on this machine before it took a lost one's place,
+// and that the book does not take: it knows it already, or people must decide.
+type Left struct {
+	At     time.Time
+	Unsure bool // the clock could not be trusted
+	Actor  uint32
+	Entry  population.Entry // the first that it wrote
+	Why    []rules.Finding  // none: only people can decide it
+	Slip   bool             // a row of a slip, which can be approved again
+
+	Imported bool   // written by an import, which can be repeated
+	File     string // the imported file
+	Area     uint32 // number of the area in which Entry opens a household; the book may lack that area
+}
+
+// Leftovers are kept by the station until somebody has seen to all of them.
+type Leftovers interface {
+	Left() []Left
+	Done() error
+}
+
+func (s *Pages) leftRoutes() {
+	if s.Left == nil {
+		return
+	}
+	s.Handle("GET "+pagekit.LeftoverPath, pagekit.RolesWrite, s.leftPage)
+	s.Handle("POST "+pagekit.LeftoverPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+		if err := s.Left.Done(); err != nil {
+			return err
+		}
+		http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
+		return nil
+	})
+}
+
+// leftLine is an entry with the reason why it is not in the book.
+type leftLine struct {
+	Entry    pagekit.EntryLine
+	Why      string
+	Members  []string // of a new household, the head first
+	ImportAt string   // the import page, for an entry of an import
+}
+
+// describeHousehold identifies a household from its entry, because the book may not have it.
+func (l *leftLine) describeHousehold(w localui.Words, area uint32, h population.HouseholdOpened) {
+	number := h.Number.String()
+	if area != 0 {
+		number = fmt.Sprintf("%d-%s", area, number)
+	}
+	l.Entry.People, l.Entry.House = []localui.Link{{Label: w.Text("household.short", "n", number)}}, nil
+	for i, m := range h.Members {
+		key := "left.member"
+		if i == 0 {
+			key = "left.head"
+		}
+		l.Members = append(l.Members, w.Text(key, "name", m.Name, "born", w.Date(m.Born)))
+	}
+}
+
+func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	var lines []leftLine
+	err := s.View(r.Context(), func(book *register.View) error {
+		for _, l := range s.Left.Left() {
+			line := leftLine{Entry: pagekit.DescribeEntry(v.Words, book, 0, l.Entry, 0), Why: pagekit.FindingsText(l.Why, v.Lang)}
+			line.Entry.CanAmend, line.Entry.Unsure = false, l.Unsure
+			line.Entry.Actor, line.Entry.At = pagekit.UserName(v.Words, book, l.Actor), l.At.In(clock.Country).Format("15:04 02/01/2006")
+			if h, ok := l.Entry.(population.HouseholdOpened); ok {
+				line.describeHousehold(v.Words, l.Area, h)
+			}
+			switch {
+			case l.Slip:
+				line.Why = v.Text("left.slip")
+			case l.Imported:
+				line.Why, line.ImportAt = v.Text("left.import", "file", l.File), localui.ImportAt
+			case line.Why == "":
+				line.Why = v.Text("left.hand")
+			}
+			lines = append(lines, line)
+			if population.ClassOf(l.Entry) == 0 {
+				continue
+			}
+			who := population.ID(0)
+			if about := population.About(l.Entry); len(about) > 0 {
+				who = about[0]
+			}
+			if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, who); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "left", v.Text("left.title"), lines)
+}

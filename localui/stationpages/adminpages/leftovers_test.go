@@ -1,0 +1,72 @@
+package adminpages_test
+
+import (
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/rules"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// left is what a station could not write again by itself.
+type left struct {
+	list atomic.Value // the pages also ask in the background
+}
+
+func (l *left) Left() []adminpages.Left {
+	list, _ := l.list.Load().([]adminpages.Left)
+	return list
+}
+
+func (l *left) Done() error {
+	l.list.Store([]adminpages.Left(nil))
+	return nil
+}
+
+// TestWhatIsLeftIsShownUntilSeen: a machine that takes another's place says what it waits
+// for, then what people have to look at, with the reason, to who may write.
+func TestWhatIsLeftIsShownUntilSeen(t *testing.T) {
+	l := &left{}
+	var stopped atomic.Value
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Left = l
+		o.Status = func() pagekit.Status {
+			s := w.Status()
+			s.Left = len(l.Left())
+			if s.Stopped, _ = stopped.Load().(string); s.Stopped != "" {
+				s.Line = pagekit.LineStopped
+			}
+			return s
+		}
+	}).WithUsers()
+	ids := w.AddFamily()
+	b := w.Login("nam")
+
+	stopped.Store(pagekit.StoppedCopy)
+	pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).Has("Cần xử lý", "cho trạm số 7 thay máy", "tỉnh đang nhận từ máy khác"), "vi")
+	stopped.Store(pagekit.StoppedBehind)
+	b.Get("/trang-thai").Is(http.StatusOK).Has("Trạm đang nhận lại những gì máy cũ đã gửi", "đang nhận lại từ tỉnh")
+	stopped.Store("")
+
+	l.list.Store([]adminpages.Left{
+		{At: time.Date(2027, 3, 2, 3, 0, 0, 0, time.UTC), Actor: 2, Entry: population.Death{Person: ids[1], Date: pagetest.Day(2027, 3, 1)}, Why: []rules.Finding{{Rule: "P07", Hard: true}}},
+		{Actor: 1, Unsure: true, Entry: population.UserCreated{Number: 9, Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer}},
+		{Actor: 2, Imported: true, File: "ho.csv", Area: 4, Entry: population.HouseholdOpened{Number: population.HouseholdNumber{Number: 241}, Members: []population.Member{
+			{Facts: population.Facts{Name: "Đỗ Văn Khoa", Born: pagetest.Day(1944, 12, 23)}}, {Facts: population.Facts{Name: "Lê Thị Mơ", Born: pagetest.Day(1950, 1, 5)}}}}},
+	})
+	b.Get("/trang-thai").Is(http.StatusOK).Has("Cần xử lý", "3 việc ghi trước khi thay máy xong", `href="/ghi-lai"`)
+	page := b.Get("/ghi-lai").Is(http.StatusOK).Has("Nguyễn Văn An", "10:00 02/03/2027", "Trạm không tự ghi lại được việc này", "Đã xem hết",
+		"Hộ 4-241", "Chủ hộ: Đỗ Văn Khoa, ngày sinh 23/12/1944", "Lê Thị Mơ, ngày sinh 05/01/1950", "danh sách ho.csv. Hãy nhập lại", `href="/nhap"`)
+	pagetest.CheckPage(t, page, "vi")
+	pagetest.CheckPage(t, b.Get("/ghi-lai?lang=en").Is(http.StatusOK), "en")
+	b.Get("/ghi-lai?lang=vi")
+	w.Login("kiem").Get("/ghi-lai").Is(http.StatusForbidden)
+	b.Post("/ghi-lai", page.Hidden()).Is(http.StatusOK)
+	b.Get("/ghi-lai").Is(http.StatusOK).Has("Không còn việc nào chờ xem")
+}

@@ -1,0 +1,242 @@
+package adminpages
+
+import (
+	"errors"
+	"net/http"
+	"strconv"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// rolesCare may look after the machine.
+var rolesCare = []population.Role{population.RoleHead, population.RoleTechnician}
+
+// careBody is the technician's page.
+type careBody struct {
+	Checks    []localui.Check
+	Warnings  []WarningLine
+	Addresses []string
+	Print     string
+	Backups   *BackupView
+	CanBackup bool
+	Updates   *updateView
+	Finalize  string // what the update waits for; "" if it is finalized
+	Diagnosis bool
+	Moved     bool
+	Machine   bool
+	Done      string
+	Error     string
+}
+
+// WarningLine is a Warning in the user's language.
+type WarningLine struct {
+	Bad  bool
+	Text string
+}
+
+// BackupView is the data of the template "backups".
+type BackupView struct {
+	Running bool
+	Lines   []backupLine
+}
+
+type backupLine struct {
+	Name, When, Size string
+	Class, Sign      string
+	Text, Problem    string
+}
+
+type updateView struct {
+	UpdateStatus
+	Short string // beginning of the build's hash
+	Left  string // why Refused did not stay
+	Stage string
+	Check bool
+	Apply bool
+	Back  bool
+}
+
+func (s *Pages) carePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b := careBody{Done: doneText(v, r.URL.Query().Get("xong"))}
+	return s.careShow(w, r, v, http.StatusOK, b)
+}
+
+func doneText(v *localui.Visit, what string) string {
+	switch what {
+	case "sao-luu", "may-nay", "kiem-tra", "ap-dung", "quay-lai":
+		return v.Text("care.done." + what)
+	}
+	return ""
+}
+
+func (s *Pages) careShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b careBody) error {
+	c := s.Care
+	quarantined, pending, err := s.unread(r)
+	if err != nil {
+		return err
+	}
+	st := s.Status()
+	b.Checks = append(checks(v.Words, st, quarantined, pending), s.itemsCheck(v)...)
+	b.Warnings = Warnings(v.Words, c)
+	if c.Addresses != nil {
+		b.Addresses, b.Print = c.Addresses()
+	}
+	if c.Backups != nil {
+		b.Backups, b.CanBackup = Backups(v.Words, c.Backups(), st.Now), c.BackupNow != nil
+	}
+	if c.Updates != nil {
+		b.Updates = updates(v.Words, c)
+	}
+	if s.FinalizeState() != pagekit.FinalizeDone {
+		b.Finalize = s.LevelNote(v.Words)
+	}
+	b.Moved = c.Moved != nil && c.MoveMeant != nil && c.Moved()
+	b.Diagnosis, b.Machine = c.Diagnosis != nil, c.Machine != nil
+	return s.Show(w, v, status, "care", v.Text("care.title"), b)
+}
+
+// Warnings returns the machine's warnings in the user's language.
+func Warnings(w localui.Words, c Care) []WarningLine {
+	var out []WarningLine
+	if c.Warnings != nil {
+		for _, x := range c.Warnings() {
+			out = append(out, WarningLine{x.Bad, x.Text.In(w.Lang)})
+		}
+	}
+	return out
+}
+
+// backupProblems are the sentences for BackupPlace.Problem.
+var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
+	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete"}
+
+// Backups turns the copies into lines; now is the station's clock.
+func Backups(w localui.Words, st BackupStatus, now time.Time) *BackupView {
+	b := &BackupView{Running: st.Running}
+	for _, p := range st.Places {
+		l := backupLine{Name: p.Name, When: w.Clock(p.At, now), Size: w.Bytes(p.Bytes)}
+		if p.Problem != "" {
+			l.Problem = w.Text(localui.First(backupProblems[p.Problem], "backup.problem.failed"))
+		}
+		if p.Name == "" {
+			l.Name = w.Text("backup.here")
+		}
+		switch {
+		case p.At.IsZero():
+			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.never")
+		case !p.Proven:
+			l.Class, l.Sign, l.Text = "bad", "✕", w.Text("backup.bad")
+		case p.Problem == "incomplete":
+			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.incomplete")
+		case now.Sub(p.At) > 72*time.Hour:
+			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.old", "days", int(now.Sub(p.At).Hours()/24))
+		default:
+			l.Class, l.Sign, l.Text = "good", "✓", w.Text("backup.good")
+		}
+		b.Lines = append(b.Lines, l)
+	}
+	return b
+}
+
+func updates(w localui.Words, c Care) *updateView {
+	u := c.Updates()
+	v := &updateView{UpdateStatus: u, Short: u.Build[:min(12, len(u.Build))], Left: u.Why.In(w.Lang)}
+	idle := u.Stage == ""
+	v.Check = c.UpdateCheck != nil && idle && !u.Development
+	v.Apply = c.UpdateApply != nil && idle && u.Offered != ""
+	v.Back = c.UpdateBack != nil && idle && u.Previous != ""
+	if !idle {
+		v.Stage = w.Text("update.stage."+u.Stage, "percent", strconv.Itoa(u.Percent))
+	}
+	return v
+}
+
+func (s *Pages) backupNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	if s.Care.BackupNow == nil {
+		return localui.ErrNotFound
+	}
+	s.Care.BackupNow()
+	http.Redirect(w, r, "/ky-thuat?xong=sao-luu", http.StatusSeeOther)
+	return nil
+}
+
+func (s *Pages) moveMeant(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	if s.Care.MoveMeant == nil {
+		return localui.ErrNotFound
+	}
+	if err := s.Care.MoveMeant(); err != nil {
+		return err
+	}
+	http.Redirect(w, r, "/ky-thuat?xong=may-nay", http.StatusSeeOther)
+	return nil
+}
+
+// updatePost does one thing about the program. What is refused is said on the
+// page, and nothing has changed.
+func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	do := map[string]func() error{}
+	c := s.Care
+	if c.UpdateCheck != nil {
+		do["kiem-tra"] = func() error { return c.UpdateCheck(r.Context()) }
+	}
+	if c.UpdateApply != nil {
+		do["ap-dung"] = func() error { return c.UpdateApply(r.Context()) }
+	}
+	if c.UpdateBack != nil {
+		do["quay-lai"] = func() error { return c.UpdateBack(r.Context()) }
+	}
+	what := r.PostForm.Get("viec")
+	fn := do[what]
+	if fn == nil {
+		return localui.ErrBadInput
+	}
+	if err := fn(); err != nil {
+		s.Log.Warn("localui: update", "what", what, "error", err)
+		return s.careShow(w, r, v, http.StatusUnprocessableEntity, careBody{Error: v.Text("update.refused") + " " + sentence(v.Words, err)})
+	}
+	http.Redirect(w, r, "/ky-thuat?xong="+what, http.StatusSeeOther)
+	return nil
+}
+
+// sentence is what an error says to people: of a Refusal the text meant for
+// them; the words of another are the log's.
+func sentence(w localui.Words, err error) string {
+	var r *i18n.Error
+	if errors.As(err, &r) {
+		return r.In(w.Lang)
+	}
+	return w.Text("update.failed")
+}
+
+// diagnosis is written into memory of its own by the caller, a few hundred
+// kilobytes; an error after the first byte leaves a broken zip, which says so.
+func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Care.Diagnosis == nil {
+		return localui.ErrNotFound
+	}
+	name := "tramxa-" + strconv.Itoa(int(s.Status().Station)) + "-" + s.Status().Now.UTC().Format("20060102-1504") + ".zip"
+	w.Header().Set("Content-Type", "application/zip")
+	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	return s.Care.Diagnosis(r.Context(), w)
+}
+
+// machineBody is the health sheet.
+type machineBody struct {
+	Sections []localui.SectionView
+	Warnings []WarningLine
+	At       string
+}
+
+func (s *Pages) machinePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Care.Machine == nil {
+		return localui.ErrNotFound
+	}
+	sections, _ := v.Sections(s.Care.Machine(r.Context()))
+	b := machineBody{Sections: sections, Warnings: Warnings(v.Words, s.Care), At: s.Status().Now.In(clock.Country).Format("15:04 02/01/2006")}
+	return s.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), b)
+}

@@ -1,0 +1,66 @@
+// Package adminpages serves the pages that administer the station: users and passwords, sync
+// status and courier files, backups and updates, the clock, damaged files, and data requests.
+package adminpages
+
+import (
+	"embed"
+
+	"tramxa/localui"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/territorypages"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
+type Pages struct {
+	*pagekit.Station
+	TerritoryPages *territorypages.Pages
+	Care           Care
+	Clock          *Clock
+	Courier        Courier
+	Files          Files
+	Left           Leftovers
+	Province       Province
+	PhonePost      *phonesync.Post // closes the phones of disabled users; may be nil
+	Changed        func() <-chan struct{}
+	SyncNow        func()
+	SetMetered     func(metered bool) error
+
+	latest pagekit.Cache[[]datedEntry]
+}
+
+// Routes registers the handlers. Call it once, after setting the exported fields.
+func (s *Pages) Routes() {
+	s.Handle("GET /nguoi-dung", pagekit.RolesHead, s.users)
+	s.Handle("POST /nguoi-dung", pagekit.RolesHead, s.userAdd)
+	s.Handle("POST /nguoi-dung/{so}", pagekit.RolesHead, s.userChange)
+	s.Handle("POST /nguoi-dung/{so}/mat-khau", pagekit.RolesHead, s.userPassword)
+	s.Handle("GET "+pagekit.PasswordPath, nil, s.passwordPage)
+	s.Handle("POST "+pagekit.PasswordPath, nil, s.passwordPost)
+	s.Mux.HandleFunc("GET /live", s.live)
+	s.Handle("GET /trang-thai", nil, s.syncPage)
+	s.Handle("POST /trang-thai/giay-moi", rolesLine, s.joinPost)
+	s.Handle("POST "+filesAt, rolesLine, s.filesPost)
+	s.Handle("POST /trang-thai/gui", nil, s.syncNow)
+	s.Handle("POST /trang-thai/duong-truyen", rolesLine, s.meteredPost)
+	s.courierRoutes()
+	s.leftRoutes()
+
+	s.damagedRoutes()
+	s.Handle("GET /ky-thuat", rolesCare, s.carePage)
+	s.Handle("POST /ky-thuat/sao-luu", rolesCare, s.backupNow)
+	s.Handle("POST /ky-thuat/cap-nhat", rolesCare, s.updatePost)
+	s.Handle("GET "+pagekit.FinalizePath, nil, s.finalizePage)
+	s.Handle("POST "+pagekit.FinalizePath, rolesCare, s.finalizePost)
+	s.Handle("POST /ky-thuat/may-nay", rolesCare, s.moveMeant)
+	s.Handle("GET /ky-thuat/chan-doan.zip", rolesCare, s.diagnosis)
+	s.Handle("GET /ky-thuat/may", rolesCare, s.machinePage)
+
+	s.clockRoutes()
+	s.caseRoutes()
+}

@@ -1,0 +1,37 @@
+package adminpages
+
+import (
+	"time"
+
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// Pill returns the sync status that every page shows.
+func Pill(w localui.Words, s pagekit.Status) localui.Pill {
+	waiting := s.Unsent()
+	switch {
+	case s.Failed == "" && !s.Full && s.Line == pagekit.LineStopped && s.Stopped == pagekit.StoppedBehind:
+		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("line.behind")}
+	case s.Failed != "" || s.Full || s.Line == pagekit.LineStopped || s.Stopped == pagekit.StoppedForgotten || s.Left > 0:
+		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
+	case s.Rebuilding:
+		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.rebuilding")}
+	case s.Line == pagekit.LineNone:
+		return localui.Pill{Class: "off", Sign: "✓", Text: w.Text("pill.local")}
+	case s.Line == pagekit.LineSending && waiting > 0:
+		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.sending", "n", w.Num(waiting))}
+	case waiting == 0 && s.FilesWaiting > 0:
+		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("files.pill", "n", w.Num(s.FilesWaiting))}
+	case waiting == 0 && s.Acked > 0:
+		return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("pill.received", "at", w.Clock(s.AckedAt, s.Now))}
+	case waiting == 0 && s.Line != pagekit.LineWaiting:
+		return localui.Pill{Class: "off", Sign: "✓", Text: w.Text("pill.local")}
+	case s.Line != pagekit.LineWaiting:
+		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("pill.waiting", "n", w.Num(waiting))}
+	}
+	if days := int(s.Now.Sub(s.AckedAt) / (24 * time.Hour)); !s.AckedAt.IsZero() && days > 0 {
+		return localui.Pill{Class: "off", Sign: "⌁", Text: w.Text("pill.offline_days", "days", w.Num(days), "n", w.Num(waiting))}
+	}
+	return localui.Pill{Class: "off", Sign: "⌁", Text: w.Text("pill.offline", "n", w.Num(waiting))}
+}

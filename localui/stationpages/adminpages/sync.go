@@ -1,0 +1,183 @@
+package adminpages
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// syncBody is where the data is: at the station, on the way, at the province.
+type syncBody struct {
+	pagekit.Status
+	Now       liveState
+	CanMeter  bool
+	Refused   string // why the line stays as it was
+	Checks    []localui.Check
+	CanSync   bool
+	Asked     bool
+	Technical bool
+	Areas     int
+	Persons   string
+	Join      *joinView  // nil: no invitation is asked for
+	Joined    bool       // one was just taken
+	Files     *filesView // nil: no files are replicated
+	Carries   bool       // records can go to the province as a file
+}
+
+func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.syncShow(w, r, v, http.StatusOK, "")
+}
+
+func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, refused string) error {
+	st := s.Status()
+	b := syncBody{Status: st, Now: liveOf(v.Words, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesLine, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
+		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
+	quarantined, pending, err := s.unread(r)
+	if err != nil {
+		return err
+	}
+	b.Checks = append(checks(v.Words, st, quarantined, pending), s.itemsCheck(v)...)
+	s.showProvince(r, v, &b)
+	if b.Files, err = s.filesCard(r, v); err != nil {
+		return err
+	}
+	return s.Show(w, v, status, "sync", v.Text("sync.title"), b)
+}
+
+// unread counts the records that the book could not take in.
+func (s *Pages) unread(r *http.Request) (quarantined, pending int, err error) {
+	err = s.View(r.Context(), func(book *register.View) error {
+		quarantined, pending = book.Quarantined()
+		return nil
+	})
+	return quarantined, pending, err
+}
+
+// liveState is what the pages keep live: the corner, and the numbers that say the same.
+type liveState struct {
+	localui.Pill
+	Here    string `json:"here"`
+	Waiting string `json:"waiting"`
+	Way     string `json:"way"` // what the line does about what waits
+	There   string `json:"there"`
+	Got     string `json:"got"`
+	Ask     string `json:"ask"` // of the button
+	All     bool   `json:"all"` // nothing waits
+}
+
+func liveOf(w localui.Words, st pagekit.Status) liveState {
+	l := liveState{Pill: Pill(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent()), Way: LineText(w, st), There: w.Num(st.Acked),
+		Got: w.Text("sync.never"), Ask: w.Text("sync.now"), All: st.Unsent() == 0}
+	if st.Stopped == pagekit.StoppedForgotten {
+		l.Got = w.Text("sync.resend")
+	} else if st.Acked > 0 {
+		l.Got = w.Text("sync.there_text", "at", w.Clock(st.AckedAt, st.Now))
+	}
+	if l.All && st.FilesWaiting == 0 {
+		l.Ask = w.Text("sync.fetch")
+	}
+	return l
+}
+
+// LineText says what the line does about what waits.
+func LineText(w localui.Words, st pagekit.Status) string {
+	soon, waits := st.Leaves.Sub(st.Now) < 2*time.Minute, st.Unsent() > 0
+	switch {
+	case st.Line == pagekit.LineStopped && st.Stopped != "":
+		return w.Text("line." + st.Stopped)
+	case st.Line == pagekit.LineSending && st.Takes > 0:
+		return w.Text("line.sending_left", "left", leftText(w, st.Takes))
+	case st.Line == pagekit.LineNone, st.Line == pagekit.LineStopped, st.Line == pagekit.LineSending, st.Line == pagekit.LineWaiting:
+		return w.Text("line." + localui.First(st.Line, "none"))
+	case waits && st.Leaves.IsZero():
+		return w.Text("line.next")
+	case waits && soon:
+		return w.Text("line.soon")
+	case waits:
+		return w.Text("line.leaves", "at", w.Clock(st.Leaves, st.Now))
+	case st.FilesWaiting > 0:
+		return w.Text("files.unsent", "n", w.Num(st.FilesWaiting))
+	case st.Connected:
+		return w.Text("line.connected")
+	}
+	return w.Text("line." + st.Line)
+}
+
+// leftText is a time as people estimate it.
+func leftText(w localui.Words, d time.Duration) string {
+	if d < 90*time.Second {
+		return w.Text("left.seconds", "n", 10*(int(d/(10*time.Second))+1))
+	}
+	return w.Text("left.minutes", "n", int((d+30*time.Second)/time.Minute))
+}
+
+// rolesLine may say what the line costs.
+var rolesLine = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
+
+// meteredPost takes in whether the line costs by volume; it counts from now on.
+func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.SetMetered == nil {
+		return localui.ErrNotFound
+	}
+	err := s.SetMetered(r.PostForm.Get("metered") != "")
+	var no *i18n.Error
+	if errors.As(err, &no) {
+		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
+	}
+	if err != nil {
+		return err
+	}
+	http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
+	return nil
+}
+
+// checks are what a technician asks first.
+func checks(w localui.Words, st pagekit.Status, quarantined, pending int) []localui.Check {
+	var out []localui.Check
+	add := func(key string, level string, text string) {
+		sign := map[string]string{"good": "✓", "warn": "⚠", "bad": "✕"}[level]
+		out = append(out, localui.Check{Label: w.Text("check." + key), Class: level, Sign: sign, Text: text})
+	}
+	if st.Failed == "" {
+		add("journal", "good", w.Text("check.journal.good", "n", w.Num(st.Head)))
+	} else {
+		add("journal", "bad", w.Text("check.journal.bad"))
+	}
+	switch {
+	case st.Full:
+		add("disk", "bad", w.Text("check.disk.bad", "mb", w.Num(st.FreeMB)))
+	case st.FreeMB < 1024:
+		add("disk", "warn", w.Text("check.disk.good", "mb", w.Num(st.FreeMB)))
+	default:
+		add("disk", "good", w.Text("check.disk.good", "mb", w.Num(st.FreeMB)))
+	}
+	if st.Trusted {
+		add("clock", "good", st.Now.In(clock.Country).Format("15:04 02/01/2006"))
+	} else {
+		add("clock", "warn", w.Text("check.clock.bad", "at", st.Now.In(clock.Country).Format("15:04 02/01/2006")))
+	}
+	if quarantined+pending == 0 {
+		add("book", "good", w.Text("check.book.good"))
+	} else {
+		add("book", "warn", w.Text("check.book.bad", "n", quarantined, "m", pending))
+	}
+	add("checkpoint", "good", w.Text("check.checkpoint.good", "n", w.Num(st.Checkpoint)))
+	return out
+}
+
+// syncNow asks for an exchange; pressing it again is always safe.
+func (s *Pages) syncNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	if s.SyncNow != nil {
+		s.SyncNow()
+	}
+	http.Redirect(w, r, "/trang-thai?gui=1", http.StatusSeeOther)
+	return nil
+}

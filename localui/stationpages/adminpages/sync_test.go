@@ -1,0 +1,103 @@
+package adminpages_test
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestThePagesSayWhatTheLineDoes: when what waits will leave, how long sending takes, and
+// what the line costs, which people change there.
+func TestThePagesSayWhatTheLineDoes(t *testing.T) {
+	var line atomic.Pointer[pagekit.Status] // the pages also ask in the background
+	var metered, fixed atomic.Bool
+	line.Store(new(pagekit.Status))
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.SyncNow = func() {}
+		o.Status = func() pagekit.Status {
+			now, st := w.Status(), line.Load()
+			now.Head, now.Acked, now.AckedAt = 1045, 500, now.Now
+			now.Line, now.Takes, now.Leaves, now.Metered = st.Line, st.Takes, st.Leaves, metered.Load()
+			return now
+		}
+		o.SetMetered = func(on bool) error {
+			if fixed.Load() {
+				return i18n.NewError("Hãy hỏi kỹ thuật viên.", "")
+			}
+			metered.Store(on)
+			return nil
+		}
+	}).WithUsers()
+	b := w.Login("nam")
+	for want, x := range map[string]pagekit.Status{
+		"gửi trong lần nối tới":            {Line: pagekit.LineIdle},
+		"tự gửi trong vòng một phút":       {Line: pagekit.LineIdle, Leaves: w.Now.Add(40 * time.Second)},
+		"gộp lại, tự gửi lúc":              {Line: pagekit.LineIdle, Leaves: w.Now.Add(3 * time.Hour)},
+		"đang gửi, còn khoảng 30 giây":     {Line: pagekit.LineSending, Takes: 25 * time.Second},
+		"đang gửi, còn khoảng 4 phút":      {Line: pagekit.LineSending, Takes: 4 * time.Minute},
+		"ngoại tuyến, sẽ tự thử lại":       {Line: pagekit.LineWaiting},
+		`data-now="ask">Gửi ngay</button>`: {Line: pagekit.LineIdle},
+	} {
+		line.Store(&x)
+		b.Get("/trang-thai").Is(http.StatusOK).Has(want, `data-now="waiting">545<`)
+	}
+	b.Post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).Is(http.StatusOK).Has(`name="metered" value="1" checked`)
+	b.Post("/trang-thai/duong-truyen", nil).Is(http.StatusOK)
+	if metered.Load() {
+		t.Error("the line still costs")
+	}
+	fixed.Store(true)
+	b.Post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).Is(http.StatusUnprocessableEntity).Has("Hãy hỏi kỹ thuật viên.")
+	w.Login("kiem").Post("/trang-thai/duong-truyen", nil).Is(http.StatusForbidden)
+}
+
+func TestLivePillFollowsTheBook(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	b := w.Login("nam")
+	address := "ws" + strings.TrimPrefix(w.Server.URL, "http") + "/live"
+	u, err := url.Parse(w.Server.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dial := func(header http.Header) (*websocket.Conn, int) {
+		t.Helper()
+		conn, res, err := websocket.DefaultDialer.Dial(address, header)
+		if err != nil && res == nil {
+			t.Fatal(err)
+		}
+		return conn, res.StatusCode
+	}
+	if _, status := dial(nil); status != http.StatusUnauthorized {
+		t.Fatalf("without a login: %d", status)
+	}
+	header := http.Header{}
+	for _, c := range b.Client.Jar.Cookies(u) {
+		header.Add("Cookie", c.String())
+	}
+	header.Set("Origin", "https://evil.example")
+	if _, status := dial(header); status != http.StatusForbidden {
+		t.Fatalf("from another site: %d", status)
+	}
+	header.Set("Origin", w.Server.URL)
+	conn, _ := dial(header)
+	defer conn.Close()
+	_ = conn.SetReadDeadline(time.Now().Add(pagetest.Timeout))
+	var first, second struct{ Class, Sign, Text string }
+	if err := conn.ReadJSON(&first); err != nil {
+		t.Fatal(err)
+	}
+	w.AddFamily()
+	if err := conn.ReadJSON(&second); err != nil || first == second || !strings.Contains(second.Text, "Chờ gửi") {
+		t.Fatalf("%v then %v: %v", first, second, err)
+	}
+}

@@ -1,0 +1,201 @@
+package adminpages
+
+import (
+	"cmp"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/territorypages"
+)
+
+// usersBody is who may use the station.
+type usersBody struct {
+	Users []localui.UserLine
+	Roles []localui.OptionView
+	Areas []localui.OptionView
+	Error string
+	Done  string
+	New   localui.UserLine
+	Key   string
+	Min   int
+	For   territory.Collaborator // whom the new login is for; Number is 0 for nobody
+}
+
+// roleNames are the roles as forms send them.
+var roleNames = map[string]population.Role{"1": population.RoleCollaborator, "2": population.RoleOfficer,
+	"3": population.RoleHead, "4": population.RoleTechnician, "5": population.RoleAuditor}
+
+func (s *Pages) users(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b := usersBody{}
+	if q := r.URL.Query().Get("xong"); q != "" {
+		b.Done = v.Text("users.done")
+	}
+	return s.usersShow(w, r, v, http.StatusOK, b)
+}
+
+func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b usersBody) error {
+	if b.New.RoleCode == "" {
+		b.New.RoleCode = "2"
+	}
+	key, err := s.NewFormKey(v)
+	if err != nil {
+		return err
+	}
+	b.Key, b.Min = key, auth.MinPassword
+	b.Roles = roleOptions(v.Words, b.New.RoleCode)
+	accounts := s.Auth.Logins()
+	err = s.View(r.Context(), func(book *register.View) error {
+		m := book.Territory()
+		if b.For = territorypages.PaperOnly(m, r.Form.Get("ctv")); b.For.Number != 0 {
+			b.New.Name, b.Roles = cmp.Or(b.New.Name, b.For.Name), roleOptions(v.Words, "1")
+		}
+		b.Areas = territorypages.AreaOptions(v.Words, book, b.For.Number, append(m.AreasOf(b.For.Number), readAreas(r)...))
+		for _, u := range book.Users() {
+			_, has := accounts[strings.ToLower(u.Login)]
+			code := strconv.Itoa(int(u.Role))
+			b.Users = append(b.Users, localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Words, u.Role), RoleCode: code,
+				Roles: roleOptions(v.Words, code), Areas: territorypages.AreaOptions(v.Words, book, u.Number, m.AreasOf(u.Number)), Disabled: u.Disabled, Account: has, Self: u.Number == v.User.Number})
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, status, "users", v.Text("users.title"), b)
+}
+
+func roleOptions(w localui.Words, on string) []localui.OptionView {
+	var out []localui.OptionView
+	for _, code := range []string{"2", "1", "3", "5", "4"} {
+		out = append(out, localui.OptionView{Value: code, Label: pagekit.RoleName(w, roleNames[code]), On: code == on})
+	}
+	return out
+}
+
+func readAreas(r *http.Request) []population.ID {
+	var out []population.ID
+	for _, raw := range r.PostForm["areas"] {
+		if id, err := population.ParseID(raw); err == nil {
+			out = append(out, id)
+		}
+	}
+	return out
+}
+
+// userAdd writes a user into the book and gives the first password. When only
+// the first of the two succeeded, setting a password does the second.
+func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := r.PostForm
+	b := usersBody{New: localui.UserLine{Login: strings.ToLower(strings.TrimSpace(f.Get("login"))), Name: strings.TrimSpace(f.Get("name")), RoleCode: f.Get("role")}}
+	role, ok := roleNames[b.New.RoleCode]
+	if !ok {
+		return localui.ErrBadInput
+	}
+	b.Error = v.PasswordFault(f.Get("password"), b.New.Login, b.New.Name)
+	if b.Error != "" {
+		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
+	}
+	a, err := s.TerritoryPages.RecordFrom(r, v, func(book *register.View) []population.Entry {
+		return s.TerritoryPages.LoginEntries(book, population.UserCreated{Login: b.New.Login, Name: b.New.Name, Role: role, Areas: readAreas(r)}, f.Get("ctv"))
+	})
+	if err != nil {
+		return err
+	}
+	if a.Status != registrar.StatusRecorded {
+		b.Error = pagekit.FindingsText(a.Findings, v.Lang)
+		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
+	}
+	var number uint32
+	err = s.View(r.Context(), func(book *register.View) error {
+		number = book.UserByLogin(b.New.Login)
+		return nil
+	})
+	if _, has := s.Auth.Logins()[b.New.Login]; err == nil && !(has && a.Repeat) {
+		// An account that is there already is left from a user whom the book does
+		// not know any more; its password must not open this one.
+		err = s.Auth.Set(r.Context(), number, b.New.Login, f.Get("password"))
+	}
+	if err != nil {
+		return err
+	}
+	http.Redirect(w, r, "/nguoi-dung?xong=1", http.StatusSeeOther)
+	return nil
+}
+
+// userChange gives name, role, areas and state anew, and ends the user's logins
+// so that the change holds at once.
+func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	number, err := strconv.ParseUint(r.PathValue("so"), 10, 32)
+	role, ok := roleNames[r.PostForm.Get("role")]
+	if err != nil || !ok {
+		return localui.ErrBadInput
+	}
+	a, err := s.TerritoryPages.RecordFrom(r, v, func(book *register.View) []population.Entry {
+		e := population.UserChanged{Number: uint32(number), Name: r.PostForm.Get("name"), Role: role, Areas: readAreas(r), Disabled: r.PostForm.Get("disabled") != ""}
+		if u := book.User(e.Number); u != nil && u.Role == population.RoleCollaborator && role != u.Role {
+			e.Areas = nil // she gives up her areas with the role
+		}
+		return s.TerritoryPages.UserEntries(book, e)
+	})
+	if err != nil {
+		return err
+	}
+	if a.Status != registrar.StatusRecorded {
+		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, usersBody{Error: pagekit.FindingsText(a.Findings, v.Lang)})
+	}
+	if uint32(number) != v.User.Number {
+		s.Auth.EndSessions(uint32(number))
+	}
+	if s.PhonePost != nil {
+		if err := s.PhonePost.CloseRetired(r.Context()); err != nil {
+			s.Log.Error("localui: the user's phones will be closed at the next exchange", "error", err)
+		}
+	}
+	http.Redirect(w, r, "/nguoi-dung?xong=1", http.StatusSeeOther)
+	return nil
+}
+
+// userPassword sets a new password, or the first one of a user of the book who
+// has none here (after a restore). The head's own needs the old one.
+func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	number, err := strconv.ParseUint(r.PathValue("so"), 10, 32)
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	if uint32(number) == v.User.Number && !s.Entered {
+		return s.changeOwnPassword(w, r, v)
+	}
+	var login, name string
+	err = s.View(r.Context(), func(book *register.View) error {
+		if u := book.User(uint32(number)); u != nil {
+			login, name = u.Login, u.Name
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if login == "" {
+		return localui.ErrNotFound
+	}
+	if fault := v.PasswordFault(r.PostForm.Get("password"), login, name); fault != "" {
+		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, usersBody{Error: fault})
+	}
+	if err := s.Auth.Set(r.Context(), uint32(number), login, r.PostForm.Get("password")); err != nil {
+		return err
+	}
+	if uint32(number) == v.User.Number { // her own logins have ended with it
+		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
+		return nil
+	}
+	http.Redirect(w, r, "/nguoi-dung?xong=1", http.StatusSeeOther)
+	return nil
+}

@@ -1,0 +1,284 @@
+package bookpages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/printout"
+	"tramxa/localui/printout/a0"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// A0Options say which sheets of the A0 book are wanted. The zero Scope is the whole
+// commune.
+type A0Options struct {
+	Scope     report.Scope
+	Household population.ID   // only this one
+	Since     population.Date // only households of which something was written since
+	Blank     int             // so many empty sheets instead
+	Covers    bool            // each area begins with its cover and the list of its streets
+
+	Today    population.Date                  // required
+	Place    string                           // as Options.Place
+	Mark     func(seq uint64) (string, error) // the journal's head code; nil: none is printed
+	Progress func(done, total int)            // households; nil: nobody looks
+}
+
+// ErrNoSheets is returned when nothing in the book fits the options.
+var ErrNoSheets = errors.New("no household fits")
+
+// WriteA0 writes the sheets as a PDF and returns how many. Numbers of persons are
+// in full: whoever asks keeps the look in the access log.
+func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options) (sheets int, err error) {
+	all, err := printout.PaperLocales()
+	if err != nil {
+		return 0, err
+	}
+	s := a0Source{A0Options: o, Words: localui.Words{Locale: all["vi"], Lang: "vi"}, book: book, first: a0.FirstYear(int(o.Today.Year))}
+	if s.known, err = writtenSince(book, o.Since); err != nil {
+		return 0, err
+	}
+	homes := s.homes()
+	if err := book.Err(); err != nil {
+		return 0, err
+	}
+	if len(homes) == 0 && o.Blank == 0 {
+		return 0, ErrNoSheets
+	}
+	foot, err := s.foot()
+	if err != nil {
+		return 0, err
+	}
+	out := a0.New(w, a0.Options{Year: int(o.Today.Year), Foot: foot, Since: o.Since.Vi()})
+	for range o.Blank {
+		if err := out.Add(a0.Household{Place: s.blankPlace()}); err != nil {
+			return out.Sheets(), err
+		}
+	}
+	for i, h := range homes {
+		if err := errors.Join(ctx.Err(), book.Err()); err != nil {
+			return out.Sheets(), err
+		}
+		if o.Progress != nil {
+			o.Progress(i, len(homes))
+		}
+		if o.Covers && (i == 0 || homes[i-1].Area != h.Area) {
+			end := i + slices.IndexFunc(homes[i:], func(n *population.Household) bool { return n.Area != h.Area })
+			if end < i {
+				end = len(homes)
+			}
+			if err := out.Cover(s.cover(homes[i:end])); err != nil {
+				return out.Sheets(), err
+			}
+		}
+		if err := out.Add(s.household(h)); err != nil {
+			return out.Sheets(), err
+		}
+	}
+	return out.Sheets(), errors.Join(book.Err(), out.Close())
+}
+
+// a0Source reads sheets out of a book.
+type a0Source struct {
+	A0Options
+	localui.Words
+	book   *register.View
+	known  written
+	first  int              // year of the paper book
+	area   *population.Area // looked up last, with
+	sheets map[uint32]uint8 // the last sheet of each number in it
+}
+
+func (s *a0Source) foot() (string, error) {
+	foot := "In ngày " + s.Today.Vi()
+	if s.Mark == nil {
+		return foot, nil
+	}
+	code, err := s.Mark(uint64(s.book.Applied()))
+	return foot + " · Mã sổ " + code, err
+}
+
+// homes are the households that are wanted, in the order of the book.
+func (s *a0Source) homes() (out []*population.Household) {
+	switch {
+	case s.Blank > 0:
+		return nil
+	case s.Household != 0:
+		if h := s.book.Household(s.Household); h != nil && h.Exists() {
+			out = append(out, h)
+		}
+		return out
+	case s.Since.IsZero():
+		for _, a := range s.Scope.Areas(s.book, territory.Now) {
+			out = append(out, s.book.HouseholdsOf(a.ID)...)
+		}
+		return out
+	}
+	number := make(map[population.ID]uint32) // of the areas wanted
+	for _, a := range s.Scope.Areas(s.book, territory.Now) {
+		number[a.ID] = a.Number
+	}
+	for id := range s.known.homes(s.book) {
+		if h := s.book.Household(id); h != nil && h.Exists() {
+			if _, wanted := number[h.Area]; wanted {
+				out = append(out, h)
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b *population.Household) int {
+		return cmp.Or(cmp.Compare(number[a.Area], number[b.Area]), cmp.Compare(a.Number.Number, b.Number.Number),
+			cmp.Compare(a.Number.Sheet, b.Number.Sheet), cmp.Compare(a.ID, b.ID))
+	})
+	return out
+}
+
+// commune is how the sheets name the commune.
+func (s *a0Source) commune() string { return cmp.Or(localui.UnitOf(s.Place), s.Place) }
+
+func (s *a0Source) blankPlace() a0.Place {
+	if s.Scope.Area != 0 {
+		return s.place(s.Scope.Area)
+	}
+	return a0.Place{Commune: s.commune(), Hamlet: s.Scope.Named(s.book, territory.Now).Hamlet}
+}
+
+// place says where an area is, and looks through its numbers.
+func (s *a0Source) place(area population.ID) a0.Place {
+	if s.area == nil || s.area.ID != area {
+		s.area, s.sheets = s.book.Area(area), make(map[uint32]uint8)
+		for _, h := range s.book.HouseholdsOf(area) {
+			s.sheets[h.Number.Number] = max(s.sheets[h.Number.Number], h.Number.Sheet)
+		}
+	}
+	p := a0.Place{Commune: s.commune()}
+	if s.area == nil {
+		return p
+	}
+	p.Hamlet = s.area.Hamlet
+	if s.area.Number != 0 {
+		p.Area = strconv.FormatUint(uint64(s.area.Number), 10)
+	}
+	p.Collaborator = pagekit.CollaboratorName(s.book, area, territory.Now)
+	return p
+}
+
+// household reads what stands on the sheets of one household.
+func (s *a0Source) household(h *population.Household) a0.Household {
+	out := a0.Household{Place: s.place(h.Area), Number: h.Number, Address: h.Address, Closed: h.Closed, Old: review.OldNumber(s.book, h.ID).String()}
+	out.Taken = s.sheets[h.Number.Number]
+	lines, people := s.lines(h.ID)
+	out.People = lines
+	for _, p := range people {
+		if p.Household() == h.ID && s.inPartTwo(p) {
+			w := a0.Wife{Name: p.Name}
+			if p.Born.Year != 0 {
+				w.Born = strconv.Itoa(int(p.Born.Year))
+			}
+			// The methods of each month go into w.Since and w.Methods when the book has them.
+			out.Wives = append(out.Wives, w)
+		}
+	}
+	for _, l := range s.changes(h.ID, people) {
+		if b, ok := l.Entry.(population.Birth); ok {
+			out.Births = append(out.Births, s.birth(l.Seq, b))
+		} else {
+			out.Changes = append(out.Changes, s.change(l))
+		}
+	}
+	return out
+}
+
+// lines returns the printed lines of a household and their persons. Lines that ended
+// before this paper book began are left out, and so are annulled ones. The last line is
+// always printed, so that the collaborator continues with the right number.
+func (s *a0Source) lines(id population.ID) (lines []a0.Person, people []*population.Person) {
+	begin := population.PeriodOf(population.Date{Year: uint16(s.first), Month: 1})
+	all := s.book.Lines(id)
+	for i, who := range all {
+		line := a0.Person{Left: true}
+		if p := s.book.Person(who); p != nil && (p.Household() == id || LastStay(p, id).ToPer >= begin) {
+			line, people = s.person(p, id), append(people, p)
+		} else if i < len(all)-1 {
+			continue
+		}
+		line.Line = i + 1
+		lines = append(lines, line)
+	}
+	return lines, people
+}
+
+func (s *a0Source) person(p *population.Person, home population.ID) a0.Person {
+	line := a0.Person{Number: subjectNumber(p, true), Name: p.Name, Sex: s.Sex(p.Sex), Born: p.Born.Vi(),
+		Ethnicity: s.Code("ethnicity", p.Ethnicity), Education: s.Code("education", p.Education), Marital: s.Code("marital", p.Marital),
+		Residence: s.Code("residence", p.Residence), Left: p.Household() != home, New: s.known.of(population.TypePerson, p.ID)}
+	if p.Stays[len(p.Stays)-1].Household == home {
+		line.Relation = s.Code("relation", p.Relation)
+	}
+	return line
+}
+
+// inPartTwo reports whether the methods of a woman are followed: she is married and
+// may be 15 to 49 years old.
+func (s *a0Source) inPartTwo(p *population.Person) bool {
+	least, most := p.Born.AgeOn(s.Today)
+	return p.Sex == population.Female && p.Marital == population.Married && !p.Born.IsZero() && most >= 15 && least < 50
+}
+
+// changes are the entries of part III, in the order in which they were written.
+func (s *a0Source) changes(id population.ID, people []*population.Person) []population.Located {
+	list := s.book.Live(population.Ref{Type: population.TypeHousehold, ID: id})
+	for _, p := range people {
+		for _, l := range s.book.Live(population.Ref{Type: population.TypePerson, ID: p.ID}) {
+			if pagekit.HouseholdOf(l.Entry) == 0 && livedHere(p, id, l.Seq) {
+				list = append(list, l)
+			}
+		}
+	}
+	begin := population.PeriodOf(population.Date{Year: uint16(s.first), Month: 1})
+	list = slices.DeleteFunc(list, func(l population.Located) bool {
+		k := l.Entry.Kind()
+		return k == population.KindHouseholdOpened || k == population.KindPersonRegistered || l.Entry.Counted() < begin || review.Wrote(s.book, l)
+	})
+	slices.SortFunc(list, func(a, b population.Located) int { return cmp.Compare(a.Seq, b.Seq) })
+	return slices.CompactFunc(list, func(a, b population.Located) bool { return a.Seq == b.Seq })
+}
+
+func (s *a0Source) birth(seq uint64, e population.Birth) a0.Birth {
+	b := a0.Birth{Name: e.Child.Name, Born: e.Child.Born.Vi(), Place: codelist.Label(codelist.BirthPlace, e.Place, "vi"), New: s.known.seqs[seq]}
+	if p := s.book.Person(e.Child.ID); p != nil && p.Name != "" { // a name that came later
+		b.Name, b.Born = p.Name, p.Born.Vi()
+	}
+	if e.Order != 0 {
+		b.Order = strconv.Itoa(int(e.Order))
+	}
+	return b
+}
+
+func (s *a0Source) change(l population.Located) a0.Change {
+	var names []string
+	for _, id := range population.About(l.Entry) {
+		if p := s.book.Person(id); p != nil {
+			names = append(names, p.Name)
+		}
+	}
+	what := pagekit.KindName(s.Words, l.Entry)
+	if len(names) > 0 {
+		what += ": " + strings.Join(names, ", ")
+	}
+	if more := pagekit.EntryDetails(s.Words, s.book, l.Entry); more != "" {
+		what += " · " + more
+	}
+	return a0.Change{Date: l.Entry.When().Vi(), What: what, New: s.known.seqs[l.Seq]}
+}

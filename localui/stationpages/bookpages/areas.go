@@ -1,0 +1,43 @@
+package bookpages
+
+import (
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b := areasBody{CanWrite: pagekit.MayWrite(v.User)}
+	opened := r.URL.Query().Get("mo")
+	err := s.View(r.Context(), func(book *register.View) error {
+		for _, a := range book.Areas() {
+			if !pagekit.MayViewArea(v, a.ID) {
+				continue
+			}
+			homes := book.HouseholdsOf(a.ID)
+			l := areaLine{ID: a.ID.String(), Name: v.AreaName(a), Homes: len(homes), Closed: a.Closed, Unit: strconv.FormatUint(uint64(a.Unit), 10)}
+			l.Collaborator = pagekit.CollaboratorName(book, a.ID, territory.Now)
+			b.Areas = append(b.Areas, l)
+			if l.ID != opened {
+				continue
+			}
+			b.Open = &l
+			if len(homes) > 0 {
+				b.Homes = homesList(v.Words, book, homes).View(v.Words, "/dia-ban", url.Values{"mo": {opened}}, r.URL.Query(), "#ho")
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if opened != "" && b.Open == nil {
+		return localui.ErrNotFound
+	}
+	return s.Show(w, v, http.StatusOK, "areas", v.Text("areas.title"), b)
+}

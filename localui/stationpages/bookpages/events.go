@@ -1,0 +1,137 @@
+package bookpages
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const entriesPerPage = 100
+
+// eventsBody is what counts in a month, entry by entry.
+type eventsBody struct {
+	Ky, Period string
+	Prev, Next string
+	Kinds      []pagekit.CountTab
+	Kind       string
+	Entries    []pagekit.EntryLine
+	Total      int
+	Late       int
+	Older      string
+	CanWrite   bool
+}
+
+func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	q := r.URL.Query()
+	o, err := s.ReportOptions(q)
+	if err != nil {
+		return err
+	}
+	b := eventsBody{CanWrite: pagekit.MayWrite(v.User), Ky: o.From.String(), Period: v.Period(o.From), Prev: "/bien-dong?ky=" + o.From.Prev().String(), Next: "/bien-dong?ky=" + o.From.Next().String()}
+	only, _ := population.ParseKind(q.Get("loai"))
+	if only.Group() == population.Health {
+		if !pagekit.MayWrite(v.User) {
+			return localui.ErrForbidden
+		}
+		if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, 0); err != nil {
+			return err
+		}
+	}
+	page, _ := strconv.Atoi(q.Get("trang"))
+	page = min(max(page, 0), 10000)
+	counts := make(map[population.Kind]int)
+	err = s.View(r.Context(), func(book *register.View) error {
+		var list []population.Located
+		err := book.EntriesOfPeriod(o.From, func(l population.Located) bool {
+			if review.Wrote(book, l) {
+				return true
+			}
+			health := population.GroupOf(l.Entry) == population.Health
+			if health && !pagekit.MayWrite(v.User) {
+				return true
+			}
+			counts[l.Entry.Kind()]++
+			if only == 0 && !health || l.Entry.Kind() == only { // what is sensitive only for who asks for it
+				list = append(list, l)
+			}
+			return true
+		}, pagekit.EventKinds()...)
+		if err != nil {
+			return err
+		}
+		slices.Reverse(list)
+		list = pagekit.OnePerAct(book, list)
+		b.Total = len(list)
+		from := min(page*entriesPerPage, len(list))
+		to := min(from+entriesPerPage, len(list))
+		for _, l := range list {
+			if d := l.Entry.When(); d.Month != 0 && population.PeriodOf(d) < o.From && !pagekit.IsPriorState(book, l.Entry) {
+				b.Late++
+			}
+		}
+		for _, l := range list[from:to] {
+			line, err := pagekit.DescribeAct(v.Words, book, l.Seq)
+			if err != nil {
+				return err
+			}
+			if only.Group() == population.Health {
+				line.MaskNames()
+			}
+			b.Entries = append(b.Entries, line)
+		}
+		if to < len(list) {
+			q := url.Values{"ky": {b.Ky}, "trang": {strconv.Itoa(page + 1)}}
+			if only != 0 {
+				q.Set("loai", only.String())
+			}
+			b.Older = "/bien-dong?" + q.Encode()
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for _, k := range pagekit.EventKinds() {
+		if counts[k] > 0 {
+			b.Kinds = append(b.Kinds, pagekit.CountTab{Label: v.Text("kind." + k.String()), Href: "/bien-dong?ky=" + b.Ky + "&loai=" + k.String(), N: counts[k], On: k == only})
+		}
+	}
+	if only != 0 {
+		b.Kind = only.String()
+	}
+	return s.Show(w, v, http.StatusOK, "events", v.Text("events.title", "period", b.Period), b)
+}
+
+// areasBody are the areas; opened, one shows its households.
+type areasBody struct {
+	Areas    []areaLine
+	Open     *areaLine
+	Homes    *pagekit.ListView
+	CanWrite bool
+}
+
+type areaLine struct {
+	ID, Name, Collaborator, Unit string
+	Homes                        int
+	Closed                       bool
+}
+
+// homesList are the households of an area.
+func homesList(w localui.Words, book *register.View, homes []*population.Household) *pagekit.List {
+	return &pagekit.List{Count: len(homes), Columns: []pagekit.Column{
+		{Label: "f.household_number", Class: "lead mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(homes[i].Number.String()) }},
+		{Label: "areas.head", Name: "chu-ho", Order: func(i int) string { return pagekit.NameSortKey(w.HouseholdLine(book, homes[i]).Head) }},
+		{Label: "f.address", Name: "dia-chi", Order: func(i int) string { return pagekit.TextSortKey(homes[i].Address) }},
+		{Label: "col.persons", Class: "num", Name: "so-nguoi", Order: func(i int) string { return pagekit.TextSortKey(strconv.Itoa(len(book.Members(homes[i].ID)))) }},
+	}, Row: func(i int) []pagekit.Cell {
+		h := w.HouseholdLine(book, homes[i])
+		return []pagekit.Cell{{Text: h.Number, Href: h.Href}, {Text: localui.First(h.Head, "–"), Href: h.Href}, {Text: h.Address}, {Text: strconv.Itoa(len(book.Members(homes[i].ID)))}}
+	}}
+}

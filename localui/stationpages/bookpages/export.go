@@ -1,0 +1,66 @@
+package bookpages
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/exchange/export"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// exportRoutes are the downloads. They are posted: what somebody searched for
+// stands in no address, and a page fetched ahead writes nothing into the access log.
+func (s *Pages) exportRoutes() {
+	s.Handle("POST /tai-ve/so", pagekit.RolesWrite, s.Download("register", "export.register", s.writeRegister))
+	s.Handle("POST /tai-ve/tim", pagekit.RolesRead, s.Download("search", "export.search", s.writeSearch))
+}
+
+// writeRegister writes the whole book. Mục II goes with it only for the station's own work and
+// for a move to another machine, and is then logged as a reading of health data.
+func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+	health := slices.Contains([]string{"work", "move"}, r.PostForm.Get("muc-dich"))
+	err := s.View(r.Context(), func(book *register.View) (err error) {
+		if health {
+			_, health, err = export.WithHealth(book, out, s.Today())
+		} else {
+			_, err = export.Register(book, out)
+		}
+		return err
+	})
+	if err == nil && health {
+		err = s.LogAccess(r.Context(), v, pagekit.LookHealth, 0)
+	}
+	return "so-a0-" + s.Status().Today.String(), err
+}
+
+// writeSearch writes all that a search finds, not only the page that is shown.
+func (s *Pages) writeSearch(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+	text := strings.TrimSpace(r.PostForm.Get("q"))
+	areas := []population.ID{0}
+	if v.User.Role == population.RoleCollaborator {
+		areas = v.User.Areas
+	}
+	err := s.View(r.Context(), func(book *register.View) error {
+		list, cut := s.NewPersonWriter(book, v, out), false
+		for _, area := range areas {
+			hits, more, err := book.Search(register.Query{Text: text, Area: area, Active: r.PostForm.Get("tat-ca") == "", Limit: pagekit.MaxExport})
+			if err != nil {
+				return err
+			}
+			cut = cut || more
+			for _, h := range hits {
+				list.Add(h.Person)
+			}
+		}
+		if cut && list.Err == nil {
+			list.Err = out.Row(v.Text("export.cut"))
+		}
+		return list.Err
+	})
+	return "tim-kiem-" + s.Status().Today.String(), err
+}

@@ -1,0 +1,99 @@
+package bookpages
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// Seen is a look at a person's data, as the access log has it.
+type Seen struct {
+	At    time.Time
+	Actor uint32 // 0: a technician at the command line
+	Look  string // one of the Look… constants, which may be followed by a colon and more
+}
+
+// extractBody is the sheet that a person gets who asks what is kept of her: what stands in
+// the book, and who looked at it.
+type extractBody struct {
+	personBody
+	OfHealth []healthLine
+	Seen     []seenLine
+	Printed  string
+}
+
+type healthLine struct{ When, Kind, Text string }
+
+type seenLine struct{ At, Who, What string }
+
+func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	b := extractBody{Printed: v.Date(s.Today())}
+	of, names := []population.ID{id}, make(map[uint32]string)
+	err = s.View(r.Context(), func(book *register.View) error {
+		p := book.Person(id)
+		if p == nil || !p.Exists() {
+			return localui.ErrNotFound
+		}
+		if err := s.LogAccess(r.Context(), v, pagekit.LookPrint, id); err != nil {
+			return err
+		}
+		if b.personBody, err = s.portrait(book, v, p); err != nil {
+			return err
+		}
+		for _, l := range append(timeline.Live(book, population.TypeHealth, id), timeline.Live(book, population.TypeChildren, id)...) {
+			if len(b.OfHealth) == 0 {
+				if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, id); err != nil {
+					return err
+				}
+			}
+			b.OfHealth = append(b.OfHealth, healthLine{v.Date(l.Entry.When()), pagekit.KindName(v.Words, l.Entry), pagekit.EntryDetails(v.Words, book, l.Entry)})
+		}
+		for _, stay := range p.Stays {
+			of = append(of, stay.Household)
+		}
+		for _, u := range book.Users() {
+			names[u.Number] = u.Name
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if b.Seen, err = s.seen(r.Context(), v.Words, of, names); err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "extract", v.Text("extract.title"), b)
+}
+
+// seen lists who looked at a person or at the households she was in, the last first.
+func (s *Pages) seen(ctx context.Context, w localui.Words, of []population.ID, names map[uint32]string) ([]seenLine, error) {
+	if s.Seen == nil {
+		return nil, nil
+	}
+	list, err := s.Seen(ctx, of...)
+	if err != nil {
+		return nil, err
+	}
+	lines := make([]seenLine, 0, len(list))
+	for _, l := range slices.Backward(list) {
+		what, _, _ := strings.Cut(l.Look, ":")
+		if !slices.Contains([]string{pagekit.LookPerson, pagekit.LookHousehold, pagekit.LookHealth, pagekit.LookExport}, what) {
+			what = "other"
+		}
+		lines = append(lines, seenLine{w.Clock(l.At, time.Time{}), cmp.Or(names[l.Actor], w.Text("look.technician")), w.Text("look." + what)})
+	}
+	return lines, nil
+}

@@ -1,0 +1,213 @@
+package bookpages
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// healthBody is mục II of the A0 book: the grid of the couples, and below it what was
+// written about the health of each.
+type healthBody struct {
+	Home     localui.HouseholdLine
+	Back     localui.Link
+	Couples  []coupleView
+	Months   [12]int // the heads of the grid
+	Legend   []localui.OptionView
+	People   []healthPerson
+	Years    string // of the book that is shown
+	Before   string // leads to the book before
+	After    string
+	CanWrite bool
+}
+
+// coupleView is a wife with her husband in the grid.
+type coupleView struct {
+	localui.PersonLine
+	Year    uint16 // of her birth
+	Husband string
+	Since   string // month in which the method in use was begun
+	Grid    []gridYear
+}
+
+// healthPerson is somebody with what was written, and the forms that may be needed.
+type healthPerson struct {
+	localui.PersonLine
+	Now      string // the method in use, a pregnancy under way
+	Children string
+	Entries  []pagekit.EntryLine
+	Forms    []localui.Link
+}
+
+func (s *Pages) householdHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil || !s.HasHealth() {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		h := book.Household(id)
+		if h == nil || !h.Exists() {
+			return localui.ErrNotFound
+		}
+		b := healthBody{Home: v.HouseholdLine(book, h)}
+		b.Back = localui.Link{Href: b.Home.Href, Label: v.Text("household.title", "n", b.Home.Number)}
+		var people []*population.Person
+		for _, m := range book.Members(id) {
+			if p := book.Person(m); p != nil {
+				people = append(people, p)
+			}
+		}
+		return s.showHealth(w, r, v, book, h.Area, id, b, people)
+	})
+}
+
+// personHealth is mục II of one person, also of who lives here no more.
+func (s *Pages) personHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil || !s.HasHealth() {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		p := book.Person(id)
+		if p == nil || !p.Exists() {
+			return localui.ErrNotFound
+		}
+		b := healthBody{Back: localui.Link{Href: "/nguoi/" + id.String(), Label: p.Name}}
+		if h := book.Household(p.Stays[len(p.Stays)-1].Household); h != nil {
+			b.Home = v.HouseholdLine(book, h)
+		}
+		return s.showHealth(w, r, v, book, pagekit.AreaOf(book, p), id, b, []*population.Person{p})
+	})
+}
+
+// showHealth writes the page about a household or a person (of), when the user may look
+// at the area and it is kept that she did.
+func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit, book *register.View, area, of population.ID, b healthBody, people []*population.Person) error {
+	if !pagekit.MayViewArea(v, area) {
+		return localui.ErrForbidden
+	}
+	if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, of); err != nil {
+		return err
+	}
+	today := s.Status().Today
+	first := firstYear(int(today.Year))
+	if y, err := strconv.Atoi(r.URL.Query().Get("tu")); err == nil && y >= population.MinYear && y <= first {
+		first = firstYear(y)
+	}
+	b.Years = strconv.Itoa(first) + "–" + strconv.Itoa(first+bookYears-1)
+	at := func(year int) string { return r.URL.Path + "?tu=" + strconv.Itoa(year) }
+	if b.Before = at(first - bookYears); first < firstYear(int(today.Year)) {
+		b.After = at(first + bookYears)
+	}
+	b.CanWrite, b.Legend = pagekit.MayWrite(v.User), legend(v.Words, today)
+	for i := range b.Months {
+		b.Months[i] = i + 1
+	}
+	timelines := timeline.NewReader(book)
+	for _, p := range people {
+		g, status := grid{timelines, p, timelines.Timeline(p), today}, timelines.On(p, today)
+		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: now(v.Words, status), Forms: s.healthForms(v.Words, p, today)}
+		// A husband's method is in his wife's line.
+		if (len(g.own.Spells) > 0 || s.Forms["tranh-thai"].Fits(p, today)) && (p.Sex != population.Male || book.Person(book.SpouseOf(p)) == nil) {
+			b.Couples = append(b.Couples, couple(v.Words, book, g, status, first))
+		}
+		if s.Forms["so-con"].Fits(p, today) {
+			one.Children = pagekit.ChildrenText(v.Words, timelines.Children(p, timeline.Always))
+		}
+		var err error
+		if one.Entries, err = healthHistory(v.Words, book, p.ID); err != nil {
+			return err
+		}
+		if len(one.Entries) > 0 || b.CanWrite && len(one.Forms) > 0 {
+			b.People = append(b.People, one)
+		}
+	}
+	return s.Show(w, v, http.StatusOK, "health", v.Text("two.title"), b)
+}
+
+// healthHistory lists what was written about the health of a person and the person's duplicates, newest first.
+func healthHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
+	var past []register.Past
+	for _, record := range timeline.Records(book, id) {
+		for _, t := range []population.EntityType{population.TypeHealth, population.TypeChildren} {
+			more, err := book.History(population.Ref{Type: t, ID: record})
+			if err != nil {
+				return nil, err
+			}
+			past = append(past, more...)
+		}
+	}
+	slices.SortFunc(past, func(a, b register.Past) int { return cmp.Compare(b.Seq, a.Seq) })
+	return pagekit.DescribeActs(w, book, past, id)
+}
+
+func couple(w localui.Words, book *register.View, g grid, now timeline.Status, first int) coupleView {
+	c := coupleView{PersonLine: w.PersonLine(g.p, g.today), Year: g.p.Born.Year, Grid: g.years(first)}
+	if h := book.Person(g.r.Spouse(g.p, timeline.Always)); h != nil && g.r.Marital(g.p, timeline.Always) == population.Married {
+		c.Husband = h.Name
+	}
+	if now.Method != nil {
+		c.Since = w.Date(population.Date{Year: now.Method.From.Year, Month: now.Method.From.Month})
+	}
+	return c
+}
+
+// now describes today's status.
+func now(w localui.Words, s timeline.Status) string {
+	switch {
+	case s.Pregnancy != nil && s.Pregnancy.Due.IsZero():
+		return w.Text("two.pregnant")
+	case s.Pregnancy != nil:
+		return w.Text("two.due", "date", s.Pregnancy.Due.Vi())
+	case s.Method != nil:
+		return w.Text("two.uses", "method", w.Code("contraception", s.Method.Method), "date", w.Date(s.Method.From))
+	}
+	return ""
+}
+
+// healthForms are the forms about health that may be needed for a person.
+func (s *Pages) healthForms(w localui.Words, p *population.Person, today population.Date) (out []localui.Link) {
+	if !p.Active() {
+		return nil
+	}
+	for _, f := range forms.All() {
+		if f.Fits(p, today) && s.CanRecord(f.Kind) {
+			out = append(out, localui.Link{Href: "/ghi/" + f.Slug + "?nguoi=" + p.ID.String(), Label: w.Text(f.Label)})
+		}
+	}
+	return out
+}
+
+// healthOffer is what the page of a household or person has of mục II: ways into it, and
+// nothing that is written there.
+type healthOffer struct {
+	Href   string
+	People []healthPerson // without entries
+}
+
+// offerHealth returns nil for who may not read mục II, and where there is none.
+func (s *Pages) offerHealth(v *localui.Visit, page string, people ...*population.Person) *healthOffer {
+	if v.User.Role == population.RoleAuditor || !s.HasHealth() {
+		return nil
+	}
+	o := &healthOffer{Href: page + "/suc-khoe"}
+	today := s.Status().Today
+	for _, p := range people {
+		if list := s.healthForms(v.Words, p, today); len(list) > 0 && pagekit.MayWrite(v.User) {
+			o.People = append(o.People, healthPerson{PersonLine: v.PersonLine(p, today), Forms: list})
+		}
+	}
+	return o
+}
+
+// What is known of somebody's health is for who works with it: head and officer, and a
+// collaborator for her own areas. Each reading is kept in the access log.
+var rolesHealth = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleCollaborator}

@@ -1,0 +1,243 @@
+package bookpages
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// HouseholdBody is a household as the sheet of the A0 book.
+type HouseholdBody struct {
+	localui.HouseholdLine
+	Kind     string
+	Opened   string
+	Rows     []sheetRow
+	Gone     []goneRow // mục III: who has left, and how
+	History  []pagekit.EntryLine
+	Prev     *localui.Link
+	Next     *localui.Link
+	Forms    []localui.Link // what happens often
+	Others   []localui.Link
+	CanWrite bool
+	Paper    bool           // to be printed, with numbers in full
+	Old      string         // hộ số before the last change of book
+	Had      []localui.Link // who had this one's number then
+	Review   any            // set by the review pages; nil elsewhere
+	Health   *healthOffer   // mục II; nil: not for who looks
+}
+
+// sheetRow is one line of mục I.
+type sheetRow struct {
+	localui.PersonLine
+	No                                       int
+	Insurance                                string
+	Ethnicity, Education, Marital, Residence string
+	ID                                       population.ID
+}
+
+type goneRow struct {
+	localui.PersonLine
+	No   int
+	When string
+	How  string
+}
+
+func (s *Pages) household(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.showHousehold(w, r, v, pagekit.LookHousehold)
+}
+
+// householdPaper is the household as it goes to the printer: the sheet of the A0
+// book has the numbers in full.
+func (s *Pages) householdPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.showHousehold(w, r, v, pagekit.LookPrint)
+}
+
+func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui.Visit, look string) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		h := book.Household(id)
+		if h == nil || !h.Exists() {
+			return localui.ErrNotFound
+		}
+		if !pagekit.MayViewArea(v, h.Area) {
+			return localui.ErrForbidden
+		}
+		if err := s.LogAccess(r.Context(), v, look, id); err != nil {
+			return err
+		}
+		body, err := s.Household(book, v, h, look == pagekit.LookPrint)
+		if err != nil {
+			return err
+		}
+		title := v.Text("household.title", "n", body.Number)
+		return s.Show(w, v, http.StatusOK, "household", title, body)
+	})
+}
+
+// Household returns the data of the template "household". If paper is set, numbers are not masked.
+func (s *Pages) Household(book *register.View, v *localui.Visit, h *population.Household, paper bool) (HouseholdBody, error) {
+	today := s.Status().Today
+	b := HouseholdBody{HouseholdLine: v.HouseholdLine(book, h), Opened: v.Date(h.Opened), CanWrite: pagekit.MayWrite(v.User), Paper: paper}
+	b.Old = review.OldNumber(book, h.ID).String()
+	had, err := s.oldNumbers.Find(book, h.Area, h.Number)
+	if err != nil {
+		return b, err
+	}
+	for _, id := range had {
+		b.Had = append(b.Had, localui.Link{Href: "/ho/" + id.String(), Label: v.Text("household.title", "n", book.Household(id).Number)})
+	}
+	b.Kind = v.Text("household.family")
+	if h.Type == population.KindCollective {
+		b.Kind = v.Text("household.collective")
+	}
+	var people []*population.Person
+	lines := book.Lines(h.ID)
+	for i, id := range lines {
+		if p := book.Person(id); p != nil && p.Household() == h.ID {
+			people = append(people, p)
+			b.Rows = append(b.Rows, rowOfSheet(v.Words, p, i+1, h.Head, today, paper))
+		}
+	}
+	b.HouseholdLine.Members = len(b.Rows)
+	if !paper {
+		b.Health = s.offerHealth(v, b.Href, people...)
+	}
+	for _, p := range formerMembers(book, h.ID) {
+		stay := LastStay(p, h.ID)
+		row := goneRow{PersonLine: v.PersonLine(p, today), No: slices.Index(lines, p.ID) + 1, When: v.Date(stay.To), How: v.Text("cause." + causeKey(stay.Out))}
+		row.Number = subjectNumber(p, paper)
+		b.Gone = append(b.Gone, row)
+	}
+	if b.History, err = sheetHistory(v.Words, book, h.ID); err != nil {
+		return b, err
+	}
+	b.Prev, b.Next = neighbours(v.Words, book, h)
+	b.Forms, b.Others = formLinks(v.Words, forms.AboutHousehold, b.ID, "sinh", "chuyen-den", "chuyen-di", "tach-ho")
+	return b, nil
+}
+
+func rowOfSheet(w localui.Words, p *population.Person, no int, head population.ID, today population.Date, whole bool) sheetRow {
+	row := sheetRow{PersonLine: w.PersonLine(p, today), No: no, ID: p.ID, Ethnicity: w.Code("ethnicity", p.Ethnicity),
+		Education: w.Code("education", p.Education), Marital: w.Code("marital", p.Marital), Residence: w.Code("residence", p.Residence)}
+	row.Head = p.ID == head
+	row.Insurance = subjectNumber(p, whole)
+	return row
+}
+
+// subjectNumber is column 2 of the sheet: the insurance number, or the personal
+// number where there is none.
+func subjectNumber(p *population.Person, whole bool) string {
+	n := cmp.Or(p.Insurance, p.Facts.Number)
+	if whole {
+		return n
+	}
+	return localui.Mask(n)
+}
+
+// formerMembers are who lived in a household and live there no more, in the
+// order of the entries that name them.
+func formerMembers(book *register.View, id population.ID) []*population.Person {
+	var out []*population.Person
+	seen := make(map[population.ID]bool)
+	for _, l := range book.Live(population.Ref{Type: population.TypeHousehold, ID: id}) {
+		people := population.About(l.Entry)
+		for _, who := range people {
+			if seen[who] {
+				continue
+			}
+			seen[who] = true
+			if p := book.Person(who); p != nil && p.Household() != id && LastStay(p, id) != nil {
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
+// sheetHistory is mục III: what was written about the household, and about its
+// people while they belonged to it (deaths, marriages, divorces and changes name
+// persons only), newest first.
+func sheetHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
+	out, err := pagekit.History(w, book, population.Ref{Type: population.TypeHousehold, ID: id}, 0)
+	if err != nil {
+		return nil, err
+	}
+	people := formerMembers(book, id)
+	for _, who := range book.Members(id) {
+		if p := book.Person(who); p != nil {
+			people = append(people, p)
+		}
+	}
+	for _, p := range people {
+		lines, err := pagekit.History(w, book, population.Ref{Type: population.TypePerson, ID: p.ID}, 0)
+		if err != nil {
+			return nil, err
+		}
+		for _, l := range lines {
+			same := func(o pagekit.EntryLine) bool { return o.Seq == l.Seq }
+			if e, _ := book.Entry(l.Seq); pagekit.HouseholdOf(e) == 0 && livedHere(p, id, l.Seq) && !slices.ContainsFunc(out, same) {
+				out = append(out, l)
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b pagekit.EntryLine) int { return cmp.Compare(b.Seq, a.Seq) })
+	return out, nil
+}
+
+// livedHere reports whether a person belonged to a household when an entry was
+// written.
+func livedHere(p *population.Person, household population.ID, seq uint64) bool {
+	return slices.ContainsFunc(p.Stays, func(s population.Stay) bool {
+		return s.Household == household && s.FromSeq <= seq && (s.Out == population.CauseNone || seq <= s.ToSeq)
+	})
+}
+
+// LastStay is the last time a person lived in a household.
+func LastStay(p *population.Person, household population.ID) *population.Stay {
+	for i := len(p.Stays) - 1; i >= 0; i-- {
+		if p.Stays[i].Household == household {
+			return &p.Stays[i]
+		}
+	}
+	return nil
+}
+
+func causeKey(c population.Cause) string {
+	switch c {
+	case population.CauseDeath:
+		return "death"
+	case population.CauseDeparture:
+		return "departure"
+	case population.CauseMoved:
+		return "moved"
+	case population.CauseDouble, population.CauseSame:
+		return "double"
+	}
+	return "out"
+}
+
+// neighbours are the sheets before and after in the area's book.
+func neighbours(w localui.Words, book *register.View, h *population.Household) (prev, next *localui.Link) {
+	list := book.HouseholdsOf(h.Area)
+	i := slices.IndexFunc(list, func(o *population.Household) bool { return o.ID == h.ID })
+	at := func(o *population.Household) *localui.Link {
+		return &localui.Link{Href: "/ho/" + o.ID.String(), Label: o.Number.String()}
+	}
+	if i > 0 {
+		prev = at(list[i-1])
+	}
+	if i >= 0 && i+1 < len(list) {
+		next = at(list[i+1])
+	}
+	return prev, next
+}

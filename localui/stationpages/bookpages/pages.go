@@ -1,0 +1,48 @@
+// Package bookpages serves the pages that read the book: search, areas, households, persons and
+// their health, a month's events, exports, and the printed A0 sheets.
+package bookpages
+
+import (
+	"context"
+	"embed"
+
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
+type Pages struct {
+	*pagekit.Station
+	Seen func(ctx context.Context, of ...population.ID) ([]Seen, error)
+
+	oldNumbers review.OldNumbers
+	prints     printing
+}
+
+// Routes registers the handlers. Call it once, after setting the exported fields.
+func (s *Pages) Routes() {
+	s.Handle("GET /tim", pagekit.RolesRead, s.search)
+	s.Handle("GET /ho/{id}", pagekit.RolesRead, s.household)
+	s.Handle("GET /ho/{id}/in", pagekit.RolesRead, s.householdPaper)
+	s.Handle("GET /nguoi/{id}", pagekit.RolesRead, s.person)
+	s.Handle("GET /nguoi/{id}/trich-luc", pagekit.RolesWrite, s.extract)
+	s.Handle("GET /dia-ban", pagekit.RolesRead, s.areas)
+	s.Handle("GET /bien-dong", pagekit.RolesWholeBook, s.events)
+
+	s.Handle("GET /ho/{id}/suc-khoe", rolesHealth, s.householdHealth)
+	s.Handle("GET /nguoi/{id}/suc-khoe", rolesHealth, s.personHealth)
+
+	s.exportRoutes()
+
+	s.Handle("GET "+pagekit.PrintPath, pagekit.RolesWrite, s.printPage)
+	s.Handle("POST "+pagekit.PrintPath, pagekit.RolesWrite, s.printPost)
+	s.Handle("POST "+pagekit.PrintPath+"/ho/{id}", pagekit.RolesWrite, s.printHousehold)
+	s.Handle("POST "+pagekit.PrintPath+"/tep", pagekit.RolesWrite, s.printedFile)
+}

@@ -1,0 +1,179 @@
+package bookpages
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// personBody is a person with the life line.
+type personBody struct {
+	localui.PersonLine
+	Facts    []pagekit.Fact
+	Kin      []kinLine
+	Life     []pagekit.EntryLine
+	House    *localui.HouseholdLine
+	Same     *localui.Link
+	Died     string
+	Forms    []localui.Link // what happens often
+	Others   []localui.Link
+	CanWrite bool
+	Health   *healthOffer
+}
+
+type kinLine struct {
+	What string
+	localui.PersonLine
+	Inferred bool
+}
+
+func (s *Pages) person(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		p := book.Person(id)
+		if p == nil || !p.Exists() {
+			return localui.ErrNotFound
+		}
+		if !pagekit.MayViewArea(v, pagekit.AreaOf(book, p)) {
+			return localui.ErrForbidden
+		}
+		if err := s.LogAccess(r.Context(), v, pagekit.LookPerson, id); err != nil {
+			return err
+		}
+		body, err := s.portrait(book, v, p)
+		if err != nil {
+			return err
+		}
+		return s.Show(w, v, http.StatusOK, "person", v.Text("person.title"), body)
+	})
+}
+
+func (s *Pages) portrait(book *register.View, v *localui.Visit, p *population.Person) (personBody, error) {
+	today := s.Status().Today
+	b := personBody{PersonLine: v.InHousehold(book, p, today), CanWrite: pagekit.MayWrite(v.User)}
+	add := func(key, value string) {
+		if value == "" {
+			value = "–"
+		}
+		b.Facts = append(b.Facts, pagekit.Fact{Label: v.Text(key), Value: value})
+	}
+	add("f.born", p.Born.Vi())
+	add("f.sex", v.Sex(p.Sex))
+	add("f.ethnicity", v.Code("ethnicity", p.Ethnicity))
+	add("f.number", p.Facts.Number)
+	add("f.insurance", p.Insurance)
+	add("f.education", v.Code("education", p.Education))
+	add("f.marital", v.Code("marital", p.Marital))
+	add("f.residence", v.Code("residence", p.Residence))
+	add("f.relation", b.Relation)
+	if p.Dead {
+		b.Died = v.Date(p.Died)
+	}
+	if p.Same != 0 {
+		if other := book.Person(p.Same); other != nil {
+			b.Same = &localui.Link{Href: "/nguoi/" + p.Same.String(), Label: other.Name}
+		}
+	}
+	if n := len(p.Stays); n > 0 {
+		if h := book.Household(p.Stays[n-1].Household); h != nil {
+			l := v.HouseholdLine(book, h)
+			b.House = &l
+		}
+	}
+	kin := func(key string, id population.ID, inferred bool) {
+		if o := book.Person(id); id != 0 && o != nil {
+			b.Kin = append(b.Kin, kinLine{v.Text(key), v.InHousehold(book, o, today), inferred})
+		}
+	}
+	with := book.WithKin(p)
+	kin("f.mother", timeline.Canonical(book, with.Mother), p.Mother == 0)
+	kin("f.father", p.Father, false)
+	kin("f.spouse", timeline.NewReader(book).Spouse(p, timeline.Always), p.Spouse == 0)
+	for _, child := range timeline.Children(book, p.ID) {
+		kin("person.child", child.ID, child.Mother == 0)
+	}
+	if p.Active() {
+		b.Forms, b.Others = formLinks(v.Words, forms.AboutPerson, b.ID, "chet", "doi-thong-tin", "ket-hon", "ly-hon")
+		b.Forms = append(b.Forms, leavingLinks(v.Words, b.ID)...)
+	}
+	if forms.Gone(p) {
+		slug := "chuyen-den"
+		if (&forms.Subject{V: book, Person: p}).LastHome() == 0 {
+			slug = "ho-den" // the old household is no more
+		}
+		b.Forms = []localui.Link{{Href: "/ghi/" + slug + "?nguoi=" + b.ID, Label: v.Text("person.returns")}}
+	}
+	if p.Same != 0 {
+		b.Forms = []localui.Link{{Href: "/ghi/bo-noi?nguoi=" + b.ID, Label: v.Text("form.same_undone")}}
+	}
+	if p.Active() && p.Sex == population.Female {
+		b.Forms = append([]localui.Link{{Href: "/ghi/sinh?nguoi=" + b.ID, Label: v.Text("form.birth")}}, b.Forms...)
+	}
+	b.Health = s.offerHealth(v, b.Href, p)
+	var err error
+	b.Life, err = life(v.Words, book, p.ID)
+	return b, err
+}
+
+// life is the history of a person, with that of the records joined to it.
+func life(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
+	out, err := pagekit.History(w, book, population.Ref{Type: population.TypePerson, ID: id}, id)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range book.Live(population.Ref{Type: population.TypePerson, ID: id}) {
+		e, ok := l.Entry.(population.SamePerson)
+		if !ok || e.Canonical != id {
+			continue
+		}
+		if p := book.Person(e.Other); p == nil || p.Same != id {
+			continue
+		}
+		more, err := pagekit.History(w, book, population.Ref{Type: population.TypePerson, ID: e.Other}, e.Other)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range more {
+			if !slices.ContainsFunc(out, func(o pagekit.EntryLine) bool { return o.Seq == m.Seq }) {
+				out = append(out, m)
+			}
+		}
+	}
+	slices.SortStableFunc(out, func(a, b pagekit.EntryLine) int { return cmp.Compare(b.Seq, a.Seq) })
+	return out, nil
+}
+
+// formLinks are the forms about a person or household: those named, and the rest.
+func formLinks(w localui.Words, about forms.About, id string, often ...string) (first, rest []localui.Link) {
+	for _, f := range forms.All() {
+		if f.About != about || f.Group == "" || f.Kind.Group() == population.Health { // those have a place of their own
+			continue
+		}
+		l := localui.Link{Href: "/ghi/" + f.Slug + "?" + string(about) + "=" + id, Label: w.Text(f.Label)}
+		if slices.Contains(often, f.Slug) {
+			first = append(first, l)
+		} else {
+			rest = append(rest, l)
+		}
+	}
+	return first, rest
+}
+
+// leavingLinks are the forms about a household that a person can be the reason
+// for; opened so, they have the person ticked.
+func leavingLinks(w localui.Words, person string) (out []localui.Link) {
+	for _, l := range [][2]string{{"chuyen-di", "form.departure"}, {"chuyen-trong-xa", "form.move"}, {"tach-ho", "form.split"}} {
+		out = append(out, localui.Link{Href: "/ghi/" + l[0] + "?nguoi=" + person, Label: w.Text(l[1])})
+	}
+	return out
+}

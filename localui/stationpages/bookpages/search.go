@@ -1,0 +1,180 @@
+package bookpages
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const hitsPerPage = 50
+
+// searchBody is what was found.
+type searchBody struct {
+	Text   string
+	Hits   []localui.PersonLine
+	Found  *pagekit.ListView // the hits as a table
+	Homes  []localui.Link    // the households with the number asked for
+	Whole  bool              // a page of its own, whose first link has the caret
+	Form   string            // the form for which somebody is chosen, "" none
+	About  forms.About
+	Title  string
+	Prev   string
+	Next   string
+	From   int
+	Active bool
+	All    string // link to look at those not in the book too
+	Save   *pagekit.DownloadButton
+}
+
+func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	q := r.URL.Query()
+	body := searchBody{Text: strings.TrimSpace(q.Get("q")), Form: q.Get("viec"), Active: q.Get("tat-ca") == ""}
+	if f := s.Forms[body.Form]; f != nil {
+		body.About, body.Title = f.About, v.Text(f.Label)
+	} else {
+		body.Form = ""
+	}
+	page, _ := strconv.Atoi(q.Get("trang"))
+	page = min(max(page, 0), 100)
+	part := q.Get("phan") != "" // for the script, while somebody types
+	body.Whole = !part
+	if page == 0 {
+		to, err := s.straight(r, v, &body)
+		if err != nil {
+			return err
+		}
+		if to != "" && !part {
+			http.Redirect(w, r, to, http.StatusSeeOther)
+			return nil
+		}
+	}
+	hits, more, err := s.SearchPersons(r, v, body.Text, page*hitsPerPage, hitsPerPage, body.Active)
+	if err != nil {
+		return err
+	}
+	body.Hits, body.From = hits, page*hitsPerPage
+	if len(hits) > 0 && !part {
+		hits[0].First = len(body.Homes) == 0
+	}
+	body.Found = pagekit.SearchResults(v.Words, hits)
+	to := func(page int, all bool) string {
+		q := url.Values{"q": {body.Text}}
+		if page > 0 {
+			q.Set("trang", strconv.Itoa(page))
+		}
+		if body.Form != "" {
+			q.Set("viec", body.Form)
+		}
+		if all {
+			q.Set("tat-ca", "1")
+		}
+		return "/tim?" + q.Encode()
+	}
+	if page > 0 {
+		body.Prev = to(page-1, !body.Active)
+	}
+	if more {
+		body.Next = to(page+1, !body.Active)
+	}
+	if body.Active {
+		body.All = to(0, true)
+	}
+	if len(hits) > 0 && body.Form == "" {
+		body.Save = s.DownloadButton(v.Words, "tim", url.Values{"q": {body.Text}, "tat-ca": {q.Get("tat-ca")}})
+	}
+	p := s.Page(v, v.Text("search.title"), body)
+	p.Query = body.Text
+	if part {
+		return s.WritePart(w, http.StatusOK, "search", "hits", v.Lang, p)
+	}
+	return s.Write(w, http.StatusOK, "search", p)
+}
+
+// straight is where a text leads by itself: to the household that it numbers, or
+// to the only person whom it fits, those who left the book counted. It is "" when
+// there is a choice; households to choose from go into the body.
+func (s *Pages) straight(r *http.Request, v *localui.Visit, body *searchBody) (to string, err error) {
+	if body.Text == "" || utf8.RuneCountInString(body.Text) > pagekit.MaxSearchText {
+		return "", nil
+	}
+	home, person := "/ho/", "/nguoi/"
+	if body.Form != "" {
+		home, person = "/ghi/"+body.Form+"?ho=", "/ghi/"+body.Form+"?nguoi="
+	}
+	if body.About != forms.AboutPerson {
+		err = s.View(r.Context(), func(book *register.View) error {
+			ids, err := s.numbered(book, body.Text)
+			for _, id := range ids {
+				if h := book.Household(id); h != nil && h.Exists() && !h.Closed && pagekit.MayViewArea(v, h.Area) {
+					l := v.HouseholdLine(book, h)
+					body.Homes = append(body.Homes, localui.Link{Href: home + l.ID, Label: strings.Join([]string{v.Text("household.title", "n", localui.HomeName(book, h)), l.Head, l.Area}, " · ")})
+				}
+			}
+			return err
+		})
+		if len(body.Homes) == 1 {
+			return body.Homes[0].Href, err
+		}
+	}
+	if f := s.Forms[body.Form]; f != nil && f.Kind.Group() == population.Health {
+		if id, err := s.onlyOne(r, body.Text, f); id != 0 || err != nil {
+			return person + id.String(), err
+		}
+	}
+	hits, more, err := s.SearchPersons(r, v, body.Text, 0, 2, false)
+	if len(hits) != 1 || more || body.Form != "" && hits[0].Home == "" {
+		return "", err
+	}
+	return person + hits[0].ID, err
+}
+
+// onlyOne is the only person of a household, or of a name, whom a form about health fits:
+// a slip has the number of the household first. 0: there is none, or a choice.
+func (s *Pages) onlyOne(r *http.Request, text string, f *forms.Form) (found population.ID, err error) {
+	today := s.Status().Today
+	err = s.View(r.Context(), func(book *register.View) error {
+		hits, more, err := book.Search(register.Query{Text: text, Active: true, Limit: hitsPerPage})
+		if err != nil || more {
+			return err
+		}
+		var fit []*population.Person
+		for _, h := range hits {
+			if f.Fits(h.Person, today) {
+				fit = append(fit, h.Person)
+			}
+		}
+		if len(fit) > 1 { // the wife rather than a grown daughter
+			fit = slices.DeleteFunc(fit, func(p *population.Person) bool { return p.Marital != population.Married })
+		}
+		if len(fit) == 1 {
+			found = fit[0].ID
+		}
+		return nil
+	})
+	return found, err
+}
+
+// numbered lists the households that a text names by their number or, when none has
+// it now, by the one before the last change of book.
+func (s *Pages) numbered(book *register.View, text string) ([]population.ID, error) {
+	ids, err := book.Numbered(text)
+	ids = slices.DeleteFunc(ids, func(id population.ID) bool { h := book.Household(id); return h == nil || h.Closed })
+	number, n, ok := register.HouseholdNamed(text)
+	if err != nil || len(ids) > 0 || !ok {
+		return ids, err
+	}
+	area := book.AreaByNumber(number)
+	if number != 0 && area == 0 {
+		return nil, nil
+	}
+	return s.oldNumbers.Find(book, area, n)
+}

@@ -1,0 +1,18 @@
+package checkpages
+
+import (
+	"context"
+	"time"
+)
+
+// countTimeout bounds how long the home page waits for counts over the whole book.
+const countTimeout = 150 * time.Millisecond
+
+// CurrentCounts reports, by step, whether its cached count describes the book. It must be
+// called before the counts are read.
+func (s *Pages) CurrentCounts(ctx context.Context) map[string]bool {
+	ctx, cancel := context.WithTimeout(ctx, countTimeout)
+	defer cancel()
+	head := s.Status().Head
+	return map[string]bool{"visitors": s.visitors.Fresh(ctx, head), "kin": s.kinOpen.Fresh(ctx, head), "duplicates": s.doubles.Fresh(ctx, head)}
+}

@@ -1,0 +1,354 @@
+package checkpages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const doublesPerPage = 10
+
+// lessSureList is the value of the parameter muc that selects the less sure pairs.
+const lessSureList = "chua-chac"
+
+// doublesBody is the page of who may stand in the book twice.
+type doublesBody struct {
+	Pairs    []doubleCard
+	Total    int
+	LessSure bool // the page lists the less sure pairs
+	Others   int  // questions in the list that is not shown
+	Page     int
+	Prev     string
+	Next     string
+	Looking  bool // the book is being looked through
+	Unknown  bool // for the first time
+	CanWrite bool
+	By       uint32
+	Said     *answeredLine // the answer given last, to be taken back
+	Refused  string
+}
+
+// doubleCard is a pair side by side.
+type doubleCard struct {
+	A, B    string // ids
+	Key     string // of the command that answers
+	Sure    string // the likeness in words
+	Percent int
+	For     []string
+	Against []string
+	Rows    []doubleRow
+	House   bool         // the two households are one
+	With    []doubleWith // who else stands in both
+	Choices [2]doubleChoice
+}
+
+// doubleChoice offers one record of a pair, with its household, as the one that stays.
+type doubleChoice struct {
+	ID       string
+	Home     string
+	Since    string   // when the record entered the household
+	Members  []string // the others, with their relations
+	More     int      // members beyond those listed
+	Learns   []string // what it would take over from the other record
+	Proposed bool
+	Why      string // why it is proposed, or why it cannot stay
+	Disabled bool
+}
+
+// maxListedMembers bounds the members that a choice lists.
+const maxListedMembers = 12
+
+type doubleWith struct {
+	Pair string // both ids, as the form sends them
+	A, B string // names and years
+}
+
+type doubleRow struct {
+	Label   string
+	A, B    string
+	HrefA   string
+	HrefB   string
+	Differs bool
+}
+
+func (s *Pages) doublesPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	q := r.URL.Query()
+	b := doublesBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number, Refused: q.Get("loi"), LessSure: q.Get("muc") == lessSureList}
+	head := s.Status().Head
+	// An empty list from before an import must not read as "no duplicates".
+	found, known, looking := s.doubles.Get(head, q.Has("moi") || s.doubles.Peek(head).left == 0)
+	b.Looking, b.Unknown = looking, !known
+	page, _ := strconv.Atoi(q.Get("trang"))
+	err := s.View(r.Context(), func(book *register.View) error {
+		open := groupDoubles(book, match.Open(book, found.list))
+		others := groupDoubles(book, match.Open(book, found.lessSure))
+		left := len(open)
+		s.doubles.Update(func(f *doublesFound) { f.left = left })
+		if b.LessSure {
+			open, others = others, open
+		}
+		b.Total, b.Others = len(open), len(others)
+		b.Page = min(max(page, 0), max(len(open)-1, 0)/doublesPerPage)
+		from := b.Page * doublesPerPage
+		for _, d := range open[from:min(from+doublesPerPage, len(open))] {
+			card, err := s.doubleCard(book, v, d)
+			if err != nil {
+				return err
+			}
+			b.Pairs = append(b.Pairs, card)
+		}
+		if n, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
+			b.Said = saidIn(v.Words, book, n)
+		}
+		return nil
+	})
+	if err == nil && b.Said != nil {
+		b.Said.Key, err = s.NewFormKey(v)
+	}
+	if err != nil {
+		return err
+	}
+	path := "/nguoi-trung?"
+	if b.LessSure {
+		path += "muc=" + lessSureList + "&"
+	}
+	if b.Page > 0 {
+		b.Prev = path + "trang=" + strconv.Itoa(b.Page-1)
+	}
+	if (b.Page+1)*doublesPerPage < b.Total {
+		b.Next = path + "trang=" + strconv.Itoa(b.Page+1)
+	}
+	if len(b.Pairs) > 0 {
+		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+			return err
+		}
+	}
+	return s.Show(w, v, http.StatusOK, "doubles", v.Text("doubles.title"), b)
+}
+
+// DuplicateTodos is the line of the first page, as far as it is known.
+func (s *Pages) DuplicateTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	n := s.doubles.Peek(s.Status().Head).left
+	if n == 0 {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("doubles.home", "n", v.Num(n)), Href: "/nguoi-trung"}}, nil
+}
+
+func (s *Pages) doubleCard(book *register.View, v *localui.Visit, d doubleGroup) (doubleCard, error) {
+	a, b := book.Person(d.A), book.Person(d.B)
+	c := doubleCard{A: d.A.String(), B: d.B.String(), Percent: int(100 * d.Likeness), Sure: v.Text(sureness(d.Likeness))}
+	for _, why := range d.Reasons {
+		if why.Against() {
+			c.Against = append(c.Against, why.Text(v.Lang))
+		} else {
+			c.For = append(c.For, why.Text(v.Lang))
+		}
+	}
+	c.Rows, c.House = sideBySide(v.Words, book, a, b), d.With != nil
+	for _, p := range d.With {
+		c.With = append(c.With, doubleWith{p.A.String() + " " + p.B.String(), v.ShortPerson(book.Person(p.A)), v.ShortPerson(book.Person(p.B))})
+	}
+	proposed, why := proposeKept(book, a, b)
+	for i, p := range [...]*population.Person{a, b} {
+		es := joinEntries(book, s.Today(), append([]match.Double{d.Double}, d.With...), p.ID)
+		c.Choices[i] = choiceOf(v.Words, book, p, es)
+		if c.Choices[i].Proposed = p == proposed; p == proposed && why != "" {
+			c.Choices[i].Why = v.Text(why)
+		}
+	}
+	var err error
+	c.Key, err = s.NewFormKey(v)
+	return c, err
+}
+
+// choiceOf describes a record as the one that stays. es are the entries that would join the pair, nil if it cannot stay.
+func choiceOf(w localui.Words, book *register.View, p *population.Person, es []population.Entry) doubleChoice {
+	c := doubleChoice{ID: p.ID.String(), Learns: learns(w, book, es), Disabled: es == nil}
+	if c.Disabled {
+		c.Why = w.Text("join.head_first")
+	}
+	if h := book.Household(p.Household()); h != nil {
+		c.Home, c.Since = localui.HomeName(book, h), w.Date(p.Stays[len(p.Stays)-1].From)
+	}
+	for _, id := range book.Members(p.Household()) {
+		switch m := book.Person(id); {
+		case id == p.ID || m == nil:
+		case len(c.Members) == maxListedMembers:
+			c.More++
+		default:
+			c.Members = append(c.Members, w.ShortPerson(m))
+		}
+	}
+	return c
+}
+
+// learns words what the records that stay take over; of several persons each with
+// the name.
+func learns(w localui.Words, book *register.View, es []population.Entry) []string {
+	var out []string
+	for _, e := range es {
+		link, ok := e.(population.SamePerson)
+		if !ok {
+			continue
+		}
+		if e, ok := registrar.Learns(book, link); ok {
+			line := pagekit.EntryDetails(w, book, e)
+			if len(es) > 2 {
+				line = book.Person(e.Person).Name + ": " + line
+			}
+			out = append(out, line)
+		}
+	}
+	return out
+}
+
+// sureness words a likeness.
+func sureness(p float64) string {
+	switch {
+	case p >= 0.99:
+		return "doubles.sure"
+	case p >= 0.8:
+		return "doubles.likely"
+	case p < match.Found:
+		return "doubles.less_sure"
+	}
+	return "doubles.maybe"
+}
+
+// sideBySide are what the book says of two persons; numbers are masked, as in
+// every list.
+func sideBySide(w localui.Words, book *register.View, a, b *population.Person) []doubleRow {
+	var rows []doubleRow
+	add := func(key, x, y, hrefA, hrefB string) {
+		if x != "" || y != "" {
+			rows = append(rows, doubleRow{Label: w.Text(key), A: x, B: y, HrefA: hrefA, HrefB: hrefB, Differs: x != y && x != "" && y != ""})
+		}
+	}
+	both := func(key string, of func(p *population.Person) string) { add(key, of(a), of(b), "", "") }
+	add("f.name", a.Name, b.Name, "/nguoi/"+a.ID.String(), "/nguoi/"+b.ID.String())
+	both("f.born", func(p *population.Person) string { return w.Date(p.Born) })
+	both("f.sex", func(p *population.Person) string { return w.Sex(p.Sex) })
+	both("f.number", func(p *population.Person) string { return localui.Mask(p.Number) })
+	both("f.insurance", func(p *population.Person) string { return localui.Mask(p.Insurance) })
+	kin := func(id population.ID) string {
+		if p := book.Person(id); id != 0 && p != nil {
+			return p.Name
+		}
+		return ""
+	}
+	both("f.mother", func(p *population.Person) string { return kin(p.Mother) })
+	both("f.father", func(p *population.Person) string { return kin(p.Father) })
+	both("f.spouse", func(p *population.Person) string { return kin(p.Spouse) })
+	home := func(p *population.Person) (name, href string) {
+		if h := book.Household(p.Household()); h != nil {
+			return localui.HomeName(book, h), "/ho/" + h.ID.String()
+		}
+		return "", ""
+	}
+	nameA, hrefA := home(a)
+	nameB, hrefB := home(b)
+	add("f.household_number", nameA, nameB, hrefA, hrefB)
+	both("f.relation", func(p *population.Person) string { return w.Code("relation", p.Relation) })
+	return rows
+}
+
+// doublesPost keeps an answer: one person, or two.
+func (s *Pages) doublesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := r.PostForm
+	if err := pagekit.CheckFormUser(v, f); err != nil {
+		return err
+	}
+	ans, err := s.answerDouble(r.Context(), v.User.Number, f)
+	q := url.Values{}
+	if n := f.Get("trang"); n != "" && n != "0" {
+		q.Set("trang", n)
+	}
+	if f.Get("muc") == lessSureList {
+		q.Set("muc", lessSureList)
+	}
+	switch {
+	case errors.Is(err, registrar.ErrForbidden):
+		return localui.ErrForbidden
+	case err != nil:
+		return err
+	case ans.Status != registrar.StatusRecorded:
+		q.Set("loi", pagekit.FindingsText(ans.Findings, v.Lang))
+	case f.Get("la") == "rut":
+		q.Set("moi", "1") // who was joined is in no list yet
+	default:
+		q.Set("ghi", strconv.FormatUint(ans.Seqs[len(ans.Seqs)-1], 10))
+	}
+	http.Redirect(w, r, "/nguoi-trung?"+q.Encode(), http.StatusSeeOther)
+	return nil
+}
+
+// answerDouble records an answer about the records a and b, or takes back the
+// one that stands at "so".
+func (s *Pages) answerDouble(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
+	key, err := registrar.ParseKey(f.Get("key"))
+	if err != nil {
+		return registrar.Answer{}, localui.ErrBadInput
+	}
+	if seq, err := s.KeySeq(ctx, key); err != nil || seq != 0 { // the button was pressed twice
+		return registrar.Answer{Status: registrar.StatusRecorded, Seqs: []uint64{seq}, Repeat: true}, err
+	}
+	if f.Get("la") == "rut" {
+		seq, err := strconv.ParseUint(f.Get("so"), 10, 64)
+		if err != nil {
+			return registrar.Answer{}, localui.ErrBadInput
+		}
+		return s.Registrar.TakeBack(ctx, actor, key, seq, "hỏi lại")
+	}
+	pairs, err := pairsOf(f)
+	if err != nil {
+		return registrar.Answer{}, err
+	}
+	switch f.Get("la") {
+	case "mot":
+		var es []population.Entry
+		keep, bad := population.ParseID(f.Get("giu"))
+		if bad != nil && f.Get("giu") != "" {
+			return registrar.Answer{}, localui.ErrBadInput
+		}
+		err := s.View(ctx, func(book *register.View) error {
+			es = joinEntries(book, s.Status().Today, pairs, keep)
+			return nil
+		})
+		if err != nil || es == nil {
+			return registrar.Answer{}, errors.Join(err, localui.ErrBadInput)
+		}
+		return s.Registrar.Record(ctx, actor, registrar.Command{Key: key, Entries: es, ConfirmAll: "đã xem cả hai bản ghi"})
+	case "hai":
+		return s.Registrar.NotSame(ctx, actor, key, pairs[0].A, pairs[0].B, "")
+	}
+	return registrar.Answer{}, localui.ErrBadInput
+}
+
+// pairsOf reads the pair a and b, and those that go with it.
+func pairsOf(f url.Values) ([]match.Double, error) {
+	var out []match.Double
+	for _, s := range append([]string{f.Get("a") + " " + f.Get("b")}, f["cung"]...) {
+		first, second, _ := strings.Cut(s, " ")
+		a, err1 := population.ParseID(first)
+		b, err2 := population.ParseID(second)
+		if err1 != nil || err2 != nil {
+			return nil, localui.ErrBadInput
+		}
+		out = append(out, match.Double{A: a, B: b})
+	}
+	return out, nil
+}
+
+// CachedDuplicates returns the likely duplicates that were found last, without waiting.
+func (s *Pages) CachedDuplicates() []match.Double { return s.doubles.Peek(s.Status().Head).list }

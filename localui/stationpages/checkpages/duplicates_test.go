@@ -1,0 +1,134 @@
+package checkpages_test
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+const doubles = "/nguoi-trung"
+
+// answerDouble presses a button of the first question on the page.
+func answerDouble(b *pagetest.Browser, page pagetest.Response, button string) pagetest.Response {
+	f := page.Hidden()
+	f.Set("la", button)
+	return b.Post(doubles, f)
+}
+
+// A pair is asked about until somebody answers. Either answer is kept, can be
+// taken back, and then the pair is asked about again.
+func TestDoublesAreAnsweredOnce(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	w.AddFamily()
+	w.AddDuplicate(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)),
+		pagetest.Member("Nguyen Thị Chi", population.RelOther, population.Female, pagetest.Day(2012, 7, 4)))
+	b := w.Login("nam")
+	for _, answer := range []struct {
+		button, said string
+		persons      int
+	}{{"hai", "hai người khác nhau", 5}, {"mot", "là một người", 4}} {
+		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).Has("Nguyễn Thị Chi", "Nguyen Thị Chi", "cùng ngày sinh", "1-12", "1-20")
+		page = answerDouble(b, page, answer.button).Is(http.StatusOK).Has("Chưa thấy ai", answer.said, "Rút lại")
+		if n := w.CountPersons(); n != answer.persons {
+			t.Errorf("%s: %d persons in the book, want %d", answer.said, n, answer.persons)
+		}
+		b.Get(doubles + "?moi=1").Has("Chưa thấy ai")
+		b.Get(doubles+"/da-tra-loi").Has("Nguyễn Thị Chi", answer.said)
+		answerDouble(b, page, "rut").Is(http.StatusOK).Has("Nguyen Thị Chi")
+		if n := w.CountPersons(); n != 5 {
+			t.Errorf("%s taken back: %d persons in the book, want 5", answer.said, n)
+		}
+		b.Get(doubles + "/da-tra-loi").Has("Chưa có cặp nào")
+	}
+}
+
+// A household written twice is one question; the answer leaves one household,
+// with who stood in one of the two only.
+func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	w.AddFamily()
+	second := w.AddDuplicate(31, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)),
+		pagetest.Member("Trần Thị Bình", population.RelSpouse, population.Female, population.Date{Year: 1984}),
+		pagetest.Member("Nguyễn Văn Dũng", population.RelChild, population.Male, pagetest.Day(2016, 1, 9)))
+	b := w.Login("nam")
+	page := b.Get(doubles).Has("Hai hộ này có vẻ là một hộ ghi hai lần", "Trần Thị Bình · 1984")
+	page = answerDouble(b, page, "mot").Has("Chưa thấy ai", "Rút lại")
+	w.View(func(v *register.View) {
+		if h := v.Household(second[0]); !h.Closed {
+			t.Error("the second household is still open")
+		}
+		dung := v.Person(second[3])
+		if members := v.Members(dung.Household()); len(members) != 4 {
+			t.Errorf("%d members in the household that stays, want husband, wife, daughter and son", len(members))
+		}
+	})
+	answerDouble(b, page, "rut").Has("Hai hộ này có vẻ là một hộ ghi hai lần")
+	if n := w.CountPersons(); n != 6 {
+		t.Errorf("%d persons after it was taken back, want 6", n)
+	}
+}
+
+// Who may not write sees no buttons, and collaborators and technicians no page.
+func TestDoublesAreForWhoSeesTheWholeBook(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	w.AddFamily()
+	ids := w.AddDuplicate(20, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)))
+	page := w.Login("kiem").Get(doubles).Is(http.StatusOK).Has("Nguyễn Văn An")
+	if strings.Contains(page.Body, `value="mot"`) {
+		t.Error("an auditor gets a button that writes")
+	}
+	w.Login("kiem").Post(doubles, url.Values{"la": {"mot"}, "a": {ids[1].String()}, "b": {ids[1].String()}}).Is(http.StatusForbidden)
+	w.Login("tho").Get(doubles).Is(http.StatusForbidden)
+	b := w.Login("nam")
+	b.Post(doubles, url.Values{"la": {"mot"}, "a": {"nobody"}, "b": {ids[1].String()}, "key": {"1:1"}}).Is(http.StatusBadRequest)
+	if n := w.CountPersons(); n != 4 {
+		t.Errorf("%d persons, want 4: nothing may have been written", n)
+	}
+}
+
+// What only one of two records knows is shown before they are joined, and kept;
+// the button pressed twice is one answer.
+func TestJoiningShowsWhatItKeeps(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	second := pagetest.Member("Nguyễn Thị Chi", population.RelOther, population.Female, pagetest.Day(2012, 7, 4))
+	second.Number, second.Education = "064312012345", 3
+	w.AddDuplicate(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)), second)
+	b := w.Login("nam")
+	page := b.Get(doubles+"?moi=1").Has("nhận thêm từ bản ghi kia", "Số định danh: •••345")
+	for range 2 {
+		answerDouble(b, page, "mot").Is(http.StatusOK).Has("là một người", "Rút lại")
+	}
+	w.View(func(v *register.View) {
+		if p := v.Person(ids[3]); !p.Active() || p.Number != second.Number || p.Education != 3 {
+			t.Errorf("%+v", p)
+		}
+	})
+}
+
+// Less sure pairs have their own list, where they can be answered. The home page does not count them.
+func TestLessSurePairsAreListedApart(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	for i, number := range []string{"064062123456", "064062908172"} {
+		m := pagetest.Member("Đinh Văn Lực", population.RelHead, population.Male, pagetest.Day(1962, 3, 15))
+		m.Number = number
+		if i == 0 {
+			w.AddFamily()
+		}
+		w.AddDuplicate(uint32(20+i), m)
+	}
+	b := w.Login("nam")
+	if page := b.Get(doubles+"?moi=1").Has("Chưa thấy ai", "Xem riêng 1 cặp chưa chắc"); strings.Contains(page.Body, "Đinh Văn Lực") {
+		t.Error("the list of found pairs shows a less sure pair")
+	}
+	if strings.Contains(b.Get("/").Body, "ghi hai lần") {
+		t.Error("the home page counts a less sure pair")
+	}
+	page := b.Get(doubles+"?muc=chua-chac").Has("Đinh Văn Lực", "Chưa chắc là một người", "số định danh khác nhau")
+	answerDouble(b, page, "hai").Is(http.StatusOK).Has("Không còn cặp chưa chắc nào", "Rút lại")
+}

@@ -1,0 +1,109 @@
+package checkpages
+
+import (
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// answeredMonths is how far back answers are listed; older ones stand on the
+// persons' own pages.
+const answeredMonths = 24
+
+type answeredBody struct {
+	Answers  []answeredLine
+	CanWrite bool
+	By       uint32
+}
+
+// answeredLine is an answer that can be taken back.
+type answeredLine struct {
+	Seq   uint64
+	Key   string // of the command that takes it back
+	Text  string
+	A, B  localui.Link
+	Actor string
+	At    string
+}
+
+// answeredPage lists what was said about pairs, the newest first.
+func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b := answeredBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number}
+	err := s.View(r.Context(), func(book *register.View) error {
+		p := population.PeriodOf(s.Status().Today)
+		seen := make(map[uint64]bool)
+		for range answeredMonths {
+			var month []answeredLine
+			err := book.EntriesOfPeriod(p, func(l population.Located) bool {
+				if line := answered(v.Words, book, l); line != nil && !seen[book.ActOf(l.Seq)[0]] {
+					seen[book.ActOf(l.Seq)[0]] = true // a household joined is one answer
+					month = append(month, *line)
+				}
+				return true
+			}, population.KindSamePerson, population.KindSamePersonUndone)
+			if err != nil {
+				return err
+			}
+			slices.Reverse(month)
+			b.Answers = append(b.Answers, month...)
+			p = p.Prev()
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for i := range b.Answers {
+		if b.Answers[i].Key, err = s.NewFormKey(v); err != nil {
+			return err
+		}
+	}
+	return s.Show(w, v, http.StatusOK, "doubles-answered", v.Text("doubles.answered"), b)
+}
+
+// saidIn finds the answer in the act of seq; nil when there is none, or it was
+// taken back.
+func saidIn(w localui.Words, book *register.View, seq uint64) *answeredLine {
+	for _, n := range book.ActOf(seq) {
+		if e, live := book.Entry(n); e != nil && live {
+			if line := answered(w, book, population.Located{Seq: n, Entry: e}); line != nil {
+				return line
+			}
+		}
+	}
+	return nil
+}
+
+// answered words one answer: a link that holds, or one undone in the same act.
+func answered(w localui.Words, book *register.View, l population.Located) *answeredLine {
+	var a, b population.ID
+	text := "doubles.said_same"
+	switch e := l.Entry.(type) {
+	case population.SamePerson:
+		a, b = e.Canonical, e.Other
+		if p := book.Person(b); p == nil || p.Same != a {
+			return nil
+		}
+	case population.SamePersonUndone:
+		a, b, text = e.Canonical, e.Other, "doubles.said_other"
+		if match.TwoPersons(book, a, b) == 0 {
+			return nil
+		}
+	default:
+		return nil
+	}
+	e := pagekit.DescribeEntry(w, book, l.Seq, l.Entry, 0)
+	return &answeredLine{Seq: l.Seq, Text: w.Text(text), A: personLink(book, a), B: personLink(book, b), Actor: e.Actor, At: e.At}
+}
+
+func personLink(book *register.View, id population.ID) localui.Link {
+	if p := book.Person(id); p != nil {
+		return localui.Link{Href: "/nguoi/" + id.String(), Label: p.Name}
+	}
+	return localui.Link{}
+}

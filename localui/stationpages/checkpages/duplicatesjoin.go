@@ -1,0 +1,177 @@
+package checkpages
+
+import (
+	"slices"
+
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+)
+
+// doubleGroup is a question of the page: a pair, or two households that seem to
+// be one, with all who stand in both.
+type doubleGroup struct {
+	match.Double
+	With []match.Double // the other pairs of the two households; not nil: the households are one
+}
+
+// groupDoubles puts the pairs of a household written twice together: where the
+// heads of two households are one person, neither can leave its household alone.
+func groupDoubles(book *register.View, open []match.Double) []doubleGroup {
+	type homes [2]population.ID
+	of := func(d match.Double) (h homes, heads bool) {
+		a, b := book.Person(d.A), book.Person(d.B)
+		h = homes{a.Household(), b.Household()}
+		heads = h[0] != h[1] && !mayLeave(book, a) && !mayLeave(book, b)
+		if h[0] > h[1] {
+			h[0], h[1] = h[1], h[0]
+		}
+		return h, heads
+	}
+	at := make(map[homes]int) // group of two households
+	for i, d := range open {
+		if h, heads := of(d); heads {
+			at[h] = i
+		}
+	}
+	with := make(map[int][]match.Double)
+	var rest []int
+	for i, d := range open {
+		h, heads := of(d)
+		if lead, ok := at[h]; ok && !heads {
+			with[lead] = append(with[lead], d)
+			continue
+		}
+		rest = append(rest, i)
+	}
+	out := make([]doubleGroup, len(rest))
+	for k, i := range rest {
+		out[k] = doubleGroup{Double: open[i]}
+		if _, heads := of(open[i]); heads {
+			out[k].With = append([]match.Double{}, with[i]...)
+		}
+	}
+	return out
+}
+
+// mayLeave reports whether the household does without p: p is not its head, or
+// lives alone.
+func mayLeave(book *register.View, p *population.Person) bool {
+	h := book.Household(p.Household())
+	return h == nil || h.Head != p.ID || len(book.Members(h.ID)) == 1
+}
+
+// mayStay reports whether the record keep can stay when it is joined with other. The head of a household cannot
+// leave it, unless both are heads: then the two households become one.
+func mayStay(book *register.View, keep, other *population.Person) bool {
+	return mayLeave(book, other) || keep.Household() != other.Household() && !mayLeave(book, keep)
+}
+
+// proposeKept returns the record that should stay, and the locale key of the reason, or "" if nothing speaks for either.
+func proposeKept(book *register.View, a, b *population.Person) (keep *population.Person, why string) {
+	if canA, canB := mayStay(book, a, b), mayStay(book, b, a); canA != canB {
+		if canA {
+			return a, "join.why_head"
+		}
+		return b, "join.why_head"
+	}
+	if a.Household() == b.Household() || !a.Active() || !b.Active() {
+		return a, ""
+	}
+	livesWith := func(p *population.Person, ids ...population.ID) (n int) {
+		for _, id := range book.Members(p.Household()) {
+			if slices.Contains(ids, id) {
+				n++
+			}
+		}
+		return n
+	}
+	children := slices.Concat(book.Children(a.ID), book.Children(b.ID))
+	entered := func(p *population.Person) int { return p.Stays[len(p.Stays)-1].From.Days() }
+	for _, by := range []struct {
+		why  string
+		a, b int
+	}{
+		{"join.why_spouse", livesWith(a, book.SpouseOf(a), book.SpouseOf(b)), livesWith(b, book.SpouseOf(a), book.SpouseOf(b))},
+		{"join.why_children", livesWith(a, children...), livesWith(b, children...)},
+		{"join.why_newer", entered(a), entered(b)},
+	} {
+		if by.a > by.b {
+			return a, by.why
+		}
+		if by.b > by.a {
+			return b, by.why
+		}
+	}
+	return a, ""
+}
+
+// joinDay returns the day on which two records are joined. They were one person all along,
+// so the join counts in the first month that is still open, unless an entry about either
+// record or its household is later. Otherwise a report that is signed after the join would
+// still count the person twice.
+func joinDay(book *register.View, today population.Date, a, b *population.Person) population.Date {
+	day := registrar.FirstOpen(book).First()
+	refs := []population.Ref{{Type: population.TypePerson, ID: a.ID}, {Type: population.TypeHealth, ID: b.ID}}
+	for _, id := range append(book.Members(b.Household()), b.ID) {
+		refs = append(refs, population.Ref{Type: population.TypePerson, ID: id})
+	}
+	for _, ref := range refs {
+		for _, l := range book.Live(ref) {
+			e, changed := l.Entry.(population.InformationChanged)
+			if correction := changed && !slices.Contains(e.Changed, population.FieldMarital); !correction && l.Entry.When().Last().Days() > day.Days() {
+				day = l.Entry.When().Last()
+			}
+		}
+	}
+	if day.Days() > today.Days() {
+		return today
+	}
+	return day
+}
+
+// joinEntries writes that the pairs are one person each. keep is the record of the first pair that stays, or 0 for the proposed one.
+// If two households are one, that of keep stays and the other's members move there. It returns nil if keep cannot stay.
+func joinEntries(book *register.View, today population.Date, pairs []match.Double, keep population.ID) []population.Entry {
+	a, b := book.Person(pairs[0].A), book.Person(pairs[0].B)
+	if a == nil || b == nil {
+		return nil
+	}
+	if keep == 0 {
+		proposed, _ := proposeKept(book, a, b)
+		keep = proposed.ID
+	}
+	if keep == b.ID {
+		a, b = b, a
+	}
+	if keep != a.ID || !mayStay(book, a, b) {
+		return nil
+	}
+	day := joinDay(book, today, a, b)
+	from := book.Household(b.Household())
+	if from == nil || from.ID == a.Household() || len(pairs) == 1 && mayLeave(book, b) {
+		out := []population.Entry{population.SamePerson{Canonical: a.ID, Other: b.ID, Date: day}}
+		if from != nil && from.ID != a.Household() && len(book.Members(from.ID)) == 1 {
+			out = append(out, population.HouseholdChanged{Household: from.ID, Closed: true, Date: day})
+		}
+		return out
+	}
+	joined := population.HouseholdJoined{From: from.ID, Into: a.Household(), Date: day}
+	for _, id := range book.Members(from.ID) {
+		relation := book.Person(id).Relation
+		if id == from.Head {
+			relation = population.RelOther
+		}
+		joined.Persons = append(joined.Persons, population.Placed{Person: id, Relation: relation})
+	}
+	out := []population.Entry{joined}
+	for _, d := range pairs[:min(len(pairs), registrar.MaxEntries-1)] {
+		keep, other := d.A, d.B
+		if p := book.Person(keep); p != nil && p.Household() == from.ID {
+			keep, other = other, keep
+		}
+		out = append(out, population.SamePerson{Canonical: keep, Other: other, Date: day})
+	}
+	return out
+}

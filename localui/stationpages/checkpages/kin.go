@@ -1,0 +1,238 @@
+package checkpages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const kinPerPage = 20
+
+// kinFields names the questions in forms.
+var kinFields = map[string]population.Field{"me": population.FieldMother, "vo-chong": population.FieldSpouse, "hon-nhan": population.FieldMarital}
+
+type kinBody struct {
+	Cards      []kinCard
+	Total      int
+	Person     string // set if the page is about one person
+	Page       int
+	Prev, Next string
+	By         uint32
+	Saved      string // address of the answer given last
+	Refused    string
+}
+
+// kinCard is one question with a button for each answer.
+type kinCard struct {
+	Person   localui.Link
+	Home     localui.Link
+	ID, Key  string
+	Field    string
+	Question string
+	Answers  []localui.OptionView // On marks the present link
+}
+
+// questionsOf returns the open questions of one household.
+func questionsOf(book *register.View, household population.ID, today population.Date) []kin.Question {
+	var members []*population.Person
+	for _, id := range book.Members(household) {
+		if p := book.Person(id); p != nil {
+			members = append(members, p)
+		}
+	}
+	return kin.Questions(book, household, members, today)
+}
+
+// kinQuestions returns the open questions of the book, by area and household.
+func (s *Pages) kinQuestions(book *register.View) (open []kin.Question) {
+	for _, a := range book.Areas() {
+		for _, h := range book.HouseholdsOf(a.ID) {
+			open = append(open, questionsOf(book, h.ID, s.Today())...)
+		}
+	}
+	return open
+}
+
+func (s *Pages) countKinQuestions(ctx context.Context) (n int, at uint64, err error) {
+	err = s.View(ctx, func(book *register.View) error {
+		n, at = len(s.kinQuestions(book)), book.Newest()
+		return nil
+	})
+	return n, at, err
+}
+
+// KinTodos is the line of the home page.
+func (s *Pages) KinTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	n := s.kinOpen.Peek(s.Status().Head)
+	if n == 0 {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("kin.todo", "n", v.Num(n)), Href: pagekit.KinPath}}, nil
+}
+
+func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	q := r.URL.Query()
+	b := kinBody{By: v.User.Number, Person: q.Get("nguoi"), Refused: q.Get("loi")}
+	if seq, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
+		b.Saved = "/da-luu/" + strconv.FormatUint(seq, 10)
+	}
+	err := s.View(r.Context(), func(book *register.View) error {
+		var open []kin.Question
+		if b.Person == "" {
+			open = s.kinQuestions(book)
+			s.kinOpen.Update(func(n *int) { *n = len(open) })
+		} else if id, err := population.ParseID(b.Person); err != nil || book.Person(id) == nil {
+			return localui.ErrNotFound
+		} else {
+			open = linksOf(book, book.Person(id))
+		}
+		page, _ := strconv.Atoi(q.Get(pagekit.PageParam))
+		b.Total, b.Page = len(open), min(max(page, 0), max(len(open)-1, 0)/kinPerPage)
+		for _, question := range open[b.Page*kinPerPage : min((b.Page+1)*kinPerPage, len(open))] {
+			b.Cards = append(b.Cards, kinCardOf(v.Words, book, question))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for i := range b.Cards {
+		if b.Cards[i].Key, err = s.NewFormKey(v); err != nil {
+			return err
+		}
+	}
+	if b.Page > 0 {
+		b.Prev = pagekit.KinPath + "?" + pagekit.PageParam + "=" + strconv.Itoa(b.Page-1)
+	}
+	if (b.Page+1)*kinPerPage < b.Total {
+		b.Next = pagekit.KinPath + "?" + pagekit.PageParam + "=" + strconv.Itoa(b.Page+1)
+	}
+	if len(b.Cards) > 0 {
+		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+			return err
+		}
+	}
+	return s.Show(w, v, http.StatusOK, "kin", v.Text("kin.title"), b)
+}
+
+// linksOf returns a person's links as questions, whether they are in doubt or not.
+func linksOf(book *register.View, p *population.Person) []kin.Question {
+	with := book.WithKin(p)
+	list := []kin.Question{{Link: kin.Link{Person: p.ID, Field: population.FieldMother, Other: with.Mother}}}
+	if p.Marital == population.Married || p.Marital == 0 {
+		list = append(list, kin.Question{Link: kin.Link{Person: p.ID, Field: population.FieldSpouse, Other: with.Spouse}})
+	}
+	if end, ok := kin.Ended(book, p); ok {
+		list = append(list, kin.Question{Link: kin.Link{Person: p.ID, Field: population.FieldMarital}, End: end})
+	}
+	return list
+}
+
+func kinCardOf(w localui.Words, book *register.View, q kin.Question) kinCard {
+	p := book.Person(q.Person)
+	home := p.Stays[len(p.Stays)-1].Household
+	c := kinCard{
+		ID: p.ID.String(), Person: localui.Link{Href: "/nguoi/" + p.ID.String(), Label: w.ShortPerson(p)},
+		Home: localui.Link{Href: "/ho/" + home.String(), Label: w.Text("household.title", "n", pagekit.HouseholdName(book, p))},
+	}
+	for name, field := range kinFields {
+		if field == q.Field {
+			c.Field = name
+		}
+	}
+	if q.Field == population.FieldMarital {
+		c.Question = endText(w, book, q.End)
+		c.Answers = []localui.OptionView{{Value: "ghi", Label: w.Text("kin.record", "status", w.Code("marital", q.End.Status))}}
+		return c
+	}
+	c.Question = w.Text(map[population.Field]string{population.FieldMother: "kin.who_mother", population.FieldSpouse: "kin.who_spouse"}[q.Field])
+	var offered []population.ID
+	for _, id := range slices.Concat([]population.ID{q.Other}, q.Candidates, kin.Candidates(book, p, q.Field)) {
+		if other := book.Person(id); other != nil && !slices.Contains(offered, id) {
+			offered = append(offered, id)
+			c.Answers = append(c.Answers, localui.OptionView{Value: id.String(), Label: w.ShortPerson(other), On: id == q.Other})
+		}
+	}
+	c.Answers = append(c.Answers, localui.OptionView{Value: "khong", Label: w.Text("kin.nobody")})
+	return c
+}
+
+// endText says how a marriage ended that the book still shows.
+func endText(w localui.Words, book *register.View, end kin.End) string {
+	key := "kin.spouse_died"
+	if end.Status == population.Divorced {
+		key = "kin.spouse_divorced"
+	}
+	return w.Text(key, "name", book.Person(end.Spouse).Name, "date", w.Date(end.Date))
+}
+
+func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := r.PostForm
+	if err := pagekit.CheckFormUser(v, f); err != nil {
+		return err
+	}
+	ans, err := s.answerKin(r.Context(), v.User.Number, f)
+	q := url.Values{}
+	switch {
+	case errors.Is(err, registrar.ErrForbidden):
+		return localui.ErrForbidden
+	case errors.Is(err, errKinSettled):
+		q.Set("loi", v.Text("kin.settled"))
+	case err != nil:
+		return err
+	case ans.Status != registrar.StatusRecorded:
+		q.Set("loi", pagekit.FindingsText(ans.Findings, v.Lang))
+	default:
+		q.Set("ghi", strconv.FormatUint(ans.Seqs[0], 10))
+	}
+	for _, name := range []string{pagekit.PageParam, "nguoi"} {
+		if value := f.Get(name); value != "" && value != "0" {
+			q.Set(name, value)
+		}
+	}
+	http.Redirect(w, r, pagekit.KinPath+"?"+q.Encode(), http.StatusSeeOther)
+	return nil
+}
+
+// errKinSettled means that the book already says what the answer says.
+var errKinSettled = errors.New("question is already answered")
+
+// answerKin records the answer "la" to the question "hoi" about the person "ai".
+func (s *Pages) answerKin(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
+	key, err := registrar.ParseKey(f.Get("key"))
+	id, idErr := population.ParseID(f.Get("ai"))
+	field, known := kinFields[f.Get("hoi")]
+	other, otherErr := population.ParseID(f.Get("la"))
+	if err != nil || idErr != nil || !known || otherErr != nil && field != population.FieldMarital && f.Get("la") != "khong" {
+		return registrar.Answer{}, localui.ErrBadInput
+	}
+	if seq, err := s.KeySeq(ctx, key); err != nil || seq != 0 { // the button was pressed twice
+		return registrar.Answer{Status: registrar.StatusRecorded, Seqs: []uint64{seq}, Repeat: true}, err
+	}
+	var entries []population.Entry
+	err = s.View(ctx, func(book *register.View) error {
+		p := book.Person(id)
+		if p == nil || other != 0 && book.Person(other) == nil {
+			return localui.ErrNotFound
+		}
+		entries = kin.Answer(book, p, field, other, s.Today())
+		return nil
+	})
+	if err != nil {
+		return registrar.Answer{}, err
+	}
+	if len(entries) == 0 {
+		return registrar.Answer{}, errKinSettled
+	}
+	return s.Registrar.Record(ctx, actor, registrar.Command{Key: key, Entries: entries, ConfirmAll: "đã xác nhận quan hệ"})
+}

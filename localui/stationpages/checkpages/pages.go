@@ -1,0 +1,56 @@
+// Package checkpages serves the pages that find and fix doubtful data: duplicates, uncertain kin,
+// temporary residents, overdue pregnancies, and the review of the book household by household.
+package checkpages
+
+import (
+	"embed"
+	"sync"
+
+	"tramxa/localui"
+	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
+type Pages struct {
+	*pagekit.Station
+	BookPages *bookpages.Pages
+
+	doubles   pagekit.Cache[doublesFound]
+	kinOpen   pagekit.Cache[int] // doubtful mothers and spouses
+	visitors  pagekit.Cache[int] // temporary residents with an unknown length of stay
+	overdue   pagekit.Cache[int] // pregnancies without an end
+	reviewing sync.Map           // user number → id of the household that the user is reviewing
+}
+
+// Routes registers the handlers. Call it once, after setting the exported fields.
+func (s *Pages) Routes() {
+	s.doubles.Query = findDoubles(s.Book)
+	s.Handle("GET /nguoi-trung", pagekit.RolesWholeBook, s.doublesPage)
+	s.Handle("POST /nguoi-trung", pagekit.RolesWrite, s.doublesPost)
+	s.Handle("GET /nguoi-trung/da-tra-loi", pagekit.RolesWholeBook, s.answeredPage)
+
+	s.kinOpen.Query = s.countKinQuestions
+	s.Handle("GET "+pagekit.KinPath, pagekit.RolesWrite, s.kinPage)
+	s.Handle("POST "+pagekit.KinPath, pagekit.RolesWrite, s.kinPost)
+
+	s.visitors.Query = s.countVisitors
+	s.Handle("GET "+pagekit.VisitorsPath, pagekit.RolesWrite, s.visitorsPage)
+	s.Handle("POST "+pagekit.VisitorsPath, pagekit.RolesWrite, s.visitorsPost)
+
+	s.overdue.Query = s.countOverdue
+	s.Handle("GET "+pagekit.OverduePath, pagekit.RolesWrite, s.overduePage)
+
+	s.Handle("GET "+pagekit.ReviewPath, pagekit.RolesWrite, s.reviewPage)
+	s.Handle("POST "+pagekit.ReviewPath, pagekit.RolesWrite, s.reviewPost)
+	s.Handle("GET "+pagekit.ReviewPath+"/dia-ban/{id}", pagekit.RolesWrite, s.reviewArea)
+	s.Handle("POST "+pagekit.ReviewPath+"/dia-ban/{id}", pagekit.RolesWrite, s.reviewNumbers)
+	s.Handle("GET "+pagekit.ReviewPath+"/dia-ban/{id}/tiep", pagekit.RolesWrite, s.reviewNext)
+	s.Handle("GET "+pagekit.ReviewPath+"/ho/{id}", pagekit.RolesWrite, s.reviewHousehold)
+	s.Handle("POST "+pagekit.ReviewPath+"/ho/{id}", pagekit.RolesWrite, s.reviewRight)
+}

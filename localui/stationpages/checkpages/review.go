@@ -1,0 +1,169 @@
+package checkpages
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/printout/a0"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// reviewBody is the review under way, or the offer to begin one.
+type reviewBody struct {
+	Title   string // "" none is under way
+	Since   string
+	Hamlets []reviewHamlet
+	reviewCount
+	Next    string // where she goes on; "" all are gone through
+	Renewal string // years of the book that can be begun
+	Year    string
+}
+
+type reviewCount struct{ Seen, Total, Share int }
+
+// count takes in a household.
+func (c *reviewCount) count(seen bool) {
+	one := reviewCount{Total: 1}
+	if seen {
+		one.Seen = 1
+	}
+	c.add(one)
+}
+
+func (c *reviewCount) add(o reviewCount) {
+	c.Seen, c.Total = c.Seen+o.Seen, c.Total+o.Total
+	c.Share = 100 * c.Seen / max(c.Total, 1)
+}
+
+type reviewHamlet struct {
+	Name string
+	reviewCount
+	Areas []reviewLine
+}
+
+type reviewLine struct {
+	ID, Name, Collaborator string
+	reviewCount
+}
+
+func reviewTitle(w localui.Words, r *review.Review) string {
+	if r.Renews {
+		return w.Text("review.renewal", "years", r.Years)
+	}
+	return w.Text("review.yearly", "years", r.Years)
+}
+
+// booksYears are the years of the A0 book that is begun now: in autumn, the next
+// year's.
+func booksYears(today population.Date) string {
+	year := int(today.Year)
+	if today.Month >= 10 {
+		year++
+	}
+	first := a0.FirstYear(year)
+	return strconv.Itoa(first) + "–" + strconv.Itoa(first+4)
+}
+
+func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	today := s.Status().Today
+	b := reviewBody{Renewal: booksYears(today), Year: strconv.Itoa(int(today.Year))}
+	err := s.View(r.Context(), func(book *register.View) error {
+		now := review.Under(book)
+		if now == nil {
+			return nil
+		}
+		b.Title = reviewTitle(v.Words, now)
+		if m, ok := book.Meta(now.ID); ok {
+			b.Since = population.DateOf(clock.Stamp(m.Envelope.At, m.Envelope.Offset)).Vi()
+		}
+		seen, err := now.Seen(book)
+		if err != nil {
+			return err
+		}
+		b.areas(book, v, seen)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "review", v.Text("review.title"), b)
+}
+
+// areas counts what is gone through, by hamlet.
+func (b *reviewBody) areas(book *register.View, v *localui.Visit, seen review.Seen) {
+	for _, a := range book.Areas() {
+		l := reviewLine{ID: a.ID.String(), Name: v.AreaName(a)}
+		for _, h := range book.HouseholdsOf(a.ID) {
+			l.count(seen.Has(h))
+		}
+		if l.Total == 0 {
+			continue
+		}
+		l.Collaborator = pagekit.CollaboratorName(book, a.ID, territory.Now)
+		if b.Next == "" && l.Seen < l.Total {
+			b.Next = pagekit.ReviewPath + "/dia-ban/" + l.ID + "/tiep"
+		}
+		i := slices.IndexFunc(b.Hamlets, func(h reviewHamlet) bool { return h.Name == a.Hamlet })
+		if i < 0 {
+			i, b.Hamlets = len(b.Hamlets), append(b.Hamlets, reviewHamlet{Name: a.Hamlet})
+		}
+		b.Hamlets[i].Areas = append(b.Hamlets[i].Areas, l)
+		b.Hamlets[i].add(l.reviewCount)
+		b.add(l.reviewCount)
+	}
+}
+
+// reviewPost begins a review, or ends the one under way.
+func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	var now *review.Review
+	seen := 0
+	err := s.View(r.Context(), func(book *register.View) error {
+		if now = review.Under(book); now == nil {
+			return nil
+		}
+		done, err := now.Seen(book)
+		for _, a := range book.Areas() {
+			for _, h := range book.HouseholdsOf(a.ID) {
+				if done.Has(h) {
+					seen++
+				}
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	today := s.Status().Today
+	switch what := r.PostForm.Get("viec"); {
+	case what == "xong" && now != nil:
+		err = now.End(r.Context(), s.Registrar, v.User.Number, seen)
+	case what == "doi-so" && now == nil:
+		err = review.Begin(r.Context(), s.Registrar, v.User.Number, review.Review{Years: booksYears(today), Renews: true})
+	case what == "ra-soat" && now == nil:
+		err = review.Begin(r.Context(), s.Registrar, v.User.Number, review.Review{Years: strconv.Itoa(int(today.Year))})
+	case !slices.Contains([]string{"xong", "doi-so", "ra-soat"}, what):
+		err = localui.ErrBadInput
+	} // else somebody else was quicker
+	if err != nil {
+		return err
+	}
+	http.Redirect(w, r, pagekit.ReviewPath, http.StatusSeeOther)
+	return nil
+}
+
+// ReviewTodos is the line of the first page.
+func (s *Pages) ReviewTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	now := review.Under(book)
+	if now == nil {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("review.todo", "what", reviewTitle(v.Words, now)), Href: pagekit.ReviewPath}}, nil
+}

@@ -1,0 +1,68 @@
+//go:build e2e
+
+package checkpages_test
+
+import (
+	"net/http/httptest"
+	"testing"
+
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/localui/browsertest"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestReviewByKeyboard: what is right costs one key a household, and what is not
+// leads from its form back to the sheet.
+func TestReviewByKeyboard(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	first, second := w.AddTwoHouseholds()
+	if err := review.Begin(t.Context(), w.App.Registrar(), 2, review.Review{Years: "2026–2030", Renews: true}); err != nil {
+		t.Fatal(err)
+	}
+	w.AddAccount("nam")
+	token, _, err := w.Auth.Login(t.Context(), "nam", pagetest.Password, "127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	defer srv.Close()
+	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ra-soat")
+	sheet := func(id population.ID) {
+		t.Helper()
+		h.At("/ra-soat/ho/"+id.String(), ".review")
+		h.Focus(".review .main-act")
+	}
+	h.Focus(".main-act")
+	h.Press("Enter")
+	sheet(first)
+	before := h.Total().Keys
+	h.Press("Enter")
+	sheet(second)
+	if cost := h.Total().Keys - before; cost != 1 {
+		t.Errorf("a household that is right costs %d keys", cost)
+	}
+	k := pagetest.Keyboard{Hand: h, T: t} // a sister lives there too
+	k.Form("3", "chuyen-den", "date")
+	k.Fill("06032027", "from")
+	k.Fill("Huế", "reason")
+	k.Code("1", "member.name")
+	k.Fill("Siu H'Lan", "member.sex")
+	k.Press("2", "Enter")
+	k.On("member.born")
+	k.Fill("03021999", "member.relation")
+	k.Code("7", "member.marital")
+	k.Press("1", "Ctrl+Enter")
+	h.Until(`location.pathname`, "/da-luu/")
+	h.Focus(".main-act")
+	h.Press("Enter")
+	sheet(second)
+	h.Press("Enter")
+	h.Until(`location.pathname`, "/ra-soat/dia-ban/")
+	h.Focus("button.main-act[form=numbers]")
+	h.Press("Enter")
+	h.Until(`document.querySelector("main").innerText`, "số cũ 13")
+	for _, line := range h.Console() {
+		t.Error(line)
+	}
+}

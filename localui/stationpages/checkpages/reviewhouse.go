@@ -1,0 +1,176 @@
+package checkpages
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// reviewBar stands above the sheet of a household that is gone through: Enter says
+// that it is right, and the forms that put it right are on the sheet's own page.
+type reviewBar struct {
+	Title string
+	Tap   bool // in the practice commune
+	ID    string
+	Area  localui.Link
+	reviewCount
+	Done  bool   // this one is gone through
+	Later string // the next one, this one left for later
+}
+
+// nextUnseen is the household after the one given that a review has not gone
+// through, in the order of the book and from its start again; nil when all are.
+func nextUnseen(homes []*population.Household, seen review.Seen, after population.ID) *population.Household {
+	var first *population.Household
+	passed := after == 0
+	for _, h := range homes {
+		if h.ID != after && !seen.Has(h) {
+			if passed {
+				return h
+			}
+			if first == nil {
+				first = h
+			}
+		}
+		passed = passed || h.ID == after
+	}
+	return first
+}
+
+// reviewNext leads to the next household of an area that is to be gone through, or
+// to the area's list when there is none.
+func (s *Pages) reviewNext(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	area, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	after, _ := population.ParseID(r.URL.Query().Get("sau")) // none: from the start
+	to := pagekit.ReviewPath + "/dia-ban/" + area.String()
+	err = s.View(r.Context(), func(book *register.View) error {
+		now := review.Under(book)
+		if now == nil {
+			to = pagekit.ReviewPath
+			return nil
+		}
+		seen, err := now.Seen(book)
+		if h := nextUnseen(book.HouseholdsOf(area), seen, after); h != nil {
+			to = pagekit.ReviewPath + "/ho/" + h.ID.String()
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	http.Redirect(w, r, to, http.StatusSeeOther)
+	return nil
+}
+
+// reviewHousehold is the sheet of a household, to be held beside the paper.
+func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		h, now := book.Household(id), review.Under(book)
+		if h == nil || !h.Exists() {
+			return localui.ErrNotFound
+		}
+		if now == nil {
+			http.Redirect(w, r, "/ho/"+id.String(), http.StatusSeeOther)
+			return nil
+		}
+		if h.Closed { // it has been put right by its leaving
+			http.Redirect(w, r, nextAfter(h), http.StatusSeeOther)
+			return nil
+		}
+		if err := s.LogAccess(r.Context(), v, pagekit.LookHousehold, id); err != nil {
+			return err
+		}
+		s.reviewing.Store(v.User.Number, id)
+		body, err := s.BookPages.Household(book, v, h, false)
+		if err != nil {
+			return err
+		}
+		seen, err := now.Seen(book)
+		if err != nil {
+			return err
+		}
+		bar := reviewBar{Title: reviewTitle(v.Words, now), Tap: s.Entered, ID: body.ID, Area: localui.Link{Href: pagekit.ReviewPath + "/dia-ban/" + h.Area.String(), Label: body.Area}, Done: seen.Has(h), Later: nextAfter(h)}
+		for _, o := range book.HouseholdsOf(h.Area) {
+			bar.count(seen.Has(o))
+		}
+		body.Review = &bar
+		for _, l := range []*localui.Link{body.Prev, body.Next} {
+			if l != nil {
+				l.Href = pagekit.ReviewPath + l.Href
+			}
+		}
+		return s.Show(w, v, http.StatusOK, "household", v.Text("household.title", "n", body.Number), body)
+	})
+}
+
+func nextAfter(h *population.Household) string {
+	return pagekit.ReviewPath + "/dia-ban/" + h.Area.String() + "/tiep?sau=" + h.ID.String()
+}
+
+// reviewRight says that a household is right, and leads to the next.
+func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	var h *population.Household
+	var now *review.Review
+	done := false
+	err = s.View(r.Context(), func(book *register.View) error {
+		h, now = book.Household(id), review.Under(book)
+		if h == nil || !h.Exists() {
+			return localui.ErrNotFound
+		}
+		if now == nil {
+			return nil
+		}
+		seen, err := now.Seen(book)
+		done = seen.Has(h)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if now != nil && !done && !h.Closed { // else it was sent twice, or somebody else was quicker
+		a, err := now.Right(r.Context(), s.Registrar, v.User.Number, id, s.Status().Today)
+		if err != nil {
+			return err
+		}
+		if a.Status != registrar.StatusRecorded {
+			return fmt.Errorf("review: a household that is right was refused: %v", a.Findings)
+		}
+	}
+	s.reviewing.Delete(v.User.Number)
+	http.Redirect(w, r, nextAfter(h), http.StatusSeeOther)
+	return nil
+}
+
+// ReviewLink leads from a form that was saved to the household that its writer
+// goes through; nil when the form was about another.
+func (s *Pages) ReviewLink(v *localui.Visit, book *register.View, e population.Entry) *localui.Link {
+	at, _ := s.reviewing.Load(v.User.Number)
+	home, _ := at.(population.ID)
+	about := pagekit.HouseholdOf(e) == home || slices.ContainsFunc(population.About(e), func(id population.ID) bool {
+		p := book.Person(id)
+		return p != nil && bookpages.LastStay(p, home) != nil
+	})
+	if home == 0 || !about || review.Under(book) == nil {
+		return nil
+	}
+	return &localui.Link{Href: pagekit.ReviewPath + "/ho/" + home.String(), Label: v.Text("review.back")}
+}

@@ -1,0 +1,138 @@
+package checkpages
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// reviewAreaBody is the list of an area's households, house by house. When all are
+// gone through, a change of book gives them new numbers here.
+type reviewAreaBody struct {
+	Title string
+	ID    string
+	Name  string
+	reviewCount
+	Homes    []reviewHome
+	Next     string // "" all are gone through
+	Numbers  bool   // to be given
+	Numbered bool   // they are as proposed
+	Fault    string
+}
+
+type reviewHome struct {
+	localui.HouseholdLine
+	Old  string // number in the book before
+	New  string // number proposed, or typed
+	Seen bool
+	Bad  bool // the number typed does not fit
+}
+
+func (s *Pages) reviewArea(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.showReviewArea(w, r, v, nil)
+}
+
+// showReviewArea shows the list, with the numbers that were typed and do not fit.
+func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localui.Visit, typed map[population.ID]string) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		area, now := book.Area(id), review.Under(book)
+		if area == nil {
+			return localui.ErrNotFound
+		}
+		if now == nil {
+			http.Redirect(w, r, pagekit.ReviewPath, http.StatusSeeOther)
+			return nil
+		}
+		seen, err := now.Seen(book)
+		if err != nil {
+			return err
+		}
+		b := reviewAreaBody{Title: reviewTitle(v.Words, now), ID: id.String(), Name: v.AreaName(area), Numbered: true}
+		homes := book.HouseholdsOf(id)
+		for i, p := range review.Propose(homes, nil) {
+			l := reviewHome{HouseholdLine: v.HouseholdLine(book, homes[i]), Old: review.OldNumber(book, p.Household).String(), New: p.Number.String(), Seen: seen.Has(homes[i])}
+			b.Numbered = b.Numbered && p.Number == homes[i].Number
+			b.count(l.Seen)
+			b.Homes = append(b.Homes, l)
+		}
+		if b.Seen < b.Total {
+			b.Next = pagekit.ReviewPath + "/dia-ban/" + b.ID + "/tiep"
+		}
+		b.Numbers = now.Renews && b.Seen == b.Total
+		b.Numbered = b.Numbered || !now.Renews
+		status := http.StatusOK
+		if typed != nil {
+			b.Fault, status = v.Text("review.numbers_wrong"), http.StatusUnprocessableEntity
+			b.typed(homes, typed)
+		}
+		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+			return err
+		}
+		return s.Show(w, v, status, "reviewarea", b.Name, b)
+	})
+}
+
+// typed puts back what was typed, and marks what is no number or there twice.
+func (b *reviewAreaBody) typed(homes []*population.Household, typed map[population.ID]string) {
+	times := make(map[population.HouseholdNumber]int)
+	for _, text := range typed {
+		n, _ := population.ParseHouseholdNumber(text)
+		times[n]++
+	}
+	for i, h := range homes {
+		text := typed[h.ID]
+		n, err := population.ParseHouseholdNumber(text)
+		b.Homes[i].New, b.Homes[i].Bad = text, err != nil || n.Number == 0 || times[n] > 1
+	}
+}
+
+// reviewNumbers gives the households of an area their new numbers.
+func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	id, err := population.ParseID(r.PathValue("id"))
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	var now *review.Review
+	var homes []*population.Household
+	err = s.View(r.Context(), func(book *register.View) error {
+		now, homes = review.Under(book), book.HouseholdsOf(id)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if now == nil || !now.Renews || len(homes) == 0 {
+		http.Redirect(w, r, pagekit.ReviewPath, http.StatusSeeOther)
+		return nil
+	}
+	// A number that was changed stands; the other households go around it.
+	typed, fixed := make(map[population.ID]string), make(map[population.ID]population.HouseholdNumber)
+	for _, p := range review.Propose(homes, nil) {
+		text := strings.TrimSpace(r.PostForm.Get("so." + p.Household.String()))
+		typed[p.Household] = text
+		if text == p.Number.String() {
+			continue
+		}
+		fixed[p.Household], _ = population.ParseHouseholdNumber(text) // none when it cannot be read, which is refused
+	}
+	wanted := review.Propose(homes, fixed)
+	err = now.Renumber(r.Context(), s.Registrar, v.User.Number, homes, wanted, s.Status().Today)
+	if errors.Is(err, review.ErrNumbers) {
+		return s.showReviewArea(w, r, v, typed)
+	}
+	if err != nil {
+		return err
+	}
+	http.Redirect(w, r, pagekit.ReviewPath+"/dia-ban/"+id.String(), http.StatusSeeOther)
+	return nil
+}

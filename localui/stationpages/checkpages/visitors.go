@@ -1,0 +1,191 @@
+package checkpages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// visitorsPerPage bounds the persons on one page.
+const visitorsPerPage = 200
+
+// undecidedVisitors lists them by household. It includes those who died or left in this year or
+// the last, because the reports of those years depend on the answer.
+func (s *Pages) undecidedVisitors(book *register.View) (list []*population.Person, err error) {
+	since := report.YearOf(s.ThisMonth()).Step(-1).From
+	err = book.Lives(func(p *population.Person) bool {
+		if p.Residence != population.ResTemporary || !p.Exists() {
+			return true
+		}
+		last := p.Stays[len(p.Stays)-1]
+		if p.Active() || last.ToPer >= since && (last.Out == population.CauseDeath || last.Out == population.CauseDeparture) {
+			list = append(list, book.Person(p.ID))
+		}
+		return book.Err() == nil
+	})
+	if err = cmp.Or(err, book.Err()); err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(list, func(a, b *population.Person) int {
+		return cmp.Compare(a.Stays[len(a.Stays)-1].Household, b.Stays[len(b.Stays)-1].Household)
+	})
+	return list, nil
+}
+
+func (s *Pages) countVisitors(ctx context.Context) (n int, at uint64, err error) {
+	err = s.View(ctx, func(book *register.View) error {
+		list, err := s.undecidedVisitors(book)
+		n, at = len(list), uint64(book.Applied())
+		return err
+	})
+	return n, at, err
+}
+
+// VisitorTodos is the home page's reminder, from a cached count.
+func (s *Pages) VisitorTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	return visitorsLine(v.Words, s.visitors.Peek(s.Status().Head)), nil
+}
+
+// RecountVisitorTodos is the signing page's warning. It counts anew.
+func (s *Pages) RecountVisitorTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	list, err := s.undecidedVisitors(book)
+	return visitorsLine(v.Words, len(list)), err
+}
+
+func visitorsLine(w localui.Words, n int) []pagekit.Todo {
+	if n == 0 {
+		return nil
+	}
+	return []pagekit.Todo{{Text: w.Text("visitors.todo", "n", w.Num(n)), Href: pagekit.VisitorsPath, Warn: true}}
+}
+
+type visitorsBody struct {
+	Total      int
+	Saved      string
+	Errors     []string
+	Prev, Next string
+	Persons    []visitorLine
+}
+
+type visitorLine struct {
+	localui.PersonLine
+	Value, Area, Since string
+}
+
+func (s *Pages) visitorsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	var b visitorsBody
+	if n, err := strconv.Atoi(r.URL.Query().Get("da-luu")); err == nil {
+		b.Saved = v.Text("visitors.saved", "n", v.Num(n))
+	}
+	return s.visitorsShow(w, r, v, http.StatusOK, b)
+}
+
+func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b visitorsBody) error {
+	err := s.View(r.Context(), func(book *register.View) error {
+		list, err := s.undecidedVisitors(book)
+		if err != nil {
+			return err
+		}
+		b.Total = len(list)
+		s.visitors.Update(func(n *int) { *n = len(list) })
+		first, _ := strconv.Atoi(r.URL.Query().Get("tu"))
+		if first < 0 || first >= len(list) {
+			first = 0
+		}
+		if first > 0 {
+			b.Prev = pagekit.VisitorsPath + "?tu=" + strconv.Itoa(max(0, first-visitorsPerPage))
+		}
+		end := min(first+visitorsPerPage, len(list))
+		if end < len(list) {
+			b.Next = pagekit.VisitorsPath + "?tu=" + strconv.Itoa(end)
+		}
+		for _, p := range list[first:end] {
+			b.Persons = append(b.Persons, visitorLine{v.InHousehold(book, p, s.Today()), p.ID.String(), pagekit.AreaName(book, v.Words, p), v.Date(p.Stays[0].From)})
+		}
+		return nil
+	})
+	if err == nil {
+		err = s.LogAccess(r.Context(), v, pagekit.LookList, 0)
+	}
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, status, "visitors", v.Text("visitors.title"), b)
+}
+
+var visitorAnswers = map[string]population.Code{"lau-dai": population.ResLongTerm, "khach": population.ResVisitor}
+
+// visitorsPost records one answer for the persons ticked, or for all on the list.
+func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	code, ok := visitorAnswers[r.PostForm.Get("la")]
+	if !ok {
+		return localui.ErrBadInput
+	}
+	var list []*population.Person
+	err := s.View(r.Context(), func(book *register.View) (err error) {
+		list, err = s.undecidedVisitors(book)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if r.PostForm.Get("tat-ca") == "" {
+		list = slices.DeleteFunc(list, func(p *population.Person) bool { return !slices.Contains(r.PostForm["nguoi"], p.ID.String()) })
+	}
+	var b visitorsBody
+	saved := 0
+	for batch := range slices.Chunk(list, 32) { // concurrent commands share one sync
+		answers, errs := make([]registrar.Answer, len(batch)), make([]error, len(batch))
+		var wg sync.WaitGroup
+		for i, p := range batch {
+			wg.Go(func() {
+				answers[i], errs[i] = s.RecordConfirmed(r.Context(), v, "xác định thời gian tạm trú", s.residenceAnswer(p, code))
+			})
+		}
+		wg.Wait()
+		if err := errors.Join(errs...); err != nil {
+			return err
+		}
+		for i, a := range answers {
+			if a.Status == registrar.StatusRecorded {
+				saved++
+			} else {
+				b.Errors = append(b.Errors, batch[i].Name+": "+pagekit.FindingsText(a.Findings, v.Lang))
+			}
+		}
+	}
+	if len(list) == 0 {
+		b.Errors = []string{v.Text("visitors.none_ticked")}
+	}
+	if len(b.Errors) == 0 {
+		http.Redirect(w, r, pagekit.VisitorsPath+"?"+url.Values{"da-luu": {strconv.Itoa(saved)}}.Encode(), http.StatusSeeOther)
+		return nil
+	}
+	if saved > 0 {
+		b.Saved = v.Text("visitors.saved", "n", v.Num(saved))
+	}
+	return s.visitorsShow(w, r, v, http.StatusUnprocessableEntity, b)
+}
+
+// residenceAnswer is the entry that sets a person's residence code. For a person who has left
+// it is dated within the last stay.
+func (s *Pages) residenceAnswer(p *population.Person, code population.Code) population.Entry {
+	e := population.InformationChanged{Person: p.ID, Changed: []population.Field{population.FieldResidence}, Date: s.Today()}
+	e.To.Residence = code
+	if last := p.Stays[len(p.Stays)-1]; !p.Active() {
+		e.Date = population.DateOfDays(max(last.From.Last().Days(), last.To.First().Days()-1))
+	}
+	return e
+}

@@ -1,0 +1,226 @@
+package formpages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// target reads the sequence in the path and the entry it names: the form it is
+// amended with, nil when there is none, and whether it is in force.
+func (s *Pages) target(r *http.Request, book *register.View) (uint64, population.Entry, *forms.Form, bool) {
+	seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64)
+	if err != nil {
+		return 0, nil, nil, false
+	}
+	e, live := book.Entry(seq)
+	if e == nil {
+		return 0, nil, nil, false
+	}
+	f := forms.Of(e)
+	if f != nil {
+		f = s.Forms[f.Slug]
+	}
+	if e.Kind() == population.KindHouseholdOpened {
+		f = s.Forms["mo-ho"] // "ho-den" opens it with arrivals of their own
+	}
+	return seq, e, f, live
+}
+
+// amendPage shows an entry in its form, to put another in its place.
+func (s *Pages) amendPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.View(r.Context(), func(book *register.View) error {
+		seq, e, f, live := s.target(r, book)
+		if f == nil || !live || f.Slug == "dia-ban" {
+			return localui.ErrNotFound
+		}
+		if err := s.readsEntry(r.Context(), v, book, seq); err != nil {
+			return err
+		}
+		about := forms.SubjectOf(e)
+		if seq > 1 {
+			about.Set("base", strconv.FormatUint(seq-1, 10))
+		}
+		sub, err := s.subject(book, f, about)
+		if err != nil {
+			return err
+		}
+		values := forms.FillAmend(f, e, sub)
+		values.Set("base", strconv.FormatUint(book.Newest(), 10))
+		if err := s.lookedAtForm(r.Context(), v, f, sub, values, pagekit.HouseholdOf(e)); err != nil {
+			return err
+		}
+		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows"))
+		forms.KeepRows(f, values, rows)
+		sh := &shower{Words: v.Words, sub: sub, form: f, values: values, amends: true}
+		return s.showForm(w, v, http.StatusOK, sh, formBody{Action: r.URL.Path, Amends: seq})
+	})
+}
+
+func (s *Pages) amendPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	var f *forms.Form
+	var seq uint64
+	err := s.View(r.Context(), func(book *register.View) error {
+		seq, _, f, _ = s.target(r, book)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if f == nil {
+		return localui.ErrNotFound
+	}
+	return s.take(w, r, v, f, seq)
+}
+
+// annulBody asks for the reason to take an act back, or to bring one back.
+type annulBody struct {
+	Seq      uint64
+	Restore  bool // an annulment is taken back
+	Entry    pagekit.EntryLine
+	Key      string
+	By       uint32 // who opened it
+	Reason   string
+	Reasons  []localui.OptionView // to choose from, where no words may be typed
+	Findings []pagekit.Finding
+	Error    string
+}
+
+func (s *Pages) annulPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.annulShow(w, r, v, http.StatusOK, annulBody{}, nil)
+}
+
+func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, body annulBody, findings []rules.Finding) error {
+	if body.Key == "" {
+		var err error
+		if body.Key, err = s.NewFormKey(v); err != nil {
+			return err
+		}
+	}
+	body.By = v.User.Number
+	return s.View(r.Context(), func(book *register.View) error {
+		seq, e, _, live := s.target(r, book)
+		if e == nil {
+			return localui.ErrNotFound
+		}
+		if err := s.readsEntry(r.Context(), v, book, seq); err != nil {
+			return err
+		}
+		body.Restore = e.Kind() == population.KindAnnulment
+		if _, yes := pagekit.IsSensitive(book, seq); yes {
+			body.Reasons = reasons(v.Words, body.Restore, body.Reason)
+		}
+		var err error
+		if body.Entry, err = pagekit.DescribeAct(v.Words, book, pagekit.OriginalSeq(book, seq)); err != nil {
+			return err
+		}
+		if !live && !body.Entry.Half && body.Error == "" && findings == nil {
+			return localui.ErrNotFound
+		}
+		body.Seq = seq
+		for _, f := range findings {
+			body.Findings = append(body.Findings, pagekit.DescribeFinding(v.Words, book, f, "", 0, s.Status().Today))
+		}
+		title := "annul.title"
+		if body.Restore {
+			title = "restore.title"
+		}
+		return s.Show(w, v, status, "annul", v.Text(title), body)
+	})
+}
+
+// annulReasons are why something about somebody's health is taken back, and whyRestored
+// why it is brought back: what is typed there could say more than the book may know.
+var (
+	annulReasons = []string{"annul.other_person", "annul.twice", "annul.wrong", "annul.untrue"}
+	whyRestored  = []string{"annul.by_mistake"}
+)
+
+func reasons(w localui.Words, restore bool, chosen string) (out []localui.OptionView) {
+	list := annulReasons
+	if restore {
+		list = whyRestored
+	}
+	for _, key := range list {
+		out = append(out, localui.OptionView{Value: key, Label: w.Text(key), On: chosen == key || restore})
+	}
+	return out
+}
+
+// reasonFor is the reason as the book keeps it: what was typed, or of a sensitive entry
+// the one chosen, in words; "" for any other.
+func (s *Pages) reasonFor(ctx context.Context, seq uint64, given string) (reason string, err error) {
+	err = s.View(ctx, func(book *register.View) error {
+		if _, yes := pagekit.IsSensitive(book, seq); !yes {
+			reason = given
+		} else if slices.Contains(annulReasons, given) || slices.Contains(whyRestored, given) {
+			reason = s.Locales[localui.Languages[0]].Text(given)
+		}
+		return nil
+	})
+	return reason, err
+}
+
+func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if err := pagekit.CheckFormUser(v, r.PostForm); err != nil {
+		return err
+	}
+	body := annulBody{Key: r.PostForm.Get("key"), Reason: strings.TrimSpace(r.PostForm.Get("reason"))}
+	key, err := registrar.ParseKey(body.Key)
+	seq, err2 := strconv.ParseUint(r.PathValue("so"), 10, 64)
+	if err != nil || err2 != nil {
+		return localui.ErrBadInput
+	}
+	if body.Reason, err = s.reasonFor(r.Context(), seq, body.Reason); err != nil {
+		return err
+	}
+	if body.Reason == "" {
+		body.Error = v.Text("annul.reason_missing")
+		return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, nil)
+	}
+	a, err := s.Registrar.TakeBack(r.Context(), v.User.Number, key, seq, body.Reason)
+	switch {
+	case localui.IsForbidden(err):
+		return localui.ErrForbidden
+	case errors.Is(err, registrar.ErrBadCommand):
+		body.Error = v.Text("form.bad")
+		if saved, err := s.KeySeq(r.Context(), key); err != nil {
+			return err
+		} else if saved != 0 { // the form was opened again with "back" and another reason
+			body.Error, body.Key = v.Text("form.used", "n", saved), ""
+		}
+		return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, nil)
+	case err != nil:
+		s.Log.Error("localui: an annulment was not recorded", "error", err)
+		body.Error = v.Text("form.not_saved")
+		return s.annulShow(w, r, v, http.StatusServiceUnavailable, body, nil)
+	case a.Status == registrar.StatusRecorded:
+		http.Redirect(w, r, "/da-luu/"+strconv.FormatUint(a.Seqs[0], 10), http.StatusSeeOther)
+		return nil
+	}
+	return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, a.Findings)
+}
+
+// readsEntry lets somebody read an entry by its number; what is sensitive only who may,
+// and it is kept that she did.
+func (s *Pages) readsEntry(ctx context.Context, v *localui.Visit, book *register.View, seq uint64) error {
+	who, yes := pagekit.IsSensitive(book, seq)
+	if !yes {
+		return nil
+	}
+	if !pagekit.MayWrite(v.User) {
+		return localui.ErrForbidden
+	}
+	return s.LogAccess(ctx, v, pagekit.LookHealth, who)
+}

@@ -1,0 +1,81 @@
+package formpages
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+)
+
+// fillArea shows an area as it is, or proposes the next number.
+func fillArea(sub *forms.Subject, m *territory.Map, id, unit string, set func(string, string)) {
+	a := sub.Area
+	if id == "" || a == nil {
+		n := uint32(1)
+		for _, other := range sub.V.Areas() {
+			n = max(n, other.Number+1)
+		}
+		set("number", strconv.FormatUint(uint64(n), 10))
+		set("unit", unit)
+		set("date", sub.Today.Vi())
+		return
+	}
+	set("id", id)
+	set("number", strconv.FormatUint(uint64(a.Number), 10))
+	set("unit", fmt.Sprintf("%05d", a.Unit))
+	set("hamlet", a.Hamlet)
+	set("date", sub.Today.Vi())
+	if c := m.Area(a.ID, territory.Now).Collaborator; c.Number != 0 {
+		set("collaborator", collaboratorValue(c))
+	}
+	if a.Closed {
+		set("closed", "1")
+	}
+}
+
+// collaboratorValue is how the area form names a collaborator: by her user number if she has one.
+func collaboratorValue(c territory.Collaborator) string {
+	return strconv.FormatUint(uint64(cmp.Or(c.User, c.Number)), 10)
+}
+
+// collaboratorOptions lists whom the area form offers.
+func collaboratorOptions(v forms.Book, chosen string) (out []localui.OptionView) {
+	book, ok := v.(*register.View)
+	if !ok {
+		return nil
+	}
+	for _, c := range book.Territory().Collaborators() {
+		if value := collaboratorValue(c); value == chosen || !c.Left {
+			out = append(out, localui.OptionView{Value: value, Label: c.Name, On: value == chosen})
+		}
+	}
+	return out
+}
+
+// areaEntries returns the entries for a submitted area form. AreaDefined can name only a
+// user, and assigns only if it differs from the area's previous one; another entry covers
+// the other cases.
+func (s *Pages) areaEntries(m *territory.Map, e population.AreaDefined) []population.Entry {
+	chosen := m.Collaborator(e.Collaborator, territory.Now)
+	if chosen.Number == 0 && e.Collaborator != 0 {
+		return []population.Entry{e} // the rules refuse it
+	}
+	e.Collaborator = chosen.User
+	assign := population.AreasAssigned{Collaborator: chosen.Number, Areas: []population.ID{cmp.Or(e.ID, registrar.NewID(1))}, Date: cmp.Or(e.Date, s.Today())}
+	before := m.Area(e.ID, territory.Now).Collaborator
+	switch after := m.With(s.Today(), e).Area(e.ID, territory.Now).Collaborator; {
+	case after.Number == chosen.Number:
+		return []population.Entry{e}
+	case s.CanRecord(population.KindAreasAssigned):
+		return []population.Entry{e, assign}
+	}
+	previous := e
+	previous.Collaborator = before.User
+	return []population.Entry{previous, e}
+}

@@ -1,0 +1,149 @@
+package formpages
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// seenField is the hidden input with the newest record whose changes the user was told of.
+// The input "base" has the newest record when the form was opened.
+const seenField = "seen"
+
+// overwriting serializes the forms that replace values, so that no other such form is
+// recorded between the check for conflicts and the write.
+var overwriting sync.Mutex
+
+// overwrites reports whether a form replaces values that another user may be editing too.
+func overwrites(f *forms.Form, target uint64) bool {
+	return target != 0 || slices.Contains([]population.Kind{population.KindInformationChanged, population.KindHouseholdChanged,
+		population.KindHeadChanged, population.KindAreaDefined}, f.Kind)
+}
+
+// A conflict is a change made while the form was open that saving it would overwrite.
+type conflict struct {
+	input, value string           // the field and its current value, or
+	entry        population.Entry // the current version of an entry that the form replaces whole
+}
+
+// postedSubject is like subject for a posted form. The subject of an amendment is read
+// as of the record before the amended entry.
+func (s *Pages) postedSubject(book *register.View, f *forms.Form, values url.Values, target uint64) (*forms.Subject, error) {
+	if target > 1 {
+		values = maps.Clone(values)
+		values.Set("base", strconv.FormatUint(target-1, 10))
+	}
+	return s.subject(book, f, values)
+}
+
+// conflicts returns the changes that e would overwrite without the user having seen them.
+func conflicts(book *register.View, e population.Entry, values url.Values) ([]conflict, error) {
+	base, _ := strconv.ParseUint(values.Get("base"), 10, 64)
+	seen, _ := strconv.ParseUint(values.Get(seenField), 10, 64)
+	key, _ := registrar.ParseKey(values.Get("key"))
+	since := max(base, seen)
+	if _, resent := book.Repeat(key.Device, key.Seq); since == 0 || resent {
+		return nil, nil
+	}
+	var inputs []string // that e sets
+	var then, now population.Entry
+	switch e := e.(type) {
+	case population.Amendment:
+		p, err := book.Past(e.Target)
+		if err != nil || p.AmendedBy <= since {
+			return nil, err
+		}
+		return []conflict{{entry: p.Entry}}, nil
+	case population.AreaDefined:
+		if seq := book.Territory().LastChange(e.ID); seq > since {
+			last, _ := book.Entry(seq)
+			return []conflict{{entry: last}}, nil
+		}
+		return nil, nil
+	case population.InformationChanged:
+		was, err := book.PersonAsOf(e.Person, population.Date{}, since)
+		if err != nil || was == nil {
+			return nil, err
+		}
+		state := func(p *population.Person) population.Entry {
+			return population.InformationChanged{Person: p.ID, Changed: e.Changed, To: p.Facts, Relation: p.Relation}
+		}
+		if is := book.Person(e.Person); is != nil {
+			then, now = population.Tidy(state(was)), population.Tidy(state(is))
+		}
+		for _, f := range e.Changed {
+			name := forms.FieldNames()[f-1].(string)
+			if f != population.FieldRelation {
+				name = "to." + name
+			}
+			inputs = append(inputs, name)
+		}
+	case population.HouseholdChanged, population.HeadChanged:
+		id := pagekit.HouseholdOf(e)
+		was, err := book.HouseholdAsOf(id, population.Date{}, since)
+		if err != nil || was == nil {
+			return nil, err
+		}
+		state := func(h *population.Household) population.Entry {
+			if e.Kind() == population.KindHeadChanged {
+				return population.HeadChanged{Household: id, Head: h.Head}
+			}
+			return population.HouseholdChanged{Household: id, Area: h.Area, Number: h.Number, Type: h.Type, Address: h.Address}
+		}
+		if is := book.Household(id); is != nil {
+			then, now = state(was), state(is)
+		}
+		set := forms.Flatten(e)
+		inputs = slices.DeleteFunc([]string{"head", "area", "number", "type", "address"}, func(name string) bool { return set[name] == "" })
+	}
+	if now == nil {
+		return nil, nil
+	}
+	var list []conflict
+	before, current, wanted := forms.Flatten(then), forms.Flatten(now), forms.Flatten(e)
+	for _, name := range inputs {
+		if current[name] != before[name] && current[name] != wanted[name] {
+			list = append(list, conflict{input: name, value: current[name]})
+		}
+	}
+	return list, nil
+}
+
+// showConflicts puts the conflicts beside their fields.
+func (sh *shower) showConflicts(book *register.View, list []conflict) {
+	for _, c := range list {
+		fv := pagekit.Finding{Name: c.input, ID: pagekit.ElementID(c.input), Label: sh.labels()[c.input]}
+		if c.entry != nil {
+			fv.Text = sh.Text("form.conflict_entry", "entry", pagekit.KindName(sh.Words, c.entry)+" "+c.entry.When().Vi()+" "+pagekit.EntryDetails(sh.Words, book, c.entry))
+		} else {
+			fv.Text = sh.Text("form.conflict", "value", sh.valueText(c.input, c.value))
+		}
+		sh.findings = append(sh.findings, fv)
+	}
+}
+
+// valueText returns a value of an input as the form displays it.
+func (sh *shower) valueText(input, value string) string {
+	if id, err := population.ParseID(value); err == nil && sh.sub.V.Person(id) != nil {
+		return sh.sub.V.Person(id).Name
+	}
+	for _, fd := range sh.form.Fields {
+		if fd.Path != input {
+			continue
+		}
+		for _, o := range sh.view(fd, input).Options {
+			if o.Value == value {
+				return o.Label
+			}
+		}
+	}
+	return value
+}

@@ -1,0 +1,430 @@
+package formpages
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// formPage shows an empty form, or asks first whom it is about.
+func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := s.Forms[r.PathValue("phieu")]
+	if !s.OffersForm(f) {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		sub, err := s.subject(book, f, r.URL.Query())
+		if err != nil {
+			return err
+		}
+		saved := uint64(0)
+		if n, err := strconv.ParseUint(r.URL.Query().Get("saved"), 10, 64); err == nil {
+			if e, _ := book.Entry(n); e != nil { // never "saved" of what is not in the book
+				saved = n
+			}
+		}
+		if sub.Missing(f) {
+			return s.Show(w, v, http.StatusOK, "pick", v.Text(f.Label),
+				pickBody{Form: f.Slug, Title: v.Text(f.Label), Person: f.About == forms.AboutPerson, Health: f.Kind.Group() == population.Health, Saved: saved})
+		}
+		values, proposed := url.Values{}, make(map[string]bool)
+		if f.Fill != nil {
+			f.Fill(sub, func(path, value string) {
+				values.Set(path, value)
+				proposed[path] = value != "" && path != "type" && f.Kind != population.KindInformationChanged // those are as they are
+			})
+		}
+		if day := dayBefore(book, v.User.Number, f, r.URL.Query().Get("nguoi")); !day.IsZero() {
+			values.Set("date", day.Vi())
+		}
+		if f.Slug == "dia-ban" {
+			fillArea(sub, book.Territory(), r.URL.Query().Get("diaban"), s.Status().Unit, values.Set)
+		}
+		s.MovePages.FillForm(v.Words, book, r.URL.Query().Get("tinh"), values)
+		s.ImportPages.FillForm(r.URL.Query().Get("dong"), f, values)
+		s.fillFromVital(book, v, r.URL.Query(), f, values, proposed)
+		if err := s.lookedAtForm(r.Context(), v, f, sub, values, 0); err != nil {
+			return err
+		}
+		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows")) // of a draft that is taken up again
+		forms.KeepRows(f, values, rows)
+		st := &shower{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
+		return s.showForm(w, v, http.StatusOK, st, formBody{Action: "/ghi/" + f.Slug, Saved: saved})
+	})
+}
+
+// dayBefore is the day of the entry about health that the user has just written with the
+// same form: on the days of a mobile team many have the same. Zero: there is none.
+func dayBefore(book *register.View, user uint32, f *forms.Form, who string) population.Date {
+	if f.Kind.Group() != population.Health || who == "" {
+		return population.Date{}
+	}
+	seq := uint64(book.Applied())
+	e, live := book.Entry(seq)
+	m, ok := book.Meta(seq)
+	if e == nil || !live || !ok || m.Envelope.Actor != user || e.Kind() != f.Kind {
+		return population.Date{}
+	}
+	return e.When()
+}
+
+// pickBody asks whom a form is about.
+type pickBody struct {
+	Form, Title string
+	Person      bool
+	Health      bool   // a household number leads to her whom the form fits
+	Saved       uint64 // the entry written just before
+}
+
+// subject is what a form is about today.
+func (s *Pages) subject(book *register.View, f *forms.Form, values url.Values) (*forms.Subject, error) {
+	sub, err := forms.LoadSubject(book, f, values, s.Status().Today)
+	if errors.Is(err, forms.ErrNoSubject) {
+		err = localui.ErrNotFound
+	}
+	return sub, err
+}
+
+// showForm completes and writes the page of a form. The command key is granted
+// here and stays the same until something is recorded.
+func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh *shower, body formBody) error {
+	body.Fields, body.Year = sh.fields(), sh.sub.Today.Year
+	for _, fv := range body.Fields {
+		body.Proposes = body.Proposes || fv.Proposed
+	}
+	body.Summary = sh.findings
+	body.Slug = sh.form.Slug
+	body.Returns = sh.returning()
+	body.Title = v.Text(sh.form.Label)
+	if body.Amends != 0 {
+		body.Title = v.Text("amend.title", "form", body.Title, "n", body.Amends)
+	}
+	body.Signer = s.MovePages.SignerNote(v.Words, sh.values.Get(forms.SlipField))
+	body.Take = body.Slug == "ho-den" && body.Brought == "" && !body.Again && s.MovePages.MovesBySlip()
+	body.Card = body.Amends == 0 && cardPrefix(sh.form) != ""
+	body.Next = body.Amends == 0 && sh.form.Group != ""
+	key := sh.values.Get("key")
+	if key == "" {
+		var err error
+		if key, err = s.NewFormKey(v); err != nil {
+			return err
+		}
+	}
+	hide := func(name, value string) {
+		if value != "" {
+			body.Hidden = append(body.Hidden, localui.KeptField{Name: name, Value: value})
+		}
+	}
+	hide("key", key)
+	hide("_by", strconv.FormatUint(uint64(v.User.Number), 10))
+	if sh.amends { // its subject is older than the form
+		hide("base", sh.values.Get("base"))
+	} else {
+		hide("base", strconv.FormatUint(sh.sub.Base, 10))
+	}
+	hide(seenField, sh.values.Get(seenField))
+	hide("id", sh.values.Get("id"))
+	hide(forms.SlipField, sh.values.Get(forms.SlipField))
+	body.About = &aboutView{}
+	if sh.sub.Household != nil && sh.form.About != forms.AboutNothing {
+		l := v.HouseholdLine(sh.sub.V, sh.sub.Household)
+		body.About.Household, body.Cancel, body.HeadID = &l, l.Href, sh.sub.Household.Head.String()
+		hide("ho", l.ID)
+	}
+	if sh.sub.Person != nil && sh.form.About != forms.AboutNothing {
+		l := v.PersonLine(sh.sub.Person, sh.sub.Today)
+		hide("nguoi", l.ID) // the one it was opened for, also when it is about the household
+		if body.Cancel = l.Href; sh.form.About == forms.AboutPerson {
+			body.About.Person = &l
+		}
+	}
+	if sh.sub.Area != nil && sh.form.About == forms.AboutNothing && sh.form.Slug != "dia-ban" {
+		hide("diaban", sh.sub.Area.ID.String())
+	}
+	if id := sh.values.Get(vitalField); id != "" { // of a certificate: the next one is on their page
+		hide(vitalField, id)
+		body.Cancel, body.Next = pagekit.VitalPath, false
+	}
+	if body.Cancel == "" {
+		body.Cancel = "/ghi"
+	}
+	for _, fd := range sh.form.Fields {
+		if fd.Type == forms.TypeRows {
+			hide("_rows", strconv.Itoa(forms.RowsShown(sh.values)))
+		}
+	}
+	return s.Show(w, v, status, "form", body.Title, body)
+}
+
+// formPost records a form, or shows it again with what is wrong.
+func (s *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := s.Forms[r.PathValue("phieu")]
+	if !s.OffersForm(f) {
+		return localui.ErrNotFound
+	}
+	return s.take(w, r, v, f, 0)
+}
+
+// attempt is one passage of a posted form.
+type attempt struct {
+	cmd    registrar.Command
+	answer registrar.Answer
+	n      int
+	err    error
+
+	conflicts []conflict // if there are any, the command was not tried
+	newest    uint64     // the newest record when they were found
+}
+
+// take reads and records a posted form; target is the entry it amends, or 0.
+func (s *Pages) take(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64) error {
+	values := r.PostForm
+	if err := pagekit.CheckFormUser(v, values); err != nil {
+		return err
+	}
+	values.Del("_form") // only a check may leave things out
+	if target == 0 {
+		if scanned, ok := fillFromCards(f, values); !ok {
+			return s.again(w, r, v, f, target, http.StatusUnprocessableEntity, &attempt{err: errCard})
+		} else if scanned {
+			return s.again(w, r, v, f, target, http.StatusOK, nil)
+		}
+	}
+	if values.Has("_more") {
+		values.Set("_rows", strconv.Itoa(forms.RowsShown(values)+1))
+		return s.again(w, r, v, f, target, http.StatusOK, nil)
+	}
+	at, err := s.attempt(r.Context(), v, f, target, values, s.Registrar.Record)
+	if err != nil {
+		return err
+	}
+	if at.err == nil && at.answer.Status == registrar.StatusRecorded {
+		return s.saved(w, r, v, f, at.answer)
+	}
+	status := http.StatusUnprocessableEntity
+	switch {
+	case len(at.conflicts) > 0:
+		status = http.StatusConflict
+		values.Set(seenField, strconv.FormatUint(at.newest, 10))
+	case errors.Is(at.err, registrar.ErrForbidden):
+		return localui.ErrForbidden
+	case at.err != nil && !errors.Is(at.err, registrar.ErrBadCommand):
+		status = http.StatusServiceUnavailable
+	}
+	return s.again(w, r, v, f, target, status, at)
+}
+
+// attempt reads a form and gives its command to do (Record or Check).
+func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, target uint64, values url.Values,
+	do func(context.Context, uint32, registrar.Command) (registrar.Answer, error)) (*attempt, error) {
+	at := &attempt{}
+	if overwrites(f, target) {
+		overwriting.Lock()
+		defer overwriting.Unlock()
+	}
+	err := s.View(ctx, func(book *register.View) error {
+		sub, err := s.postedSubject(book, f, values, target)
+		if err != nil {
+			return err
+		}
+		if sub.Missing(f) {
+			return localui.ErrBadInput
+		}
+		at.cmd.Entries, _ = forms.Read(f, sub, values, target)
+		if len(at.cmd.Entries) > 0 && overwrites(f, target) {
+			at.conflicts, err = conflicts(book, at.cmd.Entries[0], values)
+			at.newest = book.Newest()
+		}
+		if len(at.cmd.Entries) == 1 {
+			if e, ok := at.cmd.Entries[0].(population.AreaDefined); ok {
+				at.cmd.Entries = s.areaEntries(book.Territory(), e)
+			}
+		}
+		return err
+	})
+	if err != nil || at.cmd.Entries == nil || len(at.conflicts) > 0 {
+		return at, err
+	}
+	at.n = len(at.cmd.Entries)
+	if at.cmd.Key, err = registrar.ParseKey(values.Get("key")); err != nil {
+		return nil, localui.ErrBadInput
+	}
+	for name, list := range values {
+		rule, ok := strings.CutPrefix(name, "reason.")
+		if ok && strings.TrimSpace(list[0]) != "" && len(at.cmd.Confirm) < registrar.MaxConfirm {
+			at.cmd.Confirm = append(at.cmd.Confirm, population.Confirmation{Rule: rule, Reason: strings.TrimSpace(list[0])})
+		}
+	}
+	at.answer, at.err = do(ctx, v.User.Number, at.cmd)
+	return at, nil
+}
+
+// again shows a posted form with everything typed and what was found.
+func (s *Pages) again(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64, status int, at *attempt) error {
+	values := r.PostForm
+	return s.View(r.Context(), func(book *register.View) error {
+		sub, err := s.postedSubject(book, f, values, target)
+		if err != nil {
+			return err
+		}
+		sh := &shower{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
+		body := formBody{Action: r.URL.Path, Amends: target, Again: true}
+		if f.Kind.Group() == population.Health && sub.Person != nil {
+			if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, sub.Person.ID); err != nil {
+				return err
+			}
+		}
+		if at != nil && errors.Is(at.err, errCard) {
+			body.Message = v.Text("card.unread")
+		} else if at != nil {
+			_, rd := forms.Read(f, sub, values, target)
+			sh.place(book, rd, at.answer.Findings, at.n)
+			sh.showConflicts(book, at.conflicts)
+			body.Refused = len(rd.Faults) > 0 || at.answer.Status == registrar.StatusRefused
+			body.Ask = !body.Refused && at.answer.Status == registrar.StatusAsk
+			s.explain(book, sh, at, &body)
+		}
+		return s.showForm(w, v, status, sh, body)
+	})
+}
+
+// explain says what an error that is not about a field means for the form.
+func (s *Pages) explain(book *register.View, sh *shower, at *attempt, body *formBody) {
+	switch {
+	case at.err == nil:
+	case errors.Is(at.err, registrar.ErrBadCommand):
+		body.Message = sh.Text("form.bad")
+		if seqs, used := book.Repeat(at.cmd.Key.Device, at.cmd.Key.Seq); used && len(seqs) > 0 {
+			body.Message = sh.Text("form.used", "n", seqs[len(seqs)-1])
+			sh.values.Del("key") // another form now
+		}
+	default:
+		body.Message = sh.Text("form.not_saved")
+		s.Log.Error("localui: a form was not recorded", "form", sh.form.Slug, "error", at.err)
+	}
+}
+
+// saved goes on after a form was recorded.
+func (s *Pages) saved(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, a registrar.Answer) error {
+	seq := strconv.FormatUint(a.Seqs[len(a.Seqs)-1], 10)
+	to := "/da-luu/" + seq
+	if r.PostForm.Get("then") == "next" {
+		q := url.Values{"saved": {seq}}
+		for _, name := range []string{"ho", "diaban"} {
+			if id := r.PostForm.Get(name); id != "" && f.About != forms.AboutPerson {
+				q.Set(name, id)
+			}
+		}
+		if area := r.PostForm.Get("area"); area != "" && f.About == forms.AboutNothing {
+			q.Set("diaban", area) // the next household is of the same area
+		}
+		to = "/ghi/" + f.Slug + "?" + q.Encode()
+	}
+	if r.PostForm.Has(vitalField) {
+		to = pagekit.VitalPath + "?saved=1"
+	}
+	w.Header().Set("X-Saved", seq)
+	http.Redirect(w, r, to, http.StatusSeeOther)
+	return nil
+}
+
+// checkPost answers what is wrong with a form so far, for the script: nothing
+// is written.
+func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := s.Forms[r.PostForm.Get("_form")]
+	if f == nil {
+		return localui.ErrNotFound
+	}
+	target, _ := strconv.ParseUint(r.PostForm.Get("_target"), 10, 64)
+	values := r.PostForm
+	at, err := s.attempt(r.Context(), v, f, target, values, s.Registrar.Check)
+	if err != nil {
+		return err
+	}
+	if errors.Is(at.err, registrar.ErrForbidden) {
+		return localui.ErrForbidden
+	}
+	type line struct {
+		Name  string `json:"name"`
+		Level string `json:"level"`
+		Text  string `json:"text"`
+		Rule  string `json:"rule"`
+		Asks  bool   `json:"asks"`
+
+		Returns []pagekit.AnswerButton `json:"returns,omitempty"`
+	}
+	out := []line{}
+	err = s.View(r.Context(), func(book *register.View) error {
+		sub, err := s.postedSubject(book, f, values, target)
+		if err != nil {
+			return err
+		}
+		sh := &shower{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
+		_, rd := forms.Read(f, sub, values, target)
+		sh.place(book, rd, at.answer.Findings, at.n)
+		sh.showConflicts(book, at.conflicts)
+		for _, fv := range sh.findings {
+			out = append(out, line{fv.Name, fv.Level(), fv.Text, fv.Rule, fv.Asks, fv.Returns})
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json; charset=utf-8")
+	return json.NewEncoder(w).Encode(out)
+}
+
+// lookedAtForm keeps the look at a form that shows a personal or insurance number
+// in full, as the page of the person does, or that is about somebody's health.
+// A form that is about nobody is about the household house.
+func (s *Pages) lookedAtForm(ctx context.Context, v *localui.Visit, f *forms.Form, sub *forms.Subject, values url.Values, house population.ID) error {
+	bare := false
+	for _, fd := range f.Fields {
+		bare = bare || fd.Type == forms.TypeNumber && values.Get(fd.Path) != ""
+		for row := range forms.MaxRows {
+			bare = bare || fd.Type == forms.TypeRows && values.Get(fmt.Sprintf("%s[%d].number", fd.Path, row)) != ""
+		}
+	}
+	if f.Kind.Group() == population.Health && sub.Person != nil { // it proposes what is known
+		return s.LogAccess(ctx, v, pagekit.LookHealth, sub.Person.ID)
+	}
+	if !bare {
+		return nil
+	}
+	if f.About == forms.AboutPerson && sub.Person != nil {
+		return s.LogAccess(ctx, v, pagekit.LookPerson, sub.Person.ID)
+	}
+	return s.LogAccess(ctx, v, pagekit.LookHousehold, house)
+}
+
+// ArrivalForm shows the form for an arriving household, filled in from its moving slip.
+func (s *Pages) ArrivalForm(w http.ResponseWriter, v *localui.Visit, book *register.View, of handover.Slip, text string) error {
+	f := s.Forms["ho-den"]
+	sub, err := s.subject(book, f, url.Values{})
+	if err != nil {
+		return err
+	}
+	values, proposed := url.Values{}, make(map[string]bool)
+	f.Fill(sub, values.Set)
+	forms.FillBrought(of, func(path, value string) {
+		values.Set(path, value)
+		proposed[path] = !strings.HasSuffix(path, "id") && path != "_rows"
+	})
+	values.Set(forms.SlipField, text)
+	sh := &shower{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
+	return s.showForm(w, v, http.StatusOK, sh, formBody{Action: "/ghi/" + f.Slug, Brought: of.ID.String()})
+}

@@ -1,0 +1,346 @@
+package formpages
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// formBody is a form on the page.
+type formBody struct {
+	Action  string
+	Title   string
+	Slug    string
+	About   *aboutView
+	Fields  []fieldView
+	Hidden  []localui.KeptField
+	Summary []pagekit.Finding // all findings, with links to their fields
+	Refused bool
+	Ask     bool
+	Message string // instead of findings
+	Saved   uint64 // the entry written just before, when the form is opened for the next
+	Amends  uint64
+	Returns *pagekit.AnswerButton // who comes back, nil: somebody new
+	Brought string                // number of the moving slip that filled the form
+	Signer  string                // whether the hub has confirmed that slip
+	Take    bool                  // offers to read one
+	Card    bool                  // an identity card can be scanned into it
+	Cancel  string
+	Again   bool // answers a form that was sent, with all that was
+	Next    bool // offers to save and open the next
+	// Proposes: some fields hold what the station thinks likely.
+	Proposes bool
+	Year     uint16 // this one, for the script
+	HeadID   string // of the household
+}
+
+// aboutView says whom a form is about.
+type aboutView struct {
+	Household *localui.HouseholdLine
+	Person    *localui.PersonLine
+}
+
+type fieldView struct {
+	Type     forms.Type
+	Name, ID string
+	Label    string
+	Help     string
+	Section  string
+	Must     bool
+	Span     int
+	Value    string
+	Blank    string // what no choice means
+	Other    string // typePerson: what stands in the input beside the list
+	Options  []localui.OptionView
+	Chosen   []chosenView // members to choose from
+	Lines    []lineView   // persons, a line each
+	Tests    []testView   // diseases, a line each
+	CanAdd   bool
+	Findings []pagekit.Finding
+	Focus    bool // the caret stands here when the page comes
+	Proposed bool // filled in by the station, for the officer to judge
+}
+
+// testView is a disease with the results it can have.
+type testView struct {
+	Name, Label string
+	Options     []localui.OptionView
+}
+
+// chosenView is a member in a list to choose from.
+type chosenView struct {
+	No       int // as on the sheet
+	ID       string
+	Line     localui.PersonLine
+	On       bool
+	Relation *fieldView // nil: not asked
+}
+
+type lineView struct {
+	Number int
+	ID     string // of somebody already in the book (amendments)
+	Name   string // prefix of the inputs
+	Fields []fieldView
+}
+
+// shower makes the view of a form.
+type shower struct {
+	localui.Words
+	sub      *forms.Subject
+	form     *forms.Form
+	values   url.Values
+	amends   bool
+	proposed map[string]bool // paths that the station filled in by itself
+	findings []pagekit.Finding
+}
+
+func (sh *shower) fields() []fieldView {
+	var out []fieldView
+	for _, fd := range sh.form.Fields {
+		if fv, ok := sh.field(fd); ok {
+			out = append(out, fv)
+		}
+	}
+	return out
+}
+
+func (sh *shower) view(fd forms.Field, name string) fieldView {
+	fv := fieldView{Type: fd.Type, Name: name, ID: pagekit.ElementID(name), Label: sh.Text(fd.Label), Must: fd.Must, Span: fd.Span,
+		Value: sh.values.Get(name), Findings: sh.at(name), Proposed: sh.proposed[name]}
+	if fv.Span == 0 {
+		fv.Span = 6
+	}
+	if fd.Help != "" {
+		fv.Help = sh.Text(fd.Help)
+	}
+	if fd.Section != "" {
+		fv.Section = sh.Text(fd.Section)
+	}
+	switch fd.Type {
+	case forms.TypeCode:
+		fv.Options = sh.codes(fd.List, fv.Value)
+	case forms.TypeWord:
+		for _, w := range fd.Words {
+			fv.Options = append(fv.Options, localui.OptionView{Value: w.Value, Label: sh.Text(w.Label), On: fv.Value == w.Value})
+		}
+	case forms.TypePerson:
+		fv.Options, fv.Other = sh.persons(name, fv.Value), sh.values.Get(name+"~")
+	case forms.TypeHome:
+		if id, err := population.ParseID(fv.Value); err == nil && sh.sub.V.Household(id) != nil {
+			l := sh.HouseholdLine(sh.sub.V, sh.sub.V.Household(id))
+			fv.Value = localui.HomeName(sh.sub.V, sh.sub.V.Household(id)) + " " + l.Head
+		}
+	case forms.TypeMember:
+		fv.Options = sh.memberOptions(fv.Value)
+	case forms.TypeArea:
+		for _, a := range sh.sub.Areas {
+			fv.Options = append(fv.Options, localui.OptionView{Value: a.ID.String(), Label: sh.AreaName(a), On: fv.Value == a.ID.String()})
+		}
+	case forms.TypeUser:
+		fv.Options = collaboratorOptions(sh.sub.V, fv.Value)
+	}
+	return fv
+}
+
+// field makes the view of one field; ok is false when it is not shown here.
+func (sh *shower) field(fd forms.Field) (fieldView, bool) {
+	if strings.HasPrefix(fd.Path, "hc.") && (sh.amends || !sh.headMayGo()) || fd.Aside && fd.Path == "id" {
+		return fieldView{}, false
+	}
+	if fd.Path == forms.OutsideField && len(sh.namesakes()) == 0 {
+		return fieldView{}, false
+	}
+	fv := sh.view(fd, fd.Path)
+	fv.Focus = sh.form.Slug == "ho-den" && fd.Path == "date" && sh.homeKnown() && !sh.values.Has("_more") ||
+		fv.Proposed && fd.Path == "date" && sh.form.Kind.Group() == population.Health // each line of a slip has its day
+	switch fd.Type {
+	case forms.TypePeople, forms.TypePlaced, forms.TypeRelation:
+		fv.Chosen = sh.choose(fd)
+	case forms.TypeResults:
+		fv.Tests = sh.tests(fd)
+	case forms.TypeRows:
+		n := forms.RowsShown(sh.values)
+		for row := range n {
+			fv.Lines = append(fv.Lines, sh.line(fd, row))
+		}
+		fv.CanAdd = n < forms.MaxRows
+	}
+	return fv, true
+}
+
+// tests are the diseases of a check; of several one line answers for all.
+func (sh *shower) tests(fd forms.Field) (out []testView) {
+	add := func(end, label string) {
+		t := testView{Name: fd.Path + "." + end, Label: label}
+		for i, w := range forms.FoundWords() {
+			t.Options = append(t.Options, localui.OptionView{Value: w.Value, Label: fmt.Sprint(i+1, " ", sh.Text(w.Label)), On: sh.values.Get(t.Name) == w.Value})
+		}
+		out = append(out, t)
+	}
+	list := forms.Diseases(fd, sh.values)
+	if len(list) > 1 && !sh.amends {
+		add(forms.AllResults, sh.Text("results.all"))
+	}
+	for _, d := range list {
+		add(forms.Code(d), sh.Code(string(codelist.Disease), d))
+	}
+	return out
+}
+
+// headMayGo: another head can only be wanted where the head may be among those
+// who leave, and somebody stays.
+func (sh *shower) headMayGo() bool {
+	if sh.sub.Household == nil || len(sh.sub.Members) < 2 {
+		return false
+	}
+	return sh.form.About != forms.AboutPerson || sh.sub.Person != nil && sh.sub.Person.ID == sh.sub.Household.Head
+}
+
+func (sh *shower) line(fd forms.Field, row int) lineView {
+	prefix := fmt.Sprintf("%s[%d].", fd.Path, row)
+	l := lineView{Number: row + 1, Name: prefix, ID: sh.values.Get(prefix + "id")}
+	for _, c := range forms.RowColumns() {
+		proposed := false
+		if !sh.values.Has(prefix + c.Path) {
+			switch {
+			case c.Path == "residence":
+				sh.values.Set(prefix+c.Path, forms.Code(population.ResPresent))
+			case c.Path == "relation" && row == 0:
+				sh.values.Set(prefix+c.Path, forms.Code(population.RelHead))
+			case c.Path == "ethnicity" && row > 0 && !sh.amends:
+				first := sh.values.Get(fd.Path + "[0].ethnicity")
+				sh.values.Set(prefix+c.Path, first)
+				proposed = first != ""
+			}
+		}
+		fv := sh.view(c, prefix+c.Path)
+		fv.Proposed = proposed
+		fv.Span = map[string]int{"name": 4, "sex": 2, "born": 2, "relation": 2, "marital": 2}[c.Path]
+		if fv.Span == 0 {
+			fv.Span = 3
+		}
+		if fv.Must, fv.Help = false, ""; c.Type == forms.TypeWord {
+			fv.Type = forms.TypeCode // a list is narrower than two buttons
+			for i := range fv.Options {
+				fv.Options[i].Label = fmt.Sprint(i+1, " ", fv.Options[i].Label) // chosen by its digit, as the codes are
+			}
+		}
+		if sh.values.Has("_more") {
+			fv.Focus = row == forms.RowsShown(sh.values)-1 && c.Path == "name" // the line that was asked for
+		} else {
+			fv.Focus = row == 0 && c.Path == "name" && sh.homeKnown() && sh.form.Assemble == nil
+		}
+		l.Fields = append(l.Fields, fv)
+	}
+	return l
+}
+
+// homeKnown: of a household to be opened the station has filled in what it must;
+// what is typed next is the day it came, or its first person.
+func (sh *shower) homeKnown() bool {
+	return !sh.amends && len(sh.findings) == 0 && sh.values.Get("area") != "" && sh.values.Get("number") != ""
+}
+
+func (sh *shower) codes(list codelist.List, value string) []localui.OptionView {
+	var out []localui.OptionView
+	for _, it := range codelist.Items(list, sh.sub.Today) {
+		n := forms.Code(it.Code)
+		label := it.Vi
+		if sh.Lang == "en" {
+			label = it.En
+		}
+		out = append(out, localui.OptionView{Value: n, Label: n + " " + label, On: value == n})
+	}
+	return out
+}
+
+// persons are who may be named here without script: the likely ones, who was
+// found by the name typed beside the list, and who is named already.
+func (sh *shower) persons(name, value string) []localui.OptionView {
+	c := forms.Choice{Sub: sh.sub, Form: sh.form, Field: name, Values: sh.values}
+	list, _ := c.Find("") // the view keeps its error
+	if other := strings.TrimSpace(sh.values.Get(name + "~")); other != "" {
+		more, _ := c.Find(other)
+		list = append(list, more[:min(len(more), suggestions)]...)
+	}
+	if name == "b" {
+		list = append(list, sh.namesakes()...)
+	}
+	if id, err := population.ParseID(value); err == nil {
+		list = append(list, sh.sub.V.Person(id))
+	}
+	var out []localui.OptionView
+	for _, p := range list {
+		if p != nil && !slices.ContainsFunc(out, func(o localui.OptionView) bool { return o.Value == p.ID.String() }) {
+			out = append(out, localui.OptionView{Value: p.ID.String(), Label: sh.ShortPerson(p), On: value == p.ID.String()})
+		}
+	}
+	return out
+}
+
+// namesakes returns the persons whom the spouse's name in a new marriage may mean.
+func (sh *shower) namesakes() []*population.Person {
+	if sh.amends || sh.form.Kind != population.KindMarriage || sh.sub.Person == nil {
+		return nil
+	}
+	return sh.sub.Namesakes(sh.values.Get("other_name"), sh.values.Get("date"))
+}
+
+func (sh *shower) memberOptions(value string) []localui.OptionView {
+	var out []localui.OptionView
+	for _, p := range sh.sub.Members {
+		if sh.form.About == forms.AboutPerson && sh.sub.Person != nil && p.ID == sh.sub.Person.ID {
+			continue
+		}
+		if sh.form.Kind == population.KindHeadChanged && p.ID == sh.sub.Household.Head && !sh.amends {
+			continue
+		}
+		out = append(out, localui.OptionView{Value: p.ID.String(), Label: sh.ShortPerson(p), On: value == p.ID.String()})
+	}
+	return out
+}
+
+// choose lists the members, and who is named already though a member no more.
+func (sh *shower) choose(fd forms.Field) []chosenView {
+	name := fd.Path
+	if fd.Type == forms.TypeRelation {
+		name += ".of"
+	}
+	chosen := sh.values[name]
+	list := slices.Clone(sh.sub.Members)
+	for _, raw := range chosen {
+		id, err := population.ParseID(raw)
+		if err != nil || slices.ContainsFunc(list, func(p *population.Person) bool { return p.ID == id }) {
+			continue
+		}
+		if p := sh.sub.V.Person(id); p != nil {
+			list = append(list, p)
+		}
+	}
+	var out []chosenView
+	var lines []population.ID
+	if book, ok := sh.sub.V.(*register.View); ok && sh.sub.Household != nil {
+		lines = book.Lines(sh.sub.Household.ID)
+	}
+	for _, p := range list {
+		c := chosenView{No: slices.Index(lines, p.ID) + 1, ID: p.ID.String(), Line: sh.PersonLine(p, sh.sub.Today), On: slices.Contains(chosen, p.ID.String())}
+		if fd.Type != forms.TypePeople {
+			rel := sh.view(forms.Field{Type: forms.TypeCode, List: codelist.Relation, Label: "f.relation"}, fd.Path+".rel."+c.ID)
+			if rel.Blank = sh.Text("form.derived"); sh.form.Kind == population.KindMoveInside || sh.form.Kind == population.KindHouseholdJoined {
+				rel.Blank, rel.Must = sh.Text("form.relation_there"), true
+			}
+			c.Relation = &rel
+		}
+		out = append(out, c)
+	}
+	slices.SortStableFunc(out, func(a, b chosenView) int { return a.No - b.No })
+	return out
+}

@@ -1,0 +1,95 @@
+package formpages_test
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+func TestAnnulmentIsOfWhoOpenedIt(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	seq := w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: pagetest.Day(2027, 3, 1)}).Seqs[0]
+	path := "/huy/" + pagetest.Num(seq)
+	b := w.Login("huong")
+	f := b.Get(path).Is(http.StatusOK).Hidden()
+	f.Set("reason", "nhập nhầm")
+	w.Login("nam").Post(path, f).Is(http.StatusConflict).Has("Phiếu này do người khác mở")
+	b.Post(path, f).Is(http.StatusOK).Has("Đã lưu tại trạm")
+	b.Post(path, f).Is(http.StatusOK).Has("Đã lưu tại trạm") // the same again
+	f.Set("reason", "lý do khác")
+	page := b.Post(path, f).Is(http.StatusUnprocessableEntity).Has("Phiếu này đã lưu trước đó")
+	if page.Hidden().Get("key") == f.Get("key") {
+		t.Error("the key that was used is offered again")
+	}
+}
+
+func TestNothingIsCalledSavedThatIsNot(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	b := w.Login("nam")
+	page := b.Get("/ghi/sinh?saved=4000&ho=" + ids[0].String()).Is(http.StatusOK)
+	if strings.Contains(page.Body, "/da-luu/4000") {
+		t.Error("a record that is not there is called saved")
+	}
+	b.Get("/ghi/sinh?saved=6&ho=" + ids[0].String()).Is(http.StatusOK).Has("/da-luu/6")
+}
+
+func TestWhoHasLeftIsFoundForAFormOfAHousehold(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 2)})
+	page := w.Login("nam").Get("/tim?viec=sinh&tat-ca=1&q=nguyen+thi+chi").Is(http.StatusOK).Has("Nguyễn Thị Chi")
+	if strings.Contains(page.Body, "/ghi/sinh?ho=\"") {
+		t.Error("a form about no household is offered")
+	}
+}
+
+// TestAnAccountOpensItsOwnUserOnly: accounts are not part of the book; when that
+// is put back to an older state, a number may come to be another user's.
+func TestAnAccountOpensItsOwnUserOnly(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	if err := w.Auth.Add(context.Background(), 1, "cu", pagetest.Password); err != nil { // 1 is the head's number
+		t.Fatal(err)
+	}
+	login := func(password string) pagetest.Response {
+		return w.NewBrowser().Post("/dang-nhap", url.Values{"_login": {"cu"}, "_password": {password}})
+	}
+	login(pagetest.Password).Is(http.StatusUnauthorized)
+	b := w.Login("huong")
+	f := b.Get("/nguoi-dung").Is(http.StatusOK).Hidden()
+	add := url.Values{"key": {f.Get("key")}, "name": {"Lê Văn Cũ"}, "login": {"cu"}, "role": {"5"}, "password": {"mat khau moi"}}
+	b.Post("/nguoi-dung", add).Is(http.StatusOK).Has("Lê Văn Cũ")
+	add.Set("password", "mat khau khac") // the same form again gives no other password
+	b.Post("/nguoi-dung", add).Is(http.StatusOK)
+	login(pagetest.Password).Is(http.StatusUnauthorized)
+	login("mat khau moi").Is(http.StatusOK).Has("Lê Văn Cũ")
+}
+
+func TestAFormWithNumbersIsALook(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldNumber}, To: population.Facts{Number: "052312000117"}, Date: pagetest.Day(2027, 3, 1)})
+	b := w.Login("nam")
+	for path, want := range map[string]string{"/ghi/doi-thong-tin?nguoi=": "person " + ids[3].String(), "/ghi/chet?nguoi=": ""} {
+		w.AccessLog = nil
+		b.Get(path + ids[3].String()).Is(http.StatusOK)
+		if got := strings.Join(w.AccessLog, "\n"); got != want {
+			t.Errorf("%s: %q is kept, not %q", path, got, want)
+		}
+	}
+}
+
+func TestADraftGetsItsLinesBack(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	page := w.Login("nam").Get("/ghi/mo-ho?_rows=7").Is(http.StatusOK).Has(`name="members[6].name"`)
+	if rows := page.Hidden()["_rows"]; !slices.Equal(rows, []string{"7"}) {
+		t.Fatalf("_rows %q", rows)
+	}
+}

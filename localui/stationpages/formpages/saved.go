@@ -1,0 +1,197 @@
+package formpages
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// savedBody says that an entry is durable, with all that was written with it, and
+// what is usually done next. The first of Next has the focus, so that Enter goes
+// on.
+type savedBody struct {
+	Seq      uint64
+	What     string // "" or: amended, annulled, brought back
+	Entry    pagekit.EntryLine
+	Counting *countingNote
+	Next     []localui.Link
+	// Spouses are the persons whose marriage the entry may have ended.
+	Spouses []localui.Link
+}
+
+func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64)
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		e, _ := book.Entry(seq)
+		if e == nil {
+			return localui.ErrNotFound
+		}
+		b := savedBody{Seq: seq}
+		if err := s.readsEntry(r.Context(), v, book, seq); err != nil {
+			return err
+		}
+		at := pagekit.OriginalSeq(book, seq)
+		if b.Entry, err = pagekit.DescribeAct(v.Words, book, at); err != nil {
+			return err
+		}
+		b.Counting = countingNoteOf(v.Words, book, at)
+		switch {
+		case at == seq:
+			b.Seq = b.Entry.Seq // the number that the act has in lists
+			if pagekit.MayWrite(v.User) {
+				b.Next = nextForms(v.Words, book, b.Entry.Seq, b.Entry.House != nil)
+				if b.Entry.Annulled == 0 {
+					b.Spouses = leftBehind(v.Words, book, book.Written(b.Entry.Seq))
+				}
+			}
+		case e.Kind() == population.KindAmendment:
+			b.What = v.Text("saved.amended")
+		case b.Entry.Annulled != 0:
+			b.What = v.Text("saved.annulled")
+		default:
+			b.What = v.Text("saved.restored")
+		}
+		if note := e.Extra().Note; b.What != "" && note != "" {
+			b.What += " – " + note
+		}
+		if home := b.Entry.House; home != nil {
+			first := 0
+			if e.Kind() == population.KindHouseholdOpened {
+				first = min(1, len(b.Next)) // who opens households opens the next one
+			}
+			b.Next = slices.Insert(b.Next, first, localui.Link{Href: home.Href, Label: v.Text("saved.household")})
+		}
+		if _, ok := book.Written(b.Entry.Seq).(population.Departure); ok && s.MovePages.MovesBySlip() && pagekit.MayWrite(v.User) && b.Entry.Annulled == 0 {
+			b.Next = slices.Insert(b.Next, min(1, len(b.Next)), localui.Link{Href: pagekit.GiveSlipPath + strconv.FormatUint(b.Entry.Seq, 10), Label: v.Text("give.link")})
+		}
+		if back := s.CheckPages.ReviewLink(v, book, book.Written(b.Entry.Seq)); back != nil {
+			b.Next = slices.Insert(b.Next, 0, *back)
+		}
+		return s.Show(w, v, http.StatusOK, "saved", v.Text("saved.title"), b)
+	})
+}
+
+// nextForms are the forms that usually follow an entry, the likeliest first.
+// inBook: its household is in the book.
+func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []localui.Link {
+	e, _ := book.Entry(seq)
+	home := "?ho=" + pagekit.HouseholdOf(e).String()
+	switch e := e.(type) {
+	case population.AreaDefined:
+		again := localui.Link{Href: "/ghi/dia-ban", Label: w.Text("saved.area")}
+		if e.Closed {
+			return []localui.Link{again}
+		}
+		return []localui.Link{{Href: "/ghi/mo-ho?diaban=" + e.ID.String(), Label: w.Text("saved.first_home")}, again}
+	case population.FiguresGiven:
+		return []localui.Link{{Href: pagekit.FiguresURL(report.QuarterOf(e.Period)), Label: w.Text("figures.title")}}
+	case population.HouseholdOpened:
+		return []localui.Link{
+			{Href: "/ghi/mo-ho?diaban=" + e.Area.String(), Label: w.Text("saved.next_home")},
+			{Href: "/ghi/sinh" + home, Label: w.Text("saved.birth")},
+			{Href: "/ghi/them-nguoi" + home, Label: w.Text("form.person")},
+		}
+	}
+	f := forms.Of(e)
+	if f == nil || f.Group == "" {
+		return nil
+	}
+	if f.About != forms.AboutHousehold || !inBook {
+		home = ""
+	}
+	var out []localui.Link
+	if e, ok := e.(population.Marriage); ok {
+		out = together(w, book, e)
+	}
+	out = append(out, localui.Link{Href: "/ghi/" + f.Slug + home, Label: w.Text("saved.again", "form", w.Text(f.Label))})
+	if id, yes := pagekit.IsSensitive(book, seq); yes {
+		out = append(out, localui.Link{Href: "/nguoi/" + id.String() + "/suc-khoe", Label: w.Text("two.title")})
+	}
+	if e, ok := e.(population.Arrival); ok {
+		out = append(out, localui.Link{Href: "/ghi/them-nguoi?ho=" + e.Household.String(), Label: w.Text("form.person")})
+	}
+	return out
+}
+
+// together offers what mostly follows a marriage: one of the two moves to the
+// other.
+func together(w localui.Words, book *register.View, e population.Marriage) []localui.Link {
+	a, b := book.Person(e.A), book.Person(e.B)
+	switch {
+	case a == nil || !a.Active():
+		return nil
+	case e.B == 0:
+		return []localui.Link{{Href: "/ghi/chuyen-den?ho=" + a.Household().String(), Label: w.Text("saved.spouse_comes")}}
+	case b == nil || !b.Active() || b.Household() == a.Household():
+		return nil
+	}
+	if a.Sex == population.Female && b.Sex != population.Female {
+		a, b = b, a // mostly she moves; the other way stands beside it
+	}
+	return []localui.Link{{Href: "/ghi/chuyen-trong-xa?nguoi=" + b.ID.String(), Label: w.Text("saved.moves", "name", b.Name)},
+		{Href: "/ghi/chuyen-trong-xa?nguoi=" + a.ID.String(), Label: w.Text("saved.moves", "name", a.Name)}}
+}
+
+// countingNote tells the user that an entry does not count in the month of its date.
+type countingNote struct {
+	Text    string
+	Opening string // label of a link to the opening date; "" none
+}
+
+// countingNoteOf returns nil for an entry that counts in the month of its date.
+func countingNoteOf(w localui.Words, book *register.View, seq uint64) *countingNote {
+	e, live := book.Entry(seq)
+	if !live || e.Counted() == 0 || e.When().IsZero() {
+		return nil
+	}
+	var n countingNote
+	counted, when := population.PeriodIn(e), e.When()
+	if counted > population.PeriodOf(when.Last()) {
+		n.Text = w.Text("counts.other_month", "period", w.Period(counted))
+	}
+	if o := book.Opening(); o.Precedes(when) && population.GroupOf(e) != population.Book {
+		if n.Text != "" || pagekit.IsPriorState(book, e) {
+			n.Opening = w.Text("counts.before_opening", "date", o.Date.Vi())
+		}
+	}
+	if pagekit.IsPriorState(book, e) && n != (countingNote{}) {
+		n.Text = w.Text("counts.not_new")
+	}
+	if n.Text == "" {
+		return nil
+	}
+	return &n
+}
+
+// leftBehind lists the persons whom a death or divorce has, or may have, left without a
+// spouse and whom the book still shows as married.
+func leftBehind(w localui.Words, book *register.View, e population.Entry) (list []localui.Link) {
+	if e.Kind() != population.KindDeath && e.Kind() != population.KindDivorce {
+		return nil
+	}
+	for _, id := range population.About(e) {
+		p := book.Person(id)
+		if p == nil {
+			continue
+		}
+		for _, other := range kin.Candidates(book, &population.Person{ID: id, Facts: population.Facts{Sex: p.Sex}, Stays: p.Stays}, population.FieldSpouse) {
+			o := book.Person(other)
+			end, ended := kin.Ended(book, o)
+			if o.Active() && (ended && end.Spouse == id || slices.Contains(kin.Spouse(book, o).Candidates, id)) {
+				list = append(list, localui.Link{Href: pagekit.KinPath + "?nguoi=" + other.String(), Label: w.ShortPerson(o)})
+			}
+		}
+	}
+	return list
+}

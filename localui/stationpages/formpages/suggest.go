@@ -1,0 +1,82 @@
+package formpages
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// suggestions are offered at most at once: more than fit beside a field help nobody.
+const suggestions = 8
+
+// suggestion is what the picker of a form offers: Value is sent, Name is shown,
+// About tells persons of one name apart.
+type suggestion struct {
+	Value string `json:"v"`
+	Name  string `json:"t"`
+	About string `json:"s"`
+}
+
+// suggest answers whom or which household a field may name, the likeliest first,
+// for the script. The form so far comes with the question.
+func (s *Pages) suggest(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	values := r.PostForm
+	text := strings.TrimSpace(values.Get("_q"))
+	out := []suggestion{}
+	var err error
+	if values.Get("_loai") == string(forms.AboutHousehold) {
+		out, err = s.suggestHomes(r, v, text)
+	} else if f := s.Forms[values.Get("_form")]; f != nil && pagekit.MayWrite(v.User) {
+		out, err = s.suggestPersons(r, v, f, values, text)
+	}
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json; charset=utf-8")
+	return json.NewEncoder(w).Encode(out)
+}
+
+func (s *Pages) suggestPersons(r *http.Request, v *localui.Visit, f *forms.Form, values url.Values, text string) (out []suggestion, err error) {
+	out = []suggestion{}
+	err = s.View(r.Context(), func(book *register.View) error {
+		sub, err := s.subject(book, f, values)
+		if err != nil {
+			return err
+		}
+		c := forms.Choice{Sub: sub, Form: f, Field: values.Get("_o"), Values: values}
+		list, err := c.Find(text)
+		for _, p := range list[:min(len(list), suggestions)] {
+			l := v.InHousehold(book, p, sub.Today)
+			about := []string{l.Born}
+			if l.Home != "" {
+				about = append(about, v.Text("household.title", "n", l.Home))
+			}
+			if sub.Household != nil && p.Household() == sub.Household.ID {
+				about = []string{l.Born, l.Relation}
+			}
+			out = append(out, suggestion{l.ID, l.Name, strings.Join(about, " · ")})
+		}
+		return err
+	})
+	return out, err
+}
+
+// suggestHomes lists households by number or by who lives there.
+func (s *Pages) suggestHomes(r *http.Request, v *localui.Visit, text string) ([]suggestion, error) {
+	out := []suggestion{}
+	seen := make(map[string]bool)
+	hits, _, err := s.SearchPersons(r, v, text, 0, 40, true)
+	for _, h := range hits {
+		if h.Home != "" && !seen[h.Home] && len(out) < suggestions {
+			seen[h.Home] = true
+			out = append(out, suggestion{h.Home, h.Name, v.Text("household.title", "n", h.Home)})
+		}
+	}
+	return out, err
+}

@@ -1,0 +1,180 @@
+package formpages
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/vitalforms"
+)
+
+// The certificates that were handed in last lie in the drawer, sealed, for a day. The files
+// themselves are not kept.
+const vitalFile = "certificates-1"
+
+func (s *Pages) takesVital() bool { return s.Uploads != nil && !s.Entered }
+
+func (s *Pages) vitalRoutes() {
+	if !s.takesVital() {
+		return
+	}
+	s.Handle("GET "+pagekit.VitalPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error { return s.vitalShow(w, r, v, nil) })
+	s.Handle("POST "+localui.VitalAt, pagekit.RolesWrite, s.vitalTake)
+	s.Handle("POST "+pagekit.VitalPath, pagekit.RolesWrite, s.vitalConfirm)
+	s.Handle("POST "+pagekit.VitalPath+"/bo", pagekit.RolesWrite, s.vitalDrop)
+}
+
+func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
+	return vitalforms.Clerk{Words: v.Words, View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: s.Status().Today, Roots: s.SignerRoots()}
+}
+
+// vitalPapers are those in the drawer. What cannot be read there is handed in again.
+func (s *Pages) vitalPapers() (papers []vitalcert.Paper) {
+	f, err := s.Uploads.Get(vitalFile)
+	if err == nil {
+		defer f.Close()
+		err = json.NewDecoder(f).Decode(&papers)
+	}
+	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
+		s.Log.Warn("localui: the certificates that were handed in cannot be read", "error", err)
+		return nil
+	}
+	return papers
+}
+
+// vitalTake adds the papers of some files to those in the drawer. A file that cannot be read
+// does not keep the others out.
+func (s *Pages) vitalTake(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	papers, wrong := s.vitalPapers(), []string(nil)
+	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
+		if err != nil || len(wrong) > vitalcert.MaxPapers {
+			return localui.ErrTooLarge
+		}
+		more, err := vitalcert.Read(part)
+		if err == nil {
+			papers, err = vitalcert.Add(papers, more)
+		}
+		if err != nil {
+			wrong = append(wrong, vitalforms.Unreadable(v.Words, part.FileName(), err))
+		}
+	}
+	b, err := json.Marshal(papers)
+	if err != nil {
+		return err
+	}
+	if err := s.Uploads.Put(vitalFile, bytes.NewReader(b), vitalcert.MaxFile); err != nil {
+		return err
+	}
+	if wrong != nil {
+		return s.vitalShow(w, r, v, wrong)
+	}
+	http.Redirect(w, r, pagekit.VitalPath, http.StatusSeeOther)
+	return nil
+}
+
+type vitalBody struct {
+	Lines        []vitalLine
+	Wrong        []string
+	Ready, Saved int
+}
+
+type vitalLine struct {
+	vitalforms.Act
+	Signed string
+}
+
+func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong []string) error {
+	b, status, written := vitalBody{Wrong: wrong}, http.StatusOK, 0
+	for _, p := range s.vitalPapers() {
+		a, err := s.vitalClerk(v).Look(r.Context(), p)
+		if err != nil {
+			return err
+		}
+		if a.State == vitalforms.Ready {
+			b.Ready++
+		} else if a.Seq != 0 {
+			written++
+		}
+		b.Lines = append(b.Lines, vitalLine{a, vitalforms.Signed(v.Words, a.Paper.Signature)})
+	}
+	saved, _ := strconv.Atoi(r.Form.Get("saved"))
+	b.Saved = min(max(saved, 0), written) // never "saved" of what is not in the book
+	order := []string{vitalforms.Ready, vitalforms.Check, vitalforms.Altered, vitalforms.Stranger, vitalforms.Known}
+	slices.SortStableFunc(b.Lines, func(x, y vitalLine) int {
+		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
+	})
+	if b.Lines != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+			return err
+		}
+	}
+	if wrong != nil {
+		status = http.StatusUnprocessableEntity
+	}
+	return s.Show(w, v, status, "vital", v.Text("vital.title"), b)
+}
+
+// vitalConfirm writes the papers that were ticked and are ready still.
+func (s *Pages) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	saved := 0
+	for _, p := range s.vitalPapers() {
+		if !slices.Contains(r.PostForm[vitalField], p.ID()) {
+			continue
+		}
+		a, err := s.vitalClerk(v).Confirm(r.Context(), p, "")
+		if err != nil {
+			return err
+		}
+		if a.State == vitalforms.Recorded {
+			saved++
+		}
+	}
+	http.Redirect(w, r, fmt.Sprint(pagekit.VitalPath, "?saved=", saved), http.StatusSeeOther)
+	return nil
+}
+
+func (s *Pages) vitalDrop(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	if err := s.Uploads.Remove(vitalFile); err != nil {
+		return err
+	}
+	http.Redirect(w, r, pagekit.VitalPath, http.StatusSeeOther)
+	return nil
+}
+
+// fillFromVital fills a form that was opened from a certificate.
+func (s *Pages) fillFromVital(book *register.View, v *localui.Visit, q url.Values, f *forms.Form, values url.Values, proposed map[string]bool) {
+	if !q.Has(vitalField) || !s.takesVital() {
+		return
+	}
+	for _, p := range s.vitalPapers() {
+		if p.ID() != q.Get(vitalField) {
+			continue
+		}
+		if a := s.vitalClerk(v).Propose(book, p); a.Open() && a.Form.Slug == f.Slug && a.Person.String() == q.Get("nguoi") {
+			maps.DeleteFunc(proposed, func(path string, _ bool) bool { return values.Get(path) != a.Values.Get(path) })
+			maps.Copy(values, a.Values)
+			values.Set(vitalField, a.ID)
+		}
+	}
+}
+
+// vitalField names a certificate in an address or a form.
+const vitalField = "chung-nhan"

@@ -1,0 +1,232 @@
+package homepages
+
+import (
+	"net/http"
+	"slices"
+	"sync"
+
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// homeBody is the first page of the day.
+type homeBody struct {
+	Period   string
+	Href     string // of the month's page
+	Tiles    []tile
+	Balance  []reports.Term
+	Stock    int
+	Homes    int
+	Waiting  uint64
+	Recent   []pagekit.EntryLine
+	Quick    []localui.Link
+	NoArea   bool
+	Empty    bool
+	CanWrite bool
+	Today    string
+	Last     string // month closed last
+	CanTry   bool   // there is a practice commune to enter
+	Notices  []noticeView
+	Warnings []adminpages.WarningLine
+	Backups  *adminpages.BackupView
+	Tasks    []*taskList // the steps to go live, then those of the month
+	Todo     []pagekit.Todo
+	Lessons  []lessonLine // in the practice commune
+	Learned  string       // how many of them are done
+	Import   string       // where a book that exists already is taken in; "" nowhere
+}
+
+// tile is a count with what it leads to.
+type tile struct {
+	Label string
+	N     int
+	Href  string
+}
+
+// counted keeps the report computed last: the first page asks for the same one
+// again and again, and it changes only with the book.
+type counted struct {
+	mu   sync.Mutex
+	at   journal.Seq
+	from population.Period
+	rep  *report.Report
+}
+
+func (c *counted) get(book *register.View, p population.Period) (*report.Report, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.rep != nil && c.at == book.Applied() && c.from == p {
+		return c.rep, nil
+	}
+	rep, err := report.Compute(book, report.Options{From: p, Layout: report.Overview})
+	if err != nil {
+		return nil, err
+	}
+	c.at, c.from, c.rep = book.Applied(), p, rep
+	return rep, nil
+}
+
+// tileNames are the counts on the first page, by formula of the report's rows.
+var tileNames = map[string]string{"births": "kind.birth", "deaths": "kind.death", "arrivals": "kind.arrival",
+	"departures": "kind.departure", "married": "tile.married", "divorced": "tile.divorced"}
+
+// quickForms are the forms on the first page, the most frequent first.
+var quickForms = []string{"sinh", "chet", "chuyen-den", "chuyen-di", "ket-hon", "doi-thong-tin", "ho-den"}
+
+func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	st := s.Status()
+	if v.User.Role == population.RoleTechnician {
+		http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
+		return nil
+	}
+	b := homeBody{Waiting: st.Unsent(), CanWrite: pagekit.MayWrite(v.User), CanTry: s.HasPractice && !s.Entered, Today: v.Date(st.Today)}
+	if v.User.Role == population.RoleCollaborator {
+		return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
+	}
+	b.Notices = s.notices(v.Words)
+	b.Warnings = adminpages.Warnings(v.Words, s.AdminPages.Care)
+	if s.AdminPages.Care.Backups != nil {
+		b.Backups = adminpages.Backups(v.Words, s.AdminPages.Care.Backups(), st.Now)
+	}
+	var current map[string]bool
+	if b.CanWrite {
+		current = s.CheckPages.CurrentCounts(r.Context())
+	}
+	err := s.View(r.Context(), func(book *register.View) error {
+		p, rep, err := s.monthShown(book, population.PeriodOf(st.Today))
+		if err != nil {
+			return err
+		}
+		b.Period, b.Href = v.Period(p), "/thang?ky="+p.String()
+		b.Stock, b.Homes = endOf(rep), rep.Households
+		b.Balance = reports.Terms(v.Words, rep, b.Href)
+		for _, row := range rep.Rows {
+			if key, ok := tileNames[row.Formula]; ok {
+				b.Tiles = append(b.Tiles, tile{v.Text(key), row.Value, b.Href + "&mau=" + report.Overview + "&so=" + row.Code + "#nguoi"})
+			}
+		}
+		if s.Entered && b.CanWrite {
+			var done int
+			b.Lessons, done = s.lessonsDone(book)
+			b.Learned = lessonsTitle(v.Words, b.Lessons, done)
+		}
+		b.NoArea = len(book.Areas()) == 0
+		if s.ImportPages.Enabled() {
+			b.Import = localui.ImportAt
+		}
+		b.Empty = true // until a household is met: the month's report may be of before the first, by a wrong clock
+		if err := book.Households(func(*population.Household) bool { b.Empty = false; return false }); err != nil {
+			return err
+		}
+		if last := book.LastClosed(); last != 0 {
+			b.Last = v.Period(last)
+		}
+		b.Recent = s.recent(book, v, 8)
+		if !b.CanWrite {
+			return nil
+		}
+		return s.fillTasks(&b, v, book, current)
+	})
+	if err != nil {
+		return err
+	}
+	for _, slug := range quickForms {
+		b.Quick = append(b.Quick, localui.Link{Href: "/ghi/" + slug, Label: v.Text(s.Forms[slug].Label)})
+	}
+	return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
+}
+
+// fillTasks sets the task lists and the to-do lines. One step at most gets the main button,
+// and none in the practice commune, where the next lesson has it.
+func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, current map[string]bool) (err error) {
+	if b.Todo, err = s.todo(v, book); err != nil {
+		return err
+	}
+	var list *taskList
+	if book.LastClosed() == 0 && !s.Entered {
+		if list, b.Todo, err = s.goLive(v.Words, book, b.Empty, b.Todo, current); err != nil {
+			return err
+		}
+		b.Tasks = append(b.Tasks, list)
+	}
+	if !b.Empty {
+		if list, err = s.monthTasks(v, book, current); err != nil {
+			return err
+		}
+		b.Tasks = append(b.Tasks, list)
+	}
+	for _, list := range b.Tasks {
+		if s.Entered || list.markNext() {
+			break
+		}
+	}
+	return nil
+}
+
+// monthShown is the month on the first page: this one, or the one before as long as
+// nothing of this one is written. The slips of a month come in after its end.
+func (s *Pages) monthShown(book *register.View, now population.Period) (population.Period, *report.Report, error) {
+	rep, err := s.month.get(book, now)
+	if err != nil || happened(rep) {
+		return now, rep, err
+	}
+	before := now.Prev()
+	if last, err := s.monthBefore.get(book, before); err != nil || happened(last) {
+		return before, last, err
+	}
+	return now, rep, nil
+}
+
+// happened reports whether a month has anything on the tiles.
+func happened(rep *report.Report) bool {
+	return slices.ContainsFunc(rep.Rows, func(r report.Row) bool { return tileNames[r.Formula] != "" && r.Value > 0 })
+}
+
+// recent are the newest entries about persons and households.
+func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.EntryLine {
+	var out []pagekit.EntryLine
+	for seq := uint64(book.Applied()); seq > 0 && len(out) < n && seq+200 > uint64(book.Applied()); seq-- {
+		if len(out) > 0 && slices.Contains(book.ActOf(out[len(out)-1].Seq), seq) {
+			continue // written together: one line
+		}
+		e, live := book.Entry(seq)
+		if _, yes := pagekit.IsSensitive(book, seq); yes {
+			continue
+		}
+		if e == nil || !live || len(population.About(e)) == 0 && pagekit.HouseholdOf(e) == 0 || review.Wrote(book, population.Located{Seq: seq, Entry: e}) {
+			continue
+		}
+		if l, err := pagekit.DescribeAct(v.Words, book, seq); err == nil {
+			out = append(out, l)
+		}
+	}
+	return out
+}
+
+func endOf(rep *report.Report) int {
+	for _, l := range rep.Balance {
+		if l.Term == "end" {
+			return l.Total
+		}
+	}
+	return 0
+}
+
+// todo returns the to-do lines of the home page, in order. The sources run on every view, so
+// each must answer in milliseconds, from cached counts, and must name no person.
+func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	return pagekit.CollectTodos(v, book,
+		s.AdminPages.DamageTodos, s.AdminPages.FinalizeTodos, s.AdminPages.ClockTodos, s.AdminPages.CaseTodos,
+		s.ReportPages.CircularTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos,
+		s.SlipPages.SlipTodos, s.SlipPages.AlteredAppTodos, s.SlipPages.PhoneTodos,
+		s.ReportPages.OpeningTodos, s.CheckPages.VisitorTodos, s.ReportPages.FigureTodos,
+		s.CheckPages.UnnamedTodos, s.CheckPages.OverdueTodos, s.CheckPages.DuplicateTodos, s.CheckPages.KinTodos,
+		s.MovePages.SuspenseTodos, s.ImportPages.MissingValueTodos)
+}

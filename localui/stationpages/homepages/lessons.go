@@ -1,0 +1,85 @@
+package homepages
+
+import (
+	"strconv"
+
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// lesson is a task of the first month in the practice commune. The program sees by the
+// book whether it is done.
+type lesson struct {
+	name string // "lesson." and this is the key of its words, with ".help" of what to do
+	href string // "": the month that is to be closed
+	kind population.Kind
+	next population.Kind // does as well; 0: none
+	what string          // of KindOperationBegun
+}
+
+// lessons are what an officer does in a month, in that order.
+var lessons = []lesson{
+	{name: "birth", href: "/ghi/sinh", kind: population.KindBirth},
+	{name: "arrival", href: "/ghi/chuyen-den", kind: population.KindArrival, next: population.KindHouseholdOpened},
+	{name: "departure", href: "/ghi/chuyen-di", kind: population.KindDeparture},
+	{name: "marriage", href: "/ghi/ket-hon", kind: population.KindMarriage},
+	{name: "death", href: "/ghi/chet", kind: population.KindDeath},
+	{name: "method", href: "/ghi/tranh-thai", kind: population.KindContraceptionStarted},
+	{name: "amend", href: "/bien-dong", kind: population.KindAmendment},
+	{name: "annul", href: "/bien-dong", kind: population.KindAnnulment},
+	{name: "slip", href: pagekit.SlipPath, kind: population.KindOperationBegun, what: slipentry.Operation},
+	{name: "close", kind: population.KindPeriodClosed, next: population.KindReportSigned},
+}
+
+type lessonLine struct {
+	Name, Href string
+	Done, Next bool
+}
+
+// lessonsDone says which lessons are done in the practice commune, and which is the next.
+func (s *Pages) lessonsDone(book *register.View) (list []lessonLine, done int) {
+	found := make([]bool, len(lessons))
+	for seq := uint64(book.Applied()); seq > 0; seq-- {
+		m, ok := book.Meta(seq)
+		kind := population.Kind(m.Envelope.Kind)
+		if !ok || m.Envelope.Device == 0 && kind != population.KindOperationBegun { // not written on a page
+			continue
+		}
+		for i, l := range lessons {
+			if !found[i] && (kind == l.kind || kind == l.next) {
+				found[i] = l.what == "" || saysWhat(book, seq, l.what)
+			}
+		}
+	}
+	next := true
+	for i, l := range lessons {
+		if l.kind.Level() > max(1, int(s.Status().Level)) || l.what != "" && s.SlipPages.Slips == nil {
+			continue
+		}
+		if found[i] {
+			done++
+		}
+		if l.kind == population.KindPeriodClosed {
+			last := s.ThisMonth().Prev()
+			l.href = pagekit.ReportURL(report.Months{From: last, To: last}, "")
+		}
+		list = append(list, lessonLine{Name: l.name, Href: l.href, Done: found[i], Next: next && !found[i]})
+		next = next && found[i]
+	}
+	return list, done
+}
+
+func saysWhat(book *register.View, seq uint64, what string) bool {
+	e, _ := book.Entry(seq)
+	begun, ok := e.(population.OperationBegun)
+	return ok && begun.What == what
+}
+
+// lessonsTitle says how far somebody is.
+func lessonsTitle(w localui.Words, list []lessonLine, done int) string {
+	return w.Text("lesson.title", "done", strconv.Itoa(done), "all", strconv.Itoa(len(list)))
+}

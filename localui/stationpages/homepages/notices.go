@@ -1,0 +1,46 @@
+package homepages
+
+import (
+	"net/http"
+	"strings"
+
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const noticesAt = "/thong-bao"
+
+// noticeView is what the province has to say, on the first page.
+type noticeView struct {
+	ID, Title, From string
+	Lines           []string
+}
+
+func (s *Pages) noticeRoutes() {
+	if s.Notices != nil {
+		s.Handle("POST "+noticesAt, pagekit.RolesWrite, s.noticeRead)
+	}
+}
+
+// notices are those that nobody has read yet, newest first.
+func (s *Pages) notices(w localui.Words) (out []noticeView) {
+	if s.Notices == nil {
+		return nil
+	}
+	for _, k := range s.Notices.Shown(s.Today().String()) {
+		who := k.By
+		if who == "" {
+			who = w.Text("notice.province")
+		}
+		out = append(out, noticeView{ID: k.ID, Title: k.Title, From: who + ", " + w.Clock(k.At, s.Status().Now), Lines: strings.Split(k.Text, "\n")})
+	}
+	return out
+}
+
+func (s *Pages) noticeRead(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	if err := s.Notices.Read(r.PostFormValue("id")); err != nil {
+		return err
+	}
+	http.Redirect(w, r, "/", http.StatusSeeOther)
+	return nil
+}

@@ -1,0 +1,44 @@
+// Package homepages serves the home page: the month's counts, the steps to go live and to sign a
+// month, the to-do lines of the other packages, notices, and the lessons of the practice commune.
+package homepages
+
+import (
+	"embed"
+
+	"tramxa/appliance/exchange/notice"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/checkpages"
+	"tramxa/localui/stationpages/importpages"
+	"tramxa/localui/stationpages/movepages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/reportpages"
+	"tramxa/localui/stationpages/slippages"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
+type Pages struct {
+	*pagekit.Station
+	AdminPages  *adminpages.Pages
+	CheckPages  *checkpages.Pages
+	ImportPages *importpages.Pages
+	MovePages   *movepages.Pages
+	ReportPages *reportpages.Pages
+	SlipPages   *slippages.Pages
+	Notices     *notice.Board
+	HasPractice bool // the station has a practice commune
+
+	month, monthBefore counted
+}
+
+// Routes registers the handlers. Call it once, after setting the exported fields.
+func (s *Pages) Routes() {
+	s.Handle("GET /{$}", nil, s.home)
+	s.Handle("POST "+stepsAt, pagekit.RolesWrite, s.stepPost)
+	s.noticeRoutes()
+}

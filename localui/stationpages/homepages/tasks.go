@@ -1,0 +1,234 @@
+package homepages
+
+import (
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// taskList is a numbered list of steps on the home page.
+type taskList struct {
+	Title string
+	Note  *pagekit.Todo
+	Steps []taskStep
+}
+
+type taskStep struct {
+	Name     string // its label is "step.NAME", its button "step.NAME.go"
+	Href     string
+	State    string
+	Details  []pagekit.Todo
+	Optional bool   // never the next step
+	Next     bool   // has the page's main button
+	Mark     string // the state that the user can set by hand; "" none
+}
+
+func doneIf(done bool) string {
+	if done {
+		return pagekit.StepDone
+	}
+	return pagekit.StepOpen
+}
+
+// markNext gives the main button to the first open step, and reports whether there is one.
+func (l *taskList) markNext() bool {
+	i := slices.IndexFunc(l.Steps, func(s taskStep) bool { return s.State == pagekit.StepOpen && !s.Optional })
+	if i >= 0 {
+		l.Steps[i].Next = true
+	}
+	return i >= 0
+}
+
+// stepsAt takes the user's mark on a step whose state the book cannot tell.
+const stepsAt = "/viec"
+
+// goLive returns the steps before the first signed month. It moves the to-do lines that belong
+// to an open step into that step, and returns the others.
+func (s *Pages) goLive(w localui.Words, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo, error) {
+	health := false
+	if err := book.Healths(func(*population.HealthState) bool { health = true; return false }); err != nil {
+		return nil, nil, err
+	}
+	staff := book.Territory().Staff(s.Today(), territory.Now, func(population.ID) bool { return true })
+	marks := book.Settings(book.Newest())
+	list := &taskList{Title: w.Text("steps.go_live")}
+	add := func(name string, done bool, hrefs ...string) *taskStep {
+		step := taskStep{Name: name, Href: hrefs[0], State: pagekit.StepOpen}
+		if mark := pagekit.StepMarks[name]; mark != "" && marks[pagekit.StepSetting+name] == mark {
+			step.State = mark
+		}
+		belongs := func(l pagekit.Todo) bool { return slices.Contains(hrefs, l.Href) }
+		waiting := slices.ContainsFunc(todo, belongs)
+		known, counted := current[name]
+		switch {
+		case done && !empty && !waiting && (known || !counted):
+			step.State = pagekit.StepDone
+		case step.State != pagekit.StepOpen:
+		case counted && !known && !empty && !waiting:
+			step.State = pagekit.StepChecking
+		default:
+			for _, l := range todo {
+				if belongs(l) {
+					step.Details, step.Href = append(step.Details, l), l.Href
+				}
+			}
+			todo = slices.DeleteFunc(todo, belongs)
+			if !empty && s.CanRecord(population.KindSettingChanged) {
+				step.Mark = pagekit.StepMarks[name]
+			}
+		}
+		list.Steps = append(list.Steps, step)
+		return &list.Steps[len(list.Steps)-1]
+	}
+	if s.ImportPages.Enabled() {
+		add("import", true, localui.ImportAt)
+		add("health", health, localui.ImportAt)
+	} else if len(book.Areas()) == 0 {
+		add("areas", true, "/ghi/dia-ban")
+	} else {
+		add("households", true, "/ghi/mo-ho")
+	}
+	if step := add("opening", true, pagekit.OpeningPath, pagekit.TotalsPath); !empty {
+		step.Details = append(step.Details, pagekit.Todo{Text: w.Text("step.opening.date", "date", book.Opening().Date.Vi()), Href: pagekit.OpeningPath})
+	}
+	add("collaborators", staff.Known && staff.Collaborators > 0, pagekit.CollaboratorsPath)
+	add("duplicates", true, "/nguoi-trung")
+	add("kin", true, pagekit.KinPath).Optional = true
+	add("visitors", true, pagekit.VisitorsPath)
+	add("sheets", false, pagekit.PrintPath)
+	return list, todo, nil
+}
+
+// stepPost marks a step as skipped or done.
+func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	name := r.PostForm.Get("buoc")
+	if pagekit.StepMarks[name] == "" {
+		return localui.ErrBadInput
+	}
+	if err := s.RequireLevel(population.KindSettingChanged); err != nil {
+		return err
+	}
+	if err := s.SetSetting(r.Context(), v.User.Number, pagekit.StepSetting+name, pagekit.StepMarks[name]); err != nil {
+		return err
+	}
+	http.Redirect(w, r, "/", http.StatusSeeOther)
+	return nil
+}
+
+// monthTasks returns the steps of the month to work on: the next one to sign or, until that
+// is over, the signed one that the province has yet to receive.
+func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[string]bool) (*taskList, error) {
+	now, last := s.ThisMonth(), book.LastClosed()
+	month := max(last.Next(), book.Opening().Period)
+	if last == 0 {
+		month = max(now.Prev(), book.Opening().Period)
+	}
+	list := &taskList{}
+	if last != 0 {
+		signed := report.Months{From: last, To: last}
+		st := s.Status()
+		seq := st.Head
+		if k := report.SignedReport(book, signed.Form(), signed); k != nil {
+			seq = k.Seq
+		}
+		switch {
+		case st.Acked >= seq:
+			list.Note = &pagekit.Todo{Text: v.Text("steps.received", "period", v.Period(last)), Href: pagekit.ReportURL(signed, "")}
+		case month < now:
+			list.Note = &pagekit.Todo{Text: v.Text("steps.unsent", "period", v.Period(last)), Href: "/trang-thai", Warn: true}
+		default:
+			list.Title = v.Text("steps.unsent", "period", v.Period(last))
+			list.Steps = []taskStep{
+				{Name: "slips", Href: s.slipsHref(last), State: pagekit.StepDone},
+				{Name: "checks", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},
+				{Name: "sign", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},
+				{Name: "send", Href: "/trang-thai", State: pagekit.StepOpen, Details: []pagekit.Todo{{Text: adminpages.LineText(v.Words, st)}}},
+			}
+			return list, nil
+		}
+	}
+	slips, err := s.slipsStep(v.Words, book, month)
+	if err != nil {
+		return nil, err
+	}
+	checks := taskStep{Name: "checks", Href: "/thang/khoa?ky=" + month.String(), State: pagekit.StepOpen}
+	sign := taskStep{Name: "sign", Href: checks.Href, State: pagekit.StepOpen}
+	// These lines can make a month's report wrong and need no scan of the book.
+	doubts, err := pagekit.CollectTodos(v, book, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.UnnamedTodos,
+		s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.VisitorTodos)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case len(doubts) > 0:
+		checks.Details = []pagekit.Todo{{Text: v.Text("steps.doubts", "n", len(doubts))}}
+	case slips.State != pagekit.StepDone:
+	case current["duplicates"] && current["visitors"]:
+		checks.State = pagekit.StepDone
+	default:
+		checks.State = pagekit.StepChecking
+	}
+	list.Title = v.Text("todo.close", "period", v.Period(month))
+	if month >= now {
+		list.Title = v.Text("steps.month", "period", v.Period(month))
+		checks.Href = "/thang?ky=" + month.String()
+		sign.Href, sign.Optional = checks.Href, true
+		sign.Details = []pagekit.Todo{{Text: v.Text("steps.sign_from", "date", month.Next().First().Vi())}}
+	}
+	list.Steps = []taskStep{slips, checks, sign, {Name: "send", Href: "/trang-thai", State: pagekit.StepOpen, Optional: true}}
+	return list, nil
+}
+
+func (s *Pages) slipsHref(month population.Period) string {
+	if s.SlipPages.Slips == nil {
+		return "/ghi"
+	}
+	return pagekit.SlipPath + "?ky=" + month.String()
+}
+
+// slipsStep is done when the slip of every open area is approved. For a commune that has
+// never used slips it is done when the month is over and has events.
+func (s *Pages) slipsStep(w localui.Words, book *register.View, month population.Period) (taskStep, error) {
+	step := taskStep{Name: "slips", Href: s.slipsHref(month), State: pagekit.StepOpen}
+	var keys []slip.Key
+	var err error
+	if s.SlipPages.Slips != nil {
+		if keys, err = s.SlipPages.Slips.List(); err != nil {
+			return step, err
+		}
+	}
+	if len(keys) == 0 {
+		if month >= s.ThisMonth() {
+			return step, nil
+		}
+		err = book.EntriesOfPeriod(month, func(population.Located) bool {
+			step.State, step.Details = pagekit.StepDone, []pagekit.Todo{{Text: w.Text("steps.no_slips")}}
+			return false
+		}, population.KindBirth, population.KindDeath, population.KindArrival, population.KindDeparture)
+		return step, err
+	}
+	areas, approved := 0, 0
+	for _, a := range book.Areas() {
+		if a.Closed {
+			continue
+		}
+		areas++
+		if key := (slip.Key{Area: a.ID, Month: month}); slices.Contains(keys, key) {
+			// The slip's own page reports a file that cannot be read.
+			if now, err := s.SlipPages.Slips.Get(key); err == nil && now.State() == slip.Approved {
+				approved++
+			}
+		}
+	}
+	step.State = doneIf(approved == areas)
+	step.Details = []pagekit.Todo{{Text: w.Text("steps.approved", "n", approved, "all", areas)}}
+	return step, nil
+}

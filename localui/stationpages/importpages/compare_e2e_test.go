@@ -1,0 +1,65 @@
+//go:build e2e && unix
+
+package importpages_test
+
+import (
+	"bytes"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"tramxa/appliance/synthetic"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestCompareAWholeCommune holds lists of 5,000 and of 27,000 persons against a book
+// of 27,000, and says what it takes to get the answer and to see the page again.
+func TestCompareAWholeCommune(t *testing.T) {
+	const persons, most = 27_000, 15 * time.Second
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	b := w.Login("nam")
+	write := func(seed int64, each int) string {
+		var text, out bytes.Buffer
+		if _, _, err := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Unit: 23764}).WriteCSV(&text, synthetic.CSVOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		for i, l := range strings.SplitAfter(text.String(), "\n") {
+			if i%each == 0 {
+				out.WriteString(l)
+			}
+		}
+		return out.String()
+	}
+	b.SendList("/nhap", "so.csv", write(3, 1)).Is(200)
+	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ")
+	for _, of := range []struct {
+		name string
+		seed int64
+		each int
+	}{{"5,000 of the commune", 3, 5}, {"27,000 of the commune", 3, 1}, {"5,000 of another", 4, 5}, {"27,000 of another", 4, 1}} {
+		list := write(of.seed, of.each)
+		var asked time.Duration
+		took := spent(func() { b.SendList("/so-danh-sach", of.name+".csv", list).Is(200).Has("Chưa có trong sổ") })
+		for _, tab := range []string{"thieu", "khac", "trong-so", "khop"} {
+			asked = max(asked, spent(func() { b.Get("/so-danh-sach?xem=" + tab).Is(200) }))
+		}
+		b.Post("/so-danh-sach/bo", nil)
+		t.Logf("%s: compared in %v of CPU, a page of it %v at most", of.name, took, asked)
+		if took > most || asked > most/10 {
+			t.Error("too slow")
+		}
+	}
+}
+
+// spent is the CPU time of the whole process while fn runs.
+func spent(fn func()) time.Duration {
+	cpu := func() time.Duration {
+		var u syscall.Rusage
+		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
+		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	}
+	before := cpu()
+	fn()
+	return cpu() - before
+}

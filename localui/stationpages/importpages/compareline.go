@@ -1,0 +1,123 @@
+package importpages
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// lineBody is one line for which the household is to be found.
+type lineBody struct {
+	compareRow
+	At    string
+	Text  string
+	Homes []homeChoice
+	New   []localui.Link
+}
+
+// homeChoice is a household the person may belong to, with the forms for it.
+type homeChoice struct {
+	localui.PersonLine
+	Forms []localui.Link
+}
+
+func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	c, i := s.lineOf(r.PathValue("so"))
+	if c == nil {
+		return localui.ErrNotFound
+	}
+	b := lineBody{At: pagekit.ComparePath, Text: strings.TrimSpace(r.URL.Query().Get("q"))}
+	if !r.URL.Query().Has("q") { // those of the parents' names, else of the surname and hamlet
+		b.Text = localui.First(c.lines[i].Kin.Mother.Name, c.lines[i].Kin.Father.Name)
+	}
+	hits, _, err := s.SearchPersons(r, v, b.Text, 0, 20, true)
+	if err != nil {
+		return err
+	}
+	err = s.View(r.Context(), func(book *register.View) error {
+		b.compareRow = rowOfCompare(v.Words, book, c, i, s.Today())
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	line := "&dong=" + strconv.Itoa(i)
+	slug, _ := c.lines[i].form(s.Today())
+	for _, h := range hits {
+		if h.HomeHref == "" {
+			continue
+		}
+		choice := homeChoice{PersonLine: h}
+		for _, f := range []string{slug, "bo-sot", "chuyen-den"} {
+			whose := "?ho=" + strings.TrimPrefix(h.HomeHref, "/ho/")
+			if f == "sinh" && population.Key1(h.Name) == population.Key1(c.lines[i].Kin.Mother.Name) {
+				whose = "?nguoi=" + h.ID // the mother
+			}
+			l := localui.Link{Href: "/ghi/" + f + whose + line, Label: v.Text("compare.form", "form", v.Text(s.Forms[f].Label))}
+			if !slices.Contains(choice.Forms, l) {
+				choice.Forms = append(choice.Forms, l)
+			}
+		}
+		b.Homes = append(b.Homes, choice)
+	}
+	b.New = []localui.Link{{Href: "/ghi/mo-ho?dong=" + strconv.Itoa(i), Label: v.Text("form.household")}, {Href: "/ghi/ho-den?dong=" + strconv.Itoa(i), Label: v.Text("form.household_arrival")}}
+	return s.Show(w, v, http.StatusOK, "compareline", v.Text("compare.title"), b)
+}
+
+// lineOf finds a line of the list being compared; nil when there is none.
+func (s *Pages) lineOf(no string) (*compared, int) {
+	if s.compares == nil {
+		return nil, 0
+	}
+	c, _ := s.compares.look().Found.(*compared)
+	i, err := strconv.Atoi(no)
+	if c == nil || err != nil || i < 0 || i >= len(c.lines) {
+		return nil, 0
+	}
+	return c, i
+}
+
+// FillForm fills a form with what a line of the list says. The address of the
+// form has the line's place in the list, nothing of the person.
+func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
+	c, i := s.lineOf(no)
+	if no == "" || c == nil {
+		return
+	}
+	l := c.lines[i]
+	prefix := map[string]string{"sinh": "child.", "doi-thong-tin": "to.", "mo-ho": "members[0].", "ho-den": "members[0]."}[f.Slug]
+	if prefix == "" {
+		prefix = "member."
+	}
+	m := l.Member
+	m.Relation = 0 // to another list's head
+	for path, value := range forms.Flatten(population.PersonRegistered{Member: m}) {
+		if name, ok := strings.CutPrefix(path, "member."); ok {
+			values.Set(prefix+name, value)
+		}
+	}
+	if f.Slug == "sinh" && values.Get("child.mother") == "" {
+		values.Set("mother_name", l.Kin.Mother.Name)
+	}
+}
+
+// lineAside puts a line aside, or takes it up again.
+func (s *Pages) lineAside(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	c, i := s.lineOf(r.PostForm.Get("dong"))
+	if c == nil {
+		return localui.ErrNotFound
+	}
+	if err := s.compares.putAside(i, r.PostForm.Get("lai") == ""); err != nil {
+		return err
+	}
+	http.Redirect(w, r, pagekit.ComparePath+"?"+url.Values{"xem": {r.PostForm.Get("xem")}}.Encode(), http.StatusSeeOther)
+	return nil
+}

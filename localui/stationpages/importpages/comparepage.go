@@ -1,0 +1,220 @@
+package importpages
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+func (s *Pages) compareRoutes() {
+	if s.Lists == nil {
+		return
+	}
+	s.compares = &intake{kind: "compare", o: s.Lists, today: s.Today, study: s.compare, log: s.Log}
+	s.intakeRoutes(pagekit.ComparePath, s.compares)
+	s.Handle("GET "+pagekit.ComparePath, pagekit.RolesWrite, s.comparePage)
+	s.Handle("GET "+pagekit.ComparePath+"/dong/{so}", pagekit.RolesWrite, s.comparedLine)
+	s.Handle("POST "+pagekit.ComparePath+"/xong", pagekit.RolesWrite, s.lineAside)
+	s.Handle("POST /tai-ve/so-danh-sach", pagekit.RolesWrite, s.Download("compare", "export.compare", s.writeCompared))
+}
+
+// compareTab is one part of a comparison, by its word in the address.
+type compareTab struct {
+	Word, Label string
+	Of          standing
+}
+
+var compareTabs = []compareTab{
+	{"thieu", "compare.missing", lineMissing}, {"khac", "compare.differs", lineDiffers}, {"da-di", "compare.gone", lineGone},
+	{"xong", "compare.done", lineDone}, {"khop", "compare.same", lineSame},
+}
+
+const onlyTab = "trong-so"
+
+// compareBody is a list held against the book.
+type compareBody struct {
+	At       string
+	Task     localui.TaskView
+	Fault    string
+	NoFile   bool // the form was sent without one
+	Plan     *planView
+	Tabs     []pagekit.CountTab
+	Tab      string
+	Rows     []compareRow
+	People   *pagekit.ListView // in the book only
+	From, To string
+	More     int
+	Save     *pagekit.DownloadButton
+}
+
+// compareRow is one line of the list.
+type compareRow struct {
+	No                int
+	Name, Born, Sex   string
+	Parents, Where    string
+	Person            *localui.PersonLine
+	Differences       []difference
+	Main              *localui.Link // the form that settles it
+	Aside, CanBeAside bool
+}
+
+type difference struct{ Label, Book, List string }
+
+func (s *Pages) comparePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	now := s.compares.look()
+	b := compareBody{At: pagekit.ComparePath, Task: s.compares.task.View(v.Words), NoFile: r.URL.Query().Has("thieu"), Tab: r.URL.Query().Get("xem")}
+	_, err := s.compares.task.State()
+	b.Fault = fileProblem(v.Words, err)
+	c, _ := now.Found.(*compared)
+	if b.Task.Running {
+		w.Header().Set("Refresh", "1; url="+pagekit.ComparePath)
+		return s.Show(w, v, http.StatusOK, "compare", v.Text("compare.title"), b)
+	}
+	if now.Plan != nil {
+		b.Plan = viewOfPlan(v.Words, pagekit.ComparePath, now.File, now.Plan)
+	}
+	if c != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+			return err
+		}
+		if err := s.View(r.Context(), func(book *register.View) error { return s.fillCompare(book, v, now, c, r.URL.Query(), &b) }); err != nil {
+			return err
+		}
+	}
+	return s.Show(w, v, http.StatusOK, "compare", v.Text("compare.title"), b)
+}
+
+func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeView, c *compared, q url.Values, b *compareBody) error {
+	counts := make(map[standing]int)
+	rows := make(map[standing][]int)
+	for i := range c.lines {
+		st, _ := c.stands(book, &c.lines[i])
+		if slices.Contains(now.Aside, i) {
+			st = lineDone
+		}
+		counts[st]++
+		rows[st] = append(rows[st], i)
+	}
+	from, to := c.span1(q)
+	only := c.within(from, to)
+	b.From, b.To = from.Vi(), to.Vi()
+	var shown standing
+	for _, t := range compareTabs {
+		if b.Tab == "" && counts[t.Of] > 0 && t.Of != lineSame {
+			b.Tab = t.Word // the first with something to do
+		}
+	}
+	if b.Tab == "" {
+		b.Tab = compareTabs[0].Word
+	}
+	for i, t := range compareTabs {
+		if b.Tab == t.Word {
+			shown = t.Of
+		}
+		if t.Of != lineGone || counts[t.Of] > 0 {
+			b.Tabs = append(b.Tabs, pagekit.CountTab{Label: v.Text(t.Label), Href: pagekit.ComparePath + "?xem=" + t.Word, N: counts[t.Of], On: b.Tab == t.Word})
+		}
+		if i == 1 {
+			b.Tabs = append(b.Tabs, pagekit.CountTab{Label: v.Text("compare.only_here"), Href: pagekit.ComparePath + "?xem=" + onlyTab, N: len(only), On: b.Tab == onlyTab})
+		}
+	}
+	b.Save = s.DownloadButton(v.Words, "so-danh-sach", url.Values{"xem": {b.Tab}, "tu": {b.From}, "den": {b.To}})
+	if b.Tab == onlyTab {
+		if len(only) > 0 {
+			b.People = pagekit.PersonList(v.Words, book, s.Today(), only).View(v.Words, pagekit.ComparePath, url.Values{"xem": {onlyTab}, "tu": {b.From}, "den": {b.To}}, q, "")
+		}
+		return nil
+	}
+	list := rows[shown]
+	b.More = max(0, len(list)-pagekit.RowsPerPage)
+	for _, i := range list[:min(len(list), pagekit.RowsPerPage)] {
+		row := rowOfCompare(v.Words, book, c, i, s.Today())
+		row.Aside = slices.Contains(now.Aside, i)
+		row.CanBeAside = row.Aside || shown == lineMissing || shown == lineDiffers || shown == lineGone
+		b.Rows = append(b.Rows, row)
+	}
+	return nil
+}
+
+// span1 is the span asked for, or the list's own.
+func (c *compared) span1(q url.Values) (from, to population.Date) {
+	from, to = c.from, c.to
+	if d, err := population.ParseViDate(q.Get("tu")); err == nil && !d.IsZero() {
+		from = d.First()
+	}
+	if d, err := population.ParseViDate(q.Get("den")); err == nil && !d.IsZero() {
+		to = d.Last()
+	}
+	return from, to
+}
+
+func rowOfCompare(w localui.Words, book *register.View, c *compared, i int, today population.Date) compareRow {
+	l := &c.lines[i]
+	m := l.Member
+	row := compareRow{No: i, Name: m.Name, Born: w.Date(m.Born), Sex: w.Sex(m.Sex)}
+	var parents, where []string
+	for _, name := range []string{l.Kin.Mother.Name, l.Kin.Father.Name} {
+		if name != "" {
+			parents = append(parents, name)
+		}
+	}
+	for _, text := range []string{l.Address, l.Hamlet} {
+		if text != "" && !strings.Contains(strings.Join(where, ", "), text) {
+			where = append(where, text)
+		}
+	}
+	row.Parents, row.Where = strings.Join(parents, " · "), strings.Join(where, ", ")
+	st, left := c.stands(book, l)
+	if p := book.Person(l.who); l.who != 0 && p != nil {
+		line := w.InHousehold(book, p, today)
+		row.Person = &line
+		for _, f := range left {
+			row.Differences = append(row.Differences, difference{w.Text("f." + pagekit.FieldName(f)), factLine(w, f, p.Facts), factLine(w, f, m.Facts)})
+		}
+	}
+	line := "&dong=" + strconv.Itoa(i)
+	switch st {
+	case lineDiffers:
+		row.Main = &localui.Link{Href: "/ghi/doi-thong-tin?nguoi=" + l.who.String() + line, Label: w.Text("compare.correct")}
+	case lineGone:
+		row.Main = &localui.Link{Href: row.Person.Href, Label: w.Text("compare.open")}
+	case lineMissing:
+		home, parent := l.home(book)
+		slug, label := l.form(today)
+		switch {
+		case home == 0:
+			row.Main = &localui.Link{Href: pagekit.ComparePath + "/dong/" + strconv.Itoa(i), Label: w.Text("compare.choose_home")}
+		case parent != nil && slug == "sinh" && parent.Sex == population.Female:
+			row.Main = &localui.Link{Href: "/ghi/" + slug + "?nguoi=" + parent.ID.String() + line, Label: w.Text("compare.form", "form", w.Text(label))}
+		default:
+			row.Main = &localui.Link{Href: "/ghi/" + slug + "?ho=" + home.String() + line, Label: w.Text("compare.form", "form", w.Text(label))}
+		}
+	}
+	return row
+}
+
+// form is how somebody who is missing usually comes into the book: a small child
+// by birth, others as left out.
+func (l *listLine) form(today population.Date) (slug, label string) {
+	if _, most := l.Member.Born.AgeOn(today); !l.Member.Born.IsZero() && most < 2 {
+		return "sinh", "form.birth"
+	}
+	return "bo-sot", "form.missed"
+}
+
+// fact words one column of a person as lists show it.
+func factLine(w localui.Words, f population.Field, p population.Facts) string {
+	s := map[population.Field]string{population.FieldName: p.Name, population.FieldSex: w.Sex(p.Sex), population.FieldBorn: p.Born.Vi(),
+		population.FieldNumber: localui.Mask(p.Number), population.FieldInsurance: localui.Mask(p.Insurance)}[f]
+	if s == "" {
+		return "–"
+	}
+	return s
+}

@@ -1,0 +1,58 @@
+package importpages
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// writeCompared writes one part of the comparison.
+func (s *Pages) writeCompared(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+	now := s.compares.look()
+	c, _ := now.Found.(*compared)
+	if c == nil {
+		return "", localui.ErrNotFound
+	}
+	tab := r.PostForm.Get("xem")
+	return "so-danh-sach-" + s.Today().String(), s.View(r.Context(), func(book *register.View) error {
+		if tab == onlyTab {
+			list := s.NewPersonWriter(book, v, out)
+			for _, id := range c.within(c.span1(r.PostForm)) {
+				list.Add(book.Person(id))
+			}
+			return list.Err
+		}
+		heads := []string{v.Text("compare.line"), v.Text("f.name"), v.Text("f.born"), v.Text("f.sex"), v.Text("compare.parents"), v.Text("f.address"), v.Text("compare.in_book"), v.Text("compare.differences")}
+		if err := out.Row(heads...); err != nil {
+			return err
+		}
+		for i := range c.lines {
+			st, _ := c.stands(book, &c.lines[i])
+			if slices.Contains(now.Aside, i) {
+				st = lineDone
+			}
+			if !slices.ContainsFunc(compareTabs, func(t compareTab) bool { return t.Word == tab && t.Of == st }) {
+				continue
+			}
+			row := rowOfCompare(v.Words, book, c, i, s.Today())
+			_, line := now.Plan.Where(c.lines[i].At)
+			there, differences := "", []string{}
+			if row.Person != nil {
+				there = strings.TrimSpace(row.Person.Name + " " + row.Person.Home)
+			}
+			for _, d := range row.Differences {
+				differences = append(differences, fmt.Sprintf("%s: %s → %s", d.Label, d.Book, d.List))
+			}
+			if err := out.Row(strconv.Itoa(line), row.Name, row.Born, row.Sex, row.Parents, row.Where, there, strings.Join(differences, "; ")); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,318 @@
+package importpages
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"strconv"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// foreseen is a list as it would stand in the book.
+type foreseen struct {
+	book   *importer.Book
+	left   map[int]bool // lines that do not get in
+	doubts []listDoubt
+	first  bool // the book is empty: the file opens it
+	outcome
+}
+
+// outcome is what an import would do, or did.
+type outcome struct {
+	Op         uint64                `json:"op,omitempty"` // 0: nothing is written yet
+	Lines      int                   `json:"lines"`
+	Taken      int                   `json:"taken"`
+	Known      int                   `json:"known,omitempty"`
+	Changed    int                   `json:"changed,omitempty"`
+	Households int                   `json:"households"`
+	Refused    held                  `json:"refused"`
+	Counted    held                  `json:"counted"` // refused lines whose persons the book still counts
+	Lost       held                  `json:"lost"`
+	Doubles    held                  `json:"doubles"`
+	Aside      held                  `json:"aside"`
+	Unused     []string              `json:"unused,omitempty"`
+	Health     importer.HealthCounts `json:"health"`
+	Date       population.Date       `json:"date,omitzero"`
+	TakenBack  uint64                `json:"taken_back,omitempty"` // the operation that undid it
+}
+
+// held are lines that somebody should look at; of very many the first.
+type held struct {
+	N     int        `json:"n"`
+	Lines []heldLine `json:"lines,omitempty"`
+}
+
+// heldLine is a line of the file with what is the matter.
+type heldLine struct {
+	Sheet   string     `json:"sheet,omitempty"`
+	Line    int        `json:"line"`
+	Rows    int        `json:"rows,omitempty"` // of a whole sheet; Line is then 0
+	Name    string     `json:"name,omitempty"`
+	Href    string     `json:"href,omitempty"` // the person's page
+	Column  storedText `json:"column"`
+	Written string     `json:"written,omitempty"`
+	Why     storedText `json:"why"`
+}
+
+// storedText is an i18n.Text with the JSON keys of stored import results, "Vi" and "En".
+type storedText struct{ Vi, En string }
+
+// In returns the text in the given language.
+func (t storedText) In(lang string) string { return i18n.Text(t).In(lang) }
+
+// HasHealth reports whether the file says anything about mục II.
+func (o outcome) HasHealth() bool { return o.Health != importer.HealthCounts{} }
+
+const maxHeld = 5000
+
+// First are the lines a page shows.
+func (h held) First() []heldLine { return h.Lines[:min(len(h.Lines), 50)] }
+
+func (h *held) add(l heldLine) {
+	if h.N++; h.N <= maxHeld {
+		h.Lines = append(h.Lines, l)
+	}
+}
+
+// importOptions are those of an import by who handed the list in; stage tells the
+// page what is being done.
+func (s *Pages) importOptions(v intakeView, stage i18n.Text, say localui.Progress) importer.Options {
+	o := s.Lists.Import()
+	o.Actor, o.Source = v.By, v.File
+	o.Progress = func(_ string, done, total int) { say(stage, int64(done), int64(total)) }
+	return o
+}
+
+// readingOptions says that households are wanted, whether there is a book, and the date that was given.
+func (s *Pages) readingOptions(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error {
+	o.House, o.Date = true, answeredDate(said)
+	return s.View(ctx, func(b *register.View) error {
+		o.Book = b.Opening().Period != 0
+		return nil
+	})
+}
+
+func answeredDate(m columnmap.Mapping) population.Date {
+	d, _ := population.ParseDate(m.Answers[columnmap.AskDate]) // zero if none was given
+	return d
+}
+
+// foresee finds out what would become of the list.
+func (s *Pages) foresee(ctx context.Context, v intakeView, say localui.Progress) (any, error) {
+	o, first := columnmap.Options{Today: s.Today()}, false
+	err := s.View(ctx, func(b *register.View) error {
+		o.Date, first = cmp.Or(answeredDate(v.Mapping), importer.ProposeDate(b, o.Today, v.Plan.LastBorn, v.Plan.TitleDate)), b.Opening().Period == 0
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	book := importer.Assemble(v.Plan, o)
+	res, err := importer.Foresee(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "looking ahead"}, say))
+	if err != nil {
+		return nil, err
+	}
+	f := &foreseen{book: book, left: make(map[int]bool), doubts: doubtsOf(v.Plan, res.Doubts), first: first}
+	for _, r := range res.Refused {
+		f.left[r.Line] = true
+	}
+	return f, s.View(ctx, func(b *register.View) error {
+		f.outcome = outcomeOf(b, v.Plan, res)
+		f.Date = o.Date
+		return nil
+	})
+}
+
+// outcomeOf puts a result into words that stay when the file is gone.
+func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
+	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
+		Aside: asideOf(p), Unused: unusedOf(p), Health: res.Health}
+	names := make(map[int]string)
+	for _, r := range res.Refused {
+		names[r.Line] = ""
+	}
+	for _, l := range res.Lost {
+		names[l.Line] = ""
+	}
+	for _, d := range res.Doubles {
+		names[d.Line], names[d.OtherLine] = "", ""
+	}
+	for x := range p.People() {
+		if _, wanted := names[x.At]; wanted {
+			names[x.At] = x.Member.Name
+		}
+	}
+	at := func(line int, c columnmap.Column, why storedText) heldLine {
+		h := heldLine{Name: names[line], Why: why}
+		h.Sheet, h.Line = p.Where(line)
+		if c != "" {
+			h.Column = storedText{Vi: c.Label("vi"), En: c.Label("en")}
+		}
+		return h
+	}
+	for _, r := range res.Refused {
+		h := at(r.Line, r.Column, storedText{Vi: r.Text("vi"), En: r.Text("en")})
+		if r.Person != 0 {
+			h.Href = "/nguoi/" + r.Person.String()
+			o.Counted.add(h)
+		}
+		o.Refused.add(h)
+	}
+	for _, l := range res.Lost {
+		h := at(l.Line, l.Column, storedText{Vi: l.Text("vi"), En: l.Text("en")})
+		h.Written = l.Written
+		o.Lost.add(h)
+	}
+	for _, d := range res.Doubles {
+		h := at(d.Line, "", storedText{})
+		if other := book.Person(d.Other); d.Other != 0 && other != nil {
+			h.Why = storedText{Vi: other.Name + " · " + other.Born.Vi() + " (trong sổ)", En: other.Name + " · " + other.Born.Vi() + " (in the book)"}
+		} else {
+			_, line := p.Where(d.OtherLine)
+			n := strconv.Itoa(line)
+			h.Why = storedText{Vi: names[d.OtherLine] + " (dòng " + n + ")", En: names[d.OtherLine] + " (line " + n + ")"}
+		}
+		o.Doubles.add(h)
+	}
+	return o
+}
+
+// ImportTodos tells on the first page how far an import is, or that it was broken
+// off.
+func (s *Pages) ImportTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	if s.imports == nil {
+		return nil, nil
+	}
+	s.imports.mu.Lock()
+	s.imports.load()
+	begun := s.imports.kept.Begun && len(s.imports.kept.Result) == 0
+	s.imports.mu.Unlock()
+	if !begun {
+		return nil, nil
+	}
+	if t := s.imports.task.View(v.Words); t.Running {
+		return []pagekit.Todo{{Text: v.Text("import.running", "n", max(0, t.Percent)), Href: localui.ImportAt}}, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("import.unfinished"), Href: localui.ImportAt, Warn: true}}, nil
+}
+
+// bring writes the list into the book. Broken off by a power cut, it goes on when it
+// is begun again. A zero date is the one that the preview showed. Another date that
+// changes what is read of the file leads to a new preview instead.
+func (s *Pages) bring(by uint32, date population.Date) error {
+	now := s.imports.look()
+	f, _ := now.Found.(*foreseen)
+	if f == nil {
+		return errBusy
+	}
+	if date.IsZero() || now.Begun {
+		date = f.Date
+	}
+	var said columnmap.Mapping
+	said.SetAnswer(columnmap.AskDate, date.String())
+	said.SetAnswer(columnmap.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyLists()]) // a resumed import finds a book where there was none
+	if date != f.Date && (date.Before(now.Plan.LastBorn) == population.Yes || !answeredDate(now.Mapping).IsZero()) {
+		return s.imports.correct(said)
+	}
+	err := s.imports.note(func(k *kept) { k.By, k.Begun, k.Mapping = by, true, k.Mapping.With(said) })
+	if err != nil {
+		return err
+	}
+	now.By = by
+	s.imports.work(func(ctx context.Context, say localui.Progress) error {
+		f.book.SetDate(date)
+		res, err := importer.Run(ctx, f.book, s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "writing into the book"}, say))
+		if err != nil {
+			return err
+		}
+		var o outcome
+		err = s.View(ctx, func(b *register.View) error {
+			o = outcomeOf(b, now.Plan, res)
+			o.Date = date
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		return s.imports.end(o)
+	})
+	return nil
+}
+
+// takeBack undoes an import, or an undoing; both take as long as the import did.
+func (s *Pages) takeBack(by uint32, op uint64) {
+	s.imports.work(func(ctx context.Context, say localui.Progress) error {
+		if err := s.breakOff(ctx, by, op); err != nil {
+			return err
+		}
+		u, err := s.Registrar.Undo(ctx, by, journal.Seq(op), func(done, total int) {
+			say(i18n.Text{Vi: "Đang lấy lại", En: "taking back"}, int64(done), int64(total))
+		})
+		if err != nil {
+			return err
+		}
+		if len(u.Findings) > 0 {
+			return i18n.NewError(pagekit.FindingsText(u.Findings, "vi"), pagekit.FindingsText(u.Findings, "en"))
+		}
+		return s.imports.note(func(k *kept) {
+			var o outcome
+			if json.Unmarshal(k.Result, &o) != nil || o.Op != op && o.TakenBack != op {
+				return
+			}
+			if o.TakenBack == op {
+				o.TakenBack = 0
+			} else {
+				o.TakenBack = uint64(u.Op)
+			}
+			k.Result, _ = json.Marshal(o)
+		})
+	})
+}
+
+// breakOff ends an import that nobody goes on with, so that it can be undone.
+func (s *Pages) breakOff(ctx context.Context, by uint32, op uint64) error {
+	var open bool
+	err := s.View(ctx, func(b *register.View) error {
+		o := b.Operation(op)
+		open = o != nil && !o.Ended
+		return nil
+	})
+	if err != nil || !open {
+		return err
+	}
+	return s.Registrar.End(ctx, by, population.OperationEnded{Operation: op, Broken: true})
+}
+
+// earlier are the imports in the book, the newest first.
+type earlier struct {
+	Op      uint64
+	File    string
+	When    string
+	Taken   int
+	Undone  bool
+	Unended bool
+}
+
+func earlierImports(w localui.Words, book *register.View, st pagekit.Status) []earlier {
+	var out []earlier
+	for _, o := range book.Operations() {
+		if o.What != "import" {
+			continue
+		}
+		e := earlier{Op: o.ID, File: o.Source, Taken: int(o.Taken), Undone: book.Undone(o.ID), Unended: !o.Ended}
+		if m, ok := book.Meta(o.ID); ok {
+			e.When = w.Clock(clock.Stamp(m.Envelope.At, m.Envelope.Offset), st.Now)
+		}
+		out = append([]earlier{e}, out...)
+	}
+	return out
+}

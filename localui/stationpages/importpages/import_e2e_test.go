@@ -1,0 +1,98 @@
+//go:build e2e
+
+package importpages_test
+
+import (
+	"bytes"
+	"encoding/csv"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/synthetic"
+	"tramxa/localui/browsertest"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestImportByHand brings a workbook in as an officer does, and counts: the first
+// page offers it, the file is read as soon as it is chosen, one button writes it.
+// TRAMXA_SHOTS names a folder for pictures.
+func TestImportByHand(t *testing.T) {
+	const mostClicks = 5
+	h := browsertest.Start(t, browsertest.Options{}).Open("")
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	file := filepath.Join(t.TempDir(), "Sổ A0 xã.xlsx")
+	rows := writeBook(t, file, 400)
+	token, _, err := w.Auth.Login(t.Context(), "huong", pagetest.Password, "127.0.0.1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	defer srv.Close()
+	shot := func(name string) {
+		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
+			h.Loaded()
+			h.Shot(filepath.Join(dir, name+".png"))
+		}
+	}
+	h.Size(1366, 768)
+	h.Go(srv.URL + "/")
+	h.At("/", "a[href='/nhap'].btn")
+	shot("import-0-home")
+	h.Step("the first page")
+	h.Click("a[href='/nhap'].btn")
+	h.At("/nhap", "#tep")
+	shot("import-1-file")
+	h.Step("the file")
+	h.Choose("#tep", file)
+	h.At("/nhap", "form[action='/nhap/vao'] button")
+	shot("import-2-preview")
+	h.Step("into the book")
+	h.Click("form[action='/nhap/vao'] button")
+	h.At("/nhap", ".saved")
+	h.Until(`document.querySelector(".saved").innerText`, "Đã nhập vào sổ")
+	shot("import-3-done")
+	h.Log()
+	if sum := h.Total(); sum.Clicks > mostClicks || sum.Keys > 0 {
+		t.Errorf("%d clicks and %d keys, at most %d clicks are wanted", sum.Clicks, sum.Keys, mostClicks)
+	}
+	if lines := h.Console(); len(lines) > 0 {
+		t.Errorf("the console has %s", lines)
+	}
+	if got := people(w); got != rows {
+		t.Errorf("%d persons are in the book, the file has %d", got, rows)
+	}
+}
+
+// writeBook writes the book of an invented commune as a workbook.
+func writeBook(t *testing.T, file string, persons int) (rows int) {
+	t.Helper()
+	var text bytes.Buffer
+	rows, _, err := synthetic.New(synthetic.Options{Seed: 3, Persons: persons, Unit: 23764}).WriteCSV(&text, synthetic.CSVOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines, err := csv.NewReader(&text).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b bytes.Buffer
+	out, err := tablewriter.New("xlsx", &b, "Sổ A0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, l := range lines {
+		if err := out.Row(l...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := out.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, b.Bytes(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return rows
+}

@@ -1,0 +1,138 @@
+package importpages_test
+
+import (
+	"context"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestImportInTheBrowser brings a book in: the columns as understood, a value said
+// once, a preview that writes nothing, the import, what is left to be filled in, and
+// all of it taken back and done again.
+func TestImportInTheBrowser(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	b := w.Login("nam")
+	count := func() int { return people(w) }
+	b.Get("/nhap").Is(200).Has(`type="file"`, `href="/nhap/co-quan"`)
+	page := b.SendList("/nhap", `C:\Users\Lan\sổ A0.csv`, pagetest.BookCSV).Is(200)
+	page.Has("sổ A0.csv: 4 người", "Các cột của tệp", "Người Kinh ta", "Nhập 3 người vào sổ", "Ksor H&#39;Lan", "dòng không nhập")
+	if strings.Contains(page.Body, "Users") || count() != 0 {
+		t.Error("the preview shows a folder, or wrote something")
+	}
+	b.WaitSettled(b.Post("/nhap/cot", url.Values{"tu.ethnicity.Người Kinh ta": {"Kinh"}})).Is(200).Has("Nhập 3 người vào sổ")
+	done := b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ", "Việc cần bổ sung: 1")
+	if n := count(); n != 3 {
+		t.Fatalf("%d persons are in the book", n)
+	}
+	w.View(func(v *register.View) {
+		for _, id := range v.Similar(population.Key2("Nguyễn Văn An")) {
+			if p := v.Person(id); p.Ethnicity != 1 {
+				t.Errorf("the value said once was not taken: %d", p.Ethnicity)
+			}
+		}
+	})
+	b.Get("/").Has("Việc cần bổ sung: 1 ô")
+	b.Get("/nhap/bo-sung").Is(200).Has("Rơ Mah Hyuk", "31/2/1978", "/ghi/doi-thong-tin?nguoi=")
+	b.Post("/tai-ve/bo-sung", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).Has("-1,Rơ Mah Hyuk,")
+	b.Post("/tai-ve/nhap", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).Has("dòng không nhập,,5,")
+
+	op := done.Hidden().Get("op")
+	back := b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {op}})).Is(200).Has("Đã lấy lại")
+	if n := count(); n != 0 {
+		t.Errorf("%d persons are left", n)
+	}
+	b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {back.Hidden().Get("op")}})).Is(200).Has("Đã nhập vào sổ")
+	if n := count(); n != 3 {
+		t.Errorf("%d persons came back", n)
+	}
+	b.Post("/nhap/bo", nil).Is(200).Has("Các lần nhập trước", "sổ A0.csv")
+
+	// What was said is remembered for the next list with this header.
+	b.SendList("/nhap", "sổ mới.csv", strings.Replace(pagetest.BookCSV, "Nguyễn Văn An", "Nguyễn Văn Bé", 1)).Is(200)
+	if again := b.Get("/nhap"); strings.Contains(again.Text(), "Người Kinh ta”") {
+		t.Errorf("it asks again what “Người Kinh ta” means:\n%s", again.Text())
+	}
+	b.Post("/nhap/bo", nil)
+
+	// The preview shows households that get in, by the name of their hamlet.
+	next := b.SendList("/nhap", "them.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
+		"Làng Kép;1;Lê Văn Sáu;Chủ hộ;Nam;1950\nLàng Kép;9;Lê Văn Bảy;Chủ hộ;Nam;1951\n").Is(200)
+	if text := next.Text(); !strings.Contains(text, "Hộ 9 · Làng Kép") || strings.Contains(text, "Hộ 1 · ") {
+		t.Errorf("the preview shows other households than those that get in:\n%s", text)
+	}
+}
+
+// TestImportSaysThatAFileIsIn: a file handed in twice is no second book, and the way
+// to import it again stands on the page.
+func TestImportSaysThatAFileIsIn(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	b := w.Login("nam")
+	b.SendList("/nhap", "sổ A0.csv", pagetest.BookCSV).Is(200)
+	done := b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ")
+	page := b.SendList("/nhap", "sổ A0 (2).csv", pagetest.BookCSV).Is(200).Has("tệp này đã được nhập vào sổ rồi", "Các lần nhập trước", "Lấy lại cả lần nhập")
+	if strings.Contains(page.Body, "/nhap/vao") {
+		t.Error("it can be imported a second time")
+	}
+	b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {done.Hidden().Get("op")}})).Is(200)
+	b.WaitSettled(b.Get("/nhap")).Is(200).Has("Nhập 3 người vào sổ")
+}
+
+// TestImportAsksOnce: what the file does not tell is asked before anything else.
+func TestImportAsksOnce(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	b := w.Login("nam")
+	page := b.SendList("/nhap", "thon 3.csv", "Hộ số,Họ và tên,Quan hệ,Ngày sinh\n1,Lê Văn Ba,Chủ hộ,13/4/1980\n1,Lê Thị Tư,Vợ,5/6/1982\n").Is(200)
+	page.Has("Danh sách này của thôn", `name="hoi.hamlet"`)
+	if strings.Contains(page.Body, "/nhap/vao") {
+		t.Error("it can be imported before the question is answered")
+	}
+	b.WaitSettled(b.Post("/nhap/cot", url.Values{"hoi.hamlet": {"Thôn 3"}})).Is(200).Has("Nhập 2 người vào sổ", "Thôn 3")
+}
+
+// people counts who is in the book.
+func people(w *pagetest.Station) (n int) {
+	w.T.Helper()
+	w.View(func(v *register.View) {
+		if err := v.Persons(func(p *population.Person) bool {
+			if p.Active() {
+				n++
+			}
+			return true
+		}); err != nil {
+			w.T.Error(err)
+		}
+	})
+	return n
+}
+
+// TestImportGoesOnAfterACut: an import that was broken off is found again when the
+// station is back, and one button brings the rest in.
+func TestImportGoesOnAfterACut(t *testing.T) {
+	var o stationpages.Options
+	w := pagetest.New(t, pagetest.WithLists, func(_ *pagetest.Station, made *stationpages.Options) { o = *made }).WithUsers()
+	b := w.Login("nam")
+	b.SendList("/nhap", "sổ A0.csv", pagetest.BookCSV).Is(200).Has("Nhập 3 người vào sổ")
+	w.StopWork()
+	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("ngắt giữa chừng")
+
+	lists := *o.Lists // the next start
+	lists.Work = func(_ string, fn func(context.Context)) error { fn(t.Context()); return nil }
+	o.Lists = &lists
+	pages, err := stationpages.New(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.Server.Config.Handler = pages
+	b.Get("/").Is(200).Has("bấm để nhập tiếp")
+	b.WaitSettled(b.Get("/nhap")).Is(200).Has("sổ A0.csv", "Nhập tiếp")
+	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ")
+	if n := people(w); n != 3 {
+		t.Errorf("%d persons are in the book", n)
+	}
+}

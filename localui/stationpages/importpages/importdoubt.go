@@ -1,0 +1,73 @@
+package importpages
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/localui"
+)
+
+// listDoubt is a row of a list of mục II whose person is not certain, with what the row says.
+type listDoubt struct {
+	importer.Doubt
+	Sheet  string
+	Row    int
+	Name   string
+	Listed string // the other facts of the row that identify the person
+}
+
+// doubtsOf describes the rows, those that nobody gets first and those that were answered last.
+func doubtsOf(p *columnmap.Plan, list []importer.Doubt) []listDoubt {
+	out := make([]listDoubt, 0, len(list))
+	for x := range p.People() {
+		if len(out) == len(list) {
+			break
+		}
+		if d := list[len(out)]; d.Line == x.At {
+			v := listDoubt{Doubt: d, Name: x.Member.Name, Listed: joinFilled(x.Member.Born.Vi(), x.Hamlet, x.House, x.Kin.Spouse.Name, x.Kin.Mother.Name)}
+			v.Sheet, v.Row = p.Where(x.At)
+			out = append(out, v)
+		}
+	}
+	order := []importer.Reason{importer.Ambiguous, importer.NoMatch, importer.Similar, importer.Chosen, importer.Skipped}
+	slices.SortStableFunc(out, func(a, b listDoubt) int { return slices.Index(order, a.Reason) - slices.Index(order, b.Reason) })
+	return out
+}
+
+// joinFilled joins the parts that are not empty.
+func joinFilled(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
+}
+
+// listDoubtView is a listDoubt as a row of a form.
+type listDoubtView struct {
+	listDoubt
+	Field   string
+	Why     string
+	Open    bool // nobody gets the row, and no answer says so
+	Options []localui.OptionView
+}
+
+// maxListDoubts bounds the rows of the form. Answered rows make room for the next.
+const maxListDoubts = 100
+
+func listDoubtViews(w localui.Words, list []listDoubt) []listDoubtView {
+	var out []listDoubtView
+	for _, d := range list[:min(len(list), maxListDoubts)] {
+		v := listDoubtView{listDoubt: d, Field: "hoi." + columnmap.AskLine + strconv.Itoa(d.Line), Why: importer.ReasonText(d.Reason, w.Lang),
+			Open: d.Chosen == "" && d.Reason != importer.Skipped}
+		for _, c := range d.Candidates {
+			house := ""
+			if c.Number.Number != 0 {
+				house = w.Text("household.short", "n", c.Number.String())
+			}
+			v.Options = append(v.Options, localui.OptionView{Value: c.Ref, Label: joinFilled(c.Name, c.Born.Vi(), c.Hamlet, house, c.Head), On: c.Ref == d.Chosen})
+		}
+		v.Options = append(v.Options, localui.OptionView{Value: importer.SkipRow, Label: w.Text("import.skip_row"), On: d.Reason == importer.Skipped})
+		out = append(out, v)
+	}
+	return out
+}

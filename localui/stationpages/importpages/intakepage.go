@@ -1,0 +1,283 @@
+package importpages
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// uploadPatience bounds the sending of a file; over a slow network that is minutes.
+const uploadPatience = 15 * time.Minute
+
+func (s *Pages) intakeRoutes(at string, in *intake) {
+	back := func(w http.ResponseWriter, r *http.Request, err error) error {
+		if errors.Is(err, errBusy) || err == nil { // the page tells what is being done
+			http.Redirect(w, r, at, http.StatusSeeOther)
+			return nil
+		}
+		return err
+	}
+	s.Handle("POST "+at+"/tep", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadPatience)) // where it cannot be set, the server's holds
+		name, err := takeFile(r, in, v.User.Number)
+		if errors.Is(err, cryptfile.ErrTooLarge) {
+			return localui.ErrTooLarge
+		}
+		if name == "" && err == nil {
+			http.Redirect(w, r, at+"?thieu=1", http.StatusSeeOther)
+			return nil
+		}
+		return back(w, r, err)
+	})
+	s.Handle("POST "+at+"/cot", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+		now := in.look()
+		if now.Plan == nil {
+			return back(w, r, nil)
+		}
+		return back(w, r, in.correct(corrections(r.PostForm, now.Plan)))
+	})
+	s.Handle("POST "+at+"/bo", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error { return back(w, r, in.drop()) })
+}
+
+// takeFile hands the file of a form on as it comes; it is never whole in memory
+// and on no disk in clear. name is "" when the form had none.
+func takeFile(r *http.Request, in *intake, by uint32) (name string, err error) {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return "", nil // a login was between the form and its answer
+	}
+	for {
+		part, err := parts.NextPart()
+		if err != nil {
+			return "", nil
+		}
+		if part.FormName() != "tep" || part.FileName() == "" {
+			continue
+		}
+		name = path.Base(strings.ReplaceAll(part.FileName(), `\`, "/"))
+		err = in.take(name, part, by)
+		if errors.Is(err, cryptfile.ErrEmpty) {
+			return "", nil
+		}
+		var large *http.MaxBytesError
+		if errors.As(err, &large) {
+			err = cryptfile.ErrTooLarge
+		}
+		return name, err
+	}
+}
+
+// planView is how a list was understood, to be looked at and corrected.
+type planView struct {
+	At, File  string
+	Lines     int
+	Shape     string
+	Questions []questionView
+	Columns   []columnView
+	Doubtful  int // columns with values that are not understood
+	Defaults  []questionView
+	Unused    []string // headings of the columns that have values and are not read
+	Warnings  []string
+	Aside     held
+	Suspect   int // rows and sheets among Aside that may hold persons
+	Complete  bool
+	Remembers bool
+}
+
+type questionView struct {
+	ID, Text string
+	Choices  []localui.OptionView
+	Headers  []string // one of these is the answer
+	Examples string
+	Rows     int
+	Values   []valueView // those left without a meaning are the only choice there is
+}
+
+type columnView struct {
+	Name, Header string
+	Means        []localui.OptionView
+	Read         bool
+	Examples     []columnmap.Example
+	Notes        []string
+	Filled       int
+	Unread       int
+	Values       []valueView
+}
+
+// valueView is a written value and what it may mean.
+type valueView struct {
+	Name, Written string
+	Count         int
+	Options       []localui.OptionView
+}
+
+// nameColumn is the question that is answered by a column.
+const nameColumn = "name-column"
+
+// maxValues bounds the values of one column that are asked about.
+const maxValues = 12
+
+func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
+	b := &planView{At: at, File: file, Lines: p.Lines, Shape: p.Shape, Unused: unusedOf(p), Aside: asideOf(p), Complete: p.Complete()}
+	for _, x := range p.Warnings {
+		b.Warnings = append(b.Warnings, x.Text(w.Lang))
+	}
+	for _, a := range p.Aside {
+		if a.Doubtful() {
+			b.Suspect++
+		}
+	}
+	for _, q := range slices.Concat(p.Questions, p.Defaults) {
+		v := questionView{ID: q.ID, Rows: q.Rows, Text: q.Text(w.Lang), Examples: strings.Join(q.Examples, " · "), Values: valueViews(w, q.Column, q.Values)}
+		if q.ID == nameColumn {
+			for _, c := range p.Columns {
+				v.Headers = append(v.Headers, c.Header)
+			}
+		}
+		for _, c := range q.Choices {
+			v.Choices = append(v.Choices, localui.OptionView{Value: c, Label: q.Choice(c, w.Lang), On: len(q.Choices) == 1 || c == q.Default})
+		}
+		if q.Default != "" {
+			b.Defaults = append(b.Defaults, v)
+			continue
+		}
+		b.Questions = append(b.Questions, v)
+	}
+	asked := func(c columnmap.Column) bool {
+		return slices.ContainsFunc(p.Questions, func(q columnmap.Question) bool { return q.Column == c && len(q.Values) > 0 })
+	}
+	for _, c := range p.Columns {
+		v := columnView{Name: "cot." + c.Header, Header: c.Header, Means: meanings(w, c.Means), Read: c.Used(),
+			Examples: c.Examples, Filled: c.Filled, Unread: c.Unread}
+		for _, n := range c.Reading {
+			v.Notes = append(v.Notes, n.Text(w.Lang))
+		}
+		if !asked(c.Means) {
+			v.Values = valueViews(w, c.Means, c.Values)
+		}
+		if c.Unread > 0 {
+			b.Doubtful++
+		}
+		b.Columns = append(b.Columns, v)
+	}
+	return b
+}
+
+func meanings(w localui.Words, now columnmap.Column) []localui.OptionView {
+	if now == "" {
+		now = columnmap.ColSkip
+	}
+	var out []localui.OptionView
+	for _, c := range append([]columnmap.Column{columnmap.ColSkip}, columnmap.Columns()...) {
+		out = append(out, localui.OptionView{Value: string(c), Label: c.Label(w.Lang), On: c == now})
+	}
+	return out
+}
+
+func unusedOf(p *columnmap.Plan) (headings []string) {
+	for _, c := range p.Unused() {
+		headings = append(headings, c.Header)
+	}
+	return headings
+}
+
+// asideOf lists the rows that are no persons, the doubtful ones first.
+func asideOf(p *columnmap.Plan) (list held) {
+	places := p.Places()
+	for _, doubtful := range []bool{true, false} {
+		for _, a := range p.Aside {
+			if a.Doubtful() != doubtful {
+				continue
+			}
+			l := heldLine{Written: a.Text, Why: storedText{Vi: a.Reason.Text("vi"), En: a.Reason.Text("en")}}
+			if l.Sheet, l.Line = places.Where(a.At); l.Line == 0 {
+				l.Rows = a.Rows
+			}
+			list.add(l)
+		}
+	}
+	return list
+}
+
+func valueViews(w localui.Words, c columnmap.Column, values []columnmap.Value) []valueView {
+	var options []localui.OptionView
+	if c == columnmap.ColSex {
+		options = []localui.OptionView{{Value: "Nam", Label: w.Text("sex.male")}, {Value: "Nữ", Label: w.Text("sex.female")}}
+	}
+	for _, it := range codelist.Items(c.List(), population.Date{}) {
+		options = append(options, localui.OptionView{Value: it.Vi, Label: codelist.Label(c.List(), it.Code, w.Lang)})
+	}
+	if options == nil {
+		return nil
+	}
+	var out []valueView
+	for _, v := range values[:min(len(values), maxValues)] {
+		out = append(out, valueView{Name: "tu." + string(c) + "." + v.Written, Written: v.Written, Count: v.Count, Options: options})
+	}
+	return out
+}
+
+// corrections are what a form says differently from the plan it was made of.
+func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping {
+	var m columnmap.Mapping
+	for name, values := range form {
+		kind, rest, _ := strings.Cut(name, ".")
+		said := strings.TrimSpace(cmp.Or(values...))
+		if said == "" {
+			continue
+		}
+		switch kind {
+		case "cot":
+			for _, c := range p.Columns {
+				if c.Header == rest && string(c.Means) != said && !(c.Means == "" && said == string(columnmap.ColSkip)) {
+					_ = m.SetColumn(rest, columnmap.Column(said)) // one that is none changes nothing
+				}
+			}
+		case "tu":
+			if c, written, ok := strings.Cut(rest, "."); ok {
+				m.SetValue(columnmap.Column(c), written, said)
+			}
+		case "hoi":
+			if rest == nameColumn {
+				_ = m.SetColumn(said, columnmap.ColName) // it is a column
+				continue
+			}
+			if columnmap.ValidAnswer(rest, said) && rest != columnmap.AskDate {
+				m.SetAnswer(rest, said)
+			}
+		}
+	}
+	return m
+}
+
+// saidOfFile reports that an error says something of the file, which the page tells
+// and no log.
+func saidOfFile(err error) bool {
+	var said interface{ Text(lang string) string }
+	return errors.As(err, &said)
+}
+
+// fileProblem words an error about a file; the hint says what to do.
+func fileProblem(w localui.Words, err error) string {
+	var said interface{ Text(lang string) string }
+	switch {
+	case err == nil:
+		return ""
+	case errors.As(err, &said):
+		return said.Text(w.Lang)
+	case errors.Is(err, cryptfile.ErrNone), errors.Is(err, cryptfile.ErrDamaged):
+		return w.Text("intake.gone")
+	}
+	return w.Text("intake.broken")
+}

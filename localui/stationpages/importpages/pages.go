@@ -1,0 +1,31 @@
+// Package importpages serves the pages that take an uploaded list of persons and either import it
+// or compare it with the book.
+package importpages
+
+import (
+	"embed"
+
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
+type Pages struct {
+	*pagekit.Station
+	Lists *ListOptions
+
+	imports  *intake // nil if Lists is
+	compares *intake
+	missing  pagekit.Cache[int] // values that imports left out
+}
+
+// Routes registers the handlers. Call it once, after setting the exported fields.
+func (s *Pages) Routes() {
+	s.importRoutes()
+	s.compareRoutes()
+}

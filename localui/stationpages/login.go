@@ -1,0 +1,65 @@
+package stationpages
+
+import (
+	"context"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// userNow is who a login is now: the book says, not the session. The number and
+// the login must be of the same user: accounts outlive a book that is put back to
+// an older state, and there the number may be given to somebody else.
+func (s *station) userNow(ctx context.Context, number uint32, login string) (u population.User, err error) {
+	err = s.View(ctx, func(v *register.View) error {
+		p := v.User(number)
+		if p == nil || p.Disabled || !strings.EqualFold(p.Login, login) {
+			return localui.ErrForbidden
+		}
+		u = *p
+		if u.Role == population.RoleCollaborator {
+			u.Areas = v.Territory().AreasOf(number)
+		}
+		return nil
+	})
+	return u, err
+}
+
+// foundHead makes the first account: the head of the station. A book that has
+// users already (restored, or its accounts were lost) gives a password to one of
+// its heads instead.
+func (s *station) foundHead(ctx context.Context, f localui.FirstAccount) error {
+	var number uint32
+	var known bool
+	err := s.View(ctx, func(v *register.View) error {
+		known = v.User(1) != nil
+		if n := v.UserByLogin(f.Login); n != 0 {
+			if u := v.User(n); u != nil && u.Role == population.RoleHead && !u.Disabled {
+				number = n
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if known && number == 0 {
+		return &localui.SayError{In: func(w localui.Words) string { return w.Text("first.known") }}
+	}
+	if number == 0 {
+		a, err := s.o.Registrar.Record(ctx, 0, registrar.Command{Entries: []population.Entry{
+			population.Tidy(population.UserCreated{Number: 1, Login: f.Login, Name: f.Name, Role: population.RoleHead})}})
+		if err != nil {
+			return err
+		}
+		if a.Status != registrar.StatusRecorded {
+			return &localui.SayError{In: func(w localui.Words) string { return pagekit.FindingsText(a.Findings, w.Lang) }}
+		}
+		number = 1
+	}
+	return s.Auth.Add(ctx, number, f.Login, f.Password)
+}

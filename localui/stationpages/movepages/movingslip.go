@@ -1,0 +1,268 @@
+package movepages
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"html/template"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+	"tramxa/localui/printout"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// levelOfSlips is the level of entries that tell of moving slips.
+const levelOfSlips = 2
+
+func (s *Pages) handoverRoutes() {
+	if s.SignSlip == nil {
+		return
+	}
+	s.Handle("GET "+pagekit.GiveSlipPath+"{so}", pagekit.RolesWrite, s.givePage)
+	s.Handle("POST "+pagekit.GiveSlipPath+"{so}", pagekit.RolesWrite, s.givePost)
+	s.Handle("GET "+pagekit.TakeSlipPath, pagekit.RolesWrite, func(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
+		return s.Show(w, v, http.StatusOK, "take", v.Text("take.title"), takeBody{})
+	})
+	s.Handle("POST "+pagekit.TakeSlipPath, pagekit.RolesWrite, s.takePost)
+}
+
+// movesBySlip: the station may write of moving slips.
+func (s *Pages) MovesBySlip() bool {
+	return s.SignSlip != nil && s.Status().Level >= levelOfSlips
+}
+
+// giveBody is the slip that a family takes along.
+type giveBody struct {
+	Seq     uint64 // of the departure
+	Number  string // of the slip; "" it is not made yet
+	Date    string
+	To      string
+	People  []localui.PersonLine
+	Code    template.HTML
+	Lines   []string // the code for typing
+	Key     string
+	Changed bool // the book says something else now than the slip
+	TooMany int  // persons a slip has room for, when more leave
+}
+
+// leaving reads a departure that is in force.
+func leaving(book *register.View, raw string) (seq uint64, d population.Departure, err error) {
+	if seq, err = strconv.ParseUint(raw, 10, 64); err != nil {
+		return 0, d, localui.ErrNotFound
+	}
+	e, live := book.Entry(seq)
+	d, ok := e.(population.Departure)
+	if !ok || !live {
+		return 0, d, localui.ErrNotFound
+	}
+	return seq, d, nil
+}
+
+// slipOf is the slip of a departure as the book says it now, under a number.
+func (s *Pages) slipOf(book *register.View, d population.Departure, number population.ID) (handover.Slip, error) {
+	st := s.Status()
+	unit, _ := strconv.ParseUint(st.Unit, 10, 32)
+	of := handover.Slip{ID: number, Unit: uint32(unit), Place: s.Place, Date: d.Date}
+	if h := book.Household(d.Household); h != nil {
+		of.Kind = h.Type
+	}
+	var people []*population.Person
+	for _, id := range d.Persons {
+		if p := book.Person(id); p != nil {
+			people = append(people, p)
+		}
+	}
+	return handover.New(of, people, timeline.NewReader(book).Methods(d.Date))
+}
+
+func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if !s.MovesBySlip() {
+		return localui.ErrNotFound
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		seq, d, err := leaving(book, r.PathValue("so"))
+		if err != nil {
+			return err
+		}
+		if err := s.LogAccess(r.Context(), v, pagekit.LookPrint, d.Household); err != nil {
+			return err
+		}
+		b := giveBody{Seq: seq, Date: v.Date(d.Date), To: d.To}
+		for _, id := range d.Persons {
+			if p := book.Person(id); p != nil {
+				b.People = append(b.People, v.PersonLine(p, s.Today()))
+			}
+		}
+		if len(b.People) > handover.MaxPersons {
+			b.TooMany = handover.MaxPersons
+		}
+		if at, given := book.Given(d.Persons); at > seq {
+			if err := s.drawSlip(book, d, given, &b); err != nil {
+				return err
+			}
+		}
+		if b.Key, err = s.NewFormKey(v); err != nil {
+			return err
+		}
+		return s.Show(w, v, http.StatusOK, "give", v.Text("give.title"), b)
+	})
+}
+
+// drawSlip puts the code of a slip that was given on the page, when the book still says
+// the same.
+func (s *Pages) drawSlip(book *register.View, d population.Departure, given population.HandoverGiven, b *giveBody) error {
+	of, err := s.slipOf(book, d, given.ID)
+	if err != nil {
+		return err
+	}
+	signed, err := s.SignSlip(of)
+	if err != nil {
+		return err
+	}
+	if b.Changed = string(handover.Digest(signed)) != string(given.Digest); b.Changed {
+		return nil
+	}
+	b.Number, b.Lines = given.ID.String(), handover.Lines(handover.Text(signed))
+	b.Code, err = printout.QrSVG(handover.Text(signed))
+	return err
+}
+
+// givePost makes the slip: it gets a number, and the book says that it was given.
+func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if !s.MovesBySlip() {
+		return localui.ErrNotFound
+	}
+	var seq uint64
+	var d population.Departure
+	err := s.View(r.Context(), func(book *register.View) (err error) {
+		seq, d, err = leaving(book, r.PathValue("so"))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	key, err := registrar.ParseKey(r.PostForm.Get("key"))
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	if err := s.give(r.Context(), v.User.Number, key, d); err != nil {
+		return err
+	}
+	http.Redirect(w, r, pagekit.GiveSlipPath+strconv.FormatUint(seq, 10), http.StatusSeeOther)
+	return nil
+}
+
+// give records a slip.
+func (s *Pages) give(ctx context.Context, user uint32, key registrar.Key, d population.Departure) error {
+	e := population.HandoverGiven{Household: d.Household, Persons: d.Persons, Date: d.Date}
+	a, err := s.Registrar.Give(ctx, user, key, e, func(number population.ID) (digest []byte, err error) {
+		err = s.View(ctx, func(book *register.View) error {
+			of, err := s.slipOf(book, d, number)
+			if err != nil {
+				return err
+			}
+			signed, err := s.SignSlip(of)
+			digest = handover.Digest(signed)
+			return err
+		})
+		return digest, err
+	})
+	if err == nil && a.Status != registrar.StatusRecorded {
+		err = localui.ErrBadInput
+	}
+	return err
+}
+
+// takeBody asks for the slip that a family brought.
+type takeBody struct {
+	Message string
+	Typed   string        // the lines so far
+	There   *localui.Link // the household that came with this slip before
+}
+
+// takePost reads a slip and opens the form of a household that arrives, filled in.
+func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if !s.MovesBySlip() || !s.OffersForm(s.Forms["ho-den"]) {
+		return localui.ErrNotFound
+	}
+	typed := strings.TrimSpace(r.PostForm.Get("dong"))
+	of, text, digest, err := readMoving(r.PostForm.Get(forms.SlipField), typed)
+	if err != nil {
+		return s.Show(w, v, http.StatusUnprocessableEntity, "take", v.Text("take.title"), takeBody{Message: takeProblem(v.Words, err, typed != ""), Typed: typed})
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		if there := tookBefore(v.Words, book, of, digest); there != nil {
+			return s.Show(w, v, http.StatusConflict, "take", v.Text("take.title"), takeBody{Message: v.Text("take.before"), There: there})
+		}
+		return s.ShowArrivalForm(w, v, book, of, text)
+	})
+}
+
+// readMoving reads a slip that was scanned or typed, and returns its text and digest too.
+func readMoving(scanned, typed string) (of handover.Slip, text string, digest []byte, err error) {
+	text = strings.TrimSpace(scanned)
+	if typed != "" {
+		if text, err = handover.Typed(typed); err != nil {
+			return of, "", nil, err
+		}
+	}
+	of, signed, err := handover.Parse(text)
+	return of, text, handover.Digest(signed), err
+}
+
+// SignerNote returns the text that tells whether the hub has confirmed the slip of a form, or ""
+// if the form has none. A slip carries its own key, so its signature does not identify the signer.
+func (s *Pages) SignerNote(w localui.Words, text string) string {
+	_, signed, err := handover.Parse(text)
+	if err != nil {
+		return ""
+	}
+	if s.Suspense != nil {
+		items, _ := s.Suspense.Items()
+		if slices.ContainsFunc(items, func(it unmatched.Item) bool { return bytes.Equal(it.Digest, handover.Digest(signed)) }) {
+			return w.Text("take.confirmed")
+		}
+	}
+	return w.Text("take.unconfirmed")
+}
+
+func takeProblem(w localui.Words, err error, typed bool) string {
+	var wrong *handover.LineError
+	switch {
+	case errors.As(err, &wrong):
+		return w.Text("take.line", "n", wrong.Line)
+	case errors.Is(err, handover.ErrNewer):
+		return w.Text("take.newer")
+	case typed:
+		return w.Text("take.more")
+	case errors.Is(err, handover.ErrSignature):
+		return w.Text("take.changed")
+	}
+	return w.Text("take.unread")
+}
+
+// tookBefore is the household that came with a slip, nil when none did.
+func tookBefore(w localui.Words, book *register.View, slip handover.Slip, digest []byte) *localui.Link {
+	taken := rules.TakenBefore(book, population.HandoverTaken{Handover: slip.ID, FromUnit: slip.Unit, Digest: digest}, 0)
+	if taken == nil {
+		return nil
+	}
+	home := taken.Household
+	l := &localui.Link{Href: "/ho/" + home.String()}
+	if h := book.Household(home); h != nil {
+		l.Label = w.Text("household.title", "n", h.Number)
+	}
+	return l
+}

@@ -1,0 +1,195 @@
+package movepages
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+func (s *Pages) suspenseRoutes() {
+	if s.Suspense != nil {
+		s.Handle("GET "+pagekit.SuspensePath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+			return s.suspenseShow(w, r, v, unmatched.Kind(r.URL.Query().Get("loai")), nil)
+		})
+		s.Handle("POST "+pagekit.SuspensePath, pagekit.RolesWrite, s.suspensePost)
+	}
+}
+
+type suspenseBody struct {
+	Kind  unmatched.Kind
+	Tabs  []suspenseTab
+	Cards []suspenseCard
+	By    uint32
+	More  bool
+	Gone  bool   // what was posted is not in the list any more
+	Saved uint64 // the entry of the answer just given
+	Begun string // the household into which a part of a family was just taken
+}
+
+type suspenseTab struct {
+	Kind unmatched.Kind
+	Open int
+}
+
+// suspenseCard is an item with what the book says about it.
+type suspenseCard struct {
+	unmatched.Item
+	Day, Key     string
+	People       []suspensePerson
+	For, Against []string
+	Answer       population.Code
+	AnswerAt     uint64
+	Welcome      *welcomeForm
+	Problem      *suspenseProblem
+}
+
+type suspensePerson struct{ Book, Href, Name, Born, Sex, Number, Hamlet string }
+
+// suspenseCards are the items that the book has not settled, the unanswered first.
+func (s *Pages) suspenseCards(book *register.View) (cards []suspenseCard, more bool) {
+	if s.Suspense == nil {
+		return nil, false
+	}
+	items, more := s.Suspense.Items()
+	for _, it := range items {
+		if rest, open := it.Rest(book); open {
+			c := suspenseCard{Item: rest}
+			c.Answer, c.AnswerAt = unmatched.Answered(book, it.Number)
+			cards = append(cards, c)
+		}
+	}
+	slices.SortStableFunc(cards, func(a, b suspenseCard) int { return cmp.Compare(a.Answer, b.Answer) })
+	return cards, more
+}
+
+// suspenseCardOf finds a card by its number.
+func (s *Pages) suspenseCardOf(book *register.View, number string) (suspenseCard, bool) {
+	cards, _ := s.suspenseCards(book)
+	for _, c := range cards {
+		if strconv.FormatUint(c.Number, 10) == number {
+			return c, true
+		}
+	}
+	return suspenseCard{}, false
+}
+
+// SuspenseTodos tells the first page what waits for this commune, not what waits for others.
+func (s *Pages) SuspenseTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
+	cards, _ := s.suspenseCards(book)
+	for _, kind := range unmatched.Kinds() {
+		n := 0
+		for _, c := range cards {
+			if c.Kind == kind && c.Answer == 0 && (c.Entry == 0 || c.Said != 0) {
+				n += max(len(c.Ours), len(c.Theirs))
+			}
+		}
+		if n > 0 {
+			lines = append(lines, pagekit.Todo{Text: v.Text("suspense.todo_"+string(kind), "n", n), Href: pagekit.SuspensePath + "?loai=" + string(kind)})
+		}
+	}
+	return lines, book.Err()
+}
+
+// suspenseShow writes the items of a kind, or after a problem the one that has it.
+func (s *Pages) suspenseShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, kind unmatched.Kind, problem *suspenseProblem) error {
+	if kind != "" && !slices.Contains(unmatched.Kinds(), kind) {
+		return localui.ErrNotFound
+	}
+	b, status := suspenseBody{Kind: kind, By: v.User.Number, Gone: r.URL.Query().Has("het")}, http.StatusOK
+	err := s.View(r.Context(), func(book *register.View) (err error) {
+		b.Cards, b.More = s.suspenseCards(book)
+		b.tabs()
+		b.Cards = slices.DeleteFunc(b.Cards, func(c suspenseCard) bool { return c.Kind != b.Kind || problem != nil && c.Number != problem.number })
+		for i := range b.Cards {
+			c := &b.Cards[i]
+			if c.Key, err = s.NewFormKey(v); err != nil {
+				return err
+			}
+			c.Problem = problem
+			c.describe(v.Words, book, r.PostForm, s.Today())
+		}
+		seq, _ := strconv.ParseUint(r.URL.Query().Get("ghi"), 10, 64)
+		b.confirm(book, seq)
+		return nil
+	})
+	if err == nil && len(b.Cards) > 0 {
+		err = s.LogAccess(r.Context(), v, pagekit.LookList, 0)
+	}
+	if err != nil {
+		return err
+	}
+	if problem != nil {
+		status = http.StatusUnprocessableEntity
+	}
+	return s.Show(w, v, status, "suspense", v.Text("suspense.title"), b)
+}
+
+// confirm says what the act of an entry did, if the book has it.
+func (b *suspenseBody) confirm(book *register.View, of uint64) {
+	for _, seq := range book.ActOf(of) {
+		e, live := book.Entry(seq)
+		if taken, ok := e.(population.HandoverTaken); ok && live && book.Household(taken.Household) != nil {
+			b.Begun = localui.HomeName(book, book.Household(taken.Household))
+		}
+		if _, ok := e.(population.NoticeAnswered); ok && live {
+			b.Saved = seq
+		}
+	}
+}
+
+// tabs counts the persons who wait, and chooses the first kind that has some when none is chosen.
+func (b *suspenseBody) tabs() {
+	for _, kind := range unmatched.Kinds() {
+		tab := suspenseTab{Kind: kind}
+		for _, c := range b.Cards {
+			if c.Kind == kind && c.Answer == 0 {
+				tab.Open += max(len(c.Ours), len(c.Theirs))
+				b.Kind = cmp.Or(b.Kind, kind)
+			}
+		}
+		b.Tabs = append(b.Tabs, tab)
+	}
+	b.Kind = cmp.Or(b.Kind, unmatched.Coming)
+}
+
+func (c *suspenseCard) describe(w localui.Words, book *register.View, typed url.Values, today population.Date) {
+	c.Day = w.Date(c.Date)
+	c.For, c.Against = w.Reasons(c.Reasons)
+	for _, id := range c.Ours {
+		p := book.Person(id)
+		line := suspensePerson{w.Text("suspense.this_book"), "/nguoi/" + id.String(), p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.Mask(p.Number), ""}
+		if h := book.Household(p.Household()); h != nil && book.Area(h.Area) != nil {
+			line.Hamlet = book.Area(h.Area).Hamlet
+		}
+		c.People = append(c.People, line)
+	}
+	for _, p := range c.Theirs {
+		c.People = append(c.People, suspensePerson{c.Place, "", p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.MaskEnd(p.Number), p.Hamlet})
+	}
+	if c.Kind == unmatched.Coming && c.Answer == 0 {
+		c.Welcome = welcomeOf(w, book, c.Item, typed, today)
+	}
+}
+
+// FillForm puts what the other commune wrote into a form that an item has opened.
+func (s *Pages) FillForm(w localui.Words, book *register.View, number string, values url.Values) {
+	if number == "" {
+		return
+	}
+	switch c, _ := s.suspenseCardOf(book, number); c.Kind {
+	case unmatched.Claimed:
+		values.Set("to", c.Place)
+		values.Set("date", c.Date.Vi())
+	case unmatched.Doubt:
+		values.Set("note", w.Text("suspense.note", "place", c.Place))
+		values.Set("date", s.Today().Vi())
+	}
+}

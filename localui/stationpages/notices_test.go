@@ -1,0 +1,29 @@
+package stationpages_test
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestAProvinceHasSomethingToSay: its notice stands on the first page until somebody who
+// works with the book has read it.
+func TestAProvinceHasSomethingToSay(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithNotice).WithUsers()
+	page := w.Login("kiem").Get("/").Is(http.StatusOK).Has("Tập huấn &lt;mới&gt;", "<p>Mang theo sổ.</p>", "Chi cục Dân số")
+	if strings.Contains(page.Body, `action="/thong-bao"`) {
+		t.Error("who only looks can take it off the page")
+	}
+	b := w.Login("nam")
+	id := regexp.MustCompile(`action="/thong-bao"><input type="hidden" name="id" value="(\w+)"`).FindStringSubmatch(b.Get("/").Is(http.StatusOK).Body)
+	if id == nil {
+		t.Fatal("it cannot be marked as read")
+	}
+	if page := b.Post("/thong-bao", url.Values{"id": {id[1]}}).Is(http.StatusOK); strings.Contains(page.Body, "Tập huấn") {
+		t.Error("it was read and is still there")
+	}
+}

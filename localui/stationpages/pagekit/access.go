@@ -1,0 +1,47 @@
+package pagekit
+
+import (
+	"context"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/localui"
+)
+
+// Sets of roles for Handle. The registrar checks the role again when it records.
+var (
+	RolesRead      = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleAuditor, population.RoleCollaborator}
+	RolesWholeBook = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleAuditor}
+	RolesWrite     = []population.Role{population.RoleHead, population.RoleOfficer}
+	RolesHead      = []population.Role{population.RoleHead}
+)
+
+// MayWrite reports whether u may record entries.
+func MayWrite(u population.User) bool {
+	return u.Role == population.RoleHead || u.Role == population.RoleOfficer
+}
+
+// MayViewArea reports whether the user may see the households of an area. A collaborator sees only her
+// own areas.
+func MayViewArea(v *localui.Visit, area population.ID) bool {
+	return v.User.Role != population.RoleCollaborator || slices.Contains(v.User.Areas, area)
+}
+
+// Kinds of access in the access log; see LogAccess.
+const (
+	LookPerson    = "person"
+	LookHousehold = "household"
+	LookPrint     = "household:print" // with numbers in full
+	LookList      = "list"            // the persons behind a number
+	LookExport    = "export"          // a report was downloaded
+	LookHealth    = "health"          // mục II: contraception, pregnancies, checks
+)
+
+// LogAccess records in the access log that the user read personal data; look is one of the Look
+// constants. If it fails, the caller must not show the data.
+func (s *Station) LogAccess(ctx context.Context, v *localui.Visit, look string, ref population.ID) error {
+	if s.Access == nil {
+		return nil
+	}
+	return s.Access(ctx, v.User.Number, look, ref)
+}

@@ -1,0 +1,152 @@
+package pagekit
+
+import (
+	"slices"
+	"sync"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// An act is what one command wrote: a death with the new head and the widow. The
+// pages show it once, under the entry it is about, with the others below it.
+
+// actLine words an act under the entry lead; with are the others that are shown.
+func actLine(w localui.Words, v *register.View, act []uint64, lead uint64, with []uint64, about population.ID) (EntryLine, error) {
+	p, err := v.Past(lead)
+	if err != nil {
+		return EntryLine{}, err
+	}
+	l := DescribePast(w, v, p, about)
+	live, dead := 0, uint64(0) // what is left of it, and what took the rest
+	for _, seq := range act {
+		q, err := v.Past(seq)
+		if err != nil {
+			return EntryLine{}, err
+		}
+		if q.Live() {
+			live++
+		} else {
+			dead = max(dead, q.AnnulledBy)
+		}
+		private := population.ClassOf(q.Entry) > population.ClassOf(p.Entry) // two records joined: it stands in mục II
+		if seq != lead && slices.Contains(with, seq) && !private {
+			part := DescribePast(w, v, q, about)
+			part.Apart = q.Live() != p.Live()
+			l.Parts = append(l.Parts, part)
+		}
+	}
+	l.Half = live > 0 && dead != 0
+	l.CanAnnul = live > 0 && annullable(p.Entry)
+	if m, ok := v.Meta(dead); dead != 0 && ok && m.Envelope.Op == 0 { // what an import's undoing took comes back with all of it
+		l.Restore = dead
+	}
+	return l, nil
+}
+
+// DescribePast is like DescribeEntry, and adds whether the entry was amended or annulled.
+func DescribePast(w localui.Words, v *register.View, p register.Past, about population.ID) EntryLine {
+	l := DescribeEntry(w, v, p.Seq, p.Entry, about)
+	l.Amended, l.Annulled = p.AmendedBy, p.AnnulledBy
+	l.CanAmend = l.CanAmend && p.Live()
+	return l
+}
+
+// DescribeAct returns the line for the act that includes the entry seq, with all its entries.
+func DescribeAct(w localui.Words, v *register.View, seq uint64) (EntryLine, error) {
+	act := v.ActOf(seq)
+	lead, e := v.LeadOf(act)
+	if e == nil {
+		return EntryLine{}, localui.ErrNotFound
+	}
+	return actLine(w, v, act, lead, act, 0)
+}
+
+// annullable reports whether an entry is taken back by an annulment.
+func annullable(e population.Entry) bool {
+	switch e.(type) {
+	case population.SamePerson, population.SamePersonUndone, population.FiguresGiven, population.HamletDefined, population.AreasAssigned:
+		return true
+	}
+	return forms.Of(e) != nil && e.Kind() != population.KindAreaDefined
+}
+
+// DescribeActs returns a line for each act that the entries in past belong to, in order. Each line
+// includes those entries and the ones that only follow from them: a widow's page says who died, but a
+// member's page does not say who else arrived.
+func DescribeActs(w localui.Words, v *register.View, past []register.Past, about population.ID) ([]EntryLine, error) {
+	own := make(map[uint64]bool, len(past))
+	for _, p := range past {
+		own[p.Seq] = true
+	}
+	shown := make(map[uint64]bool)
+	var out []EntryLine
+	for _, p := range past {
+		switch p.Entry.(type) {
+		case population.Amendment, population.Annulment:
+			continue
+		}
+		if shown[p.Seq] {
+			continue
+		}
+		act := v.ActOf(p.Seq)
+		var mine, with []uint64
+		for _, seq := range act {
+			shown[seq] = true
+			e, _ := v.Entry(seq)
+			if own[seq] {
+				mine = append(mine, seq)
+			}
+			if own[seq] || e != nil && register.Follows(e) {
+				with = append(with, seq)
+			}
+		}
+		lead, e := v.LeadOf(mine)
+		if e != nil && register.Follows(e) {
+			lead, _ = v.LeadOf(act)
+		}
+		l, err := actLine(w, v, act, lead, with, about)
+		if err != nil {
+			return nil, err
+		}
+		if about != 0 && !own[lead] && len(l.People) > 0 { // it happened to somebody else
+			l.Kind, l.Slug, l.People = l.Kind+": "+l.People[0].Label, "", l.People[1:]
+		}
+		out = append(out, l)
+	}
+	return out, nil
+}
+
+// EventKinds returns the kinds that count in a month, in the order of the forms.
+var EventKinds = sync.OnceValue(func() (kinds []population.Kind) {
+	add := func(k population.Kind) {
+		if k.Group() != population.Office && !slices.Contains(kinds, k) {
+			kinds = append(kinds, k)
+		}
+	}
+	for _, f := range forms.All() {
+		add(f.Kind)
+	}
+	for _, k := range register.Kinds() { // without a form of their own
+		add(k)
+	}
+	return kinds
+})
+
+// OnePerAct keeps one entry of each act. It modifies list, in which the entries of an act must be
+// adjacent.
+func OnePerAct(book *register.View, list []population.Located) []population.Located {
+	out, last := list[:0], []uint64(nil)
+	for i, l := range list {
+		if slices.Contains(last, l.Seq) {
+			continue
+		}
+		if last = nil; i+1 < len(list) && list[i+1].Seq+1 == l.Seq {
+			last = book.ActOf(l.Seq)
+		}
+		out = append(out, l)
+	}
+	return out
+}

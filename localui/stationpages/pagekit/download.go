@@ -1,0 +1,124 @@
+package pagekit
+
+import (
+	"bytes"
+	"errors"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/exchange/export"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// DownloadButton is the data of the template "download": a button that saves a list as a file.
+type DownloadButton struct {
+	Action   string
+	Hidden   []localui.KeptField
+	Purposes []localui.OptionView
+	Tap      bool // of the practice commune
+}
+
+// DownloadButton returns the button that posts the values to /tai-ve/list.
+func (s *Station) DownloadButton(w localui.Words, list string, of url.Values) *DownloadButton {
+	d := &DownloadButton{Action: "/tai-ve/" + list, Tap: s.Entered}
+	for _, name := range slices.Sorted(maps.Keys(of)) {
+		d.Hidden = append(d.Hidden, localui.KeptField{Name: name, Value: of.Get(name)})
+	}
+	for i, p := range export.Purposes() {
+		d.Purposes = append(d.Purposes, localui.OptionView{Value: p, Label: w.Text("purpose." + p), On: i == 0})
+	}
+	return d
+}
+
+// ListWriter writes the requested list and returns the file's name without extension.
+type ListWriter func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (name string, err error)
+
+// Download returns a handler that calls SendList. The title is a locale key.
+func (s *Station) Download(list, title string, write ListWriter) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return s.SendList(w, r, v, list, v.Text(title), write)
+	}
+}
+
+// SendList sends a list as a file. It builds the whole file, and logs the access with its purpose,
+// before it sends the first byte.
+func (s *Station) SendList(w http.ResponseWriter, r *http.Request, v *localui.Visit, list, title string, write ListWriter) error {
+	format, purpose := r.PostForm.Get("kieu"), r.PostForm.Get("muc-dich")
+	if !slices.Contains(export.Purposes(), purpose) {
+		return localui.ErrBadInput
+	}
+	var b bytes.Buffer
+	out, err := tablewriter.New(format, &b, title)
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	name, err := write(r, v, out)
+	if err != nil {
+		return err
+	}
+	if err := out.Close(); err != nil {
+		return err
+	}
+	if err := s.LogAccess(r.Context(), v, LookExport+":"+list+":"+purpose, 0); err != nil {
+		return err
+	}
+	sendFile(w, name+"."+format, tablewriter.Type(format), b.Bytes())
+	return nil
+}
+
+// sendFile answers a file to be saved; its name is ours and has no quotes.
+func sendFile(w http.ResponseWriter, name, kind string, b []byte) {
+	w.Header().Set("Content-Type", kind)
+	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
+	_, _ = w.Write(b)
+}
+
+// MaxExport is the maximum number of persons that one search exports.
+const MaxExport = 100_000
+
+// PersonWriter writes persons to a table file, with numbers masked as on the pages.
+type PersonWriter struct {
+	localui.Words
+	book  *register.View
+	today population.Date
+	out   tablewriter.Writer
+	Err   error
+}
+
+// NewPersonWriter writes the header row to out and returns a writer for the other rows.
+func (s *Station) NewPersonWriter(book *register.View, v *localui.Visit, out tablewriter.Writer) *PersonWriter {
+	l := &PersonWriter{Words: v.Words, book: book, today: s.Status().Today, out: out}
+	var heads []string
+	for _, key := range []string{"f.name", "f.born", "col.age", "f.sex", "f.relation", "f.area", "f.hamlet", "f.household_number", "f.address", "f.number", "col.state"} {
+		heads = append(heads, v.Text(key))
+	}
+	l.Err = out.Row(heads...)
+	return l
+}
+
+// Add writes p's row. It does nothing if p is nil or Err is set.
+func (l *PersonWriter) Add(p *population.Person) {
+	if l.Err != nil || p == nil {
+		return
+	}
+	line := l.InHousehold(l.book, p, l.today)
+	var area, hamlet, number, address string
+	if h := l.book.Household(p.Household()); h != nil && p.Active() {
+		number, address = h.Number.String(), h.Address
+		if a := l.book.Area(h.Area); a != nil {
+			area, hamlet = strconv.FormatUint(uint64(a.Number), 10), a.Hamlet
+		}
+	}
+	state := line.State
+	if state == "" {
+		state = l.Text("state.here")
+	}
+	l.Err = errors.Join(l.out.Row(p.Name, p.Born.Vi(), line.Age, line.Sex, line.Relation, area, hamlet, number, address, line.Number, state), l.book.Err())
+}

@@ -1,0 +1,214 @@
+package pagekit
+
+import (
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+)
+
+// EntryLine is a journal entry as the pages show it.
+type EntryLine struct {
+	Seq      uint64
+	Kind     string // in words
+	Slug     string // name of the kind
+	When     string
+	Counted  string
+	Late     bool // counts in a later month than it happened in
+	NotNew   bool // dated before its month, but not counted as an event there
+	People   []localui.Link
+	House    *localui.Link
+	Text     string
+	Note     string
+	Reasons  []string // of soft findings
+	Actor    string
+	At       string
+	Unsure   bool // the clock could not be trusted
+	Amended  uint64
+	Annulled uint64
+	CanAmend bool
+	CanAnnul bool        // with all that was written with it
+	Restore  uint64      // the annulment to take back, 0 none
+	Half     bool        // a part of what was written together is annulled, the rest not
+	Parts    []EntryLine // what was written with it
+	Apart    bool        // of a part: in force where the act is not, or the other way
+}
+
+// programReasons maps the reasons that the program itself stores for soft findings to locale
+// keys. They are in existing journals, so they are translated when shown.
+var programReasons = map[string]string{"import": "reason.import", "undo": "reason.undo", "renewal": "reason.renewal",
+	"phone": "reason.phone", "demo": "reason.demo", slipentry.NoReason: "reason.slip"}
+
+// DescribeEntry returns the line for e. It leaves out the name of about, the person whose page shows the
+// line.
+func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.Entry, about population.ID) EntryLine {
+	l := EntryLine{Seq: seq, Kind: KindName(w, e), Slug: e.Kind().String(), When: w.Date(e.When()), Note: e.Extra().Note, Text: EntryDetails(w, v, e)}
+	if c := e.Counted(); c != 0 {
+		l.Counted = w.Period(c)
+		if e.When().Month != 0 && population.PeriodOf(e.When()) < c {
+			l.NotNew = IsPriorState(v, e)
+			l.Late = !l.NotNew
+		}
+	}
+	for _, id := range population.About(e) {
+		if id == about || about != 0 && e.Kind() == population.KindHouseholdOpened {
+			continue
+		}
+		if len(l.People) == 6 {
+			l.People = append(l.People, localui.Link{Label: "…"})
+			break
+		}
+		if p := v.Person(id); p != nil && p.Exists() {
+			l.People = append(l.People, localui.Link{Href: "/nguoi/" + id.String(), Label: p.Name})
+		} else if name := nameIn(e, id); name != "" { // annulled: in the book no more
+			l.People = append(l.People, localui.Link{Label: name})
+		}
+	}
+	if h := v.Household(HomeOf(v, e)); h != nil {
+		l.House = &localui.Link{Href: "/ho/" + h.ID.String(), Label: w.Text("household.short", "n", localui.HomeName(v, h))}
+	}
+	for _, c := range e.Extra().Confirmed {
+		key, reason := "entry.confirmed", c.Reason
+		if label := programReasons[reason]; label != "" {
+			key, reason = "entry.automatic", w.Text(label)
+		}
+		if c.Reason == "" { // ticked: an entry about health has no place for words
+			key = "entry.ticked"
+			if m, ok := v.Meta(seq); ok && m.Envelope.Op != 0 { // a series has no checkbox
+				key, reason = "entry.automatic", w.Text("reason.series")
+			}
+		}
+		l.Reasons = append(l.Reasons, w.Text(key, "what", rules.Asked(c.Rule, w.Lang), "reason", reason))
+	}
+	if h, ok := e.(population.HeadChanged); ok {
+		l.Text = headBefore(w, v, seq, h)
+	}
+	if m, ok := v.Meta(seq); ok {
+		l.Actor = UserName(w, v, m.Envelope.Actor)
+		l.At = clock.Stamp(m.Envelope.At, m.Envelope.Offset).Format("15:04 02/01/2006")
+		l.Unsure = !m.Envelope.Trusted
+	}
+	l.CanAmend = forms.Of(e) != nil && e.Kind() != population.KindAreaDefined
+	return l
+}
+
+// nameIn is the name with which an entry brings a person into the book.
+func nameIn(e population.Entry, id population.ID) string {
+	var list []population.Member
+	switch e := e.(type) {
+	case population.HouseholdOpened:
+		list = e.Members
+	case population.PersonRegistered:
+		list = []population.Member{e.Member}
+	case population.Birth:
+		list = []population.Member{e.Child}
+	case population.Arrival:
+		list = []population.Member{e.Member}
+	case population.ScopeCorrection:
+		list = []population.Member{e.Member}
+	}
+	for _, m := range list {
+		if m.ID == id {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// UserName returns the name of user n. User 0 is the station itself.
+func UserName(w localui.Words, v *register.View, n uint32) string {
+	if n == 0 {
+		return w.Text("actor.station")
+	}
+	if u := v.User(n); u != nil {
+		return u.Name
+	}
+	return strconv.FormatUint(uint64(n), 10)
+}
+
+// KindName returns the translated name of e's kind.
+func KindName(w localui.Words, e population.Entry) string {
+	name := e.Kind().String()
+	if s, ok := e.(population.ScopeCorrection); ok {
+		name += map[population.Scope]string{population.ScopeMissed: ".missed", population.ScopeDouble: ".double", population.ScopeOut: ".out"}[s.Scope]
+	}
+	if c, ok := e.(population.HealthChecked); ok && w.Code("health_check", c.What) != "" {
+		return w.Code("health_check", c.What)
+	}
+	if _, ok := e.(population.Unknown); ok {
+		return w.Text("kind.unknown")
+	}
+	return w.Text("kind." + name)
+}
+
+// HouseholdOf returns the last household that e names, or 0.
+func HouseholdOf(e population.Entry) (id population.ID) {
+	for _, n := range population.Names(e) {
+		if n.Type == population.TypeHousehold {
+			id = n.ID
+		}
+	}
+	return id
+}
+
+// HomeOf is like HouseholdOf, but for a death it returns the person's last household.
+func HomeOf(v *register.View, e population.Entry) population.ID {
+	if d, ok := e.(population.Death); ok {
+		if p := v.Person(d.Person); p != nil && len(p.Stays) > 0 {
+			return p.Stays[len(p.Stays)-1].Household
+		}
+	}
+	return HouseholdOf(e)
+}
+
+// History returns the acts about a person or household, newest first. Amendments and annulments are
+// shown on the entries they concern.
+func History(w localui.Words, v *register.View, ref population.Ref, about population.ID) ([]EntryLine, error) {
+	past, err := v.History(ref)
+	if err != nil {
+		return nil, err
+	}
+	slices.Reverse(past)
+	return DescribeActs(w, v, past, about)
+}
+
+// headBefore words a change of head by whom the new one follows.
+func headBefore(w localui.Words, v *register.View, seq uint64, e population.HeadChanged) string {
+	if h, err := v.HouseholdAsOf(e.Household, population.Date{}, seq-1); err == nil && h != nil && h.Head != e.Head {
+		if p := v.Person(h.Head); p != nil {
+			return w.Text("says.head_for", "name", p.Name)
+		}
+	}
+	return w.Text("says.head")
+}
+
+// IsPriorState reports whether e describes an earlier state that no report counts as an event: a method
+// already in use, or a health entry, marriage or divorce dated before the book opened.
+func IsPriorState(book *register.View, e population.Entry) bool {
+	if m, ok := e.(population.ContraceptionStarted); ok && m.How == timeline.HowInUse {
+		return true
+	}
+	k := e.Kind()
+	return (k.Group() == population.Health || k == population.KindMarriage || k == population.KindDivorce) && book.Opening().Precedes(e.When())
+}
+
+// OriginalSeq follows amendments and annulments from seq to the entry that they concern.
+func OriginalSeq(book *register.View, seq uint64) uint64 {
+	for {
+		switch e := book.Written(seq).(type) {
+		case population.Amendment:
+			seq = e.Target
+		case population.Annulment:
+			seq = e.First
+		default:
+			return seq
+		}
+	}
+}

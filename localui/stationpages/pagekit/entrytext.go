@@ -1,0 +1,244 @@
+package pagekit
+
+import (
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/printout/dsx"
+)
+
+// EntryDetails describes e apart from its persons, date and household.
+func EntryDetails(w localui.Words, v *register.View, e population.Entry) string {
+	var parts []string
+	add := func(s string) {
+		if s != "" {
+			parts = append(parts, s)
+		}
+	}
+	named := func(key string, id population.ID) {
+		if p := v.Person(id); id != 0 && p != nil {
+			add(w.Text(key, "name", p.Name))
+		}
+	}
+	home := func(key string, id population.ID) {
+		if h := v.Household(id); h != nil {
+			add(w.Text(key, "n", localui.HomeName(v, h)))
+		}
+	}
+	switch e := e.(type) {
+	case population.HouseholdOpened:
+		if len(e.Members) > 0 {
+			add(w.Text("says.persons", "n", len(e.Members)))
+		}
+	case population.Birth:
+		if e.Order != 0 {
+			add(w.Text("says.order", "n", e.Order))
+		}
+		named("says.mother", e.Child.Mother)
+		if e.MotherName != "" {
+			add(w.Text("says.mother", "name", e.MotherName))
+		}
+		add(w.Code("birth_place", e.Place))
+		if e.Weight != 0 {
+			add(w.Text("says.weight", "n", w.Num(int(e.Weight))))
+		}
+	case population.Death:
+		add(w.Code("death_place", e.Place))
+	case population.Arrival:
+		if e.From != "" {
+			add(w.Text("says.from", "place", e.From))
+		}
+		add(w.Code("move_reason", e.Reason))
+	case population.Departure:
+		if e.Whole {
+			add(w.Text("says.whole"))
+		}
+		if e.To != "" {
+			add(w.Text("says.to", "place", e.To))
+		}
+		add(w.Code("move_reason", e.Reason))
+	case population.MoveInside:
+		home("says.from_home", e.From)
+		home("says.into_home", e.Into)
+	case population.HouseholdSplit:
+		home("says.from_home", e.From)
+	case population.HouseholdJoined:
+		home("says.from_home", e.From)
+		home("says.into_home", e.Into)
+	case population.Marriage:
+		if e.OtherName != "" {
+			add(w.Text("says.with", "name", e.OtherName))
+		}
+		if e.Counselled {
+			add(w.Text("says.counselled"))
+		}
+		if e.Kin {
+			add(w.Text("says.kin"))
+		}
+	default:
+		saysOther(w, v, e, add, named)
+	}
+	return strings.Join(parts, " · ")
+}
+
+func saysOther(w localui.Words, v *register.View, e population.Entry, add func(string), named func(string, population.ID)) {
+	switch e := e.(type) {
+	case population.InformationChanged:
+		for _, f := range e.Changed {
+			add(w.Text("f."+FieldName(f)) + ": " + column(w, v, f, e))
+		}
+	case population.HouseholdChanged:
+		if a := v.Area(e.Area); e.Area != 0 && a != nil {
+			add(w.AreaName(a))
+		}
+		if !e.Number.IsZero() {
+			add(w.Text("f.household_number") + ": " + e.Number.String())
+		}
+		add(e.Address)
+		if e.Closed {
+			add(w.Text("says.closed"))
+		}
+		if review.SaysRight(e) {
+			add(w.Text("review.said"))
+		}
+	case population.ScopeCorrection:
+		named("says.canonical", e.Canonical)
+	case population.SamePerson:
+		named("says.canonical", e.Canonical)
+	case population.Amendment:
+		add(w.Text("says.amends", "n", e.Target))
+	case population.Annulment:
+		if e.First == e.Last {
+			add(w.Text("says.annuls", "n", e.First))
+		} else {
+			add(w.Text("says.annuls_many", "first", e.First, "last", e.Last))
+		}
+	case population.AreaDefined:
+		add(w.Text("area.name", "n", e.Number))
+		add(e.Hamlet)
+	case population.HamletDefined:
+		add(e.Name)
+		saysAreas(w, v, e.Areas, add)
+	case population.CollaboratorDefined:
+		add(e.Name)
+	case population.AreasAssigned:
+		add(localui.First(v.Territory().Collaborator(e.Collaborator, territory.Now).Name, w.Text("collaborators.nobody")))
+		saysAreas(w, v, e.Areas, add)
+	case population.UserCreated:
+		add(e.Name)
+		add(RoleName(w, e.Role))
+	case population.UserChanged:
+		add(e.Name)
+		add(RoleName(w, e.Role))
+		if e.Disabled {
+			add(w.Text("users.disabled"))
+		}
+	case population.OperationBegun:
+		if fields := strings.Fields(e.Source); len(fields) == 3 && fields[0] == "P0" { // "P0 month area" names a slip
+			add(w.Text("slip.title"))
+			if month, err := population.ParsePeriod(fields[1]); err == nil {
+				add(w.Period(month))
+			}
+			if area, err := population.ParseID(fields[2]); err == nil {
+				saysAreas(w, v, []population.ID{area}, add)
+			}
+		} else {
+			add(e.Source)
+		}
+	case population.SettingChanged:
+		if e.Name == SignerSetting {
+			add(w.Text("signer.title") + ": " + localui.First(e.Value, dsx.DefaultTitle))
+		} else if name := strings.TrimPrefix(e.Name, StepSetting); StepMarks[name] != "" {
+			add(w.Text("step."+name) + ": " + w.Text("step.is."+StepMarks[name]))
+		}
+	case population.PeriodClosed:
+		add(w.Period(e.Period))
+	case population.FiguresGiven:
+		add(w.Period(e.Period))
+		add(e.Hamlet)
+		for _, f := range e.Figures {
+			add(w.Code("figure", f.What) + ": " + w.Num(f.Value))
+		}
+	default:
+		if population.GroupOf(e) == population.Health {
+			saysHealth(w, e, add)
+			return
+		}
+		saysFields(w, e, add)
+	}
+}
+
+// saysFields words an entry by its form: each answer with its label.
+func saysFields(w localui.Words, e population.Entry, add func(string)) {
+	f, values := forms.Of(e), forms.Flatten(e)
+	if f == nil {
+		return
+	}
+	for _, fd := range f.Fields {
+		switch v := values[fd.Path]; {
+		case v == "":
+		case fd.Type == forms.TypeCode:
+			n, _ := strconv.Atoi(v)
+			add(w.Text(fd.Label) + ": " + w.Code(string(fd.List), population.Code(n)))
+		case fd.Type == forms.TypeWord:
+			for _, word := range fd.Words {
+				if word.Value == v {
+					add(w.Text(fd.Label) + ": " + w.Text(word.Label))
+				}
+			}
+		case fd.Type == forms.TypeFlag:
+			add(w.Text(fd.Label))
+		case fd.Type == forms.TypeDigits || fd.Type == forms.TypeText || fd.Type == forms.TypeName:
+			add(w.Text(fd.Label) + ": " + v)
+		}
+	}
+}
+
+// FieldName returns the name of a person's field. Its label has the locale key "f." + name.
+func FieldName(f population.Field) string {
+	return forms.FieldNames()[int(f)-1].(string)
+}
+
+// column words one column of a change of information.
+func column(w localui.Words, v *register.View, f population.Field, e population.InformationChanged) string {
+	person := func(id population.ID) string {
+		if p := v.Person(id); p != nil {
+			return p.Name
+		}
+		return ""
+	}
+	s := map[population.Field]string{
+		population.FieldName: e.To.Name, population.FieldSex: w.Sex(e.To.Sex), population.FieldBorn: e.To.Born.Vi(),
+		population.FieldEthnicity: w.Code("ethnicity", e.To.Ethnicity), population.FieldNumber: localui.Mask(e.To.Number),
+		population.FieldInsurance: localui.Mask(e.To.Insurance), population.FieldEducation: w.Code("education", e.To.Education),
+		population.FieldMarital: w.Code("marital", e.To.Marital), population.FieldResidence: w.Code("residence", e.To.Residence),
+		population.FieldMother: person(e.To.Mother), population.FieldFather: person(e.To.Father), population.FieldSpouse: person(e.To.Spouse),
+		population.FieldRelation: w.Code("relation", e.Relation),
+	}[f]
+	if s == "" {
+		return "–"
+	}
+	return s
+}
+
+// RoleName returns the translated name of r, or "" for an unknown role.
+func RoleName(w localui.Words, r population.Role) string {
+	if r < population.RoleCollaborator || r > population.RoleAuditor {
+		return ""
+	}
+	return w.Text("role." + strconv.Itoa(int(r)))
+}
+
+func saysAreas(w localui.Words, v *register.View, ids []population.ID, add func(string)) {
+	for _, id := range ids {
+		if a := v.Area(id); a != nil {
+			add(w.Text("area.name", "n", a.Number))
+		}
+	}
+}

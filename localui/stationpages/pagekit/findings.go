@@ -1,0 +1,136 @@
+package pagekit
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+)
+
+// DescribeFinding returns f with the persons and entries that it concerns and links to the forms that
+// fix it. name is the input that it belongs to, or "" for the whole form; home is the form's household,
+// or 0.
+func DescribeFinding(w localui.Words, v *register.View, f rules.Finding, name string, home population.ID, today population.Date) Finding {
+	fv := Finding{Hard: f.Hard, Rule: f.Rule, Text: FindingText(f, w.Lang), Name: name, ID: ElementID(name), Ways: waysOn(w, f, home)}
+	if p := v.Person(f.Who); f.Who != 0 && p != nil {
+		fv.Text = p.Name + ": " + fv.Text
+	}
+	back, _, _ := cutLast(name)
+	for _, id := range f.About {
+		p := v.Person(id)
+		switch {
+		case p == nil || id == f.Who:
+		case (f.Rule == "X09" || f.Rule == "N05") && back != "" && !p.Active() && !p.Dead && p.Same == 0:
+			fv.Returns = append(fv.Returns, AnswerButton{back + ".id", id.String(), w.Text("finding.returns", "name", p.Name, "born", p.Born.Vi())})
+		default:
+			fv.About = append(fv.About, w.PersonLine(p, today))
+		}
+	}
+	for _, seq := range f.Entries {
+		if l, err := DescribeAct(w, v, seq); err == nil && !slices.ContainsFunc(fv.InTheWay, func(o EntryLine) bool { return o.Seq == l.Seq }) {
+			if _, yes := IsSensitive(v, seq); yes { // it is read where that is kept
+				l.Kind = w.Text("two.entry")
+			}
+			fv.InTheWay = append(fv.InTheWay, l)
+		}
+	}
+	return fv
+}
+
+// AnswerButton is a button in a finding that sets one value of the form.
+type AnswerButton struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+	Label string `json:"label"`
+}
+
+func cutLast(path string) (before, after string, found bool) {
+	i := strings.LastIndexByte(path, '.')
+	if i < 0 {
+		return "", path, false
+	}
+	return path[:i], path[i+1:], true
+}
+
+// waysOn are the forms that put right what a finding is about.
+func waysOn(w localui.Words, f rules.Finding, home population.ID) []localui.Link {
+	to := func(query string, id population.ID, slugs ...string) (out []localui.Link) {
+		for _, slug := range slugs {
+			if id != 0 {
+				out = append(out, localui.Link{Href: "/ghi/" + slug + query + id.String(), Label: w.Text(forms.BySlug()[slug].Label)})
+			}
+		}
+		return out
+	}
+	switch f.Rule {
+	case "R05", "R08":
+		return to("?nguoi=", f.Who, "ket-hon", "doi-thong-tin")
+	case "B02":
+		return to("?ho=", home, "chuyen-den")
+	case "B14":
+		return to("?ho=", home, "them-nguoi")
+	case "L03", "L04":
+		if f.Who != 0 {
+			return []localui.Link{{Href: "/nguoi/" + f.Who.String(), Label: w.Text("finding.life")}}
+		}
+	}
+	return nil
+}
+
+// Finding is a rule's finding as a form shows it beside a field.
+type Finding struct {
+	Hard   bool
+	Rule   string
+	Text   string
+	Name   string // input, "" the form as a whole
+	ID     string // of the input's element
+	Label  string // of the field
+	Reason string // given so far
+	Asks   bool   // has the input for the reason: one for a rule
+	Tick   bool   // which is only ticked: the entry has no place for words
+	About  []localui.PersonLine
+
+	Ways     []localui.Link // forms that put it right
+	Returns  []AnswerButton // persons who left, one of whom it may be
+	InTheWay []EntryLine    // what must be amended or annulled first
+}
+
+// Level returns "hard" or "soft".
+func (f Finding) Level() string {
+	if f.Hard {
+		return "hard"
+	}
+	return "soft"
+}
+
+// ElementID returns the HTML id of the input with the given name.
+func ElementID(name string) string {
+	if name == "" {
+		return "form"
+	}
+	return "f-" + strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' {
+			return r
+		}
+		return '-'
+	}, name)
+}
+
+// FindingsText returns the messages of the findings as one line.
+func FindingsText(list []rules.Finding, lang string) string {
+	text := ""
+	for _, f := range list {
+		if text != "" {
+			text += "; "
+		}
+		text += FindingText(f, lang)
+	}
+	return text
+}
+
+// FindingText returns the message of a finding.
+func FindingText(f rules.Finding, lang string) string { return rules.Text(rules.ViDates(f), lang) }

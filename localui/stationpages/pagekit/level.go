@@ -1,0 +1,64 @@
+package pagekit
+
+import (
+	"errors"
+	"net/http"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+)
+
+// FinalizeState says what must happen before the station writes the newest data level.
+type FinalizeState string
+
+// Values of FinalizeState.
+const (
+	FinalizeDone    FinalizeState = ""        // the station writes the newest level
+	FinalizeTrial   FinalizeState = "trial"   // a version is on trial, or a restart is pending
+	FinalizeContact FinalizeState = "contact" // the station has not heard its hub's level yet
+	FinalizeHub     FinalizeState = "hub"     // the hub must be finalized first
+	FinalizeReady   FinalizeState = "ready"   // the head or a technician can finalize now
+)
+
+var finalizeTexts = map[FinalizeState]string{
+	FinalizeDone:    "finalize.wait", // only if the caller gives no state, as in a practice commune
+	FinalizeTrial:   "finalize.wait_trial",
+	FinalizeContact: "finalize.wait_contact",
+	FinalizeHub:     "finalize.wait_hub",
+	FinalizeReady:   "finalize.wait_ready",
+}
+
+// Handle is Site.Handle, but answers a *registrar.LevelError with the finalize page.
+func (s *Station) Handle(pattern string, roles []population.Role, h localui.Handler) {
+	s.Site.Handle(pattern, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		err := h(w, r, v)
+		if level := (*registrar.LevelError)(nil); errors.As(err, &level) {
+			return s.LevelErrorPage(w, r, v)
+		}
+		return err
+	})
+}
+
+// CanRecord reports whether the station's data level includes the kind.
+func (s *Station) CanRecord(kind population.Kind) bool { return s.RequireLevel(kind) == nil }
+
+// RequireLevel returns a *registrar.LevelError if the station cannot write the kind yet.
+func (s *Station) RequireLevel(kind population.Kind) error {
+	if level := max(1, s.Status().Level); kind.Level() > int(level) {
+		return &registrar.LevelError{Kind: kind, Needs: uint8(kind.Level()), InForce: level}
+	}
+	return nil
+}
+
+// LevelNote explains what a feature above the station's data level waits for, and who can act.
+func (s *Station) LevelNote(w localui.Words) string { return w.Text(finalizeTexts[s.FinalizeState()]) }
+
+// OffersForm reports whether f exists and the station's data level includes its kind.
+func (s *Station) OffersForm(f *forms.Form) bool {
+	return f != nil && s.CanRecord(f.Kind)
+}
+
+// HasHealth reports whether the station's data level includes the health section (mục II).
+func (s *Station) HasHealth() bool { return s.OffersForm(s.Forms["tranh-thai"]) }

@@ -1,0 +1,152 @@
+package pagekit
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/localui"
+)
+
+// List is a table that the user can sort, filter, page through and download. All of that state is in the
+// URL, so it works without JavaScript and with the back button.
+type List struct {
+	Count   int // rows, in the order in which they come unless somebody sorts them
+	Columns []Column
+	Row     func(i int) []Cell // what stands in a row, one cell a column; nil leaves it out
+	Filters []Filter
+	People  bool // on a phone a row is a name and a line of text below
+	Focus   bool // the caret stands in the first row when the page comes
+}
+
+// Column is a column of a List.
+type Column struct {
+	Label string             // key of its heading; "": it has buttons, and no file has it
+	Class string             // lead: the heading of a card on a phone; num, mono
+	Name  string             // in the address; "": nobody sorts by it
+	Order func(i int) string // by what rows are sorted; see NameSortKey, TextSortKey
+}
+
+// Cell is a cell of a List.
+type Cell struct {
+	Text, Href string
+	Tag        bool   // the text is a state
+	Button     bool   // the link is something to do
+	Suffix     string // what follows the text where there are no headings
+}
+
+// Filter narrows a List to the rows for which Of returns the chosen value.
+type Filter struct {
+	Name, Label string // in the address; key
+	Of          func(i int) string
+}
+
+// Query parameters of a list.
+const (
+	sortedBy  = "xep"   // the column to sort by; a leading minus reverses the order
+	PageParam = "trang" // the page number, from 0
+)
+
+// RowsPerPage is the number of rows on one page of a list.
+const RowsPerPage = 300
+
+// pick lists the rows that an address asks for, all pages of them.
+func (l *List) pick(q url.Values) []int {
+	rows := make([]int, 0, l.Count)
+	for i := range l.Count {
+		if !slices.ContainsFunc(l.Filters, func(f Filter) bool { want := q.Get(f.Name); return want != "" && f.Of(i) != want }) {
+			rows = append(rows, i)
+		}
+	}
+	name, last := strings.CutPrefix(q.Get(sortedBy), "-")
+	at := slices.IndexFunc(l.Columns, func(c Column) bool { return c.Name != "" && c.Name == name })
+	if at < 0 {
+		return rows
+	}
+	keys := make([]string, l.Count)
+	for _, i := range rows {
+		keys[i] = l.Columns[at].Order(i)
+	}
+	slices.SortStableFunc(rows, func(a, b int) int {
+		if (keys[a] == "") != (keys[b] == "") { // what is not known comes last in any case
+			return cmp.Compare(keys[b], keys[a])
+		}
+		if last {
+			a, b = b, a
+		}
+		return cmp.Compare(keys[a], keys[b])
+	})
+	return rows
+}
+
+// asked are the values of q that are the list's own: its order and filters.
+func (l *List) asked(q url.Values) url.Values {
+	own := make(url.Values)
+	for _, name := range l.names() {
+		if q.Get(name) != "" {
+			own.Set(name, q.Get(name))
+		}
+	}
+	return own
+}
+
+func (l *List) names() []string {
+	names := []string{sortedBy}
+	for _, f := range l.Filters {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// Write writes the rows that q selects to out, leaving out columns without a heading.
+func (l *List) Write(w localui.Words, q url.Values, out tablewriter.Writer) error {
+	row := make([]string, 0, len(l.Columns))
+	for _, c := range l.Columns {
+		if c.Label != "" {
+			row = append(row, w.Text(c.Label))
+		}
+	}
+	if err := out.Row(row...); err != nil {
+		return err
+	}
+	for _, i := range l.pick(q) {
+		cells := l.Row(i)
+		row = row[:0]
+		for n, c := range cells {
+			if l.Columns[n].Label != "" {
+				row = append(row, c.Text)
+			}
+		}
+		if cells == nil {
+			continue
+		}
+		if err := out.Row(row...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// NameSortKey returns a key that sorts persons by given name, then by full name.
+func NameSortKey(name string) string {
+	if name == "" {
+		return ""
+	}
+	return population.Key2(population.GivenName(name)) + "\x00" + population.Key2(name) + "\x00" + population.Key1(name)
+}
+
+// TextSortKey returns a key that ignores diacritics and sorts numbers by value, so that household 2-9
+// precedes 2-10.
+func TextSortKey(text string) string {
+	words := strings.Fields(population.Key2(text))
+	for i, word := range words {
+		if n, err := strconv.ParseUint(word, 10, 32); err == nil {
+			words[i] = strconv.FormatUint(n+1e10, 10)
+		}
+	}
+	return strings.Join(words, " ")
+}

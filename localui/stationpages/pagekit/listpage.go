@@ -1,0 +1,67 @@
+package pagekit
+
+import (
+	"net/http"
+	"path"
+
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// ListPage describes a page that is a single List, and its download. Its texts are locale keys.
+type ListPage struct {
+	At    string // address; the file is posted for at /tai-ve/ and its last part
+	Up    localui.Link
+	Title string
+	About string
+	Empty string // said when the list has no row
+	Sheet string // title in the file
+	File  string // how the file is called, before the day
+	Log   string // how the access log calls the file
+	List  func(book *register.View, w localui.Words) (*List, error)
+}
+
+// ListBody is the data of the page template "list".
+type ListBody struct {
+	Up                  localui.Link
+	Title, About, Empty string
+	List                *ListView
+	Save                *DownloadButton
+}
+
+// HandleList registers a list page and its download for the roles. Both are recorded in the access log.
+func (s *Station) HandleList(p ListPage, roles []population.Role) {
+	file := path.Base(p.At)
+	s.Handle("GET "+p.At, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		q := r.URL.Query()
+		b := ListBody{Up: localui.Link{Href: p.Up.Href, Label: v.Text(p.Up.Label)}, Title: v.Text(p.Title), About: v.Text(p.About), Empty: v.Text(p.Empty)}
+		err := s.View(r.Context(), func(book *register.View) error {
+			l, err := p.List(book, v.Words)
+			if err != nil || l.Count == 0 {
+				return err
+			}
+			b.List = l.View(v.Words, p.At, nil, q, "")
+			b.Save = s.DownloadButton(v.Words, file, l.asked(q))
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		if err := s.LogAccess(r.Context(), v, LookList, 0); err != nil {
+			return err
+		}
+		return s.Show(w, v, http.StatusOK, "list", b.Title, b)
+	})
+	s.Handle("POST /tai-ve/"+file, roles, s.Download(p.Log, p.Sheet, func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+		err := s.View(r.Context(), func(book *register.View) error {
+			l, err := p.List(book, v.Words)
+			if err != nil {
+				return err
+			}
+			return l.Write(v.Words, r.PostForm, out)
+		})
+		return p.File + "-" + s.Today().String(), err
+	}))
+}

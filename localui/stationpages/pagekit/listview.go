@@ -1,0 +1,114 @@
+package pagekit
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/localui"
+)
+
+// ListView is the data of the template "list": one page of a List.
+type ListView struct {
+	People, Focus bool
+	Sorts         bool // some column does
+	Heads         []headView
+	Rows          [][]Cell
+	Total         int // rows on all pages
+	Span          string
+	Prev, Next    string
+
+	At      string // the form that narrows the list
+	Kept    []localui.KeptField
+	Filters []filterView
+}
+
+type headView struct {
+	Label, Class string
+	Href         string // sorts by the column; "" cannot
+	Sorted       string // ascending, descending, "" by another
+}
+
+type filterView struct {
+	Name, Label string
+	Options     []localui.OptionView
+}
+
+// View returns the page of the list that q selects. Links lead to the path at, with the parameters of
+// and the fragment mark.
+func (l *List) View(w localui.Words, at string, of, q url.Values, mark string) *ListView {
+	rows := l.pick(q)
+	b := &ListView{People: l.People, Focus: l.Focus, Total: len(rows), At: at + mark}
+	page, _ := strconv.Atoi(q.Get(PageParam))
+	page = min(max(page, 0), max(0, len(rows)-1)/RowsPerPage)
+	from, to := page*RowsPerPage, min((page+1)*RowsPerPage, len(rows))
+	for _, i := range rows[from:to] {
+		if cells := l.Row(i); cells != nil {
+			b.Rows = append(b.Rows, cells)
+		}
+	}
+	kept := l.asked(q)
+	maps.Copy(kept, of)
+	href := func(name, value string) string {
+		to := maps.Clone(kept)
+		to.Set(name, value)
+		return at + "?" + to.Encode() + mark
+	}
+	if page > 0 {
+		b.Prev = href(PageParam, strconv.Itoa(page-1))
+	}
+	if to < len(rows) {
+		b.Next = href(PageParam, strconv.Itoa(page+1))
+	}
+	if len(rows) > RowsPerPage {
+		b.Span = w.Text("list.span", "from", w.Num(from+1), "to", w.Num(to), "of", w.Num(len(rows)))
+	}
+	for _, c := range l.Columns {
+		b.Sorts = b.Sorts || c.Name != ""
+		b.Heads = append(b.Heads, c.view(w, q.Get(sortedBy), href))
+	}
+	for _, f := range l.Filters {
+		b.Filters = append(b.Filters, l.filterView(w, f, q.Get(f.Name)))
+		kept.Del(f.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(kept)) {
+		b.Kept = append(b.Kept, localui.KeptField{Name: name, Value: kept.Get(name)})
+	}
+	return b
+}
+
+func (c Column) view(w localui.Words, sorted string, href func(name, value string) string) headView {
+	h := headView{Class: c.Class}
+	if c.Label != "" {
+		h.Label = w.Text(c.Label)
+	}
+	if c.Name == "" {
+		return h
+	}
+	h.Href = href(sortedBy, c.Name)
+	switch sorted {
+	case c.Name:
+		h.Sorted, h.Href = "ascending", href(sortedBy, "-"+c.Name)
+	case "-" + c.Name:
+		h.Sorted = "descending"
+	}
+	return h
+}
+
+// filterView offers every value that a row has, with how many have it.
+func (l *List) filterView(w localui.Words, f Filter, on string) filterView {
+	counts := make(map[string]int)
+	for i := range l.Count {
+		counts[f.Of(i)]++
+	}
+	delete(counts, "")
+	v := filterView{Name: f.Name, Label: w.Text(f.Label)}
+	for _, value := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(TextSortKey(a), TextSortKey(b)), cmp.Compare(a, b))
+	}) {
+		v.Options = append(v.Options, localui.OptionView{Value: value, Label: value + " (" + w.Num(counts[value]) + ")", On: value == on})
+	}
+	return v
+}

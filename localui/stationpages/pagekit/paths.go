@@ -1,0 +1,58 @@
+package pagekit
+
+import (
+	"net/url"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/reporting/report"
+)
+
+// Paths of the pages that other packages link to.
+const (
+	CasesPath         = "/ho-so-du-lieu"   // data requests and incidents
+	CircularPath      = "/mau-moi"         // adopting a circular
+	ClockPath         = "/ngay-gio"        // confirming the time
+	CollaboratorsPath = "/cong-tac-vien"   // collaborators and their areas
+	ComparePath       = "/so-danh-sach"    // comparing a list with the book
+	CourierPath       = "/mang-di"         // sending records as a file
+	FiguresPath       = "/so-lieu"         // figures that the office types in
+	FinalizePath      = "/hoan-tat"        // finalizing an update
+	GiveSlipPath      = "/giay-chuyen-di/" // the moving slip of a departure, followed by its sequence number
+	HamletsPath       = "/thon"            // hamlets
+	KinPath           = "/quan-he"         // doubtful mothers and spouses
+	LeftoverPath      = "/ghi-lai"         // commands that were not recorded again after a recovery
+	LetterPath        = "/thang/cong-van"  // the cover letter of a report
+	OpeningPath       = "/mo-so"           // the opening date of the book
+	OverduePath       = "/thai-qua-han"    // pregnancies without an end
+	PasswordPath      = "/tai-khoan"       // changing one's password
+	PhonesPath        = "/dien-thoai"      // the collaborators' phones
+	PointsPath        = "/ban-do/thon"     // placing hamlets on the map
+	PrintPath         = "/in-so"           // printing the A0 book
+	ReviewPath        = "/ra-soat"         // reviewing the book
+	SignerPath        = "/nguoi-ky"        // the title of who signs reports
+	SlipPath          = "/phieu-thu-tin"   // the collaborators' monthly slips
+	SuspensePath      = "/di-den"          // moves that no other commune has matched
+	TakeSlipPath      = "/nhan-ho"         // receiving a moving slip
+	TargetsPath       = "/chi-tieu"        // the targets of a year
+	TotalsPath        = "/so-lieu-truoc"   // totals of the months before the opening
+	VisitorsPath      = "/tam-tru"         // temporary residents whom reports leave out until their stay is known
+	VitalPath         = "/giay-to"         // certificates from the civil registry
+)
+
+// ReportURL returns the URL of the report for m. An empty area means the whole commune.
+func ReportURL(m report.Months, area string) string {
+	q := url.Values{"ky": {m.String()}}
+	if area != "" {
+		q.Set("diaban", area)
+	}
+	return "/thang?" + q.Encode()
+}
+
+// FiguresURL returns the URL of the office's figures for a quarter.
+func FiguresURL(quarter report.Months) string { return FiguresPath + "?ky=" + quarter.String() }
+
+// LetterURL returns the URL of the cover letter for m.
+func LetterURL(m report.Months) string { return LetterPath + "?ky=" + url.QueryEscape(m.String()) }
+
+// SlipURL returns the URL of a slip.
+func SlipURL(k slip.Key) string { return SlipPath + "/" + k.Month.String() + "/" + k.Area.String() }

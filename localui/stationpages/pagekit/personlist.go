@@ -1,0 +1,79 @@
+package pagekit
+
+import (
+	"net/url"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// PersonList returns a sortable list of persons with the standard columns.
+func PersonList(w localui.Words, book *register.View, today population.Date, ids []population.ID) *List {
+	order := func(of func(p *population.Person) string) func(i int) string {
+		return func(i int) string {
+			if p := book.Person(ids[i]); p != nil {
+				return of(p)
+			}
+			return ""
+		}
+	}
+	l := &List{Count: len(ids), People: true, Columns: personColumns(), Row: func(i int) []Cell {
+		if p := book.Person(ids[i]); p != nil {
+			return personCells(w, w.InHousehold(book, p, today))
+		}
+		return goneCells(w, book, ids[i])
+	}}
+	l.sortBy("f.name", "ten", order(func(p *population.Person) string { return NameSortKey(p.Name) }))
+	l.sortBy("f.born", "sinh", order(func(p *population.Person) string { return p.Born.String() }))
+	l.sortBy("f.household_number", "ho", order(func(p *population.Person) string { return TextSortKey(HouseholdName(book, p)) }))
+	return l
+}
+
+// sortBy lets a column sort the list.
+func (l *List) sortBy(label, name string, order func(i int) string) {
+	for i := range l.Columns {
+		if c := &l.Columns[i]; c.Label == label {
+			c.Name, c.Order = name, order
+		}
+	}
+}
+
+func personColumns() []Column {
+	return []Column{{Label: "f.name", Class: "lead"}, {Label: "f.born", Class: "mono"}, {Label: "col.age", Class: "num"}, {Label: "f.sex"},
+		{Label: "f.household_number", Class: "mono"}, {Label: "f.number", Class: "mono"}, {Label: "col.state"}}
+}
+
+func personCells(w localui.Words, p localui.PersonLine) []Cell {
+	state := Cell{Text: p.State, Tag: true}
+	if p.State == "" {
+		state = Cell{Text: w.Text("state.here")}
+	}
+	return []Cell{{Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: p.Age, Suffix: " " + w.Text("age.suffix")}, {Text: p.Sex},
+		{Text: localui.First(p.Home, "–"), Href: p.HomeHref}, {Text: localui.First(p.Number, "–")}, state}
+}
+
+// goneCells tells of somebody whose entry was annulled: a report can still count the
+// correction. It is nil when the book never had the person.
+func goneCells(w localui.Words, book *register.View, id population.ID) []Cell {
+	history, err := book.History(population.Ref{Type: population.TypePerson, ID: id})
+	if err != nil {
+		return nil
+	}
+	for _, past := range history {
+		if name := nameIn(past.Entry, id); name != "" {
+			cells := make([]Cell, len(personColumns()))
+			cells[0].Text = name
+			cells[len(cells)-1] = Cell{Text: w.Text("entry.annulled", "n", past.AnnulledBy), Tag: true}
+			return cells
+		}
+	}
+	return nil
+}
+
+// SearchResults returns search results as a table, in the order given.
+func SearchResults(w localui.Words, lines []localui.PersonLine) *ListView {
+	l := List{Count: len(lines), People: true, Columns: personColumns(), Row: func(i int) []Cell { return personCells(w, lines[i]) }}
+	l.Focus = len(lines) > 0 && lines[0].First
+	return l.View(w, "/tim", nil, url.Values{}, "")
+}

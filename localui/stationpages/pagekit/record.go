@@ -1,0 +1,68 @@
+package pagekit
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+)
+
+// NewFormKey returns a new idempotency key for a form, so that submitting it twice records once.
+func (s *Station) NewFormKey(v *localui.Visit) (string, error) {
+	device, seq, err := s.Auth.NextForm(v.Token)
+	return registrar.Key{Device: device, Seq: seq}.String(), err
+}
+
+// CheckFormUser returns localui.ErrOtherUser if another user opened the form. The login page resubmits a
+// pending form for whoever logs in.
+func CheckFormUser(v *localui.Visit, values url.Values) error {
+	if by := values.Get("_by"); by != "" && by != strconv.FormatUint(uint64(v.User.Number), 10) {
+		return localui.ErrOtherUser
+	}
+	return nil
+}
+
+// KeySeq returns the sequence number of the last record written under key, or 0 if the key is unused.
+func (s *Station) KeySeq(ctx context.Context, key registrar.Key) (seq uint64, err error) {
+	err = s.View(ctx, func(book *register.View) error {
+		if seqs, used := book.Repeat(key.Device, key.Seq); used && len(seqs) > 0 {
+			seq = seqs[len(seqs)-1]
+		}
+		return nil
+	})
+	return seq, err
+}
+
+// Record records entries under the key of the posted form.
+func (s *Station) Record(r *http.Request, v *localui.Visit, es ...population.Entry) (registrar.Answer, error) {
+	key, err := registrar.ParseKey(r.PostForm.Get("key"))
+	if err != nil {
+		return registrar.Answer{}, localui.ErrBadInput
+	}
+	for i, e := range es {
+		es[i] = population.Tidy(e)
+	}
+	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: es})
+	switch {
+	case errors.Is(err, registrar.ErrForbidden):
+		return a, localui.ErrForbidden
+	case errors.Is(err, registrar.ErrBadCommand):
+		return a, localui.ErrBadInput
+	}
+	return a, err
+}
+
+// RecordConfirmed records entries under a new key, and confirms all soft findings with reason.
+func (s *Station) RecordConfirmed(ctx context.Context, v *localui.Visit, reason string, entries ...population.Entry) (registrar.Answer, error) {
+	device, seq, err := s.Auth.NextForm(v.Token)
+	if err != nil {
+		return registrar.Answer{}, err
+	}
+	return s.Registrar.Record(ctx, v.User.Number, registrar.Command{Key: registrar.Key{Device: device, Seq: seq}, Entries: entries, ConfirmAll: reason})
+}

@@ -1,0 +1,42 @@
+package pagekit
+
+import (
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// IsSensitive reports whether the entry seq, or the one that it amends or annuls, is sensitive, and whom
+// it concerns.
+func IsSensitive(book *register.View, seq uint64) (who population.ID, yes bool) {
+	e := book.Written(OriginalSeq(book, seq))
+	if e == nil || population.ClassOf(e) == 0 {
+		return 0, false
+	}
+	if about := population.About(e); len(about) > 0 {
+		who = about[0]
+	}
+	return who, true
+}
+
+// MaskNames masks the names in the first column, for lists of health data.
+func (l *List) MaskNames() {
+	row := l.Row
+	l.Row = func(i int) []Cell {
+		cells := row(i)
+		if cells != nil {
+			cells[0].Text = localui.MaskName(cells[0].Text)
+		}
+		return cells
+	}
+}
+
+// MaskNames masks the names in the line and its parts, for lists of health entries.
+func (l *EntryLine) MaskNames() {
+	for i := range l.People {
+		l.People[i].Label = localui.MaskName(l.People[i].Label)
+	}
+	for i := range l.Parts {
+		l.Parts[i].MaskNames()
+	}
+}

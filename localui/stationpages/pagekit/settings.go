@@ -1,0 +1,42 @@
+package pagekit
+
+import (
+	"context"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+)
+
+// SignerSetting is the name of the setting that holds the title of who signs reports.
+const SignerSetting = "signer_title"
+
+// StepSetting is the prefix of the settings that hold the user's marks on go-live steps.
+const StepSetting = "step."
+
+// The states of a step. Each has a label "step.is.STATE".
+const (
+	StepOpen     = "open"
+	StepDone     = "done"
+	StepSkipped  = "skipped"
+	StepChecking = "checking" // its count is being computed in the background
+)
+
+// StepMarks maps each go-live step that the user can mark to the state that the mark gives it.
+var StepMarks = map[string]string{"health": StepSkipped, "opening": StepSkipped, "collaborators": StepSkipped,
+	"duplicates": StepSkipped, "visitors": StepSkipped, "sheets": StepDone}
+
+// SetSetting records a setting unless it has that value already.
+func (s *Station) SetSetting(ctx context.Context, user uint32, name, value string) error {
+	var same bool
+	err := s.View(ctx, func(book *register.View) error { same = book.Settings(book.Newest())[name] == value; return nil })
+	if err != nil || same {
+		return err
+	}
+	a, err := s.Registrar.Record(ctx, user, registrar.Command{Entries: []population.Entry{population.Tidy(population.SettingChanged{Name: name, Value: value})}})
+	if err == nil && a.Status != registrar.StatusRecorded {
+		return localui.ErrBadInput
+	}
+	return err
+}

@@ -1,0 +1,94 @@
+// Package pagekit holds what the station's page packages share: the Station that their handlers
+// embed, roles and the access log, paths, lists and downloads, and the wording of entries and
+// findings. It serves no page of its own.
+package pagekit
+
+import (
+	"context"
+	"embed"
+	"net/http"
+	"unicode/utf8"
+
+	"tramxa/appliance/exchange/signers"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/localui"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Station is the site and the book on which all of a station's pages work. The fields are those of
+// stationpages.Options; only Access and HeadCode may be nil.
+type Station struct {
+	*localui.Site
+	Book          Book
+	Registrar     *registrar.Registrar
+	Forms         map[string]*forms.Form // by slug
+	Place         string
+	Status        func() Status
+	Access        func(ctx context.Context, actor uint32, look string, ref population.ID) error
+	HeadCode      func(seq uint64) (string, error)
+	Calendar      func() calendar.Calendar
+	SignerRoots   func() signers.Roots
+	FinalizeState func() FinalizeState
+
+	// LevelErrorPage answers a request whose handler returned a *registrar.LevelError.
+	LevelErrorPage localui.Handler
+}
+
+// Book is read access to a station's register. *appliance.Station implements it.
+type Book interface {
+	View(ctx context.Context, fn func(*register.View) error) error
+}
+
+// View calls fn with a snapshot of the book. It returns fn's error, or else the first read error.
+func (s *Station) View(ctx context.Context, fn func(v *register.View) error) error {
+	return s.Book.View(ctx, func(v *register.View) error {
+		if err := fn(v); err != nil {
+			return err
+		}
+		return v.Err()
+	})
+}
+
+// Today returns the date by the station's clock.
+func (s *Station) Today() population.Date { return s.Status().Today }
+
+// ThisMonth returns the month of Today.
+func (s *Station) ThisMonth() population.Period { return population.PeriodOf(s.Today()) }
+
+// SearchPersons returns up to limit matches for text, starting at from, among the persons whom the user
+// may see.
+func (s *Station) SearchPersons(r *http.Request, v *localui.Visit, text string, from, limit int, active bool) (lines []localui.PersonLine, more bool, err error) {
+	if text == "" || utf8.RuneCountInString(text) > MaxSearchText {
+		return nil, false, nil
+	}
+	today := s.Status().Today
+	err = s.View(r.Context(), func(book *register.View) error {
+		areas := []population.ID{0}
+		if v.User.Role == population.RoleCollaborator {
+			areas = v.User.Areas
+		}
+		for _, area := range areas {
+			hits, rest, err := book.Search(register.Query{Text: text, Area: area, Active: active, Limit: limit, Offset: from})
+			if err != nil {
+				return err
+			}
+			more = more || rest
+			for _, h := range hits {
+				lines = append(lines, v.InHousehold(book, h.Person, today))
+			}
+		}
+		return nil
+	})
+	return lines, more, err
+}
+
+// MaxSearchText is the length limit of a search, in characters.
+const MaxSearchText = 80

@@ -1,0 +1,51 @@
+package pagekit
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+
+	"tramxa/appliance/reporting/circular"
+)
+
+// ReadUpload reads up to limit+1 bytes of the file in the form field "tep". It returns nil if there is
+// no file.
+func ReadUpload(r *http.Request, limit int64) ([]byte, error) {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return nil, nil // a login was between the form and its answer
+	}
+	for {
+		part, err := parts.NextPart()
+		if err != nil {
+			return nil, nil
+		}
+		if part.FormName() == "tep" && part.FileName() != "" {
+			return io.ReadAll(io.LimitReader(part, limit+1))
+		}
+	}
+}
+
+// PackFile compresses and encodes a file for a hidden form field.
+func PackFile(file []byte) string {
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	_, err := z.Write(file)
+	if err = errors.Join(err, z.Close()); err != nil {
+		panic(err) // a buffer takes everything
+	}
+	return base64.RawURLEncoding.EncodeToString(b.Bytes())
+}
+
+// UnpackFile reverses PackFile.
+func UnpackFile(s string) ([]byte, error) {
+	z, err := gzip.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(io.LimitReader(z, circular.MaxFile+1))
+}

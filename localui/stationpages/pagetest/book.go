@@ -1,0 +1,178 @@
+package pagetest
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+)
+
+// MustRecord records entries as the user actor and fails the test unless they are accepted.
+func (w *Station) MustRecord(actor uint32, es ...population.Entry) registrar.Answer {
+	w.T.Helper()
+	a, err := w.App.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es})
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	if a.Status != registrar.StatusRecorded {
+		w.T.Fatalf("%v: %s: %v", es[0].Kind(), a.Status, a.Findings)
+	}
+	return a
+}
+
+// RecordConfirmed records entries and confirms every soft finding.
+func (w *Station) RecordConfirmed(es ...population.Entry) registrar.Answer {
+	w.T.Helper()
+	a, err := w.App.Registrar().Record(w.T.Context(), 2, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
+	if err != nil || a.Status != registrar.StatusRecorded {
+		w.T.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
+	}
+	return a
+}
+
+// AddFamily opens household 12 of area 1: ids household, husband, wife, daughter.
+func (w *Station) AddFamily() []population.ID {
+	w.T.Helper()
+	var area population.ID
+	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
+	person := func(name string, rel population.Code, sex population.Sex, born population.Date, marital population.Code) population.Member {
+		return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: born, Ethnicity: 1, Marital: marital, Residence: 1}}
+	}
+	return w.MustRecord(2, population.HouseholdOpened{
+		Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 12}, Date: Day(2027, 1, 1), Address: "Xóm trên",
+		Members: []population.Member{
+			person("Nguyễn Văn An", population.RelHead, population.Male, Day(1980, 5, 2), population.Married),
+			person("Trần Thị Bình", population.RelSpouse, population.Female, Day(1984, 6, 3), population.Married),
+			person("Nguyễn Thị Chi", population.RelChild, population.Female, Day(2012, 7, 4), population.NeverMarried),
+		},
+	}).IDs
+}
+
+// AddVillage has three households in area 1: 7, 9 and 12.
+func (w *Station) AddVillage() map[string]population.ID {
+	w.T.Helper()
+	var area population.ID
+	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
+	ids := make(map[string]population.ID)
+	p := func(name string, relation population.Code, sex population.Sex, year int, marital population.Code) population.Member {
+		return population.Member{Relation: relation, Facts: population.Facts{Name: name, Sex: sex, Born: Day(year, 5, 6), Ethnicity: 1, Marital: marital, Residence: 1}}
+	}
+	man, woman := population.Male, population.Female
+	for number, people := range map[uint32][]population.Member{
+		7:  {p("Lê Văn Tám", 1, man, 1960, 2), p("Hoàng Thị Lý", 2, woman, 1962, 2), p("Lê Văn Phúc", 3, man, 1993, 1), p("Lê Văn Hùng", 3, man, 1998, 1)},
+		9:  {p("Phạm Văn Bảy", 1, man, 1965, 2), p("Đỗ Thị Hoa", 2, woman, 1968, 2), p("Phạm Văn Sơn", 3, man, 1995, 1), p("Phạm Thị Mai", 3, woman, 2000, 1)},
+		12: {p("Nguyễn Văn An", 1, man, 1980, 2), p("Trần Thị Bình", 2, woman, 1984, 2), p("Nguyễn Thị Chi", 3, woman, 2012, 1)},
+	} {
+		got := w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: people}).IDs
+		for i, m := range people {
+			ids[m.Name] = got[i+1]
+		}
+		ids["hộ "+population.HouseholdNumber{Number: number}.String()] = got[0]
+	}
+	return ids
+}
+
+// AddTwoHouseholds has the household 12, one that lost a person since, and 13.
+func (w *Station) AddTwoHouseholds() (home, other population.ID) {
+	ids := w.AddFamily()
+	home, mother := ids[0], ids[2]
+	son := w.MustRecord(2, population.Birth{Household: home, Order: 2, Place: 1, Child: population.Member{Relation: population.RelChild,
+		Facts: population.Facts{Name: "Trai", Sex: population.Male, Born: Day(2027, 2, 3), Ethnicity: 1, Mother: mother}}}).IDs[0]
+	w.MustRecord(2, population.InformationChanged{Person: son, Changed: []population.Field{population.FieldName}, To: population.Facts{Name: "Nguyễn Blơ̆"}, Date: Day(2027, 2, 9)})
+	w.MustRecord(2, population.InformationChanged{Person: mother, Changed: []population.Field{population.FieldInsurance}, To: population.Facts{Insurance: "DN4646412345678"}, Date: Day(2027, 2, 1)})
+	var area population.ID
+	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
+	other = w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 13}, Date: Day(2027, 1, 1),
+		Members: []population.Member{{Relation: population.RelHead, Facts: population.Facts{Name: "Siu Čhĕp", Sex: population.Female, Born: population.Date{Year: 1960}}}}}).IDs[0]
+	w.ClockOffset.Store(int64(240 * time.Hour)) // the 30th
+	w.MustRecord(2, population.Departure{Persons: []population.ID{ids[3]}, Household: home, To: "xã Ia Ly", Date: Day(2027, 3, 21)})
+	return home, other
+}
+
+// OpenHousehold opens a household of area 1 and returns its id and those of its members.
+func (w *Station) OpenHousehold(number uint32, members ...population.Member) []population.ID {
+	w.T.Helper()
+	var area population.ID
+	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
+	return w.RecordConfirmed(population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: members}).IDs
+}
+
+// AddSiblings opens household 1 with five lines.
+func (w *Station) AddSiblings() []population.ID {
+	return w.OpenHousehold(1, Resident("Lê Văn An", population.RelHead, population.Male, 1970), Resident("Lê Thị Bé", population.RelChild, population.Female, 1995),
+		Resident("Lê Thị Cúc", population.RelChild, population.Female, 1997), Resident("Lê Thị Đào", population.RelChild, population.Female, 1999),
+		Resident("Lê Văn Em", population.RelChild, population.Male, 2001))
+}
+
+// Resident returns a member born in the given year.
+func Resident(name string, relation population.Code, sex population.Sex, year int) population.Member {
+	return population.Member{Relation: relation, Facts: population.Facts{Name: name, Sex: sex, Born: Day(year, 1, 15), Ethnicity: 1, Marital: population.NeverMarried, Residence: 1}}
+}
+
+// Member returns a member with the given facts.
+func Member(name string, rel population.Code, sex population.Sex, born population.Date) population.Member {
+	return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: born, Ethnicity: 1, Residence: 1}}
+}
+
+// AddDuplicate writes a household with these members beside the family.
+func (w *Station) AddDuplicate(number uint32, members ...population.Member) []population.ID {
+	w.T.Helper()
+	var area population.ID
+	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
+	a, err := w.App.Registrar().Record(w.T.Context(), 2, registrar.Command{ConfirmAll: "sổ cũ", Entries: []population.Entry{population.HouseholdOpened{
+		Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: members}}})
+	if err != nil || a.Status != registrar.StatusRecorded {
+		w.T.Fatal(err, a)
+	}
+	return a.IDs
+}
+
+// AreaID returns the id of the area with the given number.
+func (w *Station) AreaID(number uint32) (id population.ID) {
+	w.T.Helper()
+	w.View(func(v *register.View) { id = v.AreaByNumber(number) })
+	return id
+}
+
+// CountPersons returns the number of persons in the book.
+func (w *Station) CountPersons() (n int) {
+	w.View(func(v *register.View) {
+		_ = v.Persons(func(p *population.Person) bool {
+			if p.Active() {
+				n++
+			}
+			return true
+		})
+	})
+	return n
+}
+
+// Members returns the ids of a household's members.
+func (w *Station) Members(id population.ID) (ids []population.ID) {
+	w.View(func(v *register.View) { ids = v.Members(id) })
+	return ids
+}
+
+// NewOpenedOn returns a station at the newest level with one household registered on a day.
+// The ids are those of the household, a husband, his wife and his mother.
+func NewOpenedOn(t *testing.T, date population.Date) (*Station, []population.ID) {
+	t.Helper()
+	w := New(t).WithUsers()
+	if err := w.App.Store().Raise(register.Newest()); err != nil {
+		t.Fatal(err)
+	}
+	var area population.ID
+	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
+	person := func(name string, rel population.Code, sex population.Sex, year int, marital population.Code) population.Member {
+		return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: Day(year, 5, 2), Ethnicity: 1, Marital: marital, Residence: 1}}
+	}
+	return w, w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 1}, Date: date,
+		Members: []population.Member{
+			person("Nguyễn Văn An", population.RelHead, population.Male, 1990, population.Married),
+			person("Trần Thị Bình", population.RelSpouse, population.Female, 1994, population.Married),
+			person("Lê Thị Cúc", population.RelParent, population.Female, 1950, population.Widowed),
+		}}).IDs
+}

@@ -1,0 +1,183 @@
+package pagetest
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+)
+
+// Browser is an HTTP client with cookies: a browser without JavaScript.
+type Browser struct {
+	Station *Station
+	Client  *http.Client
+}
+
+// NewBrowser returns a browser that is not logged in.
+func (w *Station) NewBrowser() *Browser {
+	jar, err := cookiejar.New(nil)
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	return &Browser{Station: w, Client: &http.Client{Jar: jar}}
+}
+
+// Login returns a browser that is logged in as a user of WithUsers.
+func (w *Station) Login(login string) *Browser {
+	w.T.Helper()
+	w.AddAccount(login)
+	b := w.NewBrowser()
+	if res := b.Post("/dang-nhap", url.Values{"_login": {login}, "_password": {Password}}); res.Status != http.StatusOK {
+		w.T.Fatalf("login of %s: %d", login, res.Status)
+	}
+	return b
+}
+
+// Do sends a request and follows redirects.
+func (b *Browser) Do(req *http.Request) Response {
+	b.Station.T.Helper()
+	res, err := b.Client.Do(req)
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	defer res.Body.Close()
+	body, err := io.ReadAll(res.Body)
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	return Response{b.Station.T, res.StatusCode, res.Request.URL.RequestURI(), res.Header, string(body)}
+}
+
+// Get requests a path.
+func (b *Browser) Get(path string) Response {
+	b.Station.T.Helper()
+	req, err := http.NewRequest(http.MethodGet, b.Station.Server.URL+path, nil)
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	return b.Do(req)
+}
+
+// Post submits a form.
+func (b *Browser) Post(path string, form url.Values) Response {
+	b.Station.T.Helper()
+	req, err := http.NewRequest(http.MethodPost, b.Station.Server.URL+path, strings.NewReader(form.Encode()))
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	return b.Do(req)
+}
+
+// PostPhoneMessage gives a letter to the station as a text that was copied.
+func (b *Browser) PostPhoneMessage(sealed []byte, err error) Response {
+	b.Station.T.Helper()
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	return b.Post("/dien-thoai/thu", url.Values{"thu": {phonemsg.Text("Phiếu của chị Blin", sealed)}}).Is(200)
+}
+
+// Upload sends a file as a form does.
+func (b *Browser) Upload(path string, file []byte) Response {
+	b.Station.T.Helper()
+	var body bytes.Buffer
+	m := multipart.NewWriter(&body)
+	part, err := m.CreateFormFile("tep", "tram.tramxa-thu")
+	if err == nil {
+		_, err = part.Write(file)
+	}
+	if err = errors.Join(err, m.Close()); err != nil {
+		b.Station.T.Fatal(err)
+	}
+	req, err := http.NewRequest(http.MethodPost, b.Station.Server.URL+path, &body)
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	req.Header.Set("Content-Type", m.FormDataContentType())
+	return b.Do(req)
+}
+
+// PostFile sends a file as a form does; one without a name is none.
+func (b *Browser) PostFile(at, name, text string) Response {
+	b.Station.T.Helper()
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	part, err := form.CreateFormFile("tep", name)
+	if err == nil {
+		_, err = part.Write([]byte(text))
+	}
+	if err == nil {
+		err = form.Close()
+	}
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	req, err := http.NewRequest(http.MethodPost, b.Station.Server.URL+at, &body)
+	if err != nil {
+		b.Station.T.Fatal(err)
+	}
+	req.Header.Set("Content-Type", form.FormDataContentType())
+	return b.Do(req)
+}
+
+// SendList hands a file in and waits until the page tells what became of it.
+func (b *Browser) SendList(at, name, text string) Response {
+	b.Station.T.Helper()
+	return b.WaitSettled(b.PostFile(at+"/tep", name, text))
+}
+
+// WaitSettled follows a page that shows itself again until the work has ended.
+func (b *Browser) WaitSettled(a Response) Response {
+	b.Station.T.Helper()
+	for end := time.Now().Add(2 * time.Minute); a.Header.Get("Refresh") != ""; a = b.Get(a.Path) {
+		if time.Now().After(end) {
+			b.Station.T.Fatalf("%s does not end:\n%s", a.Path, a.Text())
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+	return a
+}
+
+// SignReport closes some months on the page, as b.
+func (b *Browser) SignReport(ky string) Response {
+	b.Station.T.Helper()
+	f := b.Get("/thang/khoa?ky=" + ky).Is(http.StatusOK).Hidden()
+	f.Set("nguoi-lap", "Trần Văn Nam")
+	f.Set("truong-tram", "Nguyễn Thị Hương")
+	return b.Post("/thang/khoa", f)
+}
+
+// ApproveSlip approves the slip at the path.
+func (b *Browser) ApproveSlip(at string) Response {
+	b.Station.T.Helper()
+	b.Post(at, url.Values{"viec": {"nop"}})
+	return b.Post(at, url.Values{"viec": {"duyet"}}).Is(200)
+}
+
+// LoggedIn serves pages as a browser with a login would see them; /shot answers
+// what posting form gives.
+func LoggedIn(pages http.Handler, token string, form func() (string, url.Values)) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/shot" && form != nil {
+			action, values := form()
+			r = httptest.NewRequest(http.MethodPost, action, strings.NewReader(values.Encode()))
+			r.Host, r.RemoteAddr = "127.0.0.1", "127.0.0.1:1"
+			r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		}
+		name := "tramxa"
+		if _, port, ok := strings.Cut(r.Host, ":"); ok {
+			name += "-" + port
+		}
+		r.AddCookie(&http.Cookie{Name: name, Value: token})
+		pages.ServeHTTP(w, r)
+	})
+}

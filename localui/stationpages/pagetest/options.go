@@ -1,0 +1,234 @@
+package pagetest
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/exchange/notice"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/circular/adopt"
+	"tramxa/localui"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/importpages"
+	"tramxa/localui/stationpages/reportpages"
+	"tramxa/localui/stationpages/slippages"
+)
+
+// WithLists lets lists be handed in.
+func WithLists(w *Station, o *stationpages.Options) {
+	w.T.Helper()
+	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "drawer"), bytes.Repeat([]byte{3}, 32), nil)
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	w.StopWork = stop
+	var works sync.WaitGroup
+	w.T.Cleanup(func() { stop(); works.Wait() })
+	o.Lists = &importpages.ListOptions{Drawer: d, Memory: &importer.Memory{Dir: w.T.TempDir()}, Work: func(_ string, fn func(context.Context)) error {
+		works.Go(func() { fn(ctx) })
+		return nil
+	}, Import: func() importer.Options {
+		return importer.Options{Registrar: w.App.Registrar(), Store: w.App.Store(), Unit: 23764}
+	}}
+}
+
+// WithPapers has a place for signed papers.
+func WithPapers(w *Station, o *stationpages.Options) {
+	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "papers"), []byte("secret"), nil)
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	o.Papers = d
+}
+
+// WithSlips gives the pages the slips of the station.
+func WithSlips(w *Station, o *stationpages.Options) {
+	key := w.App.Store().Keys().Data.Bytes
+	slips, err := slip.Open(slip.Options{Dir: w.T.TempDir(), Key: key[:]})
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	o.Slips = slips
+}
+
+// WithPhones gives the pages the post of the collaborators' phones.
+func WithPhones(w *Station, o *stationpages.Options) {
+	WithSlips(w, o)
+	keys := w.App.Store().Keys()
+	known, err := phones.Open(w.T.TempDir(), keys.Data.Bytes[:])
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	seal, err := phonemsg.NewStation(keys.Signer)
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	locales, err := localui.LoadLocales()
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	post, err := phonesync.New(phonesync.Options{
+		Desk:   slipentry.Desk{View: w.App.View, Registrar: w.App.Registrar(), Slips: o.Slips, Today: func() population.Date { return w.App.Status().Today }},
+		Phones: known, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Words: localui.Words{Locale: locales["vi"], Lang: "vi"},
+		Now: func() time.Time { return w.App.Status().Now }, Health: func() bool { return true },
+	})
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	o.Phones = &slippages.Phones{Post: post, Site: func() string { return "https://phieu.gialai.gov.vn" }}
+}
+
+// WithNotice has something of the province lie at the station.
+func WithNotice(w *Station, o *stationpages.Options) {
+	board, err := notice.Open(w.T.TempDir())
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	letter, err := notice.Notice{Title: "Tập huấn <mới>", Text: "Thứ ba tới, 8 giờ, tại Chi cục.\nMang theo sổ.", By: "Chi cục Dân số"}.Marshal()
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	if err := board.Take(Start, letter); err != nil {
+		w.T.Fatal(err)
+	}
+	o.Notices = board
+}
+
+// WithMovingSlips lets a station give moving slips and keeps the text of the newest.
+func WithMovingSlips(text *string) func(*Station, *stationpages.Options) {
+	return func(_ *Station, o *stationpages.Options) {
+		o.SignSlip = func(s handover.Slip) ([]byte, error) {
+			b, err := s.Sign(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{3}, 32)))
+			*text = handover.Text(b)
+			return b, err
+		}
+	}
+}
+
+// FakeCare is a machine with something wrong everywhere.
+func (w *Station) FakeCare(asked *[]string) adminpages.Care {
+	do := func(what string) { *asked = append(*asked, what) }
+	return adminpages.Care{
+		Warnings: func() []adminpages.Warning {
+			return []adminpages.Warning{{Text: i18n.Text{Vi: "Ổ đĩa sắp hỏng. Sao lưu ngay ra USB và thay ổ đĩa."}, Bad: true}, {Text: i18n.Text{Vi: "Ổ đĩa gần đầy, còn 700 MB.", En: "The disk is nearly full."}}}
+		},
+		Machine: func(context.Context) []localui.Section {
+			return []localui.Section{{Title: i18n.Text{Vi: "Ổ đĩa", En: "Disk"}, Rows: []localui.Row{
+				{Label: i18n.Text{Vi: "Kiểu", En: "Kind"}, Value: i18n.Text{Vi: "đĩa cứng", En: "hard disk"}, State: "warn", Hint: i18n.Text{Vi: "thay ổ", En: "replace it"}}}}}
+		},
+		Addresses: func() ([]string, string) { return []string{"https://192.168.1.10:8443"}, "AB CD EF 01" },
+		Backups: func() adminpages.BackupStatus {
+			return adminpages.BackupStatus{Places: []adminpages.BackupPlace{
+				{At: Start.Add(-5 * time.Hour), Bytes: 31 << 20, Proven: true},
+				{Name: "USB KINGSTON", At: Start.Add(-6 * 24 * time.Hour), Bytes: 300 << 10, Proven: true, Other: true},
+				{Name: "USB CU", At: Start, Bytes: 1, Problem: "damaged", Other: true}}}
+		},
+		Moved:     func() bool { return true },
+		MoveMeant: func() error { do("moved"); return nil },
+		BackupNow: func() { do("backup") },
+		Updates: func() adminpages.UpdateStatus {
+			return adminpages.UpdateStatus{Version: "1.4.0", Commit: "abc1234", Build: strings.Repeat("ab", 32), Previous: "1.3.0", Offered: "1.5.0", Refused: "1.4.9", Why: i18n.Text{Vi: "Chương trình không trả lời trong 45 giây.", En: "no answer for 45 s"}}
+		},
+		UpdateCheck: func(context.Context) error { do("check"); return nil },
+		UpdateApply: func(context.Context) error {
+			return i18n.NewError("Ổ đĩa còn quá ít chỗ.", "The disk has too little room.")
+		},
+		UpdateBack: func(context.Context) error { return errors.New("engine words") },
+		Diagnosis:  func(_ context.Context, w io.Writer) error { _, err := io.WriteString(w, "PK"); return err },
+	}
+}
+
+// Updating is the pages of the same station while its program is at a stage of
+// an update; nothing else is wrong.
+func (w *Station) Updating(stage string) http.Handler {
+	w.T.Helper()
+	care := w.FakeCare(new([]string))
+	status := care.Updates
+	care.Warnings, care.Moved = nil, nil
+	care.Updates = func() adminpages.UpdateStatus {
+		u := status()
+		u.Stage, u.Refused, u.Why = stage, "", i18n.Text{}
+		return u
+	}
+	h, err := stationpages.New(stationpages.Options{Book: w.App, Registrar: w.App.Registrar(), Auth: w.Auth, Status: w.Status,
+		Changed: w.App.Changed, Place: "Xã Ia Grai", Care: care})
+	if err != nil {
+		w.T.Fatal(err)
+	}
+	return h
+}
+
+// FakeProvince is what signs circulars for the world, and adopts them at its station.
+type FakeProvince struct {
+	w    *Station
+	key  ed25519.PrivateKey
+	Sent []reportpages.Circulated // which the station has fetched
+}
+
+func (p *FakeProvince) Waiting(v *register.View) []reportpages.Circulated {
+	if len(v.Layouts()) > 0 {
+		return nil
+	}
+	return p.Sent
+}
+
+func (p *FakeProvince) Look(ctx context.Context, file []byte) (c *adopt.Change, err error) {
+	err = p.w.App.View(ctx, func(v *register.View) error {
+		c, err = adopt.Look(v, file, p.key.Public().(ed25519.PublicKey), Day(2027, 3, 20))
+		return err
+	})
+	return c, err
+}
+
+func (p *FakeProvince) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error) {
+	c, err := p.Look(ctx, file)
+	if err == nil {
+		_, err = p.w.App.Registrar().Record(ctx, actor, registrar.Command{Key: key, Entries: []population.Entry{c.Entry()}})
+	}
+	return c, err
+}
+
+func (p *FakeProvince) Sign(t *testing.T, data string) string {
+	t.Helper()
+	file, err := circular.Sign([]byte(data), func(b []byte) []byte { return ed25519.Sign(p.key, b) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(file)
+}
+
+// WithProvince gives the pages circulars, signed by a key of its own.
+func WithProvince(p *FakeProvince) func(*Station, *stationpages.Options) {
+	p.key = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{3}, 32))
+	return func(w *Station, o *stationpages.Options) { p.w, o.Circulars = w, p }
+}
+
+// BookCSV is a book to import. It has a doubtful value, an unreadable value and a row without a name.
+const BookCSV = "Thôn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh;Dân tộc\n" +
+	"Làng Kép;1;Ksor H'Lan;Chủ hộ;Nữ;5/3/1980;Gia Rai\n" +
+	"Làng Kép;1;Rơ Mah Hyuk;Chồng;Nam;31/2/1978;Jarai\n" +
+	"Làng Kép;2;Nguyễn Văn An;Chủ hộ;Nam;1970;Người Kinh ta\n" +
+	"Làng Kép;2;;Vợ;Nữ;1972;Kinh\n"

@@ -1,0 +1,123 @@
+package pagetest
+
+import (
+	"bytes"
+	"net/http"
+	"net/url"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// Response is a page after redirects. Its checks fail the test.
+type Response struct {
+	T      testing.TB
+	Status int
+	Path   string // after redirects
+	Header http.Header
+	Body   string
+}
+
+// Has checks that the body contains every part.
+func (a Response) Has(parts ...string) Response {
+	a.T.Helper()
+	for _, p := range parts {
+		if !strings.Contains(a.Body, p) {
+			a.T.Fatalf("%s (%d) has no %q:\n%s", a.Path, a.Status, p, a.Text())
+		}
+	}
+	return a
+}
+
+// Is checks the status code.
+func (a Response) Is(status int) Response {
+	a.T.Helper()
+	if a.Status != status {
+		a.T.Fatalf("%s: %d instead of %d:\n%s", a.Path, a.Status, status, a.Text())
+	}
+	return a
+}
+
+// IsPDF checks that the response is a PDF.
+func (a Response) IsPDF() {
+	a.T.Helper()
+	a.Is(http.StatusOK)
+	if a.Header.Get("Content-Type") != "application/pdf" || !strings.HasPrefix(a.Body, "%PDF-") || !strings.HasSuffix(a.Body, "%%EOF\n") {
+		a.T.Fatalf("%s is no PDF: %s, %d bytes", a.Path, a.Header.Get("Content-Type"), len(a.Body))
+	}
+}
+
+var (
+	Tags   = regexp.MustCompile(`<[^>]*>`)
+	spaces = regexp.MustCompile(`\s+`)
+	hidden = regexp.MustCompile(`<input type="hidden" name="([^"]*)" value="([^"]*)">`)
+)
+
+// Text returns the body without tags.
+func (a Response) Text() string {
+	return spaces.ReplaceAllString(Tags.ReplaceAllString(a.Body, " "), " ")
+}
+
+// Hidden returns the hidden fields of the page's forms.
+func (a Response) Hidden() url.Values {
+	f := url.Values{}
+	for _, m := range hidden.FindAllStringSubmatch(a.Body, -1) {
+		f.Add(m[1], strings.NewReplacer("&#43;", "+", "&amp;", "&", "&#34;", `"`, "&#39;", "'").Replace(m[2]))
+	}
+	return f
+}
+
+// Focus is the one element that has the focus when the page comes.
+func (a Response) Focus() string {
+	a.T.Helper()
+	found := FocusedRE.FindAllString(a.Body, -1)
+	if len(found) != 1 {
+		a.T.Fatalf("%s: %d elements want the focus: %v", a.Path, len(found), found)
+	}
+	return found[0]
+}
+
+var (
+	FocusedRE = regexp.MustCompile(`<(?:a|input|select|button)[^>]* autofocus[^>]*>`)
+	LinkRE    = regexp.MustCompile(`href="([^"]*)"`)
+)
+
+// MaxPage is what a first page may have in all: page, style sheet and script.
+const MaxPage = 60 << 10
+
+// CheckPage checks what every page must satisfy.
+func CheckPage(t *testing.T, page Response, lang string) {
+	t.Helper()
+	for name, want := range map[string]string{"Content-Security-Policy": "default-src 'self'", "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer",
+		"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Resource-Policy": "same-origin", "Cache-Control": "no-store"} {
+		if !strings.Contains(page.Header.Get(name), want) {
+			t.Errorf("%s: %s is %q", page.Path, name, page.Header.Get(name))
+		}
+	}
+	if !strings.Contains(page.Body, `<html lang="`+lang+`">`) {
+		t.Errorf("%s is not in %q", page.Path, lang)
+	}
+	if len(page.Body) > MaxPage/2 {
+		t.Errorf("%s has %d bytes", page.Path, len(page.Body))
+	}
+	for _, bad := range []string{"<no value>", "ZgotmplZ", " style=", "onclick=", "%!"} {
+		if strings.Contains(page.Body, bad) {
+			t.Errorf("%s contains %q", page.Path, bad)
+		}
+	}
+}
+
+// PDFText is the text of a PDF with single spaces.
+func PDFText(t *testing.T, pdf []byte) string {
+	t.Helper()
+	cmd := exec.Command("pdftotext", "-raw", "-", "-")
+	cmd.Stdin = bytes.NewReader(pdf)
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return norm.NFC.String(strings.Join(strings.Fields(string(out)), " "))
+}

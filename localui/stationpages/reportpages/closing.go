@@ -1,0 +1,223 @@
+package reportpages
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// The codes of who signs a report (codelist.Signer).
+const (
+	signerMaker = 1
+	signerHead  = 2
+)
+
+// closeBody is a report before it is signed: what stands in the way, what one should look
+// at first, and the numbers. With the report of a month the month is closed.
+type closeBody struct {
+	reports.View
+	Next      string // the month in which counts what comes later; "": no month is closed
+	First     string // the opening date, if this is the first month to close
+	Due       string // the last day on which the report is in time
+	Issue     int    // of the report; 0: this station does not sign yet, it only closes
+	Bars      []pagekit.Todo
+	Doubts    []pagekit.Todo
+	Maker     string
+	Head      string
+	HeadTitle string
+	Key       string
+	Seen      string // the numbers that the page shows; see digest
+	Error     string
+}
+
+func (s *Pages) closePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	m, err := report.ParseMonths(r.URL.Query().Get("ky"))
+	if err != nil || m.Form() == "" {
+		return localui.ErrNotFound
+	}
+	return s.closeShow(w, r, v, http.StatusOK, m, closeBody{Maker: v.User.Name})
+}
+
+// closeShow shows the page; of b only what was typed, and what is wrong, is given.
+func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, m report.Months, b closeBody) error {
+	var err error
+	if b.Key, err = s.NewFormKey(v); err != nil {
+		return err
+	}
+	err = s.View(r.Context(), func(book *register.View) error {
+		rep, err := report.Compute(book, report.Options{From: m.From, To: m.To, Layout: m.Form()})
+		if err != nil {
+			return err
+		}
+		b.Fill(v.Words, rep, "")
+		b.Ky, b.Period, b.Seen = m.String(), reports.MonthsName(v.Words, m), digest(rep)
+		b.Issue, b.Bars = s.issueOf(book, m), s.bars(v.Words, book, m)
+		b.Due = circular.ReportsOf(book, m.To).Due(m.To, s.Calendar()).Vi()
+		if pagekit.ClosesMonth(book, m) {
+			b.Next = v.Period(m.To.Next())
+		}
+		if book.LastClosed() == 0 {
+			b.First = book.Opening().Date.Vi()
+		}
+		b.HeadTitle = signerTitle(book, book.Newest())
+		if b.Head == "" {
+			b.Head = headName(book)
+		}
+		b.Doubts, err = pagekit.CollectTodos(v, book, s.AdminPages.ClockTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos,
+			s.SlipPages.SlipTodos, s.CheckPages.UnnamedTodos, s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.RecountVisitorTodos)
+		if err != nil {
+			return err
+		}
+		for _, part := range []func(*localui.Visit, *register.View, report.Months) ([]pagekit.Todo, error){s.SlipPages.MissingSlipTodos, s.SlipPages.PendingRowTodos, s.figuresLacking, s.totalsLacking} {
+			lines, err := part(v, book, m)
+			if err != nil {
+				return err
+			}
+			b.Doubts = append(b.Doubts, lines...)
+		}
+		return nil
+	})
+	if err != nil {
+		return s.noForm(w, v, reports.MonthsName(v.Words, m), err)
+	}
+	return s.Show(w, v, status, "close", v.Text("close.title"), b)
+}
+
+// figuresLacking is what the office has still to say for a quarterly or yearly report.
+func (s *Pages) figuresLacking(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
+	if m.From == m.To || !s.writesFigures() {
+		return nil, nil
+	}
+	quarter := report.QuarterOf(m.To)
+	parts, err := figuresOf(book, quarter)
+	if n := missing(parts); err == nil && n > 0 {
+		return []pagekit.Todo{{Text: v.Text("todo.figures", "period", reports.MonthsName(v.Words, quarter), "n", n), Href: pagekit.FiguresURL(quarter)}}, nil
+	}
+	return nil, err
+}
+
+// issueOf is the number that the next report of some months gets; 0 when this station
+// cannot write signed reports yet.
+func (s *Pages) issueOf(book *register.View, m report.Months) int {
+	if s.Status().Level < uint8(population.KindReportSigned.Level()) {
+		return 0
+	}
+	if k := report.SignedReport(book, m.Form(), m); k != nil {
+		return int(k.Issue) + 1
+	}
+	return 1
+}
+
+// bars are what has to be done before some months can be closed.
+func (s *Pages) bars(w localui.Words, book *register.View, m report.Months) []pagekit.Todo {
+	if !s.Status().Trusted {
+		return []pagekit.Todo{{Text: w.Text("clock.bar"), Href: pagekit.ClockPath}}
+	}
+	if m.To >= s.ThisMonth() {
+		return []pagekit.Todo{{Text: w.Text("close.not_over", "period", reports.MonthsName(w, m)), Href: pagekit.ReportURL(m, "")}}
+	}
+	opening := book.Opening()
+	if bar := openingBar(w, opening, m); bar != nil {
+		return bar
+	}
+	open := max(book.LastClosed().Next(), opening.Period)
+	if book.LastClosed() == 0 {
+		open = m.From
+	}
+	if m.From == m.To && m.To > open || m.From != m.To && !book.PeriodClosed(m.To) {
+		if book.LastClosed() == 0 {
+			open = m.To
+		}
+		return []pagekit.Todo{{Text: w.Text("close.first", "period", w.Period(open)), Href: "/thang/khoa?ky=" + open.String()}}
+	}
+	return nil
+}
+
+// digest is short for the numbers of a report: whoever signs has seen them.
+func digest(rep *report.Report) string {
+	b, _ := json.Marshal([]any{rep.Rows, rep.Balance}) // of plain values
+	sum := sha256.Sum256(b)
+	return hex.EncodeToString(sum[:8])
+}
+
+func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f := r.PostForm
+	m, err := report.ParseMonths(f.Get("ky"))
+	key, badKey := registrar.ParseKey(f.Get("key"))
+	if err != nil || badKey != nil || m.Form() == "" {
+		return localui.ErrBadInput
+	}
+	typed := closeBody{Maker: localui.CleanLine(f.Get("nguoi-lap")), Head: localui.CleanLine(f.Get("truong-tram"))}
+	if typed.Maker == "" {
+		typed.Maker = v.User.Name
+	}
+	var entries []population.Entry
+	var done bool
+	err = s.View(r.Context(), func(book *register.View) error {
+		if _, done = book.Repeat(key.Device, key.Seq); done {
+			return nil
+		}
+		issue := s.issueOf(book, m)
+		if seen := f.Get("lan"); seen != "" && seen != strconv.Itoa(issue) { // signed meanwhile, from another page
+			done = true
+			return nil
+		}
+		rep, err := report.Compute(book, report.Options{From: m.From, To: m.To, Layout: m.Form()})
+		if err != nil {
+			return err
+		}
+		switch bars := s.bars(v.Words, book, m); {
+		case len(bars) > 0:
+			typed.Error = bars[0].Text
+		case digest(rep) != f.Get("da-xem"):
+			typed.Error = v.Text("close.changed")
+		}
+		if pagekit.ClosesMonth(book, m) {
+			entries = append(entries, population.PeriodClosed{Period: m.To})
+		}
+		if issue > 0 {
+			entries = append(entries, s.signed(rep, issue, v.User.Number, typed))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if !done && typed.Error == "" && len(entries) > 0 {
+		a, err := s.Record(r, v, entries...)
+		if err != nil {
+			return err
+		}
+		if a.Status != registrar.StatusRecorded {
+			typed.Error = pagekit.FindingsText(a.Findings, v.Lang)
+		}
+	}
+	if typed.Error != "" {
+		return s.closeShow(w, r, v, http.StatusUnprocessableEntity, m, typed)
+	}
+	http.Redirect(w, r, pagekit.ReportURL(m, ""), http.StatusSeeOther)
+	return nil
+}
+
+// signed is the entry that keeps a report with who signed it.
+func (s *Pages) signed(rep *report.Report, issue int, user uint32, typed closeBody) population.Entry {
+	e := report.Sign(rep)
+	e.Issue, e.Date = uint8(min(issue, 255)), s.Today()
+	e.Signers = []population.Signer{{As: signerMaker, Name: typed.Maker, User: user}}
+	if strings.TrimSpace(typed.Head) != "" {
+		e.Signers = append(e.Signers, population.Signer{As: signerHead, Name: typed.Head})
+	}
+	return e
+}

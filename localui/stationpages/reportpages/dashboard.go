@@ -1,0 +1,94 @@
+package reportpages
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/dashboard"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// keptSums are the monthly sums of the book until its next record.
+type keptSums struct {
+	mu     sync.Mutex
+	at     journal.Seq
+	region *indicator.Region
+}
+
+func (s *Pages) atlasRoutes() {
+	var kept keptSums
+	read := func(ctx context.Context, _ population.Date, show func(dashboard.Land) error) error {
+		today, points := s.Today(), s.points()
+		return s.View(ctx, func(book *register.View) error {
+			region, err := kept.of(book, s.Place, today)
+			if err != nil {
+				return err
+			}
+			return show(dashboard.Land{Region: region, Points: pointsByCode(book.Territory(), points), PartsIn: hamletsIn(book.Territory(), region), Cover: func(m report.Months, _ string) (report.Cover, error) {
+				return *report.CoverOf(book, &report.Report{From: m.From, To: m.To}, s.Place), nil
+			}})
+		})
+	}
+	mayPlace := func(v *localui.Visit) bool { return s.Papers != nil && pagekit.MayWrite(v.User) }
+	for pattern, page := range dashboard.Pages(dashboard.Options{Site: s.Site, Hamlets: true, Read: read, PlacesAt: pagekit.PointsPath, MayPlace: mayPlace}) {
+		s.Handle(pattern, pagekit.RolesWholeBook, page)
+	}
+	if s.Papers != nil {
+		s.Handle("GET "+pagekit.PointsPath, pagekit.RolesWrite, s.pointsPage)
+		s.Handle("POST "+pagekit.PointsPath, pagekit.RolesWrite, s.pointsPost)
+	}
+}
+
+func (k *keptSums) of(book *register.View, name string, today population.Date) (*indicator.Region, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.region != nil && k.at == book.Applied() && k.region.Today == today {
+		return k.region, nil
+	}
+	whole, hamlets, err := report.HamletSeries(book, population.PeriodOf(today))
+	if err != nil {
+		return nil, err
+	}
+	k.at, k.region = book.Applied(), &indicator.Region{Place: indicator.Place{Name: name, Today: today, Series: whole}}
+	for _, h := range book.Territory().AllHamlets() {
+		code := book.Territory().Code(h)
+		if series, ok := hamlets[code]; ok && code != "" {
+			k.region.Parts = append(k.region.Parts, indicator.Place{Code: code, Name: h.Name(territory.Now), Today: today, Series: series})
+		}
+	}
+	return k.region, nil
+}
+
+// hamletsIn returns a function for atlas.Land.PartsIn.
+func hamletsIn(m *territory.Map, region *indicator.Region) func(report.Months, string) ([]indicator.Place, string) {
+	return func(months report.Months, asked string) (parts []indicator.Place, code string) {
+		end := months.To.Last()
+		list := m.Hamlets(end)
+		for per := months.From; per < months.To; per++ {
+			list = append(list, m.Hamlets(per.Last())...)
+		}
+		for _, h := range m.AllHamlets() { // its area may be dated later than its households
+			if p, ok := region.Find(m.Code(h)); ok && p.At(months.To).Total() > 0 {
+				list = append(list, h)
+			}
+		}
+		if h := m.Find(asked, territory.Now); h != nil && asked != "" {
+			list, asked = append(list, h), m.Code(h)
+		}
+		for i, h := range list {
+			if p, ok := region.Find(m.Code(h)); ok && !slices.Contains(list[:i], h) {
+				p.Name = h.Name(end)
+				parts = append(parts, p)
+			}
+		}
+		return parts, asked
+	}
+}

@@ -1,0 +1,119 @@
+package reportpages
+
+import (
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// maxTyped bounds a figure that is typed: a thousand billion.
+const maxTyped = 1_000_000_000_000
+
+// figuresPost records what was typed anew, all of it in one entry.
+func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if err := pagekit.CheckFormUser(v, r.PostForm); err != nil {
+		return err
+	}
+	quarter, err := s.quarterAsked(r)
+	if err != nil {
+		return err
+	}
+	b := figuresBody{Key: r.PostForm.Get("key"), Again: true}
+	cmd := registrar.Command{}
+	if cmd.Key, err = registrar.ParseKey(b.Key); err != nil {
+		return localui.ErrBadInput
+	}
+	entry, faults := population.FiguresGiven{Period: quarter.To}, make(map[population.Code]string)
+	err = s.View(r.Context(), func(book *register.View) error {
+		parts, err := figuresOf(book, quarter)
+		for _, p := range parts {
+			for _, wanted := range p.wanted {
+				f, fault := typedFigure(v.Words, wanted, r)
+				if faults[wanted.What] = fault; f != nil {
+					entry.Figures = append(entry.Figures, *f)
+				}
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return s.noForm(w, v, reports.MonthsName(v.Words, quarter), err)
+	}
+	for _, fault := range faults {
+		if fault != "" {
+			b.Message = v.Text("form.refused")
+		}
+	}
+	if b.Message == "" && len(entry.Figures) == 0 {
+		b.Message = v.Text("fault.unchanged")
+	}
+	if b.Message != "" {
+		return s.figuresShow(w, r, v, http.StatusUnprocessableEntity, b, faults)
+	}
+	if reason := strings.TrimSpace(r.PostForm.Get("reason.A06")); reason != "" {
+		cmd.Confirm = []population.Confirmation{{Rule: "A06", Reason: reason}}
+	}
+	cmd.Entries = []population.Entry{population.Tidy(entry)}
+	return s.figuresRecord(w, r, v, quarter, cmd, b)
+}
+
+// typedFigure reads what was typed for a figure; nil where it says nothing new. What
+// happened in several months is written for the last one, less what the others have.
+func typedFigure(w localui.Words, f report.Wanted, r *http.Request) (*population.Figure, string) {
+	code := strconv.Itoa(int(f.What))
+	typed, was := strings.TrimSpace(r.PostForm.Get("so."+code)), r.PostForm.Get("cu."+code)
+	if typed == was {
+		return nil, ""
+	}
+	if typed == "" {
+		return nil, w.Text("figures.emptied", "n", was)
+	}
+	n, err := strconv.ParseUint(forms.PlainDigits(typed), 10, 64)
+	if err != nil || n > maxTyped {
+		return nil, w.Text("figures.bad")
+	}
+	if int(n) < f.Rest {
+		return nil, w.Text("figures.less", "n", w.Num(f.Rest))
+	}
+	return &population.Figure{What: f.What, Value: n - uint64(f.Rest)}, ""
+}
+
+func (s *Pages) figuresRecord(w http.ResponseWriter, r *http.Request, v *localui.Visit, quarter report.Months, cmd registrar.Command, b figuresBody) error {
+	a, err := s.Registrar.Record(r.Context(), v.User.Number, cmd)
+	status := http.StatusUnprocessableEntity
+	switch {
+	case errors.Is(err, registrar.ErrForbidden):
+		return localui.ErrForbidden
+	case errors.Is(err, registrar.ErrBadCommand):
+		b.Message = v.Text("form.bad")
+		if saved, err := s.KeySeq(r.Context(), cmd.Key); err != nil {
+			return err
+		} else if saved != 0 { // opened again with "back", and something else typed
+			b.Message, b.Key = v.Text("form.used", "n", saved), ""
+		}
+	case err != nil:
+		s.Log.Error("localui: figures were not recorded", "error", err)
+		b.Message, status = v.Text("form.not_saved"), http.StatusServiceUnavailable
+	case a.Status == registrar.StatusRecorded:
+		http.Redirect(w, r, pagekit.FiguresURL(quarter)+"&saved="+strconv.FormatUint(a.Seqs[0], 10), http.StatusSeeOther)
+		return nil
+	default:
+		for _, f := range a.Findings {
+			b.Findings = append(b.Findings, pagekit.Finding{Rule: f.Rule, Hard: f.Hard, Text: pagekit.FindingText(f, v.Lang), Asks: !f.Hard, Reason: r.PostForm.Get("reason." + f.Rule)})
+		}
+		if b.Message = v.Text("form.ask"); a.Status == registrar.StatusRefused {
+			b.Message = v.Text("form.refused")
+		}
+	}
+	return s.figuresShow(w, r, v, status, b, nil)
+}

@@ -1,0 +1,144 @@
+package reportpages
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"strings"
+	"sync"
+
+	"github.com/paulmach/orb"
+
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/store/inventory"
+	"tramxa/localui"
+	"tramxa/localui/dashboard"
+	"tramxa/localui/stationpages/territorypages"
+)
+
+const (
+	// pointsPaper is a JSON object of [longitude, latitude] by hamlet: "#" and its id, or in older
+	// files its name.
+	pointsPaper = inventory.PointsName
+)
+
+type pointsBody struct {
+	Hamlets []pointLine
+	Damaged bool
+}
+
+type pointLine struct {
+	Name, Typed string
+	key         string
+	Wrong       bool
+}
+
+// points returns where the hamlets lie. If that cannot be read, the map shows them in rows.
+func (s *Pages) points() (points map[string]orb.Point) {
+	if s.Papers == nil {
+		return nil
+	}
+	file, err := s.Papers.Get(pointsPaper)
+	if err == nil {
+		defer file.Close()
+		err = json.NewDecoder(file).Decode(&points)
+	}
+	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
+		s.Log.Warn("the places of the hamlets cannot be read", "error", err)
+	}
+	return points
+}
+
+func pointKey(h *territory.Hamlet) string { return "#" + territorypages.HamletKey(h) }
+
+// pointOf returns a hamlet's point, else that of a hamlet merged into it, else the zero Point.
+func pointOf(m *territory.Map, points map[string]orb.Point, h *territory.Hamlet) orb.Point {
+	for _, key := range append([]string{pointKey(h)}, m.OwnNames(h)...) {
+		if p, ok := points[key]; ok {
+			return p
+		}
+	}
+	for _, old := range m.Predecessors(h) {
+		if p := pointOf(m, points, old); p != (orb.Point{}) {
+			return p
+		}
+	}
+	return orb.Point{}
+}
+
+func pointsByCode(m *territory.Map, points map[string]orb.Point) map[string]orb.Point {
+	out := make(map[string]orb.Point)
+	for _, h := range m.AllHamlets() {
+		out[m.Code(h)] = pointOf(m, points, h)
+	}
+	return out
+}
+
+func (s *Pages) pointLines(r *http.Request) (lines []pointLine, err error) {
+	points := s.points()
+	err = s.View(r.Context(), func(book *register.View) error {
+		m := book.Territory()
+		for _, h := range m.Hamlets(territory.Now) {
+			name := h.Name(territory.Now)
+			l := pointLine{Name: name, Typed: strings.TrimSpace(r.PostForm.Get("thon." + name)), key: pointKey(h)}
+			if p := pointOf(m, points, h); p != (orb.Point{}) && !r.PostForm.Has("thon."+name) {
+				l.Typed = fmt.Sprintf("%.5f, %.5f", p.Lat(), p.Lon())
+			}
+			lines = append(lines, l)
+		}
+		return nil
+	})
+	return lines, err
+}
+
+func (s *Pages) pointsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	lines, err := s.pointLines(r)
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "points", v.Text("atlas.points"), pointsBody{lines, s.AdminPages.IsDamaged(inventory.PapersDir + "/" + pointsPaper)})
+}
+
+func (s *Pages) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	lines, err := s.pointLines(r)
+	if err != nil {
+		return err
+	}
+	points, wrong := make(map[string]orb.Point), false
+	maps.Copy(points, s.points()) // hamlets of earlier years keep theirs
+	for i, l := range lines {
+		points[l.key] = orb.Point{} // cleared
+		if p, ok := geo.ParsePoint(l.Typed); ok {
+			points[l.key] = p
+		} else if l.Typed != "" {
+			lines[i].Wrong, wrong = true, true
+		}
+	}
+	if wrong {
+		return s.Show(w, v, http.StatusUnprocessableEntity, "points", v.Text("atlas.points"), pointsBody{Hamlets: lines})
+	}
+	if err := s.keepPoints(points); err != nil {
+		return err
+	}
+	http.Redirect(w, r, dashboard.MapAt, http.StatusSeeOther)
+	return nil
+}
+
+// keepingPoints lets one form write at a time, as the drawer asks.
+var keepingPoints sync.Mutex
+
+func (s *Pages) keepPoints(points map[string]orb.Point) error {
+	file, err := json.Marshal(points)
+	if err != nil {
+		return err
+	}
+	keepingPoints.Lock()
+	defer keepingPoints.Unlock()
+	return s.Papers.Put(pointsPaper, bytes.NewReader(file), localui.MaxPaper)
+}

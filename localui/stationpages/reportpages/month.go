@@ -1,0 +1,204 @@
+package reportpages
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// monthBody is the report of a month, a quarter or a year so far, with the balance.
+type monthBody struct {
+	reports.View
+	Periods  []periodGroup
+	Form     string // "": the one for such months
+	Forms    []string
+	XLSX     string
+	PDF      string         // "": an area has no paper
+	Letter   string         // "": who looks writes nothing
+	Figures  *localui.Link  // to what the office says for it
+	Opening  []localui.Link // to the opening date and the totals before it
+	Targets  string         // of a year
+	Area     string
+	Areas    []localui.OptionView
+	Closed   bool
+	Unsigned bool   // a part of the commune in signed months, counted from the current book
+	Amended  bool   // Unsigned, and the book was corrected after signing
+	Close    string // label of the button that signs the report; "" none
+	Signed   *signedView
+	Code     string // the number that was opened
+	What     string
+	People   *pagekit.ListView
+	Download *pagekit.DownloadButton
+}
+
+func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	o, err := s.ReportOptions(r.URL.Query())
+	if err != nil {
+		return s.noForm(w, v, v.Text("months.kind"), err)
+	}
+	m := report.Months{From: o.From, To: o.To}
+	b := monthBody{View: reports.View{Health: pagekit.MayWrite(v.User), Ky: m.String(), Period: reports.MonthsName(v.Words, m)}, Code: r.URL.Query().Get("so"), Area: scopeName(o.Scope)}
+	b.Form, b.Forms = otherForm(o), report.Forms()
+	b.Periods = periodsOffered(v.Words, m, s.ThisMonth())
+	b.Prev, b.Next = pagekit.ReportURL(m.Step(-1), b.Area), pagekit.ReportURL(m.Step(1), b.Area)
+	err = s.View(r.Context(), func(book *register.View) error {
+		rep, err := report.Read(book, o)
+		if err != nil {
+			return err
+		}
+		base := url.Values{"ky": {b.Ky}}
+		if b.Area != "" {
+			base.Set("diaban", b.Area)
+		}
+		if b.Form != "" {
+			base.Set("mau", o.Layout)
+		}
+		b.CSV, b.XLSX = "/thang.csv?"+base.Encode(), "/thang.xlsx?"+base.Encode()
+		if o.Scope.Area == 0 && o.Layout != report.Overview {
+			b.PDF = "/thang.pdf?" + base.Encode()
+			if pagekit.MayWrite(v.User) && o.Scope.Whole() && b.Form == "" {
+				b.Letter = pagekit.LetterPath + "?" + base.Encode()
+			}
+		}
+		b.Fill(v.Words, rep, "/thang?"+base.Encode())
+		before, err := report.YearBefore(book, rep)
+		if err != nil {
+			return err
+		}
+		b.Beside(before)
+		if m == report.YearOf(m.From) && pagekit.MayWrite(v.User) && s.writesFigures() {
+			b.Targets = targetsHref(m, "")
+		}
+		if b.Figures, err = s.figuresLink(v, book, m); err != nil {
+			return err
+		}
+		if !rep.Opened.IsZero() && pagekit.MayWrite(v.User) {
+			b.Opening = []localui.Link{{Href: pagekit.OpeningPath, Label: v.Text("opening.title")}, {Href: pagekit.TotalsPath, Label: v.Text("totals.link")}}
+		}
+		b.Closed = book.PeriodClosed(o.To)
+		if !o.Scope.Whole() {
+			b.Unsigned, b.Amended = report.SinceSigned(book, m)
+		}
+		if b.Signed, err = s.signedView(r.Context(), book, v, rep, &b.View); err != nil {
+			return err
+		}
+		if key := paperFaults[r.URL.Query().Get("loi")]; key != "" && b.Signed != nil {
+			b.Signed.Wrong = v.Text(key)
+		}
+		if pagekit.MayWrite(v.User) && o.Scope.Whole() && b.Form == "" {
+			b.Close = s.closeLabel(v.Words, book, m, b.Signed)
+		}
+		b.Areas = scopesOffered(v.Words, book, o)
+		if o.Scope.Hamlet != "" && !slices.ContainsFunc(b.Areas, func(a localui.OptionView) bool { return a.On }) {
+			return localui.ErrNotFound
+		}
+		if b.Code == "" {
+			return nil
+		}
+		if ofHealth(rep, b.Code) { // and it goes into no file
+			if !pagekit.MayWrite(v.User) {
+				return localui.ErrForbidden
+			}
+			if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, 0); err != nil {
+				return err
+			}
+			return b.open(book, v.Words, rep, o, s.Today(), r.URL.Query())
+		}
+		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+			return err
+		}
+		b.Download = s.DownloadButton(v.Words, "thang", url.Values{"ky": {b.Ky}, "diaban": {b.Area}, "mau": {base.Get("mau")}, "so": {b.Code}})
+		return b.open(book, v.Words, rep, o, s.Today(), r.URL.Query())
+	})
+	if err != nil {
+		return s.noForm(w, v, b.Period, err)
+	}
+	return s.Show(w, v, http.StatusOK, "month", b.Period, b)
+}
+
+// ofHealth reports whether who stands behind a number tells of somebody's health.
+func ofHealth(rep *report.Report, code string) bool {
+	code = strings.TrimPrefix(code, report.UnclassifiedPrefix)
+	return slices.ContainsFunc(rep.Rows, func(row report.Row) bool { return row.Code == code && reports.OfHealth(row) })
+}
+
+// open lists who stands behind a number.
+func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Report, o report.Options, today population.Date, q url.Values) error {
+	ids, err := report.People(book, o, b.Code)
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	for _, row := range rep.Rows {
+		if row.Code == b.Code {
+			b.What = reports.RowName(w, row)
+		} else if report.UnclassifiedPrefix+row.Code == b.Code {
+			b.What = w.Text("report.unclassified_of", "row", reports.RowName(w, row), "what", row.Lacking(w.Lang))
+		}
+	}
+	for _, l := range rep.Balance {
+		if "balance."+l.Term == b.Code {
+			b.What = l.Vi
+			if w.Lang == "en" {
+				b.What = l.En
+			}
+		}
+	}
+	of := url.Values{"ky": {b.Ky}, "so": {b.Code}}
+	if b.Area != "" {
+		of.Set("diaban", b.Area)
+	}
+	if b.Form != "" {
+		of.Set("mau", o.Layout)
+	}
+	people := pagekit.PersonList(w, book, today, ids)
+	if ofHealth(rep, b.Code) {
+		people.MaskNames()
+	}
+	b.People = people.View(w, "/thang", of, q, "#nguoi")
+	return nil
+}
+
+// monthCSV downloads the report for a spreadsheet.
+func (s *Pages) monthCSV(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.reportFile(w, r, v, "csv", func(rep *report.Report, out http.ResponseWriter) error {
+		out.Header().Set("Content-Type", "text/csv; charset=utf-8")
+		return rep.WriteCSV(out)
+	})
+}
+
+// writeMonth writes who stands behind a number of the month.
+func (s *Pages) writeMonth(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+	o, err := s.ReportOptions(r.PostForm)
+	if err != nil {
+		return "", err
+	}
+	code := r.PostForm.Get("so")
+	err = s.View(r.Context(), func(book *register.View) error {
+		rep, err := report.Compute(book, o)
+		if err != nil {
+			return err
+		}
+		if ofHealth(rep, code) {
+			return localui.ErrForbidden
+		}
+		ids, err := report.People(book, o, code)
+		if err != nil {
+			return localui.ErrNotFound
+		}
+		list := s.NewPersonWriter(book, v, out)
+		for _, id := range ids {
+			list.Add(book.Person(id))
+		}
+		return list.Err
+	})
+	return "danh-sach-" + report.Months{From: o.From, To: o.To}.String() + "-" + strings.ReplaceAll(code, ".", "-"), err
+}

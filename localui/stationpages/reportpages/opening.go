@@ -1,0 +1,128 @@
+package reportpages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+type openingBody struct {
+	Date, Period string // "" while the book is empty
+	Typed, Error string
+	Locked       string // the last closed month; "" if the date can change
+	Wait         string // what a correction waits for
+	Moving       bool
+	Moved        string // the result of the correction just made
+	Totals       bool   // the year has months before the opening
+}
+
+func (s *Pages) openingPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	var b openingBody
+	if n, err := strconv.Atoi(r.URL.Query().Get("da-sua")); err == nil {
+		b.Moved = v.Text("opening.moved", "n", v.Num(n))
+	}
+	return s.openingShow(w, r, v, http.StatusOK, b)
+}
+
+func (s *Pages) openingShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b openingBody) error {
+	err := s.View(r.Context(), func(book *register.View) error {
+		o := book.Opening()
+		if o.Period == 0 {
+			return nil
+		}
+		b.Date, b.Period, b.Moving = o.Date.Vi(), v.Period(o.Period), o.Moving
+		if b.Error == "" {
+			b.Typed = b.Date
+		}
+		if last := book.LastClosed(); last != 0 {
+			b.Locked = v.Period(last)
+		}
+		_, b.Totals = report.Unrecorded(o, report.YearOf(o.Period))
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if !s.CanRecord(population.KindBookOpened) {
+		b.Wait = s.LevelNote(v.Words)
+	}
+	return s.Show(w, v, status, "opening", v.Text("opening.title"), b)
+}
+
+// openingYears bounds how far back an opening date may be: the A0 book is renewed every five years.
+const openingYears = 5
+
+func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if err := s.RequireLevel(population.KindBookOpened); err != nil {
+		return err
+	}
+	b := openingBody{Typed: localui.CleanLine(r.PostForm.Get("ngay"))}
+	var moved int
+	date, err := population.ParseViDateNear(b.Typed, s.Today())
+	if err != nil || int(date.Year)+openingYears < int(s.Today().Year) {
+		err = registrar.ErrOpeningDate
+	} else { // closing the tab must not leave the book half moved
+		moved, err = s.Registrar.CorrectOpening(context.WithoutCancel(r.Context()), v.User.Number, date)
+	}
+	switch {
+	case err == nil:
+		http.Redirect(w, r, pagekit.OpeningPath+"?da-sua="+strconv.Itoa(moved), http.StatusSeeOther)
+		return nil
+	case errors.Is(err, registrar.ErrOpeningDate):
+		b.Error = v.Text("opening.bad_date")
+	case errors.Is(err, registrar.ErrOpeningClosed), errors.Is(err, registrar.ErrOpeningEmpty):
+		b.Error = v.Text("opening.unchanged")
+	default:
+		return err
+	}
+	return s.openingShow(w, r, v, http.StatusUnprocessableEntity, b)
+}
+
+// OpeningTodos are the home page's reminders: an interrupted correction, and, until the year's
+// report is signed, totals of the months before the opening.
+func (s *Pages) OpeningTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
+	o := book.Opening()
+	if o.Moving {
+		return []pagekit.Todo{{Text: v.Text("opening.moving"), Href: pagekit.OpeningPath, Warn: true}}, nil
+	}
+	year := report.YearOf(o.Period)
+	if o.Period == 0 || s.ThisMonth() > year.To+3 || report.SignedReport(book, year.Form(), year) != nil {
+		return nil, nil
+	}
+	return s.totalsLacking(v, book, year)
+}
+
+// totalsLacking says that a report of the months would lack events from before the opening.
+func (s *Pages) totalsLacking(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
+	o := book.Opening()
+	if _, lacks := report.Unrecorded(o, m); !lacks || m.From.Year() != o.Period.Year() {
+		return nil, nil
+	}
+	l, err := report.LayoutOf(book, m)
+	if errors.Is(err, report.ErrLayout) || err == nil && report.CarriesAll(book, l, m) {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("totals.todo", "date", o.Date.Vi(), "period", reports.MonthsName(v.Words, m)), Href: pagekit.TotalsPath}}, err
+}
+
+// openingBar is why the months cannot be signed for lack of a book, if they cannot.
+func openingBar(w localui.Words, o register.Opening, m report.Months) []pagekit.Todo {
+	switch {
+	case o.Period == 0:
+		return []pagekit.Todo{{Text: w.Text("opening.empty"), Href: localui.ImportAt}}
+	case o.Moving:
+		return []pagekit.Todo{{Text: w.Text("opening.moving"), Href: pagekit.OpeningPath}}
+	case m.To < o.Period:
+		return []pagekit.Todo{{Text: w.Text("opening.no_data", "period", reports.MonthsName(w, m), "date", o.Date.Vi()), Href: pagekit.OpeningPath}}
+	}
+	return nil
+}

@@ -1,0 +1,137 @@
+package reportpages
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// periodGroup is a group of options in the list of periods.
+type periodGroup struct {
+	Label   string
+	Options []localui.OptionView
+}
+
+// periodsOffered lists recent months, quarters and years, newest first, and the year up to the
+// end of m. It always includes m, and the month, quarter and year that m ends in.
+func periodsOffered(w localui.Words, m report.Months, now population.Period) (groups []periodGroup) {
+	add := func(key string, list []report.Months) {
+		slices.SortFunc(list, func(a, b report.Months) int { return cmp.Or(cmp.Compare(b.To, a.To), cmp.Compare(b.From, a.From)) })
+		g := periodGroup{Label: w.Text(key)}
+		for _, p := range slices.Compact(list) {
+			g.Options = append(g.Options, localui.OptionView{Value: p.String(), Label: reports.MonthsName(w, p), On: p == m})
+		}
+		if len(list) > 0 {
+			groups = append(groups, g)
+		}
+	}
+	recent := func(of func(population.Period) report.Months, n int) []report.Months {
+		list := []report.Months{of(m.To)}
+		if list[0] != m { // fewer of the kinds that are not shown
+			n = max(n/4, 2)
+		}
+		for i := range n {
+			list = append(list, of(now).Step(-i))
+		}
+		return list
+	}
+	add("months.to_month", recent(func(p population.Period) report.Months { return report.Months{From: p, To: p} }, 24))
+	add("months.to_quarter", recent(report.QuarterOf, 8))
+	add("months.to_year", recent(report.YearOf, 5))
+	others := []report.Months{m, {From: report.YearOf(m.To).From, To: m.To}}
+	add("months.to_date", slices.DeleteFunc(others, func(p report.Months) bool { return p.Form() != "" }))
+	return groups
+}
+
+// scopeName is how an address names a scope.
+func scopeName(s report.Scope) string {
+	if s.Hamlet != "" {
+		return pagekit.HamletScope + s.Hamlet
+	}
+	return s.Area.String()
+}
+
+// scopesOffered are the hamlets and then the areas of a book at the end of a report's months.
+func scopesOffered(w localui.Words, book *register.View, o report.Options) []localui.OptionView {
+	on := o.To.Last()
+	out := hamletOptions(book, book.Territory().Find(o.Scope.Hamlet, on), on)
+	for i := range out {
+		out[i].Value = pagekit.HamletScope + out[i].Value
+	}
+	for _, a := range book.Territory().Areas(on) {
+		out = append(out, localui.OptionView{Value: a.ID.String(), Label: pagekit.AreaNameOn(w, book, a.ID, on), On: a.ID == o.Scope.Area})
+	}
+	return out
+}
+
+// otherForm is the form that was asked for in the place of the one for such months; "" none.
+func otherForm(o report.Options) string {
+	if o.Layout == (report.Months{From: o.From, To: o.To}).Form() {
+		return ""
+	}
+	return o.Layout
+}
+
+// noForm answers that there is no form for the time that was asked for, and any other
+// error as it is.
+func (s *Pages) noForm(w http.ResponseWriter, v *localui.Visit, name string, err error) error {
+	if errors.Is(err, report.ErrOptions) {
+		return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("sum.wrong_months")})
+	}
+	if !errors.Is(err, report.ErrLayout) {
+		return err
+	}
+	return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("months.no_form")})
+}
+
+// reportXLSX downloads the lines of a form as a workbook.
+func (s *Pages) reportXLSX(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.reportFile(w, r, v, "xlsx", func(rep *report.Report, out http.ResponseWriter) error {
+		out.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
+		return rep.WriteXLSX(out)
+	})
+}
+
+// reportFile answers a report as a file, and keeps in the access log that it did.
+func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, ending string, write func(*report.Report, http.ResponseWriter) error) error {
+	o, err := s.ReportOptions(r.URL.Query())
+	if err != nil {
+		return err
+	}
+	var rep *report.Report
+	err = s.View(r.Context(), func(book *register.View) error {
+		if rep, err = report.Read(book, o); err == nil {
+			rep.Cover = report.CoverOf(book, rep, s.Place)
+		}
+		return err
+	})
+	if err != nil {
+		return s.noForm(w, v, reports.MonthsName(v.Words, report.Months{From: o.From, To: o.To}), err)
+	}
+	if err := s.LogAccess(r.Context(), v, pagekit.LookExport, o.Scope.Area); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Disposition", `attachment; filename="`+rep.Form+"-"+report.Months{From: rep.From, To: rep.To}.String()+"."+ending+`"`)
+	return write(rep, w)
+}
+
+// hamletOptions lists the hamlets of a day by name, and the chosen one even if it did not exist then.
+func hamletOptions(book *register.View, chosen *territory.Hamlet, on population.Date) (out []localui.OptionView) {
+	list := book.Territory().Hamlets(on)
+	if chosen != nil && !slices.Contains(list, chosen) {
+		list = append(list, chosen)
+	}
+	for _, h := range list {
+		out = append(out, localui.OptionView{Value: h.Name(on), Label: h.Name(on), On: h == chosen})
+	}
+	return out
+}

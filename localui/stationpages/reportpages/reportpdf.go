@@ -1,0 +1,112 @@
+package reportpages
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/printout/dsx"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// PaperOptions are what stands on a report beside its numbers.
+type PaperOptions struct {
+	Place string                           // as Options.Place
+	Mark  func(seq uint64) (string, error) // the journal's head code; nil: none is printed
+	Maker string                           // who made the report; "" room for a name
+}
+
+// WriteReport writes a report of the whole commune as a PDF. One that was signed has its
+// signers and its day; where its months are not closed yet, it says so.
+func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PaperOptions) error {
+	p, err := paperOf(book, rep, o)
+	if err != nil {
+		return err
+	}
+	return p.Write(w)
+}
+
+// paperOf is the paper of a report with what the book and the circular in force say of it.
+func paperOf(book *register.View, rep *report.Report, o PaperOptions) (*dsx.Paper, error) {
+	out := circular.ReportsOf(book, rep.To)
+	p := &dsx.Paper{Report: rep, Office: o.Place, Maker: o.Maker, Head: headName(book), Draft: !book.PeriodClosed(rep.To), To: out.Receivers}
+	p.Title = signerTitle(book, book.Newest())
+	if s := rep.Signed; s != nil {
+		p.Title = signerTitle(book, s.Record)
+		p.Date, p.Issue, p.Maker, p.Head, p.Draft = s.Date, s.Issue, signerOf(s, signerMaker), signerOf(s, signerHead), false
+	}
+	if unit := localui.UnitOf(o.Place); unit != "" {
+		p.Parent, p.Office, p.Town = out.Above(unit), localui.PlaceOf(unit), townOf(unit)
+	}
+	if o.Mark != nil {
+		code, err := o.Mark(uint64(rep.AsOf))
+		if err != nil {
+			return nil, err
+		}
+		p.Foot = "Mã sổ " + code
+	}
+	return p, nil
+}
+
+// signerOf is the name of who signed a report as one of the code list; "" nobody did.
+func signerOf(s *report.Signature, as population.Code) string {
+	for _, by := range s.Signers {
+		if by.As == as {
+			return by.Name
+		}
+	}
+	return ""
+}
+
+// townOf is the name of a unit without its kind: "Ia Grai".
+func townOf(unit string) string {
+	for _, kind := range [...]string{"Xã ", "Phường ", "Đặc khu "} {
+		unit = strings.TrimPrefix(unit, kind)
+	}
+	return unit
+}
+
+// headName is the name of the station's head; "" when there are several.
+func headName(book *register.View) string {
+	heads := slices.DeleteFunc(book.Users(), func(u *population.User) bool { return u.Disabled || u.Role != population.RoleHead })
+	if len(heads) != 1 {
+		return ""
+	}
+	return heads[0].Name
+}
+
+// reportPDF shows a report as it is printed.
+func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	o, err := s.ReportOptions(r.URL.Query())
+	if err != nil || o.Scope.Area != 0 || o.Layout == report.Overview {
+		return localui.ErrNotFound
+	}
+	m := report.Months{From: o.From, To: o.To}
+	var out bytes.Buffer
+	err = s.View(r.Context(), func(book *register.View) error {
+		rep, err := report.Read(book, o)
+		if err != nil {
+			return err
+		}
+		if !o.Scope.Whole() {
+			rep.Cover = report.CoverOf(book, rep, s.Place)
+		}
+		return WriteReport(&out, book, rep, PaperOptions{Place: s.Place, Mark: s.HeadCode, Maker: v.User.Name})
+	})
+	if err != nil {
+		return s.noForm(w, v, reports.MonthsName(v.Words, m), err)
+	}
+	if err := s.LogAccess(r.Context(), v, pagekit.LookExport, 0); err != nil {
+		return err
+	}
+	localui.ServePDF(w, "bao-cao-"+m.String()+".pdf", out.Bytes())
+	return nil
+}

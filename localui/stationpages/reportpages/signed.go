@@ -1,0 +1,97 @@
+package reportpages
+
+import (
+	"context"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/reports"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// signedView says of a signed report who signed it, and what became of its months since.
+type signedView struct {
+	Issue    int
+	Date     string
+	By       string
+	Entry    uint64
+	Changes  []pagekit.EntryLine
+	Hidden   int // changes about somebody's health, which stand in mục II
+	Papers   []paperLine
+	Upload   string // key of the form that gives the signed paper back; "" none
+	Outdated bool   // a new issue would have other numbers
+	Recount  string // the population at the end as counted today, if it differs
+	Wrong    string // why it was not kept
+}
+
+// maxChanges bounds the changes that a page tells.
+const maxChanges = 100
+
+// signedView is nil for a report that was counted now. Beside the numbers of a signed one
+// stand those of today where they are others.
+func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.Visit, rep *report.Report, b *reports.View) (*signedView, error) {
+	if rep.Signed == nil {
+		return nil, nil
+	}
+	now, err := report.Compute(book, report.Options{From: rep.From, To: rep.To, Layout: rep.Form})
+	if err != nil {
+		return nil, err
+	}
+	b.Today(report.Differences(rep, now))
+	out := &signedView{Issue: rep.Signed.Issue, Date: rep.Signed.Date.Vi(), Entry: rep.Signed.Record, Outdated: report.Outdated(rep, now)}
+	if was, is := rep.Line("end").Total, now.Line("end").Total; was != is {
+		out.Recount = v.Text("signed.recount", "was", v.Num(was), "now", v.Num(is))
+		if rep.Signed.Legacy {
+			out.Recount += " " + v.Text("signed.legacy")
+		}
+	}
+	var names []string
+	for _, by := range rep.Signed.Signers {
+		names = append(names, by.Name)
+	}
+	out.By = strings.Join(names, ", ")
+	out.Papers = s.papers(v.Words, book, rep.Signed, rep.To)
+	if s.Papers != nil && pagekit.MayWrite(v.User) {
+		if out.Upload, err = s.NewFormKey(v); err != nil {
+			return nil, err
+		}
+	}
+	seqs, err := report.Changes(book, report.SignedReport(book, rep.Form, report.Months{From: rep.From, To: rep.To}))
+	if err != nil {
+		return nil, err
+	}
+	for _, seq := range seqs[max(0, len(seqs)-maxChanges):] {
+		if population.ClassOf(book.Written(seq)) > 0 {
+			out.Hidden++
+			continue
+		}
+		p, err := book.Past(seq)
+		if err != nil {
+			return nil, err
+		}
+		out.Changes = append(out.Changes, pagekit.DescribePast(v.Words, book, p, 0))
+	}
+	if len(out.Changes) == 0 {
+		return out, nil
+	}
+	return out, s.LogAccess(ctx, v, pagekit.LookList, 0)
+}
+
+// closeLabel names what can be done with a report now; "" nothing.
+func (s *Pages) closeLabel(w localui.Words, book *register.View, m report.Months, signed *signedView) string {
+	issue := s.issueOf(book, m)
+	switch {
+	case m.Form() == "" || m.To >= s.ThisMonth() || m.To < book.Opening().Period:
+		return ""
+	case pagekit.ClosesMonth(book, m):
+		return w.Text("close.title")
+	case issue == 1:
+		return w.Text("close.sign")
+	case issue > 1 && signed != nil && (signed.Outdated || len(signed.Changes)+signed.Hidden > 0):
+		return w.Text("close.again")
+	}
+	return ""
+}

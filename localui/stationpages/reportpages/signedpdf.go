@@ -1,0 +1,233 @@
+package reportpages
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/store/inventory"
+	"tramxa/localui"
+	"tramxa/localui/printout/pdf"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// The office signs the PDF of a report with its own software and gives it back here. It is
+// kept when its pages are those of the signed report, even if its signature does not verify.
+
+const (
+	paperAt       = localui.PaperAt
+	paperOfReport = 1 // of codelist.Document
+
+	maxPaper   = localui.MaxPaper
+	maxInEntry = 60_000 // a larger one lies in Options.Papers
+)
+
+func (s *Pages) paperRoutes() {
+	if s.Papers == nil {
+		return
+	}
+	s.Handle("POST "+paperAt, pagekit.RolesWrite, s.paperPost)
+	s.Handle("GET "+paperAt+"/{so}", pagekit.RolesWholeBook, s.paperGet)
+}
+
+// paperLine is a signed paper that was kept.
+type paperLine struct {
+	Name, Date, Href string
+	Labels           []signatureLabel
+}
+
+// papers lists what was kept with a signed report, the newest last.
+func (s *Pages) papers(w localui.Words, book *register.View, signed *report.Signature, to population.Period) (out []paperLine) {
+	for _, d := range book.Month(to).Documents {
+		if d.Of != signed.Record {
+			continue
+		}
+		line := paperLine{Name: d.Name, Date: d.Date.Vi(), Href: paperAt + "/" + strconv.FormatUint(d.Seq, 10)}
+		entry, _ := book.Entry(d.Seq)
+		kept, _ := entry.(population.DocumentKept)
+		if file, err := s.readPaper(kept); err != nil {
+			line.Labels = []signatureLabel{{"bad", w.Text("signers.unreadable")}}
+		} else {
+			line.Labels = signatureLabels(w, s.SignerRoots(), file, signed.Date, d.Date)
+		}
+		out = append(out, line)
+	}
+	return out
+}
+
+func (s *Pages) paperPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	m, err := report.ParseMonths(r.URL.Query().Get("ky"))
+	key, badKey := registrar.ParseKey(r.URL.Query().Get("key"))
+	if err != nil || badKey != nil || m.Form() == "" {
+		return localui.ErrBadInput
+	}
+	name, file, err := paperIn(r)
+	if err != nil {
+		return err
+	}
+	digest := sha256.Sum256(file)
+	e := population.DocumentKept{Period: m.To, What: paperOfReport, Name: name, Digest: digest[:], Date: s.Today()}
+	var fault string
+	var kept bool
+	err = s.View(r.Context(), func(book *register.View) error {
+		k := report.SignedReport(book, m.Form(), m)
+		if k == nil {
+			return localui.ErrNotFound
+		}
+		e.Of = k.Seq
+		kept = slices.ContainsFunc(book.Month(m.To).Documents, func(d population.KeptDocument) bool { return d.Of == k.Seq && bytes.Equal(d.Digest, digest[:]) })
+		fault, err = s.paperFault(book, k, file)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if fault == "" {
+		if e.Data = file; len(file) > maxInEntry {
+			e.Data = nil // stored again even if kept, which replaces a damaged copy
+			if err := s.Papers.Put(hex.EncodeToString(digest[:]), bytes.NewReader(file), maxPaper); err != nil {
+				return err
+			}
+		}
+	}
+	if fault == "" && !kept {
+		if fault, err = s.keep(r, v, key, e); err != nil {
+			return err
+		}
+	}
+	to := pagekit.ReportURL(m, "")
+	if fault != "" {
+		to += "&" + url.Values{"loi": {fault}}.Encode()
+	}
+	http.Redirect(w, r, to+"#ban-ky", http.StatusSeeOther)
+	return nil
+}
+
+// paperFaults are why a paper is not kept, as the address of the page has it.
+var paperFaults = map[string]string{"khong-ky": "paper.unsigned", "khac": "paper.other", "tep": "paper.none"}
+
+// paperFault is why a file is not the signed paper of a report; "" it is.
+func (s *Pages) paperFault(book *register.View, k *population.KeptReport, file []byte) (string, error) {
+	if !bytes.HasPrefix(file, []byte("%PDF-")) {
+		return "tep", nil
+	}
+	rep, err := report.AsSigned(book, k)
+	if err != nil {
+		return "", err
+	}
+	var ours bytes.Buffer
+	if err := WriteReport(&ours, book, rep, PaperOptions{Place: s.Place, Mark: s.HeadCode}); err != nil {
+		return "", err
+	}
+	switch {
+	case !pdf.Holds(file, ours.Bytes()):
+		return "khac", nil
+	case !bytes.Contains(file, []byte("/ByteRange")): // every signature of a PDF has one
+		return "khong-ky", nil
+	}
+	return "", nil
+}
+
+// keep writes the entry; what the rules have against it comes back as "khac".
+func (s *Pages) keep(r *http.Request, v *localui.Visit, key registrar.Key, e population.DocumentKept) (fault string, err error) {
+	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: []population.Entry{population.Tidy(e)}})
+	switch {
+	case errors.Is(err, registrar.ErrForbidden):
+		return "", localui.ErrForbidden
+	case err == nil && a.Status != registrar.StatusRecorded:
+		return "khac", nil
+	}
+	return "", err
+}
+
+// paperIn reads the file of the form with its name; nothing when there is none.
+func paperIn(r *http.Request) (name string, file []byte, err error) {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return "", nil, nil // a login was between the form and its answer
+	}
+	for {
+		part, err := parts.NextPart()
+		if errors.Is(err, io.EOF) {
+			return "", nil, nil
+		}
+		if err != nil {
+			return "", nil, localui.ErrTooLarge
+		}
+		if part.FormName() != "tep" {
+			continue
+		}
+		file, err = io.ReadAll(io.LimitReader(part, maxPaper+1))
+		if err != nil || len(file) > maxPaper {
+			return "", nil, localui.ErrTooLarge
+		}
+		name = localui.CleanLine(path.Base(strings.ReplaceAll(part.FileName(), `\`, "/")))
+		return name, file, nil
+	}
+}
+
+// readPaper returns the file that e records, and verifies its digest.
+func (s *Pages) readPaper(e population.DocumentKept) ([]byte, error) {
+	file := e.Data
+	if len(file) == 0 && s.Papers != nil {
+		in, err := s.Papers.Get(hex.EncodeToString(e.Digest))
+		if err != nil {
+			return nil, err
+		}
+		defer func() { _ = in.Close() }()
+		if file, err = io.ReadAll(in); err != nil {
+			return nil, err
+		}
+	}
+	if sum := sha256.Sum256(file); !bytes.Equal(sum[:], e.Digest) {
+		return nil, cryptfile.ErrDamaged
+	}
+	return file, nil
+}
+
+// paperGet shows a paper that was kept.
+func (s *Pages) paperGet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64)
+	if err != nil {
+		return localui.ErrNotFound
+	}
+	var e population.DocumentKept
+	err = s.View(r.Context(), func(book *register.View) error {
+		found, live := book.Entry(seq)
+		if e, _ = found.(population.DocumentKept); !live || len(e.Digest) == 0 {
+			return localui.ErrNotFound
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	file, err := s.readPaper(e)
+	if err != nil && s.AdminPages.IsDamaged(inventory.PapersDir+"/"+hex.EncodeToString(e.Digest)) && pagekit.MayWrite(v.User) {
+		return s.AdminPages.ShowDamagedPDF(w, r, v)
+	}
+	if errors.Is(err, cryptfile.ErrNone) {
+		return localui.ErrNotFound
+	}
+	if err != nil {
+		return err
+	}
+	if err := s.LogAccess(r.Context(), v, pagekit.LookExport, 0); err != nil {
+		return err
+	}
+	localui.ServePDF(w, "bao-cao-da-ky-"+e.Period.String()+".pdf", file)
+	return nil
+}

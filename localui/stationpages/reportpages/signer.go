@@ -1,0 +1,59 @@
+package reportpages
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/printout/dsx"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const maxSignerTitle = 60 // characters
+
+// signerTitle returns the title of who signs reports, as it was after the record seq.
+func signerTitle(book *register.View, seq uint64) string {
+	return cmp.Or(book.Settings(seq)[pagekit.SignerSetting], dsx.DefaultTitle)
+}
+
+type signerBody struct {
+	Title, Error, Wait string
+	Saved              bool
+}
+
+func (s *Pages) signerPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b := signerBody{Saved: r.URL.Query().Has("da-luu")}
+	err := s.View(r.Context(), func(book *register.View) error {
+		b.Title = signerTitle(book, book.Newest())
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if !s.CanRecord(population.KindSettingChanged) {
+		b.Wait = s.LevelNote(v.Words)
+	}
+	return s.Show(w, v, http.StatusOK, "signer", v.Text("signer.title"), b)
+}
+
+func (s *Pages) signerPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if err := s.RequireLevel(population.KindSettingChanged); err != nil {
+		return err
+	}
+	title := localui.CleanLine(r.PostForm.Get("chuc-danh"))
+	unprintable := func(r rune) bool { return !unicode.IsPrint(r) || utf8.RuneLen(r) > 3 }
+	if utf8.RuneCountInString(title) > maxSignerTitle || strings.ContainsFunc(title, unprintable) || title != "" && !strings.ContainsFunc(title, unicode.IsLetter) {
+		b := signerBody{Title: title, Error: v.Text("signer.wrong", "n", maxSignerTitle)}
+		return s.Show(w, v, http.StatusUnprocessableEntity, "signer", v.Text("signer.title"), b)
+	}
+	if err := s.SetSetting(r.Context(), v.User.Number, pagekit.SignerSetting, title); err != nil {
+		return err
+	}
+	http.Redirect(w, r, pagekit.SignerPath+"?da-luu=1", http.StatusSeeOther)
+	return nil
+}

@@ -1,0 +1,199 @@
+package reportpages
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+type targetsBody struct {
+	Year, Key  string
+	Prev, Next string
+	Hamlet     string
+	Places     []localui.OptionView
+	Rows       []targetRow
+	Done       bool
+	Gone       bool // the hamlet has no area at the end of the year, so it takes no targets
+	Wrong      bool // something typed is no number
+}
+
+type targetRow struct {
+	No                int
+	Code, Label, Unit string
+	Target            string // as typed, or as set
+	Reached, Percent  int
+	Incomplete        bool // Reached lacks the months before the book opened
+	Fault             bool
+}
+
+// targetsAsked reads year and hamlet from an address or form.
+func (s *Pages) targetsAsked(q url.Values) (year report.Months, hamlet string, err error) {
+	if !s.writesFigures() {
+		return year, "", localui.ErrNotFound
+	}
+	year = report.YearOf(s.ThisMonth())
+	if at := q.Get("nam"); at != "" {
+		m, err := report.ParseMonths(at)
+		if err != nil || m != report.YearOf(m.From) {
+			return year, "", localui.ErrNotFound
+		}
+		year = m
+	}
+	return year, q.Get("thon"), nil
+}
+
+func targetsHref(year report.Months, hamlet string) string {
+	q := url.Values{"nam": {year.String()}}
+	if hamlet != "" {
+		q.Set("thon", hamlet)
+	}
+	return pagekit.TargetsPath + "?" + q.Encode()
+}
+
+func (s *Pages) targetsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	year, hamlet, err := s.targetsAsked(r.URL.Query())
+	if err != nil {
+		return err
+	}
+	return s.targetsShow(w, r, v, year, hamlet, nil)
+}
+
+// targetsShow writes the page; typed is a form with something that is no number.
+func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, year report.Months, hamlet string, typed url.Values) error {
+	b := targetsBody{Year: year.String(), Hamlet: hamlet, Prev: targetsHref(year.Step(-1), hamlet), Next: targetsHref(year.Step(1), hamlet),
+		Done: r.URL.Query().Has("xong"), Wrong: typed != nil}
+	var err error
+	if b.Key, err = s.NewFormKey(v); err != nil {
+		return err
+	}
+	err = s.View(r.Context(), func(book *register.View) error {
+		rep, err := report.Compute(book, report.Options{From: year.From, To: year.To, Layout: report.Targets, Scope: report.Scope{Hamlet: hamlet}})
+		if err != nil {
+			return err
+		}
+		h, set, err := targetsSet(book, year, hamlet)
+		if err != nil {
+			return err
+		}
+		for _, row := range rep.Rows {
+			line := targetRow{No: len(b.Rows) + 1, Code: row.Code, Label: row.Vi, Unit: row.UnitVi, Reached: row.Value, Incomplete: row.Incomplete || row.Blank}
+			if v.Lang == "en" {
+				line.Label, line.Unit = row.En, row.UnitEn
+			}
+			if n, ok := set[row.Code]; ok {
+				line.Target = strconv.FormatUint(n, 10)
+				if n > 0 {
+					line.Percent = int(uint64(row.Value) * 100 / n)
+				}
+			}
+			if typed != nil {
+				line.Target = typed.Get("ct." + row.Code)
+				_, bad := targetTyped(line.Target)
+				line.Fault = bad
+			}
+			b.Rows = append(b.Rows, line)
+		}
+		b.Gone = h != nil && len(book.Territory().AreasIn(h, year.To.Last())) == 0
+		b.Places = append([]localui.OptionView{{Label: v.Text("month.commune"), On: h == nil}}, hamletOptions(book, h, year.To.Last())...)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	status := http.StatusOK
+	if b.Wrong {
+		status = http.StatusUnprocessableEntity
+	}
+	return s.Show(w, v, status, "targets", v.Text("targets.title"), b)
+}
+
+// targetsSet returns the hamlet with a name, nil for the commune, and its targets by code.
+func targetsSet(book *register.View, year report.Months, hamlet string) (*territory.Hamlet, map[string]uint64, error) {
+	var h *territory.Hamlet
+	if hamlet != "" {
+		if h = book.Territory().Find(hamlet, year.To.Last()); h == nil {
+			return nil, nil, localui.ErrNotFound
+		}
+	}
+	set, month := make(map[string]uint64), report.FiguresOf(book, year.To)
+	for _, f := range month.Given {
+		if n, ok := report.Target(book, month, f.What, h, year.To.Last()); ok {
+			set[strconv.Itoa(int(f.What))] = n
+		}
+	}
+	return h, set, nil
+}
+
+// targetTyped reads a number of persons; nothing typed is none.
+func targetTyped(s string) (n uint64, bad bool) {
+	s = strings.TrimSpace(s)
+	if s == "" {
+		return 0, false
+	}
+	n, err := strconv.ParseUint(forms.PlainDigits(s), 10, 24)
+	return n, err != nil
+}
+
+// targetsPost writes the targets that changed.
+func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	year, hamlet, err := s.targetsAsked(r.PostForm)
+	if err != nil {
+		return err
+	}
+	e := population.FiguresGiven{Period: year.To, Hamlet: hamlet, Target: true}
+	wrong := false
+	err = s.View(r.Context(), func(book *register.View) error {
+		h, set, err := targetsSet(book, year, hamlet)
+		if err != nil {
+			return err
+		}
+		if h != nil {
+			e.Hamlet = h.Name(year.To.Last())
+			if len(book.Territory().AreasIn(h, year.To.Last())) == 0 {
+				wrong = true // the page says why
+			}
+		}
+		for name := range r.PostForm {
+			code, ok := strings.CutPrefix(name, "ct.")
+			what, err := strconv.ParseUint(code, 10, 8)
+			if !ok || err != nil {
+				continue
+			}
+			n, bad := targetTyped(r.PostForm.Get(name))
+			wrong = wrong || bad
+			if old, was := set[code]; n != old || !was && r.PostForm.Get(name) != "" {
+				e.Figures = append(e.Figures, population.Figure{What: population.Code(what), Value: n})
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if wrong {
+		return s.targetsShow(w, r, v, year, hamlet, r.PostForm)
+	}
+	slices.SortFunc(e.Figures, func(a, b population.Figure) int { return int(a.What) - int(b.What) })
+	if len(e.Figures) > 0 {
+		a, err := s.Record(r, v, e)
+		if err != nil {
+			return err
+		}
+		if a.Status != registrar.StatusRecorded {
+			return localui.ErrBadInput
+		}
+	}
+	http.Redirect(w, r, targetsHref(year, hamlet)+"&xong=1", http.StatusSeeOther)
+	return nil
+}

@@ -1,0 +1,44 @@
+package reportpages_test
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+// TestTargetsOfTheYear: what is to be reached stands beside what the book has, for the
+// commune and for a hamlet.
+func TestTargetsOfTheYear(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.AddFamily()
+	w.MustRecord(2, population.ContraceptionStarted{Person: ids[2], Method: 1, How: 1, Date: pagetest.Day(2027, 2, 3)})
+	b := w.Login("nam")
+	b.Get("/thang?ky=2027").Is(http.StatusOK).Has(`href="/chi-tieu?nam=2027"`)
+	page := b.Get("/chi-tieu?nam=2027&thon=" + url.QueryEscape("Thôn 1")).Is(http.StatusOK).Has("Đặt vòng mới")
+	form := page.Hidden()
+	form.Set("ct.102", "bốn")
+	form.Set("ct.111", "1.200")
+	b.Post("/chi-tieu", form).Is(http.StatusUnprocessableEntity).Has("Chưa lưu gì", `value="bốn"`, `value="1.200"`)
+	form.Set("ct.102", "12.5") // not 125
+	b.Post("/chi-tieu", form).Is(http.StatusUnprocessableEntity).Has("Chưa lưu gì", `value="12.5"`)
+	form.Set("ct.102", "4")
+	b.Post("/chi-tieu", form).Is(http.StatusOK).Has("Đã lưu chỉ tiêu", `value="4"`, `<td class="num">1</td><td class="num">25</td>`)
+	b.Post("/chi-tieu", form).Is(http.StatusOK)
+	written := func() (n int) {
+		w.View(func(v *register.View) { n = len(v.Month(population.MonthPeriod(2027, 12)).Figures) })
+		return n
+	}
+	if n := written(); n != 2 {
+		t.Errorf("%d targets are set", n)
+	}
+	if page := b.Get("/chi-tieu?nam=2027"); strings.Contains(page.Body, `value="4"`) {
+		t.Error("the target of a hamlet is that of the commune")
+	}
+	b.Get("/thang?ky=2027").Is(http.StatusOK) // targets are no figures of the report
+	w.Login("kiem").Get("/chi-tieu").Is(http.StatusForbidden)
+}

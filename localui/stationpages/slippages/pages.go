@@ -1,0 +1,35 @@
+// Package slippages serves the pages on which the officer types, prints and approves the
+// collaborators' monthly slips, and manages the phones that send them.
+package slippages
+
+import (
+	"embed"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/checkpages"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
+type Pages struct {
+	*pagekit.Station
+	AdminPages *adminpages.Pages
+	CheckPages *checkpages.Pages
+	Slips      *slip.Slips
+	Phones     *Phones
+
+	slips slipping
+}
+
+// Routes registers the handlers. Call it once, after setting the exported fields.
+func (s *Pages) Routes() {
+	s.slipRoutes()
+	s.phoneRoutes()
+}

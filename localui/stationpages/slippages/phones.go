@@ -1,0 +1,370 @@
+package slippages
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// invitePatience is how long a new invitation waits for the province.
+const invitePatience = 8 * time.Second
+
+// Phones are the collaborators' phones behind the pages.
+type Phones struct {
+	Post *phonesync.Post
+	// Site is the address of the province's site for phones, "" when it has none or has
+	// not said so yet.
+	Site func() string
+	// Fetch exchanges letters with the province now; nil: there is no province.
+	Fetch func(ctx context.Context) error
+	// Altered: the province serves phones another app than was released; nil: nobody looks.
+	Altered func() bool
+	// Unknown: it serves the app of another release, which cannot be compared here.
+	Unknown func() bool
+}
+
+func (s *Pages) phoneRoutes() {
+	if s.Phones == nil || s.Slips == nil {
+		return
+	}
+	s.Handle("GET "+pagekit.PhonesPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return s.phonesShow(w, r, v, phonesBody{})
+	})
+	s.Handle("POST "+pagekit.PhonesPath, pagekit.RolesWrite, s.phoneInvite)
+	s.Handle("POST "+localui.LettersAt, pagekit.RolesWrite, s.phoneLetters)
+	s.Handle("POST "+localui.PictureAt, pagekit.RolesWrite, readPicture)
+	s.Handle("GET "+pagekit.PhonesPath+"/{id}", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		return s.phoneShow(w, r, v, "")
+	})
+	s.Handle("GET "+pagekit.PhonesPath+"/{id}/tep", pagekit.RolesWrite, s.phoneFile)
+	s.Handle("GET "+pagekit.PhonesPath+"/{id}/ma", pagekit.RolesWrite, s.phoneCodesPage)
+	s.Handle("POST "+pagekit.PhonesPath+"/{id}", pagekit.RolesWrite, s.phonePost)
+}
+
+// phonesBody is the page of the collaborators' phones.
+type phonesBody struct {
+	People  []phonePerson
+	Closed  []phoneLine
+	Late    []phoneLate
+	Odd     []string
+	Alone   int // areas without a collaborator
+	Health  bool
+	Fetches bool
+	Unknown bool // the served app cannot be compared
+	Site    string
+	Wrong   string
+	Said    []string // what letters brought that were handed in just now
+	Codes   string   // QR codes read so far, a line each
+	Missing string   // which are still to be read
+}
+
+// phonePerson is a collaborator with her phones.
+type phonePerson struct {
+	Number uint32
+	Name   string
+	Areas  string
+	Phones []phoneLine
+}
+
+type phoneLine struct {
+	Href, Name string
+	Who        string
+	State      slipState
+	Heard      string
+	Waits      string // what did not come from it, or waits for it
+}
+
+// phoneLate is a row that came too late for its slip.
+type phoneLate struct {
+	Post, Ref string
+	Who, Slip string
+	Table     string
+	Cells     []string
+	Why       string
+	Home      string // page of the household, for what is corrected in the book
+	Movable   bool
+}
+
+func phoneHref(one phones.Phone) string {
+	return pagekit.PhonesPath + "/" + hex.EncodeToString(one.Box)
+}
+
+func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b phonesBody) error {
+	b.Unknown = s.Phones.Unknown != nil && s.Phones.Unknown()
+	b.Health, b.Fetches, b.Site = s.HasHealth(), s.Phones.Fetch != nil, s.Phones.Site()
+	if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+		return err
+	}
+	list := s.Phones.Post.Phones().List()
+	err := s.View(r.Context(), func(book *register.View) error {
+		for _, u := range book.Users() {
+			if u.Role != population.RoleCollaborator || u.Disabled {
+				continue
+			}
+			p := phonePerson{Number: u.Number, Name: u.Name}
+			var areas []string
+			for _, a := range phonesync.Areas(book, u.Number) {
+				areas = append(areas, v.AreaName(a))
+			}
+			p.Areas = strings.Join(areas, ", ")
+			for _, one := range list {
+				if one.User == u.Number && !one.Closed {
+					p.Phones = append(p.Phones, s.phoneLine(v, book, one))
+				}
+			}
+			b.People = append(b.People, p)
+		}
+		for _, one := range list {
+			if one.Closed && one.Number != 0 {
+				b.Closed = append(b.Closed, s.phoneLine(v, book, one))
+			}
+			for _, l := range one.Late {
+				b.Late = append(b.Late, s.phoneLate(v.Words, book, one, l))
+			}
+		}
+		for _, a := range book.Territory().Areas(territory.Now) {
+			if !a.Closed && a.Collaborator.Number == 0 {
+				b.Alone++
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for _, o := range slices.Backward(s.Phones.Post.Phones().Post().Odd) {
+		b.Odd = append(b.Odd, v.Clock(o.At, s.Status().Now)+": "+v.Text("phone.took."+o.Why))
+	}
+	status := http.StatusOK
+	if b.Wrong != "" {
+		status = http.StatusUnprocessableEntity
+	}
+	return s.Show(w, v, status, "phones", v.Text("phone.title"), b)
+}
+
+// phoneLine is a phone in the list.
+func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phone) phoneLine {
+	now := s.Status().Now
+	l := phoneLine{Href: phoneHref(one), Name: v.Text("phone.invited"), Heard: v.Clock(one.Heard, now)}
+	if u := book.User(one.User); u != nil {
+		l.Who = u.Name
+	}
+	for _, f := range book.Phones() {
+		if f.Number == one.Number && one.Number != 0 {
+			l.Name = localui.First(f.Name, v.Text("phone.one"))
+		}
+	}
+	const quiet = 35 // days: she has missed a meeting
+	left, silent := int(one.Until)-int(phonemsg.Day(now)), int(now.Sub(one.Heard).Hours()/24)
+	switch {
+	case one.Closed:
+		l.State = slipState{"off", v.Text("phone.closed")}
+	case one.Number == 0 && (left < 0 || one.InvitedAfter(now)):
+		l.State = slipState{"warn", v.Text("phone.over")}
+	case one.Number == 0:
+		l.State = slipState{"info", v.Text("phone.left", "n", max(left, 1))}
+	case silent > quiet:
+		l.State = slipState{"warn", v.Text("phone.silent", "n", silent)}
+	default:
+		l.State = slipState{"good", v.Text("phone.works")}
+	}
+	switch missing := phoneMissing(v.Words, one); {
+	case len(missing) > 0:
+		l.Waits = v.Text("phone.missing", "months", strings.Join(missing, ", "))
+	case one.Number != 0 && one.Down > one.Got && !one.Closed:
+		l.Waits = v.Text("phone.not_read")
+	}
+	return l
+}
+
+// phoneMissing names the slips of which a phone has more than came.
+func phoneMissing(w localui.Words, one phones.Phone) (months []string) {
+	for _, s := range one.Slips {
+		if s.Known > s.Last {
+			months = append(months, w.Period(s.Month))
+		}
+	}
+	return months
+}
+
+// phoneInvite makes an invitation, and shows it.
+func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if r.PostForm.Get("viec") == "nhan" {
+		return s.phoneFetch(w, r, v)
+	}
+	user, err := strconv.ParseUint(r.PostForm.Get("nguoi"), 10, 32)
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	if !s.CanRecord(population.KindPhonePaired) {
+		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.not_yet") + " " + s.LevelNote(v.Words)})
+	}
+	one, err := s.Phones.Post.Invite(r.Context(), v.User.Number, uint32(user), r.PostForm.Get("suc-khoe") != "")
+	switch {
+	case errors.Is(err, phonesync.ErrNoAreas):
+		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_areas")})
+	case errors.Is(err, phonesync.ErrTooMany):
+		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.too_many")})
+	case errors.Is(err, phonesync.ErrNoCollaborator):
+		return localui.ErrBadInput
+	case err != nil:
+		return err
+	}
+	if s.Phones.Fetch != nil { // the paper wants the site's address, and the province the code to be typed
+		ctx, cancel := context.WithTimeout(r.Context(), invitePatience)
+		defer cancel()
+		_ = s.Phones.Fetch(ctx) // the invitation's page says what is still missing
+	}
+	http.Redirect(w, r, phoneHref(one), http.StatusSeeOther)
+	return nil
+}
+
+func (s *Pages) phoneFetch(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Phones.Fetch == nil {
+		return localui.ErrBadInput
+	}
+	if err := s.Phones.Fetch(r.Context()); err != nil {
+		s.Log.Info("localui: the mailbox was not reached", "error", err)
+		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_line")})
+	}
+	return s.phonesShow(w, r, v, phonesBody{Said: []string{v.Text("phone.fetched")}})
+}
+
+// phoneOf reads which phone an address names.
+func (s *Pages) phoneOf(r *http.Request) (one phones.Phone, err error) {
+	var id phonemsg.BoxID
+	b, err := hex.DecodeString(r.PathValue("id"))
+	if err != nil || copy(id[:], b) != len(b) || len(b) != len(id) {
+		return one, localui.ErrNotFound
+	}
+	one, ok := s.Phones.Post.Phones().Get(id)
+	if !ok {
+		return one, localui.ErrNotFound
+	}
+	return one, nil
+}
+
+// phonePost closes a phone, withdraws an invitation, or decides on a row that came late.
+func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	one, err := s.phoneOf(r)
+	if err != nil {
+		return err
+	}
+	ref := r.PostForm.Get("ten")
+	switch r.PostForm.Get("viec") {
+	case "dong":
+		reason, e := strconv.ParseUint(r.PostForm.Get("ly-do"), 10, 8)
+		if _, ok := codelist.Lookup(codelist.PhoneClosed, population.Code(reason)); e != nil || !ok {
+			return localui.ErrBadInput
+		}
+		err = s.Phones.Post.Close(r.Context(), v.User.Number, one.ID(), population.Code(reason))
+	case "chuyen":
+		_, err = s.Phones.Post.Move(r.Context(), one.ID(), ref)
+	case "xong":
+		err = s.Phones.Post.Drop(one.ID(), ref)
+	default:
+		err = localui.ErrBadInput
+	}
+	if key, _ := slipProblem(err); err != nil && key != "" && !errors.Is(err, phonesync.ErrDecided) {
+		s.Log.Error("localui: a phone's row was not put in its place", "error", err)
+		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text(key)})
+	}
+	if err != nil && !errors.Is(err, phonesync.ErrDecided) {
+		return err
+	}
+	http.Redirect(w, r, pagekit.PhonesPath, http.StatusSeeOther)
+	return nil
+}
+
+// PhoneTodos is the line of the first page for rows that came too late.
+func (s *Pages) PhoneTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	if s.Phones == nil {
+		return nil, nil
+	}
+	n := 0
+	for _, one := range s.Phones.Post.Phones().List() {
+		n += len(one.Late)
+	}
+	if n == 0 {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("phone.todo", "n", v.Num(n)), Href: pagekit.PhonesPath}}, nil
+}
+
+// phoneBody is a phone, or the invitation for one.
+type phoneBody struct {
+	phoneLine
+	Post    string
+	Areas   string
+	Health  bool
+	Since   string
+	App     string
+	Invite  *phoneInvitation // nil: it was used, or is over
+	Site    string
+	Reasons []localui.OptionView
+	Slips   []phoneSlip
+	Open    bool
+	Paired  bool // it has been heard of
+	Wrong   string
+}
+
+type phoneSlip struct {
+	localui.Link
+	Rows    int
+	Missing bool
+	Done    bool
+}
+
+func (s *Pages) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong string) error {
+	one, err := s.phoneOf(r)
+	if err != nil {
+		return err
+	}
+	b := phoneBody{Post: phoneHref(one), Health: one.Health, App: one.App, Site: s.Phones.Site(), Open: !one.Closed, Paired: one.Number != 0, Wrong: wrong, Reasons: pagekit.CodeOptions(v.Words, codelist.PhoneClosed)}
+	err = s.View(r.Context(), func(book *register.View) error {
+		b.phoneLine = s.phoneLine(v, book, one)
+		var areas []string
+		for _, a := range phonesync.Areas(book, one.User) {
+			areas = append(areas, v.AreaName(a))
+		}
+		b.Areas = strings.Join(areas, ", ")
+		for _, sl := range slices.Backward(one.Slips) {
+			if a := book.Area(sl.Area); a != nil {
+				b.Slips = append(b.Slips, phoneSlip{localui.Link{Href: pagekit.SlipURL(sl.Key()), Label: v.AreaName(a) + " · " + v.Period(sl.Month)}, len(sl.Refs), sl.Known > sl.Last, sl.Done})
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	b.Since = one.Invited.In(clock.Country).Format("02/01/2006")
+	if b.Invite, err = s.phoneInvitation(r.Context(), one, b.Site); err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "phone", v.Text("phone.of", "who", b.Who), b)
+}
+
+// AlteredAppTodos warns of an app that could read what phones type.
+func (s *Pages) AlteredAppTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
+	if s.Phones == nil || s.Phones.Altered == nil || !s.Phones.Altered() {
+		return nil, nil
+	}
+	return []pagekit.Todo{{Text: v.Text("phones.altered"), Href: pagekit.PhonesPath}}, nil
+}

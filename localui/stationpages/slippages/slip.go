@@ -1,0 +1,242 @@
+package slippages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+func (s *Pages) slipRoutes() {
+	if s.Slips == nil {
+		return
+	}
+	s.slips.Desk = slipentry.Desk{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today}
+	s.Handle("GET "+pagekit.SlipPath, pagekit.RolesWrite, s.slipList)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", pagekit.RolesWrite, s.slipRound)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", pagekit.RolesWrite, s.blankSlips)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPage))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPaper))
+	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPost))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipHome))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipWho))
+}
+
+// slipping is what the pages of slips remember while the station runs.
+type slipping struct {
+	slipentry.Desk
+
+	mu    sync.Mutex
+	here  map[slip.Key]map[uint32]time.Time // who has a slip before her, and since when last
+	found map[slip.Key]slipentry.Found
+}
+
+// judge reads the rows that are not in the book yet, with what the rules say.
+func (p *slipping) judge(ctx context.Context, user uint32, now slip.Slip) (map[int]slipentry.Judged, error) {
+	p.mu.Lock()
+	was := p.found[now.Key]
+	p.mu.Unlock()
+	rows, is, err := p.Judge(ctx, user, now, was)
+	if err != nil {
+		return nil, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.found == nil {
+		p.found = make(map[slip.Key]slipentry.Found)
+	}
+	p.found[now.Key] = is
+	return rows, nil
+}
+
+// present is how long somebody counts as being at a slip after her last sign.
+const present = 20 * time.Second
+
+// meet says that a user is at a slip, and returns who else is; first is true when she
+// just came to it.
+func (p *slipping) meet(k slip.Key, user uint32, now time.Time) (others []uint32, first bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.here == nil {
+		p.here = make(map[slip.Key]map[uint32]time.Time)
+	}
+	at := p.here[k]
+	if at == nil {
+		at = make(map[uint32]time.Time)
+		p.here[k] = at
+	}
+	_, was := at[user]
+	at[user] = now
+	for u, seen := range at {
+		switch {
+		case now.Sub(seen) > present:
+			delete(at, u)
+		case u != user:
+			others = append(others, u)
+		}
+	}
+	slices.Sort(others)
+	return others, !was
+}
+
+// slipKey reads which slip an address names; its area must be in the book.
+func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
+	if k.Month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || k.Area.UnmarshalText([]byte(r.PathValue("id"))) != nil || k.Month == 0 || k.Area == 0 {
+		return k, localui.ErrNotFound
+	}
+	err = s.View(r.Context(), func(book *register.View) error {
+		if a := book.Area(k.Area); a == nil || k.Month > population.PeriodOf(s.Today()) {
+			return localui.ErrNotFound
+		}
+		return nil
+	})
+	return k, err
+}
+
+// slipListBody is the month's slips, one for each area.
+type slipListBody struct {
+	Month  string
+	Round  string // address of the sheets for the meeting
+	Blank  string // of slips to write on
+	Months []localui.OptionView
+	Areas  []slipLine
+}
+
+type slipLine struct {
+	localui.Link
+	Collaborator string
+	State        slipState
+	Rows         int
+	First        bool // the caret stands here when the page comes
+}
+
+// slipState is how far a slip has come, in a word and a colour.
+type slipState struct{ Class, Text string }
+
+func stateOf(w localui.Words, now slip.Slip) slipState {
+	class := map[slip.State]string{slip.HandedIn: "info", slip.Returned: "warn", slip.Approving: "warn", slip.Approved: "good"}[now.State()]
+	if now.State() == slip.Draft && len(now.Rows) == 0 {
+		return slipState{"off", w.Text("slip.none")}
+	}
+	return slipState{class, w.Text("slip.state." + string(now.State()))}
+}
+
+// monthsBack is how many months can be chosen.
+const monthsBack = 12
+
+// slipList offers the slips of a month: that which is over, if no other is asked for.
+func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	now := population.PeriodOf(s.Today())
+	month := now.Prev()
+	if ky := r.URL.Query().Get("ky"); ky != "" && (month.UnmarshalText([]byte(ky)) != nil || month > now) {
+		return localui.ErrNotFound
+	}
+	b := slipListBody{Month: v.Period(month), Round: pagekit.SlipPath + "/" + month.String() + "/giao-ban", Blank: pagekit.SlipPath + "/" + month.String() + "/in"}
+	for p := now; p > now-monthsBack; p-- {
+		b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p == month})
+	}
+	err := s.View(r.Context(), func(book *register.View) error {
+		for _, a := range book.Areas() {
+			k := slip.Key{Area: a.ID, Month: month}
+			now, err := s.Slips.Get(k)
+			if err == nil && len(now.Rows) == 0 && !expectsSlip(book, k) {
+				continue
+			}
+			l := slipLine{Link: localui.Link{Href: pagekit.SlipURL(k), Label: pagekit.AreaNameOn(v.Words, book, a.ID, month.Last())}, Rows: len(now.Rows), State: stateOf(v.Words, now)}
+			if err != nil {
+				s.Log.Error("localui: a slip cannot be read", "error", err)
+				l.State = slipState{"bad", v.Text("slip.unreadable")}
+			}
+			l.Collaborator = pagekit.CollaboratorName(book, a.ID, month.Last())
+			b.Areas = append(b.Areas, l)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(b.Areas, func(l slipLine) bool { return l.State.Class != "good" }); i >= 0 {
+		b.Areas[i].First = true
+	}
+	return s.Show(w, v, http.StatusOK, "slips", v.Text("slip.title"), b)
+}
+
+// MissingSlipTodos says before a month is closed which of its slips are typed in part or
+// missing. A commune that types none is asked for none.
+func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report.Months) (lines []pagekit.Todo, err error) {
+	if s.Slips == nil || m.From != m.To {
+		return nil, nil
+	}
+	typing, missing, any := 0, 0, false
+	for _, a := range book.Areas() {
+		now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: m.To})
+		if errors.Is(err, slip.ErrDamaged) {
+			continue // slipRowsPending names it
+		}
+		if err != nil {
+			return nil, err
+		}
+		switch {
+		case now.Lines == 0 && expectsSlip(book, slip.Key{Area: a.ID, Month: m.To}):
+			missing++
+		case now.State() == slip.Draft && len(now.Rows) > 0:
+			typing++
+		}
+		any = any || now.Lines > 0
+	}
+	if !any {
+		return nil, nil
+	}
+	href := pagekit.SlipPath + "?ky=" + m.To.String()
+	if typing > 0 {
+		lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_typing", "n", strconv.Itoa(typing)), Href: href})
+	}
+	if missing > 0 {
+		lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_missing", "n", strconv.Itoa(missing)), Href: href})
+	}
+	return lines, nil
+}
+
+// SlipTodos are the lines of the first page for slips that were handed in lately, and
+// for those that were returned.
+func (s *Pages) SlipTodos(v *localui.Visit, _ *register.View) (lines []pagekit.Todo, err error) {
+	if s.Slips == nil {
+		return nil, nil
+	}
+	const months = 3 // older ones were left on purpose, and the page is to come at once
+	this := population.PeriodOf(s.Today())
+	keys, err := s.Slips.List()
+	count := func(key string, states ...slip.State) {
+		first, n := this, 0
+		for _, k := range keys {
+			if k.Month < this-months {
+				continue
+			}
+			if now, err := s.Slips.Get(k); err == nil && slices.Contains(states, now.State()) {
+				first, n = min(first, k.Month), n+1
+			}
+		}
+		if n > 0 {
+			lines = append(lines, pagekit.Todo{Text: v.Text(key, "n", strconv.Itoa(n)), Href: pagekit.SlipPath + "?ky=" + first.String()})
+		}
+	}
+	count("slip.todo", slip.HandedIn, slip.Approving)
+	count("slip.todo_returned", slip.Returned)
+	return lines, err
+}
+
+// expectsSlip reports whether the area was open at the end of the month, whatever it is now.
+func expectsSlip(book *register.View, k slip.Key) bool {
+	return !book.Territory().Area(k.Area, k.Month.Last()).Closed
+}

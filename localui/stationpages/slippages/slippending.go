@@ -1,0 +1,69 @@
+package slippages
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// PendingRowTodos lists the unapproved slips that hold rows which would count in the month m.
+// It skips the month's own drafts, which slipsLacking reports.
+func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.Months) (lines []pagekit.Todo, err error) {
+	if s.Slips == nil || !pagekit.ClosesMonth(book, m) {
+		return nil, nil
+	}
+	keys, err := s.Slips.List()
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range keys {
+		if k.Month < m.To-monthsBack || book.Area(k.Area) == nil {
+			continue
+		}
+		now, err := s.Slips.Get(k)
+		if err != nil {
+			s.Log.Error("localui: a slip cannot be read", "error", err)
+			lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_unreadable", "month", v.Period(k.Month), "area", pagekit.AreaNameOn(v.Words, book, k.Area, k.Month.Last())), Href: pagekit.SlipURL(k)})
+			continue
+		}
+		if now.State() == slip.Approved || k.Month == m.To && now.State() == slip.Draft {
+			continue
+		}
+		n, reader := 0, s.beside(book, now)
+		for _, r := range now.Rows {
+			if !now.Taken[r.Ref] && rowMonth(book, reader, k, r) == m.To {
+				n++
+			}
+		}
+		if n > 0 {
+			text := v.Text("slip.todo_pending", "month", v.Period(k.Month), "area", pagekit.AreaNameOn(v.Words, book, k.Area, k.Month.Last()), "n", n, "period", v.Period(m.To))
+			lines = append(lines, pagekit.Todo{Text: text, Href: pagekit.SlipURL(k)})
+		}
+	}
+	return lines, nil
+}
+
+// rowMonth returns the month in which a row would count if it were approved now, or 0 if the
+// book has the event already. A row with faults goes by its date, or else by the slip's month.
+func rowMonth(book *register.View, reader slipentry.Book, k slip.Key, r slip.Row) population.Period {
+	read := reader.Read(k, r)
+	if read.Recorded {
+		return 0
+	}
+	if len(read.Entries) > 0 {
+		return registrar.PeriodOf(book, read.Entries[0], reader.Today)
+	}
+	month := k.Month
+	if d, err := population.ParseViDate(strings.Join(slices.Concat(r.Values["date"], r.Values["child.born"]), "")); err == nil && d.Month != 0 {
+		month = population.PeriodOf(d)
+	}
+	return max(month, registrar.FirstOpen(book))
+}

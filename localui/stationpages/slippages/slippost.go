@@ -1,0 +1,210 @@
+package slippages
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// slipPost does what a form of the slip's page asks for.
+func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	k, err := s.slipKey(r)
+	if err != nil {
+		return err
+	}
+	table, _ := strconv.Atoi(r.PostForm.Get("bang"))
+	user, note := v.User.Number, strings.TrimSpace(r.PostForm.Get("loi"))
+	var again *typing
+	switch r.PostForm.Get("viec") {
+	case "dong":
+		again, err = s.slipRow(r.Context(), v, k, r, table)
+	case "ve":
+		err = s.slipAnswer(k, user, r)
+	case "tra-dong":
+		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.Return(row, note) })
+	case "chon":
+		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.Decide(row, r.PostForm.Get("ban") == "dien-thoai") })
+	case "xoa":
+		seen, _ := strconv.Atoi(r.PostForm.Get("thay"))
+		_, err = s.Slips.Remove(k, user, r.PostForm.Get("ten"), seen)
+	case "tong":
+		err = s.slipTotal(k, user, table, strings.TrimSpace(r.PostForm.Get("giay")))
+	case "nop":
+		_, err = s.Slips.Step(k, user, slip.HandedIn, "")
+	case "tra":
+		if note == "" {
+			return s.showSlip(w, r, v, k, http.StatusUnprocessableEntity, &typing{message: v.Text("slip.note_missing")})
+		}
+		_, err = s.Slips.Step(k, user, slip.Returned, note)
+	case "duyet":
+		_, err = s.slips.Approve(r.Context(), user, k, note)
+	case "go":
+		_, err = s.slips.Undo(r.Context(), user, k)
+	default:
+		err = localui.ErrBadInput
+	}
+	if err != nil {
+		key, status := slipProblem(err)
+		if key == "" {
+			return err
+		}
+		if again == nil {
+			again = &typing{}
+		}
+		if again.message = v.Text(key); status >= http.StatusInternalServerError {
+			s.Log.Error("localui: a slip was not written", "error", err)
+		}
+		return s.showSlip(w, r, v, k, status, again)
+	}
+	if again != nil {
+		return s.showSlip(w, r, v, k, http.StatusOK, again)
+	}
+	to := pagekit.SlipURL(k) + "?xong=1" // the caret goes to what comes next
+	if table != 0 {
+		to = pagekit.SlipURL(k) + "?bang=" + strconv.Itoa(table) // where she types on
+	}
+	http.Redirect(w, r, to, http.StatusSeeOther)
+	return nil
+}
+
+// slipProblem is what an error means for who types; "" when the page of errors says it.
+func slipProblem(err error) (key string, status int) {
+	switch {
+	case errors.Is(err, slip.ErrChanged):
+		return "slip.changed", http.StatusConflict
+	case errors.Is(err, slip.ErrTaken):
+		return "slip.taken", http.StatusConflict
+	case errors.Is(err, slip.ErrClosed), errors.Is(err, slip.ErrState):
+		return "slip.closed", http.StatusConflict
+	case errors.Is(err, slipentry.ErrInBook):
+		return "slip.restored", http.StatusConflict
+	case errors.Is(err, slipentry.ErrRelied):
+		return "slip.relied", http.StatusConflict
+	case errors.Is(err, slip.ErrFull):
+		return "slip.full", http.StatusUnprocessableEntity
+	case errors.Is(err, slip.ErrBad):
+		return "fault.malformed", http.StatusUnprocessableEntity
+	case errors.Is(err, localui.ErrBadInput), localui.IsForbidden(err):
+		return "", 0
+	case vfs.IsNoSpace(err):
+		return "slip.disk", http.StatusInsufficientStorage
+	}
+	return "slip.not_saved", http.StatusServiceUnavailable
+}
+
+// slipRow keeps a row. One with nothing but a household comes back with what the book
+// proposes: so it goes without script.
+func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *http.Request, table int) (*typing, error) {
+	t, ok := slipentry.ByNo(table)
+	if !ok || !s.OffersForm(s.Forms[t.Form]) {
+		return nil, localui.ErrBadInput
+	}
+	row := slip.Row{Ref: r.PostForm.Get("ten"), Table: table, Values: make(map[string][]string)}
+	row.Seen, _ = strconv.Atoi(r.PostForm.Get("thay")) // none: a new one
+	for _, c := range t.Columns {
+		if value := strings.TrimSpace(r.PostForm.Get(c.Name)); value != "" {
+			row.Values[c.Name] = []string{value}
+		}
+	}
+	if len(row.Values) == 0 {
+		return nil, nil
+	}
+	_, home := row.Values[slipentry.ColHome]
+	alone := home && len(row.Values) == 1 && r.PostForm.Get("du") == "" // the script has asked already
+	now, err := s.Slips.Get(k)
+	if err != nil {
+		return nil, err
+	}
+	err = s.View(ctx, func(book *register.View) error {
+		b := s.beside(book, now)
+		if old, ok := now.Row(row.Ref); ok {
+			row = b.Corrected(old, row)
+		}
+		row = slipentry.Keyed(row)
+		if alone {
+			_, fill := b.Propose(k, row)
+			for name, value := range fill {
+				if name != slipentry.ColHome {
+					row.Values[name] = []string{value}
+				}
+			}
+		}
+		row = b.Settle(k, row)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if alone {
+		return &typing{row: row, message: v.Text("slip.proposed")}, nil
+	}
+	if old, ok := now.Row(row.Ref); ok {
+		row = slipentry.Kept(old, row)
+	}
+	if _, err = s.Slips.Put(k, v.User.Number, row); err != nil {
+		return &typing{row: row}, err
+	}
+	return nil, nil
+}
+
+// slipDecide changes what is known of a row that came from a phone.
+func (s *Pages) slipDecide(k slip.Key, user uint32, r *http.Request, change func(slip.Row) slip.Row) error {
+	now, err := s.Slips.Get(k)
+	if err != nil {
+		return err
+	}
+	row, there := now.Row(r.PostForm.Get("ten"))
+	if seen, err := strconv.Atoi(r.PostForm.Get("thay")); err != nil || !there || row.Seen != seen {
+		return slip.ErrChanged
+	}
+	_, err = s.Slips.Put(k, user, change(row))
+	return err
+}
+
+// slipAnswer stores the officer's answer to a question about a row.
+func (s *Pages) slipAnswer(k slip.Key, user uint32, r *http.Request) error {
+	now, err := s.Slips.Get(k)
+	if err != nil {
+		return err
+	}
+	row, there := now.Row(r.PostForm.Get("ten"))
+	if seen, err := strconv.Atoi(r.PostForm.Get("thay")); err != nil || !there || row.Seen != seen {
+		return slip.ErrChanged
+	}
+	err = s.View(r.Context(), func(book *register.View) error {
+		for _, column := range []string{slipentry.ColReturns, slipentry.ColHome, slipentry.ColSpouse} {
+			if r.PostForm.Has(column) {
+				row = s.beside(book, now).Answer(k, row, column, r.PostForm.Get(column))
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	_, err = s.Slips.Put(k, user, row)
+	return err
+}
+
+// slipTotal keeps what the paper says a table has.
+func (s *Pages) slipTotal(k slip.Key, user uint32, table int, typed string) error {
+	count := -1
+	if typed != "" {
+		n, err := strconv.ParseUint(typed, 10, 16)
+		if err != nil {
+			return slip.ErrBad
+		}
+		count = int(n)
+	}
+	_, err := s.Slips.Total(k, user, table, count)
+	return err
+}

@@ -1,0 +1,104 @@
+package slippages
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// answers returns the buttons that answer a question about a row.
+func (sv slipView) answers(r slip.Row, f slipentry.Fault) (buttons []pagekit.AnswerButton) {
+	for _, id := range f.Choices {
+		b := pagekit.AnswerButton{Name: f.Asks, Value: id.String()}
+		if f.Asks == slipentry.ColHome {
+			b.Label = sv.household(r, id)
+		} else {
+			b.Label = sv.candidate(id)
+		}
+		buttons = append(buttons, b)
+	}
+	if f.Asks == slipentry.ColSpouse && !strings.Contains(sv.book.Typed(r)[f.Column], "/") { // typed by name
+		buttons = append(buttons, sv.outside())
+	}
+	return buttons
+}
+
+// unanswered returns a note for each soft finding that was stored without the officer's reason.
+func (sv slipView) unanswered(entries []population.Entry) (notes []slipDoubt) {
+	for _, e := range entries {
+		for _, c := range e.Extra().Confirmed {
+			if c.Reason == slipentry.NoReason {
+				notes = append(notes, slipDoubt{"waits", pagekit.Finding{Text: sv.Text("slip.unanswered", "what", rules.Asked(c.Rule, sv.Lang))}})
+			}
+		}
+	}
+	return notes
+}
+
+// otherMonth returns a note if a row counts in a month other than that of its date or of
+// the slip.
+func (sv slipView) otherMonth(entries []population.Entry) []slipDoubt {
+	if len(entries) == 0 {
+		return nil
+	}
+	e := entries[0]
+	counts := e.Counted()
+	if counts == 0 { // not written yet
+		counts = registrar.PeriodOf(sv.view, e, sv.book.Today)
+	}
+	var note pagekit.Finding
+	switch month := population.PeriodOf(e.When()); {
+	case month != 0 && month != counts:
+		note.Text = sv.Text("counts.other_month", "period", sv.Period(counts))
+		if pagekit.IsPriorState(sv.view, e) {
+			note.Text = sv.Text("counts.not_new")
+		}
+		if o := sv.view.Opening(); o.Precedes(e.When()) {
+			note.Ways = []localui.Link{{Href: "/mo-so", Label: sv.Text("counts.before_opening", "date", o.Date.Vi())}}
+		}
+	case counts != sv.now.Month:
+		note.Text = sv.Text("slip.other_month", "period", sv.Period(counts))
+	default:
+		return nil
+	}
+	return []slipDoubt{{"waits", note}}
+}
+
+func (sv slipView) outside() pagekit.AnswerButton {
+	return pagekit.AnswerButton{Name: slipentry.ColSpouse, Value: slipentry.Outside, Label: sv.Text("slip.outside")}
+}
+
+// candidate describes a person well enough to tell namesakes apart.
+func (sv slipView) candidate(id population.ID) string {
+	p := sv.view.Person(id)
+	return sv.Text("slip.candidate", "name", p.Name, "born", p.Born.Vi(), "home", pagekit.HouseholdName(sv.view, p))
+}
+
+// household describes a household that a row may mean, and whom the row is about there.
+func (sv slipView) household(r slip.Row, id population.ID) string {
+	h := sv.view.Household(id)
+	head := sv.view.Person(h.Head)
+	if lines := sv.view.Lines(id); head == nil && len(lines) > 0 {
+		head = sv.view.Person(lines[0])
+	}
+	var name string
+	if head != nil {
+		name = head.Name
+	}
+	text := sv.Text("slip.home_now", "head", name, "home", localui.HomeName(sv.view, h))
+	if h.Closed {
+		text = sv.Text("slip.home_closed", "head", name)
+	}
+	there := sv.book.Answer(sv.now.Key, r, slipentry.ColHome, id.String())
+	if !slices.Equal(there.Values[slipentry.ColPerson], r.Values[slipentry.ColPerson]) {
+		text += " (" + sv.book.Shown(there)[slipentry.ColPerson] + ")"
+	}
+	return text
+}

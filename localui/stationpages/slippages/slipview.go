@@ -1,0 +1,185 @@
+package slippages
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// beside reads the rows of a slip beside the book.
+func (s *Pages) beside(book *register.View, now slip.Slip) slipentry.Book {
+	return slipentry.Book{V: book, Today: s.Today(), Rows: now.Rows}
+}
+
+// slipView makes the view of a slip's tables.
+type slipView struct {
+	localui.Words
+	view *register.View
+	book slipentry.Book
+	now  slip.Slip
+}
+
+func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.Judged) slipTable {
+	out := slipTable{No: t.No, Title: sv.Text(t.Label)}
+	for _, c := range t.Columns {
+		out.Columns = append(out.Columns, slipColumn{Column: c, Label: sv.label(c), Options: sv.options(c)})
+	}
+	for _, r := range sv.now.Rows {
+		if r.Table != t.No {
+			continue
+		}
+		row := slipRow{ID: "d" + strconv.Itoa(r.No), No: len(out.Rows) + 1, Taken: sv.now.Taken[r.Ref], Ref: r.Ref, Seen: r.Seen, By: slipUsers(sv.book.V, []uint32{r.By})}
+		shown := sv.book.Shown(r)
+		for _, c := range out.Columns {
+			value := shown[c.Name]
+			if i := slices.IndexFunc(c.Options, func(o localui.OptionView) bool { return o.Value == value }); i >= 0 && value != "" {
+				_, value, _ = strings.Cut(c.Options[i].Label, " ")
+			}
+			if c.Kind == slipentry.Persons && value == slipentry.All {
+				value = sv.Text("slip.whole")
+			}
+			row.Cells = append(row.Cells, value)
+		}
+		_, _, row.Phone = slipentry.FromPhone(r)
+		if row.Back = slipentry.Back(r); row.Back == slipentry.RemovedByHer {
+			row.Back, row.Gone = "", true
+		}
+		if newer, ok := slipentry.Offered(r); ok {
+			row.Newer = strings.Join(sv.cells(t, newer), " · ")
+		}
+		if j, open := judged[r.Seen]; open {
+			row.Doubts = append(sv.doubts(r, j), sv.otherMonth(j.Entries)...)
+		} else if row.Taken {
+			written := slipentry.Written(sv.view, sv.now, r)
+			row.Doubts = append(sv.unanswered(written), sv.otherMonth(written)...)
+		}
+		out.Rows = append(out.Rows, row)
+	}
+	if n, said := sv.now.Paper[t.No]; said {
+		out.Paper, out.Off = strconv.Itoa(n), n != len(out.Rows)
+	}
+	return out
+}
+
+// label is the head of a column.
+func (sv slipView) label(c slipentry.Column) string {
+	if c.Of != 0 {
+		return sv.Code(string(codelist.Disease), c.Of)
+	}
+	return sv.Text(c.Label)
+}
+
+// options are the answers of a column, each with the digits that choose it: of a list
+// its code, behind words the next number.
+func (sv slipView) options(c slipentry.Column) (out []localui.OptionView) {
+	add := func(n int, value, label string) {
+		out = append(out, localui.OptionView{Value: value, Label: strconv.Itoa(n) + " " + label})
+	}
+	for i, w := range c.Words {
+		add(i+1, w.Value, sv.Text(w.Label))
+	}
+	if c.List == "" {
+		return out
+	}
+	for _, it := range codelist.Items(c.List, sv.book.Today) {
+		add(len(c.Words)+int(it.Code), strconv.Itoa(int(it.Code)), codelist.Label(c.List, it.Code, sv.Lang))
+	}
+	return out
+}
+
+// doubts words what stands beside a row.
+func (sv slipView) doubts(r slip.Row, j slipentry.Judged) (out []slipDoubt) {
+	add := func(class, text string) { out = append(out, slipDoubt{class, pagekit.Finding{Text: text}}) }
+	if id, err := population.ParseID(strings.Join(r.Values[slipentry.ColReturns], "")); err == nil && sv.book.V.Person(id) != nil {
+		p := sv.book.V.Person(id)
+		add("waits", sv.Text("finding.returns", "name", p.Name, "born", p.Born.Vi()))
+	}
+	if p := j.Person; p != nil && p.Active() && j.Household != nil && p.Household() != j.Household.ID { // moved, or a merged duplicate
+		add("waits", sv.Text("slip.other_home", "who", sv.candidate(p.ID)))
+	}
+	for _, f := range j.Faults {
+		text := sv.Text(f.Key)
+		if label := f.Label; label != "" {
+			text = sv.Text(label) + ": " + text
+		}
+		if f.Waits {
+			add("waits", text)
+			continue
+		}
+		if c, ok := j.Table().Column(f.Column); ok {
+			text = sv.label(c) + ": " + text
+		}
+		out = append(out, slipDoubt{"hard", pagekit.Finding{Text: text, Returns: sv.answers(r, f)}})
+	}
+	if p := j.Spouse; p != nil {
+		out = append(out, slipDoubt{"waits", pagekit.Finding{Text: sv.Text("slip.spouse", "who", sv.candidate(p.ID)), Returns: []pagekit.AnswerButton{sv.outside()}}})
+	} else if slices.Equal(r.Values[slipentry.ColSpouse], []string{slipentry.Outside}) {
+		out = append(out, slipDoubt{"waits", pagekit.Finding{Text: sv.Text("slip.outside"), Returns: []pagekit.AnswerButton{{Name: slipentry.ColSpouse, Value: "", Label: sv.Text("slip.ask_again")}}}})
+	}
+	if j.Unchecked != nil {
+		add("hard", sv.Text("slip.unchecked"))
+	}
+	home := population.ID(0)
+	if j.Household != nil {
+		home = j.Household.ID
+	}
+	for _, f := range j.Findings {
+		fv := pagekit.DescribeFinding(sv.Words, sv.view, f, j.ColumnOf(f.Field), home, sv.book.Today)
+		fv.Ways = nil // the slip has a table for it
+		out = append(out, slipDoubt{fv.Level(), fv})
+	}
+	return out
+}
+
+// input fills the row in which is typed: one that is shown again, one that is to be
+// corrected, or an empty one in the table where she was.
+func (sv slipView) input(b *slipBody, r *http.Request, again *typing) {
+	at, _ := strconv.Atoi(r.FormValue("bang")) // none: the first
+	for i := range b.Tables {
+		t := &b.Tables[i]
+		t.Ref = slipRef(i)
+		t.Focus = t.No == at || at == 0 && i == 0 && !b.Next
+		var row slip.Row
+		if again != nil && again.row.Table == t.No {
+			row = again.row
+		} else if old, ok := sv.now.Row(r.URL.Query().Get("sua")); ok && old.Table == t.No && !sv.now.Taken[old.Ref] {
+			row = old
+		} else {
+			continue
+		}
+		t.Ref, t.Seen = row.Ref, row.Seen
+		home, _ := sv.book.Propose(sv.now.Key, row)
+		t.Says, t.Members = sv.home(home)
+		typed := sv.book.Typed(sv.book.Settle(sv.now.Key, row))
+		for j := range t.Columns {
+			c := &t.Columns[j]
+			c.Value = typed[c.Name]
+			for o := range c.Options {
+				c.Options[o].On = c.Options[o].Value == c.Value
+			}
+		}
+	}
+}
+
+// slipRef names a new row: no two rows of a slip have one name.
+func slipRef(n int) string {
+	return strconv.FormatInt(time.Now().UnixNano(), 36) + "-" + strconv.Itoa(n)
+}
+
+// home says who lives in a household, each with the number that names her in a row.
+func (sv slipView) home(h *population.Household) (says string, members []string) {
+	if h == nil {
+		return "", nil
+	}
+	return sv.Text("household.title", "n", h.Number), sv.book.Members(h.ID)
+}

@@ -1,0 +1,103 @@
+// Package stationpages assembles a station's web site: the login, the menu, and the pages of the
+// packages below it. It does not import the hub.
+//
+//	homepages       home page, tasks, notices, lessons
+//	bookpages       search, households, persons, events, exports, A0 sheets
+//	formpages       recording, amending and annulling entries; certificates
+//	slippages       collaborators' monthly slips and phones
+//	movepages       moving slips and unmatched moves
+//	importpages     importing and comparing lists
+//	checkpages      duplicates, kin, temporary residents, reviews
+//	territorypages  hamlets, areas, collaborators
+//	reportpages     reports, signing, figures, dashboard, circulars
+//	adminpages      users, sync, backups, updates, clock, data requests
+//
+// Package pagekit holds what they share, and pagetest starts a station for their tests. Each package
+// embeds its own templates and texts. The tests of homepages and pagekit are in this directory.
+package stationpages
+
+import (
+	"embed"
+	"errors"
+	"net/http"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/bookpages"
+	"tramxa/localui/stationpages/checkpages"
+	"tramxa/localui/stationpages/formpages"
+	"tramxa/localui/stationpages/homepages"
+	"tramxa/localui/stationpages/importpages"
+	"tramxa/localui/stationpages/movepages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/reportpages"
+	"tramxa/localui/stationpages/slippages"
+	"tramxa/localui/stationpages/territorypages"
+)
+
+//go:embed locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// station serves the parts of the site that belong to no feature.
+type station struct {
+	*pagekit.Station
+	o     Options
+	admin *adminpages.Pages
+}
+
+// New returns the pages of a station; see Options.
+func New(o Options) (http.Handler, error) {
+	if o.Book == nil || o.Registrar == nil || o.Status == nil {
+		return nil, errors.New("localui: Book, Registrar and Status are required")
+	}
+	site, err := localui.NewSite(o.Auth, o.Hosts, o.Place, o.SetupCode, o.Practice, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	site.Entered = o.Practice && o.PracticeOf != nil
+	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Forms: forms.BySlug(), Place: o.Place,
+		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode,
+		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Care.FinalizeState)}
+
+	book := &bookpages.Pages{Station: kit, Seen: o.Seen}
+	imports := &importpages.Pages{Station: kit, Lists: o.Lists}
+	territory := &territorypages.Pages{Station: kit}
+	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Suspense: o.Suspense}
+	checks := &checkpages.Pages{Station: kit, BookPages: book}
+	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves}
+	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Care: o.Care, Clock: o.Clock, Courier: o.Courier,
+		Files: o.Files, Left: o.Left, Province: o.Province, Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered}
+	slips := &slippages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, Slips: o.Slips, Phones: o.Phones}
+	reports := &reportpages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, SlipPages: slips,
+		Papers: o.Papers, Circulars: o.Circulars}
+	home := &homepages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, MovePages: moves,
+		ReportPages: reports, SlipPages: slips, Notices: o.Notices, HasPractice: o.PracticeOf != nil}
+	if o.Lists != nil {
+		entry.Uploads = o.Lists.Drawer
+	}
+	if o.Phones != nil {
+		admin.PhonePost = o.Phones.Post
+	}
+	// These two calls go against the direction of the imports.
+	kit.LevelErrorPage, moves.ShowArrivalForm = admin.BlockedPage, entry.ArrivalForm
+	for _, pages := range []interface{ Routes() }{book, imports, territory, moves, checks, entry, admin, slips, reports, home} {
+		pages.Routes()
+	}
+
+	s := &station{Station: kit, o: o, admin: admin}
+	site.User, site.Found, site.Frame = s.userNow, s.foundHead, s.frameOf
+	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left from the setup
+	s.practiceRoutes()
+	return site.Handler(), nil
+}
+
+// orZero returns fn, or a function that returns the zero value if fn is nil.
+func orZero[T any](fn func() T) func() T {
+	if fn != nil {
+		return fn
+	}
+	return func() (zero T) { return zero }
+}

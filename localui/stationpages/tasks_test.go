@@ -1,0 +1,90 @@
+package stationpages_test
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+var stepItem = regexp.MustCompile(`<li class="([a-z ]+)" id="buoc-([a-z]+)">`)
+
+// hasSteps checks the home page's steps, given as "name=class". The page has one main button at most.
+func hasSteps(b *pagetest.Browser, want ...string) pagetest.Response {
+	b.Station.T.Helper()
+	page := b.Get("/").Is(http.StatusOK)
+	got := make(map[string]string)
+	for _, m := range stepItem.FindAllStringSubmatch(page.Body, -1) {
+		got[m[2]] = m[1]
+	}
+	for _, step := range want {
+		if name, class, _ := strings.Cut(step, "="); got[name] != class {
+			b.Station.T.Errorf("step %s is %q, want %q", name, got[name], class)
+		}
+	}
+	if n := strings.Count(page.Body, "main-act"); n > 1 {
+		b.Station.T.Errorf("the page has %d main buttons", n)
+	}
+	return page
+}
+
+func TestStepsToGoLive(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers().Finalize()
+	b := w.Login("nam")
+	hasSteps(b, "import=open next", "health=open", "duplicates=open", "visitors=open", "sheets=open", "slips=")
+	ids := w.AddFamily()
+	hasSteps(b, "import=done", "health=open next", "opening=done", "collaborators=open", "slips=open").Has("Ngày mở sổ: 01/01/2027")
+
+	b.Post("/viec", url.Values{"buoc": {"import"}}).Is(http.StatusBadRequest)
+	w.Login("kiem").Post("/viec", url.Values{"buoc": {"health"}}).Is(http.StatusForbidden)
+	b.Post("/viec", url.Values{"buoc": {"health"}}).Is(http.StatusOK)
+	hasSteps(b, "health=skipped", "collaborators=open next")
+	w.RecordConfirmed(population.ContraceptionStarted{Person: ids[2], Method: 1, How: 3, Date: pagetest.Day(2027, 1, 1)})
+	hasSteps(b, "health=done")
+
+	w.MustRecord(2, population.CollaboratorDefined{Number: population.FirstCollaborator, Name: "Lê Thị Mai", Date: pagetest.Day(2027, 1, 1)})
+	w.MustRecord(2, population.AreasAssigned{Collaborator: population.FirstCollaborator, Areas: []population.ID{w.AreaID(1)}, Date: pagetest.Day(2027, 1, 1)})
+	hasSteps(b, "collaborators=done", "sheets=open next")
+	b.Post("/viec", url.Values{"buoc": {"sheets"}}).Is(http.StatusOK)
+	hasSteps(b, "sheets=done", "slips=open next")
+
+	b.SignReport("2027-01").Is(http.StatusOK)
+	hasSteps(b, "import=", "sheets=", "slips=open next")
+}
+
+func TestTotalsAreAStepOfABookOpenedMidYear(t *testing.T) {
+	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2027, 2, 1))
+	page := hasSteps(w.Login("nam"), "households=done", "opening=open next").Has(`class="btn main-act" href="/so-lieu-truoc"`)
+	if _, todo, _ := strings.Cut(page.Body, "Việc cần làm"); strings.Contains(todo, "/so-lieu-truoc") {
+		t.Error("the step is repeated among the other tasks")
+	}
+}
+
+func TestStepsOfAMonth(t *testing.T) {
+	var acked atomic.Uint64
+	w := pagetest.New(t, pagetest.WithSlips, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Status = func() pagekit.Status { st := w.Status(); st.Acked = acked.Load(); return st }
+	}).WithUsers()
+	w.AddFamily()
+	b := w.Login("nam")
+	b.SignReport("2027-01").Is(http.StatusOK)
+	hasSteps(b, "slips=open next", "checks=open", "sign=open", "send=open").Has("Tháng 02/2027 chưa chốt", "Báo cáo tháng 01/2027 chưa tới tỉnh")
+	b.Post(w.SlipURL(), pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "3", "date", "6")).Is(http.StatusOK)
+	hasSteps(b, "slips=open next").Has("phiếu của 0 trong 1 địa bàn")
+	b.ApproveSlip(w.SlipURL())
+	hasSteps(b, "slips=done", "sign=open next").Has(`class="btn main-act" href="/thang/khoa?ky=2027-02"`)
+	b.SignReport("2027-02").Is(http.StatusOK)
+	hasSteps(b, "slips=done", "checks=done", "sign=done", "send=open next")
+	acked.Store(w.Head())
+	hasSteps(b, "slips=open next", "sign=open").Has("Tỉnh đã nhận báo cáo tháng 02/2027", "Ký được từ ngày 01/04/2027")
+	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
+	hasSteps(b, "slips=open next").Has("Tháng 03/2027 chưa chốt")
+}

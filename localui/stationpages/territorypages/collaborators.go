@@ -1,0 +1,216 @@
+package territorypages
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+type collaboratorsBody struct {
+	People   []collaboratorLine
+	Vacant   []string // open areas without a collaborator
+	History  []historyLine
+	Done     bool
+	Error    string
+	Wait     string // why nothing can be changed here yet
+	CanWrite bool
+	IsHead   bool
+}
+
+type collaboratorLine struct {
+	territory.Collaborator
+	Areas, Login string
+}
+
+func (s *Pages) collaboratorsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.collaboratorsShow(w, r, v, http.StatusOK, collaboratorsBody{Done: r.URL.Query().Has("xong")})
+}
+
+func (s *Pages) collaboratorsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b collaboratorsBody) error {
+	b.CanWrite, b.IsHead = pagekit.MayWrite(v.User), v.User.Role == population.RoleHead
+	if !s.CanRecord(population.KindAreasAssigned) {
+		b.CanWrite, b.Wait = false, s.LevelNote(v.Words)
+	}
+	err := s.View(r.Context(), func(book *register.View) error {
+		m := book.Territory()
+		areas := make(map[uint32][]string)
+		for _, a := range book.Areas() {
+			if c := m.Area(a.ID, territory.Now).Collaborator; !a.Closed {
+				areas[c.Number] = append(areas[c.Number], v.AreaName(a))
+			}
+			history := m.Assignments(a.ID)
+			for i, now := range history[min(1, len(history)):] {
+				nobody := v.Text("collaborators.nobody")
+				text := v.Text("collaborators.change", "area", v.AreaName(a), "old", cmp.Or(history[i].Collaborator.Name, nobody), "new", cmp.Or(now.Collaborator.Name, nobody))
+				b.History = append(b.History, historyLine{now.From, text, now.Seq})
+			}
+		}
+		slices.SortStableFunc(b.History, func(x, y historyLine) int { return y.Date.Days() - x.Date.Days() })
+		b.Vacant = areas[0]
+		for _, c := range m.Collaborators() {
+			l := collaboratorLine{Collaborator: c, Areas: strings.Join(areas[c.Number], ", ")}
+			if u := book.User(c.User); u != nil {
+				l.Login = u.Login
+			}
+			b.People = append(b.People, l)
+		}
+		slices.SortStableFunc(b.People, func(x, y collaboratorLine) int {
+			return strings.Compare(pagekit.NameSortKey(x.Name), pagekit.NameSortKey(y.Name))
+		})
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, status, "collaborators", v.Text("collaborators.title"), b)
+}
+
+type collaboratorBody struct {
+	Form           *changeForm
+	Title          string
+	Path           string
+	Name, Joined   string
+	Health, Family []localui.OptionView
+	Areas          []localui.OptionView
+	Held           []population.ID // when the form was opened; only ticks that differ from these are saved
+}
+
+// answers maps the values of a yes/no/unknown field.
+var answers = map[string]population.Tri{"co": population.Yes, "khong": population.No}
+
+func answerOptions(w localui.Words, on population.Tri) []localui.OptionView {
+	return []localui.OptionView{
+		{Label: w.Text("collaborators.unknown"), On: on == population.Maybe},
+		{Value: "co", Label: w.Text("collaborators.yes"), On: on == population.Yes},
+		{Value: "khong", Label: w.Text("collaborators.no"), On: on == population.No},
+	}
+}
+
+// collaboratorAsked returns the collaborator that the path names; for "moi", the zero one.
+func collaboratorAsked(r *http.Request, m *territory.Map) (territory.Collaborator, error) {
+	if r.PathValue("so") == "moi" {
+		return territory.Collaborator{}, nil
+	}
+	for _, c := range m.Collaborators() {
+		if strconv.Itoa(int(c.Number)) == r.PathValue("so") {
+			return c, nil
+		}
+	}
+	return territory.Collaborator{}, localui.ErrNotFound
+}
+
+func (s *Pages) collaboratorPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f, err := s.newChangeForm(r, v)
+	if err != nil {
+		return err
+	}
+	return s.collaboratorShow(w, r, v, f)
+}
+
+func (s *Pages) collaboratorShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *changeForm) error {
+	if err := s.RequireLevel(population.KindCollaboratorDefined); err != nil {
+		return err
+	}
+	b := collaboratorBody{Form: f, Path: r.URL.Path}
+	err := s.View(r.Context(), func(book *register.View) error {
+		m := book.Territory()
+		c, err := collaboratorAsked(r, m)
+		if err != nil {
+			return err
+		}
+		b.Title, b.Name, b.Joined = cmp.Or(c.Name, v.Text("collaborators.new")), c.Name, c.Joined.Vi()
+		ticked := m.AreasOf(c.Number)
+		if b.Held = ticked; r.Method == http.MethodPost {
+			b.Held = f.ids("held")
+			b.Name, b.Joined, ticked = f.Values.Get("name"), f.Values.Get("joined"), f.ids("areas")
+			c.HealthWorker, c.FamilyWorker = answers[f.Values.Get("health")], answers[f.Values.Get("family")]
+		}
+		b.Health, b.Family = answerOptions(v.Words, c.HealthWorker), answerOptions(v.Words, c.FamilyWorker)
+		b.Areas = AreaOptions(v.Words, book, c.Number, ticked)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, f.status(), "collaborator", b.Title, b)
+}
+
+// AreaOptions lists the areas that collaborator or user n can be given. An area that
+// somebody else has carries her name, because ticking it takes it from her.
+func AreaOptions(w localui.Words, book *register.View, n uint32, ticked []population.ID) []localui.OptionView {
+	m := book.Territory()
+	var out []localui.OptionView
+	for _, a := range m.Areas(territory.Now) {
+		o := localui.OptionView{Value: a.ID.String(), Label: pagekit.AreaNameOn(w, book, a.ID, territory.Now), On: slices.Contains(ticked, a.ID)}
+		if c := a.Collaborator; c.Number != 0 && c.Number != m.Collaborator(n, territory.Now).Number {
+			o.Label = w.Text("collaborators.held", "area", o.Label, "name", c.Name)
+		}
+		if !a.Closed || o.On {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+func (s *Pages) collaboratorPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	f, err := s.newChangeForm(r, v)
+	if err != nil {
+		return err
+	}
+	err = s.submit(r, v, f, func(book *register.View) ([]population.Entry, error) {
+		m := book.Territory()
+		old, err := collaboratorAsked(r, m)
+		if err != nil {
+			return nil, err
+		}
+		day, c := f.day(v.Words, s.Today()), old
+		c.Number = cmp.Or(c.Number, m.NextCollaborator())
+		c.HealthWorker, c.FamilyWorker = answers[f.Values.Get("health")], answers[f.Values.Get("family")]
+		if c.Name, err = population.CleanName(f.Values.Get("name")); err != nil || c.Name == "" {
+			f.Error = v.Text("collaborators.bad_name")
+		}
+		if c.Joined = (population.Date{}); strings.TrimSpace(f.Values.Get("joined")) != "" {
+			if c.Joined, err = population.ParseViDate(strings.TrimSpace(f.Values.Get("joined"))); err != nil {
+				f.Error = v.Text("collaborators.bad_joined")
+			}
+		}
+		var entries []population.Entry
+		if c != old {
+			entries = append(entries, c.Entry(day))
+		}
+		held, shown, ticked := m.AreasOf(c.Number), f.ids("held"), f.ids("areas")
+		gained, lost := without(ticked, slices.Concat(held, shown)), without(without(shown, ticked), without(shown, held))
+		if len(entries)+len(gained)+len(lost) == 0 && day != s.Today() { // only the date is new: she began earlier
+			gained = slices.DeleteFunc(held, func(id population.ID) bool {
+				return m.Area(id, day).Collaborator.Number == c.Number && m.Assignments(id)[0].From.After(day) != population.Yes
+			})
+		}
+		if len(gained) > 0 {
+			entries = append(entries, population.AreasAssigned{Collaborator: c.Number, Areas: gained, Date: day})
+		}
+		if len(lost) > 0 {
+			entries = append(entries, population.AreasAssigned{Areas: lost, Date: day})
+		}
+		return entries, nil
+	})
+	if err != nil {
+		return err
+	}
+	if f.failed() {
+		return s.collaboratorShow(w, r, v, f)
+	}
+	http.Redirect(w, r, pagekit.CollaboratorsPath+"?xong=1", http.StatusSeeOther)
+	return nil
+}
+
+func without(ids, drop []population.ID) []population.ID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id population.ID) bool { return slices.Contains(drop, id) })
+}

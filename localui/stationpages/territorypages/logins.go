@@ -1,0 +1,78 @@
+package territorypages
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+)
+
+// PaperOnly returns the collaborator with a number if she has no login, else the zero one.
+func PaperOnly(m *territory.Map, number string) territory.Collaborator {
+	n, _ := strconv.ParseUint(number, 10, 32)
+	if c := m.Collaborator(uint32(n), territory.Now); c.User == 0 {
+		return c
+	}
+	return territory.Collaborator{}
+}
+
+// LoginEntries returns the entries for a new user. The login goes to the collaborator that
+// the form names, or to one of the same name who works on paper in one of the chosen areas.
+func (s *Pages) LoginEntries(book *register.View, e population.UserCreated, number string) []population.Entry {
+	m := book.Territory()
+	c := PaperOnly(m, number)
+	for _, id := range e.Areas {
+		if holder := m.Area(id, territory.Now).Collaborator; c.Number == 0 && holder.User == 0 && population.Key1(holder.Name) == population.Key1(e.Name) {
+			c = holder
+		}
+	}
+	if c.Number == 0 || e.Role != population.RoleCollaborator {
+		return []population.Entry{e}
+	}
+	e.Number = uint32(len(book.Users()) + 1)
+	c.Name, c.User = e.Name, e.Number
+	entries := []population.Entry{e, c.Entry(s.Today())}
+	if lost := without(m.AreasOf(c.Number), e.Areas); len(lost) > 0 {
+		entries = append(entries, population.AreasAssigned{Areas: lost, Date: s.Today()})
+	}
+	return entries
+}
+
+// UserEntries returns the entries that leave a user with exactly the areas in e. An entry
+// about a user assigns only what differs from her previous one, so if her areas have changed
+// elsewhere since, a first entry brings her list up to date.
+func (s *Pages) UserEntries(book *register.View, e population.UserChanged) []population.Entry {
+	m, u := book.Territory(), book.User(e.Number)
+	held := m.AreasOf(e.Number)
+	var entries []population.Entry
+	if u != nil && u.Role == population.RoleCollaborator && len(without(held, u.Areas))+len(without(u.Areas, held)) > 0 {
+		entries = append(entries, population.UserChanged{Number: u.Number, Name: u.Name, Role: u.Role, Areas: held, Disabled: u.Disabled})
+	}
+	entries = append(entries, e)
+	after := m.With(s.Today(), entries...)
+	passedOn := slices.DeleteFunc(without(held, e.Areas), func(id population.ID) bool { return after.Area(id, territory.Now).Collaborator.Number == 0 })
+	if len(passedOn) > 0 && s.CanRecord(population.KindAreasAssigned) { // to a user whose old entry lists it too
+		entries = append(entries, population.AreasAssigned{Areas: passedOn, Date: s.Today()})
+	}
+	return entries
+}
+
+// RecordFrom is record for entries that depend on the book.
+func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*register.View) []population.Entry) (registrar.Answer, error) {
+	s.territoryMu.Lock()
+	defer s.territoryMu.Unlock()
+	var entries []population.Entry
+	err := s.View(r.Context(), func(book *register.View) error {
+		entries = build(book)
+		return nil
+	})
+	if err != nil {
+		return registrar.Answer{}, err
+	}
+	return s.Record(r, v, entries...)
+}

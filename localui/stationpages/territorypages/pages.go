@@ -1,0 +1,35 @@
+// Package territorypages serves the pages that change hamlets, split and merge areas, and assign
+// collaborators to them.
+package territorypages
+
+import (
+	"embed"
+	"sync"
+
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+//go:embed templates/*.html locale
+var files embed.FS
+
+func init() { localui.Register(files) }
+
+// Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
+type Pages struct {
+	*pagekit.Station
+	territoryMu sync.Mutex // held from reading the territory until the entries built on it are recorded
+}
+
+// Routes registers the handlers. Call it once, after setting the exported fields.
+func (s *Pages) Routes() {
+	s.Handle("GET "+pagekit.HamletsPath, pagekit.RolesWholeBook, s.hamletsPage)
+	s.Handle("GET "+pagekit.HamletsPath+"/{id}", pagekit.RolesWrite, s.hamletPage)
+	s.Handle("POST "+pagekit.HamletsPath+"/{id}", pagekit.RolesWrite, s.hamletPost)
+	s.Handle("GET /dia-ban/{id}/chuyen", pagekit.RolesWrite, s.areaMovePage)
+	s.Handle("POST /dia-ban/{id}/chuyen", pagekit.RolesWrite, s.areaMovePost)
+	s.Handle("GET "+pagekit.CollaboratorsPath, pagekit.RolesWholeBook, s.collaboratorsPage)
+	s.Handle("GET "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPage)
+	s.Handle("POST "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPost)
+	s.Handle("POST "+localui.StaffListAt, pagekit.RolesWrite, s.staffListPost)
+}

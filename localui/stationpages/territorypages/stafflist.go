@@ -1,0 +1,188 @@
+package territorypages
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/stafflist"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+	"tramxa/appliance/population/territory"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// staffListBody is the preview, and then the result, of importing a list of collaborators.
+type staffListBody struct {
+	Form         *changeForm
+	List         string // the parsed file, packed, for the next request
+	Used, Unused string
+	Warnings     []string
+	Rows         []staffRow
+	Taken, Left  int
+	Changes      bool
+	Done         bool
+}
+
+type staffRow struct {
+	stafflist.Outcome
+	Index    int
+	Places   string
+	Result   string
+	Separate bool
+}
+
+var staffReasons = map[stafflist.Reason]string{
+	stafflist.NotData:      "stafflist.not_data",
+	stafflist.Hidden:       "stafflist.hidden",
+	stafflist.NoName:       "stafflist.no_name",
+	stafflist.NoPlace:      "stafflist.no_place",
+	stafflist.UnknownPlace: "stafflist.unknown_place",
+	stafflist.OtherHamlet:  "stafflist.other_hamlet",
+	stafflist.WhichArea:    "stafflist.which_area",
+	stafflist.AreaTaken:    "stafflist.area_taken",
+	stafflist.BadDate:      "stafflist.bad_date",
+	stafflist.BadAnswer:    "stafflist.bad_answer",
+	stafflist.WhichPerson:  "stafflist.which_person",
+}
+
+// staffListPost previews an uploaded list. The preview posts the list back, and "ghi" records it.
+func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if err := s.RequireLevel(population.KindAreasAssigned); err != nil {
+		return err
+	}
+	f, err := s.newChangeForm(r, v)
+	if err != nil {
+		return err
+	}
+	b := staffListBody{Form: f, List: f.Values.Get("list")}
+	list := new(stafflist.List)
+	if b.List == "" {
+		var problem string
+		if list, problem = b.upload(r, v); problem != "" {
+			return s.collaboratorsShow(w, r, v, http.StatusUnprocessableEntity, collaboratorsBody{Error: problem})
+		}
+	} else if text, err := pagekit.UnpackFile(b.List); err != nil || json.Unmarshal(text, list) != nil || len(list.Rows) > stafflist.MaxRows {
+		return localui.ErrBadInput
+	}
+	b.Used, b.Unused = strings.Join(list.Used, "; "), strings.Join(list.Unused, "; ")
+
+	s.territoryMu.Lock()
+	defer s.territoryMu.Unlock()
+	var plan *stafflist.Plan
+	err = s.View(r.Context(), func(book *register.View) error {
+		plan = b.plan(v.Words, book, list, s.Today())
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if f.Values.Has("ghi") && !f.failed() {
+		// The preview has shown what the soft rules would ask: past dates and closed months.
+		for batch := range slices.Chunk(plan.Entries, registrar.MaxEntries) {
+			cmd := f.command(batch...)
+			cmd.ConfirmAll = "theo danh sách cộng tác viên"
+			a, err := s.Registrar.Record(r.Context(), v.User.Number, cmd)
+			if err := f.note(v, a, err); err != nil {
+				return err
+			}
+			if f.failed() {
+				break
+			}
+		}
+		b.Done = !f.failed()
+	}
+	return s.Show(w, v, f.status(), "stafflist", v.Text("stafflist.title"), b)
+}
+
+// upload reads the submitted file. It returns a message for the user if it cannot.
+func (b *staffListBody) upload(r *http.Request, v *localui.Visit) (*stafflist.List, string) {
+	parts, err := r.MultipartReader()
+	for err == nil {
+		part, next := parts.NextPart()
+		if err = next; err != nil || part.FormName() != "tep" {
+			continue
+		}
+		t, err := tablereader.Read(part)
+		if bad, ok := errors.AsType[*tablereader.Error](err); ok {
+			return nil, bad.Text(v.Lang)
+		} else if err != nil {
+			break
+		}
+		list, err := stafflist.Read(t)
+		if errors.Is(err, stafflist.ErrNoHeading) {
+			return nil, v.Text("stafflist.no_heading")
+		}
+		text, _ := json.Marshal(list) // strings and numbers only
+		b.List = pagekit.PackFile(text)
+		if back, _ := pagekit.UnpackFile(b.List); err != nil || len(back) != len(text) || len(b.List) > localui.MaxBody*3/4 {
+			return nil, v.Text("stafflist.too_long")
+		}
+		for _, warning := range t.Warnings {
+			b.Warnings = append(b.Warnings, warning.Text(v.Lang))
+		}
+		return list, ""
+	}
+	return nil, v.Text("stafflist.no_file")
+}
+
+// plan compares the list with the book and fills in the rows.
+func (b *staffListBody) plan(w localui.Words, book *register.View, list *stafflist.List, today population.Date) *stafflist.Plan {
+	m, f := book.Territory(), b.Form
+	areas := m.Areas(territory.Now)
+	first := 2*len(slices.DeleteFunc(slices.Clone(areas), func(a territory.Area) bool { return len(m.Assignments(a.ID)) == 0 })) < len(areas)
+	if opened := book.Opening().Date; !f.Values.Has("date") && first && opened.Exact() && opened.Before(today) == population.Yes {
+		f.Date = opened.Vi() // most areas have had nobody, so the list holds for the first reports too
+	}
+	o := stafflist.Options{Today: today, From: f.day(w, today)}
+	if o.From.After(today) == population.Yes {
+		f.Error = w.Text("territory.bad_date")
+	}
+	if f.failed() {
+		o.From = today
+	}
+	for _, text := range f.Values["rieng"] {
+		if i, err := strconv.Atoi(text); err == nil {
+			o.Separate = append(o.Separate, i)
+		}
+	}
+	plan := stafflist.NewPlan(list, m, o)
+	b.Changes = len(plan.Entries) > 0
+	for i, out := range plan.Rows {
+		row := staffRow{Outcome: out, Index: i, Separate: slices.Contains(o.Separate, i)}
+		if out.Reason != "" {
+			row.Result = w.Text(staffReasons[out.Reason], "text", out.Detail)
+			b.Rows = slices.Insert(b.Rows, b.Left, row) // these come first
+			b.Left++
+			continue
+		}
+		var places, replaced []string
+		for _, id := range out.Areas {
+			places = append(places, w.AreaName(book.Area(id)))
+			if name := pagekit.CollaboratorName(book, id, territory.Now); name != "" && population.Key1(name) != population.Key1(out.Name) && !slices.Contains(replaced, name) {
+				replaced = append(replaced, name)
+			}
+		}
+		switch row.Places = strings.Join(places, ", "); {
+		case out.Past:
+			row.Result = w.Text("stafflist.past")
+		case out.Known:
+			row.Result = w.Text("stafflist.known")
+		case len(replaced) > 0:
+			row.Result = w.Text("stafflist.replaces", "name", strings.Join(replaced, ", "))
+		case out.New:
+			row.Result = w.Text("stafflist.added")
+		default:
+			row.Result = w.Text("stafflist.assigned")
+		}
+		b.Taken++
+		b.Rows = append(b.Rows, row)
+	}
+	return plan
+}
