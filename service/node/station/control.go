@@ -332,6 +332,9 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && n.delivery().Forgotten() {
 			return cliout.Unreachable(errForgotten, n.rejoinHint())
 		}
+		if st.Waiting == 0 && checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered) {
+			return cliout.Unreachable(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
+		}
 		if st.Waiting == 0 && (checked || time.Since(asked) > syncPatience) {
 			ctx, stop := context.WithTimeout(r.Context(), circularPatience)
 			if err := (circulars{n}).fetch(ctx); err != nil {
