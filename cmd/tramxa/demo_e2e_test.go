@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"net/url"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
@@ -25,28 +27,28 @@ import (
 // one that a busy machine held up for too long is for the others.
 func TestDemoOutlivesItsLeader(t *testing.T) {
 	t.Parallel()
-	d := &demo{options: demoOptions{dir: t.TempDir(), hubPage: "127.0.0.1:0"}}
+	d := demo.New(demo.Options{Dir: t.TempDir(), HubPage: "127.0.0.1:0"}, io.Discard)
 	defer func() {
-		if err := d.close(); err != nil {
+		if err := d.Close(); err != nil {
 			t.Error(err)
 		}
 	}()
-	if _, err := d.startHub(t.Context(), cliout.NewLogger(nil, 0)); err != nil {
+	if _, err := d.StartHub(t.Context(), cliout.NewLogger(nil, 0)); err != nil {
 		t.Fatal(err)
 	}
 	var gone, heard *hubnode.Node
-	err := d.orders(t.Context(), func(ctx context.Context, lead *hubnode.Node) error {
+	err := d.WithLeader(t.Context(), func(ctx context.Context, lead *hubnode.Node) error {
 		if heard = lead; gone == nil {
 			gone = lead
 			if err := lead.Shut(); err != nil {
 				t.Error(err)
 			}
 		}
-		return lead.AddUnits(ctx, []fsm.UnitRow{demoUnitRow})
+		return lead.AddUnits(ctx, []fsm.UnitRow{demo.UnitRow})
 	})
-	d.nodes = slices.DeleteFunc(d.nodes, func(n *hubnode.Node) bool { return n == gone })
-	if err != nil || heard == gone || len(d.nodes) != 2 {
-		t.Errorf("%d nodes are left, the one that went was the last to be asked: %t; %v", len(d.nodes), heard == gone, err)
+	d.Nodes = slices.DeleteFunc(d.Nodes, func(n *hubnode.Node) bool { return n == gone })
+	if err != nil || heard == gone || len(d.Nodes) != 2 {
+		t.Errorf("%d nodes are left, the one that went was the last to be asked: %t; %v", len(d.Nodes), heard == gone, err)
 	}
 }
 
@@ -121,27 +123,27 @@ func TestDemoGoesOnBesideItsVisitor(t *testing.T) {
 	seed := seedWhere(t, persons, func(list [][]population.Entry) bool {
 		return slices.ContainsFunc(list[len(list)/2:], func(act []population.Entry) bool { return act[0].Kind() == population.KindBirth })
 	})
-	var d *demo
+	var d *demo.Demo
 	var visit error
 	says := &watcher{at: "happens within a minute", then: func() {
 		var area population.ID
-		if visit = d.station.View(ctx, func(v *register.View) error { area = v.AreaByNumber(1); return v.Err() }); visit != nil {
+		if visit = d.Station.View(ctx, func(v *register.View) error { area = v.AreaByNumber(1); return v.Err() }); visit != nil {
 			return
 		}
-		visit = d.station.Invent(ctx, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 9000}, Date: d.month.First(),
+		visit = d.Station.Invent(ctx, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 9000}, Date: d.Month.First(),
 			Members: []population.Member{{Relation: population.RelHead, Facts: population.Facts{Name: "Lê Thị Na", Sex: population.Female, Born: population.Date{Year: 1980}}}}})
 	}}
-	d, err := startDemo(ctx, demoOptions{dir: t.TempDir(), persons: persons, seed: seed, unit: demoUnit, pace: time.Second, page: "127.0.0.1:0", hubPage: "127.0.0.1:0"}, says)
+	d, err := demo.Start(ctx, demo.Options{Dir: t.TempDir(), Persons: persons, Seed: seed, Unit: demo.Unit, Pace: time.Second, Page: "127.0.0.1:0", HubPage: "127.0.0.1:0"}, says)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := d.close(); err != nil {
+		if err := d.Close(); err != nil {
 			t.Error(err)
 		}
 	}()
 	ended := make(chan error, 1)
-	go func() { ended <- d.play(ctx) }()
+	go func() { ended <- d.Play(ctx) }()
 	for !strings.Contains(says.String(), "the month is over") {
 		select {
 		case err := <-ended:

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/synthetic"
+	"tramxa/cmd/tramxa/demo"
 	"tramxa/service/node/cliout"
 )
 
@@ -47,8 +48,8 @@ func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool
 	now := time.Now()
 	this := population.MonthPeriod(now.Year(), int(now.Month()))
 	happens := func(p population.Period) bool {
-		c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Start: p.First(), Mint: demoStation, Unit: 23764})
-		return wanted(acts(c.Month(p)))
+		c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Start: p.First(), Mint: demo.StationNumber, Unit: 23764})
+		return wanted(demo.Commands(c.Month(p)))
 	}
 	for seed = 1; !happens(this-1) || !happens(this); seed++ {
 		if seed == 100 {
@@ -65,7 +66,7 @@ func TestDemoOnceAgrees(t *testing.T) {
 	if code := run(t.Context(), []string{"demo", "--once", "--persons", "500", "--seed", strconv.FormatInt(eventful(t, 500), 10), "--json"}, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: says}); code != cliout.ExitDone {
 		t.Fatalf("exit code %d\n%s", code, says)
 	}
-	var res demoResult
+	var res demo.Result
 	dec := json.NewDecoder(&out)
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&res); err != nil || dec.More() {

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
@@ -26,7 +27,7 @@ import (
 
 // provinceVisit is the demo's province with an officer logged in at the hub and at each station.
 type provinceVisit struct {
-	*provinceDemo
+	*demo.Province
 	t      *testing.T
 	hub    *clerkAtPC
 	clerks []*clerkAtPC
@@ -34,16 +35,16 @@ type provinceVisit struct {
 
 func visitProvince(t *testing.T) *provinceVisit {
 	says := &watcher{}
-	d := &provinceDemo{demo: demo{say: says, options: demoOptions{dir: t.TempDir(), communes: 2, persons: 80, months: 3, seed: 1, once: true, page: "127.0.0.1:0", hubPage: "127.0.0.1:0"}}}
-	p := &provinceVisit{provinceDemo: d, t: t}
-	t.Cleanup(func() { p.check(d.close()) })
-	p.check(d.start(t.Context()))
-	p.check(d.tell(io.Discard, true))
-	p.check(d.show(t.Context()))
+	d := &demo.Province{Demo: demo.New(demo.Options{Dir: t.TempDir(), Communes: 2, Persons: 80, Months: 3, Seed: 1, Once: true, Page: "127.0.0.1:0", HubPage: "127.0.0.1:0"}, says)}
+	p := &provinceVisit{Province: d, t: t}
+	t.Cleanup(func() { p.check(d.Close()) })
+	p.check(d.Start(t.Context()))
+	p.check(d.PrintResult(io.Discard, true))
+	p.check(d.Serve(t.Context()))
 	for _, m := range regexp.MustCompile(`(?m)http://([\d.:]+)/?$`).FindAllStringSubmatch(says.String(), -1) {
 		c := newClerkAtPC(t, m[1])
 		c.waitFor("/dang-nhap")
-		c.post("/dang-nhap", url.Values{"_login": {demoLogin}, "_password": {demoPassword}})
+		c.post("/dang-nhap", url.Values{"_login": {demo.Login}, "_password": {demo.Password}})
 		p.clerks = append(p.clerks, c)
 	}
 	p.hub, p.clerks = p.clerks[0], p.clerks[1:]
@@ -62,7 +63,7 @@ func (p *provinceVisit) check(err error) {
 
 func (p *provinceVisit) write(at int, list ...population.Entry) []population.ID {
 	p.t.Helper()
-	a, err := p.stations[at].node.Registrar().Record(p.t.Context(), 1, registrar.Command{Entries: list, ConfirmAll: "test"})
+	a, err := p.Stations[at].Node.Registrar().Record(p.t.Context(), 1, registrar.Command{Entries: list, ConfirmAll: "test"})
 	if err != nil || a.Status != registrar.StatusRecorded {
 		p.t.Fatalf("%+v, %v", a, err)
 	}
@@ -70,7 +71,7 @@ func (p *provinceVisit) write(at int, list ...population.Entry) []population.ID 
 }
 
 func (p *provinceVisit) book(at int, fn func(*register.View)) {
-	p.check(p.stations[at].node.View(p.t.Context(), func(v *register.View) error { fn(v); return v.Err() }))
+	p.check(p.Stations[at].Node.View(p.t.Context(), func(v *register.View) error { fn(v); return v.Err() }))
 }
 
 // card waits for the card that has the words, and returns what its form sends untouched.
@@ -97,7 +98,7 @@ func (p *provinceVisit) listed(list string, id population.ID, n int) {
 	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
 		var out bytes.Buffer
 		var a hubnode.MoversAnswer
-		run(p.t.Context(), []string{"hub", "movers", "--dir", filepath.Join(p.options.dir, "hub", "n1"), "--list", list, "--json"}, cliout.Stdio{Out: &out, Err: &out})
+		run(p.t.Context(), []string{"hub", "movers", "--dir", filepath.Join(p.Options.Dir, "hub", "n1"), "--list", list, "--json"}, cliout.Stdio{Out: &out, Err: &out})
 		err := json.Unmarshal(out.Bytes(), &a)
 		if err == nil && a.Cases != nil && len(slices.DeleteFunc(a.Cases, func(c movers.Named) bool { return c.From.Person != id })) == n {
 			return
@@ -112,7 +113,7 @@ func (p *provinceVisit) listed(list string, id population.ID, n int) {
 func TestAFamilyIsHandedOver(t *testing.T) {
 	t.Parallel()
 	p := visitProvince(t)
-	today, before, area := p.province.Today, p.province.First.First(), population.NewID(1, 1)
+	today, before, area := p.Data.Today, p.Data.First.First(), population.NewID(1, 1)
 	member := func(relation population.Code, name string, sex population.Sex, age uint16, f population.Facts) population.Member {
 		f.Name, f.Sex, f.Born, f.Ethnicity, f.Residence = name, sex, population.Date{Year: today.Year - age, Month: 3, Day: 17}, 3, population.ResPresent
 		return population.Member{Relation: relation, Facts: f}
@@ -179,11 +180,11 @@ func TestAFamilyIsHandedOver(t *testing.T) {
 	p.listed("doubts", wife, 0)
 
 	var lookers []string
-	p.check(staff.Walk(t.Context(), p.nodes[0].Hub, staff.Query{Text: second.String(), Persons: true}, func(_ string, e staff.Entry) bool {
+	p.check(staff.Walk(t.Context(), p.Nodes[0].Hub, staff.Query{Text: second.String(), Persons: true}, func(_ string, e staff.Entry) bool {
 		lookers = append(lookers, e.Who)
 		return true
 	}))
-	if !slices.Contains(lookers, demoLogin) || !slices.Contains(lookers, staff.Console) {
+	if !slices.Contains(lookers, demo.Login) || !slices.Contains(lookers, staff.Console) {
 		t.Errorf("the trail has the looks of %v", lookers)
 	}
 	if page := p.hub.get("/di-den") + p.hub.get("/di-den/bang/csv"); !strings.Contains(page, "✓ Khớp") || !strings.Contains(page, "\nXã Suối Mơ,0,") || strings.Contains(page, "Nghiệm") {
@@ -193,7 +194,7 @@ func TestAFamilyIsHandedOver(t *testing.T) {
 
 // largeFamily hands over more than one command holds, on a day about which a rule asks.
 func (p *provinceVisit) largeFamily() {
-	today, before := p.province.Today, p.province.First.First()
+	today, before := p.Data.Today, p.Data.First.First()
 	home := population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(1, 1), Number: population.HouseholdNumber{Number: 990}, Date: before}
 	for i, name := range strings.Fields("Một Hai Ba Tư Năm Sáu Bảy Tám") {
 		home.Members = append(home.Members, population.Member{Relation: population.RelOther, Facts: population.Facts{Name: "Quàng Thị " + name, Sex: population.Female,

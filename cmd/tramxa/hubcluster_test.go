@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -58,7 +59,7 @@ func (n *testNode) start() error {
 	if err != nil {
 		return err
 	}
-	tuning, log := demoTuning, cliout.NewLogger(nil, 0)
+	tuning, log := demo.Tuning, cliout.NewLogger(nil, 0)
 	if n.steady {
 		tuning.Times.Heartbeat, tuning.Times.Election, tuning.Times.Lease = 3*time.Second, 3*time.Second, 3*time.Second
 	}

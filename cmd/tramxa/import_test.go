@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
+	"tramxa/cmd/tramxa/demo"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -39,16 +40,16 @@ func TestImportedBookReachesTheHub(t *testing.T) {
 
 func importAndCompare(t *testing.T, unit string, persons int) {
 	ctx := t.Context()
-	d, err := startDemo(ctx, demoOptions{dir: t.TempDir(), page: "127.0.0.1:0", hubPage: "127.0.0.1:0", unit: unit}, io.Discard)
+	d, err := demo.Start(ctx, demo.Options{Dir: t.TempDir(), Page: "127.0.0.1:0", HubPage: "127.0.0.1:0", Unit: unit}, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := d.close(); err != nil {
+		if err := d.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	if _, err := d.station.AddUser(ctx, station.UserRequest{Login: "lan", Name: "Trần Thị Lan", Password: "mot-mat-khau"}, population.RoleHead); err != nil {
+	if _, err := d.Station.AddUser(ctx, station.UserRequest{Login: "lan", Name: "Trần Thị Lan", Password: "mot-mat-khau"}, population.RoleHead); err != nil {
 		t.Fatal(err)
 	}
 	code, err := strconv.ParseUint(unit, 10, 32)
@@ -63,7 +64,7 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 	}
 	want := countLines(t, book.Bytes(), commune.Broken)
 
-	c, err := control.Dial(ctx, d.station.Dir)
+	c, err := control.Dial(ctx, d.Station.Dir)
 	if err != nil || c == nil {
 		t.Fatalf("the running station is not reached: %v", err)
 	}
@@ -189,13 +190,13 @@ func ageGroup(t *testing.T, born string) string {
 
 // compareHub waits until every node has everything and compares what each
 // counts.
-func compareHub(t *testing.T, d *demo, want stock) {
+func compareHub(t *testing.T, d *demo.Demo, want stock) {
 	t.Helper()
-	if _, err := d.everywhere(t.Context()); err != nil {
+	if _, err := d.WaitForHub(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	for _, n := range d.nodes {
-		rep, err := n.Report(demoStation, report.Options{From: population.MonthPeriod(2026, 1)})
+	for _, n := range d.Nodes {
+		rep, err := n.Report(demo.StationNumber, report.Options{From: population.MonthPeriod(2026, 1)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/appliance/reporting/geo"
+	"tramxa/cmd/tramxa/demo"
 	"tramxa/replication/replicationtest"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -136,7 +137,7 @@ func TestPromisesAreShown(t *testing.T) {
 		}
 	}
 	var fields []string
-	for _, f := range reflect.VisibleFields(reflect.TypeFor[demoResult]()) {
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[demo.Result]()) {
 		fields = append(fields, f.Tag.Get("json"))
 	}
 	for _, m := range regexp.MustCompile("`([a-z]+_[a-z_]+)`").FindAllStringSubmatch(text, -1) {
@@ -369,7 +370,7 @@ func (p *scene) serveHub() {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	n, err := hubnode.Open(p.t.Context(), p.hub, c, demoTuning, cliout.NewLogger(nil, 0))
+	n, err := hubnode.Open(p.t.Context(), p.hub, c, demo.Tuning, cliout.NewLogger(nil, 0))
 	if err != nil {
 		p.t.Fatal(err)
 	}

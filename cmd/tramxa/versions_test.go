@@ -22,6 +22,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
+	"tramxa/cmd/tramxa/demo"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/station"
@@ -112,7 +113,7 @@ func newVersionsOf(t *testing.T, next string) *versions {
 	v.login = c.Users[0].Login
 	noError(t, n.Settle(t.Context(), c, &cliout.ProgressPrinter{W: new(bytes.Buffer)}))
 	for p := population.MonthPeriod(2026, 1); p < population.MonthPeriod(2026, 4); p++ {
-		for _, act := range acts(c.Month(p)) {
+		for _, act := range demo.Commands(c.Month(p)) {
 			noError(t, n.Invent(t.Context(), act...))
 		}
 	}

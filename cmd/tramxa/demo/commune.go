@@ -1,4 +1,4 @@
-package main
+package demo
 
 import (
 	"context"
@@ -19,11 +19,11 @@ import (
 	"tramxa/service/node/station"
 )
 
-// communeDemo is one station of the demo's province.
-type communeDemo struct {
+// Commune is one station of the demo's province.
+type Commune struct {
 	*synthetic.Place
-	of      *provinceDemo
-	node    *station.Node
+	of      *Province
+	Node    *station.Node
 	page    string
 	stop    context.CancelFunc
 	served  chan error
@@ -31,17 +31,17 @@ type communeDemo struct {
 	differs bool // with --once: a node has another register than the station
 }
 
-func (c *communeDemo) silent() bool { return c.Conduct == synthetic.Silent }
+func (c *Commune) silent() bool { return c.Conduct == synthetic.Silent }
 
 // run makes the station, writes its years through the rules, and waits until the hub has them.
-func (c *communeDemo) run(ctx context.Context) error {
+func (c *Commune) run(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{c.open, c.write, c.serve, c.wait} {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
-	if c.of.options.once {
-		if err := c.node.View(ctx, c.compare); err != nil {
+	if c.of.Options.Once {
+		if err := c.Node.View(ctx, c.compare); err != nil {
 			return err
 		}
 	}
@@ -51,51 +51,51 @@ func (c *communeDemo) run(ctx context.Context) error {
 	return nil
 }
 
-func (c *communeDemo) open(ctx context.Context) error {
+func (c *Commune) open(ctx context.Context) error {
 	d := c.of
-	dir := filepath.Join(d.options.dir, "station-"+c.Code())
+	dir := filepath.Join(d.Options.Dir, "station-"+c.Code())
 	conf := config.Station{Listen: "127.0.0.1:0", Name: "Trạm y tế " + c.Title(), HubPin: d.pin.String(), Key: dir + ".key", Reserve: 64, Gather: "1s"}
 	if c.Station == 1 {
-		conf.Listen = d.options.page
+		conf.Listen = d.Options.Page
 	}
-	for _, n := range d.nodes {
+	for _, n := range d.Nodes {
 		conf.Hub = append(conf.Hub, n.Config.Link)
 	}
 	reg, err := config.InitStation(dir, conf, c.Station, c.Station, c.Code())
 	if err != nil {
 		return err
 	}
-	if err := d.orders(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.RegisterStation(ctx, reg, "") }); err != nil {
+	if err := d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.RegisterStation(ctx, reg, "") }); err != nil {
 		return fmt.Errorf("make the station known: %w", err)
 	}
-	c.node, err = station.Open(ctx, dir, d.log, func(o *appliance.Options) {
+	c.Node, err = station.Open(ctx, dir, d.log, func(o *appliance.Options) {
 		o.Ballast, o.Level, o.Now, o.View = -1, register.Newest(), d.hubNow, store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
 	})
 	return err
 }
 
-func (c *communeDemo) write(ctx context.Context) error {
+func (c *Commune) write(ctx context.Context) error {
 	for _, a := range c.Acts {
 		var err error
 		if a.Sign != 0 {
-			err = c.node.View(ctx, func(book *register.View) (err error) {
+			err = c.Node.View(ctx, func(book *register.View) (err error) {
 				a.Entries, err = a.Signed(book)
 				return err
 			})
 		}
 		if err == nil && len(a.Entries) > 0 {
-			err = c.node.Invent(ctx, a.Entries...)
+			err = c.Node.Invent(ctx, a.Entries...)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	c.Acts, c.records = nil, c.node.Status().Head
-	return c.node.Auth.Add(ctx, 1, demoLogin, demoPassword)
+	c.Acts, c.records = nil, c.Node.Status().Head
+	return c.Node.Auth.Add(ctx, 1, Login, Password)
 }
 
-func (c *communeDemo) serve(ctx context.Context) error {
-	n := c.node
+func (c *Commune) serve(ctx context.Context) error {
+	n := c.Node
 	n.Practice = true
 	open, err := httpserver.Open(n.Config, n.Dir, n.Config.Name, c.of.log, io.Discard)
 	if err != nil {
@@ -107,12 +107,12 @@ func (c *communeDemo) serve(ctx context.Context) error {
 	return nil
 }
 
-func (c *communeDemo) wait(ctx context.Context) error {
+func (c *Commune) wait(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
 	for {
-		there := c.node.Status().Waiting == 0
-		for _, n := range c.of.nodes {
+		there := c.Node.Status().Waiting == 0
+		for _, n := range c.of.Nodes {
 			// A node that lags does not know the station yet.
 			there = there && n.Register(journal.Station(c.Station), func(book *register.View) error {
 				if book.Applied() < c.records {
@@ -126,7 +126,7 @@ func (c *communeDemo) wait(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%d records still wait: %w", c.node.Status().Waiting, ctx.Err())
+			return fmt.Errorf("%d records still wait: %w", c.Node.Status().Waiting, ctx.Err())
 		case err := <-c.served:
 			c.served <- nil
 			return fmt.Errorf("the station stopped: %w", err)
@@ -135,9 +135,9 @@ func (c *communeDemo) wait(ctx context.Context) error {
 	}
 }
 
-func (c *communeDemo) compare(book *register.View) error {
+func (c *Commune) compare(book *register.View) error {
 	here, err := book.Hash()
-	for _, n := range c.of.nodes {
+	for _, n := range c.of.Nodes {
 		there, _, failed := n.StateHash(journal.Station(c.Station))
 		c.differs, err = c.differs || here != there, errors.Join(err, failed)
 	}
@@ -145,14 +145,14 @@ func (c *communeDemo) compare(book *register.View) error {
 }
 
 // close may be called again.
-func (c *communeDemo) close() (err error) {
+func (c *Commune) close() (err error) {
 	if c.stop != nil {
 		c.stop()
 		err = <-c.served
 	}
-	if c.node != nil {
-		err = errors.Join(err, c.node.Close())
+	if c.Node != nil {
+		err = errors.Join(err, c.Node.Close())
 	}
-	c.stop, c.node = nil, nil
+	c.stop, c.Node = nil, nil
 	return err
 }

@@ -1,4 +1,4 @@
-package main
+package demo
 
 import (
 	"bytes"
@@ -16,13 +16,13 @@ import (
 )
 
 // settle creates the invented commune's users and areas, and imports its book as it stands on the first of last month.
-func (d *demo) settle(ctx context.Context) error {
+func (d *Demo) settle(ctx context.Context) error {
 	today := population.DateOf(time.Now())
-	d.month = population.PeriodOf(today).Prev()
-	d.commune = synthetic.New(synthetic.Options{Seed: d.options.seed, Persons: d.options.persons,
-		Start: d.month.First(), Mint: demoStation, Unit: 23764})
+	d.Month = population.PeriodOf(today).Prev()
+	d.commune = synthetic.New(synthetic.Options{Seed: d.Options.Seed, Persons: d.Options.Persons,
+		Start: d.Month.First(), Mint: StationNumber, Unit: 23764})
 	for _, e := range d.commune.Setup() {
-		if err := d.station.Invent(ctx, e); err != nil {
+		if err := d.Station.Invent(ctx, e); err != nil {
 			return err
 		}
 	}
@@ -30,12 +30,12 @@ func (d *demo) settle(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	book, err := importer.Read(bytes.NewReader(file), importer.ReadOptions{Today: today, Date: d.month.First()})
+	book, err := importer.Read(bytes.NewReader(file), importer.ReadOptions{Today: today, Date: d.Month.First()})
 	if err != nil {
 		return err
 	}
 	show := &cliout.ProgressPrinter{W: d.say}
-	res, err := importer.Run(ctx, book, importer.Options{Registrar: d.station.Registrar(), Store: d.station.Store(), Actor: 1, Source: "so-a0.csv", Unit: 23764,
+	res, err := importer.Run(ctx, book, importer.Options{Registrar: d.Station.Registrar(), Store: d.Station.Store(), Actor: 1, Source: "so-a0.csv", Unit: 23764,
 		Progress: func(stage string, done, total int) { show.Show(stage, int64(done), int64(total)) }})
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func (d *demo) settle(ctx context.Context) error {
 	if res.Taken != res.Lines {
 		return fmt.Errorf("the import took %d of the demo's %d persons", res.Taken, res.Lines)
 	}
-	fmt.Fprintf(d.say, "imported the book of %s: %d persons in %d households, %d users of contraception\n", d.month.First(), res.Taken, res.Households, res.Health.Methods)
+	fmt.Fprintf(d.say, "imported the book of %s: %d persons in %d households, %d users of contraception\n", d.Month.First(), res.Taken, res.Households, res.Health.Methods)
 	return nil
 }
 
@@ -80,12 +80,12 @@ func demoBook(c *synthetic.Commune) ([]byte, error) {
 }
 
 // monthActs returns the commands of the demo's month: the vital events, then those of mục II.
-func (d *demo) monthActs() [][]population.Entry {
-	return append(acts(d.commune.Month(d.month)), acts(d.commune.Health(d.month))...)
+func (d *Demo) monthActs() [][]population.Entry {
+	return append(Commands(d.commune.Month(d.Month)), Commands(d.commune.Health(d.Month))...)
 }
 
 // verifyMonth compares the month's report with the generator's own account.
-func (d *demo) verifyMonth(r *report.Report, list [][]population.Entry) error {
+func (d *Demo) verifyMonth(r *report.Report, list [][]population.Entry) error {
 	want := map[string]int{"end": d.commune.Persons(), "births": 0, "deaths": 0}
 	for _, act := range list {
 		for _, e := range act {
@@ -99,7 +99,7 @@ func (d *demo) verifyMonth(r *report.Report, list [][]population.Entry) error {
 	}
 	for term, n := range want {
 		if got := r.Line(term).Total; got != n {
-			return fmt.Errorf("the report of %s has %d under %q, the invented commune %d", d.month, got, term, n)
+			return fmt.Errorf("the report of %s has %d under %q, the invented commune %d", d.Month, got, term, n)
 		}
 	}
 	return nil

@@ -1,4 +1,4 @@
-package main
+package demo
 
 import (
 	"bytes"
@@ -30,14 +30,14 @@ func sameReport(a, b *report.Report) (bool, error) {
 }
 
 // hubPages serves the pages of the first node, with an account to log in by.
-func (d *demo) hubPages(ctx context.Context) (*hubnode.Pages, error) {
-	n := d.nodes[0]
-	dir := filepath.Join(d.options.dir, "hub", n.Config.ID)
+func (d *Demo) hubPages(ctx context.Context) (*hubnode.Pages, error) {
+	n := d.Nodes[0]
+	dir := filepath.Join(d.Options.Dir, "hub", n.Config.ID)
 	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})
 	if err != nil {
 		return nil, err
 	}
-	if err := a.Add(ctx, 1, demoLogin, demoPassword); err != nil {
+	if err := a.Add(ctx, 1, Login, Password); err != nil {
 		return nil, err
 	}
 	pages, err := hubnode.ServePages(dir, n, true, nil, d.log)
@@ -50,7 +50,7 @@ func (d *demo) hubPages(ctx context.Context) (*hubnode.Pages, error) {
 
 // play shows the month while people watch, then stays until they have seen
 // enough.
-func (d *demo) play(ctx context.Context) error {
+func (d *Demo) Play(ctx context.Context) error {
 	pages, err := d.hubPages(ctx)
 	if err != nil {
 		return err
@@ -67,25 +67,25 @@ func (d *demo) play(ctx context.Context) error {
 	list := d.monthActs()
 	over := len(list) / 2
 	for _, act := range list[:over] {
-		if err := d.station.Invent(ctx, act...); err != nil {
+		if err := d.Station.Invent(ctx, act...); err != nil {
 			return err
 		}
 	}
 	fmt.Fprintf(d.say, "\n  station  http://%s   (login %s, password %s)\n  hub      http://%s   (login %s, password %s)\n",
-		d.station.PageAddr, demoLogin, demoPassword, pages.Addr, demoLogin, demoPassword)
+		d.Station.PageAddr, Login, Password, pages.Addr, Login, Password)
 	fmt.Fprintf(d.say, "  phone    %s   (type the code of an invitation from the station's page Điện thoại CTV)\n", phones)
-	fmt.Fprintf(d.say, "\nthe second half of the month %s happens within a minute; Ctrl-C ends\n", d.month)
-	pause := d.options.pace / time.Duration(max(len(list)-over, 1))
+	fmt.Fprintf(d.say, "\nthe second half of the month %s happens within a minute; Ctrl-C ends\n", d.Month)
+	pause := d.Options.Pace / time.Duration(max(len(list)-over, 1))
 	last := time.Now()
 	for i := over; i < len(list); i++ {
 		// Who looks at the pages may have written into the book: what no longer goes
 		// with that does not happen.
-		if err := d.station.Invent(ctx, list[i]...); err != nil && !errors.Is(err, station.ErrRefused) && !errors.Is(err, registrar.ErrBadCommand) {
+		if err := d.Station.Invent(ctx, list[i]...); err != nil && !errors.Is(err, station.ErrRefused) && !errors.Is(err, registrar.ErrBadCommand) {
 			return err
 		}
 		if time.Since(last) > 5*time.Second || i == len(list)-1 {
 			last = time.Now()
-			st := d.station.Status()
+			st := d.Station.Status()
 			fmt.Fprintf(d.say, "%d of %d acts · saved %d · province has %d\n", i+1, len(list), st.Head, st.Acked.Seq)
 		}
 		select {

@@ -1,4 +1,4 @@
-package main
+package demo
 
 import (
 	"context"
@@ -16,8 +16,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// demoResult is what --once prints.
-type demoResult struct {
+// Result is what --once prints.
+type Result struct {
 	Recorded     uint64   `json:"recorded"`     // records durable at the station
 	Acknowledged uint64   `json:"acknowledged"` // records the hub has committed, as the station knows
 	HubApplied   []uint64 `json:"hub_applied"`  // records in the state of each node
@@ -31,32 +31,32 @@ type demoResult struct {
 	Acts         int      `json:"acts"`
 }
 
-func (r demoResult) good() bool { return r.Reports && r.States && r.Recorded == r.Acknowledged }
+func (r Result) good() bool { return r.Reports && r.States && r.Recorded == r.Acknowledged }
 
-func (r demoResult) show(w io.Writer) error {
+func (r Result) show(w io.Writer) error {
 	_, err := fmt.Fprintf(w, "%d persons, %d acts in %s: %d records saved, %d acknowledged, in the hub's nodes %v\nreports agree: %t, states agree: %t\n%d bytes on the line, %.1f s, %d MB\n",
 		r.Persons, r.Acts, r.Month, r.Recorded, r.Acknowledged, r.HubApplied, r.Reports, r.States, r.WireBytes, r.Seconds, r.RSS)
 	return err
 }
 
 // once plays the month at once and compares both ends.
-func (d *demo) once(ctx context.Context) (demoResult, error) {
+func (d *Demo) once(ctx context.Context) (Result, error) {
 	if err := d.settle(ctx); err != nil {
-		return demoResult{}, err
+		return Result{}, err
 	}
 	list := d.monthActs()
 	for _, act := range list {
-		if err := d.station.Invent(ctx, act...); err != nil {
-			return demoResult{}, err
+		if err := d.Station.Invent(ctx, act...); err != nil {
+			return Result{}, err
 		}
 	}
 	fmt.Fprintln(d.say, "waiting for the hub …")
-	head, err := d.everywhere(ctx)
+	head, err := d.WaitForHub(ctx)
 	if err != nil {
-		return demoResult{}, err
+		return Result{}, err
 	}
-	res := demoResult{Recorded: uint64(head), Acknowledged: uint64(d.station.Status().Acked.Seq),
-		WireBytes: d.station.Wire.In() + d.station.Wire.Out(), Persons: d.commune.Persons(), Month: d.month.String(), Acts: len(list)}
+	res := Result{Recorded: uint64(head), Acknowledged: uint64(d.Station.Status().Acked.Seq),
+		WireBytes: d.Station.Wire.In() + d.Station.Wire.Out(), Persons: d.commune.Persons(), Month: d.Month.String(), Acts: len(list)}
 	if err := d.compare(ctx, &res, list); err != nil {
 		return res, err
 	}
@@ -67,13 +67,13 @@ func (d *demo) once(ctx context.Context) (demoResult, error) {
 
 // everywhere waits until the hub has acknowledged everything and each node has
 // applied it.
-func (d *demo) everywhere(ctx context.Context) (journal.Seq, error) {
+func (d *Demo) WaitForHub(ctx context.Context) (journal.Seq, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	for {
-		st := d.station.Status()
+		st := d.Station.Status()
 		done := st.Waiting == 0
-		for _, n := range d.nodes {
+		for _, n := range d.Nodes {
 			at, err := watermark(n)
 			if err != nil {
 				return 0, err
@@ -96,7 +96,7 @@ func (d *demo) everywhere(ctx context.Context) (journal.Seq, error) {
 
 func watermark(n *hubnode.Node) (seq journal.Seq, err error) {
 	err = n.View(func(v *fsm.View) error {
-		row, ok, err := v.Station(demoStation)
+		row, ok, err := v.Station(StationNumber)
 		if ok {
 			seq = row.Lane[journal.LaneRegister].Seq
 		}
@@ -107,11 +107,11 @@ func watermark(n *hubnode.Node) (seq journal.Seq, err error) {
 
 // compare computes the month's report and the state's hash at the station and
 // at each node.
-func (d *demo) compare(ctx context.Context, res *demoResult, list [][]population.Entry) error {
-	o := report.Options{From: d.month}
+func (d *Demo) compare(ctx context.Context, res *Result, list [][]population.Entry) error {
+	o := report.Options{From: d.Month}
 	var here *report.Report
 	var hash journal.Hash
-	err := d.station.View(ctx, func(v *register.View) error {
+	err := d.Station.View(ctx, func(v *register.View) error {
 		var err1, err2 error
 		here, err1 = report.Compute(v, o)
 		hash, err2 = v.Hash()
@@ -127,14 +127,14 @@ func (d *demo) compare(ctx context.Context, res *demoResult, list [][]population
 		return err
 	}
 	res.Reports, res.States = true, true
-	for _, n := range d.nodes {
+	for _, n := range d.Nodes {
 		at, err := watermark(n)
 		if err != nil {
 			return err
 		}
 		res.HubApplied = append(res.HubApplied, uint64(at))
 		err = n.View(func(v *fsm.View) error {
-			there, err := report.Compute(v.Register(demoStation), o)
+			there, err := report.Compute(v.Register(StationNumber), o)
 			if err != nil {
 				return err
 			}
@@ -142,7 +142,7 @@ func (d *demo) compare(ctx context.Context, res *demoResult, list [][]population
 			if err != nil {
 				return err
 			}
-			h, err := v.RegisterHash(demoStation)
+			h, err := v.RegisterHash(StationNumber)
 			res.Reports = res.Reports && same
 			res.States = res.States && h == hash
 			return err

@@ -1,4 +1,4 @@
-package main
+package demo
 
 import (
 	"bytes"
@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"text/tabwriter"
 	"time"
-
-	"github.com/spf13/pflag"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/reporting/calendar"
@@ -31,29 +29,11 @@ import (
 	"tramxa/service/node/station"
 )
 
-// checkProvince checks the flags of a province, and gives its communes their default size.
-func (o *demoOptions) checkProvince(f *pflag.FlagSet) error {
-	switch {
-	case !f.Changed("communes") && f.Changed("months"):
-		return cliout.Usagef("--months goes with --communes")
-	case !f.Changed("communes"):
-	case o.communes < 2 || o.communes > 40:
-		return cliout.Usagef("--communes is 2 to 40")
-	case o.months < 3 || o.months > 180:
-		return cliout.Usagef("--months is 3 to 180")
-	case !f.Changed("persons"):
-		o.persons = 1500
-	case o.persons*o.communes > 300_000:
-		return cliout.Usagef("--communes times --persons is at most 300,000")
-	}
-	return nil
-}
-
-// provinceDemo is the demo's hub with the stations of an invented province.
-type provinceDemo struct {
-	demo
-	province *synthetic.Province
-	stations []*communeDemo // as the province's Places
+// Province is the demo's hub with the stations of an invented province.
+type Province struct {
+	*Demo
+	Data     *synthetic.Province
+	Stations []*Commune // as the province's Places
 	pin      identity.Pin
 	back     atomic.Int64 // how far the clocks of hub and stations are set back
 }
@@ -61,17 +41,17 @@ type provinceDemo struct {
 // silentFor is how long ago the silent stations were last heard of.
 const silentFor = 20 * 24 * time.Hour
 
-func runProvince(ctx context.Context, o demoOptions, std cliout.Stdio, asJSON bool) (err error) {
-	d := &provinceDemo{demo: demo{options: o, say: std.Err, began: time.Now()}}
-	defer func() { err = errors.Join(err, d.close()) }()
-	err = d.start(ctx)
+func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) (err error) {
+	d := &Province{Demo: New(o, std.Err)}
+	defer func() { err = errors.Join(err, d.Close()) }()
+	err = d.Start(ctx)
 	switch {
-	case o.once && err == nil:
-		return d.tell(std.Out, asJSON)
-	case o.once:
+	case o.Once && err == nil:
+		return d.PrintResult(std.Out, asJSON)
+	case o.Once:
 		return err
 	case err == nil:
-		if err = d.show(ctx); err == nil {
+		if err = d.Serve(ctx); err == nil {
 			<-ctx.Done()
 		}
 	}
@@ -80,21 +60,21 @@ func runProvince(ctx context.Context, o demoOptions, std cliout.Stdio, asJSON bo
 
 // start returns when every node has what every station wrote. The silent stations speak first,
 // with all clocks set back, and are then switched off.
-func (d *provinceDemo) start(ctx context.Context) (err error) {
-	o := d.options
+func (d *Province) Start(ctx context.Context) (err error) {
+	o := d.Options
 	today, _ := clock.New(clock.Options{}).Today()
-	d.province = synthetic.NewProvince(synthetic.ProvinceOptions{Seed: o.seed, Communes: o.communes, Persons: o.persons, Months: o.months, Today: today})
+	d.Data = synthetic.NewProvince(synthetic.ProvinceOptions{Seed: o.Seed, Communes: o.Communes, Persons: o.Persons, Months: o.Months, Today: today})
 	var units []fsm.UnitRow
-	for _, p := range d.province.Places {
-		d.stations = append(d.stations, &communeDemo{Place: p, of: d})
-		units = append(units, fsm.UnitRow{Code: p.Code(), Kind: p.Kind, Name: p.Name, Province: synthetic.ProvinceCode, From: d.province.First.First().String()})
+	for _, p := range d.Data.Places {
+		d.Stations = append(d.Stations, &Commune{Place: p, of: d})
+		units = append(units, fsm.UnitRow{Code: p.Code(), Kind: p.Kind, Name: p.Name, Province: synthetic.ProvinceCode, From: d.Data.First.First().String()})
 	}
 	d.back.Store(int64(silentFor))
 	d.hubNow = func() time.Time { return time.Now().Add(-time.Duration(d.back.Load())) }
 	if d.pin, err = d.begin(ctx, units...); err != nil {
 		return err
 	}
-	fmt.Fprintf(d.say, "%d stations write the months %s to %s and send them …\n", o.communes, d.province.First, d.province.Last)
+	fmt.Fprintf(d.say, "%d stations write the months %s to %s and send them …\n", o.Communes, d.Data.First, d.Data.Last)
 	if err := d.run(ctx, true); err != nil {
 		return err
 	}
@@ -102,29 +82,29 @@ func (d *provinceDemo) start(ctx context.Context) (err error) {
 	if err := d.run(ctx, false); err != nil {
 		return err
 	}
-	return d.orders(ctx, d.furnish)
+	return d.WithLeader(ctx, d.furnish)
 }
 
 // furnish enters what a province sets itself.
-func (d *provinceDemo) furnish(ctx context.Context, lead *hubnode.Node) error {
+func (d *Province) furnish(ctx context.Context, lead *hubnode.Node) error {
 	var codes []string
-	for _, p := range d.province.Places {
+	for _, p := range d.Data.Places {
 		codes = append(codes, p.Code())
 	}
-	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(geo.Invent(codes)), d.province.Today); err != nil {
+	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(geo.Invent(codes)), d.Data.Today); err != nil {
 		return err
 	}
-	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.province.First, Days: 5}) })
+	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.Data.First, Days: 5}) })
 }
 
 // run lets the silent stations, or the others, write and send, some at a time.
-func (d *provinceDemo) run(ctx context.Context, silent bool) error {
+func (d *Province) run(ctx context.Context, silent bool) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	var all sync.WaitGroup
 	var saying sync.Mutex
 	turns := make(chan struct{}, 2*runtime.GOMAXPROCS(0))
-	for _, c := range d.stations {
+	for _, c := range d.Stations {
 		if c.silent() != silent {
 			continue
 		}
@@ -144,23 +124,24 @@ func (d *provinceDemo) run(ctx context.Context, silent bool) error {
 	return context.Cause(ctx)
 }
 
-func (d *provinceDemo) close() error {
-	errs := make([]error, len(d.stations))
+// Close stops the stations and the hub.
+func (d *Province) Close() error {
+	errs := make([]error, len(d.Stations))
 	var all sync.WaitGroup
-	for i, c := range d.stations {
+	for i, c := range d.Stations {
 		all.Go(func() { errs[i] = c.close() })
 	}
 	all.Wait()
-	return errors.Join(errors.Join(errs...), d.demo.close())
+	return errors.Join(errors.Join(errs...), d.Demo.Close())
 }
 
 // show serves the hub's pages and says where to look.
-func (d *provinceDemo) show(ctx context.Context) error {
+func (d *Province) Serve(ctx context.Context) error {
 	pages, err := d.hubPages(ctx)
 	if err != nil {
 		return err
 	}
-	for _, n := range d.nodes { // in the background it may take a minute more
+	for _, n := range d.Nodes { // in the background it may take a minute more
 		if _, err := n.Movers().Update(ctx); err != nil {
 			return err
 		}
@@ -168,8 +149,8 @@ func (d *provinceDemo) show(ctx context.Context) error {
 			_, _ = n.Movers().Post(ctx) // what fails is sent by the next pass
 		}
 	}
-	dir := filepath.Join(d.options.dir, "hub", d.nodes[0].Config.ID)
-	stop, err := control.Serve(dir, hubnode.Handler(d.nodes[0]))
+	dir := filepath.Join(d.Options.Dir, "hub", d.Nodes[0].Config.ID)
+	stop, err := control.Serve(dir, hubnode.Handler(d.Nodes[0]))
 	if err != nil {
 		return err
 	}
@@ -181,14 +162,14 @@ func (d *provinceDemo) show(ctx context.Context) error {
 	}
 	fmt.Fprintf(t, "  verbs\ttramxa hub … --dir %s\n", dir)
 	fmt.Fprintln(t, "\nits stations")
-	for _, c := range d.stations {
+	for _, c := range d.Stations {
 		if c.silent() {
 			fmt.Fprintf(t, "  %s\tswitched off\n", c.Title())
 		} else {
 			fmt.Fprintf(t, "  %s\thttp://%s\n", c.Title(), c.page)
 		}
 	}
-	fmt.Fprintf(t, "\neverywhere: login %s, password %s; Ctrl-C ends\n", demoLogin, demoPassword)
+	fmt.Fprintf(t, "\neverywhere: login %s, password %s; Ctrl-C ends\n", Login, Password)
 	return t.Flush()
 }
 
@@ -204,11 +185,12 @@ type provinceResult struct {
 	RSS      int64   `json:"rss_mb"`
 }
 
-func (d *provinceDemo) tell(w io.Writer, asJSON bool) (err error) {
-	r := provinceResult{Communes: len(d.stations), From: d.province.First.String(), To: d.province.Last.String(),
-		States:  !slices.ContainsFunc(d.stations, func(c *communeDemo) bool { return c.differs }),
+// PrintResult prints a summary and returns an error if the stations and the hub disagree.
+func (d *Province) PrintResult(w io.Writer, asJSON bool) (err error) {
+	r := provinceResult{Communes: len(d.Stations), From: d.Data.First.String(), To: d.Data.Last.String(),
+		States:  !slices.ContainsFunc(d.Stations, func(c *Commune) bool { return c.differs }),
 		Seconds: time.Since(d.began).Seconds(), RSS: station.PeakRSS() >> 20}
-	for _, c := range d.stations {
+	for _, c := range d.Stations {
 		r.Persons, r.Recorded = r.Persons+c.Persons, r.Recorded+uint64(c.records)
 	}
 	if asJSON {

@@ -1,0 +1,294 @@
+// Package demo runs a three-node hub and one or more stations with synthetic data in one process.
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/synthetic"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
+)
+
+// The demo's station. Ia Grai is a real commune; its people here are invented.
+const (
+	StationNumber = 1
+	Unit          = "23764"
+	Login         = "truongtram" // of the invented commune's head, user 1; the province's takes it too
+	Password      = "tram-xa-thu-nghiem"
+)
+
+// UnitRow is the commune of the demo's station.
+var UnitRow = fsm.UnitRow{Code: Unit, Kind: "xa", Name: "Ia Grai", Province: "52", From: "2025-07-01"}
+
+// Options configures a demo.
+type Options struct {
+	Dir      string
+	Persons  int
+	Communes int // 0: one station and its month; else a province
+	Months   int // of the province
+	Seed     int64
+	Unit     string // commune code of the station
+	Once     bool
+	Pace     time.Duration // how long the month takes
+	Page     string
+	HubPage  string
+}
+
+// Run runs the demo that o describes. With o.Once it prints a result; otherwise it serves until ctx is done.
+func Run(ctx context.Context, o Options, asJSON bool, std cliout.Stdio) (err error) {
+	if o.Dir == "" {
+		if o.Dir, err = os.MkdirTemp("", "tramxa-demo-"); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(o.Dir)) }()
+	}
+	if o.Communes > 0 {
+		return runProvince(ctx, o, std, asJSON)
+	}
+	say := std.Err
+	d, err := Start(ctx, o, say)
+	if err != nil && !o.Once {
+		return ignoreCancel(ctx, err)
+	}
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, d.Close()) }()
+	if !o.Once {
+		return ignoreCancel(ctx, d.Play(ctx))
+	}
+	res, err := d.once(ctx)
+	if err != nil {
+		return err
+	}
+	if asJSON {
+		err = cliout.WriteJSON(std.Out, res)
+	} else {
+		err = res.show(std.Out)
+	}
+	if err == nil && !res.good() {
+		return errors.New("station and hub do not agree")
+	}
+	return err
+}
+
+func ignoreCancel(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+// demo is the running thing.
+type Demo struct {
+	Options Options
+	say     io.Writer
+	began   time.Time
+	Nodes   []*hubnode.Node
+	Station *station.Node
+	stop    context.CancelFunc
+	served  chan error
+	commune *synthetic.Commune
+	Month   population.Period
+	log     cliout.Logger
+
+	hubPagesStop func()
+	hubNow       func() time.Time // nil: the machine's clock
+}
+
+// New returns a demo that has not started. It writes progress to say.
+func New(o Options, say io.Writer) *Demo {
+	return &Demo{Options: o, say: say, began: time.Now(), served: make(chan error, 1)}
+}
+
+// Start makes hub and station in a directory that holds none. After an error
+// nothing of it runs any more.
+func Start(ctx context.Context, o Options, say io.Writer) (_ *Demo, err error) {
+	d := New(o, say)
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, d.Close())
+		}
+	}()
+	pin, err := d.begin(ctx, UnitRow)
+	if err != nil {
+		return nil, err
+	}
+	fmt.Fprintln(say, "making a station …")
+	return d, d.startStation(ctx, pin, d.log)
+}
+
+// begin makes a hub that knows the units.
+func (d *Demo) begin(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, error) {
+	d.log = cliout.NewLogger(nil, 0)
+	if os.Getenv("TRAMXA_DEBUG") != "" {
+		d.log = cliout.NewLogger(d.say, slog.LevelDebug)
+	}
+	if _, err := os.Stat(filepath.Join(d.Options.Dir, "hub", "n1", config.Name)); err == nil {
+		return identity.Pin{}, hint.Wrap(fmt.Errorf("%s holds a demo already", d.Options.Dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
+	}
+	fmt.Fprintln(d.say, "making a hub of three nodes …")
+	pin, err := d.StartHub(ctx, d.log)
+	if err != nil {
+		return pin, err
+	}
+	return pin, d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.AddUnits(ctx, units) })
+}
+
+// Tuning keeps three nodes and a station small enough for one old PC.
+// Heartbeats are quicker than a server's, so that the demo begins quickly; a
+// busy machine only means an election more. Its disk is not watched: no node has a
+// better one.
+var Tuning = hubnode.Tuning{
+	Times:      hub.Times{Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond, Commit: 20 * time.Millisecond},
+	BlockCache: 8 << 20, IndexCache: 8 << 20, LogSegment: 8 << 20, ContactEvery: 10 * time.Second, WatchDisk: -1,
+}
+
+// StartHub starts three hub nodes, waits for a leader and returns the hub's pin.
+func (d *Demo) StartHub(ctx context.Context, log cliout.Logger) (identity.Pin, error) {
+	// The ports stay open from here on, or another program might get one before
+	// its node does.
+	var peers []config.Peer
+	var rafts, links [3]net.Listener
+	for i := range rafts {
+		var err1, err2 error
+		rafts[i], err1 = net.Listen("tcp", "127.0.0.1:0")
+		links[i], err2 = net.Listen("tcp", "127.0.0.1:0")
+		if err := errors.Join(err1, err2); err != nil {
+			return identity.Pin{}, err
+		}
+		peers = append(peers, config.Peer{ID: fmt.Sprintf("n%d", i+1), Raft: rafts[i].Addr().String(), Link: links[i].Addr().String()})
+	}
+	var pin identity.Pin
+	var hubs []*hub.Hub
+	for i, p := range peers {
+		dir := filepath.Join(d.Options.Dir, "hub", p.ID)
+		c := config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: d.Options.HubPage, Peers: peers}
+		var err error
+		if err = os.MkdirAll(dir, 0o700); err != nil {
+			return pin, err
+		}
+		if pin, err = hubnode.Init(dir, filepath.Join(d.Options.Dir, "hub-authority.key"), c); err != nil {
+			return pin, err
+		}
+		tune := Tuning
+		tune.Raft, tune.Links, tune.Now = rafts[i], links[i], d.hubNow
+		n, err := hubnode.Open(ctx, dir, c, tune, log)
+		if err != nil {
+			return pin, err
+		}
+		d.Nodes, hubs = append(d.Nodes, n), append(hubs, n.Hub)
+	}
+	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	defer cancel()
+	return pin, hub.ElectFirst(ctx, hubs...)
+}
+
+// leaderPatience bounds orders: two elections on a busy machine are over long before.
+const leaderPatience = 2 * time.Minute
+
+// orders gives the hub a command that may be repeated. The leader of a busy
+// machine may lose its office between two words; then its successor is asked.
+func (d *Demo) WithLeader(ctx context.Context, give func(ctx context.Context, lead *hubnode.Node) error) error {
+	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	defer cancel()
+	err := errors.New("nobody leads")
+	for {
+		for _, n := range d.Nodes {
+			if !n.Leads() {
+				continue
+			}
+			if err = give(ctx, n); !errors.Is(err, hub.ErrNotLeader) && !errors.Is(err, hub.ErrUnknownOutcome) && !errors.Is(err, hub.ErrBusy) && !errors.Is(err, hub.ErrOldNodes) {
+				return err
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("the hub takes no orders: %w", errors.Join(ctx.Err(), err))
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Logger) error {
+	dir := filepath.Join(d.Options.Dir, "station")
+	c := config.Station{Listen: d.Options.Page, Name: "Trạm y tế xã Ia Grai (dữ liệu giả)", HubPin: pin.String(), Key: filepath.Join(d.Options.Dir, "station.key"), Reserve: 64,
+		Gather: "1s"} // whoever looks on wants to see it arrive
+	for _, n := range d.Nodes {
+		c.Hub = append(c.Hub, n.Config.Link)
+	}
+	reg, err := config.InitStation(dir, c, StationNumber, StationNumber, d.Options.Unit)
+	if err != nil {
+		return err
+	}
+	err = d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.RegisterStation(ctx, reg, "") })
+	if err != nil {
+		return fmt.Errorf("make the station known: %w", err)
+	}
+	d.Station, err = station.Open(ctx, dir, log, func(o *appliance.Options) { o.Ballast, o.Level = -1, register.Newest() })
+	if err != nil {
+		return err
+	}
+	if err := d.Station.Auth.Add(ctx, 1, Login, Password); err != nil {
+		return err
+	}
+	d.Station.Practice = true
+	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
+	d.stop = stop
+	doors, err := httpserver.Open(d.Station.Config, dir, d.Station.Config.Name, log, d.say)
+	if err != nil {
+		return err
+	}
+	go func() { d.served <- station.Serve(serve, d.Station, doors, d.say) }()
+	return nil
+}
+
+// close stops everything; nothing answered depends on it.
+func (d *Demo) Close() error {
+	var errs []error
+	if d.hubPagesStop != nil {
+		d.hubPagesStop()
+	}
+	if d.stop != nil {
+		d.stop()
+		errs = append(errs, <-d.served)
+	}
+	if d.Station != nil {
+		errs = append(errs, d.Station.Close())
+	}
+	for _, n := range d.Nodes {
+		errs = append(errs, n.Shut())
+	}
+	return errors.Join(errs...)
+}
+
+// acts groups a month's events into commands.
+func Commands(events []synthetic.Event) [][]population.Entry {
+	var list [][]population.Entry
+	for i, ev := range events {
+		if i > 0 && ev.Act != 0 && ev.Act == events[i-1].Act {
+			list[len(list)-1] = append(list[len(list)-1], ev.Entry)
+			continue
+		}
+		list = append(list, []population.Entry{ev.Entry})
+	}
+	return list
+}
