@@ -13,9 +13,9 @@ import (
 	"tramxa/service/update"
 )
 
-// runActive hands the command to the version that the service runs, if this process is
-// the package's program and a bundle has updated the machine since. It returns only if
-// this program must run the command itself.
+// runActive replaces this process with the version that the service runs, if this is the packaged
+// binary and a bundle has since updated the machine. It returns only if this binary must run the
+// command itself.
 func runActive(args []string, stderr io.Writer) {
 	if _, supervised := os.LookupEnv(update.EnvLevel); supervised || !update.Released() || staysWithLauncher(args) {
 		return
@@ -43,8 +43,8 @@ func runActive(args []string, stderr io.Writer) {
 	}
 }
 
-// staysWithLauncher reports whether a command is about the package's own program or the
-// machine, or must work when the updated version does not.
+// staysWithLauncher reports whether the packaged binary must run a command itself, because the
+// command concerns that binary or the machine, or must work when the updated version does not.
 func staysWithLauncher(args []string) bool {
 	if len(args) == 0 {
 		return false
@@ -60,7 +60,7 @@ func staysWithLauncher(args []string) bool {
 	return false
 }
 
-// basesOf returns the installations that a command may be about, the likeliest first.
+// basesOf returns the installations that a command may refer to, the most likely first.
 func basesOf(args []string) []installdir.Base {
 	if base := flagValue(args, "base"); base != "" {
 		return []installdir.Base{installdir.Base(base)}
@@ -71,7 +71,7 @@ func basesOf(args []string) []installdir.Base {
 	return []installdir.Base{installdir.Default()}
 }
 
-// flagValue returns the value of a flag before the command's own flag set is known.
+// flagValue returns the value of a flag without parsing the whole command line.
 func flagValue(args []string, name string) string {
 	for i, arg := range args {
 		key, value, joined := strings.Cut(arg, "=")

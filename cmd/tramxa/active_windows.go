@@ -20,6 +20,6 @@ func execProgram(program string, args []string) error {
 	return nil
 }
 
-// owns reports whether this process runs as the owner of a directory. On Windows nobody
-// types commands as the service's account.
+// owns reports whether this process runs as the owner of a directory. On Windows, users never run
+// commands as the service's account.
 func owns(string) bool { return false }

@@ -89,8 +89,8 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 	})
 }
 
-// newCode seals the station's keys under a new recovery code. The code before
-// goes on opening the copies made until now, and no later ones.
+// newCode encrypts the station's keys with a new recovery code. The previous code still opens
+// earlier backups, but not later ones.
 func newCode(dir string) (code backups.RecoveryCode, err error) {
 	c, err := config.StationPart(dir)
 	if err != nil {
@@ -122,7 +122,7 @@ func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
 	return err
 }
 
-// verifyBackup proves a copy by restoring it.
+// verifyBackup verifies a backup by restoring it to a temporary folder.
 func verifyBackup(ctx context.Context, from string, number int, want restoresource.KeysWanted, asJSON bool, std cliout.Stdio) error {
 	found, err := restoresource.Find(from, number)
 	if err != nil {
@@ -146,7 +146,7 @@ func verifyBackup(ctx context.Context, from string, number int, want restoresour
 		return restoresource.ExplainCopy(err, found.Backup)
 	}
 	if err != nil {
-		return hint.Wrap(err, "this copy cannot be relied on; make a new one now, and try the older ones")
+		return hint.Wrap(err, "this backup is unreliable; make a new one now, and verify the older ones")
 	}
 	incomplete := itemsError("this copy is incomplete", p.Items, "its journal is whole; 'tramxa doctor --heal --from' takes the rest from an older backup")
 	if asJSON {

@@ -50,7 +50,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		acts, err := askAboutCertificates(ctx, *dir, std, q)
+		acts, err := sendCertificates(ctx, *dir, std, q)
 		if err != nil {
 			return err
 		}
@@ -101,7 +101,7 @@ func chosenCertificates(papers []vitalcert.Paper, confirm string) (all []string,
 	return chosen, nil
 }
 
-func askAboutCertificates(ctx context.Context, dir string, std cliout.Stdio, q station.VitalRequest) (acts []vitalforms.Act, _ error) {
+func sendCertificates(ctx context.Context, dir string, std cliout.Stdio, q station.VitalRequest) (acts []vitalforms.Act, _ error) {
 	request, err := json.Marshal(q)
 	if err != nil {
 		return nil, err

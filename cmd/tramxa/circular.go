@@ -46,7 +46,7 @@ func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
 	if ca == "" || out == "" {
 		return cliout.Usagef("--ca names the file of the hub's authority, --out the file to make")
 	}
-	data, err := readSmall(name)
+	data, err := readCircular(name)
 	if err != nil {
 		return err
 	}
@@ -95,8 +95,8 @@ func stationAdoptCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// readSmall reads a file that is no longer than a circular may be.
-func readSmall(name string) ([]byte, error) {
+// readCircular reads a file, stopping one byte past the size limit of a circular.
+func readCircular(name string) ([]byte, error) {
 	file, err := os.Open(name)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func readSmall(name string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(file, circular.MaxFile+1))
 }
 
-// writeNewFile makes a file that must not exist.
+// writeNewFile creates a file and fails if it already exists.
 func writeNewFile(name string, data []byte) error {
 	err := vfs.CreateOutputFile(name, data, 0o644)
 	if errors.Is(err, fs.ErrExist) {

@@ -20,7 +20,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// withControl reaches or opens dir, calls fn, and closes what it opened.
+// withControl calls fn with a client of the process that runs in dir. If none runs, it uses open.
 func withControl(ctx context.Context, dir string, open control.Opener, fn func(*control.Client) error) (err error) {
 	c, err := control.Open(ctx, dir, open)
 	if err != nil {
@@ -43,8 +43,8 @@ func withHub(ctx context.Context, dir string, fn func(*control.Client) error) er
 	return withControl(ctx, dir, hubOpener(dir), fn)
 }
 
-// hubOpener opens nothing by itself: a node alone cannot answer for its
-// cluster, so hub verbs want a running one.
+// hubOpener returns an Opener that always fails. Hub commands need a running node, because a
+// stopped one cannot speak for its cluster.
 func hubOpener(dir string) control.Opener {
 	return func(context.Context) (http.Handler, func() error, error) {
 		if _, err := config.HubPart(dir); err != nil {
@@ -54,7 +54,7 @@ func hubOpener(dir string) control.Opener {
 	}
 }
 
-// sendFile posts a file, "-" being the standard input of the process.
+// sendFile posts the named file, or standard input if name is "-".
 func sendFile(ctx context.Context, c *control.Client, path string, q url.Values, name string, out io.Writer) error {
 	file := os.Stdin
 	if name != "-" {
@@ -67,7 +67,7 @@ func sendFile(ctx context.Context, c *control.Client, path string, q url.Values,
 	return c.Call(ctx, http.MethodPost, path, q, file, out)
 }
 
-// printOrJSON gets path and shows it: the JSON as it is, or as lines by show.
+// printOrJSON gets path and prints the response, as JSON or with show.
 func printOrJSON[T any](ctx context.Context, c *control.Client, path string, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
 	if asJSON {
 		return c.Call(ctx, http.MethodGet, path, nil, nil, out)

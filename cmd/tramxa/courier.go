@@ -65,7 +65,7 @@ At a station, FILE is that reply, or the file of a replaced PC.`
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		if _, err := config.StationPart(*dir); err == nil {
 			return withStation(ctx, *dir, std, func(c *control.Client) error {
-				return takeAnswer(ctx, c, args[0], *asJSON, std.Out)
+				return importReply(ctx, c, args[0], *asJSON, std.Out)
 			})
 		}
 		if *out == "" {
@@ -106,7 +106,7 @@ At a station, FILE is that reply, or the file of a replaced PC.`
 	})
 }
 
-func takeAnswer(ctx context.Context, c *control.Client, name string, asJSON bool, out io.Writer) error {
+func importReply(ctx context.Context, c *control.Client, name string, asJSON bool, out io.Writer) error {
 	var b bytes.Buffer
 	if err := sendFile(ctx, c, "/v1/courier", nil, name, &b); err != nil {
 		return err

@@ -28,15 +28,15 @@ func demoCommand(std cliout.Stdio) *cobra.Command {
 		if o.Persons < 50 || o.Persons > 300_000 {
 			return cliout.Usagef("--persons is 50 to 300,000")
 		}
-		if err := checkProvince(&o, f); err != nil {
+		if err := checkProvinceFlags(&o, f); err != nil {
 			return err
 		}
 		return demo.Run(ctx, o, *asJSON, std)
 	})
 }
 
-// checkProvince checks the flags of a province, and gives its communes their default size.
-func checkProvince(o *demo.Options, f *pflag.FlagSet) error {
+// checkProvinceFlags validates the flags of a province and sets the default size of its communes.
+func checkProvinceFlags(o *demo.Options, f *pflag.FlagSet) error {
 	switch {
 	case !f.Changed("communes") && f.Changed("months"):
 		return cliout.Usagef("--months goes with --communes")

@@ -43,7 +43,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if !f.Changed("dir") && os.Getenv("TRAMXA_DIR") == "" {
 			var err error
-			if *dir, err = stationSomewhere(ctx, *dir, installdir.Base(*base), std); err != nil {
+			if *dir, err = findStation(ctx, *dir, installdir.Base(*base), std); err != nil {
 				return err
 			}
 		}
@@ -83,10 +83,9 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// stationSomewhere finds the station of this machine when the directory that is
-// meant by default holds none: where the packages put it, on other drives, on
-// sticks.
-func stationSomewhere(ctx context.Context, dir string, base installdir.Base, std cliout.Stdio) (string, error) {
+// findStation returns dir if it holds a station. Otherwise it searches the installation directory,
+// other disks and USB drives.
+func findStation(ctx context.Context, dir string, base installdir.Base, std cliout.Stdio) (string, error) {
 	if _, err := os.Stat(filepath.Join(dir, config.Name)); err == nil {
 		return dir, nil
 	}
@@ -100,7 +99,7 @@ func stationSomewhere(ctx context.Context, dir string, base installdir.Base, std
 	}
 	list = rescuedialog.Only(list, rescue.Station)
 	if len(list) == 0 {
-		return "", hint.New("no station found on this machine", "plug in the disk or stick it is on, or give --dir; 'tramxa rescue' looks on all disks")
+		return "", hint.New("no station found on this machine", "connect its disk or USB drive, or give --dir; 'tramxa rescue' searches all disks")
 	}
 	if len(list) > 1 {
 		err := errors.New("more than one station found")
@@ -111,18 +110,18 @@ func stationSomewhere(ctx context.Context, dir string, base installdir.Base, std
 	}
 	f := list[0]
 	fmt.Fprintf(std.Err, "station %d found at %s\n", f.Genesis.Origin.Station, f.Path)
-	if c, err := config.Read(f.Path); err != nil || c.Station == nil || !fileThere(c.Station.Key) {
-		return "", hint.Wrap(fmt.Errorf("the station at %s is not set up on this machine", f.Path), "'tramxa rescue check' looks at it, 'tramxa rescue' moves it here")
+	if c, err := config.Read(f.Path); err != nil || c.Station == nil || !fileExists(c.Station.Key) {
+		return "", hint.Wrap(fmt.Errorf("the station at %s is not set up on this machine", f.Path), "'tramxa rescue check' verifies it, 'tramxa rescue' moves it here")
 	}
 	return f.Path, nil
 }
 
-func fileThere(name string) bool {
+func fileExists(name string) bool {
 	_, err := os.Stat(name)
 	return err == nil
 }
 
-// examineClosed verifies the journals of a station too damaged to open.
+// examineClosed verifies the journals of a station that is too damaged to open.
 func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (station.Diagnosis, error) {
 	c, err := config.StationPart(dir)
 	if err != nil {
@@ -164,7 +163,7 @@ func showDiagnosis(w io.Writer, d station.Diagnosis) error {
 	return nil
 }
 
-// showProblems prints one line for each item that is not whole.
+// showProblems prints one line for each damaged or missing item.
 func showProblems(w io.Writer, list inventory.Problems) {
 	for _, p := range list {
 		if k := inventory.KindOf(p.Name); k != nil && k.Remedy != "" {
@@ -175,10 +174,11 @@ func showProblems(w io.Writer, list inventory.Problems) {
 	}
 }
 
-// itemsError returns an error if list is not empty. what says what lacks the items.
-func itemsError(what string, list inventory.Problems, advice string) error {
+// itemsError returns an error that starts with summary and names the items, or nil if list is
+// empty.
+func itemsError(summary string, list inventory.Problems, advice string) error {
 	if len(list) == 0 {
 		return nil
 	}
-	return hint.Wrap(fmt.Errorf("%s: %w", what, list), advice)
+	return hint.Wrap(fmt.Errorf("%s: %w", summary, list), advice)
 }

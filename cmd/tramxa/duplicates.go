@@ -32,7 +32,7 @@ func stationDuplicatesCommand(std cliout.Stdio) *cobra.Command {
 			if *asJSON {
 				return c.Call(ctx, http.MethodGet, "/v1/doubles", query, nil, std.Out)
 			}
-			table := &doublesTable{out: std.Out, lang: *lang}
+			table := &duplicatesTable{out: std.Out, lang: *lang}
 			if err := c.Call(ctx, http.MethodGet, "/v1/doubles", query, nil, table); err != nil {
 				return err
 			}
@@ -45,8 +45,8 @@ func stationDuplicatesCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// doublesTable shows the pairs for people.
-type doublesTable struct {
+// duplicatesTable formats JSON lines of duplicate pairs as a table.
+type duplicatesTable struct {
 	out      io.Writer
 	lang     string
 	pairs    int
@@ -54,7 +54,7 @@ type doublesTable struct {
 	lines    cliout.LineSplitter
 }
 
-func (t *doublesTable) Write(b []byte) (int, error) {
+func (t *duplicatesTable) Write(b []byte) (int, error) {
 	var err error
 	t.lines.Add(b, func(line []byte) {
 		var d station.DoubleLine

@@ -50,7 +50,7 @@ func stationExportCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// exportTo has the station's table written to a file.
+// exportTo writes the station's export to the named file.
 func exportTo(ctx context.Context, c *control.Client, name string, q url.Values) (persons int, health bool, err error) {
 	err = vfs.WriteOutput(name, 0o600, func(w io.Writer) error {
 		head, err := c.Send(ctx, http.MethodGet, "/v1/export", q, nil, w)
@@ -59,7 +59,7 @@ func exportTo(ctx context.Context, c *control.Client, name string, q url.Values)
 		}
 		health = head.Get(station.HealthHeader) != ""
 		if persons, err = strconv.Atoi(head.Get(station.PersonsHeader)); err != nil {
-			return fmt.Errorf("the station did not say how many persons it sent: %w", err)
+			return fmt.Errorf("the station's response lacks the number of persons: %w", err)
 		}
 		return nil
 	})

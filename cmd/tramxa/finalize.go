@@ -28,7 +28,7 @@ import (
 	"tramxa/service/update"
 )
 
-// finalizeNext is what 'station status' says that the newest data level waits for.
+// finalizeNext names, for 'station status', the step that the newest data level is waiting for.
 var finalizeNext = map[pagekit.FinalizeState]string{
 	pagekit.FinalizeTrial:   "the version on trial to be confirmed, then 'tramxa update finalize'",
 	pagekit.FinalizeContact: "a contact with the hub",
@@ -72,9 +72,9 @@ func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
 		}
 		return withStation(ctx, base.Station(), std, func(c *control.Client) error {
 			return postFinalize(ctx, opts, c, std.Out, func(a station.FinalizeAnswer) {
-				sayFinalized(std.Out, a.Level, a.Backup)
+				showFinalized(std.Out, a.Level, a.Backup)
 				if a.Level < a.Newest {
-					say(std.Out, i18n.Text{
+					printBoth(std.Out, i18n.Text{
 						Vi: fmt.Sprintf("Mức %d còn chờ máy chủ tỉnh. Khi tỉnh hoàn tất, hãy làm lại.", a.Newest),
 						En: fmt.Sprintf("level %d waits for the province's hub; finalize again after it.", a.Newest)})
 				}
@@ -96,19 +96,19 @@ func hubFinalizeCommand(std cliout.Stdio) *cobra.Command {
 func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std cliout.Stdio) error {
 	return withHub(ctx, dir, func(c *control.Client) error {
 		return postFinalize(ctx, f, c, std.Out, func(a hubnode.FinalizeAnswer) {
-			sayFinalized(std.Out, a.InForce, a.Backup)
+			showFinalized(std.Out, a.InForce, a.Backup)
 			next := i18n.Text{Vi: "Các trạm đã cập nhật giờ có thể hoàn tất. Thêm --stations để các trạm tự làm.",
 				En: "updated stations can be finalized now; add --stations to order all of them to do so."}
 			if a.Ordered >= a.InForce {
 				next = i18n.Text{Vi: "Đã yêu cầu các trạm: trạm nào đã cập nhật sẽ tự hoàn tất ở lần liên lạc tới.",
 					En: "the stations are ordered to finalize; each updated station does so at its next contact."}
 			}
-			say(std.Out, next)
+			printBoth(std.Out, next)
 		})
 	})
 }
 
-// postFinalize sends the request and prints the answer, as JSON or through show.
+// postFinalize sends the request and prints the response, as JSON or with show.
 func postFinalize[T any](ctx context.Context, f finalizeFlags, c *control.Client, out io.Writer, show func(T)) error {
 	q := url.Values{"stations": {strconv.FormatBool(*f.stations)}}
 	if *f.to != "" {
@@ -133,17 +133,17 @@ func postFinalize[T any](ctx context.Context, f finalizeFlags, c *control.Client
 	return nil
 }
 
-func sayFinalized(w io.Writer, level uint8, backup string) {
+func showFinalized(w io.Writer, level uint8, backup string) {
 	if backup != "" {
 		fmt.Fprintf(w, "bản sao lưu đã kiểm tra / verified backup: %s\n", backup)
 	}
-	say(w, i18n.Text{Vi: fmt.Sprintf("Đã hoàn tất cập nhật: mức dữ liệu %d.", level), En: fmt.Sprintf("the update is finalized: data level %d.", level)})
+	printBoth(w, i18n.Text{Vi: fmt.Sprintf("Đã hoàn tất cập nhật: mức dữ liệu %d.", level), En: fmt.Sprintf("the update is finalized: data level %d.", level)})
 }
 
-// sayFinalizeNext names the finalize step if the confirmed version still needs it.
-func sayFinalizeNext(w io.Writer, st update.Status) {
+// showFinalizeNext mentions the finalize step if the confirmed version still needs it.
+func showFinalizeNext(w io.Writer, st update.Status) {
 	if st.Trial == nil && st.Level < st.Current.Formats.Writes {
-		say(w, i18n.Text{
+		printBoth(w, i18n.Text{
 			Vi: fmt.Sprintf("Chức năng mới (mức dữ liệu %d) còn chờ bước hoàn tất, ở tỉnh trước, ở trạm sau: tramxa update finalize", st.Current.Formats.Writes),
 			En: fmt.Sprintf("new features (data level %d) wait for the finalize step, first at the hub, then at its stations: tramxa update finalize", st.Current.Formats.Writes)})
 	}

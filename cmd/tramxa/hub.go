@@ -29,21 +29,21 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		hubOpenDataCommand(std), hubDHIS2Command(std), hubFeedCommand(std))
 }
 
-// peerList collects --peer ID=RAFT,LINK.
+// peerList collects the values of --peer.
 type peerList []config.Peer
 
 func (p *peerList) Set(s string) error {
 	id, rest, ok := strings.Cut(s, "=")
 	raft, link, ok2 := strings.Cut(rest, ",")
 	if !ok || !ok2 || id == "" || raft == "" || link == "" {
-		return errors.New("a peer is written ID=RAFTHOST:PORT,LINKHOST:PORT")
+		return errors.New("a peer must have the form ID=RAFTHOST:PORT,LINKHOST:PORT")
 	}
 	*p = append(*p, config.Peer{ID: id, Raft: raft, Link: link})
 	return nil
 }
 
-// backupPlaces is the configuration for a --backup flag.
-func backupPlaces(folder string) ([]string, error) {
+// backupDirs converts the value of --backup to its form in the configuration.
+func backupDirs(folder string) ([]string, error) {
 	if folder == "" {
 		return nil, nil
 	}
@@ -77,7 +77,7 @@ func hubInitCommand(std cliout.Stdio) *cobra.Command {
 			return cliout.Usagef("this node, %s, must be among the --peer flags", *id)
 		}
 		var err error
-		if c.Backup, err = backupPlaces(*backup); err != nil {
+		if c.Backup, err = backupDirs(*backup); err != nil {
 			return err
 		}
 		if c.Office, err = office.apply(nil, peers); err != nil {

@@ -33,7 +33,7 @@ func hubAccessCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-// stepsAfterRestore tells the operator how to get into a restored hub.
+// stepsAfterRestore returns the steps that give the operator access to a restored hub.
 func stepsAfterRestore(dir string) []string {
 	return []string{
 		"all accounts, tokens, invitations and open data are suspended, because some may have been revoked after the backup",
@@ -42,7 +42,7 @@ func stepsAfterRestore(dir string) []string {
 	}
 }
 
-// accessHints say what to do about each kind.
+// accessHints holds the next step for each kind of access.
 var accessHints = map[access.Kind]string{
 	access.Account:    "'tramxa hub access confirm|revoke account LOGIN…'; if a password changed after the backup, 'tramxa hub operator reset LOGIN' instead",
 	access.Token:      "'tramxa hub access confirm|revoke token ID…'",
@@ -95,7 +95,7 @@ func showAccess(w io.Writer, s *access.Status) error {
 	return err
 }
 
-// showRestore prints the part of 'hub status' about a restore, while something waits.
+// showRestore prints the restore section of 'hub status' while any access needs confirmation.
 func showRestore(w io.Writer, s *access.Status) error {
 	if s == nil || len(s.Waiting) == 0 {
 		return nil

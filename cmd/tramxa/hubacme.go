@@ -52,7 +52,7 @@ func hubACMECommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-// completeACME fills in the names and the roots.
+// completeACME sets the DNS names and root certificates in s.
 func completeACME(s *acmecert.Settings, dir, names, rootsFile string) error {
 	c, err := config.HubPart(dir)
 	if err != nil {

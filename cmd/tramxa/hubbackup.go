@@ -47,7 +47,7 @@ func hubBackupCommand(std cliout.Stdio) *cobra.Command {
 		if want.dir = *dir; *to != "" || *ca != "" {
 			return errUsage
 		}
-		return verifyHubCopy(ctx, args[0], *want, *asJSON, std)
+		return verifyHubBackup(ctx, args[0], *want, *asJSON, std)
 	})
 	cli.Sub(cmd, "code", "Create the recovery code for backups and print it once",
 		"--ca ca.key --dir hub", func(_ context.Context, _ []string) error {
@@ -83,12 +83,12 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 			return err
 		}
 		_, err := fmt.Fprintf(std.Out, "copied and restored to prove it: %s\n", a.File)
-		return errors.Join(err, sayHubCopy(std.Out, a))
+		return errors.Join(err, showHubBackup(std.Out, a))
 	})
 }
 
-// sayHubCopy prints what a copy holds.
-func sayHubCopy(w io.Writer, a hubnode.CopyAnswer) error {
+// showHubBackup prints a summary of a backup.
+func showHubBackup(w io.Writer, a hubnode.CopyAnswer) error {
 	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made.Local()), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
 	if a.SameDisk && err == nil {
 		_, err = fmt.Fprintln(w, "hint: it lies on the disk of the hub's own data and is lost with them: copy it to another one")
@@ -99,16 +99,16 @@ func sayHubCopy(w io.Writer, a hubnode.CopyAnswer) error {
 	return err
 }
 
-// newHubCode makes the key of a node's copies. The code before goes on opening
-// the copies made until now, and no later ones. The code is shown before the key
-// is kept: copies that open with a code nobody has seen are worth nothing.
+// newHubCode creates a node's backup key and recovery code. The previous code still opens earlier
+// backups, but not later ones. The code is printed before the key is saved, so that no backup
+// depends on a code that the user never saw.
 func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
 	if _, err := config.HubPart(dir); err != nil {
 		return err
 	}
 	var ca ed25519.PrivateKey
 	var err error
-	if caFile != "" { // which perhaps only root may read
+	if caFile != "" { // read it before dropping privileges
 		if ca, err = identity.LoadKey(caFile); err != nil {
 			return fmt.Errorf("authority of the hub: %w", err)
 		}
@@ -129,10 +129,10 @@ func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
 		return err
 	}
 	if err := showHubCode(code, ca != nil, asJSON, std.Out); err != nil {
-		return hint.Wrap(fmt.Errorf("show the recovery code: %w", err), "nothing was changed: the code before goes on opening the copies")
+		return hint.Wrap(fmt.Errorf("show the recovery code: %w", err), "nothing was changed: the previous code still opens the backups")
 	}
 	if err := k.Save(dir); err != nil {
-		return hint.Wrap(fmt.Errorf("keep the key of the copies: %w", err), "the code just shown opens nothing: strike it out; the code before goes on opening the copies")
+		return hint.Wrap(fmt.Errorf("save the backup key: %w", err), "discard the code just shown, which opens nothing; the previous code still opens the backups")
 	}
 	return hubnode.QueueAudit(dir, staff.Entry{At: time.Now(), Who: staff.Console, What: "hub.backup.code", From: node.ID})
 }
@@ -148,25 +148,25 @@ func showHubCode(code backups.RecoveryCode, authority, asJSON bool, out io.Write
 	return err
 }
 
-// hubKeysWanted says how the key of a copy comes.
-type hubKeysWanted struct {
+// hubBackupKey holds the flags that select a hub backup and its key.
+type hubBackupKey struct {
 	number int
 	file   string
-	code   bool   // typed on in
-	dir    string // of a node here whose key may fit; "": none
+	code   bool   // read the recovery code from in
+	dir    string // node directory with the default key file
 	in     io.Reader
 }
 
-func hubKeyFlags(f *pflag.FlagSet, std cliout.Stdio) *hubKeysWanted {
-	k := &hubKeysWanted{in: std.In}
+func hubKeyFlags(f *pflag.FlagSet, std cliout.Stdio) *hubBackupKey {
+	k := &hubBackupKey{in: std.In}
 	f.IntVar(&k.number, "copy", 0, "number of the backup (default: the newest)")
 	f.StringVar(&k.file, "key", "", "the file "+hubbackup.KeyName+" of the node that made the backup")
 	f.BoolVar(&k.code, "code", false, "read the recovery code from standard input and decrypt the backup with it")
 	return k
 }
 
-// open opens the copy at from.
-func (k hubKeysWanted) open(from string) (*hubbackup.Copy, error) {
+// open finds and opens the backup at from.
+func (k hubBackupKey) open(from string) (*hubbackup.Copy, error) {
 	if k.number < 0 {
 		return nil, cliout.Usagef("--copy is the number of a copy")
 	}
@@ -190,12 +190,12 @@ func (k hubKeysWanted) open(from string) (*hubbackup.Copy, error) {
 	}
 	keys, err := hubbackup.LoadKeys(k.file)
 	if err != nil {
-		return nil, hint.Wrap(fmt.Errorf("key of the copy: %w", err), "give --key FILE, or --code and the recovery code")
+		return nil, hint.Wrap(fmt.Errorf("backup key: %w", err), "give --key FILE, or --code and the recovery code")
 	}
 	return hubbackup.Open(path, keys)
 }
 
-func verifyHubCopy(ctx context.Context, from string, want hubKeysWanted, asJSON bool, std cliout.Stdio) error {
+func verifyHubBackup(ctx context.Context, from string, want hubBackupKey, asJSON bool, std cliout.Stdio) error {
 	c, err := want.open(from)
 	if err != nil {
 		return hubnode.ExplainCopy(err)
@@ -214,5 +214,5 @@ func verifyHubCopy(ctx context.Context, from string, want hubKeysWanted, asJSON 
 		return cliout.WriteJSON(std.Out, a)
 	}
 	_, err = fmt.Fprintf(std.Out, "restored and compared, it is the state the hub had: %s\n", a.File)
-	return errors.Join(err, sayHubCopy(std.Out, a))
+	return errors.Join(err, showHubBackup(std.Out, a))
 }

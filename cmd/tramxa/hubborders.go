@@ -24,7 +24,7 @@ func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 	c := newQueryCall(f, std)
 	var o borders.Order
 	var station stationList
-	c.pass("on", "first `day` of the change, or the day to list, such as 2026-07-01")
+	c.queryFlag("on", "first `day` of the change, or the day to list, such as 2026-07-01")
 	f.StringVar(&o.To, "to", "", "resulting commune: its code, followed by kind and name if they are new")
 	f.StringVar(&o.Source, "source", "", "resolution that orders the change")
 	f.Func("station", "`number` of the station whose households are listed, if the commune has several", station.Set)

@@ -82,7 +82,7 @@ func pushValueSet(ctx context.Context, c hubCall, p hubnode.PushOrder, std cliou
 		err = printResult(c, e, showValueSet)
 	}
 	if err == nil && e.Outcome.Refused {
-		return cliout.Refusedf("DHIS2 refuses values: mend what it names and push again")
+		return cliout.Refusedf("DHIS2 refuses values: correct the listed values and push again")
 	}
 	return err
 }

@@ -33,13 +33,13 @@ func hubFeedCommand(std cliout.Stdio) *cobra.Command {
 	cli.Default(cli.Sub(cmd, "status", "Show the state; exit with 1 if failing, or held after a restore", "--dir hub", feedAction(&c, "status", showFeed)))
 	cli.Sub(cmd, "start", "Start the feed", "--to - --province 52 --dir hub < url.txt", feedAction(&c, "start", showFeed))
 	cli.Sub(cmd, "stop", "Stop the feed", "--dir hub", feedAction(&c, "stop", showFeed))
-	cli.Sub(cmd, "run", "Run one pass now", "--dir hub", feedAction(&c, "run", showFed))
+	cli.Sub(cmd, "run", "Run one pass now", "--dir hub", feedAction(&c, "run", showFeedPass))
 	cli.Sub(cmd, "check", "Compare the counts of hub and database; exit with 1 if they differ", "--dir hub", feedAction(&c, "check", showFeedCounts))
 	cli.Sub(cmd, "schema", "Print the SQL that creates the tables", "--province 52", func(context.Context, []string) error { return c.schema() })
 	return cmd
 }
 
-// feedCall is the command line of 'hub feed'.
+// feedCall holds the flags of 'hub feed'.
 type feedCall struct {
 	hubnode.FeedRequest
 	dir    *string
@@ -48,7 +48,7 @@ type feedCall struct {
 }
 
 func (c *feedCall) read(province string, every time.Duration, in io.Reader) error {
-	if c.Province, _ = strconv.Atoi(province); province != "" && c.Province < 1 { // a flag for numbers would read 08 as octal
+	if c.Province, _ = strconv.Atoi(province); province != "" && c.Province < 1 { // an integer flag would parse 08 as octal
 		return cliout.Usagef("--province is the code of the province, as 52 or 08")
 	}
 	if c.Every = int(every.Seconds()); every < time.Second || every > 7*24*time.Hour {
@@ -58,7 +58,7 @@ func (c *feedCall) read(province string, every time.Duration, in io.Reader) erro
 		line := bufio.NewScanner(in)
 		line.Scan()
 		if c.URL = strings.TrimSpace(line.Text()); c.URL == "" {
-			return cliout.Usagef("--to - wants the address as a line on the standard input")
+			return cliout.Usagef("--to - needs the address on the standard input")
 		}
 	}
 	return nil
@@ -90,14 +90,14 @@ func showFeed(w io.Writer, s pgfeed.Status) error {
 	_, err := fmt.Fprintf(w, "the feed of province %02d to %s, every %v, is %s\n", s.Province, s.To, time.Duration(s.Every)*time.Second, s.State)
 	switch s.State {
 	case pgfeed.Failing:
-		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Trouble), "it tries again by itself, and goes on where it was")
+		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Trouble), "the feed retries automatically and resumes where it stopped")
 	case pgfeed.Held:
-		return hint.New("this hub was restored from a copy", "when the stations have sent again, 'tramxa hub feed start' lets it go on")
+		return hint.New("this hub was restored from a copy", "once the stations have resent their records, resume with 'tramxa hub feed start'")
 	}
 	return err
 }
 
-func showFed(w io.Writer, f pgfeed.Fed) error {
+func showFeedPass(w io.Writer, f pgfeed.Fed) error {
 	_, err := fmt.Fprintf(w, "%d rows written for %d of %d stations; %d written anew, %d removed\n", f.Rows, f.Changed, f.Stations, f.Anew, f.Removed)
 	return err
 }
@@ -116,7 +116,7 @@ func showFeedCounts(w io.Writer, c pgfeed.Checked) error {
 	case len(c.Differ) > 0:
 		return hint.Wrap(fmt.Errorf("rows of the stations %v were changed in the database", c.Differ), "'tramxa hub feed run --anew' writes them again")
 	case len(c.Behind) > 0:
-		return hint.Wrap(fmt.Errorf("the database has not got the newest of the stations %v", c.Behind), "'tramxa hub feed run' sends it")
+		return hint.Wrap(fmt.Errorf("the database lacks the newest records of the stations %v", c.Behind), "'tramxa hub feed run' sends it")
 	}
 	return err
 }

@@ -33,8 +33,8 @@ func newQueryCall(f *pflag.FlagSet, std cliout.Stdio) *queryCall {
 	return &queryCall{hubCall: newHubCall(f, std), flags: f, query: url.Values{}}
 }
 
-// pass adds a flag; given again, its values are joined by commas.
-func (c *queryCall) pass(name, usage string) {
+// queryFlag defines a flag that sets a query parameter. Repeated values are joined with commas.
+func (c *queryCall) queryFlag(name, usage string) {
 	c.flags.Func(name, usage, func(s string) error {
 		c.query.Set(name, strings.Join(append(c.query[name], s), ","))
 		return nil
@@ -50,7 +50,7 @@ func communeFlag(f *pflag.FlagSet, q url.Values) {
 	})
 }
 
-// queryHub shows the node's answer as JSON, or in columns by show.
+// queryHub sends the query and prints the response, as JSON or as the table that show writes.
 func queryHub[T any](ctx context.Context, c *queryCall, method, path string, show func(io.Writer, T)) error {
 	return withHub(ctx, *c.dir, func(node *control.Client) error {
 		if *c.asJSON {
@@ -75,7 +75,7 @@ const dueMonthUsage = "a `month` such as 2026-03 (default: last month)"
 func hubBoardCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("board", "Show each commune's month: open, closed, signed or late, and why", "--period 2026-03 --dir hub")
 	c := newQueryCall(f, std)
-	c.pass("period", dueMonthUsage)
+	c.queryFlag("period", dueMonthUsage)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return queryHub(ctx, c, http.MethodGet, "/v1/board", showMonthBoard)
 	})
@@ -113,7 +113,7 @@ func monthNotes(s submissions.Station) string {
 func hubRemindCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("remind", "Remind the stations that have not signed a month, at most once a day", "--period 2026-03 --dir hub")
 	c := newQueryCall(f, std)
-	c.pass("period", dueMonthUsage)
+	c.queryFlag("period", dueMonthUsage)
 	communeFlag(f, c.query)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return queryHub(ctx, c, http.MethodPost, "/v1/remind", func(w io.Writer, r submissions.Reminded) {
@@ -128,11 +128,11 @@ func hubRemindCommand(std cliout.Stdio) *cobra.Command {
 func hubDeadlineCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("deadline", "Show or set when reports are due", "--days 5 --from 2026-03 --dir hub")
 	c := newQueryCall(f, std)
-	c.pass("days", "`number` of working days after the end of a month")
-	c.pass("from", "apply --days from the report of "+dueMonthUsage)
-	c.pass("holidays", "`days` to add as holidays, such as 2026-09-02,2027-02-05..2027-02-11")
-	c.pass("workdays", "weekend `days` to add as working days")
-	c.pass("ordinary", "`days` to remove from both lists")
+	c.queryFlag("days", "`number` of working days after the end of a month")
+	c.queryFlag("from", "apply --days from the report of "+dueMonthUsage)
+	c.queryFlag("holidays", "`days` to add as holidays, such as 2026-09-02,2027-02-05..2027-02-11")
+	c.queryFlag("workdays", "weekend `days` to add as working days")
+	c.queryFlag("ordinary", "`days` to remove from both lists")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		method := http.MethodGet
 		if len(c.query) > len(c.query["from"]) {
@@ -151,8 +151,8 @@ func hubDeadlineCommand(std cliout.Stdio) *cobra.Command {
 func hubSignedCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("signed", "Compare a station's signed report with the hub's own count", "--station 1 --period 2026-03 --dir hub")
 	c := newQueryCall(f, std)
-	c.pass("station", "`number` of the station")
-	c.pass("period", "a quarter, a year or "+dueMonthUsage)
+	c.queryFlag("station", "`number` of the station")
+	c.queryFlag("period", "a quarter, a year or "+dueMonthUsage)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return queryHub(ctx, c, http.MethodGet, "/v1/signed", func(w io.Writer, c submissions.Comparison) {
 			if c.Unread {

@@ -23,7 +23,7 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// siteFlags are the flags of a site, in 'hub init' and 'hub pages'.
+// siteFlags are the flags of one HTTPS site in 'hub init' and 'hub pages'.
 type siteFlags struct {
 	f                               *pflag.FlagSet
 	name                            string
@@ -40,14 +40,14 @@ func newSiteFlags(f *pflag.FlagSet, name, what string) *siteFlags {
 	}
 }
 
-// given says whether any of them stands on the command line.
+// given reports whether any of the site's flags was set.
 func (s *siteFlags) given() (is bool) {
 	s.f.VisitAll(func(g *pflag.Flag) { is = is || g.Changed && strings.HasPrefix(g.Name, s.name) })
 	return is
 }
 
-// apply returns the site with the flags that were given, nil for none. Without names it
-// has those of the nodes.
+// apply returns before with the flags applied, or nil if the site is off. The site's names default
+// to the hosts of peers.
 func (s *siteFlags) apply(before *config.Site, peers []config.Peer) (*config.Site, error) {
 	if !s.given() {
 		return before, nil
@@ -74,14 +74,15 @@ func (s *siteFlags) apply(before *config.Site, peers []config.Peer) (*config.Sit
 	case *s.listen == "none":
 		return nil, nil
 	case c.Listen == "":
-		return nil, cliout.Usagef("--%s says at which address, such as :8443", s.name)
+		return nil, cliout.Usagef("--%s needs an address, such as :8443", s.name)
 	case c.Names == nil:
 		c.Names = hostsOf(peers)
 	}
 	return &c, c.Check(s.name)
 }
 
-// hostsOf are the hosts at which stations find the nodes: mostly those of the pages too.
+// hostsOf returns the distinct hosts of the peers' link addresses, which usually serve the pages
+// too.
 func hostsOf(peers []config.Peer) (hosts []string) {
 	for _, p := range peers {
 		if h := config.HostOf(p.Link); !slices.Contains(hosts, h) {
@@ -112,7 +113,7 @@ func hubPagesCommand(std cliout.Stdio) *cobra.Command {
 		if want.Phones, err = phones.apply(c.Phones, nil); err != nil {
 			return err
 		}
-		if err := takePageKey(*dir, *ca); err != nil {
+		if err := installPageKey(*dir, *ca); err != nil {
 			return err
 		}
 		body, err := json.Marshal(want)
@@ -152,9 +153,9 @@ func showPages(w io.Writer, sites []hubnode.SiteAnswer, asJSON, root bool) error
 	return hint.New("no pages are served with a certificate of the hub's own authority", "'tramxa hub pages --office :8443' serves some")
 }
 
-// takePageKey lets a node issue certificates for pages; caFile, "" for none, is perhaps
-// for root's eyes only. From then on the verb acts as the owner of the directory.
-func takePageKey(dir, caFile string) error {
+// installPageKey stores the key with which a node issues page certificates, unless caFile is
+// empty. It reads caFile, which may need root, and then switches to the user who owns dir.
+func installPageKey(dir, caFile string) error {
 	var ca *identity.CA
 	if caFile != "" {
 		var err error

@@ -26,11 +26,11 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// hubRestoring is what the verb was asked for.
-type hubRestoring struct {
+// hubRestoreOptions holds the flags of 'hub restore'.
+type hubRestoreOptions struct {
 	from, dir, ca string
 	config        config.Hub
-	want          hubKeysWanted
+	want          hubBackupKey
 	log           cliout.Logger
 }
 
@@ -38,7 +38,7 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore", "Create a node of a new hub from a backup",
 		"--from /mnt/backup --code --id n4 --peer n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub")
 	cmd.Long = `Restore every node from the same backup with the same peers. Access stays suspended until it is confirmed: see 'hub access'.`
-	r := hubRestoring{log: cliout.NewLogger(std.Err, 0)}
+	r := hubRestoreOptions{log: cliout.NewLogger(std.Err, 0)}
 	dir := dirFlag(f, "new node")
 	f.StringVar(&r.from, "from", "", "a backup, or a folder of backups, of which the newest is used")
 	f.StringVar(&r.ca, "ca", "", "key file of the hub's certificate authority; created if it is missing and the backup has the key")
@@ -51,10 +51,10 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(_ context.Context, _ []string) error {
 		r.dir, r.want, r.config.Peers = *dir, *want, peers
 		if r.from == "" {
-			return cliout.Usagef("--from names the copy, or the place of copies")
+			return cliout.Usagef("--from must name a backup or a folder of backups")
 		}
 		if r.want.file == "" && !r.want.code {
-			return cliout.Usagef("--code takes the recovery code from the paper, or --key names the file %s of the node that made the copy", hubbackup.KeyName)
+			return cliout.Usagef("give --code to enter the recovery code, or --key with the file %s of the node that made the backup", hubbackup.KeyName)
 		}
 		for _, p := range peers {
 			if p.ID == r.config.ID {
@@ -72,7 +72,7 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 			return cliout.WriteJSON(std.Out, a)
 		}
 		_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\n", a.ID, r.dir, a.Pin)
-		if err := errors.Join(err, sayHubCopy(std.Out, a.Copy)); err != nil {
+		if err := errors.Join(err, showHubBackup(std.Out, a.Copy)); err != nil {
 			return err
 		}
 		_, err = fmt.Fprintf(std.Out, "hint: make every node of the new hub from this same copy, number %d, with the same --peer flags, then start them. Stations send again by themselves what is newer than the copy.\n"+
@@ -87,25 +87,25 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// hubRestored is what the verb answers.
+// hubRestored is the output of 'hub restore'.
 type hubRestored struct {
 	ID      string             `json:"id"`
 	Dir     string             `json:"dir"`
 	Pin     string             `json:"pin"`
 	Lineage string             `json:"lineage"` // the same on every node of the new hub
-	State   string             `json:"state"`   // hash of the state the node begins with
+	State   string             `json:"state"`   // hash of the node's initial state
 	Copy    hubnode.CopyAnswer `json:"copy"`
-	Next    []string           `json:"next"` // steps that give access back
+	Next    []string           `json:"next"` // steps to regain access
 }
 
-// run makes the node beside its place and renames it when it is whole: what a cut
-// of power leaves is no node.
-func (r hubRestoring) run() (a hubRestored, err error) {
+// run builds the node in a temporary directory and then renames it, so that a power cut never
+// leaves a partial node.
+func (r hubRestoreOptions) run() (a hubRestored, err error) {
 	if r.dir, err = filepath.Abs(r.dir); err != nil {
 		return a, err
 	}
-	tellLeftover(r.dir, "it is removed when this restore begins to write", r.log)
-	if err := emptyPlace(r.dir); err != nil {
+	warnLeftover(r.dir, "this restore removes it before writing", r.log)
+	if err := checkEmpty(r.dir); err != nil {
 		return a, err
 	}
 	c, err := r.want.open(r.from)
@@ -128,26 +128,26 @@ func (r hubRestoring) run() (a hubRestored, err error) {
 	if a, err = r.build(temp, c, ca); err != nil {
 		return a, err
 	}
-	return a, settleNode(temp, r.dir)
+	return a, renameNode(temp, r.dir)
 }
 
-// restoringExt marks a node that is being made.
+// restoringExt is the suffix of the directory of an unfinished restore.
 const restoringExt = ".restoring"
 
-// tellLeftover says so when a restore into dir was cut off: what it left is the
-// state of the hub, in clear.
-func tellLeftover(dir, what string, log cliout.Logger) {
+// warnLeftover logs a warning if an interrupted restore into dir left the hub's state unencrypted
+// on disk.
+func warnLeftover(dir, what string, log cliout.Logger) {
 	left := filepath.Clean(dir) + restoringExt
 	if _, err := os.Stat(left); err == nil {
 		log.Warn("a restore that was cut off left the state of the hub behind, in clear", "folder", left, "hint", what)
 	}
 }
 
-// emptyPlace refuses a directory in which something lies.
-func emptyPlace(dir string) error {
+// checkEmpty returns an error if dir exists and is not empty.
+func checkEmpty(dir string) error {
 	names, err := os.ReadDir(dir)
 	if err == nil && len(names) > 0 {
-		return hint.Wrap(fmt.Errorf("%s is not empty", dir), "choose another --dir; a node is never restored over anything")
+		return hint.Wrap(fmt.Errorf("%s is not empty", dir), "choose another --dir; a restore never overwrites files")
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -155,8 +155,8 @@ func emptyPlace(dir string) error {
 	return err
 }
 
-// authority is the one whose pin the stations know.
-func (r hubRestoring) authority(c *hubbackup.Copy) (*identity.CA, error) {
+// authority returns the certificate authority that the stations have pinned.
+func (r hubRestoreOptions) authority(c *hubbackup.Copy) (*identity.CA, error) {
 	if r.ca != "" {
 		ca, err := identity.LoadCA(r.ca)
 		switch {
@@ -167,8 +167,8 @@ func (r hubRestoring) authority(c *hubbackup.Copy) (*identity.CA, error) {
 		}
 	}
 	if c.CA == nil {
-		return nil, hint.New("the hub's authority is needed to make a server that the stations know",
-			"--ca names its file; or --code opens it out of the copy, when it was put in with 'hub backup code --ca'")
+		return nil, hint.New("the hub's authority is needed to create a node that the stations trust",
+			"--ca names its file; or use --code if the backup includes it, after 'hub backup code --ca'")
 	}
 	if r.ca != "" {
 		if err := identity.KeepKey(r.ca, c.CA); err != nil {
@@ -178,8 +178,8 @@ func (r hubRestoring) authority(c *hubbackup.Copy) (*identity.CA, error) {
 	return identity.NewCA(c.CA), nil
 }
 
-// build makes the whole node in dir.
-func (r hubRestoring) build(dir string, c *hubbackup.Copy, ca *identity.CA) (a hubRestored, err error) {
+// build creates the node in dir.
+func (r hubRestoreOptions) build(dir string, c *hubbackup.Copy, ca *identity.CA) (a hubRestored, err error) {
 	var peers []hub.Peer
 	for _, p := range r.config.Peers {
 		if slices.ContainsFunc(peers, func(q hub.Peer) bool { return q.ID == p.ID || q.Raft == p.Raft }) {
@@ -195,7 +195,7 @@ func (r hubRestoring) build(dir string, c *hubbackup.Copy, ca *identity.CA) (a h
 		return a, fmt.Errorf("certificate of the node: %w", err)
 	}
 	if len(c.Manifest.Accounts) > 0 {
-		// An unreadable file must not keep the records from being restored.
+		// Damaged accounts must not prevent restoring the records.
 		if accounts, err := auth.SuspendAll(c.Manifest.Accounts); err != nil {
 			r.log.Warn("the node's own accounts in this backup are damaged and were left out", "error", err, "hint", "add them again with 'tramxa hub operator add'")
 		} else if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, config.AccountsFile), accounts, 0o600); err != nil {
@@ -207,13 +207,13 @@ func (r hubRestoring) build(dir string, c *hubbackup.Copy, ca *identity.CA) (a h
 	}
 	lineage := c.Lineage(peers)
 	copied := hubnode.AnswerOf(c)
-	copied.Proven = true // Restore has read and compared all of it
+	copied.Proven = true // Restore has verified the whole backup
 	return hubRestored{ID: r.config.ID, Dir: r.dir, Pin: ca.Pin().String(), Lineage: hex.EncodeToString(lineage[:]), State: hex.EncodeToString(restored.Is[:]), Copy: copied, Next: stepsAfterRestore(r.dir)}, nil
 }
 
-// settleNode gives a node that was made beside its place its name.
-func settleNode(from, to string) error {
-	if err := os.Remove(to); err != nil && !errors.Is(err, fs.ErrNotExist) { // empty, else it is not removed
+// renameNode durably moves a restored node to its final directory.
+func renameNode(from, to string) error {
+	if err := os.Remove(to); err != nil && !errors.Is(err, fs.ErrNotExist) { // fails unless it is empty
 		return err
 	}
 	if err := vfs.OS.Rename(from, to); err != nil {

@@ -31,22 +31,22 @@ func hubRunCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		hubnode.BeFit()
 		log := cliout.NewLogger(std.Err, slog.LevelInfo)
-		tellLeftover(*dir, "remove it", log)
+		warnLeftover(*dir, "remove it", log)
 		life, out := hubnode.Life{Report: service.Supervised()}, std.Out
 		if life.Report != nil {
-			out = std.Err // the standard output is the launcher's
+			out = std.Err // the launcher reads standard output
 		}
 		ctx, stop := life.UntilStopped(ctx)
 		defer stop()
 		for {
 			err := runNode(ctx, *dir, life, out, log)
-			wait := healPause
+			wait := repairDelay
 			switch {
 			case errors.Is(err, diskspace.ErrFull):
-				log.Error("the hub node waits for room on its disk", "error", err)
-				wait = fullPause
+				log.Error("the hub node is waiting for disk space", "error", err)
+				wait = diskFullDelay
 			case errors.Is(err, fsm.ErrDamaged):
-				log.Error("the state of this node is damaged: it serves nobody until it has it from another node", "error", err)
+				log.Error("the state of this node is damaged: it serves no requests until it has fetched the state from another node", "error", err)
 			default:
 				return err
 			}
@@ -62,15 +62,14 @@ func hubRunCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// healPause is between a life of a node that ended with a damaged state and the next,
-// which gets the state anew.
-// A full disk is looked at again after fullPause.
+// Delays before a node is opened again: after its state was found damaged, so that it fetches the
+// state from another node, and after the disk was full.
 const (
-	healPause = 2 * time.Second
-	fullPause = 15 * time.Second
+	repairDelay   = 2 * time.Second
+	diskFullDelay = 15 * time.Second
 )
 
-// runNode is one life of a node.
+// runNode opens a node and serves it until it stops.
 func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, log cliout.Logger) error {
 	c, err := config.HubPart(dir)
 	if err != nil {
@@ -107,7 +106,7 @@ func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, 
 		defer close(copied)
 		n.Copies.Nightly(ctx)
 	}()
-	defer func() { // nobody asks a node that is being closed, or copies it
+	defer func() { // stop the probes and backups before the node closes
 		stop()
 		<-asked
 		<-copied
@@ -126,11 +125,11 @@ func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, 
 	}
 }
 
-// explainLost says what to do with a node that must not vote any more.
+// explainLost adds a hint to the error of a node that must no longer vote.
 func explainLost(id string, err error) error {
 	if errors.Is(err, hub.ErrLogLost) || errors.Is(err, hub.ErrStateLost) {
-		return hint.Wrap(err, "start the other nodes first, and this one again; if it says the same, make a new node under another name and run "+
-			"'tramxa hub member replace "+id+" NEW=RAFT,LINK' on the one that leads")
+		return hint.Wrap(err, "start the other nodes first, and this one again; if the error persists, create a new node under another name and run "+
+			"'tramxa hub member replace "+id+" NEW=RAFT,LINK' on the leader")
 	}
 	return err
 }

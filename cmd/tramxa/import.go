@@ -35,16 +35,16 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	date := f.String("date", "", "day that the file describes, such as 2026-01-01 (default: this month for an empty register, otherwise the first open month)")
 	lang := f.String("lang", "vi", "language of the messages: vi or en")
 	asJSON := f.Bool("json", false, "print JSON lines, including progress")
-	var said columnmap.Mapping
+	var overrides columnmap.Mapping
 	f.Func("column", "meaning of a column as `HEADING=MEANING`, such as HoTenKS=name; may be repeated", func(s string) error {
 		i := strings.LastIndexByte(s, '=')
-		return said.SetColumn(s[:max(i, 0)], columnmap.Column(s[i+1:]))
+		return overrides.SetColumn(s[:max(i, 0)], columnmap.Column(s[i+1:]))
 	})
-	f.Func("answer", "answer to a question about the file as `QUESTION=ANSWER`, such as month-first=yes; may be repeated", pair(said.SetAnswer))
+	f.Func("answer", "answer to a question about the file as `QUESTION=ANSWER`, such as month-first=yes; may be repeated", keyValue(overrides.SetAnswer))
 	f.Func("value", "meaning of a value as `WORD=MEANING`, such as 'Jarai=Gia Rai' or sex:1=Nam; may be repeated",
-		pair(func(written, meant string) { said.SetValue("", written, meant) }))
-	f.Func("hamlet", "`name` of the hamlet, if the file lacks it", func(s string) error { said.SetAnswer("hamlet", s); return nil })
-	f.Func("area", "`number` of the area (địa bàn), if the file lacks it", func(s string) error { said.SetAnswer("area", s); return nil })
+		keyValue(func(written, meant string) { overrides.SetValue("", written, meant) }))
+	f.Func("hamlet", "`name` of the hamlet, if the file lacks it", func(s string) error { overrides.SetAnswer("hamlet", s); return nil })
+	f.Func("area", "`number` of the area (địa bàn), if the file lacks it", func(s string) error { overrides.SetAnswer("area", s); return nil })
 	cli.FlagsOf(f, "import", "map", "preview", "known-areas", "date", "column", "answer", "value", "hamlet", "area")
 	cmd.Args = func(_ *cobra.Command, args []string) error {
 		if len(args) != 1 {
@@ -52,7 +52,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 		}
 		return nil
 	}
-	show := &importShow{out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
+	show := &importOutput{out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
 	cmd.PersistentPreRun = func(*cobra.Command, []string) {
 		if show.asJSON = *asJSON; f.Changed("lang") {
 			show.in = station.Tongue(*lang)
@@ -66,7 +66,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		q := url.Values{"as": {*as}, "source": {filepath.Base(args[0])}, "date": {*date}, "lang": {*lang},
 			"preview": {strconv.FormatBool(*preview)}, "known": {strconv.FormatBool(*known)}}
-		if err := sayMapping(q, *mapping, said); err != nil {
+		if err := setMapping(q, *mapping, overrides); err != nil {
 			return err
 		}
 		file, err := os.Open(args[0])
@@ -83,20 +83,20 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// pair reads "what=meaning".
-func pair(set func(what, meaning string)) func(string) error {
+// keyValue returns a flag parser that splits "KEY=VALUE" and calls set.
+func keyValue(set func(what, meaning string)) func(string) error {
 	return func(s string) error {
 		what, meaning, ok := strings.Cut(s, "=")
 		if !ok || strings.TrimSpace(what) == "" {
-			return errors.New("it is written as WHAT=MEANING")
+			return errors.New("the value must have the form KEY=VALUE")
 		}
 		set(strings.TrimSpace(what), strings.TrimSpace(meaning))
 		return nil
 	}
 }
 
-// sayMapping puts a mapping file, and what the flags say over it, into a query.
-func sayMapping(q url.Values, name string, said columnmap.Mapping) error {
+// setMapping adds the mapping in the named file, overridden by the flags, to q.
+func setMapping(q url.Values, name string, overrides columnmap.Mapping) error {
 	if name != "" {
 		b, err := os.ReadFile(name)
 		if err != nil {
@@ -106,15 +106,15 @@ func sayMapping(q url.Values, name string, said columnmap.Mapping) error {
 		if err != nil {
 			return err
 		}
-		said = m.With(said)
+		overrides = m.With(overrides)
 	}
-	b, err := json.Marshal(said)
+	b, err := json.Marshal(overrides)
 	q.Set("map", string(b))
 	return err
 }
 
-// importShow turns the answer's lines into what the user sees.
-type importShow struct {
+// importOutput formats the JSON lines of an import's response.
+type importOutput struct {
 	asJSON   bool
 	out      io.Writer
 	progress *cliout.ProgressPrinter
@@ -123,7 +123,7 @@ type importShow struct {
 	last     station.ImportLine
 }
 
-func (s *importShow) Write(b []byte) (int, error) {
+func (s *importOutput) Write(b []byte) (int, error) {
 	if s.asJSON {
 		if _, err := s.out.Write(b); err != nil {
 			return 0, err
@@ -144,8 +144,8 @@ func (s *importShow) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// finish tells the outcome, or why there is none.
-func (s *importShow) finish(err error) error {
+// finish prints the outcome, or returns the error that prevented one.
+func (s *importOutput) finish(err error) error {
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (s *importShow) finish(err error) error {
 	return errors.New("the station broke off without an outcome; the same file imported again goes on where it was")
 }
 
-func (s *importShow) undone(u *station.UndoOutcome) error {
+func (s *importOutput) undone(u *station.UndoOutcome) error {
 	if len(u.Findings) > 0 {
 		return cliout.Refusedf("the operation cannot be undone: %s", u.Findings[0].Text)
 	}

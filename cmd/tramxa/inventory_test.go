@@ -100,7 +100,7 @@ func newUsedStation(t *testing.T) *usedStation {
 	hub := exec.Command(u.program, "hub", "run", "--dir", u.hub)
 	noError(t, hub.Start())
 	t.Cleanup(func() { _, _ = hub.Process.Kill(), hub.Wait() })
-	waitUntil(t, "the hub's control port", func() bool { return fileThere(filepath.Join(u.hub, "control.json")) })
+	waitUntil(t, "the hub's control port", func() bool { return fileExists(filepath.Join(u.hub, "control.json")) })
 	ready := regexp.MustCompile(`"fold":([5-9]|\d\d)`)
 	waitUntil(t, "the hub", func() bool { _, out := u.run("hub", "status", "--dir", u.hub, "--json"); return ready.MatchString(out) })
 	invitation := u.verb("", "hub", "invite", "--unit", "23764", "--name", "Trạm", "--dir", u.hub, "--json")

@@ -28,8 +28,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// gateFlags are those of the two verbs that make a station by way of the hub's gate.
-type gateFlags struct {
+// enrollFlags are the flags that 'station join' and 'station return' share.
+type enrollFlags struct {
 	std    cliout.Stdio
 	dir    *string
 	hub    string
@@ -37,8 +37,8 @@ type gateFlags struct {
 	config config.Station
 }
 
-func newGateFlags(f *pflag.FlagSet, std cliout.Stdio) *gateFlags {
-	g := &gateFlags{std: std, dir: dirFlag(f, "station")}
+func newEnrollFlags(f *pflag.FlagSet, std cliout.Stdio) *enrollFlags {
+	g := &enrollFlags{std: std, dir: dirFlag(f, "station")}
 	f.StringVar(&g.hub, "hub", "", "address of a hub node, as HOST:PORT")
 	f.StringVar(&g.config.Key, "key", "", "file for the station's keys, outside the directory (default: next to it)")
 	f.StringVar(&g.config.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
@@ -47,8 +47,8 @@ func newGateFlags(f *pflag.FlagSet, std cliout.Stdio) *gateFlags {
 	return g
 }
 
-// typedLine is the first line of the standard input.
-func typedLine(std cliout.Stdio) string {
+// readLine returns the first line of standard input.
+func readLine(std cliout.Stdio) string {
 	s := bufio.NewScanner(textenc.Reader(io.LimitReader(std.In, 8<<10)))
 	s.Scan()
 	return s.Text()
@@ -58,12 +58,12 @@ func stationJoinCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("join CODE", "Create and register a station from the province's invitation", "CODE --hub hub.example:8492 --dir station")
 	cmd.Long = `It prints the new station's recovery code. If --dir already holds a station, that station is registered.
 If CODE is -, it is read from standard input.`
-	g := newGateFlags(f, std)
+	g := newEnrollFlags(f, std)
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		text, join := args[0], g.joinNew
 		if text == "-" {
-			text = typedLine(std)
-			var letter struct{ Text string } // the answer of 'hub invite --json'
+			text = readLine(std)
+			var letter struct{ Text string } // the output of 'hub invite --json'
 			if json.Unmarshal([]byte(text), &letter) == nil {
 				text = letter.Text
 			}
@@ -92,7 +92,7 @@ If CODE is -, it is read from standard input.`
 	})
 }
 
-func (f *gateFlags) joinNew(ctx context.Context, text string) (j station.Joined, err error) {
+func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.Joined, err error) {
 	i, err := enrol.Parse(text, f.hub)
 	if err != nil {
 		return j, err
@@ -110,12 +110,12 @@ func (f *gateFlags) joinNew(ctx context.Context, text string) (j station.Joined,
 	if j.Registered, err = enrol.Redeem(ctx, *f.dir); err != nil && !enrol.Passing(err) {
 		return j, err
 	}
-	code, err := newCode(*f.dir) // last: a code that nobody saw must seal nothing
+	code, err := newCode(*f.dir) // last, so that an earlier failure cannot leave keys under an unseen code
 	j.RecoveryCode = code.Reveal()
 	return j, err
 }
 
-func (f *gateFlags) joinExisting(ctx context.Context, text string) (j station.Joined, err error) {
+func (f *enrollFlags) joinExisting(ctx context.Context, text string) (j station.Joined, err error) {
 	request, err := json.Marshal(station.JoinRequest{Text: text, Addresses: f.hub})
 	if err != nil {
 		return j, err
@@ -133,12 +133,12 @@ func (f *gateFlags) joinExisting(ctx context.Context, text string) (j station.Jo
 func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("return", "Restore a lost station and its files from the hub", "--station 7 --hub hub.example:8492 --dir station")
 	cmd.Long = `The recovery code is read from standard input.`
-	g := newGateFlags(f, std)
+	g := newEnrollFlags(f, std)
 	number := f.Uint("station", 0, "station number from the recovery sheet")
 	aside := f.Bool("set-aside", false, "rename the station that is already in --dir; nothing is deleted")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *number == 0 || *number > uint(fsm.MaxStation) || g.hub == "" {
-			return cliout.Usagef("--station and --hub are as the recovery sheet has them; its code is read from the standard input")
+			return cliout.Usagef("give --station and --hub from the recovery sheet; its code is read from the standard input")
 		}
 		dir, err1 := filepath.Abs(*g.dir)
 		key, err2 := filepath.Abs(cmp.Or(g.config.Key, dir+".key"))
@@ -146,7 +146,7 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-		sheet := enrol.Sheet{Station: journal.Station(*number), Code: typedLine(std), Addresses: g.hub}
+		sheet := enrol.Sheet{Station: journal.Station(*number), Code: readLine(std), Addresses: g.hub}
 		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
 		s, err := sheet.Return(ctx, g.config, t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
 		if err != nil {

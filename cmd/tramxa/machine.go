@@ -25,7 +25,7 @@ func machineCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-// machineFlags are those that the verbs share.
+// machineFlags are the flags that the machine commands share.
 type machineFlags struct {
 	dir, lang *string
 	json      *bool
@@ -124,7 +124,7 @@ func machineDiskTestCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// showDiskTest shows the number that the technician remembers.
+// showDiskTest returns a function that prints progress, including the number to pass as --seen.
 func showDiskTest(w io.Writer) func(machine.TestProgress) {
 	var last time.Time
 	return func(p machine.TestProgress) {
@@ -174,15 +174,15 @@ func machineSheetCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// machineSheet puts the health sheet together from what can be seen now and the
-// history in base, which it does not change.
+// machineSheet builds the health sheet from current measurements and the history in base, which it
+// does not change.
 func machineSheet(ctx context.Context, base string) (machine.Sheet, error) {
 	facts := machine.Look(ctx, base)
 	history, err := machine.ReadHistory(vfs.OS, filepath.Join(base, machine.WatchFile))
 	if err != nil {
 		return machine.Sheet{}, hint.Wrap(err, "nothing of the station is in it; the station sets it aside at its next start")
 	}
-	left, _ := machine.LoadSmart(vfs.OS, machine.SmartPath) // damaged is as not asked
+	left, _ := machine.LoadSmart(vfs.OS, machine.SmartPath) // a damaged file counts as no result
 	s := machine.Truer(machine.AskSmart(ctx, facts.Disk.Device), left)
 	return machine.NewSheet(facts, machine.NewProfile(facts), history.Tested, s, history.Warnings()), nil
 }

@@ -38,7 +38,7 @@ func machinePrepareCommand(std cliout.Stdio) *cobra.Command {
 			return notAnImage(err)
 		}
 		if s.Data != "" {
-			// Not an error of this verb: the system comes up and the screen says so.
+			// Do not fail: the system must boot so that the console can show the problem.
 			fmt.Fprintln(std.Err, "tramxa:", s.Data)
 		}
 		return nil
@@ -58,7 +58,7 @@ func machineClockCommand(std cliout.Stdio) *cobra.Command {
 		if _, err := guest.ReadState(); err != nil {
 			return notAnImage(err)
 		}
-		// The directory belongs to the station's user: no link may lead out of it.
+		// The station's user owns the directory, so symbolic links must not escape it.
 		root, err := os.OpenRoot(string(installdir.Default()))
 		if err != nil {
 			return err
@@ -75,7 +75,7 @@ func machineClockCommand(std cliout.Stdio) *cobra.Command {
 
 func notAnImage(err error) error {
 	if errors.Is(err, guest.ErrNoImage) {
-		return hint.Wrap(err, "these verbs are for machines started from a tramxa stick or disk")
+		return hint.Wrap(err, "these commands only work on a machine booted from a tramxa USB drive or disk")
 	}
 	return err
 }
@@ -95,19 +95,19 @@ func machineScreenCommand(std cliout.Stdio) *cobra.Command {
 		answered, shown, said, font := time.Now(), "", "", "none yet"
 		for {
 			if now := guest.Framebuffer(); now != font {
-				// The graphics driver came up: it begins with a font of its own.
+				// A newly loaded graphics driver resets the font.
 				font, shown = now, ""
 				if err := guest.SetFont(ctx); err != nil {
 					fmt.Fprintln(std.Err, "tramxa:", err)
 				}
 			}
 			v := guest.View{Release: imageRelease(), State: state, LAN: guest.Addresses(), Available: guest.Available(), Clock: time.Now()}
-			if v.Station = askStation(ctx); v.Station.Stage != "" {
+			if v.Station = stationScreen(ctx); v.Station.Stage != "" {
 				answered = time.Now()
 			}
 			v.Waiting = time.Since(answered)
 			if text := v.Text(); text != shown {
-				// Clear, go to the top, no cursor.
+				// Hide the cursor, clear the screen and go to the top.
 				fmt.Fprint(std.Out, "\x1b[?25l\x1b[2J\x1b[H\n", strings.ReplaceAll(text, "\n", "\r\n"))
 				shown = text
 			}
@@ -131,8 +131,8 @@ func machineFontCommand() *cobra.Command {
 	})
 }
 
-// askStation asks the running station what to show.
-func askStation(ctx context.Context) guest.Station {
+// stationScreen returns the running station's status, or the zero value if it is unreachable.
+func stationScreen(ctx context.Context) guest.Station {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	var s guest.Station
@@ -147,7 +147,7 @@ func askStation(ctx context.Context) guest.Station {
 	return s
 }
 
-// servePlain answers browsers of the LAN while there is no station.
+// servePlain serves the console's text over HTTP while no station can start.
 func servePlain(s guest.State) (stop func()) {
 	srv := &http.Server{Addr: ":80", ReadHeaderTimeout: 5 * time.Second, MaxHeaderBytes: 8 << 10,
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -159,7 +159,7 @@ func servePlain(s guest.State) (stop func()) {
 	return func() { _ = srv.Close() }
 }
 
-// imageRelease is the version of the image.
+// imageRelease returns the version of the image, or "?".
 func imageRelease() string {
 	f, err := os.Open("/etc/tramxa-image")
 	if err != nil {
@@ -174,7 +174,7 @@ func imageRelease() string {
 	return "?"
 }
 
-// serialConsole is the serial line the kernel speaks on; "" without one.
+// serialConsole returns the device of the kernel's serial console, or "".
 func serialConsole() string {
 	b, _ := os.ReadFile("/sys/class/tty/console/active")
 	for _, w := range strings.Fields(string(b)) {

@@ -76,8 +76,8 @@ func installTo(ctx context.Context, state guest.State, t guest.Target, take bool
 	return nil
 }
 
-// installUnattended does what the seed says. What it refuses is no failure of
-// the start: the stick then runs as it does without the order.
+// installUnattended installs to the disk that the seed names. A refusal does not fail the boot:
+// the system then runs from the USB drive as usual.
 func installUnattended(ctx context.Context, state guest.State, std cliout.Stdio) error {
 	s, err := guest.BootSeed()
 	if err != nil {
@@ -99,7 +99,7 @@ func installUnattended(ctx context.Context, state guest.State, std cliout.Stdio)
 
 func unattendedTarget(ctx context.Context, state guest.State, s seed.Seed) (guest.Target, error) {
 	if !s.Unattended || s.EraseDisk == "" {
-		return guest.Target{}, fmt.Errorf("%w: the seed orders nothing", guest.ErrRefused)
+		return guest.Target{}, fmt.Errorf("%w: the seed requests no installation", guest.ErrRefused)
 	}
 	if state.Memory < guest.MinMemory {
 		return guest.Target{}, fmt.Errorf("%w: %d MB of memory, 1 GB is needed", guest.ErrRefused, state.Memory>>10)

@@ -19,7 +19,7 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// stationList collects --station N.
+// stationList collects the values of --station.
 type stationList []journal.Station
 
 func (l *stationList) Set(s string) error {

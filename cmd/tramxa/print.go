@@ -48,12 +48,12 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 		})
 	cli.Sub(cmd, "check CODE", "Verify by the code in its footer that a sheet is from this register",
 		"3-1A2B3C4D --dir station", func(ctx context.Context, args []string) error {
-			return withStation(ctx, *dir, std, func(c *control.Client) error { return checkPaper(ctx, c, args[0], p.asJSON, std.Out) })
+			return withStation(ctx, *dir, std, func(c *control.Client) error { return checkSheet(ctx, c, args[0], p.asJSON, std.Out) })
 		})
 	return cmd
 }
 
-// printA0 is what 'station print a0' was asked for.
+// printA0 holds the flags of 'station print a0'.
 type printA0 struct {
 	std                                               cliout.Stdio
 	out, hamlet, area, collaborator, household, since string
@@ -119,7 +119,7 @@ func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, 
 	return last, err
 }
 
-func checkPaper(ctx context.Context, c *control.Client, code string, asJSON bool, out io.Writer) error {
+func checkSheet(ctx context.Context, c *control.Client, code string, asJSON bool, out io.Writer) error {
 	var a station.HeadAnswer
 	if err := c.Get(ctx, "/v1/print/check", url.Values{"code": {code}}, &a); err != nil {
 		return err
@@ -131,7 +131,7 @@ func checkPaper(ctx context.Context, c *control.Client, code string, asJSON bool
 	}
 	if !a.Known {
 		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(fmt.Errorf("this book never stood as %s says", code),
-			"look at the code again; else the sheet is of another station, or of records that a restored copy did not have")}
+			"check the code; otherwise the sheet is from another station, or from records that a restored backup lacked")}
 	}
 	if asJSON {
 		return nil

@@ -25,29 +25,28 @@ import (
 	"tramxa/service/node/station"
 )
 
-// What the doctor does to a station that is not running: --heal, --rejoin and
-// --branch.
+// This file implements 'doctor --heal', '--rejoin' and '--branch', which work on a stopped
+// station.
 
-// mending is a closed station in the doctor's hands.
-type mending struct {
+// stoppedStation holds the settings needed to repair a station that is not running.
+type stoppedStation struct {
 	c store.Options
 	s config.Station
 	l cliout.Logger
 }
 
-func openMending(dir string, std cliout.Stdio) (*mending, error) {
+func openStopped(dir string, std cliout.Stdio) (*stoppedStation, error) {
 	c, err := config.StationPart(dir)
 	if err != nil {
 		return nil, err
 	}
 	l := cliout.NewLogger(std.Err, slog.LevelWarn)
 	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: l.For("station", dir), Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
-	return &mending{c: o, s: c, l: l}, nil
+	return &stoppedStation{c: o, s: c, l: l}, nil
 }
 
-// hub is the province's archive as a source of records; nil when the station has
-// no hub.
-func (m *mending) hub() (store.Source, error) {
+// hub returns the hub's archive as a source of records, or nil if the station has no hub.
+func (m *stoppedStation) hub() (store.Source, error) {
 	if len(m.s.Hub) == 0 {
 		return nil, nil
 	}
@@ -62,9 +61,9 @@ func (m *mending) hub() (store.Source, error) {
 	return restoresource.HubRecords(m.s, keys, id, m.l.For("fetch", m.c.Dir))
 }
 
-// runHeal repairs damaged journals and inventory items from a backup, the province, or both.
+// runHeal repairs damaged journals and inventory items from a backup, the hub, or both.
 func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSON bool, std cliout.Stdio) error {
-	m, err := openMending(dir, std)
+	m, err := openStopped(dir, std)
 	if err != nil {
 		return err
 	}
@@ -120,14 +119,14 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 		"try another backup with --from, or run this again when the hub is reachable; if no copy has it, --accept-loss keeps what can be read, and the rest must be entered again from paper"))
 }
 
-// itemRepairs is what --heal did to the inventory.
+// itemRepairs lists the inventory items that --heal repaired, gave up or left damaged.
 type itemRepairs struct {
 	Repaired []backups.Repair   `json:"repaired_items,omitempty"`
 	Accepted inventory.Problems `json:"accepted_losses,omitempty"`
 	Left     inventory.Problems `json:"damaged_items,omitempty"`
 }
 
-func (m *mending) repairItems(ctx context.Context, list []backups.Copy, acceptLoss bool) (r itemRepairs, err error) {
+func (m *stoppedStation) repairItems(ctx context.Context, list []backups.Copy, acceptLoss bool) (r itemRepairs, err error) {
 	n, err := station.Open(ctx, m.c.Dir, m.l, nil)
 	if err != nil {
 		return r, err
@@ -161,10 +160,9 @@ func (r itemRepairs) show(w io.Writer) {
 	showProblems(w, r.Left)
 }
 
-// runRejoin leads a station that was put back to an older state to the history
-// the province holds.
+// runRejoin brings a station that was restored to an older state up to the hub's history.
 func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) error {
-	m, err := openMending(dir, std)
+	m, err := openStopped(dir, std)
 	if err != nil {
 		return err
 	}
@@ -200,19 +198,18 @@ func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) e
 	return nil
 }
 
-// branchLine is one record of a branch, for people: its ids may name others now.
+// branchLine is one line of 'doctor --branch'. Its IDs may since have been given to others.
 type branchLine struct {
 	Sequence journal.Seq     `json:"sequence"`
 	At       string          `json:"at"` // by the station's clock, RFC 3339
 	Actor    uint32          `json:"actor"`
 	Entry    json.RawMessage `json:"entry,omitempty"`
-	Unknown  bool            `json:"not_understood,omitempty"` // of a newer program, or no entry
+	Unknown  bool            `json:"not_understood,omitempty"` // written by a newer version, or not an entry
 }
 
-// runBranch prints what was written on a copy of the past before it rejoined, a
-// line each.
+// runBranch prints, one per line, the records written between a restore and the rejoin.
 func runBranch(ctx context.Context, dir string, std cliout.Stdio) error {
-	m, err := openMending(dir, std)
+	m, err := openStopped(dir, std)
 	if err != nil {
 		return err
 	}

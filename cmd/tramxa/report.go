@@ -23,7 +23,7 @@ type reportFlags struct {
 	collaborator, lang            *string
 	form, format                  *string
 	json, csv                     *bool
-	place                         url.Values // of the hub
+	place                         url.Values // the hub's --commune and --borders
 }
 
 func newReportFlags(f *pflag.FlagSet, what string) *reportFlags {

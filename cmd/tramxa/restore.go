@@ -25,11 +25,11 @@ import (
 	"tramxa/service/node/station"
 )
 
-// restoring is what the verb was asked for.
-type restoring struct {
+// restoreOptions holds the flags and argument of 'restore'.
+type restoreOptions struct {
 	from    string
 	dir     string
-	shown   string // dir as it was typed
+	shown   string // dir as the user gave it
 	copy    int
 	fromHub bool
 	hub     string
@@ -41,7 +41,7 @@ type restoring struct {
 func restoreCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore FROM", "Restore a station to a new directory from a backup or from the hub", "/media/usb/backup --code --dir station")
 	dir := dirFlag(f, "new station")
-	r := restoring{keys: restoresource.KeysWanted{In: std.In}}
+	r := restoreOptions{keys: restoresource.KeysWanted{In: std.In}}
 	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code, where to create it")
 	f.BoolVar(&r.keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
 	f.IntVar(&r.copy, "copy", 0, "number of the backup (default: the newest)")
@@ -61,7 +61,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 		}
 		incomplete := itemsError("the station is restored and can be used, but it is not whole", s.Items,
 			"'tramxa doctor --heal --from BACKUP --dir "+r.shown+"' takes the rest from another backup")
-		if r.fromHub { // the province keeps the items apart from the records
+		if r.fromHub { // the hub stores files separately; they are fetched below
 			incomplete = nil
 		}
 		var fetched *station.ReturnedFiles
@@ -94,7 +94,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func (r *restoring) run(ctx context.Context, std cliout.Stdio) (s rescue.Settled, files int, err error) {
+func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Settled, files int, err error) {
 	src, err := r.source()
 	if err != nil {
 		return s, 0, err
@@ -115,7 +115,7 @@ func (r *restoring) run(ctx context.Context, std cliout.Stdio) (s rescue.Settled
 	c := config.From(src.info, r.keys.File)
 	t := rescue.Target{Dir: r.dir, KeyFile: r.keys.File, SetAside: r.aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
 	if r.fromHub {
-		s, err = r.takeFromHub(ctx, src, c, keys, t, std)
+		s, err = r.restoreFromHub(ctx, src, c, keys, t, std)
 		return s, 0, restoresource.ExplainMending(err)
 	}
 	t.Finish = config.Furnisher(c, keys, nil)
@@ -123,14 +123,14 @@ func (r *restoring) run(ctx context.Context, std cliout.Stdio) (s rescue.Settled
 	return s, len(src.found.Backup.Manifest.Files), restoresource.ExplainCopy(err, src.found.Backup)
 }
 
-// restoreSource is what FROM says of a station.
+// restoreSource describes the station in the FROM argument.
 type restoreSource struct {
-	found rescue.Found // a copy; zero when there is a registration only
-	info  backups.Info // zero when none lies with the copy
+	found rescue.Found // the backup; zero if FROM is a registration
+	info  backups.Info // zero if the backup has none
 	g     journal.Genesis
 }
 
-func (r *restoring) source() (restoreSource, error) {
+func (r *restoreOptions) source() (restoreSource, error) {
 	if b, err := config.ReadIfThere(r.from, maxRegistration); r.fromHub && err == nil && b != nil {
 		reg, err := identity.ParseRegistration(b)
 		if err != nil {
@@ -145,17 +145,17 @@ func (r *restoring) source() (restoreSource, error) {
 	}
 	src := restoreSource{found: found, g: found.Genesis}
 	if src.info, err = found.Backup.Info(); err != nil && !errors.Is(err, os.ErrNotExist) {
-		src.info = backups.Info{} // everything in it can be typed again
+		src.info = backups.Info{} // the user can enter these settings again
 	}
 	return src, nil
 }
 
-// maxRegistration bounds a registration file in bytes.
+// maxRegistration is the maximum size of a registration file in bytes.
 const maxRegistration = 64 << 10
 
-// takeFromHub makes the station from the province's records. The number of the
-// installation is a new one, so the province decides whether this copy may speak.
-func (r *restoring) takeFromHub(ctx context.Context, src restoreSource, c config.Station, keys store.Keys, t rescue.Target, std cliout.Stdio) (rescue.Settled, error) {
+// restoreFromHub creates the station from the hub's records. It gets a new installation ID, so the
+// hub decides whether it may send.
+func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, c config.Station, keys store.Keys, t rescue.Target, std cliout.Stdio) (rescue.Settled, error) {
 	if r.hub != "" {
 		c.Hub = strings.Split(r.hub, ",")
 	}
@@ -163,7 +163,7 @@ func (r *restoring) takeFromHub(ctx context.Context, src restoreSource, c config
 		c.HubPin = r.pin
 	}
 	if len(c.Hub) == 0 {
-		return rescue.Settled{}, cliout.Usagef("--hub and --hub-pin say where the province is; the copy does not")
+		return rescue.Settled{}, cliout.Usagef("the backup does not name a hub; give --hub and --hub-pin")
 	}
 	id, err := config.KeptInstall(t.Dir + ".install")
 	if err != nil {
@@ -181,7 +181,7 @@ func (r *restoring) takeFromHub(ctx context.Context, src restoreSource, c config
 	return s, err
 }
 
-// compared is what is added to a state that was compared with the one stated.
+// compared returns the suffix for a restored state that matches the one recorded in the backup.
 func compared(agrees bool) string {
 	if agrees {
 		return ", the register the station had"
@@ -189,8 +189,8 @@ func compared(agrees bool) string {
 	return ""
 }
 
-// differsText is the warning when the register made from a copy's journal is not
-// the one the copy states.
+// differsText warns that the register rebuilt from a backup's journal differs from the one that
+// the backup records.
 var differsText = i18n.Text{
 	Vi: "CHÚ Ý: nhật ký nguyên vẹn và trạm đã được khôi phục theo nhật ký, nhưng sổ dựng từ nhật ký khác với sổ mà bản sao ghi. Hãy báo tỉnh và giữ bản sao này.",
 	En: "ATTENTION: the journal is whole and the station is restored as the journal has it, but the register made from it is not the one the copy states. Tell the province and keep this copy."}

@@ -27,7 +27,7 @@ func serviceCommand(std cliout.Stdio) *cobra.Command {
 		serviceStatusCommand(std), serviceRunCommand())
 }
 
-// serviceFlags are the flags that every word takes.
+// serviceFlags are the flags that the service commands share.
 type serviceFlags struct {
 	hub    *bool
 	base   *string
@@ -42,14 +42,14 @@ func newServiceFlags(f *pflag.FlagSet) serviceFlags {
 	}
 }
 
-// config is what the flags mean, with absolute paths: a service starts in a
-// directory of its own.
+// config returns the service's configuration. Paths are absolute because a service has its own
+// working directory.
 func (f serviceFlags) config() (service.Config, error) {
 	base, err := filepath.Abs(*f.base)
 	return service.Config{Hub: *f.hub, Base: installdir.Base(base)}, err
 }
 
-// manager reads the flags and finds the service manager.
+// manager returns the system's service manager.
 func (f serviceFlags) manager() (*service.Manager, error) {
 	c, err := f.config()
 	if err != nil {
@@ -86,18 +86,18 @@ func serviceInstallCommand(std cliout.Stdio) *cobra.Command {
 		if *opts.asJSON {
 			return cliout.WriteJSON(std.Out, map[string]any{"name": m.Config().Name(), "change": change, "base": m.Config().Base})
 		}
-		said := map[service.Change]string{
+		text := map[service.Change]string{
 			service.Installed: "đã cài, chạy cùng máy / installed, starts with the machine",
 			service.Updated:   "đã cập nhật, có hiệu lực khi khởi động lại dịch vụ / updated, holds from the next start of the service",
 			service.Unchanged: "đã có sẵn, không đổi gì / there already, nothing changed",
 		}[change]
-		_, err = fmt.Fprintf(std.Out, "%s: %s\n%s: %s\nhint: tramxa service start%s\n", m.Config().Name(), said,
-			"dữ liệu / data", m.Config().Base, hubWord(*opts.hub))
+		_, err = fmt.Fprintf(std.Out, "%s: %s\n%s: %s\nhint: tramxa service start%s\n", m.Config().Name(), text,
+			"dữ liệu / data", m.Config().Base, hubFlag(*opts.hub))
 		return err
 	})
 }
 
-func hubWord(hub bool) string {
+func hubFlag(hub bool) string {
 	if hub {
 		return " --hub"
 	}
@@ -150,7 +150,7 @@ func serviceControlCommand(name, short string, std cliout.Stdio) *cobra.Command 
 		if err != nil {
 			return explainService(err, *opts.hub)
 		}
-		return sayServiceStatus(ctx, m, *opts.asJSON, std.Out)
+		return showServiceStatus(ctx, m, *opts.asJSON, std.Out)
 	})
 }
 
@@ -162,13 +162,12 @@ func serviceStatusCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return explainService(sayServiceStatus(ctx, m, *opts.asJSON, std.Out), *opts.hub)
+		return explainService(showServiceStatus(ctx, m, *opts.asJSON, std.Out), *opts.hub)
 	})
 }
 
-// sayServiceStatus prints the status. A service that is not installed or has
-// failed is an answer, not an error of this verb.
-func sayServiceStatus(ctx context.Context, m *service.Manager, asJSON bool, out io.Writer) error {
+// showServiceStatus prints the status. A missing or failed service is a status, not an error.
+func showServiceStatus(ctx context.Context, m *service.Manager, asJSON bool, out io.Writer) error {
 	s, err := m.Status(ctx)
 	if err != nil {
 		return err
@@ -176,7 +175,7 @@ func sayServiceStatus(ctx context.Context, m *service.Manager, asJSON bool, out 
 	if asJSON {
 		return cliout.WriteJSON(out, s)
 	}
-	words := map[service.State]string{
+	states := map[service.State]string{
 		service.StateAbsent:   "chưa cài / not installed",
 		service.StateStopped:  "đang dừng / stopped",
 		service.StateStarting: "đang khởi động / starting",
@@ -185,7 +184,7 @@ func sayServiceStatus(ctx context.Context, m *service.Manager, asJSON bool, out 
 		service.StateFailed:   "bị lỗi / failed",
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %s\n", s.Name, words[s.State])
+	fmt.Fprintf(&b, "%s: %s\n", s.Name, states[s.State])
 	line := func(what string, value string) {
 		if value != "" {
 			fmt.Fprintf(&b, "%s: %s\n", what, value)
@@ -219,7 +218,7 @@ func serviceRunCommand() *cobra.Command {
 	})
 }
 
-// explainService says what to do about a service that cannot be set up.
+// explainService adds an exit code and a hint to a service manager's error.
 func explainService(err error, hub bool) error {
 	var c *cliout.Coded
 	if err == nil || errors.As(err, &c) {
@@ -228,17 +227,17 @@ func explainService(err error, hub bool) error {
 	refused := func(advice string) error { return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, advice)} }
 	switch {
 	case errors.Is(err, service.ErrBadConfig):
-		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "--base and the program must lie where a service may reach them")}
+		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "--base and the program must be in a location that a service can access")}
 	case errors.Is(err, service.ErrNoRights):
 		return hint.Wrap(err, "chạy lại với quyền quản trị / run it again with sudo, or on Windows from a prompt opened as administrator")
 	case errors.Is(err, service.ErrPackaged):
-		return refused("gói cài đặt lo việc này / the package does this: install or remove the package; 'tramxa service start" + hubWord(hub) + "' works")
+		return refused("gói cài đặt lo việc này / the package does this: install or remove the package; 'tramxa service start" + hubFlag(hub) + "' works")
 	case errors.Is(err, service.ErrForeign):
 		return refused("nothing was changed; rename or remove that file first if it is not wanted")
 	case errors.Is(err, service.ErrNotInstalled):
-		return hint.Wrap(err, "tramxa service install"+hubWord(hub))
+		return hint.Wrap(err, "tramxa service install"+hubFlag(hub))
 	case errors.Is(err, service.ErrNoManager):
-		return hint.Wrap(err, "tramxa service run"+hubWord(hub)+" runs it in the foreground; or use the image, which brings its own system")
+		return hint.Wrap(err, "tramxa service run"+hubFlag(hub)+" runs it in the foreground; or use the image, which brings its own system")
 	case errors.Is(err, service.ErrOldWindows):
 		return refused("chưa thay đổi gì trên máy; hãy dùng USB cài đặt (ảnh đĩa tramxa) để biến máy này thành trạm / nothing was changed; use the tramxa stick (the image) to make this PC a station")
 	}

@@ -67,26 +67,26 @@ func stationRecordCommand(std cliout.Stdio) *cobra.Command {
 	f.Bool("json", true, "the output is always JSON lines")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
-			tally := &answerTally{out: std.Out}
-			err := c.Call(ctx, http.MethodPost, "/v1/record", url.Values{"as": {*as}, "lang": {*lang}}, std.In, tally)
-			return errors.Join(err, tally.verdict(*lang))
+			results := &resultCounter{out: std.Out}
+			err := c.Call(ctx, http.MethodPost, "/v1/record", url.Values{"as": {*as}, "lang": {*lang}}, std.In, results)
+			return errors.Join(err, results.result(*lang))
 		})
 	})
 }
 
-// answerTally passes answers on and counts those that were not recorded.
-type answerTally struct {
+// resultCounter copies the result lines of 'station record' to out and counts them by status.
+type resultCounter struct {
 	out                      io.Writer
 	lines                    cliout.LineSplitter
 	recorded, refused, wrong int
 }
 
-func (t *answerTally) Write(b []byte) (int, error) {
+func (t *resultCounter) Write(b []byte) (int, error) {
 	t.lines.Add(b, t.count)
 	return t.out.Write(b)
 }
 
-func (t *answerTally) count(line []byte) {
+func (t *resultCounter) count(line []byte) {
 	var a station.AnswerLine
 	switch err := json.Unmarshal(line, &a); {
 	case err != nil || a.Status == "error":
@@ -98,7 +98,7 @@ func (t *answerTally) count(line []byte) {
 	}
 }
 
-func (t *answerTally) verdict(lang string) error {
+func (t *resultCounter) result(lang string) error {
 	all := t.wrong + t.refused + t.recorded
 	switch {
 	case t.wrong > 0 && lang == "en":
@@ -144,7 +144,7 @@ func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// readSecret reads a password: one line, without its end.
+// readSecret reads one line, such as a password, without its line ending.
 func readSecret(in io.Reader) (string, error) {
 	s := bufio.NewScanner(io.LimitReader(in, 1<<10))
 	if !s.Scan() {

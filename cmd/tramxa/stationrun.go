@@ -24,7 +24,7 @@ func stationRunCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		r := &station.Running{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
 		if r.Report != nil {
-			r.Out = std.Err // the standard output is the launcher's
+			r.Out = std.Err // the launcher reads standard output
 		}
 		if r.Base != "" {
 			r.AtBase(f.Changed("dir"))

@@ -42,7 +42,7 @@ func rootUpdateCommand(name, short string, run func(ctx context.Context, base st
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return run(ctx, *base, std) })
 }
 
-// updateCall is one call of the update verb.
+// updateCall holds the flags and state of an update command.
 type updateCall struct {
 	base   *string
 	asJSON *bool
@@ -50,28 +50,28 @@ type updateCall struct {
 	std    cliout.Stdio
 	slots  *update.Store
 
-	bundles *update.Collection // of verbs that look for one
+	bundles *update.Collection // set if the command has --from
 }
 
 func newUpdateCall(f *pflag.FlagSet, std cliout.Stdio) *updateCall {
 	return &updateCall{std: std, base: baseFlag(f), asJSON: jsonFlag(f)}
 }
 
-// choosing adds the flags of verbs that look for a bundle.
+// withFromFlag defines --from, which makes open search for bundles.
 func (c *updateCall) withFromFlag(f *pflag.FlagSet) *updateCall {
 	c.from = f.String("from", "", "a bundle, or a folder of bundles (default: all USB drives)")
 	return c
 }
 
-// open reads the flags and opens the slots. Bundles are opened first, with the
-// caller's rights: a stick may be closed to the service's user.
+// open opens the bundles and the slots. It opens the bundles before dropping privileges, because
+// the service's user may not be able to read a USB drive.
 func (c *updateCall) open(ctx context.Context) error {
 	if c.from != nil {
-		places, err := c.places(ctx)
+		searchPaths, err := c.searchPaths(ctx)
 		if err != nil {
 			return err
 		}
-		c.bundles = update.Collect(places...)
+		c.bundles = update.Collect(searchPaths...)
 	}
 	base := installdir.Base(*c.base)
 	if _, err := os.Stat(*c.base); err != nil {
@@ -95,8 +95,8 @@ func (c *updateCall) open(ctx context.Context) error {
 	return err
 }
 
-// places are where bundles are looked for.
-func (c *updateCall) places(ctx context.Context) ([]string, error) {
+// searchPaths returns the paths to search for bundles.
+func (c *updateCall) searchPaths(ctx context.Context) ([]string, error) {
 	if *c.from != "" {
 		return []string{*c.from}, nil
 	}
@@ -137,7 +137,7 @@ func updateCheckCommand(std cliout.Stdio) *cobra.Command {
 		best, _, noBest := c.slots.Best(found, update.Choice{ByHand: true})
 		var list []foundBundle
 		for _, f := range found {
-			list = append(list, c.judge(f))
+			list = append(list, c.evaluate(f))
 		}
 		if *c.asJSON {
 			out := map[string]any{"found": list}
@@ -152,7 +152,7 @@ func updateCheckCommand(std cliout.Stdio) *cobra.Command {
 		if noBest != nil {
 			return explainUpdate(noBest)
 		}
-		say(std.Out, i18n.Text{
+		printBoth(std.Out, i18n.Text{
 			Vi: fmt.Sprintf("Có thể cập nhật lên %s: tramxa update apply", best.Release.Version),
 			En: fmt.Sprintf("%s may be installed: tramxa update apply", best.Release.Version),
 		})
@@ -160,7 +160,7 @@ func updateCheckCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func (c *updateCall) judge(f update.Found) foundBundle {
+func (c *updateCall) evaluate(f update.Found) foundBundle {
 	b := foundBundle{Path: f.Path}
 	err := f.Err
 	if err == nil {
@@ -179,17 +179,17 @@ func (c *updateCall) judge(f update.Found) foundBundle {
 func showFound(w io.Writer, b foundBundle) {
 	fmt.Fprintf(w, "%s  %s (%d)\n", b.Path, b.Version, b.Sequence)
 	if b.Text != nil {
-		say(w, *b.Text)
+		printBoth(w, *b.Text)
 	}
 	for _, t := range b.Warnings {
-		say(w, t)
+		printBoth(w, t)
 	}
 }
 
-// say writes a sentence in both languages, Vietnamese first.
-func say(w io.Writer, t i18n.Text) { fmt.Fprintf(w, "%s\n%s\n", t.Vi, t.En) }
+// printBoth prints t in Vietnamese and then in English.
+func printBoth(w io.Writer, t i18n.Text) { fmt.Fprintf(w, "%s\n%s\n", t.Vi, t.En) }
 
-// explainUpdate gives refusals their exit code and both languages.
+// explainUpdate converts a refusal to a bilingual error with exit code 3.
 func explainUpdate(err error) error {
 	var no *update.Refusal
 	if !errors.As(err, &no) {
@@ -198,20 +198,19 @@ func explainUpdate(err error) error {
 	return &cliout.Coded{Err: fmt.Errorf("%s\n%s", no.Text.Vi, no.Text.En), Code: cliout.ExitRefused}
 }
 
-// restarted lets the running service start again with what was changed. It says
-// what happens next.
-func (c *updateCall) restarted(ctx context.Context) i18n.Text {
+// restart asks the running service to restart, and returns a description of what happens next.
+func (c *updateCall) restart(ctx context.Context) i18n.Text {
 	base := installdir.Base(*c.base)
 	for _, dir := range []string{base.Station(), base.Hub()} {
 		running, err := control.Dial(ctx, dir)
 		if err != nil || running == nil {
 			continue
 		}
-		var said bytes.Buffer
-		err = running.Call(ctx, http.MethodPost, "/v1/restart", nil, nil, &said)
+		var response bytes.Buffer
+		err = running.Call(ctx, http.MethodPost, "/v1/restart", nil, nil, &response)
 		_ = running.Close()
 		var a station.RestartAnswer
-		if err == nil && json.Unmarshal(said.Bytes(), &a) == nil && len(a.WaitsFor) > 0 {
+		if err == nil && json.Unmarshal(response.Bytes(), &a) == nil && len(a.WaitsFor) > 0 {
 			return i18n.Text{Vi: "Dịch vụ tự khởi động lại khi việc đang chạy (nhập sổ, hoàn tác, sao lưu, kiểm tra) xong, nhưng không đợi việc nào quá hai giờ.",
 				En: "the service starts again by itself when what is running (" + strings.Join(a.WaitsFor, ", ") + ") is done, but waits for nothing longer than two hours."}
 		}
@@ -222,30 +221,30 @@ func (c *updateCall) restarted(ctx context.Context) i18n.Text {
 	words := "tramxa service restart"
 	if _, err := os.Stat(base.Station()); errors.Is(err, os.ErrNotExist) {
 		if _, err := os.Stat(base.Hub()); err == nil {
-			words += hubWord(true)
+			words += hubFlag(true)
 		}
 	}
 	return i18n.Text{Vi: "Có hiệu lực ở lần khởi động sau: " + words, En: "takes effect when the service starts next: " + words}
 }
 
-// settled refuses while a restart waits with what was decided before: the slots
-// say already what starts then, and another decision would turn it round.
-func (c *updateCall) settled(ctx context.Context) error {
+// checkNoRestartPending fails while a restart is pending. The slots already name the version to
+// start, and a second change would reverse that.
+func (c *updateCall) checkNoRestartPending(ctx context.Context) error {
 	running, err := control.Dial(ctx, installdir.Base(*c.base).Station())
 	if err != nil || running == nil {
-		return nil // nobody waits
+		return nil // no station is running
 	}
 	var r station.RestartWaiting
 	err = errors.Join(running.Get(ctx, "/v1/restart", nil, &r), running.Close())
 	if err == nil && r.Waiting {
 		return &cliout.Coded{Err: fmt.Errorf("%s\n%s", station.ErrRestartWaits.Text.Vi, station.ErrRestartWaits.Text.En), Code: cliout.ExitRefused}
 	}
-	return nil // a station of before, which does not wait
+	return nil // older stations lack this route and never delay a restart
 }
 
-// done answers a verb that changed something.
-func (c *updateCall) done(ctx context.Context, outcome string, what i18n.Text) error {
-	next := c.restarted(ctx)
+// finish restarts the service after a change and prints the outcome.
+func (c *updateCall) finish(ctx context.Context, outcome string, what i18n.Text) error {
+	next := c.restart(ctx)
 	if *c.asJSON {
 		st, err := c.slots.Status()
 		if err != nil {
@@ -253,8 +252,8 @@ func (c *updateCall) done(ctx context.Context, outcome string, what i18n.Text) e
 		}
 		return cliout.WriteJSON(c.std.Out, map[string]any{"outcome": outcome, "text": what, "next": next, "status": st})
 	}
-	say(c.std.Out, what)
-	say(c.std.Out, next)
+	printBoth(c.std.Out, what)
+	printBoth(c.std.Out, next)
 	return nil
 }
 
@@ -267,7 +266,7 @@ func updateApplyCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		defer c.bundles.Close()
-		if err := c.settled(ctx); err != nil {
+		if err := c.checkNoRestartPending(ctx); err != nil {
 			return err
 		}
 		found, err := c.slots.FindIn(c.bundles)
@@ -281,19 +280,19 @@ func updateApplyCommand(std cliout.Stdio) *cobra.Command {
 			return explainUpdate(errors.Join(err, rootErr))
 		}
 		for _, t := range warnings {
-			say(std.Err, t)
+			printBoth(std.Err, t)
 		}
-		if err != nil { // the program is as new as the bundle, its system is not
-			say(std.Out, root)
+		if err != nil { // the program is current; only the operating system is updated
+			printBoth(std.Out, root)
 			return nil
 		}
 		if err := c.slots.StageBundle(ctx, best.Bundle, choice); err != nil {
 			return explainUpdate(err)
 		}
 		if !root.IsZero() {
-			say(std.Err, root)
+			printBoth(std.Err, root)
 		}
-		return errors.Join(explainUpdate(rootErr), c.done(ctx, update.OutcomeStaged, i18n.Text{
+		return errors.Join(explainUpdate(rootErr), c.finish(ctx, update.OutcomeStaged, i18n.Text{
 			Vi: fmt.Sprintf("Đã đặt phiên bản %s vào chỗ trống. Máy sẽ chạy thử; nếu lỗi thì tự quay lại.", best.Release.Version),
 			En: fmt.Sprintf("version %s is in place beside the running one; it is tried, and left again by itself if it is bad.", best.Release.Version),
 		}))
@@ -317,8 +316,8 @@ func updateConfirmCommand(std cliout.Stdio) *cobra.Command {
 		if *c.asJSON {
 			return cliout.WriteJSON(std.Out, map[string]any{"outcome": update.OutcomeConfirmed, "status": st})
 		}
-		say(std.Out, i18n.Text{Vi: "Đã giữ phiên bản " + st.Current.Version + ".", En: "version " + st.Current.Version + " is kept."})
-		sayFinalizeNext(std.Out, st)
+		printBoth(std.Out, i18n.Text{Vi: "Đã giữ phiên bản " + st.Current.Version + ".", En: "version " + st.Current.Version + " is kept."})
+		showFinalizeNext(std.Out, st)
 		return nil
 	})
 }
@@ -330,7 +329,7 @@ func updateRollbackCommand(std cliout.Stdio) *cobra.Command {
 		if err := c.open(ctx); err != nil {
 			return err
 		}
-		if err := c.settled(ctx); err != nil {
+		if err := c.checkNoRestartPending(ctx); err != nil {
 			return err
 		}
 		if err := c.slots.Rollback(); err != nil {
@@ -340,7 +339,7 @@ func updateRollbackCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return c.done(ctx, update.OutcomeRolledBack, i18n.Text{
+		return c.finish(ctx, update.OutcomeRolledBack, i18n.Text{
 			Vi: "Quay lại phiên bản " + st.Current.Version + ". Dữ liệu đã nhập vẫn nguyên.",
 			En: "back to version " + st.Current.Version + "; nothing that was entered is lost.",
 		})

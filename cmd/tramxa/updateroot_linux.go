@@ -24,11 +24,11 @@ import (
 	"tramxa/service/update"
 )
 
-// applyRoot leaves the newest system among the bundles for the system's unit to
-// write; no text and no error where there is nothing to do.
+// applyRoot stages the newest operating system among the bundles for a systemd unit to write. It
+// returns a zero text if there is nothing to do.
 func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.Text, error) {
 	if _, err := guest.ReadState(); err != nil {
-		return i18n.Text{}, nil // no image
+		return i18n.Text{}, nil // not running from the image
 	}
 	for _, f := range found {
 		if f.Err != nil {
@@ -48,17 +48,16 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.
 	return i18n.Text{}, nil
 }
 
-// rootMachine reads what a unit of the image machine asks for. Its directory
-// wants closing.
+// rootMachine describes this image machine. The caller must close the returned Closer.
 func rootMachine(base string) (update.RootMachine, io.Closer, error) {
 	st, err := guest.ReadState()
 	if err != nil {
-		return update.RootMachine{}, nil, hint.Wrap(err, "elsewhere the system is not tramxa's to update")
+		return update.RootMachine{}, nil, hint.Wrap(err, "tramxa updates the operating system only on machines that boot its image")
 	}
 	if len(st.Slot) != 1 || len(st.Parts) <= disk.RootB {
 		return update.RootMachine{}, nil, fmt.Errorf("this machine's slot is %q with %d partitions", st.Slot, len(st.Parts))
 	}
-	// The directory belongs to the station's user: no link may lead out of it.
+	// The station's user owns the directory, so symbolic links must not escape it.
 	dir := filepath.Join(installdir.Base(base).App(), "root")
 	inside, err := update.Inside(base)
 	if err != nil {
@@ -68,9 +67,9 @@ func rootMachine(base string) (update.RootMachine, io.Closer, error) {
 		Devices: map[grubenv.Slot]string{grubenv.A: st.Parts[disk.RootA], grubenv.B: st.Parts[disk.RootB]}}, inside, nil
 }
 
-// rootCall is rootMachine with a boot partition that may be written until the
+// writableRootMachine is like rootMachine, but also mounts the boot partition writable until the
 // returned function is called.
-func rootCall(base string) (update.RootMachine, func() error, error) {
+func writableRootMachine(base string) (update.RootMachine, func() error, error) {
 	m, inside, err := rootMachine(base)
 	if err != nil {
 		return m, nil, err
@@ -86,7 +85,7 @@ func rootCall(base string) (update.RootMachine, func() error, error) {
 }
 
 func runRootApply(ctx context.Context, base string, std cliout.Stdio) error {
-	m, done, err := rootCall(base)
+	m, done, err := writableRootMachine(base)
 	if err != nil {
 		return err
 	}
@@ -99,7 +98,7 @@ func runRootApply(ctx context.Context, base string, std cliout.Stdio) error {
 }
 
 func runRootConfirm(_ context.Context, base string, std cliout.Stdio) error {
-	m, done, err := rootCall(base)
+	m, done, err := writableRootMachine(base)
 	if err != nil {
 		return err
 	}
@@ -111,10 +110,9 @@ func runRootConfirm(_ context.Context, base string, std cliout.Stdio) error {
 	return err
 }
 
-// runRootLeave starts the machine again when its system is still on trial and the
-// station is not up: the boot loader counts, and after the last try goes back to
-// the one before. A station that serves, or is still opening its book, is never
-// disturbed: the proof is on its way.
+// runRootLeave reboots if the system is on trial and the station is not up. The boot loader counts
+// the attempts and rolls back after the last. A station that is serving or still opening its
+// register is left alone.
 func runRootLeave(ctx context.Context, base string, std cliout.Stdio) error {
 	m, inside, err := rootMachine(base)
 	if err != nil {
@@ -130,7 +128,7 @@ func runRootLeave(ctx context.Context, base string, std cliout.Stdio) error {
 	}
 	var since unix.Sysinfo_t
 	if err := unix.Sysinfo(&since); err != nil {
-		return fmt.Errorf("how long the machine runs: %w", err)
+		return fmt.Errorf("read the uptime: %w", err)
 	}
 	if comesUp(strings.TrimSpace(string(state)), time.Duration(since.Uptime)*time.Second) {
 		return nil
@@ -139,12 +137,11 @@ func runRootLeave(ctx context.Context, base string, std cliout.Stdio) error {
 	return exec.CommandContext(ctx, "systemctl", "--no-block", "reboot").Run()
 }
 
-// openingTime is how long a station may open its book after an update: on an old
-// disk it is folded anew.
-const openingTime = 2 * time.Hour
+// openTimeout is how long a station may take to open after an update. Rebuilding the view is slow
+// on an old disk.
+const openTimeout = 2 * time.Hour
 
-// comesUp says whether the station's unit, in this state of systemd, runs or may
-// still come up.
+// comesUp reports whether a unit in the given systemd state is running or may still start.
 func comesUp(state string, uptime time.Duration) bool {
-	return state == "running" || strings.HasPrefix(state, "start") && uptime < openingTime
+	return state == "running" || strings.HasPrefix(state, "start") && uptime < openTimeout
 }

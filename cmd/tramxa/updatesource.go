@@ -13,9 +13,8 @@ import (
 	"tramxa/service/update"
 )
 
-// programSource says which program the launcher starts: what the slots below
-// base hold, or the launcher itself. When the slots cannot even be opened, on a
-// disk that refuses to be written, the launcher's own program is what is left.
+// programSource returns the source of the versions that the launcher starts: the slots under base
+// or, if they cannot be opened, as on a read-only disk, the launcher's own binary.
 func programSource(base installdir.Base) (service.Source, error) {
 	self, err := update.Self(cliout.Version)
 	if err != nil {
@@ -29,7 +28,7 @@ func programSource(base installdir.Base) (service.Source, error) {
 	return slotSource{s}, nil
 }
 
-// slotSource is the slots as the launcher asks for them.
+// slotSource adapts the slots to service.Source.
 type slotSource struct{ *update.Store }
 
 func (s slotSource) Next(ctx context.Context) (service.Program, error) {
@@ -43,7 +42,7 @@ func (s slotSource) Failed(p service.Program, reason string) error {
 	return s.Store.Failed(update.Program(p), reason)
 }
 
-// factoryOnly always starts the program that was installed.
+// factoryOnly is a service.Source that always returns the packaged binary.
 type factoryOnly struct{ program service.Program }
 
 func (f factoryOnly) Next(context.Context) (service.Program, error) { return f.program, nil }

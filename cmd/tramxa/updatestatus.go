@@ -33,7 +33,7 @@ func updateStatusCommand(std cliout.Stdio) *cobra.Command {
 
 func showUpdateStatus(w io.Writer, st update.Status) {
 	if st.Development {
-		say(w, update.AsRefusal(update.ErrDevelopment).Text)
+		printBoth(w, update.AsRefusal(update.ErrDevelopment).Text)
 	}
 	fmt.Fprintf(w, "đang chạy / runs: %s (%d), %s, mức dữ liệu / data level %d\n", st.Current.Version, st.Current.Sequence, st.Slot, st.Level)
 	if st.Trial != nil {
@@ -46,9 +46,9 @@ func showUpdateStatus(w io.Writer, st update.Status) {
 		}
 		fmt.Fprintf(w, "bản trước / before: %s (%d), %s\n", st.Previous.Version, st.Previous.Sequence, can)
 	}
-	sayFinalizeNext(w, st)
+	showFinalizeNext(w, st)
 	for _, m := range st.Left {
 		fmt.Fprintf(w, "đã bỏ / left: %s (%d), %s\n", m.Version, m.Sequence, m.At.Format("2006-01-02 15:04 UTC"))
-		say(w, m.Reason)
+		printBoth(w, m.Reason)
 	}
 }

@@ -62,7 +62,7 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 	}
 	defer stop()
 	c := &updateCall{base: new(string(base))}
-	if err := c.settled(t.Context()); err != nil {
+	if err := c.checkNoRestartPending(t.Context()); err != nil {
 		t.Errorf("nothing waits: %v", err)
 	}
 	end, err := n.Works.Begin("import")
@@ -70,11 +70,11 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.RestartWhenIdle("update")
-	if err := c.settled(t.Context()); err == nil || cliout.Code(err) != cliout.ExitRefused {
+	if err := c.checkNoRestartPending(t.Context()); err == nil || cliout.Code(err) != cliout.ExitRefused {
 		t.Errorf("while the restart waits: %v", err)
 	}
 	end()
-	if err := c.settled(t.Context()); err != nil {
+	if err := c.checkNoRestartPending(t.Context()); err != nil {
 		t.Errorf("when it has begun: %v", err)
 	}
 }

@@ -12,9 +12,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// The release build sets them (-ldflags "-X main.version=… -X main.commit=…"). It does
-// not ask the repository: a clean clone, a worktree and an unpacked archive give the
-// same program.
+// The release build sets these with -ldflags "-X main.version=… -X main.commit=…". It does not use
+// VCS stamping, so a clone, a worktree and an unpacked archive build the same binary.
 var version, commit = "dev", ""
 
 func init() { cliout.Version, cliout.Commit = version, commit }
@@ -28,8 +27,7 @@ func versionCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil && *is != "" {
 			return err
 		}
-		// A chroot without /proc does not show a program its own bytes; the rest is
-		// known all the same.
+		// In a chroot without /proc the binary cannot be hashed. Print the rest anyway.
 		if err != nil {
 			fmt.Fprintf(std.Err, "tramxa: %v\n", err)
 		}

@@ -15,8 +15,9 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// settle creates the invented commune's users and areas, and imports its book as it stands on the first of last month.
-func (d *Demo) settle(ctx context.Context) error {
+// importBook creates the commune's users and areas and imports its register as of the first of
+// last month.
+func (d *Demo) importBook(ctx context.Context) error {
 	today := population.DateOf(time.Now())
 	d.Month = population.PeriodOf(today).Prev()
 	d.commune = synthetic.New(synthetic.Options{Seed: d.Options.Seed, Persons: d.Options.Persons,
@@ -26,7 +27,7 @@ func (d *Demo) settle(ctx context.Context) error {
 			return err
 		}
 	}
-	file, err := demoBook(d.commune)
+	file, err := bookCSV(d.commune)
 	if err != nil {
 		return err
 	}
@@ -34,7 +35,7 @@ func (d *Demo) settle(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	show := &cliout.ProgressPrinter{W: d.say}
+	show := &cliout.ProgressPrinter{W: d.out}
 	res, err := importer.Run(ctx, book, importer.Options{Registrar: d.Station.Registrar(), Store: d.Station.Store(), Actor: 1, Source: "so-a0.csv", Unit: 23764,
 		Progress: func(stage string, done, total int) { show.Show(stage, int64(done), int64(total)) }})
 	if err != nil {
@@ -43,12 +44,13 @@ func (d *Demo) settle(ctx context.Context) error {
 	if res.Taken != res.Lines {
 		return fmt.Errorf("the import took %d of the demo's %d persons", res.Taken, res.Lines)
 	}
-	fmt.Fprintf(d.say, "imported the book of %s: %d persons in %d households, %d users of contraception\n", d.Month.First(), res.Taken, res.Households, res.Health.Methods)
+	fmt.Fprintf(d.out, "imported the book of %s: %d persons in %d households, %d users of contraception\n", d.Month.First(), res.Taken, res.Households, res.Health.Methods)
 	return nil
 }
 
-// demoBook returns the commune's book as an office would save it, with the names of relatives and mục II.
-func demoBook(c *synthetic.Commune) ([]byte, error) {
+// bookCSV returns the commune's register as an office would save it, with relatives' names and
+// health data (mục II).
+func bookCSV(c *synthetic.Commune) ([]byte, error) {
 	var plain, out bytes.Buffer
 	if _, _, err := c.WriteCSV(&plain, synthetic.CSVOptions{}); err != nil {
 		return nil, err
@@ -79,12 +81,12 @@ func demoBook(c *synthetic.Commune) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// monthActs returns the commands of the demo's month: the vital events, then those of mục II.
-func (d *Demo) monthActs() [][]population.Entry {
+// monthCommands returns the commands of the demo's month: vital events first, then health entries.
+func (d *Demo) monthCommands() [][]population.Entry {
 	return append(Commands(d.commune.Month(d.Month)), Commands(d.commune.Health(d.Month))...)
 }
 
-// verifyMonth compares the month's report with the generator's own account.
+// verifyMonth compares the month's report with the generator's counts.
 func (d *Demo) verifyMonth(r *report.Report, list [][]population.Entry) error {
 	want := map[string]int{"end": d.commune.Persons(), "births": 0, "deaths": 0}
 	for _, act := range list {
@@ -99,7 +101,7 @@ func (d *Demo) verifyMonth(r *report.Report, list [][]population.Entry) error {
 	}
 	for term, n := range want {
 		if got := r.Line(term).Total; got != n {
-			return fmt.Errorf("the report of %s has %d under %q, the invented commune %d", d.Month, got, term, n)
+			return fmt.Errorf("the report of %s has %d under %q, the generator counted %d", d.Month, got, term, n)
 		}
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// Commune is one station of the demo's province.
+// Commune is one station of a Province.
 type Commune struct {
 	*synthetic.Place
 	of      *Province
@@ -28,12 +28,12 @@ type Commune struct {
 	stop    context.CancelFunc
 	served  chan error
 	records journal.Seq
-	differs bool // with --once: a node has another register than the station
+	differs bool // with Once: a node's register differs from the station's
 }
 
 func (c *Commune) silent() bool { return c.Conduct == synthetic.Silent }
 
-// run makes the station, writes its years through the rules, and waits until the hub has them.
+// run creates the station, records its history and waits until every hub node has it.
 func (c *Commune) run(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{c.open, c.write, c.serve, c.wait} {
 		if err := step(ctx); err != nil {
@@ -66,7 +66,7 @@ func (c *Commune) open(ctx context.Context) error {
 		return err
 	}
 	if err := d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.RegisterStation(ctx, reg, "") }); err != nil {
-		return fmt.Errorf("make the station known: %w", err)
+		return fmt.Errorf("register the station: %w", err)
 	}
 	c.Node, err = station.Open(ctx, dir, d.log, func(o *appliance.Options) {
 		o.Ballast, o.Level, o.Now, o.View = -1, register.Newest(), d.hubNow, store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
@@ -144,7 +144,7 @@ func (c *Commune) compare(book *register.View) error {
 	return err
 }
 
-// close may be called again.
+// close stops the station. It is idempotent.
 func (c *Commune) close() (err error) {
 	if c.stop != nil {
 		c.stop()

@@ -27,11 +27,11 @@ import (
 	"tramxa/service/node/station"
 )
 
-// The demo's station. Ia Grai is a real commune; its people here are invented.
+// The demo's station and account. Ia Grai is a real commune; the persons are synthetic.
 const (
 	StationNumber = 1
 	Unit          = "23764"
-	Login         = "truongtram" // of the invented commune's head, user 1; the province's takes it too
+	Login         = "truongtram" // user 1, the commune's head; also the account at the hub
 	Password      = "tram-xa-thu-nghiem"
 )
 
@@ -42,12 +42,12 @@ var UnitRow = fsm.UnitRow{Code: Unit, Kind: "xa", Name: "Ia Grai", Province: "52
 type Options struct {
 	Dir      string
 	Persons  int
-	Communes int // 0: one station and its month; else a province
-	Months   int // of the province
+	Communes int // number of communes; 0 runs one station for one month
+	Months   int // months of events, if Communes > 0
 	Seed     int64
 	Unit     string // commune code of the station
 	Once     bool
-	Pace     time.Duration // how long the month takes
+	Pace     time.Duration // duration of the second half of the month
 	Page     string
 	HubPage  string
 }
@@ -63,8 +63,8 @@ func Run(ctx context.Context, o Options, asJSON bool, std cliout.Stdio) (err err
 	if o.Communes > 0 {
 		return runProvince(ctx, o, std, asJSON)
 	}
-	say := std.Err
-	d, err := Start(ctx, o, say)
+	out := std.Err
+	d, err := Start(ctx, o, out)
 	if err != nil && !o.Once {
 		return ignoreCancel(ctx, err)
 	}
@@ -97,11 +97,11 @@ func ignoreCancel(ctx context.Context, err error) error {
 	return err
 }
 
-// demo is the running thing.
+// Demo is a running hub, with one station if it was created by Start.
 type Demo struct {
 	Options Options
-	say     io.Writer
-	began   time.Time
+	out     io.Writer
+	started time.Time
 	Nodes   []*hubnode.Node
 	Station *station.Node
 	stop    context.CancelFunc
@@ -111,41 +111,41 @@ type Demo struct {
 	log     cliout.Logger
 
 	hubPagesStop func()
-	hubNow       func() time.Time // nil: the machine's clock
+	hubNow       func() time.Time // nil means the system clock
 }
 
-// New returns a demo that has not started. It writes progress to say.
-func New(o Options, say io.Writer) *Demo {
-	return &Demo{Options: o, say: say, began: time.Now(), served: make(chan error, 1)}
+// New returns a demo that has not started. It writes progress to out.
+func New(o Options, out io.Writer) *Demo {
+	return &Demo{Options: o, out: out, started: time.Now(), served: make(chan error, 1)}
 }
 
-// Start makes hub and station in a directory that holds none. After an error
-// nothing of it runs any more.
-func Start(ctx context.Context, o Options, say io.Writer) (_ *Demo, err error) {
-	d := New(o, say)
+// Start creates and starts a hub and a station in o.Dir, which must not hold a demo. On error it
+// stops everything that it started.
+func Start(ctx context.Context, o Options, out io.Writer) (_ *Demo, err error) {
+	d := New(o, out)
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, d.Close())
 		}
 	}()
-	pin, err := d.begin(ctx, UnitRow)
+	pin, err := d.createHub(ctx, UnitRow)
 	if err != nil {
 		return nil, err
 	}
-	fmt.Fprintln(say, "making a station …")
+	fmt.Fprintln(out, "making a station …")
 	return d, d.startStation(ctx, pin, d.log)
 }
 
-// begin makes a hub that knows the units.
-func (d *Demo) begin(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, error) {
+// createHub starts a hub and adds the units to it.
+func (d *Demo) createHub(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, error) {
 	d.log = cliout.NewLogger(nil, 0)
 	if os.Getenv("TRAMXA_DEBUG") != "" {
-		d.log = cliout.NewLogger(d.say, slog.LevelDebug)
+		d.log = cliout.NewLogger(d.out, slog.LevelDebug)
 	}
 	if _, err := os.Stat(filepath.Join(d.Options.Dir, "hub", "n1", config.Name)); err == nil {
 		return identity.Pin{}, hint.Wrap(fmt.Errorf("%s holds a demo already", d.Options.Dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
 	}
-	fmt.Fprintln(d.say, "making a hub of three nodes …")
+	fmt.Fprintln(d.out, "making a hub of three nodes …")
 	pin, err := d.StartHub(ctx, d.log)
 	if err != nil {
 		return pin, err
@@ -153,10 +153,9 @@ func (d *Demo) begin(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, e
 	return pin, d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.AddUnits(ctx, units) })
 }
 
-// Tuning keeps three nodes and a station small enough for one old PC.
-// Heartbeats are quicker than a server's, so that the demo begins quickly; a
-// busy machine only means an election more. Its disk is not watched: no node has a
-// better one.
+// Tuning keeps three nodes and a station small enough for one old PC. Short heartbeats make the
+// demo start quickly; on a busy machine they only cause an extra election. Disk monitoring is off
+// because all nodes share one disk.
 var Tuning = hubnode.Tuning{
 	Times:      hub.Times{Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond, Commit: 20 * time.Millisecond},
 	BlockCache: 8 << 20, IndexCache: 8 << 20, LogSegment: 8 << 20, ContactEvery: 10 * time.Second, WatchDisk: -1,
@@ -164,8 +163,7 @@ var Tuning = hubnode.Tuning{
 
 // StartHub starts three hub nodes, waits for a leader and returns the hub's pin.
 func (d *Demo) StartHub(ctx context.Context, log cliout.Logger) (identity.Pin, error) {
-	// The ports stay open from here on, or another program might get one before
-	// its node does.
+	// Keep the listeners open so that no other program takes a port before its node starts.
 	var peers []config.Peer
 	var rafts, links [3]net.Listener
 	for i := range rafts {
@@ -197,32 +195,32 @@ func (d *Demo) StartHub(ctx context.Context, log cliout.Logger) (identity.Pin, e
 		}
 		d.Nodes, hubs = append(d.Nodes, n), append(hubs, n.Hub)
 	}
-	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
 	return pin, hub.ElectFirst(ctx, hubs...)
 }
 
-// leaderPatience bounds orders: two elections on a busy machine are over long before.
-const leaderPatience = 2 * time.Minute
+// leaderTimeout bounds WithLeader. It allows for two elections on a busy machine.
+const leaderTimeout = 2 * time.Minute
 
-// orders gives the hub a command that may be repeated. The leader of a busy
-// machine may lose its office between two words; then its successor is asked.
-func (d *Demo) WithLeader(ctx context.Context, give func(ctx context.Context, lead *hubnode.Node) error) error {
-	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+// WithLeader calls fn with the leader and retries if the leadership changes. fn must be
+// idempotent.
+func (d *Demo) WithLeader(ctx context.Context, fn func(ctx context.Context, lead *hubnode.Node) error) error {
+	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
-	err := errors.New("nobody leads")
+	err := errors.New("the hub has no leader")
 	for {
 		for _, n := range d.Nodes {
 			if !n.Leads() {
 				continue
 			}
-			if err = give(ctx, n); !errors.Is(err, hub.ErrNotLeader) && !errors.Is(err, hub.ErrUnknownOutcome) && !errors.Is(err, hub.ErrBusy) && !errors.Is(err, hub.ErrOldNodes) {
+			if err = fn(ctx, n); !errors.Is(err, hub.ErrNotLeader) && !errors.Is(err, hub.ErrUnknownOutcome) && !errors.Is(err, hub.ErrBusy) && !errors.Is(err, hub.ErrOldNodes) {
 				return err
 			}
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the hub takes no orders: %w", errors.Join(ctx.Err(), err))
+			return fmt.Errorf("the hub accepts no commands: %w", errors.Join(ctx.Err(), err))
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
@@ -231,7 +229,7 @@ func (d *Demo) WithLeader(ctx context.Context, give func(ctx context.Context, le
 func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Logger) error {
 	dir := filepath.Join(d.Options.Dir, "station")
 	c := config.Station{Listen: d.Options.Page, Name: "Trạm y tế xã Ia Grai (dữ liệu giả)", HubPin: pin.String(), Key: filepath.Join(d.Options.Dir, "station.key"), Reserve: 64,
-		Gather: "1s"} // whoever looks on wants to see it arrive
+		Gather: "1s"} // so that records reach the hub while the user watches
 	for _, n := range d.Nodes {
 		c.Hub = append(c.Hub, n.Config.Link)
 	}
@@ -241,7 +239,7 @@ func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Lo
 	}
 	err = d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.RegisterStation(ctx, reg, "") })
 	if err != nil {
-		return fmt.Errorf("make the station known: %w", err)
+		return fmt.Errorf("register the station: %w", err)
 	}
 	d.Station, err = station.Open(ctx, dir, log, func(o *appliance.Options) { o.Ballast, o.Level = -1, register.Newest() })
 	if err != nil {
@@ -253,15 +251,15 @@ func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Lo
 	d.Station.Practice = true
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
 	d.stop = stop
-	doors, err := httpserver.Open(d.Station.Config, dir, d.Station.Config.Name, log, d.say)
+	doors, err := httpserver.Open(d.Station.Config, dir, d.Station.Config.Name, log, d.out)
 	if err != nil {
 		return err
 	}
-	go func() { d.served <- station.Serve(serve, d.Station, doors, d.say) }()
+	go func() { d.served <- station.Serve(serve, d.Station, doors, d.out) }()
 	return nil
 }
 
-// close stops everything; nothing answered depends on it.
+// Close stops the station and the hub.
 func (d *Demo) Close() error {
 	var errs []error
 	if d.hubPagesStop != nil {
@@ -280,7 +278,7 @@ func (d *Demo) Close() error {
 	return errors.Join(errs...)
 }
 
-// acts groups a month's events into commands.
+// Commands groups a month's events into the commands that record them.
 func Commands(events []synthetic.Event) [][]population.Entry {
 	var list [][]population.Entry
 	for i, ev := range events {

@@ -16,16 +16,16 @@ import (
 	"tramxa/service/node/station"
 )
 
-// Result is what --once prints.
+// Result is the output of 'demo --once'.
 type Result struct {
 	Recorded     uint64   `json:"recorded"`     // records durable at the station
-	Acknowledged uint64   `json:"acknowledged"` // records the hub has committed, as the station knows
-	HubApplied   []uint64 `json:"hub_applied"`  // records in the state of each node
+	Acknowledged uint64   `json:"acknowledged"` // records that the hub has acknowledged
+	HubApplied   []uint64 `json:"hub_applied"`  // records applied by each node
 	Reports      bool     `json:"reports_agree"`
 	States       bool     `json:"state_hash_agree"`
-	WireBytes    int64    `json:"wire_bytes"` // payload of TCP, both ways
+	WireBytes    int64    `json:"wire_bytes"` // TCP payload in both directions
 	Seconds      float64  `json:"seconds"`
-	RSS          int64    `json:"rss_mb"` // the most this process held, three hub nodes included
+	RSS          int64    `json:"rss_mb"` // peak memory of the process, including the three hub nodes
 	Persons      int      `json:"persons"`
 	Month        string   `json:"month"`
 	Acts         int      `json:"acts"`
@@ -39,18 +39,18 @@ func (r Result) show(w io.Writer) error {
 	return err
 }
 
-// once plays the month at once and compares both ends.
+// once records the month without pauses and compares the station with the hub.
 func (d *Demo) once(ctx context.Context) (Result, error) {
-	if err := d.settle(ctx); err != nil {
+	if err := d.importBook(ctx); err != nil {
 		return Result{}, err
 	}
-	list := d.monthActs()
+	list := d.monthCommands()
 	for _, act := range list {
 		if err := d.Station.Invent(ctx, act...); err != nil {
 			return Result{}, err
 		}
 	}
-	fmt.Fprintln(d.say, "waiting for the hub …")
+	fmt.Fprintln(d.out, "waiting for the hub …")
 	head, err := d.WaitForHub(ctx)
 	if err != nil {
 		return Result{}, err
@@ -60,13 +60,12 @@ func (d *Demo) once(ctx context.Context) (Result, error) {
 	if err := d.compare(ctx, &res, list); err != nil {
 		return res, err
 	}
-	res.Seconds = time.Since(d.began).Seconds()
+	res.Seconds = time.Since(d.started).Seconds()
 	res.RSS = station.PeakRSS() >> 20
 	return res, nil
 }
 
-// everywhere waits until the hub has acknowledged everything and each node has
-// applied it.
+// WaitForHub waits until the hub has acknowledged every record and each node has applied it.
 func (d *Demo) WaitForHub(ctx context.Context) (journal.Seq, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
@@ -105,8 +104,7 @@ func watermark(n *hubnode.Node) (seq journal.Seq, err error) {
 	return seq, err
 }
 
-// compare computes the month's report and the state's hash at the station and
-// at each node.
+// compare computes the month's report and the state hash at the station and at each node.
 func (d *Demo) compare(ctx context.Context, res *Result, list [][]population.Entry) error {
 	o := report.Options{From: d.Month}
 	var here *report.Report

@@ -16,8 +16,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// sameReport compares two reports by the bytes a reader gets, but for the
-// moment they were taken at.
+// sameReport reports whether two reports have the same JSON.
 func sameReport(a, b *report.Report) (bool, error) {
 	var x, y bytes.Buffer
 	if err := a.WriteJSON(&x); err != nil {
@@ -29,8 +28,8 @@ func sameReport(a, b *report.Report) (bool, error) {
 	return bytes.Equal(x.Bytes(), y.Bytes()), nil
 }
 
-// hubPages serves the pages of the first node, with an account to log in by.
-func (d *Demo) hubPages(ctx context.Context) (*hubnode.Pages, error) {
+// serveHubPages serves the first node's pages and creates the demo's account there.
+func (d *Demo) serveHubPages(ctx context.Context) (*hubnode.Pages, error) {
 	n := d.Nodes[0]
 	dir := filepath.Join(d.Options.Dir, "hub", n.Config.ID)
 	a, err := auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})
@@ -48,10 +47,9 @@ func (d *Demo) hubPages(ctx context.Context) (*hubnode.Pages, error) {
 	return pages, nil
 }
 
-// play shows the month while people watch, then stays until they have seen
-// enough.
+// Play records the month gradually while it serves the pages, and then waits until ctx is done.
 func (d *Demo) Play(ctx context.Context) error {
-	pages, err := d.hubPages(ctx)
+	pages, err := d.serveHubPages(ctx)
 	if err != nil {
 		return err
 	}
@@ -59,34 +57,32 @@ func (d *Demo) Play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.settle(ctx); err != nil {
+	if err := d.importBook(ctx); err != nil {
 		return err
 	}
-	// Half of the month has happened when people come, so that the first page has
-	// something to show.
-	list := d.monthActs()
+	// Record half of the month first, so that the home page is not empty.
+	list := d.monthCommands()
 	over := len(list) / 2
 	for _, act := range list[:over] {
 		if err := d.Station.Invent(ctx, act...); err != nil {
 			return err
 		}
 	}
-	fmt.Fprintf(d.say, "\n  station  http://%s   (login %s, password %s)\n  hub      http://%s   (login %s, password %s)\n",
+	fmt.Fprintf(d.out, "\n  station  http://%s   (login %s, password %s)\n  hub      http://%s   (login %s, password %s)\n",
 		d.Station.PageAddr, Login, Password, pages.Addr, Login, Password)
-	fmt.Fprintf(d.say, "  phone    %s   (type the code of an invitation from the station's page Điện thoại CTV)\n", phones)
-	fmt.Fprintf(d.say, "\nthe second half of the month %s happens within a minute; Ctrl-C ends\n", d.Month)
+	fmt.Fprintf(d.out, "  phone    %s   (type the code of an invitation from the station's page Điện thoại CTV)\n", phones)
+	fmt.Fprintf(d.out, "\nthe second half of the month %s happens within a minute; Ctrl-C ends\n", d.Month)
 	pause := d.Options.Pace / time.Duration(max(len(list)-over, 1))
 	last := time.Now()
 	for i := over; i < len(list); i++ {
-		// Who looks at the pages may have written into the book: what no longer goes
-		// with that does not happen.
+		// The user may have edited the register. Skip events that conflict with those edits.
 		if err := d.Station.Invent(ctx, list[i]...); err != nil && !errors.Is(err, station.ErrRefused) && !errors.Is(err, registrar.ErrBadCommand) {
 			return err
 		}
 		if time.Since(last) > 5*time.Second || i == len(list)-1 {
 			last = time.Now()
 			st := d.Station.Status()
-			fmt.Fprintf(d.say, "%d of %d acts · saved %d · province has %d\n", i+1, len(list), st.Head, st.Acked.Seq)
+			fmt.Fprintf(d.out, "%d of %d acts · saved %d · province has %d\n", i+1, len(list), st.Head, st.Acked.Seq)
 		}
 		select {
 		case <-ctx.Done():
@@ -94,7 +90,7 @@ func (d *Demo) Play(ctx context.Context) error {
 		case <-time.After(pause):
 		}
 	}
-	fmt.Fprintln(d.say, "the month is over; the pages stay until Ctrl-C")
+	fmt.Fprintln(d.out, "the month is over; the pages stay until Ctrl-C")
 	select {
 	case <-ctx.Done():
 		return nil

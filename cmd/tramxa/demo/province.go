@@ -29,16 +29,16 @@ import (
 	"tramxa/service/node/station"
 )
 
-// Province is the demo's hub with the stations of an invented province.
+// Province is a demo with one station for each commune of a synthetic province.
 type Province struct {
 	*Demo
 	Data     *synthetic.Province
-	Stations []*Commune // as the province's Places
+	Stations []*Commune // in the order of Data.Places
 	pin      identity.Pin
-	back     atomic.Int64 // how far the clocks of hub and stations are set back
+	back     atomic.Int64 // how far the clocks of the hub and the stations are set back
 }
 
-// silentFor is how long ago the silent stations were last heard of.
+// silentFor is the time since the last contact of the silent stations.
 const silentFor = 20 * 24 * time.Hour
 
 func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) (err error) {
@@ -58,8 +58,8 @@ func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) 
 	return ignoreCancel(ctx, err)
 }
 
-// start returns when every node has what every station wrote. The silent stations speak first,
-// with all clocks set back, and are then switched off.
+// Start returns when every node has the records of every station. The silent stations sync first,
+// with all clocks set back, and are then stopped.
 func (d *Province) Start(ctx context.Context) (err error) {
 	o := d.Options
 	today, _ := clock.New(clock.Options{}).Today()
@@ -71,10 +71,10 @@ func (d *Province) Start(ctx context.Context) (err error) {
 	}
 	d.back.Store(int64(silentFor))
 	d.hubNow = func() time.Time { return time.Now().Add(-time.Duration(d.back.Load())) }
-	if d.pin, err = d.begin(ctx, units...); err != nil {
+	if d.pin, err = d.createHub(ctx, units...); err != nil {
 		return err
 	}
-	fmt.Fprintf(d.say, "%d stations write the months %s to %s and send them …\n", o.Communes, d.Data.First, d.Data.Last)
+	fmt.Fprintf(d.out, "%d stations write the months %s to %s and send them …\n", o.Communes, d.Data.First, d.Data.Last)
 	if err := d.run(ctx, true); err != nil {
 		return err
 	}
@@ -82,11 +82,11 @@ func (d *Province) Start(ctx context.Context) (err error) {
 	if err := d.run(ctx, false); err != nil {
 		return err
 	}
-	return d.WithLeader(ctx, d.furnish)
+	return d.WithLeader(ctx, d.configure)
 }
 
-// furnish enters what a province sets itself.
-func (d *Province) furnish(ctx context.Context, lead *hubnode.Node) error {
+// configure sets the commune outlines and the report deadline.
+func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 	var codes []string
 	for _, p := range d.Data.Places {
 		codes = append(codes, p.Code())
@@ -97,7 +97,7 @@ func (d *Province) furnish(ctx context.Context, lead *hubnode.Node) error {
 	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.Data.First, Days: 5}) })
 }
 
-// run lets the silent stations, or the others, write and send, some at a time.
+// run runs either the silent stations or the others, a few at a time.
 func (d *Province) run(ctx context.Context, silent bool) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -117,7 +117,7 @@ func (d *Province) run(ctx context.Context, silent bool) error {
 			}
 			saying.Lock()
 			defer saying.Unlock()
-			fmt.Fprintf(d.say, "  %s: %d persons, the province has its %d records\n", c.Title(), c.Persons, c.records)
+			fmt.Fprintf(d.out, "  %s: %d persons, the province has its %d records\n", c.Title(), c.Persons, c.records)
 		})
 	}
 	all.Wait()
@@ -135,18 +135,18 @@ func (d *Province) Close() error {
 	return errors.Join(errors.Join(errs...), d.Demo.Close())
 }
 
-// show serves the hub's pages and says where to look.
+// Serve serves the hub's pages and prints their addresses.
 func (d *Province) Serve(ctx context.Context) error {
-	pages, err := d.hubPages(ctx)
+	pages, err := d.serveHubPages(ctx)
 	if err != nil {
 		return err
 	}
-	for _, n := range d.Nodes { // in the background it may take a minute more
+	for _, n := range d.Nodes { // the background update could take another minute
 		if _, err := n.Movers().Update(ctx); err != nil {
 			return err
 		}
 		if n.Leads() {
-			_, _ = n.Movers().Post(ctx) // what fails is sent by the next pass
+			_, _ = n.Movers().Post(ctx) // the next pass retries failures
 		}
 	}
 	dir := filepath.Join(d.Options.Dir, "hub", d.Nodes[0].Config.ID)
@@ -155,12 +155,12 @@ func (d *Province) Serve(ctx context.Context) error {
 		return err
 	}
 	d.hubPagesStop = func() { stop(); pages.Close() }
-	t := tabwriter.NewWriter(d.say, 2, 8, 2, ' ', 0)
-	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", synthetic.ProvinceName, time.Since(d.began).Seconds())
+	t := tabwriter.NewWriter(d.out, 2, 8, 2, ' ', 0)
+	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", synthetic.ProvinceName, time.Since(d.started).Seconds())
 	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.DashboardAt}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
 		fmt.Fprintf(t, "  %s\thttp://%s%s\n", p[0], pages.Addr, p[1])
 	}
-	fmt.Fprintf(t, "  verbs\ttramxa hub … --dir %s\n", dir)
+	fmt.Fprintf(t, "  commands\ttramxa hub … --dir %s\n", dir)
 	fmt.Fprintln(t, "\nits stations")
 	for _, c := range d.Stations {
 		if c.silent() {
@@ -173,14 +173,14 @@ func (d *Province) Serve(ctx context.Context) error {
 	return t.Flush()
 }
 
-// provinceResult is what --communes with --once prints.
+// provinceResult is the output of 'demo --communes N --once'.
 type provinceResult struct {
 	Communes int     `json:"communes"`
 	Persons  int     `json:"persons"`
 	From     string  `json:"from"`
 	To       string  `json:"to"`
-	Recorded uint64  `json:"recorded"`         // records of all stations; each node has them
-	States   bool    `json:"state_hash_agree"` // each station's register, there and in each node
+	Recorded uint64  `json:"recorded"`         // records of all stations, which every node has
+	States   bool    `json:"state_hash_agree"` // every register has the same hash at its station and at each node
 	Seconds  float64 `json:"seconds"`
 	RSS      int64   `json:"rss_mb"`
 }
@@ -189,7 +189,7 @@ type provinceResult struct {
 func (d *Province) PrintResult(w io.Writer, asJSON bool) (err error) {
 	r := provinceResult{Communes: len(d.Stations), From: d.Data.First.String(), To: d.Data.Last.String(),
 		States:  !slices.ContainsFunc(d.Stations, func(c *Commune) bool { return c.differs }),
-		Seconds: time.Since(d.began).Seconds(), RSS: station.PeakRSS() >> 20}
+		Seconds: time.Since(d.started).Seconds(), RSS: station.PeakRSS() >> 20}
 	for _, c := range d.Stations {
 		r.Persons, r.Recorded = r.Persons+c.Persons, r.Recorded+uint64(c.records)
 	}
