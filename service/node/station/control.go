@@ -299,6 +299,10 @@ func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
 // a hub needs to choose a new leader.
 const syncPatience = 30 * time.Second
 
+// rejectedTimeout is how long 'station sync' retries a rejected key when nothing is pending.
+// A hub node may not have applied a new registration yet.
+const rejectedTimeout = 5 * time.Second
+
 func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	before := n.Status().Acked.Seq
 	n.redeem(r.Context())
@@ -332,10 +336,11 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && n.delivery().Forgotten() {
 			return cliout.Unreachable(errForgotten, n.rejoinHint())
 		}
-		if st.Waiting == 0 && checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered) {
+		rejected := checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered)
+		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
 			return cliout.Unreachable(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
 		}
-		if st.Waiting == 0 && (checked || time.Since(asked) > syncPatience) {
+		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncPatience) {
 			ctx, stop := context.WithTimeout(r.Context(), circularPatience)
 			if err := (circulars{n}).fetch(ctx); err != nil {
 				n.log.Info("the province was not asked for circulars", "error", err)
