@@ -61,7 +61,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 		}
 		for _, a := range acts {
 			if strings.Contains(*confirm, a.ID) && a.State != vitalforms.Recorded && a.State != vitalforms.Known {
-				return hint.Wrap(cliout.Refusedf("%s was not written", a.ID), "one that wants a look needs --reason; what a rule forbids or the paper lacks is put right on the page /giay-to")
+				return hint.Wrap(cliout.Refusedf("%s was not written", a.ID), "a certificate that needs review requires --reason; fix rule violations and missing data on the page /giay-to")
 			}
 		}
 		return err

@@ -168,7 +168,7 @@ func hubKeyFlags(f *pflag.FlagSet, std cliout.Stdio) *hubBackupKey {
 // open finds and opens the backup at from.
 func (k hubBackupKey) open(from string) (*hubbackup.Copy, error) {
 	if k.number < 0 {
-		return nil, cliout.Usagef("--copy is the number of a copy")
+		return nil, cliout.Usagef("--copy must be the number of a backup")
 	}
 	path, err := hubbackup.Find(from, uint64(k.number))
 	if err != nil {

@@ -164,7 +164,7 @@ func (s *importOutput) finish(err error) error {
 		}
 		return nil
 	}
-	return errors.New("the station broke off without an outcome; the same file imported again goes on where it was")
+	return errors.New("the import ended without a result; import the same file again to resume")
 }
 
 func (s *importOutput) undone(u *station.UndoOutcome) error {

@@ -33,7 +33,9 @@ func execute(t *testing.T, line string) (string, error) {
 	token, station := command("token"), command("station N")
 	cli.Default(token.Commands()[0])
 	cli.ArgFirst(station)
-	root := cli.Setup(cli.Group("app", "App", cli.Group("hub", "Hub", token, station), command("backup TO")), &out, &out)
+	sheets := command("print")
+	sheets.RunE = nil // it has flags but needs a subcommand
+	root := cli.Setup(cli.Group("app", "App", cli.Group("hub", "Hub", token, station), command("backup TO"), sheets), &out, &out)
 	err := cli.Execute(t.Context(), root, strings.Fields(line))
 	return out.String(), err
 }
@@ -76,9 +78,11 @@ func TestUsageErrors(t *testing.T) {
 		"hub token -json true": `unknown command "true"`,
 		"hub token -x -h":      "flag provided but not defined: -x",
 		"hub token -dir":       "flag needs an argument: -dir",
-		"hub token -copy x":    `invalid value "x" for flag -copy`,
+		"hub token -copy x":    `invalid value "x" for flag -copy: invalid syntax`,
 		"hub token ---dir d":   "bad flag syntax",
 		"backup":               "backup takes TO; 0 given",
+		"print -dir d":         "missing command; 'app print help'",
+		"print x":              `unknown command "x" after "app print"`,
 		"completion":           "missing command",
 	} {
 		if _, err := execute(t, line); err == nil || cliout.Code(err) != cliout.ExitWrongUse || !strings.Contains(err.Error(), want) {

@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,7 +30,7 @@ func Setup(root *cobra.Command, stdout, stderr io.Writer) *cobra.Command {
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { writeHelp(cmd.OutOrStdout(), cmd) })
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-			return usageError(cmd, "invalid value %q for flag -%s: %v", bad.GetValue(), bad.GetFlag().Name, bad.Unwrap())
+			return usageError(cmd, "invalid value %q for flag -%s: %v", bad.GetValue(), bad.GetFlag().Name, withoutParser(bad.Unwrap()))
 		}
 		return usageError(cmd, "%v", err)
 	})
@@ -37,6 +39,14 @@ func Setup(root *cobra.Command, stdout, stderr io.Writer) *cobra.Command {
 		shell.Example, shell.Args = "> "+root.Name()+"."+shell.Name(), checkArgs
 	}
 	return root
+}
+
+// withoutParser drops the name of the strconv function from err.
+func withoutParser(err error) error {
+	if num, ok := err.(*strconv.NumError); ok {
+		return num.Err
+	}
+	return err
 }
 
 // Execute runs the command that args name.
@@ -85,14 +95,14 @@ func normalize(root *cobra.Command, args []string) (_ []string, err error) {
 			help = true
 		}
 	}
-	if help {
+	switch {
+	case help:
 		flags = append(flags, "--help")
-	} else if !cmd.Runnable() {
-		if err := cmd.ValidateArgs(args); err != nil {
-			return nil, err
-		}
+	case isGroup(cmd):
 		writeHelp(cmd.OutOrStdout(), cmd)
 		return nil, cliout.Usagef("missing command; see the list above")
+	case !cmd.Runnable(): // cobra would print the help and succeed
+		return nil, cmp.Or(cmd.ValidateArgs(args), cliout.Usagef("missing command; '%s help' lists them", cmd.CommandPath()))
 	}
 	return slices.Concat(strings.Fields(cmd.CommandPath())[1:], flags, []string{"--"}, args), nil
 }
