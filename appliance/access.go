@@ -10,34 +10,34 @@ import (
 	"tramxa/appliance/population"
 )
 
-// KindLook is the kind, in the access lane, of a look at personal data: who
-// (the envelope's actor) saw what of whom.
+// KindAccess is the kind of an access log record that holds an AccessEvent. The envelope's
+// actor is the user who read the data.
 //
-// Body, version 1: a tuple of the look (string of at most 32 bytes), the mint
-// number and the serial of the person or household; both 0 for a list.
+// Body, version 1: a tuple of What (a string of at most 32 bytes) and the mint and serial of
+// the person or household; both are 0 for a list.
 const KindLook = 1
 
 const lookVersion = 1
 
-// maxLook bounds the word for what was looked at, in bytes.
+// maxAccessWhat is the maximum length of AccessEvent.What in bytes.
 const maxLook = 32
 
-// Look is one line of the access log.
+// An AccessEvent describes one read of personal data, for the access log.
 type Look struct {
 	What string // such as "person", "household", "list", "export"
 	Of   population.ID
 }
 
-// ErrLook is wrapped by errors about bodies that are not a look.
-var ErrLook = errors.New("not a look of the access log")
+// ErrBadAccessEvent is wrapped by errors about an invalid AccessEvent or encoding.
+var ErrLook = errors.New("invalid access log event")
 
-// Body encodes the look.
+// Body returns the encoding of the event as a record body.
 func (l Look) Body() ([]byte, error) {
 	if l.What == "" || len(l.What) > maxLook {
-		return nil, fmt.Errorf("%w: what was looked at must have 1 to %d bytes", ErrLook, maxLook)
+		return nil, fmt.Errorf("%w: the type of data accessed must have 1 to %d bytes", ErrLook, maxLook)
 	}
-	if l.Of != 0 && !l.Of.Valid() { // ParseLook would not read it
-		return nil, fmt.Errorf("%w: it is of nobody", ErrLook)
+	if l.Of != 0 && !l.Of.Valid() { // ParseAccessEvent would reject it
+		return nil, fmt.Errorf("%w: invalid person or household id", ErrLook)
 	}
 	var w tuple.Writer
 	w.String(l.What)
@@ -46,7 +46,7 @@ func (l Look) Body() ([]byte, error) {
 	return w.Tuple(), nil
 }
 
-// ParseLook reads what Body writes, and refuses everything else.
+// ParseAccessEvent decodes the output of Body and rejects any other input.
 func ParseLook(b []byte) (Look, error) {
 	r := tuple.NewReader(b)
 	l := Look{What: r.String(maxLook)}
@@ -63,7 +63,8 @@ func ParseLook(b []byte) (Look, error) {
 	return l, nil
 }
 
-// Looked keeps a look in the access log; it is durable when nil is returned.
+// LogAccess records in the access log that the user actor read personal data. The record is
+// durable when LogAccess returns nil.
 func (s *Station) Looked(ctx context.Context, actor uint32, l Look) error {
 	body, err := l.Body()
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// ClockFile holds the clock's state in the station's directory. If it is missing or
-// damaged, the state is derived from the journal.
+// ClockFile is the name of the file in the station's directory that holds the clock's state. If
+// it is missing or damaged, the state is derived from the journal.
 const ClockFile = "clock.json"
 
 const (
@@ -32,7 +32,7 @@ type clockFile struct {
 	clock.State
 }
 
-// clockSaver remembers what ClockFile holds.
+// clockSaver caches the state last written to ClockFile.
 type clockSaver struct {
 	fs   vfs.FS
 	name string
@@ -85,8 +85,8 @@ func (s *Station) loadClock(ctx context.Context, o Options) error {
 	return nil
 }
 
-// trustedStamps returns the times of the trusted records among the newest 1,000 after a sequence.
-// It reads all 1,000, so that a start also finds damage among them.
+// trustedStamps returns the times of the trusted records after sequence after, among the newest
+// 1,000. It reads all 1,000, so that startup also detects damage in them.
 func trustedStamps(ctx context.Context, s *store.Store, after journal.Seq) (stamps []time.Time, err error) {
 	const newest = 1000
 	j := s.Journal(journal.LaneRegister)
@@ -100,9 +100,9 @@ func trustedStamps(ctx context.Context, s *store.Store, after journal.Seq) (stam
 	return stamps, err
 }
 
-// beforeJump detects timestamps that an older program trusted under a clock far ahead:
-// now continues the earlier stamps, and the next one is months away. It returns the
-// last stamp before the jump.
+// beforeJump detects timestamps that an older version trusted while the clock was far ahead:
+// now is close to the earlier timestamps, and the next timestamp is months away. It returns the
+// last timestamp before the jump.
 func beforeJump(stamps []time.Time, now time.Time) (time.Time, bool) {
 	slices.SortFunc(stamps, time.Time.Compare)
 	i := slices.IndexFunc(stamps, func(t time.Time) bool { return t.Sub(now) > time.Minute })
@@ -128,8 +128,8 @@ func (s *Station) saveClock() error {
 	return err
 }
 
-// saveClockIfStale calls saveClock if the clock was corrected or the file is old.
-// A failure is only logged: no save may depend on it.
+// saveClockIfStale calls saveClock if the clock was corrected or the file is old. A failure is
+// only logged, so that it never fails a user's command.
 func (s *Station) saveClockIfStale() {
 	state := s.clock.State()
 	s.clockFile.mu.Lock()
@@ -140,12 +140,12 @@ func (s *Station) saveClockIfStale() {
 		return
 	}
 	if err := s.saveClock(); err != nil {
-		s.log.Warn("appliance: the clock's state is not saved", "cause", err)
+		s.log.Warn("appliance: cannot save the clock state", "cause", err)
 	}
 }
 
-// ConfirmClock sets the station's time to t, which a user has stated, and saves it.
-// It returns clock.ErrImplausible for a time that cannot be the present.
+// ConfirmClock sets the station's time to t, which a user has entered, and saves it. It returns
+// clock.ErrImplausible for a time that cannot be the present.
 func (s *Station) ConfirmClock(t time.Time) error {
 	was := s.clock.Status()
 	if err := s.clock.Confirm(t); err != nil {
@@ -156,7 +156,8 @@ func (s *Station) ConfirmClock(t time.Time) error {
 	return s.saveClock()
 }
 
-// watchClock saves the clock's state and announces a change of its doubt.
+// watchClock saves the clock's state and notifies waiters if the reason for distrusting the
+// clock has changed.
 func (s *Station) watchClock(was clock.Doubt) clock.Doubt {
 	s.saveClockIfStale()
 	st := s.clock.Status()

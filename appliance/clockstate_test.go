@@ -26,8 +26,8 @@ func newClockStation(t *testing.T) *clockStation {
 	return s
 }
 
-// restart sets the system clock to so many days after begun. forget removes the clock's
-// file, which older programs did not write.
+// restart reopens the station with the system clock set to days after begun. forget removes the
+// clock file, which older versions did not write.
 func (s *clockStation) restart(days int, forget bool) {
 	s.t.Helper()
 	if err := s.Close(); err != nil {

@@ -1,9 +1,8 @@
-// Package appliance is the node in the commune: it opens the store, sets the
-// clock by it, wires the registrar to both, and keeps them in order while the
-// station runs. DESIGN.md beside this file says how a station works, what is
-// promised and under which faults, and what the words mean.
+// Package appliance runs a commune's station. It opens the store, initializes the clock from
+// it, connects the registrar to both, and runs the nightly verification. It defines the order
+// of startup and shutdown.
 //
-// It owns the wiring, the order of start and stop, and the nightly work. It
-// refuses to know how pages look, how the hub is reached and how a service is
-// installed: those are built on it.
+// The web pages, the link to the hub and the service installation are built on this package; it
+// does not import them. DESIGN.md describes how a station works, its guarantees under each kind
+// of fault, and the terms used.
 package appliance

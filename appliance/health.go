@@ -11,12 +11,10 @@ import (
 	"tramxa/appliance/register"
 )
 
-// KindProgram is the kind, in the access lane, of a program that wrote from
-// there on: kept when a new one is tried, so that the journal tells which
-// program wrote what.
+// KindProgram is the kind of the access log record that SelfTest writes when a new version
+// first runs. It shows which version wrote the records that follow.
 //
-// Body, version 1: a tuple of the program's version, a string of at most 64
-// bytes.
+// Body, version 1: a tuple of the version, a string of at most 64 bytes.
 const KindProgram = 2
 
 const (
@@ -24,9 +22,8 @@ const (
 	maxProgram     = 64
 )
 
-// Answers returns nil when the journal can be written and the register has
-// reached what was durable at the call. It writes nothing, and may hang where
-// the disk does.
+// CheckHealth returns nil if the journal is writable and the register includes every record
+// that was durable at the time of the call. It writes nothing, and may block if the disk hangs.
 func (s *Station) Answers(ctx context.Context) error {
 	if err := s.store.Answers(ctx); err != nil {
 		return fmt.Errorf("journal: %w", err)
@@ -34,17 +31,17 @@ func (s *Station) Answers(ctx context.Context) error {
 	head, _ := s.store.Head()
 	return s.View(ctx, func(v *register.View) error {
 		if v.Applied() < head {
-			return fmt.Errorf("view: at record %d, the journal at %d", v.Applied(), head)
+			return fmt.Errorf("view is at record %d, behind the journal at %d", v.Applied(), head)
 		}
 		return v.Err()
 	})
 }
 
-// Try writes the version of this program into the access lane and reads it back
-// from the disk: the proof that a new program can write and read this journal.
+// SelfTest appends the program's version to the access log and reads it back from the disk, to
+// verify that a new version can write and read this journal.
 func (s *Station) Try(ctx context.Context, version string) error {
 	if version == "" || len(version) > maxProgram {
-		return fmt.Errorf("a program's version has 1 to %d bytes", maxProgram)
+		return fmt.Errorf("program version must have 1 to %d bytes", maxProgram)
 	}
 	var w tuple.Writer
 	w.String(version)
@@ -67,11 +64,11 @@ func (s *Station) Try(ctx context.Context, version string) error {
 		return err
 	})
 	if err == nil && !found {
-		err = errors.New("what was written is not read back")
+		err = errors.New("test record was written but not found on reading back")
 	}
 	return err
 }
 
-// tryBack is how many records, at most, others may have added to the access lane
-// between the writing and the reading.
+// selfTestWindow is the maximum number of records that other goroutines may append to the
+// access log between SelfTest's write and read.
 const tryBack = 1000

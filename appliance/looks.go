@@ -9,15 +9,16 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Seen is a look at personal data, out of the access log.
+// An AccessRecord is an AccessEvent read from the access log, with its time and user.
 type Seen struct {
 	At    time.Time
 	Actor uint32 // 0: the command line
 	Look
 }
 
-// Seen reads who looked at one of these persons and households, oldest first. It reads the
-// whole access log: it is for a request of the person, not for a page of every day.
+// AccessHistory returns the logged accesses to the given persons and households, oldest first.
+// It scans the whole access log, so it suits a data subject's request, not a frequently used
+// page.
 func (s *Station) Seen(ctx context.Context, of ...population.ID) (list []Seen, err error) {
 	wanted := make(map[population.ID]bool)
 	for _, id := range of {

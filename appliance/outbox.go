@@ -9,35 +9,36 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Outbox is what the link to the hub sees of a station: the journal of one lane
-// after a cursor. It is no second copy.
+// An Outbox gives the link to the hub access to the records of one journal lane and to the
+// cursor that marks those acknowledged. It reads the journal directly and stores no records of
+// its own.
 type Outbox struct {
 	s *Station
 	j *journal.Journal
 }
 
-// Outbox returns the outbox of lane 0.
+// Outbox returns the outbox of the register's journal (lane 0).
 func (s *Station) Outbox() Outbox { return Outbox{s: s, j: s.store.Journal(journal.LaneRegister)} }
 
-// Head is the last durable record and the chain's hash at it.
+// Head returns the sequence and chain hash of the last durable record.
 func (o Outbox) Head() (journal.Seq, journal.Hash) { return o.j.Head() }
 
-// HashAt is the chain's hash at a sequence from 0 to the head.
+// HashAt returns the chain hash after record seq, which must be between 0 and the head.
 func (o Outbox) HashAt(seq journal.Seq) (journal.Hash, error) { return o.j.HashAt(seq) }
 
-// Read calls fn for the records from a sequence to the head; see journal.Read.
+// Read calls fn for each record from sequence from to the head; see journal.Journal.Read.
 func (o Outbox) Read(ctx context.Context, from journal.Seq, fn func(journal.Record) error) error {
 	return o.j.Read(ctx, from, fn)
 }
 
-// Wait returns when the head is beyond after.
+// Wait blocks until the journal has a record with a sequence greater than after.
 func (o Outbox) Wait(ctx context.Context, after journal.Seq) error { return o.j.Wait(ctx, after) }
 
-// Acked is the last record the hub has acknowledged.
+// Acked returns the sequence of the last record that the hub has acknowledged.
 func (o Outbox) Acked() journal.Seq { return o.s.store.Acked().Seq }
 
-// SetAcked moves the cursor durably, back too, and offers the hub's time, unless it is
-// zero, to the clock. ErrCursor: what the hub has is not of this journal.
+// SetAcked durably moves the cursor, forward or back, and passes hubTime, unless it is zero, to
+// the clock. It returns store.ErrCursor if seq and hash do not match this journal.
 func (o Outbox) SetAcked(ctx context.Context, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -49,8 +50,8 @@ func (o Outbox) SetAcked(ctx context.Context, seq journal.Seq, hash journal.Hash
 	return o.s.store.SetAcked(store.Cursor{Seq: seq, Hash: hash, At: hubTime})
 }
 
-// SetCarried is SetAcked for an answer of the hub that was on its way for hours or weeks:
-// the hub's time is a moment that has passed, not now.
+// SetAckedByCourier is like SetAcked for an acknowledgment that arrived in a courier file after
+// hours or weeks, so that hubTime is a past time, not the current one.
 func (o Outbox) SetCarried(ctx context.Context, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
 	if err := ctx.Err(); err != nil {
 		return err

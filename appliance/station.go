@@ -16,18 +16,18 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Options of a station. Dir and KeyFile are required; the zero value of the
-// others is meant for production.
+// Options configure a Station. Dir and KeyFile are required; the zero values of the other
+// fields suit production.
 type Options struct {
 	Dir     string // data directory
-	KeyFile string // outside it
+	KeyFile string // must be outside Dir
 	FS      vfs.FS
 	ViewDir string
 	Log     *slog.Logger
 	Now     func() time.Time // nil: time.Now
-	Built   time.Time        // when this program was built, a floor for the clock; zero: not known
+	Built   time.Time        // build time of this binary, a lower bound for the clock; zero if unknown
 
-	Reserve         uint64 // see store.Options, also below
+	Reserve         uint64 // for this field and the following, see store.Options
 	Ballast         int64
 	CheckpointEvery int
 	Level           uint8
@@ -43,15 +43,15 @@ func (o Options) store() store.Options {
 	}
 }
 
-// Init makes a new station; see store.Init.
+// Init creates a new station; see store.Init.
 func Init(o store.InitOptions) (journal.Genesis, error) { return store.Init(o) }
 
-// Restore makes a station in o.Dir from the backup in from; see store.Restore.
+// Restore restores the backup in directory from into o.Dir; see store.Restore.
 func Restore(ctx context.Context, from string, o Options) (store.Manifest, error) {
 	return store.Restore(ctx, from, o.store())
 }
 
-// Station is an open station. Its methods may be called from any goroutine.
+// A Station is an open station. It is safe for concurrent use.
 type Station struct {
 	store     *store.Store
 	clock     *clock.Clock
@@ -72,56 +72,55 @@ func Open(ctx context.Context, o Options) (*Station, error) {
 	}
 	st := &Station{store: s, log: o.Log}
 	if err := st.loadClock(ctx, o); err != nil {
-		_ = s.Close() // the first error is the one to tell
+		_ = s.Close() // report the first error
 		return nil, fmt.Errorf("read the newest records: %w", err)
 	}
 	if c := st.clock.Status(); c.Doubt != "" {
-		o.Log.Warn("appliance: the clock is doubted; no month can be closed until the hub or a user confirms the time",
+		o.Log.Warn("appliance: the clock is not trusted; no month can be closed until the hub or a user confirms the time",
 			"doubt", string(c.Doubt), "system", c.Wall.Round(time.Second), "floor", c.Floor.Round(time.Second))
 	}
 	st.registrar = registrar.New(registrar.Options{Store: s, Clock: st.clock, Log: o.Log})
 	return st, nil
 }
 
-// Registrar is the only way to write.
+// Registrar returns the registrar, through which all changes to the register must go.
 func (s *Station) Registrar() *registrar.Registrar { return s.registrar }
 
-// Clock is the station's clock.
+// Clock returns the station's clock.
 func (s *Station) Clock() *clock.Clock { return s.clock }
 
-// Store is the directory below: for backup, verification and repair.
+// Store returns the underlying store, for backup, verification and repair.
 func (s *Station) Store() *store.Store { return s.store }
 
-// View calls fn with the register as it is; see store.View.
+// View calls fn with a snapshot of the register; see store.Store.View.
 func (s *Station) View(ctx context.Context, fn func(*register.View) error) error {
 	return s.store.View(ctx, fn)
 }
 
-// Access keeps what lane 1 is for; see store.Access.
+// Access appends a record to the access log; see store.Store.Access.
 func (s *Station) Access(ctx context.Context, d journal.Draft) error { return s.store.Access(ctx, d) }
 
-// Changed returns a channel that is closed at the next commit, acknowledgement
-// or failure. Ask for it first, then look.
+// Changed returns a channel that is closed at the next commit, acknowledgment or failure. To
+// miss no change, get the channel before reading the state.
 func (s *Station) Changed() <-chan struct{} { return s.store.Changed() }
 
-// Close stops the station cleanly. Whoever uses it must have stopped before:
-// pages, link, Run.
+// Close shuts the station down cleanly. The caller must first stop the web pages, the link and Run.
 func (s *Station) Close() error {
-	s.closing.Do(func() { _ = s.saveClock() }) // without it, the next start reads the journal
+	s.closing.Do(func() { _ = s.saveClock() }) // on failure, the next start derives the state from the journal
 	return s.store.Close()
 }
 
-// Status is the station at one moment.
+// Status is a snapshot of a station's state.
 type Status struct {
 	store.Status
 	Unit    string          // administrative unit code at the beginning of the epoch
 	Waiting uint64          // records the hub has not acknowledged
 	Now     time.Time       // the most likely time; see clock.Clock.Time
-	Trusted bool            // whether that can be believed
-	Today   population.Date // by the best knowledge
+	Trusted bool            // whether Now is trusted
+	Today   population.Date // the date of Now
 }
 
-// Status returns the state of everything, for pages and commands.
+// Status returns the station's current state.
 func (s *Station) Status() Status {
 	st := Status{Status: s.store.Status(), Unit: s.store.Genesis().Unit}
 	if st.Head > st.Acked.Seq {

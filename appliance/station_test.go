@@ -48,7 +48,7 @@ func open(t *testing.T, o appliance.Options) *appliance.Station {
 
 func at(when time.Time) func() time.Time { return func() time.Time { return when } }
 
-// firstUser records the user with whom every station begins.
+// firstUser records a station's first user.
 func firstUser(t *testing.T, s *appliance.Station, actor uint32) registrar.Answer {
 	t.Helper()
 	a, err := s.Registrar().Record(context.Background(), actor, registrar.Command{
@@ -94,8 +94,8 @@ func TestAStationRecordsStopsAndKnows(t *testing.T) {
 	}
 }
 
-// TestAWrongClockIsSeenAndStopsNobody starts the station with its clock in 1970
-// and in 2080, after records made at the right time.
+// TestWrongClockIsDetectedAndAllowsSaves starts the station with its clock in 1970 and in 2080,
+// after records made at the right time.
 func TestAWrongClockIsSeenAndStopsNobody(t *testing.T) {
 	o := options(t, at(begun))
 	s := open(t, o)
@@ -209,7 +209,7 @@ func TestRunEndsWithItsContext(t *testing.T) {
 
 func TestTheNightComesAtTwo(t *testing.T) {
 	for _, c := range []struct{ now, wait string }{
-		{"2027-03-05T18:59:00Z", "1m"}, // 01:59 in the country
+		{"2027-03-05T18:59:00Z", "1m"}, // 01:59 in Vietnam
 		{"2027-03-05T19:00:00Z", "24h"},
 		{"2027-03-05T19:00:01Z", "23h59m59s"},
 		{"1960-01-01T00:00:00Z", "19h"},

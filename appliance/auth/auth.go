@@ -21,18 +21,18 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Errors callers decide on.
+// Errors returned by Auth.
 var (
 	ErrWrong   = errors.New("login or password is wrong")
 	ErrLocked  = errors.New("too many failed logins; wait and try again")
-	ErrTaken   = errors.New("login is taken already")
+	ErrTaken   = errors.New("login is already in use")
 	ErrUnknown = errors.New("no such login")
 	ErrEnded   = errors.New("login session has ended")
 	// ErrSuspended is returned only to a caller whose credentials were right.
 	ErrSuspended = errors.New("the account is suspended until it is confirmed after the hub's restore")
 )
 
-// LockedError says how long a login stays locked; it is an ErrLocked.
+// A LockedError reports how long a login remains locked. It matches ErrLocked.
 type LockedError struct{ Wait time.Duration }
 
 func (e *LockedError) Error() string {
@@ -42,22 +42,21 @@ func (e *LockedError) Error() string {
 // Is makes errors.Is(err, ErrLocked) true.
 func (e *LockedError) Is(target error) bool { return target == ErrLocked }
 
-// Options of Open.
+// Options configure Open.
 type Options struct {
 	FS   vfs.FS           // nil: the real file system
-	File string           // the sealed file; created when absent
-	Now  func() time.Time // nil: time.Now; only differences count
-	// Cheap makes hashes that protect nothing and cost nothing: for tests of what
-	// stands behind the door.
+	File string           // the accounts file; created if absent
+	Now  func() time.Time // nil: time.Now; used only to measure durations
+	// Cheap selects fast, insecure password hashing, for tests only.
 	Cheap bool
 }
 
 const fileVersion = 1
 
-// maxFile bounds the file: some thousand users.
+// maxFile is the maximum size of the accounts file, enough for a few thousand users.
 const maxFile = 4 << 20
 
-// Account is a login of the file.
+// An Account holds a user's login name and password hash.
 type Account struct {
 	User   uint32 `json:"user"`
 	Login  string `json:"login"`
@@ -72,7 +71,8 @@ type file struct {
 	Accounts   []Account `json:"accounts"`
 }
 
-// Auth is the door. It is safe for concurrent use.
+// Auth manages the accounts and login sessions of one station or hub node. It is safe for
+// concurrent use.
 type Auth struct {
 	fs     vfs.FS
 	name   string
@@ -86,7 +86,7 @@ type Auth struct {
 	failures map[string]failure
 }
 
-// Open reads the file, or starts with no accounts when it is absent.
+// Open reads the accounts file, or starts with no accounts if the file does not exist.
 func Open(o Options) (*Auth, error) {
 	if o.FS == nil {
 		o.FS = vfs.OS
@@ -114,16 +114,16 @@ func Open(o Options) (*Auth, error) {
 	return a, a.skip(oldDevices)
 }
 
-// How far, in bits, the device numbers leap at the start: without a file, and
-// with one. The file may be lost, or be an older one than the book: a number the
-// book has already would make a new form pass for one saved long ago. They stay
-// below 1<<31, where the registrar's series begin, for 50,000 starts at least.
+// Open skips a random count of device numbers, of this many bits: newDevices without an
+// accounts file, oldDevices with one. The file may be lost or older than the register, and
+// reusing a number would make a new form look like a duplicate of an old one. For at least
+// 50,000 starts the numbers stay below 1<<31, where the registrar's own range begins.
 const (
 	newDevices = 28
 	oldDevices = 15
 )
 
-// skip leaves out a random run of device numbers, of less than 1<<bits.
+// skip skips a random count of device numbers, fewer than 1<<bits.
 func (a *Auth) skip(bits int) error {
 	var b [4]byte
 	if _, err := rand.Read(b[:]); err != nil {
@@ -140,23 +140,23 @@ func parse(b []byte) (file, error) {
 	if err := dec.Decode(&f); err != nil {
 		return file{}, err
 	}
-	if _, err := dec.Token(); err != io.EOF { // More takes a bracket too many for an end
+	if _, err := dec.Token(); err != io.EOF { // dec.More would miss an extra closing bracket
 		return file{}, errors.New("trailing data")
 	}
 	if f.Version != fileVersion {
-		return file{}, fmt.Errorf("version %d not understood", f.Version)
+		return file{}, fmt.Errorf("unsupported version %d", f.Version)
 	}
 	seen := make(map[string]bool)
 	for _, acc := range f.Accounts {
 		if acc.User == 0 || acc.Login == "" || seen[acc.Login] || !acc.Secret.valid() {
-			return file{}, errors.New("account is incomplete or doubled")
+			return file{}, errors.New("incomplete or duplicate account")
 		}
 		seen[acc.Login] = true
 	}
 	return f, nil
 }
 
-// save writes the file with f in it and keeps f only when that succeeded.
+// save writes f to disk and, on success, makes it the current state.
 func (a *Auth) save(f file) error {
 	b, err := json.MarshalIndent(f, "", " ")
 	if err != nil {
@@ -169,7 +169,7 @@ func (a *Auth) save(f file) error {
 	return nil
 }
 
-// Plain makes logins comparable: NFC, lower case, no surrounding space.
+// NormalizeLogin returns login in NFC and lower case, without surrounding space.
 func Plain(login string) string {
 	return strings.ToLower(norm.NFC.String(strings.TrimSpace(login)))
 }
@@ -183,15 +183,14 @@ func (f file) find(login string) int {
 	return -1
 }
 
-// Empty reports whether there is no account yet: then, and only then, a first
-// account may be made without a login.
+// Empty reports whether there are no accounts. Only then may an account be created without logging in.
 func (a *Auth) Empty() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return len(a.file.Accounts) == 0
 }
 
-// Add makes an account for a user of the book.
+// Add creates an account for a user who is recorded in the register.
 func (a *Auth) Add(ctx context.Context, user uint32, login, password string) error {
 	login = Plain(login)
 	if user == 0 || login == "" || len(login) > 64 {
@@ -233,8 +232,8 @@ func (a *Auth) SetPassword(ctx context.Context, login, password string) error {
 	return nil
 }
 
-// ChangePassword is SetPassword for the account's owner, who must give the old password. A
-// wrong one counts towards the lockout of the address from, as at the login.
+// ChangePassword is like SetPassword but requires the old password. A wrong one counts toward
+// the lockout of the address from, as in Login.
 func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from string) error {
 	token, s, err := a.Login(ctx, login, old, from)
 	if err != nil {
@@ -244,9 +243,9 @@ func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from st
 	return a.Set(ctx, s.User, login, password)
 }
 
-// Set gives a user of the book a password, with or without an account so far,
-// and ends the sessions of the login. An account of that login that was another user's
-// (the book was put back to an older state since) is this user's from then on.
+// Set sets a user's password, creating the account if necessary, and ends the login's sessions.
+// If the login belongs to another user number, as can happen after a restore, Set reassigns it
+// to user.
 func (a *Auth) Set(ctx context.Context, user uint32, login, password string) error {
 	err := a.Add(ctx, user, login, password)
 	if !errors.Is(err, ErrTaken) {
@@ -268,7 +267,7 @@ func (a *Auth) Set(ctx context.Context, user uint32, login, password string) err
 	if err := a.save(f); err != nil {
 		return err
 	}
-	for k, session := range a.sessions { // the login's, and not all of the number's
+	for k, session := range a.sessions { // match by login, not by user number
 		if session.Login == f.Accounts[i].Login {
 			delete(a.sessions, k)
 		}
@@ -276,7 +275,7 @@ func (a *Auth) Set(ctx context.Context, user uint32, login, password string) err
 	return nil
 }
 
-// Logins returns user number by login.
+// Logins returns a map from login name to user number.
 func (a *Auth) Logins() map[string]uint32 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -287,8 +286,7 @@ func (a *Auth) Logins() map[string]uint32 {
 	return m
 }
 
-// NextDevice grants a device number that was never granted before here; the
-// grant is on disk before it is returned.
+// NextDevice allocates an unused device number. The allocation is durable when NextDevice returns.
 func (a *Auth) NextDevice() (uint32, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -298,7 +296,7 @@ func (a *Auth) NextDevice() (uint32, error) {
 func (a *Auth) nextDevice() (uint32, error) {
 	f := a.file
 	if f.LastDevice++; f.LastDevice >= 1<<31 {
-		return 0, errors.New("device numbers are used up")
+		return 0, errors.New("device numbers are exhausted")
 	}
 	if err := a.save(f); err != nil {
 		return 0, err

@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// world is an Auth on a real directory with a clock the test moves. Hashing is
-// made cheap: its strength is argon2's business, not this package's.
+// fixture is an Auth in a real directory, with a fake clock and cheap hashing.
 type world struct {
 	*Auth
 	file string

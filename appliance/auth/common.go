@@ -41,9 +41,9 @@ var commonList = sync.OnceValue(func() string {
 // maxGuessedDigits is the length of a personal number. Dates and phone numbers are shorter.
 const maxGuessedDigits = 12
 
-// CheckNewPassword returns ErrWeak or ErrCommon for a password that a person must not choose.
-// known are her login and name, and other texts that anybody around her knows. Logins do not
-// call it, so passwords that were set earlier keep working.
+// CheckNewPassword returns ErrPasswordLength or ErrCommon if a user must not choose password.
+// known lists the user's login and name, and other words that colleagues could guess. Login
+// does not call it, so existing passwords keep working.
 func CheckNewPassword(password string, known ...string) error {
 	if err := CheckPassword(password); err != nil {
 		return err
@@ -112,7 +112,7 @@ func guessable(password string, known []string) bool {
 
 func isListed(s string) bool { return s != "" && strings.Contains(commonList(), "\n"+s+"\n") }
 
-// isPattern reports whether s repeats a short piece or consists of a few runs.
+// isPattern reports whether s repeats a short string or consists of a few runs.
 func isPattern(s string) bool {
 	unit := repeatedUnit(s)
 	return unit != s && len([]rune(unit)) < MinPassword || isRuns(s, max(2, len(s)/4))
@@ -129,7 +129,7 @@ func repeatedUnit(s string) string {
 	return s
 }
 
-// sequences are the orders in which people type without thinking, forwards or backwards.
+// sequences are common keyboard and alphabet sequences. They also match backward.
 var sequences = []string{"abcdefghijklmnopqrstuvwxyz", "01234567890123456789", "qwertyuiopasdfghjklzxcvbnm", "!@#$%^&*()_+",
 	"1qaz2wsx3edc4rfv5tgb6yhn7ujm", "qazwsxedcrfvtgbyhnujm", "1q2w3e4r5t6y7u8i9o0p", "a1b2c3d4e5f6g7h8", "1a2b3c4d5e6f7g8h", "112233445566778899"}
 

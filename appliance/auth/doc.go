@@ -1,12 +1,11 @@
-// Package auth keeps what lets a user in: password hashes, login sessions,
-// lockout and the device numbers that make command keys.
+// Package auth authenticates users. It manages password hashes, login sessions, lockout, and
+// the device numbers that make command keys (idempotency keys) unique.
 //
-// It owns one small file beside the data, replaced atomically and never
-// replicated, backed up or put in the view; losing it costs passwords, not
-// data. Names and roles of users are not here: they are entries of the book
-// (population.UserCreated), and this package knows a user by number and login
-// only. It decides nothing about who may do what; the registrar does.
+// Accounts are stored in one small file that is replaced atomically. The file is never
+// replicated, backed up or put in the view; losing it loses passwords, not data. Users' names
+// and roles are journal entries (population.UserCreated); this package knows only a user's
+// number and login. Authorization is the registrar's job.
 //
-// A hub keeps its accounts in its replicated state. It takes hashes, lockout and
-// sessions from here, by Seal and Admit.
+// A hub stores its accounts in its replicated state, and uses this package's hashing, lockout
+// and sessions through Auth.HashPassword and Auth.LoginWith.
 package auth

@@ -9,14 +9,15 @@ import (
 	"tramxa/appliance/lib/crcjson"
 )
 
-// Grant is what the keeper of an account notes on a session that Admit begins.
+// A Grant holds the attributes that an external account store attaches to a session created by
+// LoginWith.
 type Grant struct {
-	Stamp  uint32 // of the account then; the keeper ends its sessions by changing it
+	Stamp  uint32 // the account's version at login; the account store ends its sessions by changing it
 	Narrow bool   // the login could not be checked in full
 }
 
-// Opens reports whether a password is that of one of the secrets. None cost the time of
-// one, so an unknown login looks like a known one.
+// A PasswordMatcher reports whether password matches one of secrets. With no secrets it still
+// computes one hash, so that timing does not reveal whether a login exists.
 type Opens func(password string, secrets []Secret) bool
 
 func (a *Auth) opens(password string, secrets []Secret) bool {
@@ -26,12 +27,12 @@ func (a *Auth) opens(password string, secrets []Secret) bool {
 	return slices.ContainsFunc(secrets, func(s Secret) bool { return s.valid() && s.opens(password) })
 }
 
-// Seal returns what is kept of a password, or ErrWeak.
+// HashPassword returns the salted hash of password, or ErrPasswordLength.
 func (a *Auth) Seal(ctx context.Context, password string) (Secret, error) {
 	return a.hasher.seal(ctx, password, a.cost)
 }
 
-// Account returns the file's account of a login.
+// Account returns the account with the given login from the accounts file.
 func (a *Auth) Account(login string) (Account, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -41,7 +42,8 @@ func (a *Auth) Account(login string) (Account, bool) {
 	return Account{}, false
 }
 
-// Forget takes an account out of the file, once it is kept elsewhere. Its sessions go on.
+// Remove deletes an account from the file after it has moved to another store. Its sessions
+// remain valid.
 func (a *Auth) Forget(login string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -50,7 +52,7 @@ func (a *Auth) Forget(login string) error {
 	return a.save(f)
 }
 
-// SetSuspended suspends or confirms the file's account of a login.
+// SetSuspended suspends or confirms the account with the given login.
 func (a *Auth) SetSuspended(login string, suspended bool) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -11,17 +11,17 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Limits of a password, in runes after NFC.
+// The minimum and maximum length of a password, in runes after NFC normalization.
 const (
 	MinPassword = 8
 	MaxPassword = 128
 )
 
-// ErrWeak is returned for a password outside the limits.
+// ErrPasswordLength is returned for a password that is too short or too long.
 var ErrWeak = fmt.Errorf("password must have %d to %d characters", MinPassword, MaxPassword)
 
-// cost are argon2id's parameters, kept with each hash so that they can be
-// raised later without locking anybody out.
+// cost holds the argon2id parameters. They are stored with each hash, so that raising them does
+// not invalidate existing passwords.
 type cost struct {
 	Time    uint32 `json:"t"`
 	Memory  uint32 `json:"m"` // KiB
@@ -33,16 +33,15 @@ type cost struct {
 // on a PC with 2 GB when hashes are computed one at a time.
 var defaultCost = cost{Time: 3, Memory: 32 << 10, Threads: 1}
 
-// cheapCost is the least that argon2id takes.
+// cheapCost is the minimum that argon2id accepts.
 var cheapCost = cost{Time: 1, Memory: 8, Threads: 1}
 
-// hasher computes one hash at a time, so that many logins cannot take the
-// memory of a small PC.
+// hasher computes one hash at a time, so that concurrent logins cannot exhaust a small PC's memory.
 type hasher struct{ turn chan struct{} }
 
 func newHasher() hasher { return hasher{turn: make(chan struct{}, 1)} }
 
-// take waits for the turn; the caller calls done when it is over.
+// acquire waits for exclusive use of the hasher. The caller must call done.
 func (h hasher) take(ctx context.Context) (done func(), err error) {
 	select {
 	case h.turn <- struct{}{}:
@@ -56,7 +55,7 @@ func hash(password string, salt []byte, c cost) []byte {
 	return argon2.IDKey([]byte(norm.NFC.String(password)), salt, c.Time, c.Memory, c.Threads, 32)
 }
 
-// Secret is what is kept of a password.
+// A Secret is a salted password hash with its argon2id parameters.
 type Secret struct {
 	Cost cost   `json:"cost"`
 	Salt []byte `json:"salt"`
@@ -70,8 +69,8 @@ func (s Secret) valid() bool {
 		s.Cost.Threads >= 1 && s.Cost.Threads <= 16
 }
 
-// CheckPassword returns ErrWeak for a password outside the limits. Use CheckNewPassword for
-// one that a person chooses.
+// CheckPassword returns ErrPasswordLength if password is too short or too long. Use
+// CheckNewPassword when a user chooses a password.
 func CheckPassword(password string) error {
 	if n := utf8.RuneCountInString(norm.NFC.String(password)); n < MinPassword || n > MaxPassword {
 		return ErrWeak
@@ -95,7 +94,7 @@ func (h hasher) seal(ctx context.Context, password string, c cost) (Secret, erro
 	return Secret{Cost: c, Salt: salt, Hash: hash(password, salt, c)}, nil
 }
 
-// opens reports whether password is the one of s; the caller has the turn.
+// matches reports whether s is the hash of password. The caller must have acquired the hasher.
 func (s Secret) opens(password string) bool {
 	return utf8.RuneCountInString(password) <= 4*MaxPassword && subtle.ConstantTimeCompare(hash(password, s.Salt, s.Cost), s.Hash) == 1
 }

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// TestGuessesAtOnceAreCounted: many guesses sent at the same moment get no more
-// tries than the same guesses one after the other.
+// TestConcurrentGuessesAreCounted checks that concurrent guesses get no more attempts than
+// sequential ones.
 func TestGuessesAtOnceAreCounted(t *testing.T) {
 	w := newWorld(t)
 	ctx := context.Background()
@@ -33,9 +33,8 @@ func TestGuessesAtOnceAreCounted(t *testing.T) {
 	}
 }
 
-// TestALostFileStartsElsewhere: the device numbers of a station whose accounts
-// were lost, or put back to an older state, are not those the book has already:
-// a form with an old key would pass for one saved long ago.
+// TestLostFileDoesNotReuseDeviceNumbers checks that device numbers are not reused after the
+// accounts file is lost. A form with a reused key would be dropped as a duplicate.
 func TestALostFileStartsElsewhere(t *testing.T) {
 	seen := make(map[uint32]bool)
 	for range 20 {

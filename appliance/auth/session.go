@@ -9,32 +9,30 @@ import (
 	"time"
 )
 
-// Times of a login session.
+// A session expires after IdleTimeout without activity, and MaxSessionAge after login.
 const (
 	Idle     = 15 * time.Minute
 	Absolute = 10 * time.Hour
 )
 
-// Lockout after failures: the first Free failures cost nothing, then the wait
-// doubles from one minute up to MaxLock. It is never permanent.
+// After FreeAttempts failed logins, the login is locked for one minute. Each further failure
+// doubles the wait, up to MaxLock.
 const (
 	Free    = 5
 	MaxLock = 15 * time.Minute
 )
 
-// maxTracked bounds the table of failures against somebody trying endless
-// names.
+// maxTracked limits the table of failed logins, in case an attacker tries many names.
 const maxTracked = 10_000
 
 type sessionKey [32]byte
 
-// Session is a login. Token is known to the browser alone; here only its hash
-// is kept.
+// A Session is a logged-in user's session. Only the browser holds the token; Auth stores its hash.
 type Session struct {
 	User   uint32
 	Login  string
 	Device uint32 // device number of the command keys made in this session
-	Grant         // of a login by Admit
+	Grant         // set by LoginWith
 	began  time.Time
 	seen   time.Time
 	forms  uint64
@@ -45,9 +43,9 @@ type failure struct {
 	until time.Time
 }
 
-// Login checks a password. from is the peer's address: lockout counts per
-// login and address, so that a stranger cannot lock the officer out of her own
-// PC. It returns the token for the cookie.
+// Login checks a password and returns the token for the session cookie. from is the client's
+// address. Lockout is per login and address, so that an attacker cannot lock the officer out of
+// her own PC.
 func (a *Auth) Login(ctx context.Context, login, password, from string) (token string, s Session, err error) {
 	return a.Admit(ctx, login, from, func(opens Opens) (uint32, Grant, error) {
 		var secrets []Secret
@@ -62,13 +60,14 @@ func (a *Auth) Login(ctx context.Context, login, password, from string) (token s
 	})
 }
 
-// Admit is Login for accounts that are kept elsewhere: check says which user comes in.
-// Checks run one at a time. An ErrWrong of check counts towards the lockout.
+// LoginWith is like Login for accounts in an external store: check verifies the credentials and
+// returns the user. Checks run one at a time. If check returns ErrBadCredentials, the attempt
+// counts toward the lockout.
 func (a *Auth) Admit(ctx context.Context, login, from string, check func(Opens) (uint32, Grant, error)) (token string, s Session, err error) {
 	login = Plain(login)
 	key := login + "\x00" + from
-	// The turn is held from the look at the failures to the counting of this one,
-	// so that guesses sent all at once are counted as one after the other.
+	// Hold the hasher from the lockout check until this attempt is counted, so that concurrent
+	// guesses are counted like sequential ones.
 	done, err := a.hasher.take(ctx)
 	if err != nil {
 		return "", Session{}, err
@@ -103,7 +102,7 @@ func (a *Auth) Admit(ctx context.Context, login, from string, check func(Opens) 
 	return base64.RawURLEncoding.EncodeToString(raw), s, nil
 }
 
-// locked returns a LockedError while a login has to wait.
+// locked returns a *LockedError if the login is locked out.
 func (a *Auth) locked(key string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -142,8 +141,8 @@ func keyOf(token string) (sessionKey, bool) {
 	return sha256.Sum256(raw), true
 }
 
-// Session returns the session of a token and counts as a sign of life, or
-// ErrEnded.
+// Session returns the session for token and resets its idle timeout. It returns ErrSessionEnded
+// if the token is unknown or expired.
 func (a *Auth) Session(token string) (Session, error) {
 	k, ok := keyOf(token)
 	if !ok {
@@ -161,8 +160,8 @@ func (a *Auth) Session(token string) (Session, error) {
 	return *s, nil
 }
 
-// Alive reports whether a token's session goes on, without counting as a sign of
-// life: what a page does by itself must not keep a login open.
+// Alive reports whether token's session is still valid. It does not reset the idle timeout, so
+// that a page's background requests do not keep a session open.
 func (a *Auth) Alive(token string) bool {
 	k, ok := keyOf(token)
 	if !ok {
@@ -178,8 +177,8 @@ func (s *Session) over(now time.Time) bool {
 	return now.Sub(s.seen) > Idle || now.Sub(s.began) > Absolute
 }
 
-// NextForm grants the sequence of the next command key of a session: each form
-// shown carries its own, so that a form sent twice records once.
+// NextForm allocates the next command key of a session. Each form gets its own key, so that a
+// form submitted twice is recorded once.
 func (a *Auth) NextForm(token string) (device uint32, seq uint64, err error) {
 	k, ok := keyOf(token)
 	if !ok {
@@ -195,7 +194,7 @@ func (a *Auth) NextForm(token string) (device uint32, seq uint64, err error) {
 	return s.Device, s.forms, nil
 }
 
-// Logout ends a session; an unknown token is fine.
+// Logout ends a session. It ignores an unknown token.
 func (a *Auth) Logout(token string) {
 	if k, ok := keyOf(token); ok {
 		a.mu.Lock()
@@ -204,7 +203,7 @@ func (a *Auth) Logout(token string) {
 	}
 }
 
-// EndSessions ends every session of a user (role changed, disabled).
+// EndSessions ends all sessions of a user, for example after a role change.
 func (a *Auth) EndSessions(user uint32) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -13,12 +13,13 @@ import (
 const day = 24 * time.Hour
 
 const (
-	// MaxGap is how long a PC may be off or asleep before its clock is doubted.
-	// It is longer than the Tết holiday and shorter than a mistyped month.
+	// MaxGap is how long a PC may be off or asleep before its clock is distrusted. It is longer
+	// than the Tết holiday and shorter than the error of a mistyped month.
 	MaxGap = 21 * day
-	// LongGap is the longest gap that is more likely a PC that was off than a wrong year.
+	// LongGap is the longest forward jump of the system clock that is attributed to a PC that
+	// was off rather than to a wrong year.
 	LongGap = 190 * day
-	// Horizon replaces MaxGap for a Clock without history.
+	// Horizon is used instead of MaxGap by a Clock that has no saved state.
 	Horizon = 10 * 365 * day
 	// Tolerance is the largest difference between two clocks that agree.
 	Tolerance = time.Hour
@@ -26,22 +27,22 @@ const (
 	slack = time.Minute
 )
 
-// Earliest is the date of this code: no correct clock shows an earlier time.
+// Earliest is the date this code was written. No correct clock shows an earlier time.
 var Earliest = time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC)
 
-// Country is Vietnam's time zone. The PC's own zone is wrong as often as its clock.
+// Country is Vietnam's time zone. It is used instead of the PC's zone, which is often wrong.
 var Country = time.FixedZone("+07", 7*60*60)
 
 // Doubt is the reason why the system clock is not trusted, or "" if it is.
 type Doubt string
 
-// The reasons for doubt.
+// The reasons for distrusting the system clock.
 const (
 	Behind Doubt = "behind" // before the floor
 	Ahead  Doubt = "ahead"  // too far after the floor
 )
 
-// State is what a Clock needs to continue after a restart.
+// State is the part of a Clock that is saved across restarts.
 type State struct {
 	Floor    time.Time     `json:"floor"`             // zero: no history
 	Verified time.Time     `json:"verified,omitzero"` // when the system clock last agreed with the hub
@@ -130,7 +131,7 @@ func (c *Clock) update() {
 
 func (c *Clock) corrected() time.Time { return c.wall.Round(0).Add(c.offset) }
 
-// judge decides whether to trust the system clock after a start or a jump.
+// evaluate decides whether to trust the system clock after a start or a jump.
 func (c *Clock) judge() {
 	gap := c.o.MaxGap
 	if !c.history {
@@ -174,9 +175,9 @@ func (c *Clock) set(t time.Time) {
 	}
 }
 
-// Hub reports the hub's current time and returns whether the Clock now follows it.
-// The hub can be wrong too, so the Clock follows only a time that agrees with the
-// system clock or that the last restart or jump can explain.
+// SyncToHub passes the hub's current time to the Clock and reports whether the Clock adopted
+// it. The hub can be wrong too, so the Clock adopts only a time that agrees with the system
+// clock or that the last restart or jump can explain.
 func (c *Clock) Hub(t time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -209,9 +210,9 @@ func (c *Clock) follows(t time.Time) bool {
 	return ahead <= c.o.MaxGap
 }
 
-// Observe reports a time that the hub stated hours or weeks ago, in a courier's file.
-// It ends a doubt if the system clock is shortly after t, and raises a floor that is
-// shortly before t. Any other t may be the hub's error and is ignored.
+// Observe passes the Clock a hub timestamp that is hours or weeks old, from a courier file. It
+// restores trust if the system clock is shortly after t, and raises a floor that is shortly
+// before t. It ignores any other t, which may be the hub's error.
 func (c *Clock) Observe(t time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -228,7 +229,7 @@ func (c *Clock) Observe(t time.Time) {
 }
 
 // ErrImplausible is returned by Confirm for a time that cannot be the present.
-var ErrImplausible = errors.New("the time is before this program was written or decades after")
+var ErrImplausible = errors.New("implausible time: before this program was written, or decades after")
 
 // Confirm sets the Clock to t, which a user has stated to be the current time.
 func (c *Clock) Confirm(t time.Time) error {
@@ -246,7 +247,7 @@ func (c *Clock) Confirm(t time.Time) error {
 	return nil
 }
 
-// Status is a Clock at one moment.
+// Status is a snapshot of a Clock.
 type Status struct {
 	Wall  time.Time // the system clock
 	Time  time.Time // the most likely time
@@ -293,8 +294,8 @@ func (c *Clock) Now() (wall time.Time, trusted bool) {
 // Floor returns the latest time known to have passed.
 func (c *Clock) Floor() time.Time { return c.Status().Floor }
 
-// Today returns the date of Time in Vietnam. While it is not trusted, rules against
-// future dates only ask, and no month can be closed.
+// Today returns the date of Time in Vietnam. While the time is not trusted, rules against
+// future dates only ask for confirmation, and no month can be closed.
 func (c *Clock) Today() (day population.Date, trusted bool) {
 	t, trusted := c.Time()
 	return population.DateOf(t.In(Country)), trusted

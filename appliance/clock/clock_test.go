@@ -26,7 +26,7 @@ func TestTrustLiesBetweenTheFloorAndTenYearsAboveIt(t *testing.T) {
 		{"1970-01-01T00:00:10Z", false, population.Date{Year: 2027, Month: 3, Day: 5}},
 		{"2027-03-05T09:58:59Z", false, population.Date{Year: 2027, Month: 3, Day: 5}},
 		{"2027-03-05T10:00:00Z", true, population.Date{Year: 2027, Month: 3, Day: 5}},
-		{"2027-03-05T17:00:00Z", true, population.Date{Year: 2027, Month: 3, Day: 6}}, // midnight in the country
+		{"2027-03-05T17:00:00Z", true, population.Date{Year: 2027, Month: 3, Day: 6}}, // midnight in Vietnam
 		{"2036-12-31T00:00:00Z", true, population.Date{Year: 2036, Month: 12, Day: 31}},
 		{"2080-01-01T00:00:00Z", false, population.Date{Year: 2027, Month: 3, Day: 5}},
 	} {
@@ -97,7 +97,7 @@ func (p *pc) start(s clock.State) {
 		Uptime: func() time.Duration { return p.now.Sub(boot) }})
 }
 
-// restart switches the PC off for a while; its clock is then wrong by skew.
+// restart switches the PC off for the duration off; its clock is then wrong by skew.
 func (p *pc) restart(off, skew time.Duration) {
 	s := p.State()
 	p.now, p.skew = p.now.Add(off), skew

@@ -1,15 +1,14 @@
-// Package codelist owns the dated code lists of the population book: what a
-// number in a column means on a day, in Vietnamese and English, and which
-// spellings of paper books and other programs stand for it. It also owns the
-// lists of provinces and of the province prefixes of identity numbers, and
-// reads the list of communes, which is too large and too short-lived to be
-// compiled in.
+// Package codelist provides the dated code lists of the register. A list gives the Vietnamese
+// and English label of each code, the dates on which the code is valid, and the spellings that
+// paper books and other programs use for it. The package also lists the provinces and the
+// province prefixes of personal numbers. The list of communes is too large and changes too
+// often to be compiled in; [ReadUnits] reads it from a file.
 //
-// The lists are data (folder data), never constants: the signed appendices of
-// Thông tư 01/2022/TT-BYT are not in hand for several of them, and those are
-// marked Provisional. Ethnic groups follow Quyết định 121-TCTK/PPCĐ of
-// 2/3/1979, methods of contraception that circular, and are not.
+// The lists are data files (directory data), never constants. Lists whose signed appendix of
+// Thông tư 01/2022/TT-BYT was not available are marked Provisional. Two lists are official:
+// ethnic groups follow Quyết định 121-TCTK/PPCĐ of 2/3/1979, and methods of contraception
+// follow the circular.
 //
-// The package never guesses. A spelling that stands for two codes gives both,
-// one that stands for none gives none; the caller asks the user.
+// Matching never guesses. An ambiguous spelling returns all its codes and an unknown spelling
+// returns none; the caller then asks the user.
 package codelist

@@ -7,14 +7,13 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// The keys of this package are those of names in lists, which other programs
-// write with and without hyphens, spaces and apostrophes (Gia-rai, Gia Rai;
-// M'Đrắk with U+0027 or U+2019): only letters and digits count. Names of
-// persons have keys of their own in package population.
+// Other programs write the names in lists with or without hyphens, spaces and apostrophes
+// (Gia-rai, Gia Rai; M'Đrắk with U+0027 or U+2019), so these comparison keys keep only letters
+// and digits. Package population has separate keys for the names of persons.
 
-// exactKey keeps letters with their diacritics and tones; where in its word a
-// tone is written does not count (Khánh Hoà, Khánh Hòa), nor case, nor whether
-// the text is composed, nor Ð U+00D0 for Đ.
+// exactKey returns a comparison key that keeps diacritics and tones. It ignores the position of
+// a tone in its word (Khánh Hoà, Khánh Hòa), case, Unicode composition, and Ð (U+00D0) written
+// for Đ.
 func exactKey(s string) string {
 	var b strings.Builder
 	var tone rune
@@ -40,7 +39,7 @@ func exactKey(s string) string {
 	return b.String()
 }
 
-// looseKey keeps the bare letters and digits: "khanhhoa".
+// looseKey returns a comparison key without diacritics or tones: "khanhhoa".
 func looseKey(s string) string {
 	var b strings.Builder
 	for _, r := range norm.NFKD.String(s) {
@@ -61,7 +60,7 @@ func lower(r rune) rune {
 	return r
 }
 
-// isTone reports the five tone marks of Vietnamese, decomposed.
+// isTone reports whether r is one of the five combining tone marks of Vietnamese.
 func isTone(r rune) bool {
 	switch r {
 	case '\u0300', '\u0301', '\u0303', '\u0309', '\u0323':

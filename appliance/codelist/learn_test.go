@@ -8,9 +8,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// TestLearn: a code that is learned is known like those built in; one that ends keeps its
-// name and is offered no more. The lists of other tests stay: this one learns codes that
-// no other asks for.
+// TestExtend checks that an added code behaves like a built-in one, and that an expired code
+// keeps its label but is no longer offered. It changes only codes that no other test uses.
 func TestLearn(t *testing.T) {
 	const l = codelist.CaseStep
 	was := codelist.Items(l, population.Date{})

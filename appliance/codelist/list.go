@@ -22,15 +22,15 @@ const (
 	ServicePlace       List = "service_place"       // nơi thực hiện
 	PregnancyEnd       List = "pregnancy_end"       // sảy thai, phá thai …
 	HealthCheck        List = "health_check"        // sàng lọc, khám, tư vấn
-	Disease            List = "disease"             // of screenings; none that only one sex has
-	Verified           List = "verified"            // what a visit of a review found
-	Figure             List = "figure"              // numbers of a period that no slip has
-	Signer             List = "signer"              // who signs a report
-	Document           List = "document"            // papers kept with a report
+	Disease            List = "disease"             // diseases screened for; never one that only one sex can have
+	Verified           List = "verified"            // results of a household visit during a review
+	Figure             List = "figure"              // monthly figures that do not come from slips
+	Signer             List = "signer"              // roles of a report's signers
+	Document           List = "document"            // documents stored with a report
 	Notice             List = "notice"              // thông báo của tỉnh
 	NoticeAnswer       List = "notice_answer"
-	PhoneClosed        List = "phone_closed" // why
-	Case               List = "case"         // registers that the law on personal data asks for
+	PhoneClosed        List = "phone_closed" // reasons for unpairing a phone
+	Case               List = "case"         // types of case that the law on personal data requires to be logged
 	CaseStep           List = "case_step"
 )
 
@@ -46,22 +46,21 @@ func Lists() []List {
 // Item is one code of a list.
 type Item struct {
 	Code        population.Code
-	Vi, En      string   // what to show
-	Aliases     []string // other spellings that stand for the code
+	Vi, En      string   // display labels
+	Aliases     []string // other spellings of the label
 	From, To    population.Date
-	Provisional bool // the official number is not known to us
+	Provisional bool // the official code number is not confirmed
 }
 
-// valid reports whether the item stands on the day (From and To
-// inclusive, a zero date is no limit). A zero day asks for the items that have
-// no end.
+// valid reports whether the item is valid on the day. From and To are inclusive, and a zero
+// bound is no limit. The zero day selects items without an end date.
 func (it Item) valid(on population.Date) bool {
 	return validOn(it.From, it.To, on)
 }
 
-// Items returns the items of the list that are valid on the day, by code. The
-// zero Date asks for those without an end. An unknown list has none. The
-// caller must not change the Aliases.
+// Items returns the items of the list that are valid on the day, sorted by code. The zero Date
+// selects items without an end date. An unknown list has no items. The caller must not modify
+// the Aliases.
 func Items(list List, on population.Date) []Item {
 	var out []Item
 	for _, it := range tables().lists[list] {
@@ -72,8 +71,8 @@ func Items(list List, on population.Date) []Item {
 	return out
 }
 
-// Lookup returns the newest meaning of a code. It is false for 0 and for codes
-// the list never had.
+// Lookup returns the newest item with the code. It returns false for 0 and for codes that the
+// list never had.
 func Lookup(list List, code population.Code) (Item, bool) {
 	for _, it := range tables().lists[list] {
 		if it.Code == code {
@@ -104,12 +103,12 @@ func validOn(from, to, on population.Date) bool {
 	return (from == (population.Date{}) || number(from) <= n) && (to == (population.Date{}) || n <= number(to))
 }
 
-// number orders dates; an unknown month or day stands before the known ones.
+// dateKey returns a sort key for d. An unknown month or day sorts before the known ones.
 func number(d population.Date) int {
 	return int(d.Year)*10000 + int(d.Month)*100 + int(d.Day)
 }
 
-// parseDay reads yyyy-mm-dd, or "" as the zero Date.
+// parseDay parses yyyy-mm-dd. It returns the zero Date for "".
 func parseDay(s string) (population.Date, error) {
 	if s == "" {
 		return population.Date{}, nil

@@ -12,8 +12,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// shared opens a table of public figures that lies beside the repository, or
-// skips the test.
+// shared opens a public data file from outside the repository, or skips the test.
 func shared(t *testing.T, name string) *os.File {
 	t.Helper()
 	f, err := os.Open(testfiles.Shared(t, name))
@@ -56,8 +55,7 @@ func TestEveryListIsWellFormed(t *testing.T) {
 	}
 }
 
-// The codes package population and the rules know by name must mean here what
-// they mean there.
+// The code constants of package population must match the lists.
 func TestCodesKnownByNameMeanTheSame(t *testing.T) {
 	for _, c := range []struct {
 		list codelist.List

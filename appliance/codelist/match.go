@@ -8,17 +8,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// maxText bounds what Match looks at; no spelling is longer.
+// maxText is the length in bytes of the longest text that Match accepts.
 const maxText = 200
 
-// Match returns the items a written text may stand for: by the name as shown,
-// then by another spelling, then by either without tones and diacritics. The
-// first of these that gives anything decides. One item is an answer; several
-// must be asked, never picked. The numbers of a list count as its spellings
-// only when they are official: another program's "3" may mean anything.
+// Match returns the items that text may refer to. It tries the labels, then the aliases, then
+// both without tones and diacritics, and returns the first non-empty result. A label therefore
+// wins over another item's alias (Hoa, Thổ). If several items match, the caller must ask the
+// user to choose.
 //
-// A name as shown stands for its own item, also where others have it as an alias
-// (Hoa, Thổ).
+// A number matches only an official code, because another program's "3" may mean anything.
 func Match(list List, text string) []Item {
 	text = strings.TrimSpace(text)
 	if text == "" || len(text) > maxText {
@@ -57,7 +55,7 @@ func pick(list List, codes []population.Code) []Item {
 	return out
 }
 
-// words are the spellings of a list by key.
+// spellings maps the comparison keys of a list's labels and aliases to codes.
 type words struct {
 	main, alias, loose map[string][]population.Code
 }

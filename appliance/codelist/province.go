@@ -2,23 +2,23 @@ package codelist
 
 import "tramxa/appliance/population"
 
-// Province is one of the 34 of Nghị quyết 202/2025/QH15.
+// Province is one of the 34 provinces established by Nghị quyết 202/2025/QH15.
 type Province struct {
 	Code     string // two digits
 	Name     string // without "tỉnh" and "thành phố"
 	From, To population.Date
 }
 
-// Provinces returns the provinces by code.
+// Provinces returns the provinces, sorted by code.
 func Provinces() []Province { return append([]Province(nil), tables().provinces...) }
 
-// NumberPrefix is the first three digits of a số định danh: the province where
-// the birth was registered, by the names and borders before 1/7/2025. It never
-// changes in a person's life (Thông tư 59/2021/TT-BCA).
+// NumberPrefix describes the first three digits of a personal number (số định danh). They
+// identify the province where the birth was registered, with the names and borders from before
+// 1 July 2025. A person's prefix never changes (Thông tư 59/2021/TT-BCA).
 type NumberPrefix struct {
 	Prefix   string // three digits
 	Name     string // the old province
-	Province string // code of the province that has taken it over
+	Province string // code of the successor province
 }
 
 // NumberPrefixes returns the prefixes of the 63 old provinces in order. Numbers

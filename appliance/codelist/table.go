@@ -18,7 +18,7 @@ import (
 //go:embed data/*.csv
 var files embed.FS
 
-// table is all lists. It is never changed: Learn puts another in its place.
+// table holds all lists. It is immutable: Extend replaces it with a modified copy.
 type table struct {
 	lists     map[List][]Item
 	words     map[List]words
@@ -27,7 +27,7 @@ type table struct {
 }
 
 var learned struct {
-	sync.Mutex // held by who writes
+	sync.Mutex // serializes writers
 	table      atomic.Pointer[table]
 }
 
@@ -38,9 +38,8 @@ func tables() *table {
 	return builtIn()
 }
 
-// Learn adds to the lists. An item takes the place of the one with its code and first
-// day. It holds for the whole program until it ends: what a code means does not depend on
-// who asks.
+// Extend adds items to the lists. An item replaces the existing item with the same code and
+// From date. The change is global and lasts until the process exits.
 func Learn(changes map[List][]Item) {
 	if len(changes) == 0 {
 		return
@@ -102,7 +101,7 @@ func readItems(l List) ([]Item, error) {
 	for _, r := range rows {
 		code, err := strconv.ParseUint(r[0], 10, 8)
 		if err != nil || code == 0 || r[1] == "" || r[2] == "" {
-			return nil, fmt.Errorf("list %s: bad row %q", l, r)
+			return nil, fmt.Errorf("list %s: invalid row %q", l, r)
 		}
 		it := Item{Code: population.Code(code), Vi: r[1], En: r[2], Provisional: r[6] == "yes"}
 		if r[3] != "" {

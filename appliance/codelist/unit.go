@@ -11,19 +11,19 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Unit is a commune-level unit in one stretch of its life. The same code may
-// have several: its kind changes (xã → phường) and its name.
+// Unit describes a commune-level administrative unit during one date range. A code has several
+// Units if its kind (xã → phường) or name has changed.
 type Unit struct {
 	Code         string // five digits, unique in the country
 	Kind         string // "xa", "phuong" or "dac-khu"
-	Name         string // without the word of its kind
+	Name         string // without the prefix Xã, Phường or Đặc khu
 	ProvinceCode string // two digits
 	Province     string
 	From, To     population.Date // inclusive; zero: no limit known
 }
 
-// Units is a list of units as read by ReadUnits. It is not changed after that
-// and may be used by several goroutines.
+// Units is a list of administrative units returned by [ReadUnits]. It is immutable and safe for
+// concurrent use.
 type Units struct {
 	rows   []Unit // by code, then from
 	byName map[string][]int
@@ -36,12 +36,11 @@ func (u *Units) Review() grid.Review { return u.review }
 // Len returns the number of rows.
 func (u *Units) Len() int { return len(u.rows) }
 
-// All returns the rows by code, then by the day they begin. The caller must
-// not change them.
+// All returns the rows, sorted by code and then by start date. The caller must not modify them.
 func (u *Units) All() []Unit { return u.rows }
 
-// ByCode returns the unit with the code on a day; the zero Date asks for the
-// one without an end.
+// ByCode returns the unit that has the code on the given day. The zero Date selects the unit
+// without an end date.
 func (u *Units) ByCode(code string, on population.Date) (Unit, bool) {
 	i, _ := slices.BinarySearchFunc(u.rows, code, func(r Unit, c string) int { return cmp.Compare(r.Code, c) })
 	for ; i < len(u.rows) && u.rows[i].Code == code; i++ {
@@ -52,11 +51,11 @@ func (u *Units) ByCode(code string, on population.Date) (Unit, bool) {
 	return Unit{}, false
 }
 
-// Find returns the units of that name in a province given by its name or code.
-// Either tone style, case and apostrophe will do; only when none is found so,
-// a match without tones is tried. Several rows may be one unit at several
-// times, or several units: the caller asks. An empty province finds nothing:
-// ten communes are called Tân An.
+// Find returns the units with the given name in a province, which is given by name or code. It
+// ignores tone placement, case and apostrophes, and ignores tones too if nothing matches
+// otherwise. Several results may be different units or one unit in different date ranges; the
+// caller asks the user. An empty province matches nothing, because names are not unique: ten
+// communes are called Tân An.
 func (u *Units) Find(name, province string) []Unit {
 	p := provinceKey(province)
 	if p == "" {
@@ -90,8 +89,8 @@ func (u *Units) index() {
 	}
 }
 
-// provinceKey gives the same key for a province's code and for its name with
-// or without the word of its kind, in either tone style.
+// provinceKey returns a comparison key that is the same for a province's code and for its name,
+// with or without a prefix such as "tỉnh".
 func provinceKey(s string) string {
 	s = strings.TrimSpace(s)
 	for _, p := range tables().provinces {
@@ -112,7 +111,7 @@ func provinceKey(s string) string {
 	return key + "/"
 }
 
-// trimKind takes the word of the kind off the front of a unit's name.
+// trimKind removes a prefix such as "xã" from a unit's name.
 func trimKind(s string) string {
 	s = strings.TrimSpace(s)
 	low := strings.ToLower(s)

@@ -93,8 +93,7 @@ func TestWrongUnitLinesAreReported(t *testing.T) {
 	}
 }
 
-// TestUnitsAsSpreadsheetsSaveThem: semicolons, a byte-order mark, codes without
-// their first zeros.
+// Spreadsheets save CSV with semicolons, a byte-order mark and no leading zeros.
 func TestUnitsAsSpreadsheetsSaveThem(t *testing.T) {
 	u := mustUnits(t, "\ufeffprovince_code;province;commune_code;kind;name\r\n1;Hà Nội;4;Phường;Ba Đình\r\n66;Đắk Lắk;24415;Xã;M'Đrắk\r\n")
 	if got, ok := u.ByCode("00004", population.Date{}); !ok || got.ProvinceCode != "01" || u.Len() != 2 {
@@ -102,8 +101,7 @@ func TestUnitsAsSpreadsheetsSaveThem(t *testing.T) {
 	}
 }
 
-// The join of two lists: two public files that spell 640 of 3,321 names
-// differently come together row by row.
+// Find must join every row of two public files that spell 640 of 3,321 names differently.
 func TestUnitsJoinThePopulationFile(t *testing.T) {
 	u, bad, err := codelist.ReadUnits(shared(t, "communes_2025.csv"))
 	if err != nil || len(bad) > 0 || u.Len() != 3321 {
@@ -127,8 +125,7 @@ func TestUnitsJoinThePopulationFile(t *testing.T) {
 	}
 }
 
-// A code has as many stretches as a unit can have had, not as many as a file can
-// hold: each is held against all others.
+// The number of rows per code is limited, because the overlap check is quadratic.
 func TestUnitHasFewStretches(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("province_code,province,commune_code,kind,name,valid_from,valid_to\n")

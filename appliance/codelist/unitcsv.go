@@ -16,17 +16,17 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Limits of a list of units; the country has 3,321 and had 10,035.
+// Limits on a list of units. The country has 3,321 units and once had 10,035.
 const (
 	maxUnitRows  = 50_000
 	maxUnitName  = 100
-	maxStretches = 64 // rows of one code; a commune had four or five
+	maxStretches = 64 // real communes have had up to five
 )
 
-// ErrUnitFile says that a file is no list of units at all.
+// ErrUnitFile indicates that a file is not a list of administrative units.
 var ErrUnitFile = errors.New("not a list of units")
 
-// LineError says why one line of a list of units was not taken.
+// LineError describes why one line of a list of units was rejected.
 type LineError struct {
 	Sheet string // "" if the file has only one
 	Line  int    // from 1
@@ -75,13 +75,13 @@ var unitLayout = grid.Layout{
 	},
 }
 
-// ReadUnits reads a list of units in any format of package table. The list needs
-// columns for the commune's code and name and for the province's code or name,
-// headed as by WriteTo or in Vietnamese. The kind may be a column or the start of
-// the name. Codes may lack their leading zeros.
+// ReadUnits reads a list of units in any format of package tablereader. The list needs columns
+// for the commune's code and name and for the province's code or name, with the headings of
+// [Units.WriteTo] or Vietnamese ones. The kind may be a column or the start of the name. Codes
+// may lack their leading zeros.
 //
-// Invalid lines are left out and returned; Units.Review reports skipped rows and
-// unused columns. The error is for a file that is not such a list at all.
+// Invalid lines are skipped and returned as LineErrors; [Units.Review] reports skipped rows and
+// unused columns. The error is non-nil only if the file is not a list of units at all.
 func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 	t, err := grid.Read(r)
 	if err != nil {
@@ -109,8 +109,8 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 	return u, bad, nil
 }
 
-// withZeros puts back the first zeros of a code: none of full length is shorter
-// without them.
+// padZeros restores the leading zeros of an n-digit code. A code that already starts with 0 has
+// lost none and is returned unchanged.
 func withZeros(code string, n int) string {
 	if code == "" || code[0] == '0' || len(code) >= n || strings.Trim(code, "0123456789") != "" {
 		return code
@@ -145,7 +145,7 @@ func parseUnit(rec grid.Record) (Unit, error) {
 	}
 	u.ProvinceCode, u.Province = tables().provinces[i].Code, tables().provinces[i].Name
 	if key != "" && key != provinceKey(u.Province) {
-		return u, errors.New("province name does not fit its code")
+		return u, errors.New("province name does not match its code")
 	}
 	u.Kind, u.Name = cutKind(get("name"))
 	if word := get("kind"); word != "" || u.Kind == "" {
@@ -184,8 +184,8 @@ func parseUnitDay(s string) (population.Date, error) {
 	return parseDay(s)
 }
 
-// add takes a row unless the code already stands in a part of the same time. Each
-// row is held against all of its code, so these are few.
+// add adds row unless its dates overlap those of another row with the same code. The check is
+// quadratic, so the number of rows per code is limited.
 func (u *Units) add(row Unit, seen map[string][]int) error {
 	if len(seen[row.Code]) >= maxStretches {
 		return errors.New("too many rows with this unit code")
@@ -209,8 +209,8 @@ func digits(s string, n int) bool {
 	return strings.Trim(s, "0123456789") == ""
 }
 
-// WriteTo writes the canonical form: the columns of ReadUnits with both dates,
-// by code and day. Equal lists give equal bytes.
+// WriteTo writes the list as canonical CSV: all columns, sorted by code and start date. Equal
+// lists produce equal bytes.
 func (u *Units) WriteTo(w io.Writer) (int64, error) {
 	cw := &counter{w: w}
 	c := csv.NewWriter(cw)

@@ -8,23 +8,22 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// active is the segment being written, in the hands of the writer.
+// active is the segment being written. Only the writer uses it.
 type active struct {
 	header    header
 	sealer    *sealer
 	file      vfs.File
-	end       int64 // after the last frame
+	end       int64 // offset after the last frame
 	allocated int64 // size of the file
 }
 
-// Append writes drafts as one group, in order, and returns the sequence of the
-// first. When it returns nil all are durable; otherwise none counts.
+// Append writes drafts as one group, in order, and returns the sequence of the first. If it
+// returns nil, all are durable; otherwise none is committed.
 //
-// ErrTooLarge: a body over MaxBody, over MaxGroup drafts or over MaxFrame bytes
-// together; split it. ErrNoSpace: the disk is full; nothing was written and a
-// later Append may succeed. ErrStopped: the disk failed while bytes were on
-// their way; the same group may or may not be there after the next start, and
-// nothing is written until then.
+// It returns ErrTooLarge if a body exceeds MaxBody, or the group exceeds MaxGroup drafts or
+// MaxFrame bytes. It returns ErrNoSpace if the disk is full; nothing was written and a later
+// Append may succeed. It returns ErrStopped if a write or fsync failed; the group may or may
+// not be present after a restart, and all appends fail until then.
 func (j *Journal) Append(drafts []Draft) (first Seq, err error) {
 	heads := make([]byte, 0, len(drafts)*MaxHead)
 	recs := make([]Record, len(drafts))
@@ -36,9 +35,8 @@ func (j *Journal) Append(drafts []Draft) (first Seq, err error) {
 	return j.append(recs)
 }
 
-// AppendRecords writes records that exist already, byte for byte, as one group: to
-// build a damaged journal anew. They must follow the head; otherwise ErrFormat. In
-// everything else it is Append.
+// AppendRecords is like Append but copies existing records byte for byte, to rebuild a damaged
+// journal. It returns ErrFormat unless their sequences directly follow the head.
 func (j *Journal) AppendRecords(recs []Record) error {
 	head, _ := j.Head()
 	for i, r := range recs {
@@ -82,7 +80,7 @@ func (j *Journal) append(recs []Record) (first Seq, err error) {
 // encode writes records to j.plain and returns the chain after them.
 func (j *Journal) encode(recs []Record) (Chain, error) {
 	if len(recs) == 0 || len(recs) > MaxGroup {
-		return Chain{}, fmt.Errorf("%w: a group of %d records, allowed are 1 to %d", ErrTooLarge, len(recs), MaxGroup)
+		return Chain{}, fmt.Errorf("%w: group of %d records, want 1 to %d", ErrTooLarge, len(recs), MaxGroup)
 	}
 	j.mu.RLock()
 	chain := j.chain
@@ -90,13 +88,13 @@ func (j *Journal) encode(recs []Record) (Chain, error) {
 	j.plain = j.plain[:0]
 	for _, r := range recs {
 		if len(r.Body) > MaxBody {
-			return Chain{}, fmt.Errorf("%w: a body of %d bytes, allowed are %d", ErrTooLarge, len(r.Body), MaxBody)
+			return Chain{}, fmt.Errorf("%w: body of %d bytes, limit is %d", ErrTooLarge, len(r.Body), MaxBody)
 		}
 		j.plain = AppendRecord(j.plain, r)
 		chain.Add(r.Head, r.Body)
 	}
 	if len(j.plain) > MaxFrame {
-		return Chain{}, fmt.Errorf("%w: a group of %d bytes, allowed are %d", ErrTooLarge, len(j.plain), MaxFrame)
+		return Chain{}, fmt.Errorf("%w: group of %d bytes, limit is %d", ErrTooLarge, len(j.plain), MaxFrame)
 	}
 	return chain, nil
 }
@@ -113,8 +111,8 @@ func (j *Journal) publish(chain Chain, end int64) {
 	j.moved = make(chan struct{})
 }
 
-// room makes sure that size bytes and a seal fit into the active segment, on
-// really allocated space; it begins a new segment where needed.
+// reserve ensures that the active segment has allocated disk space for size bytes and a seal.
+// It starts a new segment if necessary.
 func (j *Journal) room(size int64) error {
 	a := j.active
 	if a == nil || (a.end > headerLen && a.end+size+trailerLen > j.o.SegmentSize) {
@@ -124,7 +122,8 @@ func (j *Journal) room(size int64) error {
 	return j.refused(err)
 }
 
-// refused sorts the error of a step before any record was written.
+// prewriteError classifies an error that occurred before any record was written: a full disk is
+// ErrNoSpace, and any other error stops the journal.
 func (j *Journal) refused(err error) error {
 	if err == nil || errors.Is(err, ErrStopped) {
 		return err
@@ -135,8 +134,8 @@ func (j *Journal) refused(err error) error {
 	return j.stop(err)
 }
 
-// allocate reserves size bytes and a seal behind a.end, in steps, never beyond
-// the segment's size unless a single group is larger.
+// allocate preallocates size bytes and a seal after a.end, in steps of AllocStep. It exceeds
+// the segment size only if a single group does.
 func (j *Journal) allocate(a *active, size int64) error {
 	need := a.end + size + trailerLen
 	if need <= a.allocated {
@@ -151,8 +150,8 @@ func (j *Journal) allocate(a *active, size int64) error {
 	return nil
 }
 
-// begin creates the next segment, durable with header and name and with room for
-// size bytes, then seals the one before. In this order a full disk changes nothing.
+// startSegment durably creates the next segment, with its header and space for size bytes, and
+// then seals the previous one. In this order, a full disk changes nothing.
 func (j *Journal) begin(size int64) error {
 	seq, hash := j.Head()
 	h, err := j.o.newHeader(j.genesis, j.number+1, seq+1, hash)
@@ -180,8 +179,7 @@ func (j *Journal) begin(size int64) error {
 	return nil
 }
 
-// create writes the file of a new segment. When the disk is full it takes the
-// file away again.
+// create writes the file of a new segment. If the disk is full, it removes the file.
 func (j *Journal) create(a *active, size int64) error {
 	name := j.o.path(segmentName(a.header.number))
 	f, err := j.o.FS.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, filePerm)
@@ -204,9 +202,9 @@ func (j *Journal) create(a *active, size int64) error {
 	return nil
 }
 
-// seal ends a segment with its trailer and frees what was allocated beyond. A cut
-// may leave any part of that: the records are durable already, and a segment
-// without a seal is closed by the header of the next.
+// seal writes a segment's trailer and frees the preallocated space after it. A power cut may
+// interrupt any step: the records are already durable, and the next segment's header marks the
+// end of an unsealed segment.
 func (j *Journal) seal(a *active) error {
 	seq, hash := j.Head()
 	t := trailer{last: seq, count: uint64(seq - a.header.first + 1), post: hash}
@@ -234,7 +232,7 @@ func (j *Journal) seal(a *active) error {
 	return nil
 }
 
-// discard takes away a segment that never got a record.
+// discard removes a segment that holds no records.
 func (j *Journal) discard(a *active) error {
 	j.mu.Lock()
 	j.segments = j.segments[:len(j.segments)-1]

@@ -11,10 +11,9 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// BenchmarkAppend is a group of 1 and of 8 records on the real disk;
-// BenchmarkBareAppendSync, in the same run, a plain write and sync of as many
-// bytes to a preallocated file. Their difference is what a record costs beside
-// the disk.
+// BenchmarkAppend appends groups of 1 and 8 records on the real disk. BenchmarkBareAppendSync
+// writes and syncs as many bytes to a preallocated file; the difference is the journal's
+// overhead.
 func BenchmarkAppend(b *testing.B) {
 	for _, n := range []int{1, 8} {
 		b.Run(fmt.Sprintf("group=%d", n), func(b *testing.B) {
@@ -74,14 +73,14 @@ func BenchmarkBareAppendSync(b *testing.B) {
 	}
 }
 
-// benchDraft is of the size of an ordinary change.
+// benchDraft returns a draft of typical size.
 func benchDraft() journal.Draft {
 	d := draft(1)
 	d.Body = make([]byte, 60)
 	return d
 }
 
-// frameSize is what Append writes for a group.
+// frameSize returns the number of bytes that Append writes for a group.
 func frameSize(group []journal.Draft) int {
 	n := 22 + 16 + 4
 	for _, d := range group {
@@ -90,8 +89,7 @@ func frameSize(group []journal.Draft) int {
 	return n
 }
 
-// BenchmarkRead, BenchmarkOpen and BenchmarkVerify work on 500,000 records in
-// groups of 8 without a disk's delay in between.
+// BenchmarkRead measures reading, opening and verifying 500,000 records in groups of 8.
 func BenchmarkRead(b *testing.B) {
 	o, j := half(b)
 	b.Run("read", func(b *testing.B) {
@@ -125,7 +123,7 @@ func BenchmarkRead(b *testing.B) {
 	})
 }
 
-// unsynced is the real file system without waiting for the disk.
+// unsynced is the real file system without fsync.
 type unsynced struct{ vfs.FS }
 
 type unsyncedFile struct{ vfs.File }

@@ -6,17 +6,16 @@ import (
 	"encoding/binary"
 )
 
-// The functions of this file are pure and are what a hub verifies with. Their
-// bytes are frozen: numbers are big-endian, lengths in front of a head are
-// unsigned LEB128.
+// The functions in this file are pure; the hub uses them to verify records. Their encodings are
+// frozen: numbers are big-endian, and the length before a head is unsigned LEB128.
 const (
 	saltDomain = "tramxa salt v1"
 	baseDomain = "tramxa chain base v1"
 )
 
-// Salt returns the salt of the body at (lane, seq): the first 16 bytes of
-// HMAC-SHA256(secret, "tramxa salt v1" ‖ lane ‖ be64 seq). It keeps a short body
-// from being guessed by its hash once the body is withheld.
+// Salt returns the salt of the body at (lane, seq): the first 16 bytes of HMAC-SHA256(secret,
+// "tramxa salt v1" ‖ lane ‖ be64 seq). The salt prevents guessing a short, withheld body from
+// its hash.
 func Salt(secret Secret, lane Lane, seq Seq) [16]byte {
 	m := make([]byte, 0, len(saltDomain)+9)
 	m = append(m, saltDomain...)
@@ -29,7 +28,7 @@ func Salt(secret Secret, lane Lane, seq Seq) [16]byte {
 	return [16]byte(sum[:16])
 }
 
-// BodyHash is SHA-256(salt ‖ body): what stands in the chain for a body.
+// BodyHash returns SHA-256(salt ‖ body), which represents a record's body in the hash chain.
 func BodyHash(salt [16]byte, body []byte) Hash {
 	h := sha256.New()
 	h.Write(salt[:])
@@ -39,8 +38,8 @@ func BodyHash(salt [16]byte, body []byte) Hash {
 	return sum
 }
 
-// Next is SHA-256(prev ‖ be64 seq ‖ uvarint len(head) ‖ head ‖ body): the chain
-// after the record seq, whose body has the given BodyHash.
+// Next returns the chain hash after record seq, whose body has the given BodyHash: SHA-256(prev
+// ‖ be64 seq ‖ uvarint len(head) ‖ head ‖ body).
 func Next(prev Hash, seq Seq, head []byte, body Hash) Hash {
 	m := make([]byte, 0, 32+8+2+MaxHead+32)
 	m = append(m, prev[:]...)
@@ -51,8 +50,8 @@ func Next(prev Hash, seq Seq, head []byte, body Hash) Hash {
 	return sha256.Sum256(m)
 }
 
-// Base is h(0) of a lane: SHA-256("tramxa chain base v1" ‖ be32 station ‖ be32
-// epoch ‖ lane ‖ SHA-256(the marshalled, signed genesis)).
+// Base returns the chain hash of a lane before its first record: SHA-256("tramxa chain base v1"
+// ‖ be32 station ‖ be32 epoch ‖ lane ‖ SHA-256(the encoded, signed genesis)).
 func Base(g Genesis, lane Lane) Hash {
 	sum := sha256.Sum256(g.Marshal())
 	m := make([]byte, 0, len(baseDomain)+9+32)
@@ -64,8 +63,8 @@ func Base(g Genesis, lane Lane) Hash {
 	return sha256.Sum256(m)
 }
 
-// Chain follows the chain of one lane. Seq and Hash are the last record added,
-// or 0 and Base at the start.
+// A Chain computes the hash chain of one lane. Seq and Hash describe the last record added;
+// initially they are 0 and Base.
 type Chain struct {
 	Secret Secret
 	Lane   Lane
@@ -73,12 +72,12 @@ type Chain struct {
 	Hash   Hash
 }
 
-// Add takes the next record in and returns the new hash.
+// Add adds the next record to the chain and returns the new hash.
 func (c *Chain) Add(head, body []byte) Hash {
 	return c.AddHashed(head, BodyHash(Salt(c.Secret, c.Lane, c.Seq+1), body))
 }
 
-// AddHashed takes the next record in when only the hash of its body is known.
+// AddHashed is like Add for a record of which only the head and the BodyHash are known.
 func (c *Chain) AddHashed(head []byte, body Hash) Hash {
 	c.Seq++
 	c.Hash = Next(c.Hash, c.Seq, head, body)

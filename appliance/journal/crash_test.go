@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
-// life is a station's journal over many power cuts, kills and failing disks.
+// crashRun tracks a journal across many power cuts, kills and disk failures.
 type life struct {
 	rng      *rand.Rand
 	disk     *crashfs.FS
@@ -23,8 +23,8 @@ type life struct {
 	cuts     int
 }
 
-// TestPowerCutKeepsEveryAnsweredGroup cuts the power, kills the process or fails
-// a call at a random place, again and again on the same disk, starts included.
+// TestPowerCutKeepsAcknowledgedGroups repeatedly cuts the power, kills the process or fails a
+// call at a random point, including during Open, on the same disk.
 func TestPowerCutKeepsEveryAnsweredGroup(t *testing.T) {
 	want := 400
 	if long() {
@@ -51,7 +51,7 @@ func TestPowerCutKeepsEveryAnsweredGroup(t *testing.T) {
 	t.Logf("%d cuts, %d records answered", cuts, records)
 }
 
-// live opens, appends until something ends it, and decides how it ends.
+// live opens the journal, appends until a fault occurs, and chooses how the process ends.
 func (l *life) live() error {
 	switch l.rng.IntN(8) {
 	case 0: // ends by itself
@@ -104,7 +104,7 @@ func (l *life) run() error {
 	return nil
 }
 
-// faulty lets pass what the test itself caused.
+// ignoreInjected returns nil for errors that the test injected.
 func faulty(err error) error {
 	if errors.Is(err, crashfs.ErrPower) || errors.Is(err, syscall.EIO) {
 		return nil
@@ -145,8 +145,8 @@ func TestSyncErrorStopsForGood(t *testing.T) {
 	}
 }
 
-// After a failed sync the kernel shows pages that the disk never got, and the
-// next sync says all is well. What Open counts as there must be made durable anew.
+// After a failed fsync, the page cache holds data that never reached the disk, and the next
+// fsync succeeds. Open must make such records durable.
 func TestGroupSeenAfterAFailedSyncIsMadeDurable(t *testing.T) {
 	for seed := range uint64(60) {
 		disk := crashfs.New(crashfs.Options{Seed: seed})
@@ -241,7 +241,7 @@ func TestStartFreesWhatWasPreallocated(t *testing.T) {
 	}
 }
 
-// Some file systems find out that they are full only while writing.
+// Some file systems report a full disk only at write time.
 func TestFullDiskMetInTheWrite(t *testing.T) {
 	went, ended := 0, 0
 	for seed := range uint64(200) {
@@ -304,7 +304,7 @@ func TestTornTailIsKeptAsideAndAFullDiskDoesNotPreventAStart(t *testing.T) {
 	}
 }
 
-// tearTail writes the beginning of a frame behind the last one.
+// tearTail writes a partial frame after the last one.
 func tearTail(t testing.TB, disk *crashfs.FS, name string) {
 	t.Helper()
 	seg, err := vfs.ReadFile(disk, name, 1<<23)

@@ -2,21 +2,20 @@ package journal
 
 import "fmt"
 
-// Damage is a place in the journal where bytes do not verify although a power
-// cut does not explain it. Nothing is cut off there and the file stays as it is:
-// the range can be fetched from the hub or a backup. It is an error, and
-// errors.Is(err, ErrDamaged).
+// Damage is an error that describes journal bytes that fail verification in a way that a power
+// cut cannot explain. The file is left unchanged, and the lost records can be restored from the
+// hub or a backup. It matches ErrDamaged.
 type Damage struct {
-	Segment string // file name in the journal's directory; of a missing segment, the file after the hole
+	Segment string // file name in the journal's directory; for a missing segment, the file after the gap
 	From    Seq    // first sequence lost; 0 when no record is lost
 	To      Seq    // last sequence lost, as far as is known; never below From
-	Open    bool   // at the journal's end: records after To may be lost with it
+	Open    bool   // the damage reaches the journal's end, so records after To may be lost too
 	Offset  int64  // of the first byte that does not verify
-	Length  int64  // bytes until the next that do, or the end of the file; 0 for a missing segment
-	Cause   string // what does not verify, in a few words
+	Length  int64  // bytes up to the next valid frame or the end of the file; 0 for a missing segment
+	Cause   string // short description of the failed check
 }
 
-// Error names the place, never a content.
+// Error describes the location of the damage. It never includes record contents.
 func (d *Damage) Error() string {
 	if d.From == 0 {
 		return fmt.Sprintf("%v: %s at byte %d of %s; no record is lost", ErrDamaged, d.Cause, d.Offset, d.Segment)

@@ -19,7 +19,7 @@ import (
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
-// place says what a byte of a segment file belongs to.
+// place describes what a byte of a segment file belongs to.
 type place struct {
 	name     string
 	from, to journal.Seq // records that depend on it
@@ -72,9 +72,9 @@ func places(t *testing.T, disk *crashfs.FS) map[string][]place {
 	return all
 }
 
-// TestEveryFlippedBitIsFoundAndNamed flips bits one at a time, in closed segments
-// and in one that was never closed, and wants the very records named. A flip that
-// makes what a power cut leaves is the exception: see leavesACut.
+// TestEveryFlippedBitIsLocated flips bits one at a time, in sealed and unsealed segments, and
+// expects the exact damaged records to be reported. The exception is a flip that looks like a
+// torn write; see looksTorn.
 func TestEveryFlippedBitIsFoundAndNamed(t *testing.T) {
 	step := 29
 	if long() {
@@ -109,10 +109,9 @@ func TestEveryFlippedBitIsFoundAndNamed(t *testing.T) {
 	}
 }
 
-// leavesACut says whether a flip at off has left nothing but zeros from there to the
-// end of the file. What stands last, a group or a seal, then only misses its last
-// bytes, and nobody can tell that from a power cut. One salt in 256 makes the last
-// byte one that a given flip takes to zero.
+// looksTorn reports whether a flip at off left only zeros from there to the end of the file.
+// The last group or seal is then indistinguishable from a torn write. For a given flip of the
+// last byte, this happens with one salt in 256.
 func leavesACut(t testing.TB, disk *crashfs.FS, file string, off int) bool {
 	t.Helper()
 	seg, err := vfs.ReadFile(disk, file, 1<<23)
@@ -120,8 +119,8 @@ func leavesACut(t testing.TB, disk *crashfs.FS, file string, off int) bool {
 	return len(bytes.Trim(seg[off:], "\x00")) == 0
 }
 
-// cutShort wants the journal taken as after a power cut: no word of damage, all
-// records but those of the group that lost its end, which whole has yet.
+// cutShort checks that the journal opens as after a power cut: no damage is reported, and only
+// the torn group, which the disk whole still has, is lost.
 func cutShort(t *testing.T, o journal.Options, whole *crashfs.FS, file string, at place) {
 	t.Helper()
 	files := segments(whole)
@@ -144,8 +143,8 @@ func cutShort(t *testing.T, o journal.Options, whole *crashfs.FS, file string, a
 	closeJournal(t, j)
 }
 
-// TestAFlipThatLeavesACutIsTakenAsOne looks for salts that make the last byte of a
-// group or a seal one that a single flip takes to zero.
+// TestFlipResemblingTornWriteIsTreatedAsOne searches for salts with which one flip zeroes the
+// last byte of a group or seal.
 func TestAFlipThatLeavesACutIsTakenAsOne(t *testing.T) {
 	met := map[string]bool{}
 	const kinds = 3 // the group at the end, the seal at the end, a seal before
@@ -200,8 +199,8 @@ func flipped(t *testing.T, o journal.Options, file string, off int, at place) {
 	noWrongRecord(t, o, at)
 }
 
-// noWrongRecord opens the damaged journal as a station would: it refuses, or
-// serves exactly the good records and names the others.
+// noWrongRecord checks that the damaged journal either fails to open, or returns exactly the
+// intact records and reports the others.
 func noWrongRecord(t *testing.T, o journal.Options, at place) {
 	t.Helper()
 	j, _, err := journal.Open(context.Background(), o)
@@ -280,7 +279,7 @@ func TestMissingSegmentIsDamage(t *testing.T) {
 	}
 }
 
-// overwrite puts data in place of a file, durably.
+// overwrite durably replaces a file's contents.
 func overwrite(t testing.TB, disk *crashfs.FS, name string, data []byte) {
 	t.Helper()
 	if err := vfs.WriteFileAtomic(disk, name, data, 0o600); err != nil {
@@ -288,7 +287,7 @@ func overwrite(t testing.TB, disk *crashfs.FS, name string, data []byte) {
 	}
 }
 
-// blind is a disk that does not give one file's content back.
+// unreadableFS fails reads of one file.
 type blind struct {
 	*crashfs.FS
 	name string
@@ -316,7 +315,7 @@ func TestUnreadableSegmentIsNamedAndTheRestIsVerified(t *testing.T) {
 		r, err := journal.Verify(context.Background(), o, nil)
 		d := damageIn(t, err)
 		if i == len(segments(disk))-1 {
-			at.to = at.from // nothing after it says how many it held
+			at.to = at.from // no later segment gives its record count
 		}
 		if d.Segment != path.Base(name) || d.From != at.from || d.To != at.to || len(r.Damage) != 1 {
 			t.Fatalf("%s: %v", name, r.Damage)
@@ -382,8 +381,7 @@ func TestSegmentOfAnotherHistoryIsDamage(t *testing.T) {
 	}
 }
 
-// TestFlipsAndCutsTogether: after a power cut of a journal with one flipped bit,
-// nothing wrong is ever served.
+// TestFlipsAndCutsTogether checks that no wrong record is returned after a power cut and a flipped bit.
 func TestFlipsAndCutsTogether(t *testing.T) {
 	for seed := range uint64(150) {
 		rng := rand.New(rand.NewPCG(seed, 9))

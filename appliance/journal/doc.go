@@ -1,15 +1,15 @@
-// Package journal is the source of truth of a station: what is in it was
-// answered "saved", what is not in it never happened.
+// Package journal implements a station's append-only, encrypted, hash-chained log of records.
+// The journal is the source of truth: a change is reported as saved only after it is durable
+// here.
 //
-// It owns the record envelope, the hash chain, the genesis of an epoch and the
-// segment files with their encryption and seals. DESIGN.md beside this file has the formats
-// byte by byte.
+// The package defines the record envelope, the hash chain, the genesis of an epoch, and the
+// segment files with their encryption and seals (signed trailers). DESIGN.md specifies the
+// formats.
 //
-// One goroutine appends; any number read. A group of records is one frame, one
-// write and one sync; after the sync it is durable, and only then visible.
+// One goroutine appends; any number may read. A group of records is written as one frame, with
+// one write and one fsync, and becomes visible only after the fsync.
 //
-// What it refuses: to look into a body, to order anything by a clock, to append
-// to a file of an earlier start, to sync again after a sync has failed, and to
-// cut anything off that a power cut does not explain. It keeps no lock on its
-// directory; who opens it (package store) makes sure to be alone.
+// The journal never interprets a body, orders records by time, appends to a segment of an
+// earlier run, retries a failed fsync, or truncates bytes that a power cut cannot explain. It
+// does not lock its directory; the caller (package store) ensures exclusive access.
 package journal

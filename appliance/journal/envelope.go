@@ -11,9 +11,9 @@ import (
 //	byte 0   bits 0-1 data class · bit 2 clock trusted · bit 3 zero · bits 4-7 version (1)
 //	then     At zigzag · Kind · Version · Actor · Device · DeviceSeq · Op · Base · Offset zigzag
 //
-// all as unsigned LEB128 in shortest form. Zero fields at the end are left out,
-// so an ordinary head has 11 to 14 bytes. Bits 0-1 and 4-7 of byte 0 keep their
-// place in every version: a carrier can always read class and version.
+// Each field is unsigned LEB128 in shortest form. Trailing zero fields are omitted, so a
+// typical head has 11 to 14 bytes. Bits 0-1 and 4-7 of byte 0 are the same in every version, so
+// code that only relays records can always read the class and version.
 const (
 	envelopeVersion = 1
 	trustedBit      = 1 << 2
@@ -29,8 +29,8 @@ func (e Envelope) fields() [envelopeFields]uint64 {
 	}
 }
 
-// Append appends the encoding of e, at most MaxHead bytes. Of Class only the two
-// low bits are written.
+// Append appends the encoding of e, at most MaxHead bytes, to b. Only the two low bits of Class
+// are written.
 func (e Envelope) Append(b []byte) []byte {
 	first := byte(e.Class)&3 | envelopeVersion<<4
 	if e.Trusted {
@@ -48,8 +48,8 @@ func (e Envelope) Append(b []byte) []byte {
 	return b
 }
 
-// ClassOf reads the data class of an encoded envelope of any version. Whoever
-// does not know a class treats it as sensitive. An empty head is sensitive.
+// ClassOf returns the data class of an encoded envelope of any version. An empty head is
+// sensitive, and callers must treat an unknown class as sensitive.
 func ClassOf(head []byte) Class {
 	if len(head) == 0 {
 		return ClassSensitive
@@ -57,15 +57,15 @@ func ClassOf(head []byte) Class {
 	return Class(head[0] & 3)
 }
 
-// ParseEnvelope decodes exactly what Append produces and refuses everything else
-// with ErrFormat, a newer version too. A record with such a head is still
-// carried, stored and chained: nobody re-encodes a head.
+// ParseEnvelope decodes the output of Envelope.Append and returns ErrFormat for any other
+// input, including a newer version. Records with such heads can still be relayed, stored and
+// chained, because heads are never re-encoded.
 func ParseEnvelope(head []byte) (Envelope, error) {
 	if len(head) == 0 || len(head) > MaxHead {
 		return Envelope{}, fmt.Errorf("%w: envelope of %d bytes", ErrFormat, len(head))
 	}
 	if v := head[0] >> 4; v != envelopeVersion {
-		return Envelope{}, fmt.Errorf("%w: envelope version %d, this program knows %d", ErrFormat, v, envelopeVersion)
+		return Envelope{}, fmt.Errorf("%w: envelope version %d, this program supports %d", ErrFormat, v, envelopeVersion)
 	}
 	if head[0]&reservedBit != 0 {
 		return Envelope{}, fmt.Errorf("%w: reserved bit in envelope", ErrFormat)

@@ -5,13 +5,13 @@ import (
 	"io"
 )
 
-// WithSalts makes the salts of new segments come from r, so that files repeat.
+// WithSalts reads the salts of new segments from r, for reproducible files.
 func WithSalts(o Options, r io.Reader) Options {
 	o.salts = r
 	return o
 }
 
-// SegmentHeader is what tests look at in a segment's first bytes.
+// SegmentHeader exposes a segment's header to tests.
 type SegmentHeader struct {
 	Salt  [32]byte
 	First Seq
@@ -59,7 +59,7 @@ const (
 
 var SegmentName = segmentName
 
-// ForgeSeal signs the seal at the end of seg anew, with another key.
+// ForgeSeal re-signs the seal at the end of seg with another key.
 func ForgeSeal(seg []byte, key ed25519.PrivateKey) error {
 	h, err := parseHeader(seg)
 	if err != nil {

@@ -76,7 +76,7 @@ func TestRecordWithANewerEnvelopeIsCarried(t *testing.T) {
 	}
 }
 
-// TestChainIsWhatTheDesignSays computes the chain a second time, by hand.
+// TestChainMatchesSpecification computes the chain independently, as DESIGN.md specifies it.
 func TestChainIsWhatTheDesignSays(t *testing.T) {
 	g, secret := genesis(), journal.Secret{1, 1, 2, 3, 5}
 	sum := sha256.Sum256(g.Marshal())

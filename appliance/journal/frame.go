@@ -6,16 +6,16 @@ import (
 	"hash/crc32"
 )
 
-// Frame, version 1, frozen, numbers big-endian. One frame is one group:
+// Frame, version 1, frozen, numbers big-endian. One frame holds one group:
 //
 //	0 marker "TXF1" · 4 first seq u64 · 12 count u16 (1..MaxGroup) · 14 length u32 of the ciphertext
 //	18 CRC32C over bytes 0..17 · 22 ciphertext (AES-256-GCM of the group's records, 16 bytes of tag)
 //	then CRC32C over the ciphertext
 //
-// Nonce: 4 zero bytes and the first sequence. It never repeats under a key,
-// because a key serves one segment, a segment one start, and within a start no
-// sequence is written twice: a failed write stops the journal. Authenticated
-// data: SHA-256 of the segment header ‖ bytes 0..21.
+// The nonce is 4 zero bytes and the first sequence. It never repeats under a key: each segment
+// has its own key, only one run of the process writes a segment, and no run writes a sequence
+// twice, because a failed write stops the journal. The authenticated data is SHA-256 of the
+// segment header ‖ bytes 0..21.
 const (
 	frameMarker    = "TXF1"
 	frameHeaderLen = 22
@@ -24,11 +24,11 @@ const (
 	maxFrameLen    = frameHeaderLen + maxCipher + crcLen
 )
 
-// errBytes marks bytes that are not what they should be. It stays inside the
-// package: scan.go decides whether they are a torn tail or damage.
+// errInvalid reports bytes that fail a check. It never leaves the package: scan.go classifies
+// the bytes as a torn write or as damage.
 var errBytes = errors.New("bytes do not verify")
 
-// frame is where one group lies in its segment.
+// frame is the position of one group in its segment.
 type frame struct {
 	first  Seq
 	count  int
@@ -54,8 +54,8 @@ func appendFrameHeader(b []byte, first Seq, count, length int) []byte {
 	return appendCRC(b, from)
 }
 
-// parseFrameHeader reads the frame header at off. It does not say that the rest
-// of the frame is there.
+// parseFrameHeader decodes the frame header at off. It does not check that the rest of the
+// frame is present.
 func parseFrameHeader(seg []byte, off int) (frame, error) {
 	if off < 0 || len(seg)-off < frameHeaderLen {
 		return frame{}, errBytes
@@ -78,7 +78,7 @@ func parseFrameHeader(seg []byte, off int) (frame, error) {
 	return f, nil
 }
 
-// parseFrame reads a whole frame at off and checks both checksums; no key needed.
+// parseFrame decodes the frame at off and verifies both checksums. It needs no key.
 func parseFrame(seg []byte, off int) (frame, error) {
 	f, err := parseFrameHeader(seg, off)
 	if err != nil {
@@ -103,7 +103,7 @@ func (s *sealer) additional(frameHeader []byte) []byte {
 	return append(ad, frameHeader...)
 }
 
-// seal appends the frame of a group whose encoded records are plain.
+// seal appends to b the encrypted frame for the encoded records in plain.
 func (s *sealer) seal(b []byte, first Seq, count int, plain []byte) []byte {
 	from := len(b)
 	b = appendFrameHeader(b, first, count, len(plain)+tagLen)
@@ -112,8 +112,8 @@ func (s *sealer) seal(b []byte, first Seq, count int, plain []byte) []byte {
 	return appendCRC(b, text)
 }
 
-// open decrypts f in place and returns its records' encoding, which aliases seg.
-// errBytes when the ciphertext was altered.
+// open decrypts f in place and returns the encoded records, which alias seg. It returns
+// errInvalid if the ciphertext was altered.
 func (s *sealer) open(seg []byte, f frame) ([]byte, error) {
 	text := f.cipherText(seg)
 	plain, err := s.aead.Open(text[:0], nonce(f.first), text, s.additional(seg[f.off:f.off+frameHeaderLen]))
@@ -123,8 +123,8 @@ func (s *sealer) open(seg []byte, f frame) ([]byte, error) {
 	return plain, nil
 }
 
-// eachRecord calls fn for every record of a decrypted frame. Bytes that do not
-// parse, or are left over, are errBytes.
+// eachRecord calls fn for each record of a decrypted frame. It returns errInvalid for malformed
+// or trailing bytes.
 func eachRecord(f frame, plain []byte, fn func(Record) error) error {
 	for seq := f.first; seq <= f.last(); seq++ {
 		rec, rest, err := ParseRecord(plain, seq)

@@ -17,7 +17,7 @@ func seedFile(f *testing.F, name string) []byte {
 	return b
 }
 
-// FuzzEnvelope: what parses is exactly what Append writes.
+// FuzzEnvelope checks that any input that parses re-encodes to the same bytes.
 func FuzzEnvelope(f *testing.F) {
 	for line := range bytes.Lines(seedFile(f, "envelopes-v1.txt")) {
 		f.Add(bytes.TrimSpace(line))
@@ -34,7 +34,7 @@ func FuzzEnvelope(f *testing.F) {
 	})
 }
 
-// FuzzRecord: what parses is exactly what AppendRecord writes.
+// FuzzRecord checks that any input that parses re-encodes to the same bytes.
 func FuzzRecord(f *testing.F) {
 	f.Add(seedFile(f, "records-v1.bin"))
 	f.Add([]byte{1, 0, 0x10})
@@ -54,7 +54,7 @@ func FuzzRecord(f *testing.F) {
 	})
 }
 
-// FuzzGenesis: what parses is exactly what Marshal writes, and is signed.
+// FuzzGenesis checks that any input that parses is signed and re-encodes to the same bytes.
 func FuzzGenesis(f *testing.F) {
 	f.Add(seedFile(f, "genesis-v1.txg"))
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -68,8 +68,8 @@ func FuzzGenesis(f *testing.F) {
 	})
 }
 
-// FuzzSegment puts any bytes behind a good header, and any plain bytes into a
-// sound frame, and wants an end, without a panic, and ranges that make sense.
+// FuzzSegment puts arbitrary bytes after a valid header and inside a valid frame, and checks
+// that the scan terminates without a panic and reports consistent ranges.
 func FuzzSegment(f *testing.F) {
 	seg := seedFile(f, "journal-v1/00000001.txj")
 	f.Add(seg[headerLen:], []byte{}, uint16(1))

@@ -23,18 +23,17 @@ const (
 	MaxGenesis = 4 + 1 + 12 + 1 + maxUnit + 8 + 32 + 1 + maxParents*parentLen + ed25519.PublicKeySize + ed25519.SignatureSize
 )
 
-// ErrSignature means that a signature does not fit what it signs.
+// ErrSignature is returned for an invalid signature.
 var ErrSignature = errors.New("signature does not verify")
 
-// Sign sets Key and Signature.
+// Sign signs the genesis with priv, setting Key and Signature.
 func (g *Genesis) Sign(priv ed25519.PrivateKey) {
 	g.Key = priv.Public().(ed25519.PublicKey)
 	g.Signature = ed25519.Sign(priv, g.unsigned())
 }
 
-// Verify checks the bounds of the fields (ErrFormat) and the signature by the
-// genesis' own key (ErrSignature). Whether that key may speak for the station is
-// for the caller to know.
+// Verify returns ErrFormat if a field is out of range, or ErrSignature if the signature does
+// not match g.Key. The caller must check that g.Key belongs to the station.
 func (g Genesis) Verify() error {
 	if err := g.check(); err != nil {
 		return err
@@ -70,8 +69,8 @@ func digits(s string) bool {
 	return true
 }
 
-// Marshal returns the encoding of g, signature included. What does not pass
-// Verify has an encoding too, but ParseGenesis will refuse it.
+// Marshal returns the encoding of g, including the signature. It does not validate g;
+// ParseGenesis rejects a genesis that fails Verify.
 func (g Genesis) Marshal() []byte { return append(g.unsigned(), g.Signature...) }
 
 func (g Genesis) unsigned() []byte {
@@ -95,7 +94,7 @@ func (g Genesis) unsigned() []byte {
 	return append(b, g.Key...)
 }
 
-// ParseGenesis decodes and verifies a genesis. It copies what it keeps.
+// ParseGenesis decodes and verifies a genesis. The result does not alias b.
 func ParseGenesis(b []byte) (Genesis, error) {
 	var g Genesis
 	r := reader{b: b}
@@ -107,7 +106,7 @@ func ParseGenesis(b []byte) (Genesis, error) {
 		return Genesis{}, fmt.Errorf("%w: %w: genesis version %d", ErrFormat, ErrNewer, v)
 	}
 	if v != genesisVersion {
-		return Genesis{}, fmt.Errorf("%w: genesis version %d, this program knows %d", ErrFormat, v, genesisVersion)
+		return Genesis{}, fmt.Errorf("%w: genesis version %d, this program supports %d", ErrFormat, v, genesisVersion)
 	}
 	g.Origin.Station, g.Origin.Epoch, g.Origin.Mint = Station(r.u32()), Epoch(r.u32()), r.u32()
 	g.Unit = string(r.take(int(r.u8())))

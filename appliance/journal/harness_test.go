@@ -47,7 +47,7 @@ func small(o journal.Options) journal.Options {
 	return o
 }
 
-// draft is the n-th record of every test: any reader can tell what it must be.
+// draft returns the n-th test record, which is deterministic.
 func draft(n journal.Seq) journal.Draft {
 	rng := rand.New(rand.NewPCG(uint64(n), 1))
 	body := make([]byte, rng.IntN(120))
@@ -111,8 +111,8 @@ func closeJournal(t testing.TB, j *journal.Journal) {
 	}
 }
 
-// check reads everything from the sequence from and compares it with what draft
-// says, and the chain with one computed here.
+// check compares the records from sequence from with draft, and the chain with an independently
+// computed one.
 func check(j *journal.Journal, o journal.Options, from journal.Seq) error {
 	head, hash := j.Head()
 	pre, err := j.HashAt(from - 1)
@@ -167,8 +167,8 @@ func buildSalted(t testing.TB, records journal.Seq, closed bool, seed uint64) (*
 // campaignSeed is drawn once a run.
 var campaignSeed = rand.Uint64()
 
-// saltSeed is what the salts of build come from: always the same in the quick form,
-// other ones in every campaign, or those of TRAMXA_SEED, to see a failure again.
+// saltSeed returns the seed for build's salts: fixed in short runs, random in long runs, or
+// TRAMXA_SEED to reproduce a failure.
 func saltSeed(t testing.TB) uint64 {
 	t.Helper()
 	if again := os.Getenv("TRAMXA_SEED"); again != "" {

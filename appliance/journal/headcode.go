@@ -8,27 +8,27 @@ import (
 	"strings"
 )
 
-// headLetters has nothing that is read as another: no I, L, O and U.
+// headLetters is base32 without the easily confused letters I, L, O and U.
 var headLetters = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").WithPadding(base32.NoPadding)
 
-// ErrHeadCode is returned for a text that is no head code.
-var ErrHeadCode = errors.New("not a code as it is printed, like 1042-7KQ2MA3X")
+// ErrHeadCode is returned for a malformed head code.
+var ErrHeadCode = errors.New("invalid code: expected the printed form, such as 1042-7KQ2MA3X")
 
-// HeadCode is the mark by which printed paper names the journal it was printed
-// from: the sequence of the last record, and 40 bits of the chain's hash after it.
+// HeadCode returns the short code that identifies, on a printout, the journal state it was
+// printed from: the sequence of the last record and 40 bits of the chain hash.
 func HeadCode(seq Seq, h Hash) string {
 	return strconv.FormatUint(uint64(seq), 10) + "-" + headLetters.EncodeToString(h[:5])
 }
 
-// HeadCodeAt is the HeadCode of the record seq.
+// HeadCodeAt returns the HeadCode of record seq.
 func (j *Journal) HeadCodeAt(seq Seq) (string, error) {
 	h, err := j.HashAt(seq)
 	return HeadCode(seq, h), err
 }
 
-// CheckHeadCode reads a HeadCode, as somebody types it off paper, and reports
-// whether this journal has that record with that chain before it. Only what is not
-// a code at all, or cannot be read, is an error.
+// CheckHeadCode parses a HeadCode that a user has typed from a printout, and reports whether
+// this journal has that record with that chain hash. It returns an error only if the code is
+// malformed or the journal cannot be read.
 func (j *Journal) CheckHeadCode(code string) (seq Seq, ok bool, err error) {
 	number, mark, _ := strings.Cut(strings.TrimSpace(code), "-")
 	n, err := strconv.ParseUint(number, 10, 64)

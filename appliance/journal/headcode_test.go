@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
-// TestHeadCodeProvesPaper: the code on a sheet is known again for as long as the
-// journal lives, and by no journal in which anything before it is another.
+// TestHeadCodeIdentifiesHistory checks that a printed code stays valid as the journal grows,
+// and is rejected by a journal with a different history.
 func TestHeadCodeProvesPaper(t *testing.T) {
 	o := options(crashfs.New(crashfs.Options{}), dir)
 	create(t, o)

@@ -19,20 +19,20 @@ import (
 //	24 key id u32 · 28 key check 8 · 36 salt 32 · 68 first seq u64 · 76 pre-hash 32
 //	108 CRC32C over bytes 0..107
 //
-// It is shorter than a sector, so a power cut leaves it whole or not at all.
+// It is shorter than a sector, so it is written atomically.
 const (
 	segmentMagic   = "TXJ1"
 	segmentVersion = 1
 	cipherAESGCM   = 1
 	saltLen        = 32
 	headerLen      = 112
-	sectorLen      = 512 // what a disk writes whole
+	sectorLen      = 512 // the unit that a disk writes atomically
 
 	keyInfo   = "tramxa journal segment key v1"
 	checkInfo = "tramxa journal key check v1"
 )
 
-// header is the start of a segment file: which journal, from where, under which key.
+// header starts a segment file. It identifies the journal, the first sequence and the key.
 type header struct {
 	origin Origin
 	number uint32
@@ -40,7 +40,7 @@ type header struct {
 	check  [8]byte
 	salt   [saltLen]byte
 	first  Seq  // sequence of the first record the file may hold
-	pre    Hash // chain before it
+	pre    Hash // chain hash before first
 }
 
 func (h header) marshal() []byte {
@@ -59,9 +59,8 @@ func (h header) marshal() []byte {
 	return appendCRC(b, 0)
 }
 
-// parseHeader decodes the header at the start of b. A bad magic or checksum is
-// errBytes: the bytes are not, or no longer, a header. ErrFormat is a sound
-// header that this program does not understand.
+// parseHeader decodes the header at the start of b. It returns errInvalid for a bad magic
+// number or checksum, and ErrFormat for an intact header in an unsupported format.
 func parseHeader(b []byte) (header, error) {
 	if len(b) < headerLen || string(b[:4]) != segmentMagic ||
 		crc32.Checksum(b[:headerLen-crcLen], castagnoli) != binary.BigEndian.Uint32(b[headerLen-crcLen:]) {
@@ -83,20 +82,20 @@ func parseHeader(b []byte) (header, error) {
 	return h, nil
 }
 
-// keyCheck tells a wrong key from damage without giving the key away.
+// keyCheck returns a value that distinguishes a wrong key from damage without revealing the key.
 func keyCheck(key Key, salt [saltLen]byte) (c [8]byte, err error) {
 	sum, err := hkdf.Key(sha256.New, key.Bytes[:], salt[:], checkInfo, 32)
 	copy(c[:], sum)
 	return c, err
 }
 
-// sealer encrypts and opens the frames of one segment.
+// frameCipher encrypts and decrypts the frames of one segment.
 type sealer struct {
 	aead cipher.AEAD
 	head Hash // SHA-256 of the segment header, authenticated with every frame
 }
 
-// newSealer refuses, with ErrWrongKey, a key other than the header's.
+// newFrameCipher returns the cipher for a segment, or ErrWrongKey if key does not match the header.
 func newSealer(h header, key Key) (*sealer, error) {
 	check, err := keyCheck(key, h.salt)
 	if err != nil {

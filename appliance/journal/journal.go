@@ -7,13 +7,13 @@ import (
 	"sync"
 )
 
-// Journal is an open journal. One goroutine appends and closes; every other
-// method may be called from any goroutine at any time.
+// A Journal is an open journal. Only one goroutine may call Append, AppendRecords and Close;
+// the other methods are safe for concurrent use.
 type Journal struct {
 	o       Options
 	genesis Genesis
 
-	// Of the writer alone.
+	// Used only by the writer.
 	number uint32 // of the newest segment file
 	active *active
 	plain  []byte // encoding buffer
@@ -26,12 +26,12 @@ type Journal struct {
 	moved    chan struct{} // closed when head moves or the journal stops
 }
 
-// Open verifies the linkage of all segments (header, seal, signature), reads the
-// unsealed ones frame by frame, repairs what a power cut left, and returns the
-// journal ready to append. A range of records lost to damage is a *Damage and
-// nothing is changed; damage that costs no record is logged and stands in
-// Recovery. A key that does not fit is ErrWrongKey. The caller makes sure that no
-// other process has the directory open.
+// Open opens a journal for appending. It verifies that the segments link up (header, seal,
+// signature), reads unsealed segments frame by frame, and recovers from a power cut.
+//
+// If records are lost, Open returns a *Damage and changes nothing. Damage that loses no record
+// is logged and reported in Recovery. A wrong key yields ErrWrongKey. The caller must ensure
+// that no other process has the directory open.
 func Open(ctx context.Context, o Options) (*Journal, Recovery, error) {
 	o = o.defaults()
 	var r Recovery
@@ -69,26 +69,26 @@ func Open(ctx context.Context, o Options) (*Journal, Recovery, error) {
 	}, r, nil
 }
 
-// Head is the last durable record and the chain's hash at it; (0, Base) when
-// there is none.
+// Head returns the sequence and chain hash of the last durable record, or (0, Base) if the
+// journal is empty.
 func (j *Journal) Head() (Seq, Hash) {
 	j.mu.RLock()
 	defer j.mu.RUnlock()
 	return j.chain.Seq, j.chain.Hash
 }
 
-// Genesis is the signed base of the epoch.
+// Genesis returns the signed genesis of the journal's epoch.
 func (j *Journal) Genesis() Genesis { return j.genesis }
 
-// Origin says whose journal and which lane this is.
+// Origin returns the station, epoch, lane and mint of the journal.
 func (j *Journal) Origin() Origin {
 	o := j.genesis.Origin
 	o.Lane = j.o.Lane
 	return o
 }
 
-// Wait returns nil when the head is beyond after, ctx's error when that ends
-// first, ErrStopped when no record can come any more.
+// Wait blocks until the journal has a record with a sequence greater than after. It returns
+// ctx's error if ctx is done first, or ErrStopped if the journal has stopped or is closed.
 func (j *Journal) Wait(ctx context.Context, after Seq) error {
 	for {
 		j.mu.RLock()
@@ -108,18 +108,18 @@ func (j *Journal) Wait(ctx context.Context, after Seq) error {
 	}
 }
 
-// Err is nil while the journal can be appended to, then an ErrStopped with the
-// cause.
+// Err returns nil while the journal accepts appends. Afterward it returns an error that wraps
+// ErrStopped and the cause.
 func (j *Journal) Err() error {
 	j.mu.RLock()
 	defer j.mu.RUnlock()
 	return j.stopped
 }
 
-// stop ends appending for good and returns the error every later Append gets.
+// stop permanently disables appending and returns the error that later calls of Append return.
 func (j *Journal) stop(cause error) error {
 	err := fmt.Errorf("%w: %w", ErrStopped, cause)
-	j.o.Log.Error("journal: stopped, nothing is written until the next start", "cause", cause)
+	j.o.Log.Error("journal: stopped, writes are disabled until restart", "cause", cause)
 	j.end(err)
 	return err
 }
@@ -133,11 +133,11 @@ func (j *Journal) end(err error) {
 	}
 }
 
-var errClosed = errors.New("it was closed")
+var errClosed = errors.New("journal is closed")
 
-// Close seals the open segment and frees its preallocated rest. After an error
-// nothing answered is missing: the segment then stays without a seal. A second
-// Close, or one after a stop, does nothing but release the file.
+// Close seals the active segment and frees its unused space. If Close fails, the segment stays
+// unsealed, but no acknowledged record is lost. After the journal has stopped or been closed,
+// Close only releases the file.
 func (j *Journal) Close() error {
 	stopped := j.Err()
 	j.end(fmt.Errorf("%w: %w", ErrStopped, errClosed))

@@ -330,7 +330,7 @@ func TestJournalKnowsItsOrigin(t *testing.T) {
 	o.Lane = journal.LaneAccess
 	create(t, o)
 	want := o.Genesis
-	o.Genesis = journal.Genesis{} // whatever the directory says
+	o.Genesis = journal.Genesis{} // use the stored genesis
 	j, _ := open(t, o)
 	if got := j.Genesis(); !bytes.Equal(got.Marshal(), want.Marshal()) {
 		t.Errorf("genesis %+v", got)

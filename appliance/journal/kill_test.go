@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// childDir, when set, makes the test binary append to that journal for ever and
-// say after each group how far it is.
+// childDir names the environment variable that makes the test binary append to that journal
+// forever and print the head after each group.
 const childDir = "TRAMXA_JOURNAL_CHILD"
 
 func TestMain(m *testing.M) {
@@ -39,8 +39,8 @@ func appendForever(dir string) error {
 	return err
 }
 
-// TestKilledProcessKeepsWhatItAnswered kills a real process on the real file
-// system while it appends.
+// TestKilledProcessKeepsAcknowledgedGroups kills a real process while it appends on the real
+// file system.
 func TestKilledProcessKeepsWhatItAnswered(t *testing.T) {
 	kills := 6
 	if long() {
@@ -69,8 +69,8 @@ func TestKilledProcessKeepsWhatItAnswered(t *testing.T) {
 	}
 }
 
-// killAfter starts the child, kills it after so many answers, and returns the
-// last sequence it answered.
+// killAfter starts the child, kills it after the given number of acknowledgments, and returns
+// the last acknowledged sequence.
 func killAfter(t *testing.T, dir string, answers int) journal.Seq {
 	t.Helper()
 	exe, err := os.Executable()

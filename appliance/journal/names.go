@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Names in a journal's directory: the genesis, numbered segments, and beside a
-// segment the tail that a power cut tore off it. Other files are left alone.
+// File names in a journal's directory: the genesis, the numbered segments, and the torn tails
+// that recovery has cut off segments. Other files are ignored.
 const (
 	genesisName = "genesis.txg"
 	segmentExt  = ".txj"
@@ -18,7 +18,7 @@ const (
 
 func segmentName(number uint32) string { return fmt.Sprintf("%08d%s", number, segmentExt) }
 
-// segmentNumber reads the number out of a segment's name.
+// segmentNumber parses the number in a segment's file name.
 func segmentNumber(name string) (uint32, bool) {
 	stem, ok := strings.CutSuffix(name, segmentExt)
 	if !ok {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestLaterFormatsAreNotDamage: such a journal is refused and never healed.
+// TestNewerFormatsAreNotDamage checks that such a journal is rejected rather than repaired.
 func TestLaterFormatsAreNotDamage(t *testing.T) {
 	b := header{number: 1, first: 1}.marshal()
 	b[4]++

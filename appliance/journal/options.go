@@ -14,26 +14,26 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Key encrypts the bodies and heads at rest. ID is written into the segments, so
-// that a later key can be told from this one.
+// A Key encrypts records at rest. ID is stored in each segment, to distinguish this key from
+// later ones.
 type Key struct {
 	ID    uint32
 	Bytes [32]byte
 }
 
-// Options name a journal and what it is written with.
+// Options specify a journal's location and keys.
 type Options struct {
 	FS          vfs.FS  // nil: OS
-	Dir         string  // of this lane alone
-	Genesis     Genesis // for Create; Open and Verify take the zero value as "whatever the directory says"
+	Dir         string  // one directory per lane
+	Genesis     Genesis // required by Create; if zero, Open and Verify use the genesis stored in Dir
 	Lane        Lane
-	Key         Key                // data key at rest
-	Secret      Secret             // of the epoch, for the chain
-	Signer      ed25519.PrivateKey // seals segments; its public half is Genesis.Key. Verify needs none
-	SegmentSize int64              // bytes; 0 or more than SegmentSz: SegmentSz
+	Key         Key                // encrypts records at rest
+	Secret      Secret             // the epoch secret, for the hash chain
+	Signer      ed25519.PrivateKey // signs segment seals; its public key is Genesis.Key. Not needed by Verify
+	SegmentSize int64              // in bytes; 0 or more than MaxSegmentSize means MaxSegmentSize
 	Log         *slog.Logger       // nil: discard
 
-	salts io.Reader // of new segments; nil: crypto/rand. Tests make files repeatable with it
+	salts io.Reader // source of segment salts; nil: crypto/rand. Tests set it for reproducible files
 }
 
 func (o Options) defaults() Options {
@@ -54,8 +54,8 @@ func (o Options) defaults() Options {
 
 func (o Options) path(name string) string { return filepath.Join(o.Dir, name) }
 
-// Create makes the directory of a journal that has no records yet: it holds the
-// signed genesis. A directory that has one is fs.ErrExist.
+// Create creates the directory of an empty journal and writes the signed genesis. It returns
+// fs.ErrExist if the directory already holds a journal.
 func Create(o Options) error {
 	o = o.defaults()
 	if err := o.Genesis.Verify(); err != nil {
@@ -70,13 +70,13 @@ func Create(o Options) error {
 	}
 	for _, name := range names {
 		if _, ok := segmentNumber(name); ok || name == genesisName {
-			return fmt.Errorf("a journal is already in %s: %w", o.Dir, os.ErrExist)
+			return fmt.Errorf("journal already exists in %s: %w", o.Dir, os.ErrExist)
 		}
 	}
 	return vfs.WriteFileAtomic(o.FS, o.path(genesisName), o.Genesis.Marshal(), filePerm)
 }
 
-// ReadGenesis returns the verified genesis of the journal in dir. fsys nil: OS.
+// ReadGenesis returns the verified genesis of the journal in dir. A nil fsys means vfs.OS.
 func ReadGenesis(fsys vfs.FS, dir string) (Genesis, error) {
 	if fsys == nil {
 		fsys = vfs.OS
@@ -95,7 +95,7 @@ func (o Options) genesis() (Genesis, error) {
 		return Genesis{}, err
 	}
 	if o.Genesis.Key != nil && !bytes.Equal(o.Genesis.Marshal(), g.Marshal()) {
-		return Genesis{}, fmt.Errorf("%w: %s begins with another genesis", ErrFormat, o.Dir)
+		return Genesis{}, fmt.Errorf("%w: %s has a different genesis", ErrFormat, o.Dir)
 	}
 	return g, nil
 }
@@ -106,7 +106,7 @@ func (o Options) checkSigner(g Genesis) error {
 		return errors.New("journal needs the station's signing key to seal segments")
 	}
 	if !g.Key.Equal(o.Signer.Public()) {
-		return fmt.Errorf("%w: the signing key is not the genesis' key", ErrWrongKey)
+		return fmt.Errorf("%w: signing key does not match the genesis", ErrWrongKey)
 	}
 	return nil
 }

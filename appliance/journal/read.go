@@ -7,11 +7,10 @@ import (
 	"slices"
 )
 
-// Read calls fn for the records from the sequence from (0 counts as 1) up to the
-// head at the time of the call, in order. It holds at most one segment in memory
-// and may run while the writer appends. Head and Body alias a buffer and are
-// valid only until fn returns: keep copies. fn's error ends it and is returned as
-// it is; bytes that do not verify are a *Damage.
+// Read calls fn, in order, for each record from sequence from (0 means 1) to the head at the
+// time of the call. It holds at most one segment in memory and may run concurrently with
+// Append. A record's Head and Body are valid only until fn returns. If fn returns an error,
+// Read stops and returns it. Read returns a *Damage for bytes that fail verification.
 func (j *Journal) Read(ctx context.Context, from Seq, fn func(Record) error) error {
 	from = max(from, 1)
 	segments, head := j.table()
@@ -52,15 +51,14 @@ func (j *Journal) Read(ctx context.Context, from Seq, fn func(Record) error) err
 	return nil
 }
 
-// table is a copy of the segments and the head, of one moment.
+// snapshot returns a consistent copy of the segment list and the head.
 func (j *Journal) table() ([]segment, Seq) {
 	j.mu.RLock()
 	defer j.mu.RUnlock()
 	return slices.Clone(j.segments), j.chain.Seq
 }
 
-// readSegment visits the frames of s behind m up to s.end and returns the buffer
-// it used, for the next.
+// readSegment visits the frames of s from m to s.end. It returns its buffer for reuse.
 func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte, visit func(frame, []byte) error) ([]byte, error) {
 	sealer, err := newSealer(s.header, j.o.Key)
 	if err != nil {
@@ -88,8 +86,8 @@ func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte
 // errEnough ends a walk early; it never leaves the package.
 var errEnough = errors.New("enough")
 
-// HashAt is the chain's hash after the record seq; at 0 it is Base. A sequence
-// beyond the head is ErrNotFound.
+// HashAt returns the chain hash after record seq, or Base if seq is 0. It returns ErrNotFound
+// if seq is beyond the head.
 func (j *Journal) HashAt(seq Seq) (Hash, error) {
 	head, hash := j.Head()
 	switch {
@@ -110,8 +108,7 @@ func (j *Journal) HashAt(seq Seq) (Hash, error) {
 	return Hash{}, fmt.Errorf("%w: %d", ErrNotFound, seq)
 }
 
-// hashIn follows the chain inside s from the nearest mark, and leaves marks for
-// the next time.
+// hashIn computes the chain hash at seq in s, starting from the nearest mark, and caches new marks.
 func (j *Journal) hashIn(ctx context.Context, s segment, seq Seq) (Hash, error) {
 	m := s.markBefore(seq)
 	if m.seq == seq {
@@ -143,7 +140,7 @@ func (j *Journal) hashIn(ctx context.Context, s segment, seq Seq) (Hash, error) 
 	return chain.Hash, nil
 }
 
-// keepMarks remembers marks of a segment unless the writer has set more.
+// cacheMarks stores the marks of a sealed segment unless it already has as many.
 func (j *Journal) keepMarks(number uint32, marks []mark) {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -2,8 +2,8 @@ package journal
 
 import "encoding/binary"
 
-// reader takes fixed fields off the front of b. After a field that is not there
-// it is bad and gives zeros, so a decoder asks once, at the end.
+// reader consumes fixed-size fields from b. After a short read it sets bad and returns zeros,
+// so a decoder needs to check only once, at the end.
 type reader struct {
 	b   []byte
 	bad bool

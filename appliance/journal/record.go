@@ -12,10 +12,10 @@ import (
 //	key id of the body, uvarint, only when the class in head is not ordinary; 0 in version 1
 //	body · CRC32C big-endian over all bytes before it
 //
-// The key id keeps the place where the body of a sensitive record will name a
-// key of its own. The sequence is not written: it follows from the frame.
+// The key id is reserved for encrypting sensitive bodies with separate keys. The sequence is
+// not stored; it follows from the frame.
 
-// castagnoli is the table of CRC32C; a pure value of the standard library.
+// castagnoli is the CRC32C table.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 const crcLen = 4
@@ -24,8 +24,8 @@ func appendCRC(b []byte, from int) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b[from:], castagnoli))
 }
 
-// AppendRecord appends the encoding of rec; rec.Seq is not part of it. Head and
-// body must keep the limits (Journal.Append sees to it).
+// AppendRecord appends the encoding of rec, without rec.Seq, to b. The head and body must be
+// within MaxHead and MaxBody; Journal.Append ensures that.
 func AppendRecord(b []byte, rec Record) []byte {
 	from := len(b)
 	b = binary.AppendUvarint(b, uint64(len(rec.Head)))
@@ -38,34 +38,34 @@ func AppendRecord(b []byte, rec Record) []byte {
 	return appendCRC(b, from)
 }
 
-// ParseRecord decodes the record at the start of b and gives it the sequence seq.
-// Head and Body alias b. It refuses, with ErrFormat, what AppendRecord would not
-// write; the head itself is not looked into beyond its class.
+// ParseRecord decodes the record at the start of b and gives it the sequence seq. Head and Body
+// alias b. It returns ErrFormat for input that AppendRecord cannot produce. Only the class of
+// the head is examined.
 func ParseRecord(b []byte, seq Seq) (rec Record, rest []byte, err error) {
 	headLen, n, ok := uvarint(b)
 	bodyLen, m, ok2 := uvarint(b[n:])
 	if !ok || !ok2 || headLen == 0 || headLen > MaxHead || bodyLen > MaxBody {
-		return Record{}, nil, fmt.Errorf("%w: lengths of record %d", ErrFormat, seq)
+		return Record{}, nil, fmt.Errorf("%w: invalid lengths in record %d", ErrFormat, seq)
 	}
 	r := reader{b: b[n+m:]}
 	head := r.take(int(headLen))
 	if ClassOf(head) != ClassOrdinary && r.u8() != 0 {
-		return Record{}, nil, fmt.Errorf("%w: body of record %d has a key of its own", ErrFormat, seq)
+		return Record{}, nil, fmt.Errorf("%w: body of record %d uses a separate key", ErrFormat, seq)
 	}
 	body := r.take(int(bodyLen))
 	size := len(b) - len(r.b)
 	sum := r.u32()
 	if r.bad {
-		return Record{}, nil, fmt.Errorf("%w: record %d is cut short", ErrFormat, seq)
+		return Record{}, nil, fmt.Errorf("%w: record %d is truncated", ErrFormat, seq)
 	}
 	if crc32.Checksum(b[:size], castagnoli) != sum {
-		return Record{}, nil, fmt.Errorf("%w: checksum of record %d", ErrFormat, seq)
+		return Record{}, nil, fmt.Errorf("%w: checksum mismatch in record %d", ErrFormat, seq)
 	}
 	return Record{Seq: seq, Head: head[:headLen:headLen], Body: body[:bodyLen:bodyLen]}, r.b, nil
 }
 
-// Size is the number of bytes a draft takes in its group, at most. A group keeps
-// within MaxFrame when the sizes of its drafts do.
+// Size returns an upper bound on the encoded size of d. A group fits in MaxFrame if the sum of
+// its drafts' sizes does.
 func (d Draft) Size() int {
 	return binary.MaxVarintLen16 + binary.MaxVarintLen32 + MaxHead + 1 + len(d.Body) + crcLen
 }

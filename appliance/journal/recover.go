@@ -9,20 +9,19 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Recovery says what Open found and did.
+// Recovery describes the state in which Open found the journal, and what it repaired.
 type Recovery struct {
 	Head     Seq    // last durable record
-	Hash     Hash   // of the chain at Head
-	Segments int    // files
-	Torn     int64  // bytes of an unfinished group that were cut off; nothing of it was answered
-	TornFile string // where they were kept, a name in the directory; "" when there was no room or nothing
-	Dropped  string // a segment file whose creation was cut; it held nothing
+	Hash     Hash   // chain hash at Head
+	Segments int    // number of segment files
+	Torn     int64  // bytes truncated from an incomplete group, which was never acknowledged
+	TornFile string // name of the file that preserves those bytes; "" if there were none or the disk was full
+	Dropped  string // an empty segment file that was removed because its creation was interrupted
 	Damage   *Damage
 }
 
-// repair leaves the directory so that the next segment can follow: what the
-// newest segment holds is made durable, what a power cut left behind it is kept
-// aside and cut off. It may be cut itself at any point and run again.
+// repair prepares the directory for the next segment. It makes the newest segment's records
+// durable, and saves and truncates any torn tail. It is safe to interrupt and rerun.
 func (s *survey) repair(r *Recovery) error {
 	if s.dropped != "" {
 		if err := s.remove(s.dropped); err != nil {
@@ -41,7 +40,7 @@ func (s *survey) repair(r *Recovery) error {
 		return err
 	}
 	if r.Torn > 0 && r.TornFile == "" {
-		return s.refresh(seg, int64(len(seg))) // no room: the tail stays where it is
+		return s.refresh(seg, int64(len(seg))) // disk full: leave the tail in place
 	}
 	if s.last.empty() {
 		s.segments = s.segments[:len(s.segments)-1]
@@ -50,7 +49,7 @@ func (s *survey) repair(r *Recovery) error {
 	return s.refresh(seg, s.last.end)
 }
 
-// keepTorn writes the bytes behind the last good frame to a file of their own.
+// saveTornTail copies the bytes after the last valid frame to a separate file.
 func (s *survey) keepTorn(r *Recovery, seg []byte) error {
 	tail := seg[s.last.end:]
 	tail = tail[:contentEnd(tail)]
@@ -61,19 +60,19 @@ func (s *survey) keepTorn(r *Recovery, seg []byte) error {
 	name := s.last.name() + tornSuffix
 	err := vfs.WriteFileAtomic(s.o.FS, s.o.path(name), tail, filePerm)
 	if err != nil && !vfs.IsNoSpace(err) {
-		return fmt.Errorf("keep the torn tail: %w", err)
+		return fmt.Errorf("save the torn tail: %w", err)
 	}
 	if err == nil {
 		r.TornFile = name
 	}
-	s.o.Log.Warn("journal: unfinished group cut off", "segment", s.last.name(), "bytes", r.Torn, "kept", err == nil)
+	s.o.Log.Warn("journal: incomplete group truncated", "segment", s.last.name(), "bytes", r.Torn, "kept", err == nil)
 	return nil
 }
 
-// refresh writes the last frame once more over itself and syncs. What was read
-// may be in the page cache only: the process may have died before the sync, or
-// the sync may have failed and the kernel counts the pages as clean. Only the
-// last frame can be in that state, because a failed sync stops the journal.
+// syncLastFrame rewrites the last frame in place, truncates the file to size and syncs it. The
+// frame may be only in the page cache: the process may have died before the fsync, or the fsync
+// may have failed and the kernel marked the pages clean. No earlier frame can be in that state,
+// because a failed fsync stops the journal.
 func (s *survey) refresh(seg []byte, size int64) error {
 	f, err := s.o.FS.OpenFile(s.o.path(s.last.name()), os.O_RDWR, 0)
 	if err != nil {
@@ -87,7 +86,7 @@ func (s *survey) refresh(seg []byte, size int64) error {
 	}
 	if size < int64(len(seg)) {
 		if err := f.Truncate(size); err != nil {
-			return fmt.Errorf("cut the tail: %w", err)
+			return fmt.Errorf("truncate the torn tail: %w", err)
 		}
 	}
 	if err := f.Sync(); err != nil {
@@ -103,7 +102,7 @@ func (s *survey) remove(name string) error {
 	return s.o.FS.SyncDir(s.o.Dir)
 }
 
-// lastNumber is the highest number a segment file has, dropped ones not counted.
+// lastNumber returns the highest number in s.names, or 0 if it is empty.
 func (s *survey) lastNumber() uint32 {
 	if len(s.names) == 0 {
 		return 0
@@ -112,12 +111,12 @@ func (s *survey) lastNumber() uint32 {
 	return n
 }
 
-// newHeader makes the header of the segment that follows, under a salt of its own.
+// newHeader returns the header of the next segment, with a fresh salt.
 func (o Options) newHeader(g Genesis, number uint32, next Seq, pre Hash) (header, error) {
 	h := header{origin: g.Origin, number: number, keyID: o.Key.ID, first: next, pre: pre}
 	h.origin.Lane = o.Lane
 	if _, err := io.ReadFull(o.salts, h.salt[:]); err != nil {
-		return header{}, errors.Join(errors.New("no randomness for a segment's salt"), err)
+		return header{}, errors.Join(errors.New("cannot generate a segment salt"), err)
 	}
 	check, err := keyCheck(o.Key, h.salt)
 	h.check = check

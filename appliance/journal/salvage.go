@@ -6,22 +6,21 @@ import (
 	"fmt"
 )
 
-// Stretch names consecutive records of one epoch and lane, and the chain they
-// follow on.
+// A Range identifies consecutive records of one epoch and lane, and the chain hash that precedes them.
 type Stretch struct {
 	Epoch    Epoch
 	Lane     Lane
-	From, To Seq  // To 0: as many as there are
-	Pre      Hash // of the chain before From
+	From, To Seq  // To 0: up to the last record
+	Pre      Hash // chain hash before From
 }
 
-// Salvage visits what can be read of a damaged journal without changing it: every
-// record of every frame that decrypts, in the order of the files, and every place
-// of the chain that a header or a signed seal states. Records may be missing
-// between two that are visited, and visited twice when two files hold them. A file
-// without a sound header, or one the disk does not give back, is left out: without
-// its header nothing in it can be decrypted. A record is valid only until the
-// function returns; errors of both functions are returned as they are.
+// Salvage reads the intact parts of a damaged journal without modifying it. In file order, it
+// calls record for each record of each frame that decrypts, and stated for each chain hash
+// found in a segment header or signed seal.
+//
+// Sequences may have gaps, and a record that two files hold is visited twice. Salvage skips a
+// file that is unreadable or has an invalid header, since decryption needs the header. A record
+// is valid only until the callback returns. Errors from the callbacks are returned unchanged.
 func Salvage(ctx context.Context, o Options, record func(Record) error, stated func(Seq, Hash) error) error {
 	o = o.defaults()
 	s, err := newSurvey(o, o.Genesis, true)
@@ -40,7 +39,7 @@ func Salvage(ctx context.Context, o Options, record func(Record) error, stated f
 		case errors.Is(err, ErrFormat):
 			return fmt.Errorf("segment %s: %w", name, err)
 		case err != nil:
-			o.Log.Warn("journal: nothing can be saved from a segment", "segment", name, "cause", err)
+			o.Log.Warn("journal: cannot salvage a segment", "segment", name, "cause", err)
 			continue
 		}
 		want := o.Genesis.Origin
@@ -65,7 +64,7 @@ func (o Options) salvage(ctx context.Context, seg []byte, h header, record func(
 		return err
 	}
 	visit := func(f frame, plain []byte) error {
-		// First whether it parses to its end, then the records: a frame counts whole.
+		// Parse the whole frame first, so that either all its records are visited or none.
 		if err := eachRecord(f, plain, func(Record) error { return nil }); err != nil {
 			return err
 		}

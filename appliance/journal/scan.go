@@ -6,16 +6,15 @@ import (
 	"hash/crc32"
 )
 
-// This file decides, from the bytes of a segment alone, what follows the last
-// good frame: nothing, a seal, what a power cut leaves, or damage.
+// This file classifies the bytes after a segment's last valid frame as nothing, a seal, a torn
+// write, or damage.
 //
-// A power cut leaves only the last frame unfinished, because a frame is written
-// after the one before was synced; and what it leaves of that frame is some
-// sectors written and the others as they were, that is zero (segments are new
-// files, preallocated), or a beginning and then zeros. Anything else was changed
+// A power cut can tear only the last frame, because each frame is written after the previous
+// one was synced. Segments are new, preallocated files, so unwritten bytes are zero: a torn
+// frame has some zero sectors, or is a prefix followed by zeros. Any other mismatch arose
 // later, and is damage even at the very end of the file.
 
-// ending is what stands after the last good frame.
+// ending classifies the bytes after the last valid frame.
 type ending uint8
 
 const (
@@ -25,11 +24,10 @@ const (
 	endBad                  // damage
 )
 
-// maxCandidates bounds the search for a good frame after a bad one: so many
-// bodies under a good header are checked.
+// maxCandidates limits how many frames with a valid header resync checks.
 const maxCandidates = 256
 
-// after says what stands at off, where the frame with sequence next is expected.
+// classifyEnd classifies the bytes at off, where the frame with sequence next is expected.
 func after(seg []byte, off int, next Seq) (ending, trailer) {
 	if allZero(seg[off:]) {
 		return endClean, trailer{}
@@ -43,9 +41,8 @@ func after(seg []byte, off int, next Seq) (ending, trailer) {
 	return endBad, trailer{}
 }
 
-// resync finds the first good frame, or trailer, at or after off that can follow
-// the records before next. first is its sequence (of a trailer: one after its
-// last).
+// resync finds the first valid frame or trailer at or after off that can follow the records
+// before next. first is the frame's first sequence, or the trailer's last sequence plus one.
 func resync(seg []byte, off int, next Seq) (at int, first Seq, found bool) {
 	for tried := 0; tried < maxCandidates; off++ {
 		i := bytes.Index(seg[off:], []byte("TX"))
@@ -66,11 +63,11 @@ func resync(seg []byte, off int, next Seq) (at int, first Seq, found bool) {
 	return 0, 0, false
 }
 
-// tornExplains says whether a power cut can have left the bytes at off.
+// isTorn reports whether a power cut can explain the bytes at off.
 func tornExplains(seg []byte, off int, next Seq) bool {
 	f, err := parseFrameHeader(seg, off)
 	if err == nil {
-		// The header's sector is there whole, so only later sectors can be missing.
+		// The header's sector was written, so only later sectors can be missing.
 		body := f.off + frameHeaderLen
 		return f.first == next && unfinished(seg, body, f.end(), roundUp(body, sectorLen))
 	}
@@ -80,7 +77,8 @@ func tornExplains(seg []byte, off int, next Seq) bool {
 	return unfinished(seg, off, off+frameHeaderLen, off)
 }
 
-// looksLikeTrailer tells a trailer with a flipped bit from a frame.
+// looksLikeTrailer reports whether the bytes at off are a trailer, possibly with a flipped bit,
+// rather than a frame.
 func looksLikeTrailer(seg []byte, off int, next Seq) bool {
 	rest := seg[off:]
 	if bytes.HasPrefix(rest, []byte(trailerMarker)) {
@@ -89,10 +87,9 @@ func looksLikeTrailer(seg []byte, off int, next Seq) bool {
 	return len(rest) == trailerLen && Seq(binary.BigEndian.Uint64(rest[4:]))+1 == next
 }
 
-// unfinished looks at seg[a:b], whose last four bytes are the checksum of those
-// before. It says whether a sector's share of it, from sectors on, is as empty as
-// before the write, or whether the write ended early. Bytes beyond the file
-// count as zero.
+// isPartialWrite reports whether seg[a:b], which ends with its 4-byte checksum, was only partly
+// written: either its part of some sector at or after offset sectors is all zero, or the write
+// ended early. Bytes beyond the file count as zero.
 func unfinished(seg []byte, a, b, sectors int) bool {
 	for p := sectors; p < b; {
 		q := min(roundUp(p+1, sectorLen), b)
@@ -108,8 +105,9 @@ func unfinished(seg []byte, a, b, sectors int) bool {
 	return z < b && zeroIn(seg, b, len(seg)) && cutExplains(seg, a, b, b-z)
 }
 
-// cutExplains guards against a checksum that ends in zeros by itself: when fewer
-// than four bytes at the end of seg[a:b] are zero, the others must be its checksum's.
+// zerosAreUnwritten reports whether the trailing zeros of seg[a:b] are unwritten bytes, not
+// part of a checksum that happens to end in zeros. If there are fewer than four, the remaining
+// checksum bytes must match the data.
 func cutExplains(seg []byte, a, b, zeros int) bool {
 	if zeros >= crcLen {
 		return true
@@ -124,7 +122,7 @@ func cutExplains(seg []byte, a, b, zeros int) bool {
 
 func roundUp(n, step int) int { return (n + step - 1) / step * step }
 
-// zeroIn says whether seg[a:b] is zero, where bytes beyond seg are.
+// zeroIn reports whether seg[a:b] is all zero. Bytes beyond seg count as zero.
 func zeroIn(seg []byte, a, b int) bool {
 	b = min(b, len(seg))
 	return a >= b || allZero(seg[a:b])
@@ -145,7 +143,7 @@ func allZero(b []byte) bool {
 	return true
 }
 
-// contentEnd is the length of seg without the zeros at its end.
+// contentEnd returns the length of seg without trailing zeros.
 func contentEnd(seg []byte) int {
 	n := len(seg)
 	for n >= 8 && binary.LittleEndian.Uint64(seg[n-8:]) == 0 {

@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// group is a segment with one sound frame at an offset that makes it span
-// sectors, padded with zeros as preallocation does.
+// group returns a zero-padded segment with one valid frame that spans sectors.
 func group(t *testing.T, pad, body int) (seg []byte, s *sealer, at, end int) {
 	t.Helper()
 	h := header{origin: Origin{Station: 1, Epoch: 1}, number: 1, first: 1}

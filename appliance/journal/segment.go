@@ -10,22 +10,20 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// maxSegmentFile bounds what is read of one segment: the size rule, one frame
-// that a small SegmentSize could not hold, and the step of preallocation.
+// maxSegmentFile limits how much of one segment is read: the maximum segment size, plus one
+// frame that exceeds a small SegmentSize, plus one preallocation step.
 const maxSegmentFile = SegmentSz + maxFrameLen + AllocStep
 
-// segment is what is kept in memory of a segment file: where it stands in the
-// sequence and how far its frames go.
+// segment is the in-memory index entry of a segment file.
 type segment struct {
 	header header
-	last   Seq   // of the records in it; header.first-1 when none
+	last   Seq   // sequence of its last record; header.first-1 if it is empty
 	end    int64 // offset after the last frame
 	sealed bool
 	marks  []mark
 }
 
-// mark is a place to begin reading at: the chain after record seq, whose frame
-// ends at off.
+// A mark is a seek point in a segment: the chain hash after record seq, whose frame ends at off.
 type mark struct {
 	seq  Seq
 	hash Hash
@@ -41,7 +39,7 @@ func (s *segment) empty() bool { return s.last < s.header.first }
 
 func (s *segment) start() mark { return mark{s.header.first - 1, s.header.pre, headerLen} }
 
-// markBefore is the last mark from which the record after seq can still be reached.
+// markBefore returns the last mark at or before record seq.
 func (s *segment) markBefore(seq Seq) mark {
 	m := s.start()
 	for _, c := range s.marks {
@@ -53,7 +51,7 @@ func (s *segment) markBefore(seq Seq) mark {
 	return m
 }
 
-// addMark keeps m when it is far enough behind the one before.
+// addMark appends m if it is at least markStep bytes after the previous mark.
 func addMark(marks []mark, m mark) []mark {
 	before := int64(headerLen)
 	if len(marks) > 0 {
@@ -92,10 +90,9 @@ func (o Options) readRange(name string, from, to int64, buf []byte) ([]byte, err
 	return buf, nil
 }
 
-// walk visits the good frames of seg from off, decrypted in place. It stops
-// without an error at the first bytes that are not the frame that must come next;
-// bad then says that a frame with good checksums did not decrypt or parse.
-// visit gets the frame and its plain records; its errors other than errBytes are
+// walk decrypts in place and visits the valid frames of seg, starting at off. It stops without
+// an error at the first bytes that are not the expected frame; bad reports that a frame with
+// valid checksums failed to decrypt or parse. Errors from visit, except errInvalid, are
 // returned.
 func walk(ctx context.Context, seg []byte, off int, next Seq, s *sealer,
 	visit func(frame, []byte) error) (end int, want Seq, bad bool, err error) {
@@ -121,20 +118,20 @@ func walk(ctx context.Context, seg []byte, off int, next Seq, s *sealer,
 	}
 }
 
-// inspection is what a full look at one segment found.
+// inspection is the result of reading one segment in full.
 type inspection struct {
 	segment
-	chain   Chain // after the last good record in sequence; Hash holds only if known
+	chain   Chain // after the last valid record; Hash is meaningful only if known is set
 	known   bool  // no damage broke the chain inside this segment
 	ending  ending
 	trailer trailer
 	records uint64
-	frameAt int // offset of the last good frame; 0 none
+	frameAt int // offset of the last valid frame; 0 if none
 	damage  []*Damage
 }
 
-// inspect decrypts and chains every frame of a segment file's bytes and says how
-// they end. It goes on after damage. seg is decrypted in place.
+// inspect decrypts in place and chains every frame of seg, and classifies its ending. It
+// continues after damage.
 func inspect(ctx context.Context, seg []byte, h header, s *sealer, secret Secret) (*inspection, error) {
 	in := &inspection{
 		segment: segment{header: h, last: h.first - 1, end: headerLen},
@@ -162,7 +159,7 @@ func inspect(ctx context.Context, seg []byte, h header, s *sealer, secret Secret
 	}
 }
 
-// take adds the records of one good frame to the chain.
+// addFrame adds the records of one valid frame to the chain.
 func (in *inspection) take(f frame, plain []byte) error {
 	chain := in.chain
 	err := eachRecord(f, plain, func(r Record) error {
@@ -180,7 +177,7 @@ func (in *inspection) take(f frame, plain []byte) error {
 	return nil
 }
 
-// skip notes the damage at off and returns where good frames go on, or -1.
+// skip records the damage at off and returns the offset at which valid frames resume, or -1.
 func (in *inspection) skip(seg []byte, off int, next Seq, bad bool) int {
 	cause, from := "a frame does not verify", off
 	if bad {
@@ -215,8 +212,8 @@ func (in *inspection) skip(seg []byte, off int, next Seq, bad bool) int {
 	return at
 }
 
-// header reads and parses the header of a segment file. errBytes when the file
-// is too short or the header does not verify.
+// header reads and parses the header of a segment file. It returns errInvalid if the file is
+// too short or the header is corrupt.
 func (o Options) header(name string) (header, error) {
 	f, err := o.FS.OpenFile(o.path(name), os.O_RDONLY, 0)
 	if err != nil {

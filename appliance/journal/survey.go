@@ -6,20 +6,20 @@ import (
 	"fmt"
 )
 
-// survey goes over the segments of a directory in order, checks that each begins
-// where the one before ended, and notes what does not. Open and Verify share it.
+// survey scans a directory's segments in order, checks that each starts where the previous one
+// ended, and collects damage. Open and Verify use it.
 type survey struct {
 	o        Options
 	genesis  Genesis
-	full     bool // look into sealed segments too, not only at header and seal
+	full     bool // read the frames of sealed segments too, not only header and seal
 	names    []string
 	next     Seq  // the sequence that must come next
-	hash     Hash // the chain before it
-	known    bool // hash holds: no damage since the last header
+	hash     Hash // chain hash before next
+	known    bool // hash is valid: no damage since the last header
 	segments []segment
 	damage   []*Damage
 	last     *inspection // of the newest segment, when it is not sealed and not damaged at its end
-	dropped  string      // newest file, whose header was never finished
+	dropped  string      // the newest file, if its header was never completed
 	records  uint64
 	buf      []byte
 }
@@ -38,8 +38,8 @@ func newSurvey(o Options, g Genesis, full bool) (*survey, error) {
 	return s, nil
 }
 
-// run looks at every segment; seen is told after each. Damage is collected, an
-// error is what kept it from looking.
+// run checks every segment and calls seen after each. Damage is collected in s.damage; an error
+// means that the scan could not finish.
 func (s *survey) run(ctx context.Context, seen func(name string)) error {
 	for i, name := range s.names {
 		if err := ctx.Err(); err != nil {
@@ -96,17 +96,17 @@ func (s *survey) link(h header) {
 	}
 	switch {
 	case h.first > s.next:
-		s.add(&Damage{Segment: name, From: s.next, To: h.first - 1, Cause: "records before it are missing, seen"})
+		s.add(&Damage{Segment: name, From: s.next, To: h.first - 1, Cause: "preceding records are missing, detected"})
 	case h.first < s.next:
-		s.add(&Damage{Segment: name, From: h.first, To: s.next - 1, Cause: "two segments hold the same records, seen"})
+		s.add(&Damage{Segment: name, From: h.first, To: s.next - 1, Cause: "two segments hold the same records, detected"})
 	case s.known && h.pre != s.hash:
-		s.add(&Damage{Segment: name, From: h.first, To: h.first, Cause: "the chain does not meet the segment before"})
+		s.add(&Damage{Segment: name, From: h.first, To: h.first, Cause: "the chain hash does not match the previous segment"})
 	}
 	s.next, s.hash, s.known = h.first, h.pre, true
 }
 
-// settle gives the damage at the end of a segment its last sequence, now that the
-// next segment states its first.
+// boundDamage sets the last sequence of damage at the end of a segment, given the next
+// segment's first sequence.
 func (s *survey) settle(d *Damage, first Seq) {
 	d.Open = false
 	if first <= d.From {
@@ -120,7 +120,8 @@ func (s *survey) settle(d *Damage, first Seq) {
 
 func (s *survey) add(d *Damage) { s.damage = append(s.damage, d) }
 
-// sealed trusts the header and signed trailer of a segment that ends with one.
+// acceptSealed reports whether the segment ends with a valid signed trailer and, if so, accepts
+// it without reading its frames.
 func (s *survey) sealed(h header) bool {
 	size, err := s.o.FS.Stat(s.o.path(segmentName(h.number)))
 	if err != nil || size < headerLen+trailerLen {
@@ -139,7 +140,7 @@ func (s *survey) sealed(h header) bool {
 	return true
 }
 
-// take notes what the inspection of one segment found.
+// addInspection adds the result of inspecting one segment to the survey.
 func (s *survey) take(in *inspection) {
 	s.damage = append(s.damage, in.damage...)
 	s.records += in.records
@@ -169,20 +170,20 @@ func (s *survey) checkSeal(in *inspection) {
 	s.add(d)
 }
 
-// unreadable notes a file that the disk does not give back, and goes on when
-// everything is to be looked at. At a start it ends the attempt: another may succeed.
+// unreadable handles a read error. A full survey records it as damage and continues. Open fails
+// instead, because a retry may succeed.
 func (s *survey) unreadable(name string, err error) error {
 	if !s.full {
 		return err
 	}
-	size, _ := s.o.FS.Stat(s.o.path(name)) // 0 will do when that fails too
+	size, _ := s.o.FS.Stat(s.o.path(name)) // use 0 if Stat fails too
 	s.add(&Damage{Segment: name, From: s.next, To: s.next, Open: true, Length: size, Cause: "the file cannot be read"})
 	s.known, s.last = false, nil
 	return nil
 }
 
-// noHeader handles a file without a sound header. The newest one, empty beyond
-// it, is a segment whose creation the power cut; it never held a record.
+// noHeader handles a file without a valid header. If it is the newest file and otherwise empty,
+// a power cut interrupted its creation, and it never held a record.
 func (s *survey) noHeader(name string, newest bool) error {
 	seg, err := s.o.readRange(name, 0, -1, s.buf)
 	if err != nil {

@@ -21,7 +21,7 @@ const (
 	sealDomain    = "tramxa segment seal v1"
 )
 
-// trailer states what its segment results in.
+// trailer is a segment's seal: its last sequence, record count and final chain hash, signed.
 type trailer struct {
 	last      Seq
 	count     uint64
@@ -61,7 +61,7 @@ func (t trailer) verify(h header, key ed25519.PublicKey) error {
 	return nil
 }
 
-// parseTrailer reads the trailer at off; errBytes when there is none.
+// parseTrailer decodes the trailer at off, or returns errInvalid.
 func parseTrailer(seg []byte, off int) (trailer, error) {
 	if off < 0 || len(seg)-off < trailerLen {
 		return trailer{}, errBytes

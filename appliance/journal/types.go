@@ -5,18 +5,19 @@ import (
 	"errors"
 )
 
-// Seq is the position of a record in its journal: 1, 2, 3 … without holes.
-// 0 means "before the first".
+// Seq is the sequence number of a record in its journal: 1, 2, 3 … without gaps. 0 means
+// "before the first record".
 type Seq uint64
 
-// Station is the number the hub granted to a station (design: never the unit
-// code). 0 is the hub itself.
+// Station is the number that the hub assigned to a station; it is not the unit code. 0 denotes
+// the hub itself.
 type Station uint32
 
-// Epoch is the generation of a writer, granted by the hub, from 1.
+// Epoch is the generation number of a station's journal. The hub assigns it, starting at 1. A
+// restored backup keeps its epoch.
 type Epoch uint32
 
-// Lane is one of a station's journals.
+// Lane identifies one of a station's two journals: the register's or the access log.
 type Lane uint8
 
 // The lanes of a station.
@@ -25,7 +26,7 @@ const (
 	LaneAccess   Lane = 1 // logins, reads of sensitive data, exports
 )
 
-// Class is the data class of a body, so that carriers filter without opening.
+// Class is the sensitivity of a record's body. It lets records be filtered without decoding the body.
 type Class uint8
 
 // The data classes; the numbers are part of the format (two bits).
@@ -34,15 +35,15 @@ const (
 	ClassSensitive Class = 1 // contraception, pregnancy, screening
 )
 
-// Hash is a SHA-256 value of the chain.
+// Hash is a SHA-256 hash, such as a link of the hash chain.
 type Hash [32]byte
 
 // Secret is the epoch secret, known to the station and its hub, from which the
 // salts of bodies are derived.
 type Secret [32]byte
 
-// Origin names who wrote a journal. Mint is the number under which the origin
-// mints ids in this epoch (population.ID).
+// Origin identifies a journal by station, epoch and lane. Mint is the prefix of the ids that
+// the station allocates in this epoch (see population.ID).
 type Origin struct {
 	Station Station
 	Epoch   Epoch
@@ -50,30 +51,30 @@ type Origin struct {
 	Mint    uint32
 }
 
-// Envelope is what a record states about its body.
+// An Envelope holds a record's metadata, such as its time, user and the kind of its body.
 type Envelope struct {
 	Class     Class
-	Trusted   bool  // the clock could be trusted when At was read
-	At        int64 // seconds since 1970 UTC, as the station's clock said; may be wrong, never orders anything
-	Offset    int32 // seconds to add to At by the best knowledge then; 0 when none
+	Trusted   bool  // the clock was trusted when At was read
+	At        int64 // Unix time by the station's clock; may be wrong, so never used for ordering
+	Offset    int32 // estimated correction of At in seconds; 0 if none
 	Kind      uint16
 	Version   uint8  // of the body's layout, per kind, from 1
-	Actor     uint32 // user number; 0 the station itself
-	Device    uint32 // command key: device number given by the station …
-	DeviceSeq uint64 // … and the device's own sequence; (0,0) none
-	Op        Seq    // sequence of the operation-begin record this one belongs to; 0 none
-	Base      Seq    // version this entry was decided on, where one is needed; 0 none
+	Actor     uint32 // user number; 0 for the station itself
+	Device    uint32 // with DeviceSeq, the command's idempotency key; assigned by the station
+	DeviceSeq uint64 // the device's own counter; both are 0 if there is no key
+	Op        Seq    // sequence of the record that began this record's operation; 0 if none
+	Base      Seq    // the version on which this entry is based, if it needs one; otherwise 0
 }
 
-// Record is one record as stored. Head and Body are carried byte for byte and
-// never re-encoded. Both alias the reader's buffer unless said otherwise.
+// A Record is a stored journal record. Head and Body are copied byte for byte and never
+// re-encoded. Unless documented otherwise, both alias the reader's buffer.
 type Record struct {
 	Seq  Seq
 	Head []byte // the encoded Envelope
 	Body []byte
 }
 
-// Draft is a record to be appended.
+// A Draft is a record that has not been appended yet and has no sequence.
 type Draft struct {
 	Envelope Envelope
 	Body     []byte
@@ -89,31 +90,32 @@ const (
 	AllocStep = 1 << 20 // bytes preallocated at a time
 )
 
-// Errors callers decide on.
+// Errors returned by this package.
 var (
-	ErrDamaged  = errors.New("journal is damaged")            // good records follow bad bytes; see *Damage
+	ErrDamaged  = errors.New("journal is damaged")            // bytes fail verification; see Damage
 	ErrStopped  = errors.New("journal has stopped")           // a write or fsync failed; only a restart helps
 	ErrNoSpace  = errors.New("no space left for the journal") // nothing was written
 	ErrTooLarge = errors.New("record or group too large")
 	ErrWrongKey = errors.New("journal was written with another key")
 	ErrNotFound = errors.New("record not found")
-	ErrFormat   = errors.New("journal format not understood")
-	ErrForked   = errors.New("records of another history")                // of the same journal: two copies wrote, or one was put back
-	ErrNewer    = errors.New("written by a newer version of the program") // whole, as far as can be seen, and not understood here
+	ErrFormat   = errors.New("invalid or unsupported journal format")
+	ErrForked   = errors.New("journal history has diverged")              // two copies of a station wrote, or one was restored from a backup
+	ErrNewer    = errors.New("written by a newer version of the program") // apparently intact, but in an unsupported format
 )
 
-// Genesis is the signed base of an epoch. h(0) commits to it.
+// A Genesis is the signed description of an epoch that precedes its first record. The hash
+// chain starts from it; see Base.
 type Genesis struct {
 	Origin     Origin   // Lane is LaneRegister; other lanes of the epoch share the genesis
 	Unit       string   // administrative unit code at that time, five digits
 	Parents    []Parent // none for a new station, one for a restored one, several for a merger
 	Checkpoint Hash     // of the checkpoint file the epoch starts from; zero when none
-	Created    int64    // seconds since 1970 UTC, evidence only
+	Created    int64    // Unix time; informational only
 	Key        ed25519.PublicKey
 	Signature  []byte // Ed25519 by Key over the encoding without the signature
 }
 
-// Parent is a journal that an epoch continues.
+// A Parent identifies the end of an earlier journal that an epoch continues.
 type Parent struct {
 	Station Station
 	Epoch   Epoch

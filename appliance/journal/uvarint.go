@@ -2,9 +2,9 @@ package journal
 
 import "encoding/binary"
 
-// uvarint reads an unsigned LEB128 number in its shortest form from the start of
-// b. ok is false when b is too short, the number too large or the form longer
-// than needed: one value has one encoding.
+// uvarint decodes an unsigned LEB128 number at the start of b. ok is false if b is too short,
+// the number overflows, or the encoding is not the shortest one, so that each value has one
+// encoding.
 func uvarint(b []byte) (v uint64, n int, ok bool) {
 	v, n = binary.Uvarint(b)
 	if n <= 0 || (n > 1 && b[n-1] == 0) {

@@ -2,23 +2,23 @@ package journal
 
 import "context"
 
-// VerifyReport is what Verify found.
+// A VerifyReport is the result of Verify.
 type VerifyReport struct {
 	Segments int
 	Sealed   int
-	Records  uint64 // that verified
-	Bytes    int64  // read
+	Records  uint64 // valid records
+	Bytes    int64  // bytes read
 	Head     Seq    // last record that verified
-	Hash     Hash   // of the chain at Head; means nothing when records are damaged
-	Torn     bool   // the newest segment ends in an unfinished group, which the next Open cuts off
+	Hash     Hash   // chain hash at Head; meaningless if records are damaged
+	Torn     bool   // the newest segment ends in an incomplete group, which the next Open truncates
 	Damage   []*Damage
 }
 
-// Verify reads every byte of a journal without changing any: checksums,
-// decryption, chain, seals, linkage. progress, if not nil, is told bytes done and
-// in all after each segment. The error is what kept it from looking, or the first
-// *Damage, when the report lists all. While another process appends, the newest
-// group may show as torn.
+// Verify checks every byte of a journal without modifying it: checksums, decryption, hash
+// chain, seals and links between segments. If progress is not nil, it is called after each
+// segment with the bytes done and the total. The error is either the failure that prevented the
+// check or the first *Damage; the report lists all damage. While another process appends, the
+// newest group may appear torn.
 func Verify(ctx context.Context, o Options, progress func(done, total int64)) (VerifyReport, error) {
 	o = o.defaults()
 	var r VerifyReport

@@ -5,9 +5,10 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Book reads the persons of a register: those in the book now, with gone also
-// those who left, died or were struck, but not who is linked to another record.
-// Ref and Household are ids of the register; who shares a dormitory is no family.
+// ReadPersons returns the current members of the register, ready for matching. If gone is true,
+// it also returns persons who left, died or were removed. It omits records that are linked to
+// another record as duplicates. Ref and Household are register ids; Household is 0 in a
+// collective household, whose members are not a family.
 func Book(v *register.View, gone bool) ([]Person, error) {
 	areas := make(map[population.ID]population.ID)
 	shared := make(map[uint64]bool)
@@ -35,7 +36,7 @@ func Book(v *register.View, gone bool) ([]Person, error) {
 	return out, err
 }
 
-// Of returns a person of the register, living in that area, as what is compared.
+// NewPerson converts a person of the register, who lives in the given area, to a Person for matching.
 func Of(p *population.Person, area population.ID) Person {
 	return Person{
 		Ref: uint64(p.ID), Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number, Insurance: p.Insurance,

@@ -14,7 +14,7 @@ func weighBorn(a, b *record) (evidence, Reason) {
 		return weighPart(a, b), BornPart
 	case !x.Exact() || !y.Exact():
 		switch {
-		case x.Year == y.Year: // in another month
+		case x.Year == y.Year: // same year, different month
 			return evidence{1, 1}, BornClose
 		case near(x.Year, y.Year):
 			return evidence{-1, -2}, BornClose
@@ -24,8 +24,8 @@ func weighBorn(a, b *record) (evidence, Reason) {
 	return weighDays(x, y)
 }
 
-// fits reports whether two dates may be one day because one is not fully known.
-// 1 January is written for many an unknown day.
+// compatibleDates reports whether two dates may be the same day because one is partial. 1
+// January counts as partial: it is often written for an unknown day.
 func fits(x, y population.Date) bool {
 	if x.Year != y.Year {
 		return false
@@ -55,7 +55,7 @@ func weighDays(x, y population.Date) (evidence, Reason) {
 		return evidence{4.5, 3}, BornClose
 	case x.Year == y.Year && (x.Month == y.Month || x.Day == y.Day):
 		return evidence{1.5, 2}, BornClose
-	case apart > -50 && apart < 50: // of the lunar calendar
+	case apart > -50 && apart < 50: // may be a lunar date
 		return evidence{1.8, 1.5}, BornClose
 	case x.Month == y.Month && x.Day == y.Day && !newYear(x):
 		return evidence{0.5, 1}, BornClose
@@ -65,8 +65,8 @@ func weighDays(x, y population.Date) (evidence, Reason) {
 	return evidence{-7.5, -7}, BornDiffers
 }
 
-// near reports numbers a digit apart, or one: a child is one year old at birth in
-// the old way of counting.
+// near reports whether x and y differ by 1 or 10, or have their last two digits swapped. Years
+// often differ by 1 because a child is traditionally one year old at birth.
 func near(x, y uint16) bool {
 	if x > y {
 		x, y = y, x

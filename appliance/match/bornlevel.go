@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A bornLevel says how two dates of birth differ.
+// A bornLevel classifies the difference between two dates of birth.
 type bornLevel uint8
 
 const (
@@ -16,14 +16,14 @@ const (
 	bornWeek                  // up to 10 days apart
 	bornLunar                 // one is the lunar date of the other
 	bornWeeks                 // as far apart as the calendars are, without being the exact lunar date
-	bornOtherDay              // in one month
-	bornOtherMonth            // on one day of the month
-	bornNextYear              // on one day of the year
-	bornOtherYear             // on one day of the year, up to 12 years or a digit apart
+	bornOtherDay              // same month
+	bornOtherMonth            // same day of the month
+	bornNextYear              // same day and month, adjacent years
+	bornOtherYear             // same day and month, up to 12 years or a digit apart
 	bornWithinYear            // less than a year apart
 	bornYearOnly              // one gives only the year, or the year and month
 	bornNewYear               // one is 1 January of the other's year
-	bornRoughlyNext           // one is rough and the years are adjacent
+	bornRoughlyNext           // one date is partial and the years are adjacent
 	bornOther
 	bornBothRough // the levels from here on are not learned
 	bornBothNext
@@ -56,7 +56,7 @@ var bornLevels = [...]struct {
 	bornUnknown:     {1, 0, 0, ""},
 }
 
-// A precision says how much of a date of birth can be trusted.
+// A precision classifies how much of a date of birth is reliable.
 type precision uint8
 
 const (
@@ -88,7 +88,7 @@ func (s *search) compareDates(i, j int32) (level bornLevel, stranger, family flo
 	if px == noDay || py == fullDate {
 		i, j, x, y, px, py = j, i, y, x, py, px
 	}
-	stranger = s.bornChance[j] // y is the rougher date
+	stranger = s.bornChance[j] // y is the less precise date
 	years := max(x.Year, y.Year) - min(x.Year, y.Year)
 	level = bornOther
 	if x.Exact() && y.Exact() && (py == fullDate || x != y) {

@@ -2,8 +2,8 @@ package match
 
 import "strings"
 
-// slip reports whether b is a as it comes out when one letter or digit is typed
-// wrong, left out, put in, or exchanged with its neighbour.
+// isTypo reports whether a and b differ by one replaced, missing or extra character, or by two
+// swapped adjacent characters.
 func slip(a, b string) bool {
 	if len(a) > len(b) {
 		a, b = b, a
@@ -21,13 +21,13 @@ func slip(a, b string) bool {
 	return a[i+1:] == b[i+1:] || i+1 < len(a) && a[i] == b[i+1] && a[i+1] == b[i] && a[i+2:] == b[i+2:]
 }
 
-// alike reports whether two words of names may be one, misheard or mistyped.
+// alike reports whether one word may be a misheard or mistyped form of the other.
 func alike(a, b string) bool {
 	return sound(a) == sound(b) || max(len(a), len(b)) >= 3 && slip(a, b)
 }
 
-// sound writes a syllable as the regions that speak sounds alike would: tr as
-// ch, x as s, gi and r as d, n as l; ng as n and c as t at the end.
+// sound returns a phonetic key for a syllable. It merges sounds that some regions pronounce
+// alike: tr and ch; x and s; gi, r and d; n and l; final ng and n; final c and t.
 func sound(s string) string {
 	for _, x := range [...][2]string{{"tr", "ch"}, {"x", "s"}, {"gi", "d"}, {"r", "d"}, {"ngh", "ng"}, {"gh", "g"}, {"ph", "f"}, {"k", "c"}, {"q", "c"}} {
 		if rest, ok := strings.CutPrefix(s, x[0]); ok && rest != "" {

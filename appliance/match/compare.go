@@ -2,18 +2,18 @@ package match
 
 import "tramxa/appliance/population"
 
-// Line is what became of one line of a foreign list.
+// Line is the result of matching one row of an external list.
 type Line struct {
-	Person   int // place in the index of who it is; -1: nobody, so missing in the book
+	Person   int // position of the matching person in the index; -1 if there is none
 	Likeness float64
 	Reasons  []Reason
-	Differs  []population.Field // what list and book say differently, where both say something
-	Lacks    []population.Field // what the list says and the book does not
+	Differs  []population.Field // fields that have different values in the list and the register
+	Lacks    []population.Field // fields that only the list has
 }
 
-// Compare finds for every line of a foreign list who of the index it is. Nobody
-// is taken for two lines: the likeliest pairs go first. Who of the index is in no
-// line stands in the book only; whether that means anything the list decides.
+// Compare returns the matching person of the index for each row of an external list. A person
+// matches at most one row; the likeliest pairs are assigned first. Persons who match no row are
+// not reported.
 func (x *Index) Compare(list []Person) []Line {
 	out := make([]Line, len(list))
 	for i := range out {
@@ -30,7 +30,7 @@ func (x *Index) Compare(list []Person) []Line {
 	return out
 }
 
-// differences compares what is written, not what it may mean: a tone counts.
+// differences compares the fields as written, so a different tone is a difference.
 func (x *Index) differences(at int, p *Person) (differs, lacks []population.Field) {
 	have, said := &x.list[at], fold(p)
 	look := func(f population.Field, book, list, same bool) {

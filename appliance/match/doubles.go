@@ -8,30 +8,30 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Double is two records of the book that may be of one person; A is the older.
+// Duplicate is a pair of records in the register that may describe the same person. A is the lower id.
 type Double struct {
 	A, B     population.ID
 	Likeness float64
 	Reasons  []Reason
 }
 
-// LessSure reports whether the pair scores too low to count as found.
+// LessSure reports whether the pair's similarity is below [DuplicateThreshold].
 func (d Double) LessSure() bool { return d.Likeness < Found }
 
-// Viewer gives the register to read; a station does.
+// Viewer provides read access to a register. A station implements it.
 type Viewer interface {
 	View(ctx context.Context, fn func(v *register.View) error) error
 }
 
-// Doubles returns the pairs of AllDoubles that count as found.
+// Duplicates returns the pairs of [AllDuplicates] that reach [DuplicateThreshold].
 func Doubles(ctx context.Context, book Viewer) (list []Double, at uint64, err error) {
 	list, at, err = AllDoubles(ctx, book)
 	return slices.DeleteFunc(list, Double.LessSure), at, err
 }
 
-// AllDoubles searches the whole book for duplicates and returns them likeliest first,
-// including less sure pairs and answered ones (see Open). It compares the records after
-// releasing the view. at is the sequence of the newest record it read.
+// AllDuplicates searches the whole register for duplicates and returns them likeliest first,
+// including less sure pairs and resolved ones (see [Unresolved]). It compares the records after
+// releasing the view. at is the sequence number of the newest journal record it read.
 func AllDoubles(ctx context.Context, book Viewer) (list []Double, at uint64, err error) {
 	var people []Person
 	err = book.View(ctx, func(v *register.View) (err error) {
@@ -50,8 +50,8 @@ func AllDoubles(ctx context.Context, book Viewer) (list []Double, at uint64, err
 	return list, at, nil
 }
 
-// Open returns the pairs that are still a question: both records are in the
-// book, and nobody has said that they are two persons.
+// Unresolved returns the pairs that still need a decision: both persons are active, and no user
+// has marked them as distinct.
 func Open(v *register.View, list []Double) []Double {
 	var out []Double
 	for _, d := range list {
@@ -63,12 +63,12 @@ func Open(v *register.View, list []Double) []Double {
 	return out
 }
 
-// TwoPersons returns the sequence of the entry by which somebody said that two
-// records are not of one person, 0 when nobody did or it was taken back. It is
-// written as a link of the two that the same command undoes.
+// MarkedDistinct returns the sequence number of the entry by which a user marked a and b as
+// different persons, or 0 if there is none or it was annulled. The mark is stored as a
+// SamePerson entry and a SamePersonUndone entry in one command.
 func TwoPersons(v *register.View, a, b population.ID) uint64 {
 	if p := v.Person(b); p == nil || len(p.Stays) > 0 && p.Last == p.Stays[0].FromSeq {
-		return 0 // nothing is written of b but how it came into the book
+		return 0 // b has no entry besides its registration
 	}
 	live := v.Live(population.Ref{Type: population.TypePerson, ID: b})
 	for _, l := range live {

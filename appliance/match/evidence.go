@@ -2,14 +2,13 @@ package match
 
 import "tramxa/appliance/population"
 
-// Evidence is in bits: the logarithm to the base 2 of how much likelier what is
-// seen is between two records of one person than between others. It is weighed
-// against two kinds of others. The numbers say how often people who keep such
-// books write a thing differently the second time; they were looked at on the
-// commune of seed 1, and are measured on others.
+// evidence is a weight in bits: the base-2 logarithm of how much likelier an observation is for
+// one person than for two. The weights estimate how often clerks write a value differently the
+// second time. They were tuned on the synthetic commune of seed 1 and are measured on other
+// seeds.
 type evidence struct {
-	stranger float64 // against any two persons
-	kin      float64 // against brothers and sisters, and others of one family
+	stranger float64 // against two unrelated persons
+	kin      float64 // against siblings and other members of one family
 }
 
 func (e *evidence) add(stranger, kin float64) {
@@ -17,7 +16,7 @@ func (e *evidence) add(stranger, kin float64) {
 	e.kin += kin
 }
 
-// weighName compares what the two are called.
+// weighName compares the names of two records.
 func weighName(a, b *record) (evidence, Reason) {
 	switch {
 	case a.key3 == 0 && b.key3 == 0, a.key3 == 0 || b.key3 == 0:
@@ -44,8 +43,7 @@ func sameWords(a, b []word) bool {
 	return true
 }
 
-// weighOtherName compares names with different words: given name, surname, and
-// what stands between them.
+// weighOtherName compares names that have different words, by given name, surname and middle names.
 func weighOtherName(a, b *record) (evidence, Reason) {
 	x, y := a.words, b.words
 	g, h := x[len(x)-1], y[len(y)-1]
@@ -85,7 +83,7 @@ func closeOr(differs bool) Reason {
 	return NameClose
 }
 
-// weighMiddle compares middle names, which people leave out.
+// weighMiddle compares middle names, which are often omitted.
 func weighMiddle(x, y []word) (e evidence, clash bool) {
 	left := len(y)
 	var odd []string
@@ -133,8 +131,8 @@ func weighSex(a, b *record) (evidence, Reason) {
 	return evidence{-6, -6}, SexDiffers
 }
 
-// weighKin compares a relative of both; same tells that it is one person, as far
-// as a name can tell.
+// weighKin compares the same relative of two records. same reports whether the relatives are
+// one record or have the same name.
 func weighKin(a, b kin) (bits float64, same bool) {
 	switch {
 	case a.key3 == 0 || b.key3 == 0:
@@ -150,13 +148,13 @@ func weighKin(a, b kin) (bits float64, same bool) {
 func weighNumber(r, o *record) (evidence, Reason) {
 	a, b := r.number, o.number
 	switch {
-	case a == "" || b == "" || len(a) != len(b): // old and new numbers say nothing of each other
+	case a == "" || b == "" || len(a) != len(b): // 9-digit and 12-digit numbers are unrelated
 		return evidence{}, ""
 	case a == b:
 		return evidence{16, 16}, NumberSame
-	case slip(a, b) && r.born.Year != o.born.Year: // it says the year too, and so that one of the dates is wrong
+	case slip(a, b) && r.born.Year != o.born.Year: // the number encodes the year, so one of the dates is wrong
 		return evidence{16, 10}, NumberClose
-	case slip(a, b) && a[:len(a)-1] == b[:len(b)-1]: // twins get numbers in a row
+	case slip(a, b) && a[:len(a)-1] == b[:len(b)-1]: // twins get consecutive numbers
 		return evidence{11, 0}, NumberClose
 	case slip(a, b):
 		return evidence{11, 5}, NumberClose
@@ -166,7 +164,8 @@ func weighNumber(r, o *record) (evidence, Reason) {
 	return evidence{-5, -5}, NumberDiffers
 }
 
-// weighInsurance says little of different numbers: many have got a second card.
+// weighInsurance compares insurance numbers. Different numbers are weak evidence, because many
+// people have a second card.
 func weighInsurance(a, b *record) (evidence, Reason) {
 	x, y := a.insurance, b.insurance
 	switch {

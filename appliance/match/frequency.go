@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// frequencies say how rare names and dates are in a list.
+// frequencies counts the names and dates of birth in a list.
 type frequencies struct {
 	persons [3]int // all, men, women
 	words   map[string]*[3][3]int32
@@ -15,21 +15,20 @@ type frequencies struct {
 	days    map[population.Date]int32
 }
 
-// The places of words in a name.
+// The positions of a word in a name.
 const (
 	first  = 0
 	middle = 1
 	last   = 2
 )
 
-// usual is how often a word of which nothing is known stands in its place, and
-// usualWeight how many persons that guess is worth: so a list of four persons
-// does not think every name common.
+// usual is the prior frequency of a word in each position, and usualWeight is the number of
+// persons that the prior counts for. Without it, every name in a short list would seem common.
 var usual = [3]float64{first: 0.08, middle: 0.12, last: 0.012}
 
 const (
 	usualWeight = 300
-	usualDay    = 1.0 / 25000 // of the days of birth of a population
+	usualDay    = 1.0 / 25000 // prior frequency of a date of birth
 	usualYear   = 1.0 / 80
 )
 
@@ -75,8 +74,8 @@ func count(list []record) *frequencies {
 	return f
 }
 
-// weigh fills in how rare the name and birth of r are. Two that share a value
-// are left out: they may be the one person asked about.
+// weigh sets the rarity of the name and date of birth of r. Each count is reduced by two,
+// because the pair being compared may be one person.
 func (f *frequencies) weigh(r *record) {
 	all := float64(f.persons[r.sex])
 	sum := 0.0

@@ -8,9 +8,10 @@ type Persons interface {
 	ByNumber(norm string) []population.ID
 }
 
-// Identify returns the id that the book has for a person who comes from another commune, or 0
-// if the person is new. Stations of two provinces may have minted the same id, so m.ID counts
-// only if the facts agree. A person who had to get another id here is found by number and name.
+// Identify returns the local ID of a person who arrives from another commune, or 0 if the
+// person is new. Stations in two provinces may have issued the same ID, so m.ID is accepted
+// only if the personal data agree. A person who was given a different local ID is found by
+// personal number and name.
 func Identify(book Persons, m population.Member) population.ID {
 	if p := book.Person(m.ID); p != nil && Agree(p.Facts, m.Facts) {
 		return m.ID
@@ -26,9 +27,10 @@ func Identify(book Persons, m population.Member) population.ID {
 	return 0
 }
 
-// Agree reports whether two records that share an id describe one person.
-// An equal number needs an equal name or date of birth beside it. Without one, the name must be
-// equal and nothing may conflict. It errs towards two persons, which can be merged later.
+// Agree reports whether two records with the same ID describe the same person. If the personal
+// numbers are equal, the name or date of birth must be equal too. Otherwise the name must be
+// equal and no other field may conflict. When in doubt Agree returns false, because duplicates
+// can be merged later.
 func Agree(a, b population.Facts) bool {
 	name := population.Key2(a.Name) == population.Key2(b.Name)
 	switch {

@@ -5,18 +5,17 @@ import (
 	"slices"
 )
 
-// Index is a list of persons ready to be compared. It does not change: any
-// number of goroutines may use it.
+// Index is a list of persons prepared for matching. It is immutable and safe for concurrent use.
 type Index struct {
 	list []record
 	freq *frequencies
-	refs map[uint64]int // Ref → place
+	refs map[uint64]int // Ref → position in list
 	keys []keyed        // by key, then as record.order
 
 	newest uint16 // latest year of birth
 }
 
-// NewIndex reads a list. It keeps nothing of people but what it compares.
+// NewIndex builds an index of people. It retains only the fields that it compares.
 func NewIndex(people []Person) *Index {
 	x := &Index{list: make([]record, len(people)), refs: make(map[uint64]int, len(people))}
 	for i := range people {
@@ -43,7 +42,7 @@ func NewIndex(people []Person) *Index {
 	return x
 }
 
-// Len returns how many persons the index has.
+// Len returns the number of persons in the index.
 func (x *Index) Len() int { return len(x.list) }
 
 // kin finds a relative by Ref in the list, else by name.
@@ -86,7 +85,7 @@ func (x *Index) sort(keys []keyed) {
 	})
 }
 
-// run returns how many keys from i on are the same.
+// run returns the number of equal keys starting at position i.
 func (x *Index) run(i int) int {
 	n := 1
 	for i+n < len(x.keys) && x.keys[i+n].key == x.keys[i].key {
@@ -95,6 +94,6 @@ func (x *Index) run(i int) int {
 	return n
 }
 
-// window is how many neighbours are compared where too many share a key: all of
-// them would make the time grow with the square of the book.
+// window is the number of neighbors compared when many records share a key. Comparing all of
+// them would take quadratic time.
 const window = 40

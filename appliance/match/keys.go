@@ -2,16 +2,16 @@ package match
 
 import "tramxa/appliance/population"
 
-// Two records are compared when they share a key. Each key leaves out what some
-// mistake changes, and what it keeps is rare enough that few share it.
+// Two records are compared if they share a blocking key. Each key omits the parts that one kind
+// of mistake changes, and keeps enough that few records share it.
 
-// keyed is one key of the record at a place.
+// keyed is a blocking key and the position of its record.
 type keyed struct {
 	key uint64
 	at  int32
 }
 
-// key mixes numbers; the first says what kind of key it is.
+// key hashes parts. The first part identifies the kind of key.
 func key(parts ...uint64) uint64 {
 	h := uint64(0)
 	for _, p := range parts {
@@ -59,8 +59,8 @@ func (r *record) keys(out []uint64) []uint64 {
 	return out
 }
 
-// numberKeys leave out one part each, so that one wrong digit leaves a key
-// whole. The first half of a personal number is place, sex and year.
+// numberKeys appends keys that each omit one part of a number, so that one wrong digit leaves a
+// key unchanged. The first half of a personal number encodes province, sex and year of birth.
 func numberKeys(out []uint64, number, insurance string) []uint64 {
 	if n := len(number); n != 0 {
 		out = append(out, key(13, hashText(number[:n-3])), key(14, hashText(number[:n-6]+number[n-3:])), key(15, hashText(number[n-6:])))
@@ -74,7 +74,7 @@ func numberKeys(out []uint64, number, insurance string) []uint64 {
 	return out
 }
 
-// order sorts records of one key so that alike ones stand near each other.
+// order compares records by date of birth and name, so that similar records sort together.
 func (r *record) order(o *record) int {
 	if d := days(r.born) - days(o.born); d != 0 {
 		return d

@@ -69,8 +69,8 @@ const (
 	housemates = 3.4 // of an average person
 )
 
-// learn sets the weights from the current likenesses. It is the maximization step of
-// the EM algorithm: each pair counts as a duplicate in proportion to its likeness.
+// learn sets the weights from the current similarities. It is the maximization step of the EM
+// algorithm: each pair counts as a duplicate in proportion to its similarity.
 func (s *search) learn() {
 	var (
 		name           [nameOneMissing]float64

@@ -16,7 +16,7 @@ func born(s string) population.Date {
 	return d
 }
 
-// Two records of one person, as people write them the second time.
+// TestMatchesVariants checks common ways in which one person is written twice.
 func TestOnePersonWrittenTwice(t *testing.T) {
 	man, woman := population.Male, population.Female
 	mother := match.Kin{Name: "Rơ Châm H'Lan"}
@@ -56,7 +56,7 @@ func TestOnePersonWrittenTwice(t *testing.T) {
 	}
 }
 
-// People who share much and are not one.
+// TestRejectsSimilarPersons checks different persons whose records have much in common.
 func TestTwoPersonsWhoAreAlike(t *testing.T) {
 	man, woman := population.Male, population.Female
 	mother, father := match.Kin{Name: "Trần Thị Bình"}, match.Kin{Name: "Nguyễn Văn An"}
@@ -86,7 +86,7 @@ func TestTwoPersonsWhoAreAlike(t *testing.T) {
 	}
 }
 
-// A list of births names the mother, and the child as it is called now.
+// A list of births has the mother's name and the child's current name.
 func TestBetweenFindsWhoIsMissing(t *testing.T) {
 	book := []match.Person{
 		{Ref: 4, Name: "Trần Thị Bình", Sex: population.Female, Born: born("1990-01-20"), Household: 1},
@@ -105,8 +105,8 @@ func TestBetweenFindsWhoIsMissing(t *testing.T) {
 	}
 }
 
-// A list of insured people says what the book has differently, what it lacks,
-// and whom; a namesake is not taken for two.
+// Compare reports differing fields, missing fields and missing persons, and matches a person to
+// only one row.
 func TestCompareSaysWhatDiffers(t *testing.T) {
 	man := population.Male
 	book := []match.Person{

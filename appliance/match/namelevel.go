@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A nameLevel says how two names differ.
+// A nameLevel classifies the difference between two names.
 type nameLevel uint8
 
 const (

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Pairs returns the pairs that count as duplicates, the likeliest first.
+// Pairs returns the pairs that reach [DuplicateThreshold], likeliest first.
 func (x *Index) Pairs() []Pair {
 	return slices.DeleteFunc(x.AllPairs(), func(p Pair) bool { return p.Likeness < Found })
 }
@@ -36,14 +36,13 @@ func sortPairs(list []Pair) {
 	})
 }
 
-// related reports who is the other's father, mother, husband or wife, and so
-// somebody else.
+// related reports whether one record is the father, mother or spouse of the other.
 func related(i, j int, a, b *record) bool {
 	of := func(r *record, at int) bool { return r.mother.at == at+1 || r.father.at == at+1 || r.spouse.at == at+1 }
 	return of(a, j) || of(b, i)
 }
 
-// Like returns who in the list may be p, the likeliest first; B is 0.
+// Search returns the persons of the index that may be p, likeliest first. B is 0 in every pair.
 func (x *Index) Like(p Person) []Pair {
 	r := x.ready(&p)
 	var near []int32
@@ -62,7 +61,7 @@ func (x *Index) Like(p Person) []Pair {
 	return out
 }
 
-// ready makes a record of somebody who is not in the list.
+// externalRecord returns the record for a person who is not in the index.
 func (x *Index) ready(p *Person) record {
 	r := fold(p)
 	r.readPlaceholder(p.Name, x.newest)
@@ -71,8 +70,8 @@ func (x *Index) ready(p *Person) record {
 	return r
 }
 
-// sharing appends the places that have the key, those nearest to r where there
-// are many.
+// appendCandidates appends the positions of the records that have the key. If there are many,
+// it appends only those nearest to r.
 func (x *Index) sharing(out []int32, key uint64, r *record) []int32 {
 	i, ok := slices.BinarySearchFunc(x.keys, key, func(k keyed, key uint64) int { return cmp.Compare(k.key, key) })
 	if !ok {
@@ -89,9 +88,9 @@ func (x *Index) sharing(out []int32, key uint64, r *record) []int32 {
 	return out
 }
 
-// Between compares a foreign list with the index: A is a place in the index, B
-// one in list. A line that is nobody's is in no pair; one that may be of several
-// persons is in several. Relatives of a line are known by name.
+// SearchAll calls [Index.Search] for each row of an external list. In each pair, A is a
+// position in the index and B a position in list. A row may occur in no pair or in several. The
+// relatives of a row are compared by name.
 func (x *Index) Between(list []Person) []Pair {
 	var out []Pair
 	for i := range list {

@@ -2,19 +2,19 @@ package match
 
 import "tramxa/appliance/population"
 
-// Person is one record to be compared. Everything but the name may be unknown.
+// Person is a record to be matched. Every field but the name may be unknown.
 type Person struct {
-	Ref               uint64 // the caller's: an id, a line number; from 1, each once in its list
+	Ref               uint64 // the caller's id or row number; from 1, unique in its list
 	Name              string // as written
 	Sex               population.Sex
 	Born              population.Date // may be partial
 	Number, Insurance string          // as typed
-	Household         uint64          // any number that those of one household share; 0 unknown
+	Household         uint64          // any number shared by the members of a household; 0 if unknown
 	Area              uint64
 	Mother            Kin
 	Father            Kin
 	Spouse            Kin
-	Gone              bool // was in the book and is not any more
+	Gone              bool // no longer in the register
 
 	// Only Index.Pairs and Index.AllPairs use these; 0 is unknown.
 	Relation, Ethnicity, Education, Marital population.Code
@@ -26,20 +26,20 @@ type Kin struct {
 	Name string
 }
 
-// Pair is two records that may be of one person.
+// Pair is two records that may describe the same person.
 type Pair struct {
-	A, B     int     // places in the lists compared; within one list A < B
-	Likeness float64 // of being one person, above 0 and below 1
+	A, B     int     // positions in the compared lists; A < B within one list
+	Likeness float64 // probability that both are the same person; above 0 and below 1
 	Reasons  []Reason
 }
 
-// Likely is the least likeness with which a line of a list is taken for somebody:
-// at it, the two are as likely one person as not.
+// MatchThreshold is the minimum similarity at which a row of an external list matches a person.
 const Likely = 0.5
 
-// Found is the least likeness at which two records of one book count as a duplicate.
-// It is below one half because a missed duplicate costs more than a needless question.
+// DuplicateThreshold is the minimum similarity at which two records of one register count as
+// duplicates. It is below one half because a missed duplicate costs more than a needless
+// question.
 const Found = 0.3
 
-// Possible is the least likeness at which a pair is listed as less sure.
+// PossibleThreshold is the minimum similarity at which a pair is listed as less sure.
 const Possible = 0.08

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// A hint is what a placeholder says about a baby's family, as folded words.
+// A hint holds the family details in a baby's placeholder name, as folded words.
 type hint struct {
 	surname string // "Nguyễn (chưa đặt tên)"
 	parent  string // the given name in "Con chị Lan"

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A profile holds the levels of the features that mean different things in different
-// books, such as whether a duplicate tends to lie in the same area. Level 0 is unknown.
-// The weights of the levels start at zero and are learned from the book.
+// A profile holds the levels of the features that mean different things in different registers,
+// such as whether duplicates tend to be in the same area. Level 0 is unknown. The weights of
+// the levels start at zero and are learned from the register.
 type profile [features]uint8
 
 const (

@@ -8,21 +8,21 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Reason is a code for what speaks for or against one person.
+// Reason identifies evidence for or against two records being the same person.
 type Reason string
 
-// What speaks for one person.
+// Reasons that support a match.
 const (
-	NameSame       Reason = "name_same"       // as written, but for the place of the tone mark
-	NameTones      Reason = "name_tones"      // but for tones, or the H' and Y of highland names
+	NameSame       Reason = "name_same"       // equal except for the position of a tone mark
+	NameTones      Reason = "name_tones"      // equal except for tones, or the H' and Y of highland names
 	NameClose      Reason = "name_close"      // a word differs by a letter, or is left out
 	NameOrder      Reason = "name_order"      // the same words in another order
-	NameRare       Reason = "name_rare"       // few have it
+	NameRare       Reason = "name_rare"       // few persons have the name
 	Unnamed        Reason = "unnamed"         // "Trai", "Gái": no name yet
 	BornSame       Reason = "born_same"       //
-	BornPart       Reason = "born_part"       // as far as both are known
+	BornPart       Reason = "born_part"       // the known parts of the dates agree
 	BornSwapped    Reason = "born_swapped"    // day and month exchanged
-	BornClose      Reason = "born_close"      // one of day, month and year differs, or some weeks
+	BornClose      Reason = "born_close"      // the day, month or year differs, or the dates are weeks apart
 	NumberSame     Reason = "number_same"     //
 	NumberClose    Reason = "number_close"    // a digit wrong, or two exchanged
 	InsuranceSame  Reason = "insurance_same"  //
@@ -30,20 +30,20 @@ const (
 	MotherSame     Reason = "mother_same"     //
 	FatherSame     Reason = "father_same"     //
 	SpouseSame     Reason = "spouse_same"     //
-	HouseholdSame  Reason = "household_same"  // both stand in one household
-	HouseholdTwice Reason = "household_twice" // others of the two households are alike too
+	HouseholdSame  Reason = "household_same"  // both are in the same household
+	HouseholdTwice Reason = "household_twice" // other members of the two households are similar too
 )
 
-// What speaks against it.
+// Reasons against a match.
 const (
 	NameDiffers   Reason = "name_differs"
 	SexDiffers    Reason = "sex_differs"
 	BornDiffers   Reason = "born_differs"
 	NumberDiffers Reason = "number_differs"
-	MotherDiffers Reason = "mother_differs" // of Weigh only
+	MotherDiffers Reason = "mother_differs" // returned only by Weigh
 )
 
-// Against reports whether the reason speaks against one person.
+// Against reports whether r is evidence against a match.
 func (r Reason) Against() bool {
 	switch r {
 	case NameDiffers, SexDiffers, BornDiffers, NumberDiffers, MotherDiffers:
@@ -63,7 +63,7 @@ var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
 	return m
 })
 
-// Text words the reason in a language ("en", otherwise Vietnamese).
+// Text returns a description of r in English if lang is "en", and otherwise in Vietnamese.
 func (r Reason) Text(lang string) string {
 	if t, ok := wordings()[r]; ok {
 		return t.In(lang)

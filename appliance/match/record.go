@@ -6,18 +6,18 @@ import (
 	"tramxa/appliance/population"
 )
 
-// record is a Person made ready to be compared.
+// record is a Person normalized for comparison.
 type record struct {
-	words     []word // of foldName
+	words     []word // from foldName
 	key1      uint64 // hash of population.Key1
-	key3      uint64 // hash of the words in any order; 0 for who has no name yet
+	key3      uint64 // hash of the words in any order; 0 for an unnamed person
 	nameBits  float64
 	sex       population.Sex
 	born      population.Date
 	dayBits   float64 // how rare the day of birth is, if exact
 	yearBits  float64
 	number    string
-	owns      bool // the number says the sex and year of birth of its owner
+	owns      bool // the number encodes this record's sex and year of birth
 	insurance string
 	household uint64
 	area      uint64
@@ -34,18 +34,19 @@ type record struct {
 
 type word struct {
 	text string
-	bits float64 // how rare it is in its place of the name
+	bits float64 // rarity of the word in its position in the name
 }
 
-// kin is a relative: place in the same list from 1, 0 unknown; hash of the name.
+// kin is a relative: the 1-based position in the same list (0 if unknown) and the hash of the name.
 type kin struct {
 	at   int
 	key3 uint64
 	bits float64
 }
 
-// hashText is FNV-1a, never 0. One that differs from run to run would give
-// another list each time where there are too many neighbours to compare all.
+// hashText returns the FNV-1a hash of s with the low bit set, so it is never 0. The hash must
+// be deterministic, because it decides which neighbors are compared when many records share a
+// key.
 func hashText(s string) uint64 {
 	h := uint64(14695981039346656037)
 	for i := range len(s) {
@@ -54,7 +55,7 @@ func hashText(s string) uint64 {
 	return h | 1
 }
 
-// fold reads what does not depend on other records.
+// newRecord normalizes the fields of p that do not depend on other records.
 func fold(p *Person) record {
 	r := record{sex: p.Sex, born: p.Born, household: p.Household, area: p.Area,
 		number: cleanNumber(p.Number), insurance: cleanInsurance(p.Insurance)}
@@ -71,8 +72,8 @@ func fold(p *Person) record {
 	return r
 }
 
-// cleanNumber returns the digits of a personal number, with the zeros in front
-// that a spreadsheet dropped; "" for what is none.
+// cleanNumber returns the digits of a personal number and restores the leading zeros that a
+// spreadsheet dropped. It returns "" if s is not a personal number.
 func cleanNumber(s string) string {
 	n, ok := population.NormNumber(s)
 	if !ok && (len(n) == 10 || len(n) == 11) {
@@ -92,5 +93,5 @@ func cleanInsurance(s string) string {
 	return n
 }
 
-// filler reports a number typed because the form wanted one.
+// isFiller reports whether s is empty or one repeated character, as typed to satisfy a required field.
 func filler(s string) bool { return s == "" || strings.Count(s, s[:1]) == len(s) }

@@ -9,7 +9,7 @@ import (
 // A search holds the state of one search for duplicates within an Index.
 type search struct {
 	*Index
-	size       float64 // number of records, at least fewest
+	size       float64 // number of records, at least minListSize
 	members    map[uint64][]int32
 	words      map[string]*wordInfo
 	nameChance []float64 // by record, like the next three
@@ -23,7 +23,7 @@ type search struct {
 	pairs      []comparison // sorted by i, then j
 }
 
-// A setting says how the households of two records are related.
+// A setting is the relationship between the households of two records.
 type setting uint8
 
 const (
@@ -191,7 +191,7 @@ func (s *search) find(i, j int32) (int, bool) {
 // because a person may be in the book three times.
 const maxRivalOdds = 16
 
-// score sets the likeness of every pair. If a record resembles two records that do not
+// score sets the similarity of every pair. If a record resembles two records that do not
 // resemble each other, the two pairs are rivals and share the probability.
 func (s *search) score() {
 	odds := make([]float64, len(s.pairs))
@@ -228,7 +228,7 @@ func (s *search) score() {
 	}
 }
 
-// reasons lists what speaks for and against a pair.
+// reasons returns the evidence for and against a pair.
 func (s *search) reasons(c *comparison) []Reason {
 	a, b := &s.list[c.i], &s.list[c.j]
 	out := []Reason{nameLevels[c.name].reason}

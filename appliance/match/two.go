@@ -5,21 +5,22 @@ import (
 	"slices"
 )
 
-// Weight is what speaks for two records of different books being of one person. It follows
-// from the two alone: every name counts as a common one.
+// Weight is the evidence that two records of different registers are the same person. It
+// depends only on the two records: every name is treated as common.
 type Weight struct {
 	Reasons []Reason
 
 	stranger, family float32 // bits
 }
 
-// Weigh compares two records without a list. Relatives are known by name.
+// Weigh compares two records without an index. Relatives are compared by name.
 func Weigh(a, b Person) Weight {
 	x := Index{freq: &frequencies{}}
 	a.Household, a.Area = 0, 0
 	first, second := x.ready(&a), x.ready(&b)
 	v := weigh(&first, &second, priors{kin: math.Inf(1)})
-	// Among millions namesakes are many. A mother of a wholly other name says more than a misspelt one.
+	// Namesakes are frequent among millions, so a completely different mother's name weighs
+	// more than a misspelled one.
 	m, n := fold(&Person{Name: a.Mother.Name}), fold(&Person{Name: b.Mother.Name})
 	if _, why := weighName(&m, &n); why == NameDiffers {
 		v.bits, v.reasons = v.bits-3, append(v.reasons, MotherDiffers)
@@ -30,7 +31,7 @@ func Weigh(a, b Person) Weight {
 // Has reports whether r is among the reasons.
 func (w Weight) Has(r Reason) bool { return slices.Contains(w.Reasons, r) }
 
-// Among returns the likeness when one in so many pairs is of one person.
+// Similarity returns the probability of a match, given a prior of one true match in that many pairs.
 func (w Weight) Among(pairs float64) float64 {
 	bits := float64(w.stranger) - math.Log2(pairs)
 	if w.Has(MotherSame) || w.Has(FatherSame) {
@@ -39,21 +40,24 @@ func (w Weight) Among(pairs float64) float64 {
 	return likeness(bits)
 }
 
-// Prints are short keys of a record, for those who cannot keep an Index of everybody.
-// Records that share one are worth weighing. A key is 0 when the record lacks its parts.
+// Fingerprints are short blocking keys of a record, for callers that cannot hold an Index of
+// all persons. Records that share a key are candidates for [Weigh]. A key is 0 if the record
+// lacks its fields.
 type Prints struct {
-	// Narrow keys are shared by few among millions: personal number; insurance number;
-	// surname, given name, sex and birthday, with day and month in any order.
+	// Narrow keys are selective among millions of records. They hash the personal number; the
+	// insurance number; and the surname, given name, sex and date of birth, with day and month
+	// in either order.
 	Narrow [3]uint32
-	// Wide keys are for some thousands: surname, given name and year; birthday and sex.
+	// Wide keys are selective among a few thousand records. They hash the surname, given name
+	// and year of birth; and the date of birth and sex.
 	Wide [2]uint32
 }
 
-// PrintsOf returns the keys of a record.
+// FingerprintsOf returns the blocking keys of p.
 func PrintsOf(p Person) (k Prints) {
 	short := func(parts ...uint64) uint32 { return max(uint32(key(parts...)>>16), 1) }
 	for i, number := range [...]string{cleanNumber(p.Number), cleanInsurance(p.Insurance)} {
-		if number != "" { // a card may bear the personal number
+		if number != "" { // an insurance card may show the personal number
 			k.Narrow[i] = short(1, hashText(number))
 		}
 	}

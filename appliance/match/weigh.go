@@ -2,28 +2,30 @@ package match
 
 import "math"
 
-// priors are what is known before anything is compared, in bits.
+// priors are the log odds of a match before any field is compared, in bits.
 type priors struct {
-	stranger float64 // any two
-	kin      float64 // two of one family
+	stranger float64 // for any two records
+	kin      float64 // for two members of one family
 }
 
 const (
-	housesTwice = -3 // prior of two members of households that have somebody in common
+	housesTwice = -3 // prior for members of two households that have a person in common
 	inList      = 0.9
 )
 
-// fewest keeps a small list from taking every likeness for a double.
+// minListSize is the smallest list size that the priors assume, so that a short list does not
+// turn every resemblance into a duplicate.
 const fewest = 500
 
-// fromList: who stands in a list is in the book too, most of the time.
+// listPriors returns the priors for matching an external list against n persons. Most rows of
+// such a list are in the register.
 func fromList(n int) priors {
 	return priors{math.Log2(inList / float64(max(n, fewest))), math.Log2(inList)}
 }
 
-// verdict is what comparing two records gave.
+// weighResult is the result of comparing two records.
 type verdict struct {
-	bits    float64 // for one person
+	bits    float64 // log odds of a match
 	family  float64 // the same evidence between two of one family, without a prior
 	reasons []Reason
 }
@@ -75,16 +77,16 @@ func weigh(a, b *record, p priors) verdict {
 	switch {
 	case sure:
 		v.bits = p.kin + e.kin
-	case family: // parents of one name: a family, or not
+	case family: // the parents' names agree, so they may be siblings
 		v.bits = min(v.bits, p.kin+e.kin)
 	}
 	return v
 }
 
-// rare is from how many bits on a name is worth being called rare.
+// rare is the number of bits above which a name is reported as NameRare.
 const rare = 13
 
 func (r *record) hasNoName() bool { return r.key3 == 0 }
 
-// likeness turns bits into a probability.
+// probability converts log odds in bits to a probability.
 func likeness(bits float64) float64 { return 1 / (1 + math.Exp2(-bits)) }

@@ -2,7 +2,7 @@ package population
 
 import "testing"
 
-// fiveMembers is a household as it is usually opened.
+// fiveMembers returns a typical HouseholdOpened entry.
 func fiveMembers() HouseholdOpened {
 	return HouseholdOpened{
 		ID: own(100), Type: KindFamily, Area: own(3), Number: HouseholdNumber{17, 0}, Address: "Làng Ốp",

@@ -8,22 +8,22 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Version is the version of every body layout this program writes.
+// Version is the layout version of the bodies that EncodeBody writes.
 const Version = 1
 
-// MaxBody bounds a body in bytes; journal.MaxBody is the same.
+// MaxBody is the maximum size of a body in bytes. It equals journal.MaxBody.
 const MaxBody = 64 << 10
 
-// EncodeBody returns the body of e as it is kept in a journal whose origin mints
-// ids under m. One entry has one body. An Unknown entry comes out as it came in.
+// EncodeBody encodes e for a journal whose ids use mint m. The encoding is canonical: an entry
+// has exactly one body. The body of an Unknown entry is returned unchanged.
 //
-// The error wraps ErrInvalid and, where one field is to blame, is a *FieldError:
-// texts too long or with control characters, names not clean, dates that do not
-// exist, more than MaxEntities entities, a body above MaxBody.
+// The error wraps [ErrInvalid], and is a [*FieldError] if one field caused it. EncodeBody
+// rejects texts that are too long or contain control characters, names with extra spaces,
+// invalid dates, more than MaxEntities entities, and bodies larger than MaxBody.
 func EncodeBody(m Mint, e Entry) (kind Kind, version uint8, body []byte, err error) {
 	if u, ok := e.(Unknown); ok {
 		if u.Version == 0 || len(u.Body) > MaxBody || u.Of.Known() && u.Version <= Version {
-			return 0, 0, nil, fmt.Errorf("%w: not an unknown entry", ErrInvalid)
+			return 0, 0, nil, fmt.Errorf("%w: invalid kind, version or size for an Unknown entry", ErrInvalid)
 		}
 		return u.Of, u.Version, bytes.Clone(u.Body), nil
 	}
@@ -48,20 +48,20 @@ func EncodeBody(m Mint, e Entry) (kind Kind, version uint8, body []byte, err err
 	return e.Kind(), Version, body, nil
 }
 
-// Understood reports whether this program folds a body of this kind and version;
-// DecodeBody makes an Unknown of any other.
+// Supported reports whether this release can decode and fold a body of the given kind and
+// version. [DecodeBody] returns any other body as an Unknown.
 func Understood(kind Kind, version uint8) bool { return kind.Known() && version <= Version }
 
-// DecodeBody reads a body that EncodeBody wrote under the mint m. A kind or
-// version this program does not know yields an Unknown and no error. The error
-// wraps ErrMalformed: whatever EncodeBody would not have written is refused. The
-// entry shares no memory with body.
+// DecodeBody decodes a body that [EncodeBody] wrote with mint m. An unsupported kind or version
+// yields an Unknown and no error. Any input that EncodeBody would not produce yields an error
+// that wraps [ErrMalformed]. The entry shares no memory with body.
 func DecodeBody(m Mint, kind Kind, version uint8, body []byte) (Entry, error) {
 	return DecodeBodyAs(Understood, m, kind, version, body)
 }
 
-// DecodeBodyAs is DecodeBody of a program that understands what knows names, which
-// is never more than Understood; the entry in an amendment included.
+// DecodeBodyAs is like [DecodeBody] but decodes only the kinds and versions for which supported
+// returns true, also inside an amendment. These must be a subset of those that [Supported]
+// accepts.
 func DecodeBodyAs(knows func(Kind, uint8) bool, m Mint, kind Kind, version uint8, body []byte) (Entry, error) {
 	switch {
 	case version == 0:
@@ -88,10 +88,10 @@ func DecodeBodyAs(knows func(Kind, uint8) bool, m Mint, kind Kind, version uint8
 	return e, nil
 }
 
-// notAmending is said of what an amendment cannot put in the place of an entry.
+// notAmending is the reason given when an amendment contains another amendment or an annulment.
 const notAmending = "must not be an amendment or annulment"
 
-// fault returns what forbids an entry beyond its single fields; nil nothing.
+// validateEntry checks the constraints that span several fields of e. It returns nil if they hold.
 func fault(e Entry) *FieldError {
 	switch e := e.(type) {
 	case InformationChanged:
@@ -108,7 +108,7 @@ func fault(e Entry) *FieldError {
 		}
 	}
 	if field := words(e); field != "" {
-		return &FieldError{Field: field, Reason: "has words, which an entry about somebody's health does not keep"}
+		return &FieldError{Field: field, Reason: "free text is not allowed in a health entry"}
 	}
 	if len(e.Refs()) > MaxEntities {
 		return &FieldError{Reason: "more than 500 persons and households"}
@@ -116,8 +116,8 @@ func fault(e Entry) *FieldError {
 	return nil
 }
 
-// only returns the entry with nothing but the listed fields set, and whether it
-// was so before.
+// only returns e with the fields not listed in Changed cleared, and reports whether they were
+// already zero.
 func (e InformationChanged) only() (InformationChanged, bool) {
 	to, relation := e.To, e.Relation
 	e.To, e.Relation = Facts{}, 0
@@ -131,7 +131,7 @@ func (e InformationChanged) only() (InformationChanged, bool) {
 	return e, e.To == to && e.Relation == relation
 }
 
-// copyField sets the field f of to from from; FieldRelation is none of Facts.
+// copyField copies field f between two Facts. It ignores FieldRelation, which is not part of Facts.
 func copyField(to, from *Facts, f Field) {
 	switch f {
 	case FieldName:
@@ -161,7 +161,7 @@ func copyField(to, from *Facts, f Field) {
 	}
 }
 
-// reasonOf returns the text of an error of this package without its first words.
+// reasonOf returns the text of err without the ErrInvalid or ErrMalformed prefix of a FieldError.
 func reasonOf(err error) string {
 	var f *FieldError
 	if !errors.As(err, &f) {

@@ -48,7 +48,7 @@ func checkRoundTrip(t *testing.T, m Mint, e Entry) {
 	}
 }
 
-// TestUnknownIsCarried: what a newer program wrote passes through this one.
+// Entries written by a newer release must pass through unchanged.
 func TestUnknownIsCarried(t *testing.T) {
 	body := []byte("whatever it is, not even a tuple")
 	for _, u := range []Unknown{{Of: 4000, Version: 1, Body: body}, {Of: KindBirth, Version: 2, Body: body}} {
@@ -66,8 +66,7 @@ func TestUnknownIsCarried(t *testing.T) {
 	}
 }
 
-// TestBodiesShareNothing: an entry outlives the buffer it was read from, and a
-// body the entry.
+// A decoded entry shares no memory with its buffer, nor a body with its entry.
 func TestBodiesShareNothing(t *testing.T) {
 	for _, e := range samples() {
 		kind, version, body, err := EncodeBody(testMint, e)
@@ -88,8 +87,7 @@ func TestBodiesShareNothing(t *testing.T) {
 	}
 }
 
-// TestEncodeRefuses: what cannot be read back is not written, and the error names
-// the field but never the value.
+// EncodeBody rejects entries that could not be decoded. The error names the field but not the value.
 func TestEncodeRefuses(t *testing.T) {
 	long := strings.Repeat("x", 600)
 	many := make([]ID, MaxEntities+1)
@@ -189,7 +187,8 @@ func TestLargestEntries(t *testing.T) {
 	}
 }
 
-// TestDecodeRefuses what EncodeBody would not have written, be it only longer.
+// DecodeBody rejects any body that EncodeBody would not produce, even a longer encoding of a
+// valid entry.
 func TestDecodeRefuses(t *testing.T) {
 	body := func(write func(*tuple.Writer)) []byte {
 		var w tuple.Writer
@@ -323,8 +322,8 @@ func TestDecodeRefuses(t *testing.T) {
 	}
 }
 
-// FuzzDecodeBody: nothing panics, and what is accepted is written back byte for
-// byte, and passes through JSON unharmed.
+// FuzzDecodeBody checks that decoding never panics, and that an accepted body re-encodes to the
+// same bytes and survives a JSON round trip.
 func FuzzDecodeBody(f *testing.F) {
 	for _, e := range samples() {
 		kind, version, body, err := EncodeBody(testMint, e)

@@ -12,9 +12,9 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// TestCommuneRoundTrips: every entry of an invented commune and of a quarter of
-// its life comes back from its body, and every person folded from them has a
-// life without contradictions. The bytes a person costs are printed.
+// TestCommuneRoundTrips encodes and decodes every entry of a synthetic commune and three months
+// of its events, and checks that the folded persons are consistent. It logs the bytes per
+// person.
 func TestCommuneRoundTrips(t *testing.T) {
 	const mint = 12
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 2000, Mint: mint, Start: population.Date{Year: 2026, Month: 1, Day: 1}})
@@ -69,8 +69,7 @@ func encodeAll(t *testing.T, m population.Mint, entries []population.Entry) [][]
 	return bodies
 }
 
-// foldAll folds every person and checks that the stock at the end is what came
-// in less what went out.
+// foldAll folds every person and checks that the final population equals additions minus removals.
 func foldAll(t *testing.T, entries []population.Entry) {
 	t.Helper()
 	byPerson := map[population.ID][]population.Located{}

@@ -2,32 +2,31 @@ package population
 
 import "time"
 
-// Date is a day of the Gregorian calendar of which the month or day may be
-// unknown. The zero Date is wholly unknown. Years are 1800–2199.
+// Date is a Gregorian date whose month or day may be unknown. The zero Date is completely
+// unknown. Years range from 1800 to 2199.
 type Date struct {
 	Year  uint16
-	Month uint8 // 0 unknown; then Day is 0 too
-	Day   uint8 // 0 unknown
+	Month uint8 // 0 if unknown; then Day is 0 too
+	Day   uint8 // 0 if unknown
 }
 
-// The years a Date may have.
+// The range of years of a Date.
 const (
 	MinYear = 1800
 	MaxYear = 2199
 )
 
-// Tri is an answer that may be unknown.
+// Tri is a three-valued boolean: Yes, No or Maybe (unknown).
 type Tri int8
 
-// The answers. The zero Tri is Maybe.
+// The values of a Tri. The zero value is Maybe.
 const (
 	No    Tri = -1
 	Maybe Tri = 0
 	Yes   Tri = 1
 )
 
-// NewDate returns the day; ok is false when there is no such day or the year is
-// out of range.
+// NewDate returns the given date. ok is false if the day does not exist or the year is out of range.
 func NewDate(year, month, day int) (d Date, ok bool) {
 	if year < MinYear || year > MaxYear || month < 1 || month > 12 || day < 1 || day > monthDays(year, month) {
 		return Date{}, false
@@ -35,21 +34,20 @@ func NewDate(year, month, day int) (d Date, ok bool) {
 	return Date{uint16(year), uint8(month), uint8(day)}, true
 }
 
-// DateOf returns the day of t in t's own time zone; the zero Date when its year
-// is out of range.
+// DateOf returns the date of t in t's location, or the zero Date if the year is out of range.
 func DateOf(t time.Time) Date {
 	y, m, day := t.Date()
 	d, _ := NewDate(y, int(m), day)
 	return d
 }
 
-// IsZero reports whether nothing is known of the date.
+// IsZero reports whether the date is completely unknown.
 func (d Date) IsZero() bool { return d == Date{} }
 
 // Exact reports whether the day is known.
 func (d Date) Exact() bool { return d.Day != 0 }
 
-// Valid reports whether d is a date this calendar can have; the zero Date is.
+// Valid reports whether d is an existing full or partial date in range. The zero Date is valid.
 func (d Date) Valid() bool {
 	switch {
 	case d.IsZero():
@@ -62,8 +60,7 @@ func (d Date) Valid() bool {
 	return int(d.Day) <= monthDays(int(d.Year), int(d.Month))
 }
 
-// First returns the earliest day the date can be; of the zero Date, the first
-// day of the calendar.
+// First returns the earliest day that d can be. For the zero Date it returns 1 January of MinYear.
 func (d Date) First() Date {
 	if d.Year == 0 {
 		d.Year = MinYear
@@ -77,8 +74,7 @@ func (d Date) First() Date {
 	return d
 }
 
-// Last returns the latest day the date can be; of the zero Date, the last day
-// of the calendar.
+// Last returns the latest day that d can be. For the zero Date it returns 31 December of MaxYear.
 func (d Date) Last() Date {
 	if d.Year == 0 {
 		d.Year = MaxYear
@@ -92,8 +88,8 @@ func (d Date) Last() Date {
 	return d
 }
 
-// Before reports whether d is an earlier day than o: Yes and No when it is so
-// whatever the unknown parts are, else Maybe.
+// Before reports whether d is earlier than o. It returns Maybe if the result depends on unknown
+// parts of the dates.
 func (d Date) Before(o Date) Tri {
 	switch {
 	case d.Last().less(o.First()):
@@ -104,7 +100,7 @@ func (d Date) Before(o Date) Tri {
 	return Maybe
 }
 
-// After reports whether d is a later day than o.
+// After reports whether d is later than o, like [Date.Before].
 func (d Date) After(o Date) Tri { return o.Before(d) }
 
 // less orders exact days.
@@ -118,8 +114,7 @@ func (d Date) less(o Date) bool {
 	return d.Day < o.Day
 }
 
-// Days returns the days from 1970-01-01 to the earliest day the date can be,
-// negative before it.
+// Days returns the number of days from 1970-01-01 to d.First(). It is negative for earlier dates.
 func (d Date) Days() int {
 	d = d.First()
 	// Years counted from March, so that the leap day is the last of its year.
@@ -130,8 +125,7 @@ func (d Date) Days() int {
 	return 365*y + y/4 - y/100 + y/400 + (153*(m-3)+2)/5 + int(d.Day) - 1 - 719468
 }
 
-// DateOfDays returns the day that is n days after 1970-01-01; the zero Date when
-// it is out of the calendar.
+// DateOfDays returns the date n days after 1970-01-01, or the zero Date if that is out of range.
 func DateOfDays(n int) Date {
 	if n < firstDay || n > lastDay {
 		return Date{}
@@ -155,13 +149,13 @@ const (
 	lastDay  = 84005
 )
 
-// AddDays returns the day n days after the earliest day of d; the zero Date when
-// that is out of the calendar.
+// AddDays returns the date n days after d.First(), or the zero Date if that is out of range.
 func (d Date) AddDays(n int) Date { return DateOfDays(d.Days() + n) }
 
-// AddWorkingDays returns the day n working days later. Holidays are not known.
+// AddWorkingDays returns the date n working days after d. It skips Saturdays and Sundays, but
+// not holidays.
 func (d Date) AddWorkingDays(n int) Date {
-	const saturday, sunday = 2, 3 // what is left of Days by 7: 1970 began on a Thursday
+	const saturday, sunday = 2, 3 // Days modulo 7; 1970 began on a Thursday
 	day := d.Days()
 	for n > 0 {
 		if day++; (day%7+7)%7 != saturday && (day%7+7)%7 != sunday {
@@ -171,10 +165,9 @@ func (d Date) AddWorkingDays(n int) Date {
 	return DateOfDays(day)
 }
 
-// AgeOn returns the completed years of somebody born on d at the given day, as
-// the least and the most it can be; negative before birth. For unknown dates the
-// bounds are as wide as the calendar. Who is born on 29 February completes a
-// year on 1 March where the year has no such day.
+// AgeOn returns the minimum and maximum age, in completed years, of a person born on d at the
+// given day. The age is negative before birth. An unknown date spans MinYear to MaxYear. A
+// person born on 29 February has a birthday on 1 March in common years.
 func (d Date) AgeOn(day Date) (min, max int) {
 	return age(d.Last(), day.First()), age(d.First(), day.Last())
 }

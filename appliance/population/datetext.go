@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// Errors of texts that are not dates. They never repeat the text.
+// Errors returned when parsing dates. They never include the input.
 var (
 	ErrDate   = errors.New("not a date: write it as 2026-03-05, 2026-03 or 2026")
 	ErrViDate = errors.New("not a date: write it as 05/03/2026, 03/2026 or 2026")
 )
 
-// String returns the date as ISO 8601 writes it: 2026-03-05, 2026-03 or 2026, ""
-// when nothing is known.
+// String returns the date in ISO 8601 format: 2026-03-05, 2026-03 or 2026. It returns "" for
+// the zero Date.
 func (d Date) String() string {
 	if d.Year == 0 {
 		return ""
@@ -27,8 +27,8 @@ func (d Date) String() string {
 	return string(b)
 }
 
-// Vi returns the date as the forms have it: 05/03/2026, 03/2026 or 2026, ""
-// when nothing is known.
+// Vi returns the date in Vietnamese format: 05/03/2026, 03/2026 or 2026. It returns "" for the
+// zero Date.
 func (d Date) Vi() string {
 	if d.Year == 0 {
 		return ""
@@ -43,7 +43,7 @@ func (d Date) Vi() string {
 	return string(appendDigits(b, int(d.Year), 4))
 }
 
-// ParseDate reads what String writes and nothing else.
+// ParseDate parses a date in exactly the format of [Date.String].
 func ParseDate(s string) (Date, error) {
 	if s == "" {
 		return Date{}, nil
@@ -67,15 +67,20 @@ func ParseDate(s string) (Date, error) {
 	return d, nil
 }
 
-// ParseViDate reads a date as officers write it: day, month and year divided by
-// a stroke, dot, hyphen or space (5/3/2026, 05.03.2026), eight digits (05032026),
-// month and year (3/2026), a year (1950), and unknown parts as --, ??, 00 or xx
-// (--/03/2026). "" and "không rõ", "không nhớ", "ko nhớ" are the zero Date. A
-// year has four digits; see ParseViDateNear for two. ISO dates are read too.
+// ParseViDate parses a date in the formats that officers type:
+//
+//   - day, month and year separated by slashes, dots, hyphens or spaces (5/3/2026, 05.03.2026)
+//   - eight digits (05032026)
+//   - month and year (3/2026), or a year alone (1950)
+//   - unknown parts written as --, ??, 00 or xx (--/03/2026)
+//   - "", "không rõ", "không nhớ" or "ko nhớ" for the zero Date
+//   - ISO 8601
+//
+// The year must have four digits; see [ParseViDateNear].
 func ParseViDate(s string) (Date, error) { return parseVi(s, Date{}) }
 
-// ParseViDateNear reads what ParseViDate reads and also years of two digits
-// (5/3/26, 050326): the latest such year in which the date is not after today.
+// ParseViDateNear is like [ParseViDate] but also accepts two-digit years (5/3/26, 050326). It
+// chooses the latest century in which the date is not after today.
 func ParseViDateNear(s string, today Date) (Date, error) { return parseVi(s, today) }
 
 func parseVi(s string, today Date) (Date, error) {
@@ -123,7 +128,7 @@ func parseVi(s string, today Date) (Date, error) {
 	return d, nil
 }
 
-// viParts splits a date into day, month and year; nil when it has no such shape.
+// viParts splits a date into day, month and year. It returns nil if s cannot be split.
 func viParts(s string) []string {
 	if _, ok := digits(s, 0, len(s)); ok {
 		switch len(s) {
@@ -146,7 +151,7 @@ func viParts(s string) []string {
 	return nil
 }
 
-// viPart reads a day or month; 0 when it is marked as unknown.
+// viPart parses a day or month. It returns 0 for one that is marked as unknown.
 func viPart(s string) (uint8, bool) {
 	switch strings.ToLower(s) {
 	case "", "-", "--", "?", "??", "x", "xx", "0", "00":
@@ -156,7 +161,7 @@ func viPart(s string) (uint8, bool) {
 	return uint8(n), ok && len(s) <= 2
 }
 
-// digits reads n decimal digits at pos; n is 1–9.
+// digits parses n decimal digits at pos. n must be 1 to 9.
 func digits(s string, pos, n int) (int, bool) {
 	if n < 1 || n > 9 || len(s) < pos+n {
 		return 0, false
@@ -187,10 +192,10 @@ func pow10(n int) int {
 	return p
 }
 
-// MarshalText writes the date as String does.
+// MarshalText implements [encoding.TextMarshaler] using [Date.String].
 func (d Date) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText reads what ParseDate reads.
+// UnmarshalText implements [encoding.TextUnmarshaler] using [ParseDate].
 func (d *Date) UnmarshalText(b []byte) error {
 	v, err := ParseDate(string(b))
 	if err == nil {

@@ -1,16 +1,16 @@
-// Package population is the domain model of a commune's population book: who
-// lives in which household, and the entries that change it.
+// Package population defines the domain model of a commune's register: persons, households,
+// areas, and the entries that change them.
 //
-// It owns the meaning and the bytes of entries (kind, version, body), the ids
-// of persons, households and areas, partial dates, Vietnamese names, and the
-// pure fold that turns the live entries of one entity into its state. It keeps
-// nothing, reads no clock, checks no rule (package rules does) and never
-// refuses an entry of a kind or version it does not know: such a body is
-// carried as Unknown.
+// It defines the meaning and encoding of entries (kind, version, body), ids, partial dates and
+// Vietnamese names. Its Fold functions compute the state of one entity from the entity's live
+// (not annulled) entries. The package stores nothing, reads no clock and checks no rules; see
+// package rules. An entry of an unsupported kind or version is never rejected: it is preserved
+// as [Unknown].
 //
-// Each layout is stated once, as a visit method (layout.go); writing, reading,
-// JSON, tidying and the tables of FORMAT.md are visitors. Bodies are versioned
-// and frozen; testdata/v1 holds their bytes.
+// The layout of each kind is defined once, by its visit method (layout.go). The binary codec,
+// the JSON codec, [Tidy] and the tables of FORMAT.md are all visitors. Layouts are versioned
+// and frozen; testdata/v1 holds their golden bytes.
 //
-// Terms follow the form A0/CTV and P0/CTV of Thông tư 01/2022/TT-BYT.
+// Terms follow two forms of Thông tư 01/2022/TT-BYT: A0/CTV, the household book, and P0/CTV,
+// the collaborator's monthly slip.
 package population

@@ -1,46 +1,47 @@
 package population
 
-// Common is what every entry carries beside its own fields.
+// Common holds the fields that all entries have.
 type Common struct {
 	Note      string         // free text, at most 500 bytes
-	Confirmed []Confirmation // soft findings answered by the user, with the reason
+	Confirmed []Confirmation // soft findings that the user confirmed
 }
 
-// Confirmation keeps the answer to a soft finding (rule id and reason).
+// Confirmation records that the user confirmed a soft finding. It holds the rule id and the
+// user's reason.
 type Confirmation struct {
 	Rule   string
 	Reason string
 }
 
-// Entry is one thing written in the book. The concrete types are below, and
-// Unknown. An Entry is a plain value: no method changes it.
+// Entry is one change to the register, stored as the body of a journal record. There is one
+// concrete type for each Kind, plus [Unknown]. An Entry is a value: no method modifies it.
 type Entry interface {
 	Kind() Kind
-	// Refs lists the entities whose state the entry changes, without
-	// duplicates, in a fixed order; at most MaxEntities. Amendment and
-	// Annulment list none: the register adds those of their targets.
-	// OperationBegun lists the operation it undoes, if any, but not its own,
-	// whose id is the sequence it gets: the register adds that.
+	// Refs returns the entities whose state the entry changes, without duplicates and in a
+	// fixed order. There are at most MaxEntities. Amendment and Annulment return none; the
+	// register adds those of their targets. OperationBegun returns only the operation it
+	// undoes, if any; the register adds the new operation, whose id is the entry's sequence
+	// number.
 	Refs() []Ref
-	// When is the day the entry says it happened (event date), possibly
-	// partial; the zero Date for kinds without one.
+	// When returns the date of the event, which may be partial. It returns the zero Date for
+	// kinds without a date.
 	When() Date
-	// Counted is the period in whose report the entry counts; 0 for kinds
-	// that count in none. Set by the registrar, never by the user: a late
-	// event keeps its true date and counts in the first period still open.
+	// Counted returns the month whose report counts the entry, or 0 for kinds that are not
+	// counted. The registrar sets it, never the user: a late event keeps its true date and
+	// counts in the first month that is still open.
 	Counted() Period
-	// Extra returns the Common part.
+	// Extra returns the entry's Common fields.
 	Extra() Common
 }
 
-// MaxEntities bounds the entities of one entry.
+// MaxEntities is the maximum number of entities that one entry can change.
 const MaxEntities = 500
 
-// MaxTogether bounds the entries of one command, which stand or fall together.
+// MaxCommandEntries is the maximum number of entries in one command. They are committed atomically.
 const MaxTogether = 16
 
-// HouseholdOpened puts a household and its first members in the book at first
-// registration (đăng ký ban đầu, đổi sổ, import).
+// HouseholdOpened adds a household and its members at first registration (đăng ký ban đầu, đổi
+// sổ, import).
 type HouseholdOpened struct {
 	Common
 	ID      ID
@@ -62,19 +63,19 @@ type PersonRegistered struct {
 	Period    Period
 }
 
-// Birth is table 1 of P0/CTV. The day is Child.Born.
+// Birth records a birth (table 1 of form P0/CTV). Its date is Child.Born.
 type Birth struct {
 	Common
 	Household  ID
-	Child      Member // Mother and Father inside
-	MotherName string // when she is not in the register
+	Child      Member // includes Mother and Father
+	MotherName string // set if the mother is not in the register
 	Order      uint8  // con thứ mấy: live births of this mother, this one included; 0 unknown
 	Place      Code   // nơi đẻ
 	Weight     uint16 // grams; 0 unknown
 	Period     Period
 }
 
-// Death is table 3 of P0/CTV.
+// Death records a death (table 3 of form P0/CTV).
 type Death struct {
 	Common
 	Person ID
@@ -83,7 +84,7 @@ type Death struct {
 	Period Period
 }
 
-// Arrival is table 4 of P0/CTV: from another commune.
+// Arrival records that a person moved in from another commune (table 4 of form P0/CTV).
 type Arrival struct {
 	Common
 	Household ID
@@ -95,12 +96,11 @@ type Arrival struct {
 	Period    Period
 }
 
-// Departure is table 5 of P0/CTV: out of the commune. Several persons of one
-// household may leave in one entry.
+// Departure records that members of one household moved out of the commune (table 5 of form P0/CTV).
 type Departure struct {
 	Common
 	Persons   []ID
-	Household ID     // the one they leave
+	Household ID     // the household they leave
 	Whole     bool   // the whole household leaves and is closed
 	ToUnit    uint32 // unit code as a number, 0 unknown or abroad
 	To        string
@@ -120,18 +120,18 @@ type MoveInside struct {
 	Period  Period
 }
 
-// Marriage of one or two registered persons.
+// Marriage records the marriage of one or two registered persons.
 type Marriage struct {
 	Common
 	A, B       ID     // B is 0 when the spouse is not in the register
-	OtherName  string // then: the spouse's name as told
-	Kin        bool   // cận huyết thống as told (Luật HN&GĐ 2014, Điều 3.18)
+	OtherName  string // the spouse's name, if B is 0
+	Kin        bool   // reported as consanguineous (cận huyết thống; Luật HN&GĐ 2014, Điều 3.18)
 	Counselled bool   // tư vấn, khám sức khỏe trước khi kết hôn
 	Date       Date
 	Period     Period
 }
 
-// Divorce of one or two registered persons.
+// Divorce records the divorce of one or two registered persons.
 type Divorce struct {
 	Common
 	A, B   ID
@@ -139,8 +139,8 @@ type Divorce struct {
 	Period Period
 }
 
-// Field names a column of Facts or of a person's place that InformationChanged
-// may change. Numbers are part of the format.
+// Field identifies a value that InformationChanged can change: a field of Facts, or the
+// relation to the head of the household. The numbers are part of the format.
 type Field uint8
 
 // The fields.
@@ -160,13 +160,13 @@ const (
 	FieldRelation  Field = 13
 )
 
-// InformationChanged is table 6 of P0/CTV: the fields listed in Changed take
-// their values from To (and Relation).
+// InformationChanged records a change to a person's details (table 6 of form P0/CTV). The
+// fields listed in Changed take their values from To and Relation.
 type InformationChanged struct {
 	Common
 	Person   ID
 	Changed  []Field // ascending, no duplicates
-	To       Facts   // only the listed fields are meant; the others are zero
+	To       Facts   // fields not listed in Changed are zero
 	Relation Code
 	Date     Date
 	Period   Period
@@ -219,47 +219,46 @@ type HouseholdJoined struct {
 	Period  Period
 }
 
-// Scope says what a scope correction found.
+// Scope is the type of a ScopeCorrection.
 type Scope uint8
 
 // The scopes; the numbers are part of the format.
 const (
 	ScopeMissed Scope = 1 // a person living here was not in the book (+1)
-	ScopeDouble Scope = 2 // written twice (−1)
-	ScopeOut    Scope = 3 // not to be counted here (−1)
+	ScopeDouble Scope = 2 // the person is registered twice (−1)
+	ScopeOut    Scope = 3 // the person does not belong in this register (−1)
 )
 
-// ScopeCorrection is a review's finding (without a kind of its own
-// the balance silently breaks).
+// ScopeCorrection adds or removes a person because a review found a registration error. It is a
+// separate kind so that the population balance can account for the change.
 type ScopeCorrection struct {
 	Common
 	Scope     Scope
-	Person    ID     // Double, Out: the person taken off
-	Canonical ID     // Double: the entry of the same person that stays
-	Household ID     // Missed: where the person is put; Double, Out: the one left, if given
-	Member    Member // Missed: the person
+	Person    ID     // ScopeDuplicate, ScopeOut: the person removed
+	Canonical ID     // ScopeDuplicate: the record that remains
+	Household ID     // ScopeMissed: the household joined; otherwise the household left, if given
+	Member    Member // ScopeMissed: the person added
 	Date      Date   // when found
 	Period    Period
 }
 
-// Amendment (đính chính) puts another body in the place of an earlier entry of
-// the same kind; the earlier keeps its place in the order.
+// Amendment (đính chính) replaces the body of an earlier entry with another of the same kind.
+// The amended entry keeps its sequence number.
 type Amendment struct {
 	Common
-	Target uint64 // sequence of the entry amended
+	Target uint64 // sequence number of the amended entry
 	By     Entry  // same kind as the target
 }
 
-// Annulment (hủy) takes back the entries First…Last of this journal that are
-// not annulled yet. Annulling an annulment brings its targets back.
+// Annulment (hủy) cancels the entries First through Last of this journal that are not yet
+// annulled. Annulling an annulment restores its targets.
 type Annulment struct {
 	Common
 	First, Last uint64
 }
 
-// SamePerson says that Other is the person Canonical, the record that stays: the
-// one in the book, else the one chosen. From then on
-// Other is not counted (CauseSame).
+// SamePerson links the duplicate record Other to Canonical, the record that remains: the active
+// one, or else the one the user chose. From then on Other is not counted (CauseSame).
 type SamePerson struct {
 	Common
 	Canonical, Other ID
@@ -267,7 +266,7 @@ type SamePerson struct {
 	Period           Period
 }
 
-// SamePersonUndone takes such a link back, as if it had never been.
+// SamePersonUndone removes a SamePerson link, as if the link had never existed.
 type SamePersonUndone struct {
 	Common
 	Canonical, Other ID
@@ -275,7 +274,7 @@ type SamePersonUndone struct {
 	Period           Period
 }
 
-// AreaDefined opens or changes an area (địa bàn) of a collaborator.
+// AreaDefined creates or changes a collaborator's area (địa bàn).
 type AreaDefined struct {
 	Common
 	ID           ID
@@ -287,17 +286,17 @@ type AreaDefined struct {
 	Date         Date
 }
 
-// UserCreated names a user; never a secret. Number is 1, 2, 3 … in the station.
+// UserCreated adds a user. It never contains a secret. Number counts the station's users from 1.
 type UserCreated struct {
 	Common
 	Number uint32
 	Login  string
 	Name   string
 	Role   Role
-	Areas  []ID // a collaborator's
+	Areas  []ID // the areas of a collaborator
 }
 
-// UserChanged gives a user's name, role, areas and state anew, all of them.
+// UserChanged replaces a user's name, role, areas and disabled flag.
 type UserChanged struct {
 	Common
 	Number   uint32
@@ -307,35 +306,35 @@ type UserChanged struct {
 	Disabled bool
 }
 
-// OperationBegun opens a numbered series of entries (import, its undoing). Its
-// own sequence is the operation's id; the envelopes of the series carry it.
+// OperationBegun starts an operation: a series of entries, such as an import or its undo. Its
+// sequence number is the operation's id, which the envelopes of the series carry.
 type OperationBegun struct {
 	Common
 	What   string // "import", "undo" …
 	Source string // file name without its folder, or the like
-	Digest []byte // SHA-256 of the source, so that it is recognised when resumed
-	Rows   uint32 // expected
+	Digest []byte // SHA-256 of the source, to recognize it when resuming
+	Rows   uint32 // expected number of rows
 	Undoes uint64 // the operation this one undoes, when What is "undo"; else 0
 }
 
-// OperationEnded closes it.
+// OperationEnded ends an operation and records how many rows were accepted and rejected.
 type OperationEnded struct {
 	Common
 	Operation uint64
 	Taken     uint32
 	Refused   uint32
-	Broken    bool // given up
+	Broken    bool // the operation was aborted
 }
 
-// PeriodClosed (khóa sổ) closes a period: what happened in it and is written
-// later counts in the next one open.
+// PeriodClosed (khóa sổ) closes a month. Events of that month that are entered later count in
+// the next open month.
 type PeriodClosed struct {
 	Common
 	Period Period
 }
 
-// Unknown is an entry of a kind or version this program does not know. It is
-// kept and carried as it is.
+// Unknown is an entry of a kind or version that this release does not support. It is stored and
+// replicated unchanged.
 type Unknown struct {
 	Of      Kind
 	Version uint8

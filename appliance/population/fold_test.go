@@ -12,9 +12,8 @@ import (
 	"testing"
 )
 
-// TestFolds runs the tables of testdata/fold. A table is a list of situations:
-// a title, the entries by sequence, and what the book then says of the entities
-// asked for. The language is explained in testdata/fold/README.md.
+// TestFolds runs the tables in testdata/fold. Each scenario has a title, entries in sequence
+// order, and the expected state of some entities. testdata/fold/README.md describes the syntax.
 func TestFolds(t *testing.T) {
 	files, err := filepath.Glob("testdata/fold/*.txt")
 	if err != nil || len(files) == 0 {
@@ -53,7 +52,7 @@ func firstDifference(got, want string) string {
 	return "less than the table has"
 }
 
-// runTable returns the table with the answers as the folds give them.
+// runTable returns the table with the actual results filled in.
 func runTable(t *testing.T, table string) string {
 	var out strings.Builder
 	s := &situation{}
@@ -86,10 +85,10 @@ func runTable(t *testing.T, table string) string {
 	return out.String()
 }
 
-// situation is the live entries of a table's situation.
+// situation holds the live entries of one scenario.
 type situation struct{ live []Located }
 
-// record adds an entry, amends one in place, or takes one back.
+// record adds, amends or annuls an entry.
 func (s *situation) record(words []string) error {
 	seq, err := strconv.ParseUint(words[0], 10, 64)
 	if err != nil || len(words) < 2 {
@@ -118,8 +117,8 @@ func (s *situation) record(words []string) error {
 	return err
 }
 
-// about returns the live entries that refer to the entity, newest first, so that
-// the fold has something to put in order.
+// about returns the live entries that refer to the entity, newest first, so that the fold has
+// to sort them.
 func (s *situation) about(r Ref) []Located {
 	var out []Located
 	for _, l := range s.live {
@@ -174,7 +173,7 @@ func (s *situation) answer(t *testing.T, what, word string) string {
 
 var causeNames = []string{"", "registered", "birth", "arrival", "missed", "moved", "death", "departure", "double", "out", "same"}
 
-// checkStays checks what every fold promises.
+// checkStays checks the invariants of FoldPerson.
 func checkStays(t *testing.T, p *Person) {
 	t.Helper()
 	for i, s := range p.Stays {

@@ -1,17 +1,17 @@
 package population
 
-// HealthState is what the book keeps of a person's contraception and pregnancies: the
-// fold of the person's live entries about health. Checks are read one by one.
+// HealthState holds a person's contraception and pregnancy history, folded from the person's
+// live health entries. HealthChecked entries are not folded; callers read them individually.
 type HealthState struct {
 	ID          ID
 	Methods     []MethodSpell // oldest first; at most the last is open
 	Pregnancies []Pregnancy   // oldest first; at most the last is open
-	Children    uint8         // whom she has, as last told; 0 none or not told
+	Children    uint8         // number of children as last reported; 0 if none or not reported
 	Last        uint64        // sequence of the newest entry folded
 }
 
-// MethodSpell is a time in which a person used one method of contraception. Counting
-// goes by the periods, history by the dates.
+// MethodSpell is an interval in which a person used one method of contraception. Reports use
+// its periods; the person's history uses its dates.
 type MethodSpell struct {
 	Method, How, Place Code
 	From               Date
@@ -23,12 +23,13 @@ type MethodSpell struct {
 	Reason             Code   // why it was stopped
 }
 
-// Pregnancy is one of a woman, as far as entries of her own tell: a birth ends it too.
+// Pregnancy is a pregnancy as recorded in a woman's health entries. A birth also ends a
+// pregnancy, but is not recorded here.
 type Pregnancy struct {
 	Order   uint8
 	From    Date // when it was noticed
 	FromPer Period
-	FromSeq uint64 // 0: nobody wrote of it before it ended
+	FromSeq uint64 // 0 if only the end was recorded
 	Due     Date
 	To      Date
 	ToPer   Period
@@ -36,14 +37,14 @@ type Pregnancy struct {
 	Outcome Code
 }
 
-// FoldHealth returns the state of a person's health: the fold of the live entries that
-// refer to it, in any order. It is pure and total.
+// FoldHealth computes a person's HealthState from the live entries that refer to it, given in
+// any order. It has no side effects and never fails.
 //
-//   - Who starts a method stops the one before; so two never overlap.
-//   - Stopping a method that is not in use leaves everything as it is.
-//   - A pregnancy noticed after another without an end begins a new one: the one before
-//     is over, whatever became of it.
-//   - Periods never run backwards, as with stays.
+//   - Starting a method stops the previous one, so methods never overlap.
+//   - Stopping a method that is not in use has no effect.
+//   - A pregnancy noticed while another has no recorded end is a new pregnancy; the earlier one
+//     is over, with an unknown outcome.
+//   - Periods never decrease, as in [FoldPerson].
 func FoldHealth(id ID, live []Located) HealthState {
 	h := HealthState{ID: id}
 	for _, l := range inOrder(live) {
@@ -65,10 +66,10 @@ func FoldHealth(id ID, live []Located) HealthState {
 	return h
 }
 
-// Told reports whether any live entry told of contraception or a pregnancy.
+// HasHistory reports whether any method of contraception or pregnancy is recorded.
 func (h *HealthState) Told() bool { return len(h.Methods)+len(h.Pregnancies) > 0 }
 
-// Method returns the method in use, nil when none is.
+// Method returns the method in use, or nil.
 func (h *HealthState) Method() *MethodSpell {
 	if n := len(h.Methods); n > 0 && h.Methods[n-1].ToSeq == 0 {
 		return &h.Methods[n-1]
@@ -76,7 +77,8 @@ func (h *HealthState) Method() *MethodSpell {
 	return nil
 }
 
-// Pregnancy returns the last pregnancy if no entry ended it. A child born since has.
+// Pregnancy returns the last pregnancy if no entry ended it, and otherwise nil. The caller must
+// check whether a later birth ended it.
 func (h *HealthState) Pregnancy() *Pregnancy {
 	if n := len(h.Pregnancies); n > 0 && h.Pregnancies[n-1].ToSeq == 0 {
 		return &h.Pregnancies[n-1]
@@ -102,7 +104,7 @@ func (m *MethodSpell) stop(l Located, reason Code) {
 	m.To, m.ToPer, m.ToSeq, m.Reason = l.Entry.When(), max(periodOf(l.Entry), m.FromPer), l.Seq, reason
 }
 
-// end ends the pregnancy under way; one that nobody wrote of is told by its end.
+// end ends the current pregnancy. If none is recorded, it adds one.
 func (h *HealthState) end(l Located, e PregnancyEnded) {
 	if h.Pregnancy() == nil {
 		h.Pregnancies = append(h.Pregnancies, Pregnancy{FromPer: h.notBefore(periodOf(e))})
@@ -114,7 +116,7 @@ func (h *HealthState) end(l Located, e PregnancyEnded) {
 	}
 }
 
-// notBefore returns per, but none before the pregnancy before.
+// notBefore returns per, or the last period of the previous pregnancy if that is later.
 func (h *HealthState) notBefore(per Period) Period {
 	if n := len(h.Pregnancies); n > 0 {
 		return max(per, h.Pregnancies[n-1].FromPer, h.Pregnancies[n-1].ToPer)

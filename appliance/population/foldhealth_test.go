@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// said is the health as text: methods, then pregnancies, each from–to.
+// summary formats the methods and then the pregnancies, each with its dates.
 func (h *HealthState) said() string {
 	var out []string
 	for _, m := range h.Methods {
@@ -18,7 +18,7 @@ func (h *HealthState) said() string {
 	return strings.Join(out, "; ")
 }
 
-// TestFoldHealth: what happens to a woman, written down in any order.
+// TestFoldHealth folds health entries that were entered in any order.
 func TestFoldHealth(t *testing.T) {
 	w := own(101)
 	start := func(method Code, d Date) Entry { return ContraceptionStarted{Person: w, Method: method, Date: d} }
@@ -56,7 +56,7 @@ func TestFoldHealth(t *testing.T) {
 	}
 }
 
-// TestUnitOn: a household that was given to another unit belongs to each in its time.
+// UnitOn returns the unit that a reassigned household belonged to on each day.
 func TestUnitOn(t *testing.T) {
 	u := FoldUpkeep(own(100), []Located{
 		{9, UnitChanged{Households: []ID{own(100)}, FromUnit: 2, Unit: 3, Date: day(2026, 4, 30)}},
@@ -69,7 +69,7 @@ func TestUnitOn(t *testing.T) {
 	}
 }
 
-// TestTheLastFigureCounts: of one month, place, purpose and code.
+// The last figure for a month, hamlet, Target flag and code wins.
 func TestTheLastFigureCounts(t *testing.T) {
 	in := MonthPeriod(2026, 12)
 	m := FoldMonth(in, []Located{

@@ -1,8 +1,8 @@
 package population
 
-// FoldHousehold returns the state of a household: the fold of the live entries
-// that refer to it, in any order. It is pure and total. A household is opened
-// once; who is put into a closed one opens it again.
+// FoldHousehold computes a household's state from the live entries that refer to it, given in
+// any order. It has no side effects and never fails. Only the first opening entry counts.
+// Adding a person to a closed household reopens it.
 func FoldHousehold(id ID, live []Located) Household {
 	h := Household{ID: id}
 	for _, l := range inOrder(live) {
@@ -65,7 +65,7 @@ func (h *Household) applyInside(l Located) {
 	}
 }
 
-// headOf returns the member called head, else the first.
+// headOf returns the member whose relation is RelHead, or else the first member.
 func headOf(ms []Member) ID {
 	for i := range ms {
 		if ms[i].Relation == RelHead {
@@ -87,7 +87,6 @@ func (h *Household) open(l Located, t HouseholdKind, area ID, n HouseholdNumber,
 	h.settle(l, area)
 }
 
-// settle puts the household in an area.
 func (h *Household) settle(l Located, area ID) {
 	s := AreaStay{Area: area, FromPer: periodOf(l.Entry), FromSeq: l.Seq}
 	if n := len(h.Moves); n > 0 {
@@ -97,7 +96,7 @@ func (h *Household) settle(l Located, area ID) {
 	h.Moves = append(h.Moves, s)
 }
 
-// gain takes in a person.
+// addMember reopens the household and makes the person its head if relation is RelHead.
 func (h *Household) gain(person ID, relation Code) {
 	h.Closed = false
 	if relation == RelHead {
@@ -105,8 +104,7 @@ func (h *Household) gain(person ID, relation Code) {
 	}
 }
 
-// lose lets persons go; without its head the household has none until one is
-// named.
+// removeMembers clears Head if the head is among the persons.
 func (h *Household) lose(persons []Placed) {
 	for i := range persons {
 		if persons[i].Person == h.Head {

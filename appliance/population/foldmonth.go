@@ -1,35 +1,35 @@
 package population
 
-// Month is what the office recorded about a month.
+// Month holds the figures, signed reports and documents recorded for a month.
 type Month struct {
 	Period    Period
-	Figures   []GivenFigure // one of a place, a code and a purpose, in the order given
+	Figures   []GivenFigure // one for each hamlet, code and Target flag, in the order first given
 	Reports   []KeptReport  // in the order signed
 	Documents []KeptDocument
 }
 
-// GivenFigure is a figure that counts.
+// GivenFigure is the current value of a figure from a FiguresGiven entry.
 type GivenFigure struct {
-	Hamlet string // "" the commune
+	Hamlet string // "" for the whole commune
 	Target bool
 	Figure
 	Seq uint64
 }
 
-// KeptReport is a signed report with its place in the journal.
+// StoredReport is a ReportSigned entry with its sequence number.
 type KeptReport struct {
 	ReportSigned
 	Seq uint64
 }
 
-// KeptDocument is a paper with its place in the journal.
+// StoredDocument is a DocumentKept entry with its sequence number.
 type KeptDocument struct {
 	DocumentKept
 	Seq uint64
 }
 
-// FoldMonth returns what the office recorded about a month: the fold of the live
-// entries that refer to it, in any order. It is pure and total.
+// FoldMonth computes a Month from the live entries that refer to it, given in any order. It has
+// no side effects and never fails.
 func FoldMonth(p Period, live []Located) Month {
 	m := Month{Period: p}
 	for _, l := range inOrder(live) {
@@ -47,7 +47,7 @@ func FoldMonth(p Period, live []Located) Month {
 	return m
 }
 
-// give puts a figure in the place of the one before.
+// setFigure adds f or replaces its previous value.
 func (m *Month) give(f GivenFigure) {
 	for i := range m.Figures {
 		if g := &m.Figures[i]; g.Hamlet == f.Hamlet && g.Target == f.Target && g.What == f.What {

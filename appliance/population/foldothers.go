@@ -15,7 +15,7 @@ func FoldArea(id ID, live []Located) Area {
 	return a
 }
 
-// FoldUser returns the state of a user; the number is the one of the Ref.
+// FoldUser returns the state of the user with the given number.
 func FoldUser(number uint32, live []Located) User {
 	u := User{Number: number}
 	for _, l := range inOrder(live) {
@@ -30,9 +30,9 @@ func FoldUser(number uint32, live []Located) User {
 	return u
 }
 
-// FoldOperation returns the state of an operation: of the live entries that
-// refer to it, OperationBegun at the sequence id, OperationEnded, and the
-// beginning of an operation that undoes it.
+// FoldOperation returns the state of the operation that began at sequence number id. It reads
+// the operation's OperationBegun and OperationEnded entries, and the OperationBegun of any
+// operation that undoes it.
 func FoldOperation(id uint64, live []Located) Operation {
 	o := Operation{ID: id}
 	for _, l := range inOrder(live) {
@@ -62,8 +62,7 @@ type Phone struct {
 	Closed bool
 }
 
-// FoldPhone returns the state of a phone: one that was closed is open again when it is
-// paired anew.
+// FoldPhone returns the state of a phone. Pairing a closed phone again reopens it.
 func FoldPhone(number uint32, live []Located) Phone {
 	p := Phone{Number: number}
 	for _, l := range inOrder(live) {
@@ -77,12 +76,12 @@ func FoldPhone(number uint32, live []Located) Phone {
 	return p
 }
 
-// Case is a case in the registers that the law on personal data asks for.
+// Case is a data subject's request or an incident, logged as the law on personal data requires.
 type Case struct {
 	Number uint32
 	What   Code
-	Person ID        // who asked, or 0
-	Due    Date      // by when the next step is due; zero: nothing is
+	Person ID        // the requester, or 0
+	Due    Date      // deadline of the next step; zero if there is none
 	Steps  []Located // CaseNoted, oldest first
 }
 

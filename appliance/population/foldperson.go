@@ -1,17 +1,16 @@
 package population
 
-// FoldPerson returns the state of a person: the fold of the live entries that
-// refer to it, in any order. It is pure and total: whatever was typed has a
-// result, and never fails.
+// FoldPerson computes a person's state from the live entries that refer to the person, given in
+// any order. It has no side effects and never fails, even on contradictory entries.
 //
-//   - An entry that puts a person in the book is ignored while a stay is open,
-//     and after death or a same-person link.
-//   - An entry that takes a person out, or moves it, is ignored while no stay is
-//     open; a death is remembered all the same.
-//   - Periods of stays never run backwards: a stay begins in no earlier period
-//     than the stay before it ended, and ends in no earlier one than it began. So
-//     stock and flow agree in every period, whatever the dates say.
-//   - At most the last stay is open.
+//   - An entry that adds the person is ignored while a stay is open, and after death or a
+//     same-person link.
+//   - An entry that removes or moves the person is ignored while no stay is open. A death is
+//     still recorded.
+//   - Periods never decrease: a stay does not begin before the previous one ended, or end
+//     before it began. Population counts and movements therefore balance in every period,
+//     whatever the dates.
+//   - Only the last stay can be open.
 func FoldPerson(id ID, live []Located) Person {
 	p := personFold{Person: Person{ID: id}, live: live}
 	for _, l := range inOrder(live) {
@@ -67,7 +66,7 @@ func (p *personFold) apply(l Located) {
 	}
 }
 
-// applyFacts applies the entries that leave the stays alone, and the links.
+// applyFacts applies changes to the person's Facts, and same-person links.
 func (p *personFold) applyFacts(l Located) {
 	switch e := l.Entry.(type) {
 	case Marriage:
@@ -93,7 +92,7 @@ func (p *personFold) applyFacts(l Located) {
 	}
 }
 
-// undone reports whether a later entry takes the link back.
+// undone reports whether a later SamePersonUndone entry removes the link.
 func (p *personFold) undone(seq uint64, link SamePerson) bool {
 	for i := range p.live {
 		u, ok := p.live[i].Entry.(SamePersonUndone)
@@ -104,7 +103,7 @@ func (p *personFold) undone(seq uint64, link SamePerson) bool {
 	return false
 }
 
-// correct applies a finding of a review.
+// correct applies a scope correction.
 func (p *personFold) correct(l Located, e ScopeCorrection) {
 	switch {
 	case e.subject() != p.ID:
@@ -120,7 +119,7 @@ func (p *personFold) correct(l Located, e ScopeCorrection) {
 	}
 }
 
-// enter opens a stay, unless one is open or the person can have none.
+// enter opens a stay, unless one is open or the person is dead or a duplicate.
 func (p *personFold) enter(l Located, place int, cause Cause, household ID, m *Member) {
 	if m.ID != p.ID || household == 0 || p.Dead || p.Same != 0 || p.Active() {
 		return
@@ -139,7 +138,7 @@ func (p *personFold) open(l Located, place int, cause Cause, household ID, relat
 	p.Order = l.Seq<<placeBits | uint64(min(place, 1<<placeBits-1))
 }
 
-// placeBits is how many bits of Person.Order hold the place within the entry.
+// placeBits is the number of low bits of Person.Order that hold the position within the entry.
 const placeBits = 10
 
 // leave closes the open stay, if there is one.
@@ -151,8 +150,8 @@ func (p *personFold) leave(l Located, cause Cause) {
 	s.Out, s.To, s.ToPer, s.ToSeq = cause, l.Entry.When(), max(periodOf(l.Entry), s.FromPer), l.Seq
 }
 
-// move closes the open stay and opens one in another household. Moved to where
-// it is, a person only gets the relation.
+// move closes the open stay and opens one in another household. A move to the current household
+// changes only the relation.
 func (p *personFold) move(l Located, into ID, persons []Placed) {
 	for i := range persons {
 		if persons[i].Person != p.ID || !p.Active() || into == 0 {
@@ -168,7 +167,7 @@ func (p *personFold) move(l Located, into ID, persons []Placed) {
 	}
 }
 
-// relate gives a member of the household the relation to its new head.
+// relate sets the person's relation to the new head of the household.
 func (p *personFold) relate(e HeadChanged) {
 	if p.Household() != e.Household || e.Household == 0 {
 		return
@@ -185,8 +184,8 @@ func (p *personFold) relate(e HeadChanged) {
 	}
 }
 
-// known returns facts with what is not known in them taken from before: who comes
-// back is not forgotten.
+// mergeFacts fills the unknown fields of facts from before, so that a returning person keeps
+// earlier details.
 func known(facts, before Facts) Facts {
 	if before == (Facts{}) {
 		return facts

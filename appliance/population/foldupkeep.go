@@ -1,30 +1,29 @@
 package population
 
-// Upkeep is how the book of a household is kept: when it was compared with what is
-// there, and the administrative units it belonged to.
+// Upkeep holds a household's verification visits and the administrative units it has belonged to.
 type Upkeep struct {
 	ID     ID
 	Visits []Visit    // oldest first
-	Units  []UnitStay // oldest first; none: always that of its area
+	Units  []UnitStay // oldest first; empty if always the unit of its area
 }
 
-// Visit is one comparison of a household with the book.
+// Visit is a visit at which a household was compared with the register.
 type Visit struct {
-	Round uint64 // the operation that is the review
+	Round uint64 // operation id of the review
 	Date  Date
 	Found Code
 	Seq   uint64
 }
 
-// UnitStay is a time a household belonged to an administrative unit.
+// UnitStay is an interval in which a household belonged to an administrative unit.
 type UnitStay struct {
 	Unit uint32
-	From Date // the zero Date: since ever
+	From Date // zero: from the beginning
 	Seq  uint64
 }
 
-// FoldUpkeep returns the upkeep of a household: the fold of the live entries that refer
-// to it, in any order. It is pure and total.
+// FoldUpkeep computes a household's Upkeep from the live entries that refer to it, given in any
+// order. It has no side effects and never fails.
 func FoldUpkeep(id ID, live []Located) Upkeep {
 	u := Upkeep{ID: id}
 	for _, l := range inOrder(live) {
@@ -41,7 +40,7 @@ func FoldUpkeep(id ID, live []Located) Upkeep {
 	return u
 }
 
-// UnitOn returns the unit of the household on a day; 0: that of its area.
+// UnitOn returns the household's administrative unit on a day, or 0 if that is the unit of its area.
 func (u *Upkeep) UnitOn(day Date) (unit uint32) {
 	for _, s := range u.Units {
 		if s.From.IsZero() || s.From.First().Days() <= day.Last().Days() {

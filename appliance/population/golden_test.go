@@ -17,8 +17,8 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-// TestGoldenBodies: the bytes of version 1 stay as they are for ever, and the
-// files of testdata/v1, which show body and JSON side by side, are still read.
+// TestGoldenBodies checks that the encoding of version 1 never changes, and that the bodies and
+// JSON in testdata/v1 still decode.
 func TestGoldenBodies(t *testing.T) {
 	files := map[Kind]*bytes.Buffer{}
 	for _, e := range samples() {

@@ -1,23 +1,23 @@
 package population
 
-// Entries about the health of a person. They are sensitive (ClassOf), and their
-// layouts have no place for words: no note, of a doubt answered the rule alone, and
-// of a test one of five results. So the sex of an unborn child cannot be written.
+// Health entries are sensitive (see ClassOf), so their layouts hold no free text: there is no
+// note, a confirmation stores only the rule id, and a test has one of five results. The sex of
+// an unborn child therefore cannot be recorded.
 //
-// They change the person's Health (Ref TypeHealth) and never the person: who reads
-// the book does not meet them.
+// They change the person's TypeHealth entity, never the TypePerson entity, so code that reads
+// persons does not see them.
 
-// ContraceptionStarted is table 7 of P0/CTV: the woman uses a method (biện pháp
-// tránh thai) from the day on. What her husband uses is written for her; for a man
-// alone, when he has no wife in the book.
+// ContraceptionStarted records that a woman uses a method of contraception (biện pháp tránh
+// thai) from Date on (table 7 of form P0/CTV). A husband's method is recorded for his wife,
+// unless he has no wife in the register.
 type ContraceptionStarted struct {
 	Common
 	Person   ID
 	Date     Date
 	Method   Code
-	How      Code // new, in the place of an old one, or in use before the book knew of it
+	How      Code // new user, change of method, or already in use
 	Place    Code
-	Children uint8 // whom she has, as told; 0 none or not told
+	Children uint8 // reported number of children; 0 if none or not reported
 	Period   Period
 }
 
@@ -37,12 +37,13 @@ func (e ContraceptionStarted) When() Date      { return e.Date }
 func (e ContraceptionStarted) Counted() Period { return e.Period }
 func (e ContraceptionStarted) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
-// ContraceptionStopped is table 8 of P0/CTV.
+// ContraceptionStopped records that a person stopped using a method of contraception (table 8
+// of form P0/CTV).
 type ContraceptionStopped struct {
 	Common
 	Person ID
 	Date   Date
-	Method Code // the one stopped
+	Method Code // the method stopped
 	Reason Code
 	Place  Code
 	Period Period
@@ -63,7 +64,7 @@ func (e ContraceptionStopped) When() Date      { return e.Date }
 func (e ContraceptionStopped) Counted() Period { return e.Period }
 func (e ContraceptionStopped) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
-// PregnancyNoticed is table 9 of P0/CTV: the woman is known to be pregnant.
+// PregnancyNoticed records that a woman is pregnant (table 9 of form P0/CTV).
 type PregnancyNoticed struct {
 	Common
 	Person ID
@@ -87,8 +88,9 @@ func (e PregnancyNoticed) When() Date      { return e.Date }
 func (e PregnancyNoticed) Counted() Period { return e.Period }
 func (e PregnancyNoticed) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
-// PregnancyEnded is table 9 of P0/CTV: a pregnancy ended without a child that is put
-// in this book. A birth ends it too and is found through her children.
+// PregnancyEnded records that a pregnancy ended without a child being added to this register
+// (table 9 of form P0/CTV). A Birth also ends a pregnancy; it is found through the woman's
+// children.
 type PregnancyEnded struct {
 	Common
 	Person  ID
@@ -112,8 +114,8 @@ func (e PregnancyEnded) When() Date      { return e.Date }
 func (e PregnancyEnded) Counted() Period { return e.Period }
 func (e PregnancyEnded) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
-// HealthChecked is tables 2, 10 and 11 of P0/CTV: a person was screened, examined or
-// counselled. What for is a code, so that a new screening needs no new kind.
+// HealthChecked records that a person was screened, examined or counseled (tables 2, 10 and 11
+// of form P0/CTV). The type of check is a code, so a new screening needs no new kind.
 type HealthChecked struct {
 	Common
 	Person   ID
@@ -125,7 +127,7 @@ type HealthChecked struct {
 	Period   Period
 }
 
-// Result is what was found of one disease.
+// Result is the result of screening for one disease.
 type Result struct {
 	Disease Code
 	Found   Found
@@ -134,8 +136,8 @@ type Result struct {
 // Found is the result of a test.
 type Found uint8
 
-// The results; the numbers are part of the format. There are no others, and they are
-// no code list: what a list could be given, a body could say.
+// The test results; the numbers are part of the format. They are deliberately not a code list,
+// because a list could be extended to record anything.
 const (
 	FoundNotDone   Found = 1 // không làm
 	FoundNormal    Found = 2 // bình thường, nguy cơ thấp
@@ -172,8 +174,8 @@ func (e HealthChecked) When() Date      { return e.Date }
 func (e HealthChecked) Counted() Period { return e.Period }
 func (e HealthChecked) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
-// visitAnswered goes through the Common of an entry without words: the rules of the
-// doubts that were answered.
+// visitRuleIDs visits the Common part of a health entry, which holds only the rule ids of its
+// confirmations.
 func (c *Common) visitAnswered(v visitor) {
 	c.Confirmed = sized(c.Confirmed, v.list("confirmed", len(c.Confirmed), maxConfirmed))
 	for i := range c.Confirmed {
@@ -185,8 +187,9 @@ func (c *Common) visitAnswered(v visitor) {
 	v.end()
 }
 
-// wordless returns c as an entry about health keeps it: a doubt was answered, and the
-// words are left out. A note stays, for the encoder to refuse: it was typed.
+// withoutReasons returns c with the reasons of its confirmations cleared, as a health entry
+// requires. It keeps the note, so that the encoder rejects the entry instead of silently
+// dropping the user's input.
 func wordless(c Common) Common {
 	c.Confirmed = sized(c.Confirmed, len(c.Confirmed))
 	for i := range c.Confirmed {
@@ -195,8 +198,8 @@ func wordless(c Common) Common {
 	return c
 }
 
-// words returns the field of an entry about health that has words in it, or of an
-// amendment of one; "" none has.
+// freeTextField returns the name of a field that holds free text in a health entry or an
+// amendment of one, or "" if there is none.
 func words(e Entry) string {
 	by := e
 	if a, ok := e.(Amendment); ok {
@@ -217,8 +220,7 @@ func words(e Entry) string {
 	return ""
 }
 
-// isRule reports whether s has the form of the id of a rule: a letter and two or
-// three digits.
+// isRule reports whether s has the form of a rule id: a capital letter and two or three digits.
 func isRule(s string) bool {
 	return (len(s) == 3 || len(s) == 4) && s[0] >= 'A' && s[0] <= 'Z' && allDigits(s[1:])
 }

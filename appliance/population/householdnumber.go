@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// String returns the number as printed on the sheet: 100, or 100.1 for its
-// first continuation; "" for none.
+// String returns the number as printed on the sheet: 100, or 100.1 for the first continuation
+// sheet. It returns "" for the zero value.
 func (n HouseholdNumber) String() string {
 	switch {
 	case n.Number == 0:
@@ -24,7 +24,7 @@ func (n HouseholdNumber) IsZero() bool { return n == HouseholdNumber{} }
 // ErrHouseholdNumber is returned for a text that is not a household number.
 var ErrHouseholdNumber = errors.New("not a household number: write it as 100 or 100.1")
 
-// ParseHouseholdNumber reads what String writes.
+// ParseHouseholdNumber parses the format of [HouseholdNumber.String].
 func ParseHouseholdNumber(s string) (HouseholdNumber, error) {
 	if s == "" {
 		return HouseholdNumber{}, nil
@@ -41,10 +41,10 @@ func ParseHouseholdNumber(s string) (HouseholdNumber, error) {
 	return HouseholdNumber{Number: n, Sheet: uint8(k)}, nil
 }
 
-// MarshalText writes the number as String does.
+// MarshalText implements [encoding.TextMarshaler] using [HouseholdNumber.String].
 func (n HouseholdNumber) MarshalText() ([]byte, error) { return []byte(n.String()), nil }
 
-// UnmarshalText reads what ParseHouseholdNumber reads.
+// UnmarshalText implements [encoding.TextUnmarshaler] using [ParseHouseholdNumber].
 func (n *HouseholdNumber) UnmarshalText(b []byte) error {
 	v, err := ParseHouseholdNumber(string(b))
 	if err == nil {

@@ -6,19 +6,20 @@ import (
 	"strings"
 )
 
-// Mint is a number granted by the hub to one epoch of one station; under it the
-// station numbers persons, households and areas.
+// Mint is the id prefix that the hub grants to one epoch of one station. The station numbers
+// its persons, households and areas under this prefix.
 type Mint uint32
 
-// ID names a person, household or area for ever: a mint number and a serial
-// under it. Serials are shared by the three, so an ID denotes one thing only.
-// The zero ID means none.
+// ID permanently identifies a person, household or area. It consists of a mint and a serial
+// number. The three types share one series of serials, so an ID is unique across them. The zero
+// ID means none.
 type ID uint64
 
 // NewID returns the ID (mint, serial). Both must be above 0.
 func NewID(m Mint, serial uint32) ID { return ID(m)<<32 | ID(serial) }
 
-// StandIn stands for the n-th id (from 1) that the command mints in which it is written.
+// PlaceholderID returns a placeholder for the n-th id (from 1) that the enclosing command will
+// allocate.
 func StandIn(n int) ID { return ID(n) }
 
 // Mint returns the mint number of the id.
@@ -33,16 +34,14 @@ func (id ID) Valid() bool { return id.Mint() != 0 && id.Serial() != 0 }
 // ErrID is returned for a text that is not an id.
 var ErrID = errors.New("not an id: write it as printed, like 12-3456-W")
 
-// checkLetters are the check characters: the alphabet without I, L and O, which
-// are taken for digits. Their number is prime, which the promise of checkLetter
-// rests on.
+// checkLetters is the alphabet without I, L and O, which look like digits. checkLetter relies
+// on its length being prime.
 const checkLetters = "ABCDEFGHJKMNPQRSTUVWXYZ"
 
-// checkLetter returns the check character of "mint-serial". It is the value of
-// the text, read with the hyphen as the digit 10 and the radix 5, modulo 23. As
-// 23 is prime and 5 is a primitive root of it, any one wrong character and any
-// two exchanged, neighbours or not, give another letter, in texts of up to 22
-// characters; the longest id has 21.
+// checkLetter returns the check letter of "mint-serial": the text read as a number in radix 5,
+// with the hyphen as the digit 10, modulo 23. Because 23 is prime and 5 is a primitive root of
+// it, any single wrong character and any swap of two characters changes the letter, in texts of
+// up to 22 characters. The longest id has 21.
 func checkLetter(text string) byte {
 	sum := 0
 	for i := range len(text) {
@@ -55,8 +54,8 @@ func checkLetter(text string) byte {
 	return checkLetters[sum]
 }
 
-// String returns the id as printed, "mint-serial-check" (12-3456-W); "" for the
-// zero ID. A number without a mint (users, operations) is printed plain.
+// String returns the id in the form "mint-serial-check" (12-3456-W), or "" for the zero ID. An
+// id without a mint, such as that of a user or operation, is formatted as a plain number.
 func (id ID) String() string {
 	if id == 0 {
 		return ""
@@ -71,8 +70,7 @@ func (id ID) String() string {
 	return string(append(b, '-', checkLetter(string(b))))
 }
 
-// ParseID reads an id as String prints it; the check character may be written
-// small. It refuses an id whose check character does not fit.
+// ParseID parses the format of [ID.String] and verifies the check letter, which may be in lower case.
 func ParseID(s string) (ID, error) {
 	i := strings.LastIndexByte(s, '-')
 	if i < 0 || i != len(s)-2 {
@@ -90,7 +88,7 @@ func ParseID(s string) (ID, error) {
 	return NewID(Mint(m), n), nil
 }
 
-// parseDecimal reads 1 … 2^32−1 without a sign or leading zeros.
+// parseDecimal parses a number from 1 to 2^32−1 without a sign or leading zeros.
 func parseDecimal(s string) (uint32, bool) {
 	if s == "" || s[0] < '1' || s[0] > '9' {
 		return 0, false
@@ -99,10 +97,10 @@ func parseDecimal(s string) (uint32, bool) {
 	return uint32(n), err == nil
 }
 
-// MarshalText writes the id as String does.
+// MarshalText implements [encoding.TextMarshaler] using [ID.String].
 func (id ID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText reads what ParseID reads; "" is the zero ID.
+// UnmarshalText implements [encoding.TextUnmarshaler] using [ParseID]. It parses "" as the zero ID.
 func (id *ID) UnmarshalText(b []byte) error {
 	if len(b) == 0 {
 		*id = 0
@@ -115,7 +113,7 @@ func (id *ID) UnmarshalText(b []byte) error {
 	return err
 }
 
-// EntityType says what an entity is.
+// EntityType is the type of an entity, such as a person or a household.
 type EntityType uint8
 
 // The entity types; the numbers are part of the register's keys.
@@ -126,25 +124,25 @@ const (
 	TypeUser      EntityType = 4 // ID is the user number, without a mint
 	TypeOperation EntityType = 5 // ID is the sequence of its begin record, without a mint
 
-	// Of level 2. What their entries say of a person or household leaves the state of
-	// the person or household alone.
+	// Types added in data level 2. Their entries do not change the state of the person or
+	// household they concern.
 	TypeHealth   EntityType = 6  // ID is the person's
-	TypeUpkeep   EntityType = 7  // ID is the household's: when it was verified, its units
+	TypeUpkeep   EntityType = 7  // ID is the household's: its verification visits and units
 	TypeHandover EntityType = 8  // minted like persons, households and areas
 	TypeMonth    EntityType = 9  // ID is the Period: its figures and signed reports
-	TypeLayouts  EntityType = 10 // ID is 1: all that were adopted
+	TypeLayouts  EntityType = 10 // ID is 1: all adopted layouts
 	TypeNotice   EntityType = 11 // ID is its number, without a mint
 	TypePhone    EntityType = 12 // ID is its number, without a mint
 	TypeCase     EntityType = 13 // ID is its number, without a mint
 
-	// Of level 5.
+	// Types added in data level 5.
 	TypeChildren  EntityType = 14 // ID is the woman's: the numbers of children she reported
 	TypeOpening   EntityType = 15 // ID is OpeningDate or OpeningTotals
 	TypeTerritory EntityType = 16 // ID is 1: hamlets, collaborators and assignments
 	TypeSettings  EntityType = 17 // ID is 1: all settings of the station
 )
 
-// Ref names an entity whose state an entry changes.
+// Ref identifies an entity whose state an entry changes.
 type Ref struct {
 	Type EntityType
 	ID   ID

@@ -1,10 +1,9 @@
 package population
 
-// PeriodIn returns the period in which an entry counts; for one that was never given a
-// period, the month it happened. Older programs left an amended entry in its closed month even
-// when the new date was later: it counts in the month of that date.
+// EffectivePeriod returns the later of the month in which e is counted and the month of its
+// date. The date can be later because older releases left an amended entry in its closed month.
 func PeriodIn(e Entry) Period { return max(periodOf(e), PeriodOf(e.When())) }
 
-// InOrder returns live entries of one entity in the order in which the folds
-// take them. live may be in any order and is not changed.
+// InOrder returns the live entries of one entity in the order in which the Fold functions apply
+// them. It does not modify live, which may be in any order.
 func InOrder(live []Located) []Located { return inOrder(live) }

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestJSONRoundTrip: every entry comes back from its JSON form, tidied.
+// A JSON round trip returns the tidied entry.
 func TestJSONRoundTrip(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(7, 8))
 	entries := samples()
@@ -60,7 +60,7 @@ func TestJSONForm(t *testing.T) {
 	}
 }
 
-// TestUnmarshalRefuses: the error names the field and never repeats the value.
+// The error must name the field and never include the value.
 func TestUnmarshalRefuses(t *testing.T) {
 	tests := []struct{ field, text string }{
 		{"", ``},
@@ -125,7 +125,7 @@ func TestUnmarshalRefuses(t *testing.T) {
 	}
 }
 
-// TestTidy: what comes from forms and files is brought into form once.
+// TestTidy normalizes input as it comes from forms and files.
 func TestTidy(t *testing.T) {
 	typed := Birth{
 		Common: Common{Note: "  dòng một\r\ndòng hai "},
@@ -160,8 +160,8 @@ func TestTidy(t *testing.T) {
 	}
 }
 
-// FuzzUnmarshalEntry: nothing panics; what is read can be shown and read again,
-// and is either refused by the codec or comes back from its body.
+// FuzzUnmarshalEntry checks that parsing never panics, that an accepted entry survives a JSON
+// round trip, and that the binary codec either rejects it or round-trips it.
 func FuzzUnmarshalEntry(f *testing.F) {
 	for _, e := range samples() {
 		b, err := MarshalEntry(e)

@@ -6,25 +6,24 @@ import (
 	"unicode/utf8"
 )
 
-// Bounds of the JSON form of one entry.
+// Limits on the JSON form of one entry.
 const (
 	MaxJSON      = 1 << 20 // bytes
 	maxJSONDepth = 8
 )
 
-// node is a JSON value read whole, so that a visitor can take its parts in the
-// order of the layout.
+// node is a fully parsed JSON value, so that a visitor can read its fields in layout order.
 type node struct {
 	kind  byte // '{', '[', '"', '0' a number, 't' a boolean, 'n' null
 	text  string
 	yes   bool
 	items []node
-	keys  []string // of an object, as items
-	taken []bool   // of an object: asked for by the visitor
+	keys  []string // object keys, parallel to items
+	taken []bool   // whether the visitor has read each key
 }
 
-// parseNode reads exactly one JSON value. The reason says what is wrong, ""
-// nothing; it never repeats the text.
+// parseNode parses exactly one JSON value. reason describes the error, or is "". It never
+// includes the input.
 func parseNode(b []byte) (n node, reason string) {
 	switch {
 	case len(b) > MaxJSON:
@@ -79,7 +78,7 @@ func (n *node) readItem(d *json.Decoder, depth int) (reason string) {
 		}
 		for _, have := range n.keys {
 			if have == key {
-				return "a field is there twice"
+				return "duplicate field"
 			}
 		}
 		n.keys = append(n.keys, key)
@@ -95,7 +94,8 @@ func (n *node) readItem(d *json.Decoder, depth int) (reason string) {
 // maxJSONFields bounds the fields of one object.
 const maxJSONFields = 64
 
-// take returns the field of an object, nil when it is not there.
+// field returns the named field of an object and marks it as used. It returns nil if the field
+// is missing.
 func (n *node) take(name string) *node {
 	for i, key := range n.keys {
 		if key == name {
@@ -106,7 +106,7 @@ func (n *node) take(name string) *node {
 	return nil
 }
 
-// left returns a field nobody asked for.
+// unusedField returns the name of a field that the visitor did not read.
 func (n *node) left() (name string, ok bool) {
 	for i, taken := range n.taken {
 		if !taken {

@@ -10,16 +10,16 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// The keys under which names and places are compared (domain guide: exact, K1,
-// K2, K3, in this order). A key is for comparing, never for showing. Keys of
-// words are joined by single spaces.
+// Names of persons and places are compared exactly, then by Key1, Key2 and Key3, each looser
+// than the one before. Keys are never displayed. The words of a key are separated by single
+// spaces.
 
-// Key1 is equal for two spellings of one written name: normal form, letter case,
-// place of the tone mark (hòa, hoà), apostrophes, hyphens, Đ and Ð, and spaces
-// do not matter; tones and letters do.
+// Key1 returns the strictest comparison key of a name. It ignores Unicode normalization, case,
+// the position of the tone mark (hòa, hoà), the variants of apostrophes and hyphens, Ð written
+// for Đ, and extra spaces. It preserves tones and letters.
 func Key1(s string) string {
 	b := make([]byte, 0, len(s)+8)
-	tones := make([]rune, 0, 2) // of the word being read, moved to its end
+	tones := make([]rune, 0, 2) // tones of the current word, moved to its end
 	var base rune
 	for _, r := range norm.NFD.String(squeeze(s)) {
 		switch {
@@ -64,10 +64,10 @@ func isTone(r rune) bool {
 
 func isVowel(r rune) bool { return strings.ContainsRune("aeiouy", r) }
 
-// Key2 is the name as typed without marks: lower case letters a–z, digits and
-// single spaces ("nguyen van an"). Apostrophes vanish, hyphens and dots divide
-// words. Letters that cannot be brought to a–z stay as they are. It is for
-// searching; equal keys alone are a suspicion.
+// Key2 returns a search key: the name without diacritics, in lower-case letters a–z, digits and
+// single spaces ("nguyen van an"). Apostrophes are dropped, and hyphens and dots separate
+// words. Letters without an a–z form are kept. Equal keys suggest, but do not prove, that two
+// names are the same.
 func Key2(s string) string {
 	var room [64]byte
 	b := room[:0]
@@ -82,7 +82,7 @@ func Key2(s string) string {
 	return strings.TrimSuffix(string(b), " ")
 }
 
-// decomposedKey2 is Key2 of any text. It costs a kilobyte of memory each time.
+// decomposedKey2 is the slow path of Key2 and handles any text. It allocates a kilobyte per call.
 func decomposedKey2(s string) string {
 	b := make([]byte, 0, len(s))
 	for _, r := range norm.NFKD.String(s) {
@@ -91,8 +91,8 @@ func decomposedKey2(s string) string {
 	return strings.TrimSuffix(string(b), " ")
 }
 
-// letterOf returns the letter that a letter with marks is written with, and a mark
-// as it is; -1 for what is not Latin.
+// letterOf returns the base letter of an accented Latin letter. It returns a combining mark
+// unchanged, and -1 for other scripts.
 func letterOf(r rune) rune {
 	switch {
 	case r < 0x250:
@@ -105,7 +105,7 @@ func letterOf(r rune) rune {
 	return -1
 }
 
-// latin lists the letters of letterOf: U+0000–024F, then U+1E00–1EFF.
+// latin is the lookup table of letterOf: U+0000–024F, then U+1E00–1EFF.
 var latin = sync.OnceValue(func() *[0x350]rune {
 	var list [0x350]rune
 	for i := range list {
@@ -152,9 +152,10 @@ func appendPlain(b []byte, r rune) []byte {
 	return b
 }
 
-// Key3 is Key2 with i and y as one letter, the prefixes of sex of highland names
-// (H', Y) dropped and the clan prefix Rơ, Rah, R' joined to its word in one way
-// (Rơ Lan, Rah Lan, R'Lan). It finds doubles; equal keys are a suspicion only.
+// Key3 returns the loosest comparison key, used to find duplicates. It is like [Key2], but also
+// treats i and y as one letter, drops the gender prefixes of highland names (H', Y), and
+// normalizes the clan prefix in Rơ Lan, Rah Lan and R'Lan. Equal keys only suggest that two
+// names are the same.
 func Key3(s string) string {
 	words := strings.Fields(strings.Map(divide, norm.NFC.String(s)))
 	b := make([]byte, 0, len(s))
@@ -181,7 +182,7 @@ func Key3(s string) string {
 	return string(b)
 }
 
-// divide makes hyphens and dots spaces.
+// separatorToSpace maps hyphens and dots to a space.
 func divide(r rune) rune {
 	if r == '.' || isHyphen(r) {
 		return ' '
@@ -196,8 +197,8 @@ func appendWord(b []byte, w string, join bool) []byte {
 	return append(b, w...)
 }
 
-// isClanPrefix reports whether a word is the clan prefix standing alone: rơ, ro
-// or r, with or without an apostrophe, and rah. Rô and rồ are names.
+// isClanPrefix reports whether w is a clan prefix written as a separate word: rah, or rơ, ro or
+// r with or without an apostrophe. Rô and rồ are names.
 func isClanPrefix(w, k string) bool {
 	switch k {
 	case "r", "rah":

@@ -3,7 +3,7 @@ package population
 // Extra returns the Common part of an entry.
 func (c Common) Extra() Common { return c }
 
-// Extra returns nothing: what an unknown entry carries is not understood.
+// Extra returns the zero Common, because the body of an Unknown is not decoded.
 func (Unknown) Extra() Common { return Common{} }
 
 // Kind implements Entry.
@@ -64,7 +64,7 @@ func (OperationEnded) When() Date       { return Date{} }
 func (PeriodClosed) When() Date         { return Date{} }
 func (Unknown) When() Date              { return Date{} }
 
-// Counted implements Entry. A closed period counts in none.
+// Counted implements Entry. PeriodClosed is not counted in any month.
 
 func (e HouseholdOpened) Counted() Period    { return e.Period }
 func (e PersonRegistered) Counted() Period   { return e.Period }

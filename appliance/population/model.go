@@ -1,6 +1,6 @@
 package population
 
-// Sex as the A0 book has it (column 5).
+// Sex is a person's sex (column 5 of the A0 book).
 type Sex uint8
 
 // The sexes; the numbers are part of the format.
@@ -10,15 +10,15 @@ const (
 	Female     Sex = 2
 )
 
-// Code is a number of a dated code list (package codelist says which list and
-// what it means on a day). 0 means unknown: "không biết thì không điền".
+// Code is a value from a dated code list; see package codelist. 0 means unknown ("không biết
+// thì không điền").
 type Code uint8
 
-// CodeList names the list that a code is of, as package codelist does.
+// CodeList is the name of a list in package codelist.
 type CodeList string
 
-// Codes this package and the rules must know by name. The lists are
-// provisional where the signed appendix is not in hand (codelist marks them).
+// Codes that this package and the rules refer to by name. Package codelist marks the lists that
+// are provisional.
 const (
 	RelHead    Code = 1 // chủ hộ
 	RelSpouse  Code = 2 // vợ/chồng
@@ -39,7 +39,7 @@ const (
 	ResAway      Code = 2 // thường trú tạm vắng, counted at home
 	ResTemporary Code = 3 // tạm trú, not counted
 
-	NobodyMet Code = 3 // of the list verified: the household is to be visited again
+	NobodyMet Code = 3 // in list "verified": the household must be visited again
 )
 
 // HouseholdKind is the kind of a household.
@@ -51,15 +51,15 @@ const (
 	KindCollective HouseholdKind = 2 // hộ tập thể
 )
 
-// HouseholdNumber is the hộ số, unique inside its area, with the continuation
-// sheet of the A0 book (100.1 is number 100, sheet 1; sheet 0 is the first).
+// HouseholdNumber is a household's number (hộ số), unique within its area, and its continuation
+// sheet in the A0 book. The first sheet is 0; "100.1" is number 100, sheet 1.
 type HouseholdNumber struct {
 	Number uint32
 	Sheet  uint8
 }
 
-// Facts are the columns of mục I of the A0 book for one person. Every field may
-// be unknown (zero), the name alone is always there.
+// Facts holds a person's details: the columns of section I of the A0 book. Every field but Name
+// may be zero, which means unknown.
 type Facts struct {
 	Name      string // NFC as written (see CleanName); "Trai"/"Gái" for a newborn without a name
 	Sex       Sex
@@ -70,7 +70,7 @@ type Facts struct {
 	Education Code
 	Marital   Code
 	Residence Code
-	Mother    ID // when she is, or was, in the register
+	Mother    ID // set if she is or was in the register
 	Father    ID
 	Spouse    ID
 }
@@ -82,13 +82,13 @@ type Member struct {
 	Facts
 }
 
-// Placed is a person already registered, with a new place in a household.
+// Placed is a registered person with a new relation to the head of a household.
 type Placed struct {
 	Person   ID
 	Relation Code
 }
 
-// Role of a user.
+// Role is the role of a station user.
 type Role uint8
 
 // The roles; the numbers are part of the format.
@@ -97,5 +97,5 @@ const (
 	RoleOfficer      Role = 2 // viên chức dân số xã
 	RoleHead         Role = 3 // trưởng trạm
 	RoleTechnician   Role = 4 // no personal data
-	RoleAuditor      Role = 5 // reads
+	RoleAuditor      Role = 5 // read-only access
 )

@@ -9,27 +9,25 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Bounds of a name.
+// Limits on a name.
 const (
 	MaxNameRunes = 80
 	maxMarks     = 4 // combining marks on one letter
 )
 
-// ErrName is returned for a text that cannot be a name. It never repeats the
-// text.
-var ErrName = errors.New("not a name: letters, apostrophes, hyphens, dots and spaces, 1 to 80")
+// ErrName is returned for a text that is not a valid name. It never includes the input.
+var ErrName = errors.New("not a name: use 1 to 80 letters, apostrophes, hyphens, dots and spaces")
 
-// CleanName returns a name as it is stored: NFC, spaces squeezed and trimmed,
-// invisible characters that come along from spreadsheets dropped; otherwise as
-// written, letters outside the Kinh alphabet, apostrophes (U+0027 and U+2019)
-// and combining marks included. It refuses with ErrName what has no letter, has
-// other characters than letters, marks, apostrophes, hyphens and dots, or is
-// longer than MaxNameRunes.
+// CleanName returns the stored form of a name: in NFC, with spaces collapsed and trimmed, and
+// without the invisible characters that spreadsheets add. It preserves everything else,
+// including letters outside the Kinh alphabet, apostrophes (U+0027 and U+2019) and combining
+// marks. It returns [ErrName] if the name has no letter, is longer than MaxNameRunes, or has
+// characters other than letters, marks, spaces, apostrophes, hyphens and dots.
 func CleanName(s string) (string, error) {
 	if len(s) > 16*MaxNameRunes || !utf8.ValidString(s) {
 		return "", ErrName
 	}
-	s = norm.NFC.String(squeeze(s)) // in this order: what is dropped may have kept a letter from its mark
+	s = norm.NFC.String(squeeze(s)) // collapse first: a dropped character may separate a letter from its mark
 	letters, marks := 0, 0
 	for i, r := range s {
 		switch {
@@ -38,7 +36,7 @@ func CleanName(s string) (string, error) {
 		case unicode.IsMark(r) && i > 0 && marks < maxMarks:
 			marks++
 		case r == ' ' || r == '.' || isApostrophe(r) || isHyphen(r):
-			marks = maxMarks // these carry none
+			marks = maxMarks // no mark may follow
 		default:
 			return "", ErrName
 		}
@@ -49,8 +47,8 @@ func CleanName(s string) (string, error) {
 	return s, nil
 }
 
-// squeeze trims s, makes every run of spaces one U+0020, and drops characters
-// without width that are no part of a word.
+// collapseSpaces trims s, replaces each run of spaces with one U+0020, and drops zero-width
+// characters that are not part of a word.
 func squeeze(s string) string {
 	clean := !strings.Contains(s, "  ") && strings.TrimSpace(s) == s
 	for i := 0; clean && i < len(s); i++ {
@@ -74,12 +72,12 @@ func squeeze(s string) string {
 	return strings.TrimSuffix(string(b), " ")
 }
 
-// GivenName returns the word by which a Kinh name is called and sorted: the last.
+// GivenName returns the last word of a name, by which Kinh names are addressed and sorted.
 func GivenName(s string) string {
 	return s[strings.LastIndexByte(s, ' ')+1:]
 }
 
-// isApostrophe reports whether r is one of the signs typed as apostrophe.
+// isApostrophe reports whether r is a character that users type as an apostrophe.
 func isApostrophe(r rune) bool {
 	switch r {
 	case '\'', '`', 0x00B4, 0x02B9, 0x02BB, 0x02BC, 0x2018, 0x2019, 0x2032:
@@ -88,5 +86,5 @@ func isApostrophe(r rune) bool {
 	return false
 }
 
-// isHyphen reports whether r is one of the signs typed as hyphen.
+// isHyphen reports whether r is a character that users type as a hyphen.
 func isHyphen(r rune) bool { return r == '-' || r >= 0x2010 && r <= 0x2013 }

@@ -42,13 +42,12 @@ func TestCleanName(t *testing.T) {
 	}
 }
 
-// TestKeys: names of one line are alike under the key and, where a stricter key
-// is named too, not under that one.
+// Each pair of names is equal under the given key and all looser ones, and differs under stricter ones.
 func TestKeys(t *testing.T) {
 	keys := []func(string) string{norm.NFC.String, Key1, Key2, Key3}
 	tests := []struct {
 		a, b string
-		from int // the first key under which they are alike; 4 never
+		from int // the first key under which they are equal; 4 for none
 	}{
 		{"Nguyễn An", "Nguye\u0302\u0303n An", 0},
 		{"Nguyễn An", "NGUYỄN  AN", 1},
@@ -83,9 +82,8 @@ func TestKeys(t *testing.T) {
 	}
 }
 
-// TestKeysJoinRealNames joins two public lists of the communes of 2025, written
-// by different hands, as the domain guide has it: the keys are right when the
-// figures are.
+// TestKeysJoinRealNames joins two independently written public lists of the communes of 2025,
+// and checks how many names each key matches.
 func TestKeysJoinRealNames(t *testing.T) {
 	units := testfiles.SharedCSV(t, "communes_2025.csv")
 	people := testfiles.SharedCSV(t, "commune_population_2025.csv")
@@ -133,7 +131,7 @@ func TestKeysJoinRealNames(t *testing.T) {
 	}
 }
 
-// TestKey2OfEveryLetter compares the quick way with the decomposition of Unicode.
+// TestKey2OfEveryLetter compares the fast path with Unicode decomposition.
 func TestKey2OfEveryLetter(t *testing.T) {
 	for r := range testsize.Pick[rune](0x2100, 0x30000) {
 		for _, s := range []string{string(r), "Nguyễn " + string(r) + "\u0301 Ưng" + string(r)} {

@@ -2,10 +2,9 @@ package population
 
 import "strings"
 
-// NormNumber brings a personal number as typed (spaces, dots, hyphens, the
-// apostrophe of a spreadsheet) to its bare digits. ok reports whether it has the
-// form of a số định danh (12 digits) or a CMND (9 digits). When it has not, norm
-// is s as it was, trimmed.
+// NormNumber removes spaces, dots, hyphens and apostrophes from a personal number. ok reports
+// whether the result is a số định danh (12 digits) or a CMND (9 digits). If not, norm is s with
+// surrounding spaces trimmed.
 func NormNumber(s string) (norm string, ok bool) {
 	norm = bare(s)
 	if (len(norm) == 12 || len(norm) == 9) && allDigits(norm) {
@@ -14,16 +13,15 @@ func NormNumber(s string) (norm string, ok bool) {
 	return strings.TrimSpace(s), false
 }
 
-// NumberMeaning is what a 12-digit số định danh says of its owner (Nghị định
-// 137/2015/NĐ-CP).
+// NumberInfo holds the details encoded in a 12-digit personal number (Nghị định 137/2015/NĐ-CP).
 type NumberMeaning struct {
-	Place uint16 // where the birth was registered: province of then, or a country from 100
+	Place uint16 // where the birth was registered: the province at that time, or a country from 100 up
 	Sex   Sex
 	Year  int // of birth
 }
 
-// NumberFacts reads a normalised number. ok is false for anything but 12 digits:
-// a CMND says nothing.
+// DecodeNumber decodes a normalized personal number. ok is false unless it has 12 digits; a
+// CMND encodes no details.
 func NumberFacts(norm string) (m NumberMeaning, ok bool) {
 	if len(norm) != 12 || !allDigits(norm) {
 		return NumberMeaning{}, false
@@ -37,9 +35,8 @@ func NumberFacts(norm string) (m NumberMeaning, ok bool) {
 	}, true
 }
 
-// numberDigits returns the digits four to six of a 12-digit number, sex and year
-// of birth, as the rules have them; ok is false where sex or year is not known
-// or outside the rules.
+// numberDigits returns digits four to six of a 12-digit personal number, which encode sex and
+// year of birth. ok is false if the sex is unknown or the year is unknown or before 1900.
 func numberDigits(sex Sex, born Date) (three int, ok bool) {
 	if sex != Male && sex != Female || born.Year < 1900 {
 		return 0, false
@@ -48,10 +45,9 @@ func numberDigits(sex Sex, born Date) (three int, ok bool) {
 	return (year/100-19)*200 + int(sex-Male)*100 + year%100, true
 }
 
-// NormInsurance brings a health insurance number (BHYT) as typed to capitals and
-// digits. ok reports whether it has one of the three forms: 15 characters (two
-// letters, rate, province, ten digits), ten digits, twelve digits. When it has
-// not, norm is s as it was, trimmed.
+// NormInsurance normalizes a health insurance number (BHYT) to capital letters and digits. ok
+// reports whether the result has a valid form: ten digits, twelve digits, or 15 characters (two
+// letters, rate, province, ten digits). If not, norm is s with surrounding spaces trimmed.
 func NormInsurance(s string) (norm string, ok bool) {
 	norm = strings.ToUpper(bare(s))
 	if InsuranceCore(norm) != "" {
@@ -60,9 +56,9 @@ func NormInsurance(s string) (norm string, ok bool) {
 	return strings.TrimSpace(s), false
 }
 
-// InsuranceCore returns what the forms of one person's insurance number have in
-// common: the last ten digits of the 15-character form, the ten or the twelve
-// digits themselves; "" for anything else.
+// InsuranceCore returns the part of a normalized insurance number that identifies the person:
+// the last ten digits of the 15-character form, or all of a ten- or twelve-digit number. It
+// returns "" for any other input.
 func InsuranceCore(norm string) string {
 	switch {
 	case len(norm) == 10 && allDigits(norm), len(norm) == 12 && allDigits(norm):
@@ -88,7 +84,7 @@ func allDigits(s string) bool {
 	return s != ""
 }
 
-// bare drops the signs with which numbers are divided.
+// stripSeparators removes spaces, dots, apostrophes and hyphens from a number.
 func bare(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r == ' ' || r == '.' || r == 0x00A0 || r == '\t' || isApostrophe(r) || isHyphen(r) {

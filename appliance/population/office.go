@@ -1,6 +1,6 @@
 package population
 
-// Bounds of what the office records.
+// Limits on the fields of office entries.
 const (
 	maxForm      = 32
 	maxLayout    = 64
@@ -17,18 +17,17 @@ const (
 	maxNotice    = 50
 )
 
-// FiguresGiven tells what no slip has and the reports want of a month: talks,
-// posters, money, staff; or the targets that were set. The last figure given for a
-// month, a place and a code counts.
+// FiguresGiven records monthly report figures that do not come from slips (talks, posters,
+// money, staff), or their targets. The last value for a month, hamlet and code applies.
 type FiguresGiven struct {
 	Common
-	Period  Period // a quarter's are those of its last month, a year's of December
-	Hamlet  string // as in the areas; "" the commune
-	Target  bool   // what is to be reached, not what was
+	Period  Period // the last month of a quarter or year
+	Hamlet  string // as in Area.Hamlet; "" for the whole commune
+	Target  bool   // the figures are targets, not results
 	Figures []Figure
 }
 
-// Figure is a number of a dated list.
+// Figure is a value with a code from the list "figure".
 type Figure struct {
 	What  Code
 	Value uint64
@@ -55,32 +54,31 @@ func (FiguresGiven) When() Date      { return Date{} }
 func (FiguresGiven) Counted() Period { return 0 }
 func (e FiguresGiven) Refs() []Ref   { return refs(nil).add(TypeMonth, ID(e.Period)) }
 
-// ReportSigned keeps a report as it was signed. What is corrected later leaves it
-// alone; a reissue is the next number.
+// ReportSigned stores a report as it was signed. Later corrections do not change it; a reissued
+// report gets the next Issue number.
 type ReportSigned struct {
 	Common
 	Form     string // "02-DSX"
-	Layout   string // id of the layout it was counted by
+	Layout   string // id of the layout used
 	From, To Period
 	Issue    uint8  // 1, 2, 3 …
-	AsOf     uint64 // the newest record counted
+	AsOf     uint64 // sequence number of the newest record counted
 	Date     Date
 	Rows     []SignedRow
 	Signers  []Signer
 }
 
-// SignedRow is a row of a signed report, by its code in the layout, with a value for
-// each column: one, or by sex and age.
+// SignedRow is a row of a signed report. It has the row's code in the layout and one value per column.
 type SignedRow struct {
 	Code   string
 	Values []int64
 }
 
-// Signer is one of those who signed.
+// Signer is a person who signed a report.
 type Signer struct {
 	As   Code
 	Name string
-	User uint32 // 0: no user of the station
+	User uint32 // 0 if the signer is not a station user
 }
 
 func (e *ReportSigned) visit(v visitor) {
@@ -123,16 +121,16 @@ func (e ReportSigned) When() Date    { return e.Date }
 func (ReportSigned) Counted() Period { return 0 }
 func (e ReportSigned) Refs() []Ref   { return refs(nil).add(TypeMonth, ID(e.To)) }
 
-// DocumentKept says that a paper belongs to an entry: the report as the office signed
-// it with its own software, the letter as it was edited.
+// DocumentKept attaches a file to an entry, such as a report signed with the office's own
+// software or an edited cover letter.
 type DocumentKept struct {
 	Common
 	Period Period // of the report
-	Of     uint64 // the entry it belongs to
+	Of     uint64 // sequence number of the entry
 	What   Code
 	Name   string // file name without its folder
 	Digest []byte // SHA-256 of the file
-	Data   []byte // the file, where it is small; none: it is kept beside the journal
+	Data   []byte // contents of a small file; empty if the file is stored outside the journal
 	Date   Date
 }
 
@@ -152,14 +150,14 @@ func (e DocumentKept) When() Date    { return e.Date }
 func (DocumentKept) Counted() Period { return 0 }
 func (e DocumentKept) Refs() []Ref   { return refs(nil).add(TypeMonth, ID(e.Period)) }
 
-// LayoutAdopted puts the province's file of dated data in force here: layouts of
-// reports, code lists, deadlines, receivers. The file itself is in the entry, so that
-// whoever has the records counts alike.
+// LayoutAdopted puts a province's circular into force: report layouts, code lists, deadlines
+// and recipients. The entry contains the file, so every reader of the journal computes the same
+// reports.
 type LayoutAdopted struct {
 	Common
 	Name string
 	Date Date
-	File []byte // as the province signed it
+	File []byte // as signed by the province
 }
 
 func (e *LayoutAdopted) visit(v visitor) {
@@ -174,16 +172,16 @@ func (e LayoutAdopted) When() Date    { return e.Date }
 func (LayoutAdopted) Counted() Period { return 0 }
 func (LayoutAdopted) Refs() []Ref     { return refs(nil).add(TypeLayouts, 1) }
 
-// NoticeAnswered is the answer to a notice of the province: a doubt, a correction that
-// it proposes, a reminder. What is changed by it are entries of their own.
+// NoticeAnswered records the response to a notice from the province: a query, a proposed
+// correction or a reminder. Any resulting changes are separate entries.
 type NoticeAnswered struct {
 	Common
-	Notice  uint64 // its number
+	Notice  uint64 // the notice's number
 	What    Code
 	Answer  Code
 	Date    Date
-	Persons []ID   // whom it was about
-	Text    string // what it said
+	Persons []ID   // the persons the notice concerns
+	Text    string // the text of the notice
 }
 
 func (e *NoticeAnswered) visit(v visitor) {
@@ -201,14 +199,14 @@ func (e NoticeAnswered) When() Date    { return e.Date }
 func (NoticeAnswered) Counted() Period { return 0 }
 func (e NoticeAnswered) Refs() []Ref   { return refs(nil).add(TypeNotice, ID(e.Notice)) }
 
-// PhonePaired lets a collaborator's phone hand in slips.
+// PhonePaired authorizes a collaborator's phone to submit slips.
 type PhonePaired struct {
 	Common
-	Number uint32 // of the device, as in the keys of its commands
+	Number uint32 // device number, as in the keys of the phone's commands
 	User   uint32 // the collaborator
-	Name   string // what the office calls it
-	Keys   []byte // its public keys, as the pairing brought them
-	Health bool   // it carries the tables about health too
+	Name   string // display name
+	Keys   []byte // the phone's public keys, received during pairing
+	Health bool   // the phone also handles the health tables
 	Date   Date
 }
 
@@ -227,7 +225,7 @@ func (e PhonePaired) When() Date    { return e.Date }
 func (PhonePaired) Counted() Period { return 0 }
 func (e PhonePaired) Refs() []Ref   { return refs(nil).add(TypePhone, ID(e.Number)) }
 
-// PhoneClosed takes nothing more from a phone: it is lost, or another's.
+// PhoneClosed revokes a phone's pairing, for example because the phone was lost or changed hands.
 type PhoneClosed struct {
 	Common
 	Number uint32
@@ -247,16 +245,16 @@ func (e PhoneClosed) When() Date    { return e.Date }
 func (PhoneClosed) Counted() Period { return 0 }
 func (e PhoneClosed) Refs() []Ref   { return refs(nil).add(TypePhone, ID(e.Number)) }
 
-// CaseNoted is a line in the registers that the law on personal data asks for: of
-// requests of data subjects and of incidents. The first of a number opens the case.
+// CaseNoted records a step in a data subject's request or in an incident, as the law on
+// personal data requires. The first entry with a Number opens the case.
 type CaseNoted struct {
 	Common
 	Number uint32 // 1, 2, 3 … in the station
 	What   Code
 	Step   Code // what was done
-	Person ID   // who asked, or 0
+	Person ID   // the requester, or 0
 	Date   Date
-	Due    Date // by when the next step is due
+	Due    Date // deadline of the next step
 	Text   string
 }
 

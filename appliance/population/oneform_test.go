@@ -10,12 +10,11 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// TestLongestNameComesBack: a name of the full 320 bytes is read again, in one
-// word and in several.
+// A name of the maximum 320 bytes round-trips, as one word or several.
 func TestLongestNameComesBack(t *testing.T) {
 	for _, name := range []string{
 		strings.Repeat("a", maxName), strings.Repeat("a", maxName/2) + " " + strings.Repeat("b", maxName/2-1),
-		strings.Repeat("𐍂", MaxNameRunes), // a name CleanName takes
+		strings.Repeat("𐍂", MaxNameRunes), // accepted by CleanName
 	} {
 		e := Marriage{A: NewID(testMint, 1), OtherName: name}
 		kind, version, body, err := EncodeBody(testMint, e)
@@ -28,8 +27,7 @@ func TestLongestNameComesBack(t *testing.T) {
 	}
 }
 
-// TestInsuranceHasOneForm: fifteen characters are cut after the fifth and nowhere
-// else.
+// A 15-character insurance number must be split after the fifth character.
 func TestInsuranceHasOneForm(t *testing.T) {
 	person := func(head, tail uint64, prefix string) []byte {
 		var w tuple.Writer
@@ -56,8 +54,8 @@ func TestInsuranceHasOneForm(t *testing.T) {
 	}
 }
 
-// TestNestedAmendmentsAreCheap: an amendment by an amendment by … is refused at
-// the first, not after thousands, each repeating the error of the one inside.
+// Nested amendments are rejected at the first level, not after thousands that each repeat the
+// inner error.
 func TestNestedAmendmentsAreCheap(t *testing.T) {
 	_, _, body, err := EncodeBody(testMint, Death{Person: NewID(testMint, 1)})
 	if err != nil {
@@ -77,8 +75,7 @@ func TestNestedAmendmentsAreCheap(t *testing.T) {
 	}
 }
 
-// TestNoIDAfterTheLast: the id after the last of a mint is none, and is not
-// written as "the next".
+// The id after the last serial of a mint is invalid and must not be encoded as "next".
 func TestNoIDAfterTheLast(t *testing.T) {
 	last := NewID(testMint, 1<<32-1)
 	_, _, body, err := EncodeBody(testMint, HouseholdOpened{ID: last, Members: []Member{{ID: last + 1}}})
@@ -87,9 +84,8 @@ func TestNoIDAfterTheLast(t *testing.T) {
 	}
 }
 
-// TestTidyTextsStayAsTheyAre: a text that was read from JSON once is read again
-// the same, also where composing makes it longer and where a character without
-// width stood between a letter and its mark.
+// A text read from JSON is unchanged by a second round trip, even if composition lengthens it
+// or a zero-width character separated a letter from its mark.
 func TestTidyTextsStayAsTheyAre(t *testing.T) {
 	for _, hamlet := range []string{"Lang e\u200b\u0301", "\u200b \u0301a", strings.Repeat("\u0958", maxHamlet/6), " a\u2000\u0301 "} {
 		for _, field := range []string{"hamlet", "note"} {
@@ -119,8 +115,7 @@ func TestTidyTextsStayAsTheyAre(t *testing.T) {
 	}
 }
 
-// TestLargestFormIsReadAgain: the JSON of the largest household that can be read
-// is not too large to be read.
+// The JSON of the largest accepted household must fit in MaxJSON.
 func TestLargestFormIsReadAgain(t *testing.T) {
 	id := NewID(1<<32-1, 1<<32-1)
 	for _, sign := range []string{`<`, `\"`, `\\`, "\u2028"} {

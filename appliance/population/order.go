@@ -5,13 +5,12 @@ import (
 	"slices"
 )
 
-// inOrder returns the entries in the order in which they are folded: by the day
-// they happened, then by sequence. live may be in any order and is not changed.
+// inOrder returns the entries in fold order: by event date, then by sequence number. It does
+// not modify live, which may be in any order.
 //
-// A date that is not exact can be several days; it takes the one nearest to the
-// day of the entry before it by sequence. So what is known of the date is obeyed
-// (an entry of "2026-03" stands within March), and what is not known follows the
-// order in which it was written down.
+// A partial date sorts as its day nearest to that of the preceding entry by sequence number. An
+// entry dated "2026-03" therefore sorts within March, and otherwise follows the order in which
+// it was entered.
 func inOrder(live []Located) []Located {
 	if len(live) < 2 {
 		return live
@@ -45,9 +44,9 @@ func inOrder(live []Located) []Located {
 	return out
 }
 
-// Until returns the live entries of one entity, by sequence, that had happened on a day. An
-// event of which the day is not known exactly counts from the first day it can have been,
-// one without any date from the day of the entry before it.
+// EntriesUntil returns the entries of live that had happened by the given day. live holds one
+// entity's entries by sequence number and is filtered in place. A partial date counts as its
+// earliest day, and an entry without a date takes the date of the preceding entry.
 func Until(live []Located, on Date) []Located {
 	limit, day := on.Last().Days(), Date{}.Days()
 	then := live[:0]
@@ -80,8 +79,7 @@ func nearest(d Date, day int) int {
 	return min(max(day, d.First().Days()), d.Last().Days())
 }
 
-// periodOf returns the period in which an entry counts; for one that was never
-// given a period, the month it happened.
+// periodOf returns the month in which e is counted, or the month of its date if e has no period.
 func periodOf(e Entry) Period {
 	if p := e.Counted(); p != 0 {
 		return p

@@ -1,18 +1,18 @@
 package population
 
-// How values that know each other are packed into few bytes. Every function here
-// is part of the format of version 1.
+// These functions pack dates and numbers into few bytes. They are part of format version 1 and
+// must not change.
 
-// dateOrigin is 2030-01-01 in days since 1970-01-01: days about it, those of
-// entries, take two bytes, other days three.
+// dateOrigin is 2030-01-01 in days since 1970-01-01. Dates near it, such as event dates, take
+// two bytes; others take three.
 const dateOrigin = 21915
 
-// datePartial is the first number of dates whose day is unknown.
+// datePartial is the smallest packed value of a date whose day is unknown.
 const datePartial = 1 << 18
 
-// packDate gives a valid date as one integer: 0 unknown; a day as its distance
-// from dateOrigin (1 the origin itself, 2 the day after, −1 the day before); a
-// month or year as datePartial + (year−1800)·13 + month, month 0 unknown.
+// packDate encodes a valid date as an integer. The zero Date is 0. A full date is its offset
+// from dateOrigin: 1 is the origin, 2 the day after, −1 the day before. A partial date is
+// datePartial + (year−1800)·13 + month, with month 0 if unknown.
 func packDate(d Date) int64 {
 	switch {
 	case d.IsZero():
@@ -83,10 +83,10 @@ func unpackNumber(head, tail uint64, sex Sex, born Date) (s string, ok bool) {
 // maxNumberHead is the largest first integer of a number.
 const maxNumberHead = numberLong + 999999
 
-// An insurance number is 0 none; 1 the personal number again; a list
-// [four digits, six digits] of the ten-digit form, [10000 + six digits, six
-// digits] of the twelve-digit form, or [four digits, six digits, the five
-// characters before] of the 15-character form; anything else a byte string.
+// An insurance number is encoded as 0 if absent and 1 if equal to the personal number. The
+// ten-digit form is the list [four digits, six digits], the twelve-digit form is [10000 + six
+// digits, six digits], and the 15-character form is [four digits, six digits, five-character
+// prefix]. Anything else is a byte string.
 const (
 	insuranceSame = 1
 	insuranceLong = 10000

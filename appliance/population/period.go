@@ -2,8 +2,7 @@ package population
 
 import "errors"
 
-// Period is a calendar month, the unit in which reports count: year*12 + month−1.
-// 0 means none.
+// Period is a calendar month, encoded as year*12 + month−1. Reports count by period. 0 means none.
 type Period uint16
 
 // ErrPeriod is returned for a text that is not a period.
@@ -26,12 +25,12 @@ func (p Period) Year() int { return int(p) / 12 }
 // Month returns the month, 1–12.
 func (p Period) Month() int { return int(p)%12 + 1 }
 
-// Valid reports whether p is none or a month of the calendar of Date.
+// Valid reports whether p is 0 or a month from MinYear to MaxYear.
 func (p Period) Valid() bool {
 	return p == 0 || p >= MinYear*12 && p <= MaxYear*12+11
 }
 
-// First returns the first day of the month, the zero Date for none.
+// First returns the first day of the month, or the zero Date if p is 0.
 func (p Period) First() Date {
 	if p == 0 {
 		return Date{}
@@ -39,7 +38,7 @@ func (p Period) First() Date {
 	return Date{uint16(p.Year()), uint8(p.Month()), 1}
 }
 
-// Last returns the last day of the month, the zero Date for none.
+// Last returns the last day of the month, or the zero Date if p is 0.
 func (p Period) Last() Date {
 	if p == 0 {
 		return Date{}
@@ -47,13 +46,13 @@ func (p Period) Last() Date {
 	return Date{uint16(p.Year()), uint8(p.Month()), uint8(monthDays(p.Year(), p.Month()))}
 }
 
-// Next returns the month after p; p must be a month.
+// Next returns the month after p, which must not be 0.
 func (p Period) Next() Period { return p + 1 }
 
-// Prev returns the month before p; p must be a month.
+// Prev returns the month before p, which must not be 0.
 func (p Period) Prev() Period { return p - 1 }
 
-// String returns the month as 2026-03, "" for none.
+// String returns the month in the form 2026-03, or "" if p is 0.
 func (p Period) String() string {
 	if p == 0 {
 		return ""
@@ -61,7 +60,7 @@ func (p Period) String() string {
 	return Date{uint16(p.Year()), uint8(p.Month()), 0}.String()
 }
 
-// Vi returns the month as the forms have it: 03/2026, "" for none.
+// Vi returns the month in Vietnamese format, 03/2026, or "" if p is 0.
 func (p Period) Vi() string {
 	if p == 0 {
 		return ""
@@ -69,7 +68,7 @@ func (p Period) Vi() string {
 	return Date{uint16(p.Year()), uint8(p.Month()), 0}.Vi()
 }
 
-// ParsePeriod reads what String writes and nothing else.
+// ParsePeriod parses a month in exactly the format of [Period.String].
 func ParsePeriod(s string) (Period, error) {
 	if s == "" {
 		return 0, nil
@@ -81,10 +80,10 @@ func ParsePeriod(s string) (Period, error) {
 	return PeriodOf(d), nil
 }
 
-// MarshalText writes the month as String does.
+// MarshalText implements [encoding.TextMarshaler] using [Period.String].
 func (p Period) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
-// UnmarshalText reads what ParsePeriod reads.
+// UnmarshalText implements [encoding.TextUnmarshaler] using [ParsePeriod].
 func (p *Period) UnmarshalText(b []byte) error {
 	v, err := ParsePeriod(string(b))
 	if err == nil {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// crowd is a few persons and households to which random entries happen.
+// crowd generates random entries for a few persons and households.
 type crowd struct{ *rand.Rand }
 
 func (c crowd) person() ID    { return own(101 + c.Uint32N(4)) }
@@ -26,7 +26,7 @@ func (c crowd) date() Date {
 	return d
 }
 
-// period is any, or none: what was typed may be anything.
+// period returns an arbitrary period, or 0.
 func (c crowd) period() Period {
 	if c.IntN(6) == 0 {
 		return 0
@@ -80,9 +80,8 @@ func (c crowd) entry() Entry {
 	return SamePersonUndone{Canonical: c.person(), Other: c.person(), Date: d, Period: p}
 }
 
-// TestFoldsOfAnything: whatever happens in whatever order, periods are monotone,
-// at most the last stay is open, the dead stay out; and the fold depends on the
-// entries alone, not on the order in which they are handed over.
+// For random entries, periods never decrease, only the last stay is open, dead persons never
+// return, and the result does not depend on the order of the input.
 func TestFoldsOfAnything(t *testing.T) {
 	c := crowd{rand.New(rand.NewPCG(11, 12))}
 	stays := 0
@@ -154,7 +153,7 @@ func shuffled(rnd *rand.Rand, live []Located) {
 	rnd.Shuffle(len(live), func(i, j int) { live[i], live[j] = live[j], live[i] })
 }
 
-// TestFoldsOfAllKinds: no fold stumbles over an entry that is not about it.
+// Every fold must tolerate entries of unrelated kinds.
 func TestFoldsOfAllKinds(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(13, 14))
 	for range 300 {

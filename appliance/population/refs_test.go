@@ -31,7 +31,7 @@ func TestRefs(t *testing.T) {
 	}
 }
 
-// TestKinds: names and numbers of kinds belong together for ever.
+// The names and numbers of kinds must never change.
 func TestKinds(t *testing.T) {
 	for i, k := range Kinds() {
 		back, ok := ParseKind(k.String())

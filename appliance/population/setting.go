@@ -1,6 +1,6 @@
 package population
 
-// Bounds of a setting, in bytes.
+// Limits on a setting, in bytes.
 const (
 	maxSettingName  = 32
 	maxSettingValue = 200

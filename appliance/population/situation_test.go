@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// parseSituation reads one entry of a table: a verb, numbers, a date, persons as
-// number or number:relation, and options as name=value.
+// parseSituation parses one entry of a table: a keyword, numbers, a date, persons as number or
+// number:relation, and options as name=value.
 func parseSituation(words []string) (Entry, error) {
 	p := &sentence{verb: words[0]}
 	for _, w := range words[1:] {
@@ -25,7 +25,7 @@ func parseSituation(words []string) (Entry, error) {
 	return e, nil
 }
 
-// sentence is a line taken apart.
+// sentence is a parsed line of a table.
 type sentence struct {
 	verb    string
 	ids     [3]ID // households or persons before the date

@@ -1,13 +1,13 @@
 package population
 
-// Located is a live entry in its place: what the fold takes. Body amendments
-// are already in place (the amended entry stands at its first sequence).
+// LiveEntry is an entry that is not annulled, with its sequence number. It is the input of the
+// Fold functions. An amended entry has its new body and its original sequence number.
 type Located struct {
 	Seq   uint64
 	Entry Entry
 }
 
-// Cause says how a stay began or ended.
+// Cause is the reason why a stay began or ended.
 type Cause uint8
 
 // The causes; the numbers are part of the register's rows.
@@ -16,24 +16,24 @@ const (
 	CauseRegistered Cause = 1 // first registration
 	CauseBirth      Cause = 2
 	CauseArrival    Cause = 3
-	CauseMissed     Cause = 4 // scope correction +
+	CauseMissed     Cause = 4 // added by ScopeMissed
 	CauseMoved      Cause = 5 // inside the commune, in or out
 	CauseDeath      Cause = 6
 	CauseDeparture  Cause = 7
-	CauseDouble     Cause = 8  // scope correction −
-	CauseOut        Cause = 9  // scope correction −
+	CauseDouble     Cause = 8  // removed by ScopeDuplicate
+	CauseOut        Cause = 9  // removed by ScopeOut
 	CauseSame       Cause = 10 // same-person link: this id is no longer counted
 )
 
-// Stay is a time a person belonged to one household. Counting (balance, stock
-// at the end of a period) goes by the periods, history by the dates.
+// Stay is an interval in which a person belonged to one household. Population counts and
+// balances use its periods; the person's history uses its dates.
 type Stay struct {
 	Household ID
 	In        Cause
 	From      Date
 	FromPer   Period
 	FromSeq   uint64
-	Out       Cause // CauseNone: still there
+	Out       Cause // CauseNone while the stay is open
 	To        Date
 	ToPer     Period
 	ToSeq     uint64
@@ -44,11 +44,11 @@ type Person struct {
 	ID       ID
 	Facts           // as last known
 	Relation Code   // to the head of the current household
-	Order    uint64 // place in the A0 sheet: sequence of the entry that put the person in the household, then the place in it
+	Order    uint64 // sort key on the A0 sheet: sequence number of the entry that added the person to the household, then position in that entry
 	Stays    []Stay // oldest first; at most the last is open
 	Died     Date
 	Dead     bool
-	Same     ID     // canonical id when this id is a double
+	Same     ID     // the canonical id, if this record is a duplicate
 	Last     uint64 // sequence of the newest entry folded
 }
 
@@ -78,7 +78,7 @@ type Household struct {
 	Last    uint64
 }
 
-// AreaStay is a time a household belonged to an area.
+// AreaStay is an interval in which a household belonged to an area.
 type AreaStay struct {
 	Area    ID
 	FromPer Period
@@ -96,7 +96,7 @@ type Area struct {
 	Last         uint64
 }
 
-// User is a person who uses the station. Secrets are elsewhere (package auth).
+// User is the state of a station user. Package auth stores the user's secrets.
 type User struct {
 	Number   uint32
 	Login    string
@@ -107,7 +107,7 @@ type User struct {
 	Last     uint64
 }
 
-// Operation is a series of entries.
+// Operation is the state of a series of entries, such as an import; see [OperationBegun].
 type Operation struct {
 	ID      uint64
 	What    string

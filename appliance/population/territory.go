@@ -7,9 +7,9 @@ var TerritoryRef = Ref{TypeTerritory, 1}
 // login. A collaborator who was first entered as a user has her user number.
 const FirstCollaborator = 10001
 
-// HamletDefined says that areas belong to the hamlet called Name from Date on. All open
-// areas of one hamlet under a new name rename it; some of them split it; the name of an
-// existing hamlet, or the areas of several, merge. See package territory.
+// HamletDefined assigns areas to the hamlet called Name from Date on. Assigning all open areas
+// of a hamlet to a new name renames the hamlet, and assigning some splits it. Using an existing
+// name, or areas of several hamlets, merges them. See package territory.
 type HamletDefined struct {
 	Common
 	Name  string
@@ -29,7 +29,7 @@ func (e HamletDefined) When() Date    { return e.Date }
 func (HamletDefined) Counted() Period { return 0 }
 func (HamletDefined) Refs() []Ref     { return []Ref{TerritoryRef} }
 
-// CollaboratorDefined adds a collaborator, or replaces all that is known of one.
+// CollaboratorDefined adds a collaborator or replaces all her details.
 type CollaboratorDefined struct {
 	Common
 	Number       uint32 // a user number, or FirstCollaborator and above
@@ -38,7 +38,7 @@ type CollaboratorDefined struct {
 	Joined       Date   // when she became a collaborator; zero if unknown
 	HealthWorker Tri    // she is also the hamlet's health worker (nhân viên y tế thôn, bản)
 	FamilyWorker Tri    // she is a collaborator for population, family and children
-	Date         Date   // from when HealthWorker and FamilyWorker hold
+	Date         Date   // the date from which HealthWorker and FamilyWorker apply
 }
 
 func (e *CollaboratorDefined) visit(v visitor) {

@@ -1,12 +1,12 @@
 package population
 
-// HouseholdVerified says that somebody went to a household and compared it with the
-// book, in a review of all (the change of book every five years, the review of a
-// year). What was put right are entries of their own.
+// HouseholdVerified records a visit at which a household was compared with the register, as
+// part of a full review (the yearly review, or the change of books every five years). Any
+// corrections are separate entries.
 type HouseholdVerified struct {
 	Common
 	Household ID
-	Round     uint64 // the operation that is the review
+	Round     uint64 // operation id of the review
 	Date      Date
 	Found     Code
 }
@@ -24,9 +24,8 @@ func (e HouseholdVerified) When() Date    { return e.Date }
 func (HouseholdVerified) Counted() Period { return 0 }
 func (e HouseholdVerified) Refs() []Ref   { return refs(nil).add(TypeUpkeep, e.Household) }
 
-// UnitChanged says that households belong to another administrative unit from the
-// day on, where they stand: a merger, or a commune split by lists of households.
-// Nobody moves.
+// UnitChanged assigns households to another administrative unit from Date on, after a merger or
+// a split of the commune. No person moves.
 type UnitChanged struct {
 	Common
 	Households []ID
@@ -55,12 +54,12 @@ func (e UnitChanged) Refs() []Ref {
 	return rs
 }
 
-// HandoverGiven says that persons who leave for another commune take a slip with
-// them, by which it can put them in its book with nothing typed again. That they
-// leave is a Departure.
+// HandoverGiven records that persons leaving for another commune received a handover slip, from
+// which that commune can register them without retyping. The move itself is a separate
+// Departure.
 type HandoverGiven struct {
 	Common
-	ID        ID // printed on the slip; its check letter lets it be typed
+	ID        ID // printed on the slip; the check letter catches typing errors
 	Household ID
 	Persons   []ID
 	ToUnit    uint32 // unit code as a number, 0 unknown
@@ -83,15 +82,15 @@ func (e HandoverGiven) When() Date    { return e.Date }
 func (HandoverGiven) Counted() Period { return 0 }
 func (e HandoverGiven) Refs() []Ref   { return refs(nil).add(TypeHandover, e.ID) }
 
-// HandoverTaken says that persons were put in the book by the slip of another
-// commune. That they came is an Arrival each. The province pairs both by the id.
+// HandoverTaken records that persons were registered from another commune's handover slip. Each
+// of them also has an Arrival. The province pairs it with the HandoverGiven by the handover id.
 type HandoverTaken struct {
 	Common
 	Handover  ID
-	Household ID // here
+	Household ID // the household in this register
 	Persons   []ID
 	FromUnit  uint32 // unit code as a number, 0 unknown
-	Digest    []byte // SHA-256 of the slip as it was signed; none when it was typed
+	Digest    []byte // SHA-256 of the signed slip; empty if the id was typed in
 	Date      Date
 }
 

@@ -2,9 +2,9 @@ package register
 
 import "tramxa/appliance/population"
 
-// ActOf lists the entries that one command wrote, seq among them, by sequence:
-// they are one act. The command's key tells; without a key an entry is an act of
-// its own. It is nil for a sequence not applied.
+// ActOf returns the sequence numbers of all entries written by the same command as entry seq
+// (an act), in order. An entry without an idempotency key forms an act by itself. ActOf returns
+// nil if seq has not been applied.
 func (v *View) ActOf(seq uint64) []uint64 {
 	m, ok := v.Meta(seq)
 	if !ok {
@@ -18,9 +18,9 @@ func (v *View) ActOf(seq uint64) []uint64 {
 	return []uint64{seq}
 }
 
-// LeadOf returns the entry that says what an act, or a part of one, is about: of
-// a death, the new head and the widow, the death. It is nil when none of them can
-// be read.
+// MainEntry returns the entry that best describes an act or part of one: for example, the death
+// rather than the resulting change of household head. e is nil if none of the entries can be
+// read.
 func (v *View) LeadOf(act []uint64) (lead uint64, e population.Entry) {
 	best := 0
 	for _, seq := range act {
@@ -35,11 +35,11 @@ func (v *View) LeadOf(act []uint64) (lead uint64, e population.Entry) {
 	return lead, e
 }
 
-// Follows reports whether an entry mostly comes with another: a new head, a
-// changed household, a changed fact.
+// IsSecondary reports whether e is usually a consequence of another entry, such as a change of
+// household head or of a person's details.
 func Follows(e population.Entry) bool { return rankOf(e) == 2 }
 
-// rankOf puts the kinds that bring others with them before those brought along.
+// rankOf orders entries for MainEntry: causes rank lower than their consequences.
 func rankOf(e population.Entry) int {
 	switch e.(type) {
 	case population.HeadChanged, population.HouseholdChanged, population.InformationChanged, population.HandoverGiven, population.HandoverTaken:

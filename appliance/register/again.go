@@ -6,14 +6,14 @@ import (
 	"tramxa/appliance/population"
 )
 
-// When the level in force rises, a station's register is folded again from the records
-// that it keeps: Unfold until nothing is left, then Refold until there is no record
-// more. Both may go on in another transaction, and other process, after a Flush. Folding
-// only what waited would not do: an annulment passes over what is pending, an amendment
-// of it makes no sense, and later ones rest on both.
+// When the active data level rises, the register is rebuilt from its stored records: call
+// Unfold until no derived rows remain, then Refold until no records remain. After a Flush,
+// either step can resume in another transaction or process. Folding only the pending records
+// would be wrong, because annulments skip pending records, amendments of them are quarantined,
+// and later records depend on both.
 
-// Waits reports whether the rows may differ from those that a fold at a higher level
-// gives: of the records kept outside, one is above was and not above is, or amends.
+// NeedsRefold reports whether raising the data level from was to is may change the rows. That
+// is the case if an unfolded record has a level in (was, is] or is an amendment.
 func (v *View) Waits(was, is uint8) (waits bool, err error) {
 	err = v.Outside(func(seq uint64, _ Reason) bool {
 		m, _ := v.Meta(seq)
@@ -28,8 +28,7 @@ func (v *View) Waits(was, is uint8) (waits bool, err error) {
 	return waits, err
 }
 
-// Unfold takes rows away, at most most of them, all but the records. left says that
-// there are more.
+// Unfold deletes up to most derived rows, keeping the stored records. left reports whether more remain.
 func (t *Tx) Unfold(most int) (left bool, err error) {
 	b := t.book
 	b.again = true
@@ -51,8 +50,8 @@ func (t *Tx) Unfold(most int) (left bool, err error) {
 	return false, nil
 }
 
-// Refold folds the next of the records kept, at the level now in force. ok is false
-// when there is none: the register stands where it stood before Unfold.
+// Refold folds the next stored record at the active data level. ok is false when no record
+// remains and the rebuild is complete.
 func (t *Tx) Refold() (out Outcome, ok bool, err error) {
 	b := t.book
 	b.again = true
@@ -64,14 +63,14 @@ func (t *Tx) Refold() (out Outcome, ok bool, err error) {
 	if err != nil || !ok {
 		return out, false, err
 	}
-	if m.Outside != BadEnvelope { // which nobody reads at any level
+	if m.Outside != BadEnvelope { // a bad envelope is unreadable at every level
 		m.Outside = Folded
 	}
 	out, err = b.apply(m)
 	return out, err == nil, err
 }
 
-// keep writes the body row, which may be there already.
+// storeRecord writes the body row of m, unless a refold finds it unchanged.
 func (b *book) keep(m record) error {
 	key, val := b.num(tabBody, m.Seq), m.encode()
 	if b.again {

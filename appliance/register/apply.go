@@ -9,25 +9,23 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ErrGap says that a record was applied before the one that precedes it: a
-// fault of the caller.
+// ErrGap means that the caller passed Apply a record before its predecessor.
 var ErrGap = errors.New("record out of sequence")
 
-// Outcome is what became of a record.
+// Outcome describes the result of applying a record.
 type Outcome struct {
-	Repeat      bool             // already applied: nothing done
-	Quarantined bool             // kept, not folded: it makes no sense
-	Pending     bool             // kept, not folded: it is above the level in force
-	Reason      Reason           // of either
-	Kind        population.Kind  // as the envelope says
-	Touched     []population.Ref // whose state it concerns
+	Repeat      bool             // the record had already been applied
+	Quarantined bool             // stored but not folded, because it is invalid
+	Pending     bool             // stored but not folded, because it is above the active data level
+	Reason      Reason           // why it is quarantined or pending
+	Kind        population.Kind  // from the envelope
+	Touched     []population.Ref // the affected entities
 }
 
-// Apply moves the register by one record, the one after Applied; one applied
-// already is a no-op, one further on is ErrGap. mint is the number under which
-// the record's station minted ids in that epoch. An error is a fault of the
-// database (or ErrRow, ErrGap), never of the content, and then the Tx is of no
-// further use but for Rollback. rec is not kept.
+// Apply applies rec, which must be the record after Applied. It ignores an earlier record and
+// returns ErrGap for a later one. mint is the id prefix that the station used in the record's
+// epoch. Apply does not retain rec. Errors are database errors, ErrRow or ErrGap, never caused
+// by the record's content; after an error, only Rollback may be called.
 func (t *Tx) Apply(mint population.Mint, rec journal.Record) (Outcome, error) {
 	applied, _, err := t.book.applied()
 	if err != nil {
@@ -47,8 +45,7 @@ func (t *Tx) Apply(mint population.Mint, rec journal.Record) (Outcome, error) {
 	return t.book.apply(m)
 }
 
-// apply moves the register by the record after the newest applied. Its Outside is
-// BadEnvelope or Folded.
+// apply applies the next record. m.Outside must be BadEnvelope or Folded.
 func (b *book) apply(m record) (Outcome, error) {
 	_, level, err := b.applied()
 	if err != nil {
@@ -93,15 +90,16 @@ func (b *book) decide(m record) (Outcome, error) {
 	return Outcome{Kind: kind, Touched: refs}, err
 }
 
-// outside keeps a record that is not folded. Its command key counts: the
-// command was answered.
+// storeUnfolded stores a pending or quarantined record. It still indexes the idempotency key,
+// because the command was acknowledged.
 func (b *book) outside(m record) (Outcome, error) {
 	b.set(b.num(tabOutside, m.Seq), []byte{byte(m.Outside)})
 	err := errors.Join(b.keep(m), b.index(m.Meta))
 	return Outcome{Kind: population.Kind(m.Envelope.Kind), Reason: m.Outside}, err
 }
 
-// index writes the rows that hold whatever becomes of the record later.
+// index adds a record to the operation and idempotency key indexes, which annulments and
+// amendments never change.
 func (b *book) index(m Meta) error {
 	if op := uint64(m.Envelope.Op); op != 0 {
 		b.set(b.series(op, m.Seq), nil)
@@ -112,8 +110,8 @@ func (b *book) index(m Meta) error {
 	return b.include(b.command(m.Envelope.Device, m.Envelope.DeviceSeq), m.Seq)
 }
 
-// enter puts a planned entry in force. It returns the entities it concerns, which
-// are folded before somebody reads them.
+// applyEntry applies a planned entry and returns the affected entities. Their states are
+// recomputed before the next read.
 func (b *book) enter(seq uint64, e population.Entry, s step) ([]population.Ref, error) {
 	b.remember(seq, e)
 	if population.GroupOf(e) == population.Office {
@@ -167,7 +165,7 @@ func inForce(s standing) population.Entry {
 	return nil
 }
 
-// link writes into the targets that the record at seq is about them.
+// link records in each target that the record seq amends or annuls it.
 func (b *book) link(seq uint64, e population.Entry, s step) error {
 	if a, ok := e.(population.Amendment); ok {
 		l, err := b.links(a.Target)
@@ -192,7 +190,7 @@ func (b *book) link(seq uint64, e population.Entry, s step) error {
 	return nil
 }
 
-// enlist puts seq into the list of every entity it is about.
+// addRefs adds seq to the entry list of each entity in refs.
 func (b *book) enlist(seq uint64, refs []population.Ref) error {
 	for _, ref := range refs {
 		if err := b.include(b.refs(ref), seq); err != nil {
@@ -202,13 +200,13 @@ func (b *book) enlist(seq uint64, refs []population.Ref) error {
 	return b.note(refs)
 }
 
-// refSet collects entities in the order met.
+// refSet is a set of entities in insertion order.
 type refSet struct {
 	list []population.Ref
 	seen map[population.Ref]bool // nil while the list is short
 }
 
-// shortSet is up to where looking through a list is quicker than a map.
+// shortSet is the size up to which a linear search is faster than a map.
 const shortSet = 16
 
 func (s *refSet) add(refs []population.Ref) {

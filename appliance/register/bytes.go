@@ -7,9 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// writer and reader are the grammar of values: unsigned LEB128 numbers and
-// byte strings with their length before them. Values are written by this
-// package only, so there is one encoding of each.
+// writer and reader encode and decode row values, which consist of varints and length-prefixed
+// byte strings.
 type writer struct{ b []byte }
 
 func (w *writer) uint(n uint64)   { w.b = binary.AppendUvarint(w.b, n) }
@@ -29,8 +28,8 @@ func (w *writer) date(d population.Date) {
 	w.uint(uint64(d.Year)<<9 | uint64(d.Month&15)<<5 | uint64(d.Day&31))
 }
 
-// id writes an id: 0 none; under the mint of the row's own entity the serial;
-// else the other mint first.
+// id writes 0 for no id, only the serial for an id with the mint own, and otherwise the mint
+// followed by the serial.
 func (w *writer) id(own population.Mint, id population.ID) {
 	switch {
 	case id == 0:
@@ -123,7 +122,7 @@ func (r *reader) id(own population.Mint) population.ID {
 	return population.NewID(population.Mint(n>>1-1), uint32(r.uint()))
 }
 
-// close reports what went wrong; bytes left over are damage too.
+// close returns the first decoding error. Unread bytes are an error.
 func (r *reader) close(what string) error {
 	if r.err == nil && len(r.b) != 0 {
 		r.fail()

@@ -7,9 +7,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// chaos writes entries without any sense over a handful of entities: every
-// order of births, deaths, moves, amendments and annulments comes up, those
-// the rules would never let pass too. The fold must have one answer to all.
+// chaos generates random entries about a few entities, including sequences that the rules would
+// reject. The fold must handle all of them deterministically.
 type chaos struct {
 	rnd   *rand.Rand
 	kinds int // of plain
@@ -17,7 +16,7 @@ type chaos struct {
 	said  []population.Entry // as written, index = sequence − 1
 }
 
-// newChaos writes the kinds that this program folds.
+// newChaos returns a generator of the entry kinds that this program can fold.
 func newChaos(seed uint64) *chaos {
 	c := &chaos{rnd: rand.New(rand.NewPCG(seed, 1)), kinds: chaosKinds}
 	if len(register.Kinds()) > 25 {
@@ -76,7 +75,7 @@ func (c *chaos) number() population.HouseholdNumber {
 	return population.HouseholdNumber{Number: 1 + c.rnd.Uint32N(4), Sheet: uint8(c.rnd.IntN(2))}
 }
 
-// plain makes an entry that is no amendment or annulment.
+// plain returns a random entry other than an amendment or annulment.
 func (c *chaos) plain(kind int) population.Entry {
 	if kind >= chaosKinds {
 		return plainOfLevel2[kind-chaosKinds](c)
@@ -157,7 +156,7 @@ func (c *chaos) next() population.Entry {
 	return e
 }
 
-// like makes another entry of the same kind; nil for amendments and annulments.
+// like returns a random entry of the same kind as e, or nil for an amendment or annulment.
 func (c *chaos) like(e population.Entry) population.Entry {
 	for kind := range c.kinds {
 		if by := c.plain(kind); by.Kind() == e.Kind() {

@@ -38,8 +38,8 @@ func book(t testing.TB, c *synthetic.Commune, months int) []journal.Record {
 	return records
 }
 
-// A synthetic commune's year gives the same rows whatever the groups, and
-// everybody stands where the generator's own account has them.
+// A synthetic year must give the same rows however its records are grouped, and the states must
+// match the generator's.
 func TestAGeneratedYearFolds(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 800, Mint: mint, Errors: synthetic.Published()})
 	whole, groups := newScribe(t), newScribe(t)
@@ -103,7 +103,7 @@ func load(t testing.TB, s *scribe, records []journal.Record) {
 	}
 }
 
-// Refold of 10,000 persons and a year, as a start without a checkpoint does it.
+// BenchmarkRefold replays a year of 10,000 persons, as a start without a checkpoint does.
 func BenchmarkRefold(b *testing.B) {
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 10_000, Mint: mint})
 	records := book(b, c, 12)

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// decoders reads a row with every decoder; what cannot be read is ErrRow.
+// decoders runs every row decoder on b and returns their errors.
 func decoders(b []byte) []error {
 	id := population.NewID(3, 7)
 	_, person := parsePerson(id, b)
@@ -25,7 +25,7 @@ func decoders(b []byte) []error {
 	return []error{person, household, area, user, operation, health, rec, list, r.close("links")}
 }
 
-// A row that a disk changed is an error, never a panic or a large allocation.
+// A corrupt row must cause an error, not a panic or a large allocation.
 func FuzzRows(f *testing.F) {
 	p := population.Person{ID: population.NewID(3, 7), Facts: population.Facts{Name: "Lê Thị Xuân", Sex: population.Female},
 		Stays: []population.Stay{{Household: population.NewID(3, 1), In: population.CauseBirth, FromPer: 24300, FromSeq: 9}}}
@@ -47,7 +47,6 @@ func FuzzRows(f *testing.F) {
 	})
 }
 
-// What is cut off anywhere is noticed.
 func TestCutRowsAreNoticed(t *testing.T) {
 	p := population.Person{ID: population.NewID(3, 7), Facts: population.Facts{Name: "Lê Thị Xuân", Mother: population.NewID(5, 2)},
 		Stays: []population.Stay{{Household: population.NewID(3, 1), In: population.CauseBirth, Out: population.CauseDeath, ToPer: 9}}, Last: 700}

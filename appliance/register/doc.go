@@ -1,31 +1,27 @@
-// Package register is the fold of a station's journal into rows of one badger
-// database: the entries by sequence, the state of every person, household,
-// area, user and operation, and the indexes over them. The station and the hub
-// run the same fold, so their rows are the same bytes.
+// Package register derives the current state of a commune's population register from its
+// journal and stores it in badger: the entries by sequence number, the state of every person,
+// household, area, user and operation, and their indexes. Applying journal records to these
+// rows is called folding. The station and the hub run the same code and produce identical rows,
+// which can always be rebuilt from the journal.
 //
-// It owns the rows: keys (keys.go), their encodings, and Apply, which moves
-// them by one record. The state of an entity is the pure fold of its own live
-// entries (package population); an amendment, an annulment or a late entry
-// refolds the entities it concerns and nothing else. Rows can always be made
-// again from the journal.
+// The state of an entity is a pure function of its live (not annulled) entries; see package
+// population. An amendment, an annulment or a late entry recomputes only the entities that it
+// affects. keys.go describes the row layout.
 //
-// It refuses to judge: it runs no rule, reads no clock, and no content makes
-// Apply fail. What cannot be understood is kept as pending (a kind or version
-// of a newer program) or as quarantined (bytes or references that make no
-// sense), both as rows. It neither opens nor commits a database, and it keeps
-// nothing between two transactions.
+// [Tx.Apply] runs no validation rules, reads no clock and never fails because of a record's
+// content. A record above the active data level is stored as pending; a record with malformed
+// bytes or invalid references is stored as quarantined. The caller opens the database and
+// commits transactions.
 //
-// # Use
+// # Usage
 //
 //	tx := register.Begin(txn, station)
 //	tx.Savepoint()
-//	outcome, err := tx.Apply(mint, record)   // again and again
+//	outcome, err := tx.Apply(mint, record)   // for each record
 //	tx.Release()                             // or tx.Rollback()
-//	err = tx.Flush()                         // the rows now stand in txn
+//	err = tx.Flush()                         // writes the rows to txn
 //	err = txn.CommitAt(ts, nil)
 //
-// What Apply writes stays in memory until Flush, so a record taken back leaves
-// no trace in the transaction, and a row written a hundred times in a group
-// costs the transaction one write. A Tx, like its transaction, belongs to one
-// goroutine.
+// Apply buffers its writes until Flush, so a rollback leaves txn untouched and a row that
+// changes many times is written once. A Tx is not safe for concurrent use.
 package register

@@ -8,14 +8,14 @@ import (
 	"tramxa/appliance/population"
 )
 
-// candidate is a person that an index gave.
+// candidate is a person found in an index.
 type candidate struct {
 	id    population.ID
 	rank  Rank
-	whole bool // all of the name was asked for; they come before others found by name
+	whole bool // the query matches the full name; such candidates precede other name matches
 }
 
-// find asks the indexes; cut tells that there were more than maxSeen.
+// find looks up t in the indexes. cut reports whether there were more than maxSeen candidates.
 func (v *View) find(t text) (found []candidate, cut bool, err error) {
 	seen := make(map[population.ID]bool)
 	whole := false
@@ -77,8 +77,8 @@ func (v *View) find(t text) (found []candidate, cut bool, err error) {
 	return found, cut, v.err
 }
 
-// sheets lists the households with a number, in the area with number area or,
-// when it is 0, in all areas; the sheet 0 stands for every sheet.
+// sheets returns the households with number n in the area with the given number, or in all
+// areas if area is 0. A zero n.Sheet matches every sheet.
 func (v *View) sheets(area uint32, n population.HouseholdNumber) ([]population.ID, error) {
 	var ids []population.ID
 	for _, a := range v.Areas() {
@@ -103,9 +103,8 @@ func (v *View) sheets(area uint32, n population.HouseholdNumber) ([]population.I
 	return ids, nil
 }
 
-// bornIn lists persons by birth date; a year or month finds everybody in it, a
-// day also those of whom the book knows the month or year alone. Of more than
-// limit (0: no limit) the later born are left out.
+// bornIn returns the persons whose birth date is compatible with d, including those with only a
+// month or year on record. With a nonzero limit, it may omit the youngest beyond that number.
 func (v *View) bornIn(d population.Date, limit int) (ids []population.ID, err error) {
 	prefixes := [][]uint8{nil}
 	if d.Month != 0 {
@@ -136,8 +135,8 @@ func (v *View) bornAt(prefix []byte, limit int) ([]population.ID, error) {
 	return ids, err
 }
 
-// named lists the persons whose folded name has a word beginning with each
-// word of the text, in either folding.
+// findByName returns the candidates whose normalized name has each query word as a word prefix,
+// in either normalization.
 func (v *View) named(t text) ([]population.ID, error) {
 	ids, err := v.withWords(t.words)
 	if err != nil || slices.Equal(t.words, t.variant) || len(t.variant) == 0 {
@@ -152,8 +151,8 @@ func (v *View) named(t text) ([]population.ID, error) {
 	return slices.Compact(ids), nil
 }
 
-// withWords intersects the persons of each word. A word with few persons spares
-// reading the others in full: what it gives is checked by name afterwards.
+// withWords intersects the matches of each word. If one word has few matches, it returns those
+// without reading the others in full, so the caller must check the names.
 func (v *View) withWords(words []string) ([]population.ID, error) {
 	const few = 200
 	if len(words) == 1 {
@@ -181,8 +180,8 @@ func (v *View) withWords(words []string) ([]population.ID, error) {
 	return out, nil
 }
 
-// withPrefix lists the persons with a word that begins with prefix, by id;
-// whole is false when there were more than limit (0: no limit).
+// withPrefix returns the sorted ids of the persons with a name word that starts with prefix.
+// whole is false if there were more than limit; a limit of 0 means none.
 func (v *View) withPrefix(prefix string, limit int) (ids []population.ID, whole bool, err error) {
 	whole = true
 	err = v.book.keys(v.book.text(tabToken, prefix), func(key []byte) (bool, error) {
@@ -202,7 +201,7 @@ func (v *View) withPrefix(prefix string, limit int) (ids []population.ID, whole 
 	return slices.Compact(ids), whole, err
 }
 
-// intersect returns what two sorted lists have in common.
+// intersect returns the intersection of two sorted lists, reusing a.
 func intersect(a, b []population.ID) []population.ID {
 	out := a[:0]
 	for len(a) > 0 && len(b) > 0 {

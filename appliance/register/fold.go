@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// touch notes entities whose state has to be folded anew.
+// touch marks entities whose state must be recomputed.
 func (b *book) touch(refs []population.Ref) {
 	b.touched.add(refs)
 	if len(b.touched.list) > 0 {
@@ -15,19 +15,18 @@ func (b *book) touch(refs []population.Ref) {
 	}
 }
 
-// settle folds what was touched: once, however many records were about it.
+// foldTouched recomputes each marked entity once.
 func (b *book) settle() error {
 	refs := b.touched.list
 	b.forget()
 	return b.refold(refs)
 }
 
-// forget leaves what was touched as it was.
+// clearTouched unmarks all entities without recomputing them.
 func (b *book) forget() { b.touched, b.late = refSet{}, nil }
 
-// refold makes the states of entities anew from their live entries, and moves
-// the indexes from what each state was to what it is. Types that are not here have no
-// state row: who asks for them folds their entries (kept.go).
+// refold recomputes the states of entities from their live entries and updates the indexes.
+// Other entity types have no state row and are folded on each read (entities.go).
 func (b *book) refold(refs []population.Ref) error {
 	for _, ref := range refs {
 		var err error
@@ -52,8 +51,8 @@ func (b *book) refold(refs []population.Ref) error {
 	return nil
 }
 
-// refoldOne folds one entity. A fold gives nil for an entity that no live entry
-// brought into being; then there is no state row.
+// refoldOne recomputes one entity. If fold returns nil, no live entry creates the entity, and
+// its state row is deleted.
 func refoldOne[T any](b *book, ref population.Ref, t table,
 	parse func(population.ID, []byte) (*T, error),
 	fold func(population.ID, []population.Located) *T,
@@ -139,8 +138,8 @@ func foldHealth(id population.ID, live []population.Located) *population.HealthS
 	return &h
 }
 
-// markEntry moves the indexes over entries from what seq said to what it says;
-// nil when it was or is not in force.
+// indexEntry updates the period indexes when entry seq changes from was to is. A nil entry is
+// one that is not live.
 func (b *book) markEntry(seq uint64, was, is population.Entry) error {
 	for side, e := range [...]population.Entry{was, is} {
 		if e == nil {

@@ -12,8 +12,8 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-// The rows of level 1 do not change, at no level: checkpoints hold them, and station
-// and hub compare their hashes. What is new about an entry is a kind of a new level.
+// The rows of data level 1 must never change: checkpoints store them, and station and hub
+// compare their hashes. New data needs a new entry kind and level.
 func TestRowsOfFoldVersion1(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)

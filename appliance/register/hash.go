@@ -9,9 +9,9 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Rows visits all rows of a station in key order: what a checkpoint holds. key
-// and val are valid until fn returns; an error of fn ends the visit and is
-// returned. Rows not yet flushed by a Tx are not met.
+// Rows calls fn for each flushed row of a station in key order; these rows make up a
+// checkpoint. key and val are valid until fn returns. Rows stops at the first error from fn and
+// returns it.
 func Rows(txn *badger.Txn, station journal.Station, fn func(key, val []byte) error) error {
 	it := txn.NewIterator(badger.IteratorOptions{Prefix: Prefix(station)})
 	defer it.Close()
@@ -24,15 +24,14 @@ func Rows(txn *badger.Txn, station journal.Station, fn func(key, val []byte) err
 	return nil
 }
 
-// Hash returns the hash and number of all rows of a station: equal where two
-// programs have folded the same records. It is SHA-256 over the level of the rows and
-// then, in key order, every key and value with its length (8 bytes, big endian) before
-// it.
+// Hash returns the hash and the number of a station's rows. Registers built from the same
+// records have the same hash. It is the SHA-256 of the data level followed by every key and
+// value in key order, each prefixed with its length (8 bytes, big endian).
 func Hash(txn *badger.Txn, station journal.Station) (h journal.Hash, rows int, err error) {
 	return HashOf(func(row func(key, val []byte) error) error { return Rows(txn, station, row) })
 }
 
-// HashOf is Hash of the rows that visit hands over.
+// HashOf is like [Hash] for the rows that visit produces.
 func HashOf(visit func(row func(key, val []byte) error) error) (h journal.Hash, rows int, err error) {
 	sum := sha256.New()
 	var size [8]byte
@@ -57,7 +56,7 @@ func HashOf(visit func(row func(key, val []byte) error) error) (h journal.Hash, 
 	return h, rows, err
 }
 
-// levelIn is the level of the rows, read from the first of them.
+// levelIn returns the data level recorded in a station's first row.
 func levelIn(key, val []byte) uint8 {
 	if len(key) == 5 && table(key[4]) == tabApplied && len(val) == 9 {
 		return val[8]

@@ -6,21 +6,20 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Past is one entry in the history of an entity.
+// HistoryEntry is one entry in the history of an entity.
 type Past struct {
-	population.Located                  // amendments in place
-	First              population.Entry // as first written
+	population.Located                  // with its amendment applied
+	First              population.Entry // as originally written
 	Meta               Meta
-	AmendedBy          uint64 // the amendment in place, 0 none
-	AnnulledBy         uint64 // the annulment in force, 0: the entry is live
+	AmendedBy          uint64 // the effective amendment, or 0
+	AnnulledBy         uint64 // the effective annulment, or 0 if the entry is live
 }
 
-// Live reports whether the entry is in force.
+// Live reports whether the entry is not annulled.
 func (p Past) Live() bool { return p.AnnulledBy == 0 }
 
-// History lists everything ever written about an entity by sequence, annulled
-// entries too. An entry that an amendment took the entity out of is listed as
-// well.
+// History returns all entries ever written about an entity, in journal order. It includes
+// annulled entries and entries from which an amendment removed the entity.
 func (v *View) History(ref population.Ref) ([]Past, error) {
 	seqs, err := v.book.list(v.book.refs(ref))
 	if err != nil {
@@ -37,7 +36,7 @@ func (v *View) History(ref population.Ref) ([]Past, error) {
 	return list, nil
 }
 
-// Past returns one entry as History lists it; ErrRow when there is none.
+// HistoryEntry returns entry seq in the form that History uses, or ErrRow if it does not exist.
 func (v *View) Past(seq uint64) (Past, error) {
 	s, err := v.book.standing(seq, everything)
 	if err != nil {
@@ -60,11 +59,10 @@ func (v *View) Past(seq uint64) (Past, error) {
 	}, nil
 }
 
-// PersonAsOf returns the state of a person on a day, as it was known when the
-// record known was the newest (0: as known now); the zero day means whenever.
-// An event of which the day is not known exactly counts from the first day it
-// can have been, one without any date from the day of the entry before it. The
-// result is nil when the person was not in the book by then.
+// PersonAsOf returns the state of a person on a date, using the records up to sequence number
+// known. A zero date or known means no limit. An event with a partial date takes effect on its
+// earliest possible day, and an undated one on the date of the preceding entry. The result is
+// nil if the person was not yet registered.
 func (v *View) PersonAsOf(id population.ID, on population.Date, known uint64) (*population.Person, error) {
 	live, err := v.asOf(population.Ref{Type: population.TypePerson, ID: id}, on, known)
 	if err != nil {
@@ -73,15 +71,15 @@ func (v *View) PersonAsOf(id population.ID, on population.Date, known uint64) (*
 	return foldPerson(id, live), nil
 }
 
-// PersonIn returns the state of a person by what counts in a month or before it; nil when
-// the person was not in the book by then.
+// PersonIn returns the state of a person after the entries that count in period p or earlier,
+// or nil if the person was not yet registered.
 func (v *View) PersonIn(id population.ID, p population.Period) *population.Person {
 	live, err := v.book.located(population.Ref{Type: population.TypePerson, ID: id}, everything)
 	v.stick(err)
 	return foldPerson(id, slices.DeleteFunc(live, func(l population.Located) bool { return population.PeriodIn(l.Entry) > p }))
 }
 
-// HouseholdAsOf is PersonAsOf for a household.
+// HouseholdAsOf is like PersonAsOf for a household.
 func (v *View) HouseholdAsOf(id population.ID, on population.Date, known uint64) (*population.Household, error) {
 	live, err := v.asOf(population.Ref{Type: population.TypeHousehold, ID: id}, on, known)
 	if err != nil {
@@ -101,7 +99,7 @@ func (v *View) asOf(ref population.Ref, on population.Date, known uint64) ([]pop
 	return population.Until(live, on), nil
 }
 
-// Used reports whether id names anything in the register, or did in an annulled entry.
+// Used reports whether any entry, even an annulled one, refers to id.
 func (v *View) Used(id population.ID) (bool, error) {
 	for _, t := range []population.EntityType{population.TypePerson, population.TypeHousehold, population.TypeArea, population.TypeHandover} {
 		if past, err := v.History(population.Ref{Type: t, ID: id}); err != nil || len(past) > 0 {

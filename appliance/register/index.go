@@ -7,10 +7,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// personIndex is everything a person is found by.
+// personIndex holds the indexed fields of a person.
 type personIndex struct {
-	words     []string // of the folded name
-	name      string   // folded
+	words     []string // of the normalized name
+	name      string   // normalized
 	born      population.Date
 	number    string
 	insurance string
@@ -36,9 +36,8 @@ func indexOf(p *population.Person) personIndex {
 	return x
 }
 
-// nameWords returns the words a name is found by, without tones, once as
-// written and once with the variants of the highlands folded together
-// (population.Key2 and Key3), without duplicates.
+// nameWords returns the distinct index words of a name: without tones (population.Key2), and
+// with highland spelling variants merged (population.Key3).
 func nameWords(name string) []string {
 	words := strings.Fields(population.Key2(name))
 	for _, w := range strings.Fields(population.Key3(name)) {
@@ -87,8 +86,7 @@ func (b *book) indexPerson(id population.ID, was, is *population.Person) error {
 	return nil
 }
 
-// opt, optBorn and optID give the key of a list, nil where there is nothing to
-// be found by.
+// opt, optBorn and optID return the key of an index list, or nil for an empty value.
 func (b *book) opt(t table, s string) []byte {
 	if s == "" {
 		return nil
@@ -110,7 +108,7 @@ func (b *book) optID(t table, id population.ID) []byte {
 	return b.num(t, uint64(id))
 }
 
-// relist moves id from the list at old to the list at new; nil: none.
+// relist moves id from the list with key old to the list with key new. Either key may be nil.
 func (b *book) relist(old, new []byte, id uint64) error {
 	if string(old) == string(new) {
 		return nil

@@ -7,9 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// What level 2 keeps beside persons and households. Only the health of a person has a
-// row of its own, because reports read that of every woman; the rest is folded when it
-// is asked for.
+// This file reads the entities added by data level 2. Only health has a state row, because
+// reports read it for every woman. The other entities are folded on each read.
 
 // Health returns the stored fold of one record's contraception and pregnancy entries, or nil if it has none.
 // The fold ignores births, spouses and duplicates, so it serves only as an index: package timeline has a person's state.
@@ -19,13 +18,13 @@ func (v *View) Health(person population.ID) *population.HealthState {
 	return h
 }
 
-// Healths visits everybody of whom Health knows something, by id, until fn returns
-// false.
+// EachHealth calls fn for each stored health state in id order, until fn returns false.
 func (v *View) Healths(fn func(*population.HealthState) bool) error {
 	return walk(v, tabHealth, parseHealth, fn)
 }
 
-// UsersOf lists the records for which the start of one of the methods was ever written, by id.
+// MethodUsers returns the sorted ids of the persons who ever started one of the given
+// contraceptive methods.
 func (v *View) UsersOf(methods ...population.Code) (ids []population.ID) {
 	v.stick(v.Healths(func(h *population.HealthState) bool {
 		if slices.ContainsFunc(h.Methods, func(m population.MethodSpell) bool { return slices.Contains(methods, m.Method) }) {
@@ -36,17 +35,17 @@ func (v *View) UsersOf(methods ...population.Code) (ids []population.ID) {
 	return ids
 }
 
-// Upkeep returns when a household was compared with the book, and its units.
+// Upkeep returns a household's verification visits and administrative units.
 func (v *View) Upkeep(household population.ID) population.Upkeep {
 	return population.FoldUpkeep(household, v.Live(population.Ref{Type: population.TypeUpkeep, ID: household}))
 }
 
-// Month returns the figures, signed reports and papers of a month.
+// Month returns the manually entered figures, signed reports and documents of a month.
 func (v *View) Month(p population.Period) population.Month {
 	return population.FoldMonth(p, v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
 }
 
-// Phones lists all phones ever paired, closed ones too, by number.
+// Phones returns all phones ever paired, including closed ones, ordered by number.
 func (v *View) Phones() (list []population.Phone) {
 	for _, id := range v.entities(population.TypePhone) {
 		if live := v.Live(population.Ref{Type: population.TypePhone, ID: id}); len(live) > 0 {
@@ -56,7 +55,7 @@ func (v *View) Phones() (list []population.Phone) {
 	return list
 }
 
-// Cases lists the cases of the law on personal data, by number.
+// Cases returns the cases under the personal data protection law, ordered by number.
 func (v *View) Cases() (list []population.Case) {
 	for _, id := range v.entities(population.TypeCase) {
 		if live := v.Live(population.Ref{Type: population.TypeCase, ID: id}); len(live) > 0 {
@@ -66,7 +65,7 @@ func (v *View) Cases() (list []population.Case) {
 	return list
 }
 
-// Handovers lists what the book says of moving slips, those given here and those taken.
+// Handovers returns the live entries about outgoing and incoming handovers.
 func (v *View) Handovers() (list []population.Located) {
 	for _, id := range v.entities(population.TypeHandover) {
 		list = append(list, v.Live(population.Ref{Type: population.TypeHandover, ID: id})...)
@@ -74,8 +73,8 @@ func (v *View) Handovers() (list []population.Located) {
 	return list
 }
 
-// Given returns the newest moving slip that persons who left took along, and the sequence
-// of the entry that says so; 0 when there is none in force.
+// LastHandoverGiven returns the latest live outgoing handover for exactly these persons, and
+// its sequence number. seq is 0 if there is none.
 func (v *View) Given(persons []population.ID) (seq uint64, given population.HandoverGiven) {
 	for _, l := range v.Handovers() {
 		if e, ok := l.Entry.(population.HandoverGiven); ok && l.Seq > seq && slices.Equal(e.Persons, persons) {
@@ -85,13 +84,12 @@ func (v *View) Given(persons []population.ID) (seq uint64, given population.Hand
 	return seq, given
 }
 
-// Layouts lists the files of dated data that were adopted, in the order in which they
-// were.
+// Layouts returns the entries that adopted a circular's data file, in order of adoption.
 func (v *View) Layouts() []population.Located {
 	return v.Live(population.Ref{Type: population.TypeLayouts, ID: 1})
 }
 
-// entities lists the ids of a type that entries are about, in force or not.
+// entities returns the ids of type t that any entry, live or annulled, refers to.
 func (v *View) entities(t population.EntityType) (ids []population.ID) {
 	prefix := append(v.book.of(tabRefs, 1), byte(t))
 	v.stick(v.book.keys(prefix, func(key []byte) (bool, error) {

@@ -7,15 +7,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// table is the byte after the station that says what a row is. Every key of the
-// register is: station (4 bytes, big endian) ‖ table ‖ the rest as noted. All
-// numbers in keys are big endian, so keys sort by them.
+// table is the key byte that identifies a row's type. A key is the station (4 bytes), the table
+// and the fields listed below. Numbers in keys are big endian, so keys sort numerically.
 type table byte
 
-// The tables. Bytes are part of the format of checkpoints and never reused.
+// The tables, as key fields (with sizes in bytes) → value. The table bytes are part of the
+// checkpoint format and must not be reused.
 const (
-	tabApplied   table = 'a' // — → applied sequence (8), level of the rows
-	tabBody      table = 'b' // sequence (8) → what was written: envelope facts and body
+	tabApplied   table = 'a' // — → last applied sequence (8), data level
+	tabBody      table = 'b' // sequence (8) → envelope fields and body
 	tabLinks     table = 'l' // sequence (8) → annulments and amendments of it
 	tabRefs      table = 'e' // type (1) id (8) → sequences of the entries about it
 	tabPerson    table = 'p' // id (8) → state
@@ -24,10 +24,10 @@ const (
 	tabUser      table = 'u' // number (8) → state
 	tabOperation table = 'o' // sequence (8) → state
 	tabMembers   table = 'm' // household (8) → persons with their place in the A0 sheet
-	tabToken     table = 'n' // word of a folded name, 0x00, person (8) → —
-	tabName      table = 'x' // whole folded name → persons
+	tabToken     table = 'n' // word of a normalized name, 0x00, person (8) → —
+	tabName      table = 'x' // full normalized name → persons
 	tabBorn      table = 'd' // year (2) month (1) day (1) → persons
-	tabNumber    table = 'i' // số định danh, normalised → persons
+	tabNumber    table = 'i' // normalized personal identification number (số định danh) → persons
 	tabInsurance table = 'j' // core of the insurance number → persons
 	tabChildren  table = 'c' // mother (8) → persons
 	tabSheet     table = 'w' // area (8) number (4) sheet (1) → households
@@ -39,14 +39,15 @@ const (
 	tabSeries    table = 's' // operation (8) sequence (8) → —
 	tabSerial    table = 'y' // mint (4) → highest serial seen
 	tabClosed    table = 'z' // — → the entries that close periods: period<<48 | sequence
-	tabOutside   table = 'q' // sequence (8) → why it was not folded: quarantine and pending
+	tabOutside   table = 'q' // sequence (8) → Reason of a pending or quarantined record
 
-	// Of level 2. They stand after those of level 1: the first row of all tells the level.
+	// Tables of data level 2. All tables must sort after tabApplied, because Hash reads the
+	// level from the first row.
 	tabHealth table = '{' // person (8) → state of contraception and pregnancies
 )
 
-// folded says whether the table is made from the states of entities (Tx folds them
-// late); the others are written with each record.
+// folded reports whether the table is derived from entity states, which a Tx computes lazily.
+// The other tables are written with each record.
 func (t table) folded() bool {
 	switch t {
 	case tabApplied, tabBody, tabLinks, tabRefs, tabCounted, tabMonth, tabKey, tabSeries, tabSerial, tabClosed, tabOutside:
@@ -55,14 +56,14 @@ func (t table) folded() bool {
 	return true
 }
 
-// tables lists all of them for the test that none is used twice.
+// tables lists all tables.
 var tables = [...]table{
 	tabApplied, tabBody, tabLinks, tabRefs, tabPerson, tabHousehold, tabArea, tabUser, tabOperation, tabMembers,
 	tabToken, tabName, tabBorn, tabNumber, tabInsurance, tabChildren, tabSheet, tabAreaNo, tabLogin, tabCounted,
 	tabMonth, tabKey, tabSeries, tabSerial, tabClosed, tabOutside, tabHealth,
 }
 
-// Prefix returns the bytes all keys of a station begin with.
+// Prefix returns the common prefix of a station's keys.
 func Prefix(station journal.Station) []byte {
 	return binary.BigEndian.AppendUint32(nil, uint32(station))
 }

@@ -7,10 +7,10 @@ import (
 	"tramxa/appliance/population/kin"
 )
 
-// The rows hold the links that entries state. These methods add those that package kin
-// infers.
+// The rows hold only the family links stated in entries. The methods in this file add the links
+// that package kin infers.
 
-// Children lists the persons whose mother she is, stated or inferred, by id.
+// Children returns the sorted ids of a mother's stated and inferred children.
 func (v *View) Children(mother population.ID) []population.ID {
 	ids := v.StatedChildren(mother)
 	if p := v.Person(mother); p != nil && p.Sex != population.Male {
@@ -21,12 +21,13 @@ func (v *View) Children(mother population.ID) []population.ID {
 	return ids
 }
 
-// StatedChildren lists the persons whose entries name her as their mother, by id.
+// StatedChildren returns the sorted ids of the persons whose entries name the given mother.
 func (v *View) StatedChildren(mother population.ID) []population.ID {
 	return v.ids(v.book.num(tabChildren, uint64(mother)))
 }
 
-// DoubtfulChildren lists the persons whose mother she may be, until someone answers.
+// DoubtfulChildren returns the persons who may be the given mother's children but need a user's
+// confirmation.
 func (v *View) DoubtfulChildren(mother population.ID) (ids []population.ID) {
 	if p := v.Person(mother); p != nil && p.Sex != population.Male {
 		_, ids = kin.Children(v, p)
@@ -56,8 +57,9 @@ func (v *View) SpouseOf(p *population.Person) population.ID {
 	return kin.Spouse(v, p).Other
 }
 
-// MaritalIn returns the marital status of p, a state of a person in the period. A person
-// who is recorded as married is widowed or divorced once the spouse's death or divorce counts.
+// MaritalIn returns the marital status of p, which is a person's state in the given period. A
+// person recorded as married is widowed or divorced from the period in which the spouse's death
+// or divorce counts.
 func (v *View) MaritalIn(p *population.Person, period population.Period) population.Code {
 	if end, ok := kin.Ended(v, p); ok && end.Period <= period {
 		return end.Status

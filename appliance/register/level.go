@@ -8,54 +8,53 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A level is a set of kinds and layouts of entries that are folded. Each level has
-// those of the one below. Which one is in force is agreed on (package fsm at the hub)
-// or found in the journal (a station's own); never is it what the program can do. A
-// record above it is kept as pending until Refold.
+// A data level is a set of entry kinds and encoding versions; each level includes the lower
+// ones. The active level is agreed by the hub's nodes (package fsm) or read from a station's
+// own journal. It is never inferred from the program version. A record above the active level
+// stays pending until Refold.
 //
-// A level adds rows for its own kinds. It never changes what the kinds below it look
-// like, so a register has the same bytes whichever program folded it.
+// A level only adds rows for its own kinds and never changes the encoding of lower ones, so all
+// program versions produce identical rows.
 
-// FoldVersion is the newest level that this source folds.
+// FoldVersion is the highest data level that this release can fold.
 const FoldVersion = 5
 
-// Unknown is the level of what no program of this source knows.
+// UnknownLevel is the level that LevelOf returns for an unknown entry kind or version.
 const Unknown = 255
 
-// Newest returns the highest level that this program folds.
+// MaxLevel returns the highest data level that this program can fold: FoldVersion, except in tests.
 func Newest() uint8 { return newest }
 
 var newest uint8 = FoldVersion
 
-// Kinds returns the kinds that this program folds, ascending. Those of a level that is
-// prepared in the source are not among them: they are neither written nor shown.
+// Kinds returns the entry kinds that this program can fold, in ascending order. It omits the
+// kinds of unreleased levels, which are neither written nor shown.
 func Kinds() []population.Kind {
 	return slices.DeleteFunc(population.Kinds(), func(k population.Kind) bool { return LevelOf(k, 1) > newest })
 }
 
-// LevelOf returns the level with which a kind and version of entries came, above Newest
-// when that is only prepared; Unknown for those that this source does not know.
+// LevelOf returns the data level that introduced an entry kind and version, or UnknownLevel.
+// The result exceeds MaxLevel for an unreleased level.
 func LevelOf(kind population.Kind, version uint8) uint8 {
 	if !population.Understood(kind, version) {
 		return Unknown
 	}
-	return max(levelOfKind(kind), version) // version n of the layouts comes with level n
+	return max(levelOfKind(kind), version) // level n introduces encoding version n
 }
 
-// levelOfKind is the level of a kind that this program knows.
+// levelOfKind returns the data level of a known kind. Tests replace it.
 var levelOfKind = func(k population.Kind) uint8 { return uint8(k.Level()) }
 
-// Pretend lets a test have levels that this source does not have yet: newest is the
-// highest that the program folds, levels that of each kind. undo ends it. Nothing may
-// fold meanwhile in other goroutines.
+// SetLevelsForTest overrides MaxLevel and the data level of each kind, and returns a function
+// that restores them. It must not run concurrently with a fold.
 func Pretend(highest uint8, levels func(population.Kind) uint8) (undo func()) {
 	n, l := newest, levelOfKind
 	newest, levelOfKind = highest, levels
 	return func() { newest, levelOfKind = n, l }
 }
 
-// knows reports whether a kind and version are in force, and keeps the highest level
-// it said yes to.
+// supports reports whether the active level includes a kind and version. If so, it raises
+// b.rowLevel to their level.
 func (b *book) knows(kind population.Kind, version uint8) bool {
 	l := LevelOf(kind, version)
 	if l > b.inForce {
@@ -65,8 +64,8 @@ func (b *book) knows(kind population.Kind, version uint8) bool {
 	return true
 }
 
-// applied reads the sequence of the newest record applied, 0 when none, and the level
-// of the rows: the highest of the records that were folded, or found to make no sense.
+// applied returns the sequence number of the last applied record (0 if none) and the data level
+// of the rows, which is the highest level of any folded or quarantined record.
 func (r *rows) applied() (seq uint64, level uint8, err error) {
 	b, err := r.get(r.of(tabApplied, 0))
 	if err != nil || b == nil {

@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// level2 makes this program one that folds the kinds being prepared.
+// level2 enables the entry kinds of data level 2.
 func level2() (undo func()) {
 	return register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })
 }
@@ -73,7 +73,6 @@ var plainOfLevel2 = []func(*chaos) population.Entry{
 	},
 }
 
-// TestLevel2IsTheFoldOfLiveEntries: whatever is amended, annulled and brought back.
 func TestLevel2IsTheFoldOfLiveEntries(t *testing.T) {
 	defer level2()()
 	told, methods, ended := 0, 0, 0
@@ -138,7 +137,7 @@ func TestLevel2IsTheFoldOfLiveEntries(t *testing.T) {
 	}
 }
 
-// checkHealth checks what every fold promises.
+// checkHealth checks the invariants of a health state.
 func checkHealth(t *testing.T, h *population.HealthState) {
 	t.Helper()
 	for i, m := range h.Methods {
@@ -159,8 +158,8 @@ func checkHealth(t *testing.T, h *population.HealthState) {
 	}
 }
 
-// TestLevel2LeavesStatesAlone: persons, households and all they are found by have the
-// same rows whether the entries of level 2 among those about them are folded or wait.
+// Persons, households and their indexes must have the same rows whether level 2 entries are
+// folded or pending.
 func TestLevel2LeavesStatesAlone(t *testing.T) {
 	const states = "phruomnxdijcwtgz"
 	for seed := range uint64(8) {
@@ -201,8 +200,7 @@ func only(dump, tables string) string {
 	return out.String()
 }
 
-// TestLevel2IsFoldedFromTheStart: wherever in a history level 2 comes into force, the
-// register is that of a fold at level 2 from the first record.
+// Raising the level at any point must give the same rows as folding at level 2 from the start.
 func TestLevel2IsFoldedFromTheStart(t *testing.T) {
 	defer level2()()
 	for seed := range uint64(8) {
@@ -227,8 +225,7 @@ func TestLevel2IsFoldedFromTheStart(t *testing.T) {
 	}
 }
 
-// TestRowsOfLevel2: how the rows look that came with level 2. Once a release reads it
-// they do not change any more, for the reasons of level 1.
+// TestRowsOfLevel2 pins the rows of data level 2, which must never change.
 func TestRowsOfLevel2(t *testing.T) {
 	defer level2()()
 	s := newScribe(t)

@@ -11,8 +11,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// later are the levels of a program that has a second one: areas, users, operations,
-// closed periods and who is the same person came with it.
+// later assigns kinds to levels for a simulated newer program, in which areas, users,
+// operations, closed periods and duplicate links have level 2.
 func later(k population.Kind) uint8 {
 	if k >= population.KindSamePerson {
 		return 2
@@ -20,7 +20,7 @@ func later(k population.Kind) uint8 {
 	return 1
 }
 
-// before are the levels of the program before it, which does not know those kinds.
+// before assigns kinds to levels for a simulated older program that lacks those kinds.
 func before(k population.Kind) uint8 {
 	if later(k) > 1 {
 		return 255
@@ -28,8 +28,7 @@ func before(k population.Kind) uint8 {
 	return 1
 }
 
-// TestEveryKindHasALevel: of this program, or of the next one that is being prepared. A
-// kind without one would be kept, never folded.
+// A kind without a data level would be stored but never folded.
 func TestEveryKindHasALevel(t *testing.T) {
 	folded := register.Kinds()
 	for _, k := range population.Kinds() {
@@ -46,8 +45,7 @@ func TestEveryKindHasALevel(t *testing.T) {
 	}
 }
 
-// TestTheLevelInForceDecides: a program that knows more levels than are in force gives
-// the rows and hash that the one before gives.
+// A newer program must produce the same rows and hash as an older one at the same active level.
 func TestTheLevelInForceDecides(t *testing.T) {
 	for seed := range uint64(8) {
 		old := newScribe(t)
@@ -82,9 +80,8 @@ func TestTheLevelInForceDecides(t *testing.T) {
 	}
 }
 
-// TestRaisedAnywhereIsFoldedFromTheStart: wherever in a history the level rises, and
-// however often folding again is cut off, the register is that of a fold at the higher
-// level from the first record.
+// Raising the level at any point, with any interruptions, must give the same rows as folding at
+// that level from the start.
 func TestRaisedAnywhereIsFoldedFromTheStart(t *testing.T) {
 	defer register.Pretend(2, later)()
 	for seed := range uint64(12) {
@@ -112,7 +109,7 @@ func TestRaisedAnywhereIsFoldedFromTheStart(t *testing.T) {
 	}
 }
 
-// raise brings the register to a level, in transactions of any size.
+// raise refolds the register at a level, in transactions of random size.
 func (s *scribe) raise(level uint8, rnd *rand.Rand) {
 	s.t.Helper()
 	var waits bool
@@ -146,8 +143,6 @@ func (s *scribe) raise(level uint8, rnd *rand.Rand) {
 	}
 }
 
-// TestWhatNobodyReadsStaysOutside: records that make no sense at any level are still
-// there, with their reasons, when all is folded again.
 func TestWhatNobodyReadsStaysOutside(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)

@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Lists of numbers are rows of their own: ascending, without duplicates, each
-// written as the difference from the one before. An empty list is no row.
+// appendList encodes an ascending list of distinct numbers as varint deltas. An empty list is
+// stored as a missing row.
 
 func appendList(list []uint64) []byte {
 	w := writer{b: make([]byte, 0, len(list)*3)}
@@ -38,7 +38,7 @@ func (r *rows) list(key []byte) ([]uint64, error) {
 	return parseList(b)
 }
 
-// include puts n into the list at key.
+// include adds n to the list at key.
 func (r *rows) include(key []byte, n uint64) error {
 	list, err := r.list(key)
 	if err != nil {
@@ -52,7 +52,7 @@ func (r *rows) include(key []byte, n uint64) error {
 	return nil
 }
 
-// exclude takes n out of the list at key.
+// exclude removes n from the list at key.
 func (r *rows) exclude(key []byte, n uint64) error {
 	list, err := r.list(key)
 	if err != nil {

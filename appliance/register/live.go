@@ -7,27 +7,26 @@ import (
 	"tramxa/appliance/population/territory"
 )
 
-// everything is a "known" sequence that leaves nothing out.
+// latest is a sequence number limit that includes all records.
 const everything = math.MaxUint64
 
-// maxDecoded bounds the entries kept decoded between two folds of one
-// transaction.
+// maxDecoded bounds the cache of decoded entries.
 const maxDecoded = 512
 
-// book reads entries: rows, and what was decoded of them.
+// book adds entry decoding and folding to rows.
 type book struct {
 	*rows
-	decoded   map[uint64]population.Entry // bodies never change; dropped when full or rolled back
+	decoded   map[uint64]population.Entry // cache; cleared when full and on rollback
 	territory *territory.Map              // cached by View.Territory; dropped by any office entry and by a rollback
-	touched   refSet                      // entities not folded since records about them were applied
-	inForce   uint8                       // level of a Tx
-	decided   uint8                       // highest level of what the record under way says, and of the rows
+	touched   refSet                      // entities whose state rows are out of date
+	inForce   uint8                       // active data level of a Tx; 0 in a read-only view
+	decided   uint8                       // data level of the rows, including the record being applied
 
 	duplicates duplicates
 }
 
-// written returns the entry as it was first written; nil for a sequence not
-// applied or quarantined. What is pending comes as population.Unknown.
+// written returns entry seq as originally written. It returns nil if the record is missing or
+// quarantined, and a population.Unknown if it is pending.
 func (b *book) written(seq uint64) (population.Entry, error) {
 	if e, ok := b.decoded[seq]; ok {
 		return e, nil
@@ -36,12 +35,12 @@ func (b *book) written(seq uint64) (population.Entry, error) {
 	if err != nil || !ok || m.Outside.Quarantined() {
 		return nil, err
 	}
-	if m.Outside.Pending() { // perhaps this program knows it, the rows do not
+	if m.Outside.Pending() { // even if this program could decode it
 		return population.Unknown{Of: population.Kind(m.Envelope.Kind), Version: m.Envelope.Version, Body: m.body}, nil
 	}
 	e, err := population.DecodeBody(m.Mint, population.Kind(m.Envelope.Kind), m.Envelope.Version, m.body)
 	if err != nil {
-		return nil, ErrRow // it was read once, when it was applied
+		return nil, ErrRow // it decoded successfully when it was applied
 	}
 	b.remember(seq, e)
 	return e, nil
@@ -54,9 +53,8 @@ func (b *book) remember(seq uint64, e population.Entry) {
 	b.decoded[seq] = e
 }
 
-// live reports whether seq is in force, of what was written up to known: no
-// annulment of it is in force. Annulments stand after their targets, so the
-// question ends; its depth is bounded by maxDepth.
+// live reports whether entry seq has no live annulment among the records up to known. The
+// recursion ends because annulments follow their targets, and maxDepth bounds it.
 func (b *book) live(seq, known uint64) (bool, error) {
 	l, err := b.links(seq)
 	if err != nil {
@@ -78,16 +76,16 @@ func (b *book) annulledBy(l links, known uint64) (uint64, error) {
 	return 0, nil
 }
 
-// standing is an entry with what later records made of it.
+// resolvedEntry is an entry with its effective amendment and annulment.
 type standing struct {
-	entry      population.Entry // amendments in place; nil when there is no such entry
-	annulledBy uint64           // 0: live
-	amendedBy  uint64           // 0: as first written
+	entry      population.Entry // as amended; nil if the entry does not exist
+	annulledBy uint64           // 0 if live
+	amendedBy  uint64           // 0 if not amended
 }
 
 func (s standing) live() bool { return s.entry != nil && s.annulledBy == 0 }
 
-// standing returns what seq means, of what was written up to known.
+// resolve returns entry seq as amended and annulled by the records up to known.
 func (b *book) standing(seq, known uint64) (standing, error) {
 	e, err := b.written(seq)
 	if err != nil || e == nil || seq > known {
@@ -124,8 +122,8 @@ func (b *book) standing(seq, known uint64) (standing, error) {
 	return s, nil
 }
 
-// refsOf lists the entities whose state the entry at seq changes. The begin of
-// an operation brings the operation into being whose id is its sequence.
+// refsOf returns the entities that entry seq affects. An OperationBegun also creates the
+// operation whose id is seq.
 func refsOf(seq uint64, e population.Entry) []population.Ref {
 	if _, ok := e.(population.OperationBegun); ok {
 		own := population.Ref{Type: population.TypeOperation, ID: population.ID(seq)}
@@ -134,8 +132,7 @@ func refsOf(seq uint64, e population.Entry) []population.Ref {
 	return e.Refs()
 }
 
-// located returns the live entries about an entity, of what was written up to
-// known, in order of sequence.
+// liveEntries returns the live entries about an entity among the records up to known, in journal order.
 func (b *book) located(ref population.Ref, known uint64) ([]population.Located, error) {
 	seqs, err := b.list(b.refs(ref))
 	if err != nil {
@@ -154,8 +151,8 @@ func (b *book) located(ref population.Ref, known uint64) ([]population.Located, 
 	return out, nil
 }
 
-// concerns reports whether the entry is about ref: an amendment may have taken
-// an entity out of an entry that still stands in the entity's list.
+// concerns reports whether e refers to ref. An entry stays in an entity's list even after an
+// amendment removes the entity from it.
 func concerns(seq uint64, e population.Entry, ref population.Ref) bool {
 	for _, r := range refsOf(seq, e) {
 		if r == ref {

@@ -2,7 +2,7 @@ package register
 
 import "tramxa/appliance/population"
 
-// LiveAsOf is Live as it was when the record known was the newest; 0 means now.
+// LiveAsOf is like Live but uses only the records up to sequence number known, or all if known is 0.
 func (v *View) LiveAsOf(ref population.Ref, known uint64) []population.Located {
 	live, err := v.asOf(ref, population.Date{}, known)
 	v.stick(err)

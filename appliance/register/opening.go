@@ -19,8 +19,9 @@ func (o Opening) Precedes(d population.Date) bool {
 	return o.Period != 0 && d.Year != 0 && d.Last().Days() < o.Date.Days()
 }
 
-// Opening returns the date of the last correction, or else of the first entry that counts.
-// A correction lapses when all entries before it are annulled, as when an import is undone.
+// Opening returns the register's opening date: that of the last correction, or else that of the
+// first entry that counts. A correction lapses when all entries before it are annulled, as when
+// an import is undone.
 func (v *View) Opening() Opening {
 	var period population.Period
 	var seq uint64

@@ -6,20 +6,20 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Limits of one record beyond those of its body. A record over them is
-// quarantined, at the station and at the hub alike.
+// Limits on the effects of one record. Both the station and the hub quarantine a record that
+// exceeds them.
 const (
 	maxRange = 512                        // sequences one annulment may span
-	maxBases = 1024                       // entries one annulment may put in or out of force, through others
+	maxBases = 1024                       // entries that one annulment may annul or restore, directly or indirectly
 	maxRefs  = 2 * population.MaxEntities // entities one amendment or annulment may touch
-	maxDepth = 16                         // annulments of annulments of …
+	maxDepth = 16                         // nesting depth of annulments of annulments
 )
 
-// step is what an entry will do, decided before anything is written.
+// step is the planned effect of an entry, computed before any row is written.
 type step struct {
 	reason  Reason
-	bases   []uint64 // entries whose standing changes; for an ordinary entry none
-	targets []uint64 // of an annulment: the entries it takes out of force
+	bases   []uint64 // entries that are amended, annulled or restored; empty for an ordinary entry
+	targets []uint64 // direct targets of an annulment
 	depth   uint64   // of an annulment
 }
 
@@ -68,10 +68,10 @@ func (b *book) planAnnulment(seq uint64, e population.Annulment) (step, error) {
 			return step{}, err
 		}
 		if w == nil {
-			continue // quarantined: it is not in force
+			continue // quarantined records are never live
 		}
 		if _, unknown := w.(population.Unknown); unknown {
-			continue // not in force either; a newer program folds what it finds
+			continue // pending; a refold at a higher level annuls it
 		}
 		l, err := b.links(target)
 		if err != nil {
@@ -101,8 +101,7 @@ func (b *book) planAnnulment(seq uint64, e population.Annulment) (step, error) {
 	return s, b.bound(&s, 0)
 }
 
-// reach collects the ordinary entries whose standing changes when seq comes in
-// or out of force.
+// collectBases adds to s.bases the ordinary entries that change when seq is annulled or restored.
 func (b *book) reach(seq uint64, e population.Entry, seen map[uint64]bool, s *step) error {
 	if s.reason != Folded || seen[seq] {
 		return nil
@@ -142,8 +141,7 @@ func (b *book) reach(seq uint64, e population.Entry, seen map[uint64]bool, s *st
 	return nil
 }
 
-// bound sets TooMany when the entries concern more entities than one record
-// may touch; extra is counted with them.
+// checkRefLimit sets s.reason to TooMany if the entities of s.bases, plus extra, exceed maxRefs.
 func (b *book) bound(s *step, extra int) error {
 	total := extra
 	for _, base := range s.bases {
@@ -159,8 +157,7 @@ func (b *book) bound(s *step, extra int) error {
 	return nil
 }
 
-// everRefs lists the entities that the entry, or any amendment of it in force
-// or not, is about.
+// allRefs returns the entities that entry seq or any of its amendments, live or annulled, refers to.
 func (b *book) everRefs(seq uint64) ([]population.Ref, error) {
 	e, err := b.written(seq)
 	if err != nil || e == nil {

@@ -7,37 +7,37 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Meta is what the register keeps of a record beside its body.
+// Meta is the stored metadata of a record.
 type Meta struct {
 	Seq      uint64
-	Mint     population.Mint // under which the body's own serials are
+	Mint     population.Mint // id prefix for the serial numbers in the body
 	Envelope journal.Envelope
 	Outside  Reason // why it was not folded; Folded for ordinary entries
 }
 
-// Reason says why a record was kept without being folded. Numbers are part of
-// the rows. None of them is an error of the fold.
+// Reason is the cause for which a record was stored but not folded. The numeric values are
+// stored in rows.
 type Reason uint8
 
-// The reasons.
+// The values of Reason.
 const (
 	Folded         Reason = 0
 	BadEnvelope    Reason = 1 // the envelope cannot be read
 	BadBody        Reason = 2 // the body is not a canonical body of its kind
-	BadTarget      Reason = 3 // an amendment of nothing, of another kind, or of an amendment or annulment
-	BadRange       Reason = 4 // an annulment of nothing written before it, or of too long a range
-	TooMany        Reason = 5 // concerns more entities, or reaches back deeper, than one record may
-	UnknownKind    Reason = 6 // pending: a kind or version above the level in force
+	BadTarget      Reason = 3 // an amendment whose target is missing, of another kind, or itself an amendment or annulment
+	BadRange       Reason = 4 // an annulment whose range is empty, too long or not in the past
+	TooMany        Reason = 5 // affects too many entities or nests annulments too deeply
+	UnknownKind    Reason = 6 // pending: the kind or version is above the active data level
 	reasonsDefined        = 7
 )
 
 // Pending reports whether a higher level may fold the record.
 func (r Reason) Pending() bool { return r == UnknownKind }
 
-// Quarantined reports whether the record makes no sense to any program.
+// Quarantined reports whether the record is invalid at every data level.
 func (r Reason) Quarantined() bool { return r != Folded && r != UnknownKind }
 
-// String returns the reason in words.
+// String returns an English description of the reason.
 func (r Reason) String() string {
 	words := [reasonsDefined]string{
 		"folded", "envelope cannot be read", "body cannot be read", "amends nothing that can be amended",
@@ -49,7 +49,7 @@ func (r Reason) String() string {
 	return fmt.Sprintf("reason %d", uint8(r))
 }
 
-// record is the body row: Meta and the body, never changed once written.
+// record is the content of a body row.
 type record struct {
 	Meta
 	body []byte
@@ -104,8 +104,8 @@ func (r *rows) record(seq uint64) (m record, ok bool, err error) {
 	return m, err == nil, err
 }
 
-// links are the later records that change what seq means. Rows exist only for
-// records that were amended or annulled, and for annulments of annulments.
+// links lists the later records that amend or annul an entry. Only such entries, and annulments
+// of annulments, have a links row.
 type links struct {
 	annuls []uint64 // annulments that chose seq as a target, live or not, ascending
 	amends []uint64 // amendments of seq, live or not, ascending

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// play writes n entries of chaos into the scribe's journal and returns them.
+// play appends n random entries to the journal and returns their generator.
 func play(s *scribe, seed uint64, n int) *chaos {
 	c := newChaos(seed)
 	for range n {
@@ -21,8 +21,7 @@ func play(s *scribe, seed uint64, n int) *chaos {
 	return c
 }
 
-// The rows depend on the journal alone: not on how records were grouped into
-// transactions, nor on what was tried and taken back between them.
+// The rows must depend only on the journal, not on transaction boundaries or on rolled-back records.
 func TestRefoldRebuildsTheRegister(t *testing.T) {
 	for seed := range testsize.Pick[uint64](2, 8) {
 		one := newScribe(t)
@@ -30,7 +29,7 @@ func TestRefoldRebuildsTheRegister(t *testing.T) {
 		one.apply() // all in one transaction
 
 		single, groups := newScribe(t), newScribe(t)
-		for _, rec := range one.records { // one a transaction: nothing stays decoded between them
+		for _, rec := range one.records { // one record per transaction, so nothing is cached
 			single.records = append(single.records, rec)
 			single.apply()
 		}
@@ -88,8 +87,7 @@ func firstDifference(got, want string) string {
 	return "got  …" + got[from:min(len(got), i+200)] + "\nwant …" + want[from:min(len(want), i+200)]
 }
 
-// model is the meaning of amendments and annulments said once more, slowly:
-// the entries in force, from the list of what was written.
+// model is a simple reference implementation of amendments and annulments.
 type model struct {
 	said    []population.Entry
 	targets map[uint64][]uint64 // of annulments, settled when they were written
@@ -146,8 +144,7 @@ func (m *model) located(ref population.Ref) []population.Located {
 	return list
 }
 
-// Every state is the fold of the entity's live entries, and every index finds
-// exactly who is to be found by it.
+// Every state must be the fold of the entity's live entries, and every index must be exact.
 func TestStatesAreTheFoldOfLiveEntries(t *testing.T) {
 	for seed := range uint64(12) {
 		s := newScribe(t)
@@ -197,7 +194,7 @@ func TestStatesAreTheFoldOfLiveEntries(t *testing.T) {
 	}
 }
 
-// checkFound proves that a person is found by each of his facts.
+// checkFound checks that every index finds the person.
 func checkFound(t *testing.T, v *register.View, p *population.Person) {
 	t.Helper()
 	if !slices.Contains(v.Similar(population.Key2(p.Name)), p.ID) {
@@ -214,8 +211,8 @@ func checkFound(t *testing.T, v *register.View, p *population.Person) {
 	}
 }
 
-// checkPeriods proves that a period lists exactly the live entries counted in
-// it, and that periods are closed by live entries only.
+// checkPeriods checks that each period lists exactly its live entries, and that only live
+// entries close periods.
 func checkPeriods(t *testing.T, v *register.View, m *model) {
 	t.Helper()
 	want := make(map[population.Period][]uint64)
@@ -251,8 +248,7 @@ func checkPeriods(t *testing.T, v *register.View, m *model) {
 	}
 }
 
-// "As known on" is the register as it was: the state of an entity as known at a
-// record equals the state in a register that never saw more.
+// The state as of a sequence number must equal the state in a register that ends there.
 func TestAsKnownIsTheRegisterOfThatTime(t *testing.T) {
 	for seed := range uint64(4) {
 		all, then := newScribe(t), newScribe(t)

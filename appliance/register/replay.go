@@ -9,18 +9,18 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A replay is a Tx over more transactions than one, while nobody reads: its records
-// are written as they come, and an entity is folded once for all of them. It calls
-// Apply, Spill and Continue for many records, then Fold, Spill and Continue until
-// nothing waits.
+// The methods in this file let a Tx replay a long journal across several badger transactions,
+// folding each entity only once. There must be no readers meanwhile. The caller repeats Apply,
+// Spill and Continue for all records, and then Fold, Spill and Continue until StaleEntities
+// returns 0.
 
-// Held tells how much Spill would write now, as Size does of Flush.
+// Buffered returns the number of rows and bytes that Spill would write now.
 func (t *Tx) Held() (rows, bytes int) { return len(t.book.over), t.book.bytes }
 
-// Waiting tells how many entities wait to be folded.
+// StaleEntities returns the number of entities whose state has yet to be recomputed.
 func (t *Tx) Waiting() int { return len(t.book.touched.list) }
 
-// Fold folds at most n of the entities that wait, by type and number.
+// Fold recomputes up to n stale entities, in order of type and id.
 func (t *Tx) Fold(n int) error {
 	b := t.book
 	late := b.late
@@ -34,7 +34,7 @@ func (t *Tx) Fold(n int) error {
 	return nil
 }
 
-// take removes the first n by type and number.
+// take removes and returns the first n entities in order of type and id.
 func (s *refSet) take(n int) []population.Ref {
 	order := func(x, y population.Ref) int { return cmp.Or(cmp.Compare(x.Type, y.Type), cmp.Compare(x.ID, y.ID)) }
 	if !slices.IsSortedFunc(s.list, order) {
@@ -49,9 +49,9 @@ func (s *refSet) take(n int) []population.Ref {
 	return first
 }
 
-// Spill writes what Apply and Fold changed, and leaves who waits waiting. write gets
-// the rows in order of keys, val nil for a row that goes, and may keep both. After it
-// the Tx is of no use until Continue.
+// Spill passes the buffered rows to write in key order, without recomputing stale entities. val
+// is nil for a deleted row; write may retain key and val. The Tx must not be used again until
+// Continue is called.
 func (t *Tx) Spill(write func(key, val []byte) error) error {
 	if t.view.err != nil {
 		return t.view.err
@@ -59,5 +59,5 @@ func (t *Tx) Spill(write func(key, val []byte) error) error {
 	return t.book.flush(write)
 }
 
-// Continue goes on with a transaction that shows what was spilled.
+// Continue resumes after Spill with a new transaction, which must include the spilled rows.
 func (t *Tx) Continue(txn *badger.Txn) { t.book.txn = txn }

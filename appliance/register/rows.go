@@ -13,49 +13,46 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ErrRow says that a row of the register cannot be read: the view is damaged
-// and has to be made again from the journal.
+// ErrRow means that a row cannot be decoded. The view is damaged and must be rebuilt from the journal.
 var ErrRow = errors.New("register row is damaged")
 
-// ErrNested says that Flush was called with a savepoint open, or Release or
-// Rollback without one.
+// ErrNested means that Flush was called with an open savepoint, or Release or Rollback without one.
 var ErrNested = errors.New("savepoints of the register are not balanced")
 
-// change is a row not yet in the transaction.
+// change is a buffered write or deletion.
 type change struct {
 	val     []byte
 	deleted bool
 }
 
-// undo is what a row of the overlay was before a change.
+// undo holds the previous state of an overlay row, for rollback.
 type undo struct {
 	key string
 	was change
 	had bool
 }
 
-// rows reads through the overlay to the transaction. It writes to the overlay
-// only.
+// rows is a badger transaction with a write buffer, the overlay. Reads check the overlay first.
 type rows struct {
 	key
 	txn   *badger.Txn
 	over  map[string]change
-	bytes int // of keys and values in over
+	bytes int // size of the keys and values in overlay
 	log   []undo
-	marks []int // lengths of log at the savepoints open
+	marks []int // length of log at each open savepoint
 	sum   *rowsum.Sum
-	known uint64       // newest sequence in the transaction, while the sum is moved
-	again bool         // it is being folded again: rows may be there that known and the serials do not tell of
-	late  func() error // brings the folded tables up to date; nil: they are
-	met   readRows     // of a Tx
+	known uint64       // last sequence number stored in txn; set during flush
+	again bool         // a refold is in progress, so rows may exist beyond known and the highest serials
+	late  func() error // updates the folded tables; nil if they are current
+	met   readRows     // used only by a Tx
 }
 
 func newRows(txn *badger.Txn, station journal.Station) *rows {
 	return &rows{key: key{station}, txn: txn}
 }
 
-// get returns the value of a row, nil when there is none. The result must not
-// be changed; it stays valid.
+// get returns the value of a row, or nil if it does not exist. The value stays valid and must
+// not be modified.
 func (r *rows) get(key []byte) ([]byte, error) {
 	if err := r.ready(key); err != nil {
 		return nil, err
@@ -66,7 +63,7 @@ func (r *rows) get(key []byte) ([]byte, error) {
 	return r.stored(key)
 }
 
-// stored is get past the overlay.
+// stored is like get but ignores the overlay.
 func (r *rows) stored(key []byte) ([]byte, error) {
 	if val, ok := r.met.vals[string(key)]; ok {
 		return val, nil
@@ -93,10 +90,9 @@ func (r *rows) stored(key []byte) ([]byte, error) {
 	return val, nil
 }
 
-// unnamed says that a row cannot be in the transaction: it is of a person, household or
-// area that no record there names. Their highest serial is noted with the entry that
-// names them first (book.note), so a new book is written without asking for each row
-// what it was.
+// isUnallocated reports whether key belongs to a person, household or area whose serial is
+// above the highest one stored (see markSerialsUsed). Such a row cannot exist, so writing a new
+// entity needs no lookups.
 func (r *rows) unnamed(key []byte) bool {
 	if r.met.vals == nil || r.again {
 		return false
@@ -116,7 +112,7 @@ func (r *rows) unnamed(key []byte) bool {
 	if !r.met.serials || r.met.mint != id.Mint() {
 		b, err := r.stored(r.serial(id.Mint()))
 		if err != nil {
-			return false // the row itself will tell
+			return false // fall back to reading the row
 		}
 		row := reader{b: b}
 		r.met.serials, r.met.mint, r.met.highest = true, id.Mint(), 0
@@ -127,7 +123,7 @@ func (r *rows) unnamed(key []byte) bool {
 	return id.Serial() > r.met.highest
 }
 
-// ready makes sure that the table of a key or prefix shows all that was applied.
+// ready runs any deferred fold that the table of a key or prefix depends on.
 func (r *rows) ready(prefix []byte) error {
 	if r.late == nil || len(prefix) > 4 && !table(prefix[4]).folded() {
 		return nil
@@ -137,18 +133,18 @@ func (r *rows) ready(prefix []byte) error {
 	return late()
 }
 
-// readRows are rows of the transaction as they were read, so that rules, fold and
-// sum ask the database once for each.
+// readCache caches the rows read from the transaction, so that validation, the fold and the
+// checksum read each row only once.
 type readRows struct {
-	vals  map[string][]byte // nil: not kept; a value nil: there is no such row
+	vals  map[string][]byte // nil disables the cache; a nil value is a missing row
 	bytes int
 
-	serials bool // highest is known, of mint
+	serials bool // mint and highest are valid
 	mint    population.Mint
 	highest uint32
 }
 
-// maxRead bounds the keys and values kept, in bytes.
+// maxRead bounds the size of a readCache in bytes.
 const maxRead = 2 << 20
 
 func (r *readRows) keep(key, val []byte) {
@@ -164,7 +160,7 @@ func (r *readRows) forget() {
 	r.bytes, r.serials = 0, false
 }
 
-// set keeps val, which must not be changed afterwards.
+// set buffers a write. The caller must not modify val afterwards.
 func (r *rows) set(key, val []byte) {
 	if val == nil {
 		val = []byte{}
@@ -226,7 +222,7 @@ func (r *rows) rollback() error {
 	return nil
 }
 
-// flush hands over every changed row, in order; val nil: it is deleted.
+// flush passes each changed row to write in key order, with a nil val for a deletion.
 func (r *rows) flush(write func(key, val []byte) error) error {
 	if len(r.marks) > 0 {
 		return ErrNested
@@ -249,7 +245,7 @@ func (r *rows) flush(write func(key, val []byte) error) error {
 	return nil
 }
 
-// learn reads up to where the transaction stands.
+// loadKnown sets r.known to the last sequence number stored in the transaction.
 func (r *rows) learn() error {
 	if r.sum == nil {
 		return nil
@@ -261,8 +257,7 @@ func (r *rows) learn() error {
 	return err
 }
 
-// fresh says that a row cannot have been there: it is of a record that the
-// transaction did not know.
+// fresh reports whether key belongs to a record after r.known, so that the row cannot exist yet.
 func (r *rows) fresh(key []byte) bool {
 	if r.again {
 		return false
@@ -274,7 +269,7 @@ func (r *rows) fresh(key []byte) bool {
 	return false
 }
 
-// count moves the sum by one row's change.
+// updateSum applies one row change to the checksum.
 func (r *rows) count(key []byte, c change) error {
 	if r.sum == nil {
 		return nil
@@ -308,17 +303,17 @@ func (r *rows) pending(prefix []byte) []string {
 	return keys
 }
 
-// row is one row met in a scan; val is nil when the scan wants keys only.
+// row is one result of a scan. val may be nil if the scan requested only keys.
 type row struct{ key, val []byte }
 
-// scan visits the rows under prefix in key order until fn returns false. Rows are read ahead in chunks and no
-// iterator is open while fn runs, so fn may read and scan as it likes; rows fn
-// writes may or may not be met.
+// scan calls fn for the rows under prefix in key order until fn returns false. No iterator is
+// open during the calls, so fn may read and scan. Rows that fn writes may or may not be
+// visited.
 func (r *rows) scan(prefix []byte, values bool, fn func(row) (bool, error)) error {
 	return r.scanFrom(prefix, prefix, values, fn)
 }
 
-// scanFrom is scan without the rows before the key seek.
+// scanFrom is like scan but starts at the key seek.
 func (r *rows) scanFrom(prefix, seek []byte, values bool, fn func(row) (bool, error)) error {
 	if err := r.ready(prefix); err != nil {
 		return err
@@ -378,10 +373,10 @@ func (r *rows) keys(prefix []byte, fn func(key []byte) (bool, error)) error {
 	return nil
 }
 
-// read returns up to size rows of the transaction from seek on, and where to go
-// on, nil at the end.
+// read returns up to size rows of the transaction, starting at seek, and the next key, which is
+// nil at the end.
 func (r *rows) read(prefix, seek []byte, size int, values bool) (chunk []row, next []byte, err error) {
-	it := r.txn.NewIterator(badger.IteratorOptions{Prefix: prefix}) // prefetching costs a goroutine a row, and rows are small
+	it := r.txn.NewIterator(badger.IteratorOptions{Prefix: prefix}) // no prefetching: it starts a goroutine per row, and rows are small
 	defer it.Close()
 	for it.Seek(seek); it.ValidForPrefix(prefix); it.Next() {
 		item := it.Item()

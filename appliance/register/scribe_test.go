@@ -36,7 +36,7 @@ func openDB(t testing.TB) *badger.DB {
 	return db
 }
 
-// scribe keeps the records of a test and applies them.
+// testJournal holds the records of a test and applies them.
 type scribe struct {
 	t       testing.TB
 	db      *badger.DB
@@ -69,7 +69,7 @@ func (s *scribe) write(entries ...population.Entry) {
 	}
 }
 
-// apply applies what is not applied yet in one transaction.
+// apply applies the remaining records in one transaction.
 func (s *scribe) apply() []register.Outcome {
 	s.t.Helper()
 	var out []register.Outcome
@@ -86,7 +86,7 @@ func (s *scribe) apply() []register.Outcome {
 	return out
 }
 
-// enter writes entries and applies them; none may be put outside.
+// enter writes and applies entries. It fails the test if one is pending or quarantined.
 func (s *scribe) enter(entries ...population.Entry) {
 	s.t.Helper()
 	s.write(entries...)

@@ -7,33 +7,32 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Query is what is looked for. The zero fields leave everything in.
+// Query holds the parameters of a search. Zero fields do not filter.
 type Query struct {
-	// Text is what a person typed: words of a name with or without tones, the
-	// beginnings of words too; a date or year of birth (05/03/1980, 1980), which
-	// agrees with what the book knows of a date; a household number (12, hộ 12,
-	// 12.1) or area and household number (3-12); a số định danh or insurance
-	// number. Words and a year may stand together.
+	// Text is the user's input: words or word prefixes of a name, with or without tones; a date
+	// or year of birth (05/03/1980, 1980), which also matches partial dates; a household number
+	// (12, hộ 12, 12.1), optionally with its area (3-12); or a personal identification or
+	// insurance number. A name may be combined with a year.
 	Text   string
-	Area   population.ID // only who lives in a household of that area
-	Active bool          // only who is in the book now
-	Limit  int           // hits at most; 0 is 50
-	Offset int           // hits left out at the beginning
+	Area   population.ID // only members of households in this area
+	Active bool          // only persons who are currently registered
+	Limit  int           // maximum number of hits; 0 means 50
+	Offset int           // number of hits to skip
 }
 
-// Rank says how well a hit answers; lower is better.
+// Rank is the quality of a match. Lower is better.
 type Rank uint8
 
 // The ranks.
 const (
-	RankNumber    Rank = 0 // the number is the person's
-	RankHousehold Rank = 1 // lives in the household with that number
-	RankExact     Rank = 2 // the name as written, tones too
+	RankNumber    Rank = 0 // identification or insurance number
+	RankHousehold Rank = 1 // household number
+	RankExact     Rank = 2 // full name, with tones
 	RankTones     Rank = 3 // all words with their tones
 	RankFolded    Rank = 4 // all words without tones
-	RankVariant   Rank = 5 // after folding i/y and the prefixes of highland names
-	RankBirth     Rank = 6 // the birth date alone
-	RankYear      Rank = 7 // the birth date alone, of which the book knows less than was asked
+	RankVariant   Rank = 5 // after merging i/y and the prefixes of highland names
+	RankBirth     Rank = 6 // birth date only
+	RankYear      Rank = 7 // birth date only, recorded less precisely than in the query
 )
 
 // Hit is one person found.
@@ -46,17 +45,17 @@ type Hit struct {
 // Limits of a search.
 const (
 	defaultHits = 50
-	maxHits     = 300   // persons ranked; of more, those first in the index
-	maxSeen     = 5000  // persons looked at for them
-	maxWord     = 50000 // persons read of one word
+	maxHits     = 300   // matches ranked; the first in index order are used
+	maxSeen     = 5000  // candidates examined
+	maxWord     = 50000 // index rows read for a one-word query
 	maxQuery    = 200   // bytes of text
 	maxWords    = 8
 )
 
-// Search finds persons, best first: by rank, those in the book before others,
-// then by given name, whole name and id; those of a household as on its sheet.
-// more tells that there are hits beyond those returned. Who has just the words
-// asked for is found however many have words beginning like them.
+// Search returns the persons that match q, ordered by rank, active persons first, then by given
+// name, full name and id. Members of a household found by number are in sheet order. more
+// reports whether further hits exist. Full-name matches are found however many names match only
+// by prefix.
 func (v *View) Search(q Query) (hits []Hit, more bool, err error) {
 	t := parseText(q.Text)
 	found, cut, err := v.find(t)
@@ -81,7 +80,7 @@ func (v *View) Search(q Query) (hits []Hit, more bool, err error) {
 	return hits, cut || rest, v.err
 }
 
-// Found lists the persons that Search finds for a text, at most limit.
+// FindPersons returns up to limit persons that Search finds for text.
 func (v *View) Found(text string, active bool, limit int) (list []*population.Person, err error) {
 	hits, _, err := v.Search(Query{Text: text, Active: active, Limit: limit})
 	for _, h := range hits {
@@ -90,8 +89,8 @@ func (v *View) Found(text string, active bool, limit int) (list []*population.Pe
 	return list, err
 }
 
-// Numbered lists the households that a text names by their number and nothing
-// else, as HouseholdNamed reads it.
+// HouseholdsByNumber returns the households that match s, which has the syntax of
+// [ParseHouseholdQuery].
 func (v *View) Numbered(s string) ([]population.ID, error) {
 	area, n, ok := HouseholdNamed(s)
 	if !ok {
@@ -104,22 +103,22 @@ func (v *View) Numbered(s string) ([]population.ID, error) {
 	return ids, v.err
 }
 
-// HouseholdNamed reads a text that is the number of a household and nothing else:
-// 12, hộ 12, 12.1, 3-12. area is the number of its area, 0 when none is named. What
-// may be a year of birth names no household.
+// ParseHouseholdQuery parses search text that consists only of a household number: 12, hộ 12,
+// 12.1 or 3-12. area is 0 if s has no area number. ok is false for a number that could be a
+// year of birth.
 func HouseholdNamed(s string) (area uint32, n population.HouseholdNumber, ok bool) {
 	t := parseText(s)
 	return t.area, t.sheet, t.sheet.Number != 0 && t.born.Year == 0 && len(t.words) == 0
 }
 
-// house fills in the household of a hit.
+// loadHousehold sets h.Household.
 func (v *View) house(h *Hit) {
 	if at := h.Person.Household(); at != 0 && h.Household == nil {
 		h.Household = v.Household(at)
 	}
 }
 
-// lives reports whether the person found lives in a household of the area.
+// livesIn reports whether the person of h lives in the given area.
 func (v *View) lives(h *Hit, area population.ID) bool {
 	v.house(h)
 	return h.Household != nil && h.Household.Area == area
@@ -139,7 +138,7 @@ func rankHits(hits []Hit) []Hit {
 			k.out = 1
 		}
 		if h.Rank == RankHousehold {
-			k.at = i + 1 // as on the sheet
+			k.at = i + 1 // keep the order of the sheet
 		}
 		list[i] = k
 	}

@@ -10,8 +10,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// A person is found by any spelling, by birth, by household and by number. Each
-// case lists who is found, best first.
+// Each case lists the expected hits, best first.
 func TestSearchFindsByAnySpelling(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -93,7 +92,7 @@ func TestSearchFindsByAnySpelling(t *testing.T) {
 	})
 }
 
-// Who gets another name is found by the new one and no more by the old.
+// A renamed person must be found by the new name only.
 func TestSearchFollowsChanges(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -118,7 +117,7 @@ func TestSearchFollowsChanges(t *testing.T) {
 	}
 }
 
-// Who has exactly the name asked for is first, however many names begin like it.
+// An exact name match must rank first, however many names match by prefix.
 func TestSearchFindsTheExactNameAmongThousands(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)

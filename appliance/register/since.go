@@ -2,12 +2,12 @@ package register
 
 import "tramxa/appliance/population"
 
-// Change is a record with what it did to the book.
+// Change describes a record and its effect on the register.
 type Change struct {
 	Seq   uint64
-	Entry population.Entry // as written: an amendment, an annulment, or an entry of its own
-	Of    []uint64         // the entries that it is, amends, takes back or brings back
-	Refs  []population.Ref // what these are about, in any of their forms
+	Entry population.Entry // as written; may be an amendment or annulment
+	Of    []uint64         // the entries that the record adds, amends, annuls or restores
+	Refs  []population.Ref // the entities that any version of those entries refers to
 }
 
 // ChangesSince visits the folded records after seq, in order, until fn returns false.

@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Rows of states. What reports read of a person (sex, birth, stays) stands
-// first, so that they need not read the rest.
+// encodePerson encodes a person's state row. Sex, birth date and stays come first, so that
+// reports can skip the rest.
 
 func encodePerson(p *population.Person) []byte {
 	own := p.ID.Mint()
@@ -44,8 +44,7 @@ func encodePerson(p *population.Person) []byte {
 	return w.b
 }
 
-// parseBrief reads sex, birth and stays into p and returns the reader at the
-// rest.
+// parseBrief decodes sex, birth date and stays into p and returns a reader for the remaining fields.
 func parseBrief(p *population.Person, b []byte) reader {
 	own := p.ID.Mint()
 	r := reader{b: b}
@@ -243,7 +242,7 @@ func parseHealth(id population.ID, b []byte) (*population.HealthState, error) {
 	return h, r.close("health")
 }
 
-// state reads and parses the state row of an entity; nil when there is none.
+// state reads and decodes the state row of an entity. It returns nil if there is none.
 func state[T any](r *rows, t table, id population.ID, parse func(population.ID, []byte) (*T, error)) (*T, error) {
 	b, err := r.get(r.num(t, uint64(id)))
 	if err != nil || b == nil {

@@ -8,8 +8,6 @@ import (
 	"tramxa/appliance/register"
 )
 
-// TestTheSumIsThatOfAllRows: however records are grouped and whatever is taken back,
-// the sum moved by each Flush is what a pass over all rows gives.
 func TestTheSumIsThatOfAllRows(t *testing.T) {
 	for seed := range uint64(4) {
 		s := newScribe(t)

@@ -7,20 +7,19 @@ import (
 	"tramxa/appliance/population"
 )
 
-// text is a search text understood.
+// parsedQuery is the parsed form of Query.Text.
 type text struct {
 	raw     string   // the words of the name as typed
-	words   []string // folded by Key2
-	variant []string // folded by Key3
+	words   []string // normalized by population.Key2
+	variant []string // normalized by population.Key3
 	born    population.Date
 	number  string
 	area    uint32
 	sheet   population.HouseholdNumber
 }
 
-// parseText never fails: what is no number, date or household number is part of
-// a name. A lone number of four digits that can be a year is both a year and a
-// household number.
+// parseText parses search text. Any field that is not a number, date or household number is
+// part of the name. A lone four-digit number may be both a year and a household number.
 func parseText(s string) text {
 	if len(s) > maxQuery {
 		s = strings.ToValidUTF8(s[:maxQuery], "")
@@ -46,9 +45,9 @@ func parseText(s string) text {
 	return t
 }
 
-// homeWords counts the words before the number of a household in "hộ 12", "hộ số
-// 1-3"; 0 when the text says no such thing. Without tones "ho" is a family name
-// too: a year after it is one of birth.
+// householdPrefixLen returns the number of words before the household number in "hộ 12" or "hộ
+// số 1-3", or 0 for other text. "ho" without tones is also a family name, so a year after it is
+// a year of birth.
 func homeWords(fields []string) int {
 	if len(fields) < 2 || population.Key2(fields[0]) != "ho" {
 		return 0
@@ -66,7 +65,7 @@ func homeWords(fields []string) int {
 	return n
 }
 
-// takeSheet reads a field as a household's number and as nothing else.
+// parseHouseholdField parses f strictly as a household number.
 func (t *text) takeSheet(f string) (ok bool) {
 	t.area, t.sheet, ok = parseSheet(f)
 	return ok
@@ -83,7 +82,7 @@ func isLongNumber(s string) bool {
 	return ok
 }
 
-// take reads one field as a number or date; false when it is a word.
+// parseField parses f as a number or date and reports whether it is one.
 func (t *text) take(f string, alone bool) bool {
 	if f[0] < '0' || f[0] > '9' {
 		return false
@@ -109,11 +108,10 @@ func (t *text) take(f string, alone bool) bool {
 	return false
 }
 
-// firstYear is the least number of four digits taken for a year.
+// firstYear is the smallest number that is treated as a year.
 const firstYear = 1850
 
-// parseSheet reads 12, 12.1, 3-12 and 3-12.1. After an area a number that can be
-// a year is none of a household: 03-1980 is a month.
+// parseSheet parses a household number: 12, 12.1, 3-12 or 3-12.1. It rejects 03-1980, which is a month.
 func parseSheet(f string) (area uint32, n population.HouseholdNumber, ok bool) {
 	left, right, found := strings.Cut(f, "-")
 	if found {
@@ -142,7 +140,7 @@ func parseSheet(f string) (area uint32, n population.HouseholdNumber, ok bool) {
 	return area, n, true
 }
 
-// fits checks a candidate against all of the text and sets its rank.
+// matches reports whether a candidate matches the whole query, and sets its rank.
 func (t text) fits(h *Hit) bool {
 	if h.Rank == RankNumber || h.Rank == RankHousehold {
 		return len(t.words) == 0 || hasPrefixes(nameWords(h.Person.Name), t.words)
@@ -173,14 +171,14 @@ func (t text) fits(h *Hit) bool {
 	return true
 }
 
-// bornWithin reports whether a birth date agrees with what is asked: what the
-// book or the question leaves open agrees with everything.
+// bornWithin reports whether two dates are compatible. A missing month or day matches any
+// value, and a zero asked matches any date.
 func bornWithin(born, asked population.Date) bool {
 	open := func(a, b uint8) bool { return a == 0 || b == 0 || a == b }
 	return asked.Year == 0 || born.Year == asked.Year && open(born.Month, asked.Month) && open(born.Day, asked.Day)
 }
 
-// fully reports whether a birth date says all that is asked.
+// isAsPrecise reports whether born has every date component that asked has.
 func fully(born, asked population.Date) bool {
 	return (asked.Month == 0 || born.Month != 0) && (asked.Day == 0 || born.Day != 0)
 }

@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// The largest records fit into one transaction of a station's database: else a
-// record could be taken into the journal and never be folded.
+// The largest records must fit in one transaction, or a record could enter the journal and
+// never be folded.
 func TestTheLargestRecordsFitATransaction(t *testing.T) {
 	s := newScribe(t)
 	big := func(first uint32) population.HouseholdOpened {

@@ -9,8 +9,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// No content makes Apply fail: what makes no sense is kept and named, and the
-// records after it are folded as if it were not there.
+// Invalid records must be quarantined with a reason and must not affect later ones.
 func TestApplyNeverFailsOnContent(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -65,7 +64,6 @@ func TestApplyNeverFailsOnContent(t *testing.T) {
 	})
 }
 
-// Applying again changes nothing; a hole in the journal is the caller's fault.
 func TestApplyKeepsTheSequence(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -85,7 +83,6 @@ func TestApplyKeepsTheSequence(t *testing.T) {
 	}
 }
 
-// A refused command leaves no trace, in the rows or in the transaction.
 func TestRollbackLeavesNoTrace(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -131,8 +128,7 @@ func TestRollbackLeavesNoTrace(t *testing.T) {
 	}
 }
 
-// Scans see what waits in the overlay: written, changed and deleted rows, in
-// key order with those of the database, and may be nested.
+// Scans must merge buffered writes and deletions with stored rows in key order, and may be nested.
 func TestScansSeeWhatIsNotFlushed(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -167,7 +163,6 @@ func TestScansSeeWhatIsNotFlushed(t *testing.T) {
 	})
 }
 
-// Annulments of annulments end at a depth that cannot hurt.
 func TestAnnulmentsOfAnnulmentsAreBounded(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -178,7 +173,7 @@ func TestAnnulmentsOfAnnulmentsAreBounded(t *testing.T) {
 	for i, o := range s.apply()[1:] {
 		want := register.Folded
 		if i == 16 {
-			want = register.TooMany // what follows annuls what is not in force
+			want = register.TooMany // later annulments target a quarantined record
 		}
 		if o.Reason != want {
 			t.Errorf("annulment %d: %s, want %s", i+1, o.Reason, want)
@@ -191,8 +186,7 @@ func TestAnnulmentsOfAnnulmentsAreBounded(t *testing.T) {
 	})
 }
 
-// Whatever bytes come as a record, Apply keeps them and goes on, and the same
-// bytes give the same rows.
+// Apply must accept any bytes and produce deterministic rows.
 func FuzzApply(f *testing.F) {
 	for _, e := range village() {
 		rec := record(f, 1, journal.Envelope{Device: 1, DeviceSeq: 2, Op: 1}, e)

@@ -10,40 +10,37 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Tx moves the register of one station by records, inside one badger
-// transaction that somebody else opened and commits. Nothing reaches that
-// transaction before Flush. One goroutine uses it, and no other Tx of the same
-// station is in use on the same transaction.
+// Tx applies journal records to one station's register within a badger transaction that the
+// caller opens and commits. It buffers all writes until Flush. It is not safe for concurrent
+// use, and a transaction must have at most one Tx per station.
 type Tx struct {
 	view *View
 	book *book
 }
 
-// Begin starts on a transaction, with all levels that this program folds in force. It
-// never fails: a first read that does is reported by Apply, Flush and Err.
+// Begin returns a Tx for a station's register in txn. Its active data level is MaxLevel.
 func Begin(txn *badger.Txn, station journal.Station) *Tx {
 	b := &book{rows: newRows(txn, station), inForce: newest}
 	b.met.vals = make(map[string][]byte)
 	return &Tx{view: &View{book: b}, book: b}
 }
 
-// InForce sets the level in force: records above it are kept as pending. It is at most
-// Newest.
+// SetLevel sets the active data level, which must not exceed MaxLevel. Records above it are
+// stored as pending.
 func (t *Tx) InForce(level uint8) { t.book.inForce = level }
 
-// View reads the register with everything applied so far in it. It is the same
-// View each time, and its Err is the Tx's.
+// View returns a view that includes all records applied so far. It always returns the same
+// View, which shares its Err with t.
 func (t *Tx) View() *View { return t.view }
 
-// Err returns the first error that a method without an error result met.
+// Err returns the first error encountered by a method that has no error result.
 func (t *Tx) Err() error { return t.view.err }
 
-// Applied returns the sequence of the newest record applied, 0 when none.
+// Applied returns the sequence number of the last applied record, or 0.
 func (t *Tx) Applied() journal.Seq { return t.view.Applied() }
 
-// NextSerial returns the next serial to mint under m: one above the highest
-// that any applied entry names, whether it is still live or not, so that none
-// is given twice. It is 0 when all are used up.
+// NextSerial returns the next unused serial number for the id prefix m, or 0 if none is left.
+// Serials in annulled entries count as used.
 func (t *Tx) NextSerial(m population.Mint) uint32 {
 	high, err := t.book.highest(m)
 	t.view.stick(err)
@@ -53,24 +50,23 @@ func (t *Tx) NextSerial(m population.Mint) uint32 {
 	return high + 1
 }
 
-// Repeat tells which entries a command key was answered with; ok is false for
-// a key never seen. The key (0, 0) is none and is never found.
+// LookupKey returns the sequence numbers of the entries written by the command with the given
+// idempotency key. ok is false for an unknown key and for (0, 0).
 func (t *Tx) Repeat(device uint32, seq uint64) (seqs []uint64, ok bool) {
 	return t.view.Repeat(device, seq)
 }
 
-// Savepoint marks the place Rollback goes back to. Savepoints nest.
+// Savepoint marks the state that Rollback restores. Savepoints can be nested.
 func (t *Tx) Savepoint() {
 	t.settle()
 	t.book.savepoint()
 }
 
-// settle folds what was applied and not read yet. What fails is met by Flush and
-// Err.
+// foldTouched recomputes the stale entities. Flush and Err report any error.
 func (t *Tx) settle() { t.view.stick(t.book.ready(nil)) }
 
-// Rollback takes back all that was applied since the newest savepoint, and
-// ends that savepoint. It leaves no trace. The error is ErrNested.
+// Rollback discards all changes since the latest savepoint and closes it. It returns ErrNested
+// if no savepoint is open.
 func (t *Tx) Rollback() error {
 	t.book.decoded, t.book.duplicates.index = nil, nil
 	t.book.territory = nil
@@ -78,26 +74,25 @@ func (t *Tx) Rollback() error {
 	return t.book.rollback()
 }
 
-// Release ends the newest savepoint and keeps what was applied since. The
-// error is ErrNested.
+// Release closes the latest savepoint and keeps its changes. It returns ErrNested if no
+// savepoint is open.
 func (t *Tx) Release() error { return t.book.release() }
 
-// Count lets every Flush from now on move sum by the rows that it writes. After a
-// Flush that failed sum is worth nothing.
+// TrackSum makes each later Flush update sum with the rows that it writes. After a failed
+// Flush, sum is invalid.
 func (t *Tx) Count(sum *rowsum.Sum) { t.book.sum = sum }
 
-// Size tells how much Flush would write now: rows, and bytes of keys and
-// values. A transaction takes less than badger.DB.MaxBatchCount rows and
-// MaxBatchSize bytes; one record alone always fits an 8 MiB memtable.
+// Size returns the number of rows, and the bytes of keys and values, that Flush would write
+// now. They must stay below badger.DB.MaxBatchCount and MaxBatchSize. A single record always
+// fits if the memtable is 8 MiB.
 func (t *Tx) Size() (rows, bytes int) {
 	t.settle()
 	return len(t.book.over), t.book.bytes
 }
 
-// Flush writes to the transaction what was applied; before it the transaction
-// holds nothing of it, and after it the Tx may go on. After an error
-// (badger.ErrTxnTooBig among them) the transaction must be discarded. With a
-// savepoint open it is ErrNested.
+// Flush writes the buffered rows to the badger transaction. The Tx remains usable. Flush
+// returns ErrNested if a savepoint is open. After any error, such as badger.ErrTxnTooBig, the
+// transaction must be discarded.
 func (t *Tx) Flush() error {
 	t.settle()
 	return t.Spill(func(key, val []byte) error {
@@ -108,7 +103,7 @@ func (t *Tx) Flush() error {
 	})
 }
 
-// highest reads the highest serial seen under a mint.
+// highest returns the highest serial number used with the id prefix m.
 func (b *book) highest(m population.Mint) (uint32, error) {
 	v, err := b.get(b.serial(m))
 	if err != nil || v == nil {
@@ -119,8 +114,7 @@ func (b *book) highest(m population.Mint) (uint32, error) {
 	return uint32(n), r.close("serial")
 }
 
-// note remembers the serials of the entities of an entry as used, be it only by what
-// stands beside them.
+// markSerialsUsed raises the highest stored serial of each mint to cover the ids in refs.
 func (b *book) note(refs []population.Ref) error {
 	high := make(map[population.Mint]uint32, 1)
 	for _, ref := range refs {
@@ -130,7 +124,7 @@ func (b *book) note(refs []population.Ref) error {
 			high[ref.ID.Mint()] = max(high[ref.ID.Mint()], ref.ID.Serial())
 		}
 	}
-	for m, n := range high { // rows of different mints: the order makes no difference
+	for m, n := range high { // each mint has its own row, so map order does not matter
 		was, err := b.highest(m)
 		if err != nil {
 			return err

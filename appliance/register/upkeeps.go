@@ -2,7 +2,7 @@ package register
 
 import "tramxa/appliance/population"
 
-// UnitChanges returns the upkeep of the households of which an entry says to what unit they belong.
+// UnitChanges returns the upkeep of each household that an entry assigns to an administrative unit.
 func (v *View) UnitChanges() map[population.ID]population.Upkeep {
 	changed := make(map[population.ID]population.Upkeep)
 	for _, id := range v.entities(population.TypeUpkeep) {

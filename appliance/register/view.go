@@ -9,22 +9,22 @@ import (
 	"tramxa/appliance/population"
 )
 
-// View reads the register of one station in one badger transaction. Absent
-// things are nil, 0 or empty. Methods without an error result keep the first
-// error they meet for Err: who reads several things asks once, at the end. What
-// they return is the caller's own, but for entries, which are shared and must not
-// be changed. One goroutine uses it, while the transaction is open.
+// View reads one station's register within a badger transaction. Lookups of missing items
+// return nil or zero. Methods without an error result save their first error for Err, so a
+// caller can check once after several reads. Callers may modify the results, except entries,
+// which are shared. A View is valid while its transaction is open and is not safe for
+// concurrent use.
 type View struct {
 	book *book
 	err  error
 }
 
-// NewView reads the register of a station in txn, which may be read-only.
+// NewView returns a View of a station's register in txn, which may be read-only.
 func NewView(txn *badger.Txn, station journal.Station) *View {
 	return &View{book: &book{rows: newRows(txn, station)}}
 }
 
-// Err returns the first error that a method without an error result met.
+// Err returns the first error encountered by a method that has no error result.
 func (v *View) Err() error { return v.err }
 
 func (v *View) stick(err error) {
@@ -33,7 +33,7 @@ func (v *View) stick(err error) {
 	}
 }
 
-// Station returns whose register it is.
+// Station returns the station that the register belongs to.
 func (v *View) Station() journal.Station { return v.book.station }
 
 // Hash returns the hash of all rows of the station; see the function Hash.
@@ -42,25 +42,25 @@ func (v *View) Hash() (journal.Hash, error) {
 	return h, err
 }
 
-// Applied returns the sequence of the newest record applied, 0 when none.
+// Applied returns the sequence number of the last applied record, or 0.
 func (v *View) Applied() journal.Seq {
 	n, _, err := v.book.applied()
 	v.stick(err)
 	return journal.Seq(n)
 }
 
-// Newest is Applied for readers that know no journal.
+// Newest returns Applied as a uint64, for callers that do not import package journal.
 func (v *View) Newest() uint64 { return uint64(v.Applied()) }
 
-// Level returns the level of the rows: a program that folds it can read them, and no
-// record above it is in them but as pending.
+// Level returns the data level of the rows. Any program that supports this level can read them;
+// records above it are pending.
 func (v *View) Level() uint8 {
 	_, level, err := v.book.applied()
 	v.stick(err)
 	return level
 }
 
-// Person returns the state of a person, in the book or not any more.
+// Person returns the state of a current or former resident, or nil.
 func (v *View) Person(id population.ID) *population.Person {
 	p, err := state(v.book.rows, tabPerson, id, parsePerson)
 	v.stick(err)
@@ -74,8 +74,8 @@ func (v *View) Household(id population.ID) *population.Household {
 	return h
 }
 
-// Area returns the current state of an area. Its Collaborator is only what the area form
-// said last: ask Territory who has the area.
+// Area returns the current state of an area. Its Collaborator is only the value last entered in
+// the area form; use Territory for the actual assignment.
 func (v *View) Area(id population.ID) *population.Area {
 	a, err := state(v.book.rows, tabArea, id, parseArea)
 	v.stick(err)
@@ -92,7 +92,7 @@ func (v *View) User(number uint32) *population.User {
 	return u
 }
 
-// UserByLogin returns the number of the user with that login, 0 when none.
+// UserByLogin returns the number of the user with the given login, or 0.
 func (v *View) UserByLogin(login string) uint32 {
 	return uint32(first(v.ids(v.book.text(tabLogin, login))))
 }
@@ -104,8 +104,7 @@ func (v *View) Operation(seq uint64) *population.Operation {
 	return o
 }
 
-// Members lists the persons whose current household it is, in the order of the
-// A0 sheet.
+// Members returns the current members of a household, in the order of its A0 sheet.
 func (v *View) Members(household population.ID) []population.ID {
 	list, err := v.book.places(household)
 	v.stick(err)
@@ -116,25 +115,25 @@ func (v *View) Members(household population.ID) []population.ID {
 	return ids
 }
 
-// ByNumber lists the persons with that number, as population.NormNumber gives
-// it, in the book or not.
+// ByNumber returns the current and former residents with the given identification number, as
+// normalized by population.NormNumber.
 func (v *View) ByNumber(norm string) []population.ID {
 	return v.ids(v.book.text(tabNumber, norm))
 }
 
-// ByInsurance lists the persons with that insurance number, given its core
-// (population.InsuranceCore), in the book or not.
+// ByInsurance returns the current and former residents with the given insurance number, as
+// normalized by population.InsuranceCore.
 func (v *View) ByInsurance(core string) []population.ID {
 	return v.ids(v.book.text(tabInsurance, core))
 }
 
-// Similar lists the persons whose folded name (population.Key2) is key2.
+// Similar returns the persons whose name, normalized by population.Key2, equals key2.
 func (v *View) Similar(key2 string) []population.ID {
 	return v.ids(v.book.text(tabName, key2))
 }
 
-// Born lists the persons with exactly that date of birth as it is known: a year
-// alone finds those of whom the year alone is known.
+// Born returns the persons whose recorded birth date equals d. A partial date matches only the
+// same partial date.
 func (v *View) Born(d population.Date) []population.ID {
 	return v.ids(v.book.born(d))
 }
@@ -149,8 +148,7 @@ func (v *View) HouseholdAt(area population.ID, n population.HouseholdNumber) pop
 	return 0
 }
 
-// AreaByNumber returns the area with that number; the one still open before
-// one closed.
+// AreaByNumber returns the area with the given number, preferring an open one.
 func (v *View) AreaByNumber(n uint32) population.ID {
 	ids := v.ids(v.book.num(tabAreaNo, uint64(n)))
 	for _, id := range ids {
@@ -178,40 +176,38 @@ func first(ids []population.ID) population.ID {
 	return ids[0]
 }
 
-// Entry returns what seq says, amendments in place, and whether it is in force
-// (not annulled). It is nil for a sequence not applied or quarantined; what is
-// pending comes as population.Unknown.
+// Entry returns entry seq as amended and reports whether it is live (not annulled). e is nil if
+// the record is missing or quarantined, and a population.Unknown if it is pending.
 func (v *View) Entry(seq uint64) (e population.Entry, live bool) {
 	s, err := v.book.standing(seq, everything)
 	v.stick(err)
 	return s.entry, s.live()
 }
 
-// Live lists the entries in force about an entity, amendments in place, by
-// sequence: what the state of the entity is the fold of.
+// Live returns the live entries about an entity, as amended, in journal order. The entity's
+// state is computed from them.
 func (v *View) Live(ref population.Ref) []population.Located {
 	list, err := v.book.located(ref, everything)
 	v.stick(err)
 	return list
 }
 
-// Meta returns what is kept of the record seq beside its body; ok is false for
-// a sequence not applied.
+// Meta returns the metadata of record seq. ok is false if it has not been applied.
 func (v *View) Meta(seq uint64) (m Meta, ok bool) {
 	rec, ok, err := v.book.record(seq)
 	v.stick(err)
 	return rec.Meta, ok
 }
 
-// Repeat tells which entries a command key was answered with; ok is false for a
-// key never seen.
+// LookupKey returns the sequence numbers of the entries written by the command with the given
+// idempotency key. ok is false for an unknown key.
 func (v *View) Repeat(device uint32, seq uint64) (seqs []uint64, ok bool) {
 	seqs, err := v.book.list(v.book.command(device, seq))
 	v.stick(err)
 	return seqs, len(seqs) > 0
 }
 
-// LastClosed returns the latest closed period, 0 when none is.
+// LastClosed returns the latest closed period, or 0.
 func (v *View) LastClosed() population.Period {
 	list, err := v.book.list(v.book.of(tabClosed, 0))
 	v.stick(err)
@@ -221,13 +217,11 @@ func (v *View) LastClosed() population.Period {
 	return population.Period(list[len(list)-1] >> 48)
 }
 
-// PeriodClosed reports whether nothing more may count in p. Closing a period
-// closes those before it: else a late entry in one of them would change the
-// balance of a report that has been sent.
+// PeriodClosed reports whether p is closed to new entries. Closing a period also closes all
+// earlier ones, so that a late entry cannot change the balance of a submitted report.
 func (v *View) PeriodClosed(p population.Period) bool { return p != 0 && p <= v.LastClosed() }
 
-// Quarantined counts the records kept as making no sense, and those pending for a
-// higher level.
+// Quarantined returns the numbers of quarantined and of pending records.
 func (v *View) Quarantined() (quarantined, pending int) {
 	err := v.Outside(func(_ uint64, why Reason) bool {
 		if why.Pending() {
@@ -241,8 +235,8 @@ func (v *View) Quarantined() (quarantined, pending int) {
 	return quarantined, pending
 }
 
-// Outside visits the records that were kept without being folded, by sequence,
-// until fn returns false.
+// EachUnfolded calls fn for each quarantined or pending record in journal order, until fn
+// returns false.
 func (v *View) Outside(fn func(seq uint64, why Reason) bool) error {
 	return v.book.scan(v.book.of(tabOutside, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 13 || len(r.val) != 1 {

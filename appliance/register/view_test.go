@@ -17,8 +17,7 @@ func serials(ids []population.ID) []uint32 {
 	return list
 }
 
-// The household page: members in the order of the A0 sheet, who came later at
-// the end, who left not at all.
+// Later members are listed last, and former members are omitted.
 func TestHouseholdKeepsTheOrderOfTheSheet(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -55,12 +54,12 @@ func TestHouseholdKeepsTheOrderOfTheSheet(t *testing.T) {
 	})
 }
 
-// A late entry keeps its true date; what was known when is not forgotten.
+// A late entry must keep its event date without changing the state as of earlier records.
 func TestAsOfADayAndAsKnown(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
 	before := uint64(len(s.records))
-	s.enter( // in April it becomes known that he left in February
+	s.enter( // a February departure, recorded in April
 		population.Departure{Persons: []population.ID{id(13)}, Household: id(10), Date: day("2026-02-10"), Period: month("2026-04")},
 	)
 	active := func(on string, known uint64) (in bool) {
@@ -90,8 +89,8 @@ func TestAsOfADayAndAsKnown(t *testing.T) {
 	})
 }
 
-// An amendment replaces, an annulment takes back, annulling the annulment
-// brings back, and the history shows it all.
+// An amendment replaces an entry, an annulment cancels it, annulling the annulment restores it,
+// and History lists each step.
 func TestAmendAndAnnul(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)
@@ -165,7 +164,6 @@ func TestOperationsListTheirEntries(t *testing.T) {
 	})
 }
 
-// Serials are never given twice, whatever became of the entry they were in.
 func TestSerialsAreNeverGivenTwice(t *testing.T) {
 	s := newScribe(t)
 	next := func() (n uint32) {
@@ -190,7 +188,7 @@ func TestSerialsAreNeverGivenTwice(t *testing.T) {
 	})
 }
 
-// Closing a month closes those before it; taken back, it is open again.
+// Annulling the closing entry reopens the months.
 func TestClosingAMonthClosesThoseBefore(t *testing.T) {
 	s := newScribe(t)
 	s.enter(village()...)

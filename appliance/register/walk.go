@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// walk visits the states of one table by id.
+// walk calls fn for each state in a table, in id order.
 func walk[T any](v *View, t table, parse func(population.ID, []byte) (*T, error), fn func(*T) bool) error {
 	return v.book.scan(v.book.of(t, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 13 {
@@ -21,14 +21,13 @@ func walk[T any](v *View, t table, parse func(population.ID, []byte) (*T, error)
 	})
 }
 
-// Persons visits every person ever in the book, by id, until fn returns false.
+// Persons calls fn for each current or former resident in id order, until fn returns false.
 func (v *View) Persons(fn func(*population.Person) bool) error {
 	return walk(v, tabPerson, parsePerson, fn)
 }
 
-// Lives visits every person ever in the book with ID, Sex, Born, Stays and Residence
-// only, until fn returns false: what reports count, at a third of the price. The
-// person is used again after fn returns.
+// PersonSummaries is like Persons but about three times faster. It sets only the fields that
+// reports use: ID, Sex, Born, Stays and Residence. fn must not retain its argument.
 func (v *View) Lives(fn func(*population.Person) bool) error {
 	var p population.Person
 	return walk(v, tabPerson, func(id population.ID, b []byte) (*population.Person, error) {
@@ -43,13 +42,12 @@ func (v *View) Lives(fn func(*population.Person) bool) error {
 	}, fn)
 }
 
-// Households visits every household ever in the book, by id, until fn returns
-// false.
+// Households calls fn for each open or closed household in id order, until fn returns false.
 func (v *View) Households(fn func(*population.Household) bool) error {
 	return walk(v, tabHousehold, parseHousehold, fn)
 }
 
-// HouseholdsOf lists the open households of an area by their numbers.
+// HouseholdsOf returns the open households of an area, ordered by number.
 func (v *View) HouseholdsOf(area population.ID) []*population.Household {
 	var list []*population.Household
 	v.stick(v.book.scan(v.book.num(tabSheet, uint64(area)), true, func(r row) (bool, error) {
@@ -67,7 +65,7 @@ func (v *View) HouseholdsOf(area population.ID) []*population.Household {
 	return list
 }
 
-// Areas lists all areas, closed ones too, by number.
+// Areas returns all areas, including closed ones, ordered by number.
 func (v *View) Areas() []*population.Area {
 	var list []*population.Area
 	v.stick(v.book.scan(v.book.of(tabAreaNo, 0), true, func(r row) (bool, error) {
@@ -85,10 +83,10 @@ func (v *View) Areas() []*population.Area {
 	return list
 }
 
-// Users lists all users, disabled ones too, by number.
+// Users returns all users, including disabled ones, ordered by number.
 func (v *View) Users() []*population.User { return collect(v, tabUser, parseUser) }
 
-// Operations lists all operations by the sequence they began at.
+// Operations returns all bulk operations, such as imports, in journal order.
 func (v *View) Operations() []*population.Operation { return collect(v, tabOperation, parseOperation) }
 
 func collect[T any](v *View, t table, parse func(population.ID, []byte) (*T, error)) []*T {
@@ -100,21 +98,19 @@ func collect[T any](v *View, t table, parse func(population.ID, []byte) (*T, err
 	return list
 }
 
-// EntriesOfPeriod visits the entries in force that count in p, amendments in
-// place, by sequence, until fn returns false; of the kinds given, or of all.
+// EntriesOfPeriod calls fn for each live entry, as amended, that counts in the report of period
+// p, in journal order, until fn returns false. If kinds are given, it skips other kinds.
 func (v *View) EntriesOfPeriod(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error {
 	return v.entriesIn(tabCounted, p, fn, kinds)
 }
 
-// EntriesOfMonth visits the entries in force about what happened in p, whenever
-// it was written down, by sequence, until fn returns false; of the kinds given,
-// or of all.
+// EntriesOfMonth is like EntriesOfPeriod but selects entries by the month of their event,
+// regardless of the period they count in.
 func (v *View) EntriesOfMonth(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error {
 	return v.entriesIn(tabMonth, p, fn, kinds)
 }
 
-// EntriesAfter visits the entries in force that count in months after p, amendments in
-// place, until fn returns false; of the kinds given, or of all.
+// EntriesAfter is like EntriesOfPeriod for all periods after p.
 func (v *View) EntriesAfter(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error {
 	return v.book.scanFrom(v.book.of(tabCounted, 0), v.book.period(tabCounted, p+1, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 15 || len(r.val) != 2 {
@@ -153,8 +149,8 @@ func (v *View) entriesIn(t table, p population.Period, fn func(population.Locate
 	})
 }
 
-// Series visits the sequences written under an operation, its begin left out,
-// in order, until fn returns false.
+// OperationSeqs calls fn with the sequence number of each record of an operation except its
+// OperationBegun, in order, until fn returns false.
 func (v *View) Series(op uint64, fn func(seq uint64) bool) error {
 	return v.book.scan(v.book.num(tabSeries, op), false, func(r row) (bool, error) {
 		if len(r.key) != 21 {

@@ -2,16 +2,16 @@ package register
 
 import "tramxa/appliance/population"
 
-// Written returns the entry seq as it was first written, whatever amended or
-// annulled it since; nil for a sequence not applied or quarantined.
+// Written returns entry seq as originally written, ignoring amendments and annulments. It
+// returns nil if the record is missing or quarantined.
 func (v *View) Written(seq uint64) population.Entry {
 	e, err := v.book.written(seq)
 	v.stick(err)
 	return e
 }
 
-// Undone reports whether an operation stands undone: undone, and its undoing
-// not undone in turn. The state's own Undone says only that it once was.
+// Undone reports whether an operation is currently undone, that is, undone and not redone. In
+// contrast, population.Operation.Undone stays true after a redo.
 func (v *View) Undone(op uint64) bool {
 	for _, o := range v.Operations() {
 		b, ok := v.Written(o.ID).(population.OperationBegun)

@@ -10,10 +10,10 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// TakeBack annuls the whole act that the entry seq belongs to: all that one
-// command wrote. Taking back an annulment brings back what it took. reason is
-// kept as the note, and answers every soft finding. When something written since
-// rests on the act, the answer is refused and names it.
+// AnnulAct annuls all entries written by the same command as entry seq. Annulling an annulment
+// restores its targets. reason is stored as the note and confirms every soft finding. If a
+// later entry depends on the annulled ones, the command is refused with a finding that
+// identifies it.
 func (r *Registrar) TakeBack(ctx context.Context, actor uint32, key Key, seq uint64, reason string) (Answer, error) {
 	var es []population.Entry
 	err := r.store.View(ctx, func(v *register.View) error {
@@ -29,8 +29,8 @@ func (r *Registrar) TakeBack(ctx context.Context, actor uint32, key Key, seq uin
 	return r.Record(ctx, actor, Command{Key: key, Entries: es, ConfirmAll: reason})
 }
 
-// annulments takes an act back: in one annulment, or in several, newest first,
-// when it touches more persons and households than one may.
+// annulments returns the annulments that cancel the act of entry seq: one, or several (newest
+// first) if the act affects too many entities for one.
 func annulments(v *register.View, seq uint64, reason string) []population.Entry {
 	var out []population.Entry
 	add := func(first, last uint64) {
@@ -66,13 +66,13 @@ func annulments(v *register.View, seq uint64, reason string) []population.Entry 
 	return out
 }
 
-// annulled bounds the persons and households of one annulment; the households in
-// which the persons ever lived come to them (population.MaxEntities is for all).
+// maxAnnulRefs bounds the entities of one annulment. It leaves a margin below
+// population.MaxEntities for the persons' former households.
 const annulled = population.MaxEntities * 9 / 10
 
-// follow returns the amendments that go with an amended date: when a death is
-// put on another day, so are the widowhood and the new head that were written
-// with it. Only what leads an act takes the rest along.
+// dependentAmendments returns the amendments that a change to the date of an act's main entry
+// implies. For example, redating a death also redates the widowhood and the new household head
+// recorded with it.
 func follow(v *register.View, a population.Amendment) []population.Entry {
 	old, live := v.Entry(a.Target)
 	if old == nil || !live || a.By == nil || a.By.When() == old.When() {
@@ -95,8 +95,7 @@ func follow(v *register.View, a population.Amendment) []population.Entry {
 	return out
 }
 
-// followed reports whether the entries written after the first of a command are
-// those that follow gave it.
+// areDependentAmendments reports whether rest could be the result of dependentAmendments for first.
 func followed(first population.Entry, rest []population.Entry) bool {
 	a, ok := first.(population.Amendment)
 	if !ok {
@@ -108,8 +107,7 @@ func followed(first population.Entry, rest []population.Entry) bool {
 	})
 }
 
-// onDay returns an entry with another date; ok is false for kinds that bring no
-// date of their own.
+// withDate returns e with its date set to d. ok is false for kinds that it does not redate.
 func onDay(e population.Entry, d population.Date) (moved population.Entry, ok bool) {
 	switch e := e.(type) {
 	case population.HouseholdOpened:
@@ -152,9 +150,9 @@ func onDay(e population.Entry, d population.Date) (moved population.Entry, ok bo
 	return e, false
 }
 
-// orient puts the two ids of a link in the order in which the book keeps who
-// lives here: the record that counts stays, be it the older or the newer, and
-// with it the head of a household. A link is undone in the order it has.
+// orientLink orders the two ids of a duplicate link so that the canonical record is the active
+// one, or the head of a shared household. For an undone link it uses the order of the existing
+// link.
 func orient(v rules.View, e population.Entry) population.Entry {
 	switch e := e.(type) {
 	case population.SamePerson:
@@ -176,7 +174,7 @@ func orient(v rules.View, e population.Entry) population.Entry {
 	return e
 }
 
-// asWritten gives the ids of a link the order in which was has them.
+// orientLike orders the two ids of the duplicate link e as in was.
 func asWritten(e, was population.Entry) population.Entry {
 	switch e := e.(type) {
 	case population.SamePerson:
@@ -193,8 +191,8 @@ func asWritten(e, was population.Entry) population.Entry {
 	return e
 }
 
-// remembered gives who comes back the date of birth that the book knows, where
-// only a part of it was typed.
+// withKnownBirthDate replaces a returning person's partial birth date with the registered one,
+// if they agree.
 func remembered(v rules.View, e population.Entry) population.Entry {
 	born := func(m population.Member) population.Date {
 		p := v.Person(m.ID)

@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// widowed is a death as the form writes it: the new head, the death, the widow.
+// widowed returns the entries that the death form writes: the new head, the death and the widowhood.
 func widowed(house, man, wife, child population.ID, on population.Date) []population.Entry {
 	return []population.Entry{
 		population.HeadChanged{Household: house, Head: wife, Date: on, Relations: []population.Placed{{Person: child, Relation: population.RelChild}}},
@@ -19,8 +19,7 @@ func widowed(house, man, wife, child population.ID, on population.Date) []popula
 	}
 }
 
-// state is what the register says of some persons and households, without which
-// records it comes from.
+// state returns the states of some persons and households, without sequence numbers.
 func (s *station) state(ids ...population.ID) (out []any) {
 	s.view(func(v *register.View) {
 		for _, id := range ids {
@@ -118,9 +117,8 @@ func TestAnAmendedDateTakesTheRestAlong(t *testing.T) {
 	}
 }
 
-// TestJoiningKeepsTheLiving: whichever of two records is named first, and
-// whichever is the older, who lives here is counted; un-joining gives back what
-// was.
+// The active record must stay canonical, regardless of argument order and age, and Unmerge must
+// restore the previous state.
 func TestJoiningKeepsTheLiving(t *testing.T) {
 	ctx := context.Background()
 	for _, swapped := range []bool{false, true} {

@@ -14,38 +14,38 @@ import (
 	"tramxa/appliance/store"
 )
 
-// ErrByHand says that only people can write a command again.
-var ErrByHand = fmt.Errorf("%w: it is to be written again by hand", ErrBadCommand)
+// ErrManualReplay means that a command cannot be replayed and a user must enter it again.
+var ErrByHand = fmt.Errorf("%w: it must be re-entered manually", ErrBadCommand)
 
-// Old is an entry as a journal has it that is no longer this station's.
+// OrphanedEntry is an entry from a journal branch that the station abandoned.
 type Old struct {
 	Seq      uint64
 	Envelope journal.Envelope
 	Entry    population.Entry
 }
 
-// Again writes once more what a copy of this station had recorded before it was led back
-// to another history (store.Rejoin): command after command, in their order, under the
-// names of who wrote them, with the same keys and ids. The rules decide as ever, for the
-// book may know all of it by now. What was written again before is only learned, so after
-// a cut the whole is done again.
+// Replayer re-records the commands of a journal branch that store.Rejoin abandoned. Commands
+// must be passed in their original order, and keep their users, idempotency keys and, where
+// possible, ids. The rules apply as usual, because the register may already contain the same
+// events. A command that was already replayed is not written twice, so an interrupted replay
+// can restart from the beginning.
 type Again struct {
 	r      *Registrar
-	common uint64                          // records up to it are in both histories
-	seqs   map[uint64]uint64               // where an entry of the old journal stands now
-	ids    map[population.ID]population.ID // what had to get another id
-	gone   map[population.ID]bool          // what a command made that is left to people; here the id may be another's
-	logins map[uint32]string               // of the users that only the old journal has
+	common uint64                          // last sequence number that both branches share
+	seqs   map[uint64]uint64               // old sequence numbers to new ones
+	ids    map[population.ID]population.ID // old ids to new ones, where they differ
+	gone   map[population.ID]bool          // ids created by skipped commands; here they may identify other entities
+	logins map[uint32]string               // logins of the users that exist only in the old branch
 }
 
-// NewAgain begins; the two histories have the records up to common in common.
+// NewReplayer returns a Replayer for a branch that diverged after the record common.
 func (r *Registrar) NewAgain(common journal.Seq) *Again {
 	return &Again{r: r, common: uint64(common), seqs: map[uint64]uint64{}, ids: map[population.ID]population.ID{},
 		gone: map[population.ID]bool{}, logins: map[uint32]string{}}
 }
 
-// Record writes the entries of one command again. An answer that is not recorded, and
-// the errors ErrBadCommand and ErrForbidden, leave it to people.
+// Record replays the entries of one command. If the status is not StatusRecorded, or the error
+// is ErrBadCommand or ErrForbidden, a user must handle the command.
 func (a *Again) Record(ctx context.Context, old []Old) (Answer, error) {
 	answer, err := a.record(ctx, old)
 	if err == nil && answer.Status == StatusRecorded {
@@ -94,9 +94,9 @@ func (a *Again) record(ctx context.Context, old []Old) (Answer, error) {
 	return answer, err
 }
 
-// sameCommand reports whether the records under a command's key say what it says, but for
-// new ids. The lost copy may have used the key for something else: scripts count on from
-// where they were.
+// sameCommand reports whether the records seqs equal es, apart from newly assigned ids. The two
+// branches may have used one key for different commands, because scripts number their keys
+// sequentially.
 func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
 	if len(seqs) < len(es) {
 		return false
@@ -121,14 +121,14 @@ func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
 	return true
 }
 
-// sameUser reports whether a user's number means here whom it meant in the old journal.
+// sameUser reports whether a user number identifies the same user in both branches.
 func (a *Again) sameUser(v *register.View, number uint32) bool {
 	login, made := a.logins[number]
 	return !made || v.UserByLogin(login) == number
 }
 
-// leave notes what a command made that is not written again, so that no later one is taken
-// to speak of somebody else with the same number.
+// markSkipped records the ids and users created by a command that was not replayed, so that
+// later commands are not applied to other entities with the same numbers.
 func (a *Again) leave(ctx context.Context, old []Old) error {
 	return a.r.store.View(ctx, func(v *register.View) error {
 		for _, o := range old {
@@ -146,13 +146,13 @@ func (a *Again) leave(ctx context.Context, old []Old) error {
 	})
 }
 
-// doubleRules begins the names of the rules about who may be in the book already. Whom
-// they meant was answered for another book, so they ask again.
+// duplicateRulePrefix starts the names of the duplicate detection rules. Their confirmations
+// are not replayed, because they referred to the persons of the old branch.
 const doubleRules = "X"
 
-// place is an entry with ids and sequences as they are in this book. together is how many
-// entries the command wrote: what goes along with an amendment or a link is decided anew,
-// and which ones those were the journal does not say.
+// translate returns e with the ids and sequence numbers of the current branch. together is the
+// number of entries in its command. An amendment or link with other entries is not replayed,
+// because the journal does not show which of them were derived.
 func (a *Again) place(e population.Entry, together int) (population.Entry, error) {
 	moved := func(seq uint64) (uint64, bool) {
 		if seq <= a.common {
@@ -181,7 +181,7 @@ func (a *Again) place(e population.Entry, together int) (population.Entry, error
 		}
 		return e, nil
 	case population.HouseholdVerified:
-		if e.Round > a.common { // the review is not in this book
+		if e.Round > a.common { // the review exists only in the old branch
 			return nil, ErrByHand
 		}
 	case population.Annulment:
@@ -204,9 +204,9 @@ func (a *Again) place(e population.Entry, together int) (population.Entry, error
 	return e, nil
 }
 
-// byMachine reports whether an entry means the same in another book. Users, phones and
-// operations have numbers that may be another's there; a month is closed, and its report
-// signed, by somebody who has looked at it.
+// isReplayable reports whether an entry keeps its meaning in another branch. The numbers of
+// users, phones and operations may collide, and closing a month or signing a report needs a
+// user's review.
 func byMachine(e population.Entry) bool {
 	switch e.(type) {
 	case nil, population.Unknown:
@@ -217,7 +217,7 @@ func byMachine(e population.Entry) bool {
 	return population.GroupOf(e) != population.Office
 }
 
-// learn notes where entries stand now, and under which ids.
+// addMappings records the new sequence numbers and ids of replayed entries.
 func (a *Again) learn(ctx context.Context, old []Old, seqs []uint64) error {
 	return a.r.store.View(ctx, func(v *register.View) error {
 		for i, o := range old[:min(len(old), len(seqs))] {
@@ -233,8 +233,7 @@ func (a *Again) learn(ctx context.Context, old []Old, seqs []uint64) error {
 	})
 }
 
-// keepID is fresh for an entry that is written again: its id stays, unless it may be
-// somebody else's here.
+// keepID returns id if it is unused, and otherwise mints a replacement.
 func (m *minter) keepID(id population.ID) population.ID {
 	if m.unused(id) && !slices.Contains(m.minted, id) {
 		m.minted = append(m.minted, id)
@@ -247,8 +246,8 @@ func (m *minter) keepID(id population.ID) population.ID {
 	return m.renamed[id]
 }
 
-// unusedIn tells which ids an entry that is written again, or has reserved ids, may keep.
-// It returns nil for any other command.
+// unusedIn returns a function that reports whether a replayed command, or one with reserved
+// ids, may keep an id. It returns nil for any other command.
 func (c Command) unusedIn(tx *store.Tx) func(population.ID) bool {
 	switch {
 	case c.again != nil:

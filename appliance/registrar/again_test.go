@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// copied restores a backup of s, made now, as another copy.
+// copied returns a second station restored from a fresh backup of s.
 func (s *station) copied() *station {
 	s.t.Helper()
 	root := s.t.TempDir()
@@ -29,7 +29,7 @@ func (s *station) copied() *station {
 	return openStation(s.t, o)
 }
 
-// commands are the records after a sequence, as commands.
+// commands returns the records after a sequence number, grouped by command.
 func (s *station) commands(after journal.Seq) (list [][]registrar.Old) {
 	s.t.Helper()
 	err := s.store.Journal(journal.LaneRegister).Read(s.t.Context(), after+1, func(r journal.Record) error {
@@ -55,10 +55,9 @@ func (s *station) commands(after journal.Seq) (list [][]registrar.Old) {
 	return list
 }
 
-// TestWrittenAgain: a copy has recorded a household, a birth in it, a correction of that
-// and a death, while the station went on with other entries at the same sequences. All
-// come into the station's book under their ids; what its book knows already, and what
-// only people can decide, is left to them. Twice is as once.
+// TestReplay replays a household, a birth, an amendment and a death from a diverged branch.
+// They keep their ids, commands that conflict or need review are skipped, and a second replay
+// changes nothing.
 func TestWrittenAgain(t *testing.T) {
 	s := newStation(t).withOfficer()
 	area := s.areaOne()
@@ -121,8 +120,8 @@ func (s *station) areaOne() (id population.ID) {
 	return id
 }
 
-// TestWrittenAgainUnderOtherIDs: two disks counted on under one number, as programs before
-// copies had numbers did. What comes second gets other ids, also where it is named later.
+// Two copies of a station minted ids with the same prefix, as old releases did. Replayed
+// entities must get new ids, in later references too.
 func TestWrittenAgainUnderOtherIDs(t *testing.T) {
 	s := newStation(t).withOfficer()
 	area := s.areaOne()
@@ -161,8 +160,8 @@ func TestWrittenAgainUnderOtherIDs(t *testing.T) {
 	})
 }
 
-// TestNothingIsTakenForAnother: two disks used the same key, the same ids and the same
-// user number for different things. None passes for the other's; all is left to people.
+// Two copies of a station used the same key, ids and user number for different things. No such
+// command may be replayed.
 func TestNothingIsTakenForAnother(t *testing.T) {
 	s := newStation(t).withOfficer()
 	area := s.areaOne()

@@ -10,8 +10,7 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// BenchmarkRecord is a save as a form makes it: key, role, rules, fold, fsync.
-// The commands per fsync grow with the writers.
+// BenchmarkRecord measures a full save, including rules and fsync. More writers share each fsync.
 func BenchmarkRecord(b *testing.B) {
 	for _, writers := range []int{1, 8} {
 		b.Run(fmt.Sprintf("writers=%d", writers), func(b *testing.B) {

@@ -27,7 +27,7 @@ func arriving(e population.Entry) population.Member {
 	return population.Member{}
 }
 
-// broughtMembers returns the persons who arrive in a command under the ids of another commune.
+// foreignMembers returns the persons who arrive in a command under the ids of another commune.
 func broughtMembers(es []population.Entry) (list []population.Member) {
 	var ids []population.ID
 	for _, e := range es {
@@ -43,19 +43,19 @@ func broughtMembers(es []population.Entry) (list []population.Member) {
 	return list
 }
 
-// own reports whether id has the mint of the genesis, or the one in use.
+// isOwnID reports whether id has the station's original or current id prefix.
 func (t *turn) own(id population.ID) bool {
 	return id.Mint() == t.tx.Mint() || id.Mint() == t.tx.NextID().Mint()
 }
 
-// placeBrought maps each brought id to the person's id in this book: the one that the book has
-// for the same person, else the brought id if it is unused and of a foreign mint, else 0 for
-// a new one.
+// mapForeignIDs maps each arriving person's id to a local one: the existing id of the same
+// person, else the foreign id if it is unused and has another station's prefix, else 0, meaning
+// that one must be minted.
 func (t *turn) placeBrought() (map[population.ID]population.ID, error) {
 	for _, e := range t.cmd.Entries {
-		// The fold continues the serials of a mint after the number of a slip.
+		// The fold treats a handover's serial as used, and mints only higher ones.
 		if taken, ok := e.(population.HandoverTaken); ok && t.own(taken.Handover) && taken.Handover.Serial() > math.MaxInt32 {
-			return nil, fmt.Errorf("%w: the number of the slip would use up the station's ids", ErrBadCommand)
+			return nil, fmt.Errorf("%w: the handover's id would exhaust the station's ids", ErrBadCommand)
 		}
 	}
 	book, ids := t.tx.View(), map[population.ID]population.ID{}
@@ -83,7 +83,8 @@ func annulledPerson(book *register.View, m population.Member) bool {
 	})
 }
 
-// localize returns e with brought ids replaced. It mints one when its person arrives.
+// localize returns e with foreign ids replaced by local ones. It mints an id when the person
+// arrives, if necessary.
 func (m *minter) localize(e population.Entry) population.Entry {
 	if m.settled = 0; len(m.brought) == 0 {
 		return e
@@ -98,10 +99,10 @@ func (m *minter) localize(e population.Entry) population.Entry {
 	out := population.Rename(e, func(id population.ID) population.ID { return or(m.brought[id], id) })
 	for _, n := range population.Names(e) {
 		if here, is := m.brought[n.ID]; is && here == 0 && n.Type == population.TypePerson && m.seq == 0 {
-			m.fail("it names a person of another commune before the arrival")
+			m.fail("an entry refers to a person from another commune before the person's arrival")
 		}
 	}
-	// A household, an area or a slip may have the same id as a brought person.
+	// A household, area or handover may have the same id as a foreign person.
 	switch out := out.(type) {
 	case population.Arrival:
 		out.Household = e.(population.Arrival).Household
@@ -121,7 +122,7 @@ func (m *minter) localize(e population.Entry) population.Entry {
 	return out
 }
 
-// replace returns the id that takes the place of a brought one.
+// replace returns the local id for a foreign id that has no mapping.
 func (m *minter) replace(id population.ID) population.ID {
 	switch {
 	case len(m.queue) > 0:

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// TestBroughtIDs takes a couple in by letter, under ids that this book may have too.
+// TestForeignIDs receives a couple by handover, with ids that may collide with local ones.
 func TestBroughtIDs(t *testing.T) {
 	own := func(n uint32) population.ID { return population.NewID(mint, n) }
 	far := func(n uint32) population.ID { return population.NewID(mint+1, n) }

@@ -17,22 +17,21 @@ const (
 	MaxConfirm = 32
 )
 
-// Errors a caller decides on, beside those of the store.
+// Errors returned by the registrar, in addition to those of the store.
 var (
-	ErrForbidden  = errors.New("this user may not write this")
+	ErrForbidden  = errors.New("permission denied")
 	ErrBadCommand = errors.New("command is not understood")
-	ErrDecided    = errors.New("the book changed meanwhile") // ask again
+	ErrDecided    = errors.New("the register changed concurrently") // the caller may retry
 )
 
-// Key makes a command recognisable: a device number given by the station and
-// the device's own running number, from 1. The zero Key is none: such a command
-// is never recognised.
+// Key is the idempotency key of a command: a device number assigned by the station and the
+// device's own counter, both starting at 1. A command with the zero Key is never deduplicated.
 type Key struct {
 	Device uint32
 	Seq    uint64
 }
 
-// String returns "device:seq", "" for the zero Key.
+// String returns "device:seq", or "" for the zero Key.
 func (k Key) String() string {
 	if k == (Key{}) {
 		return ""
@@ -40,7 +39,7 @@ func (k Key) String() string {
 	return strconv.FormatUint(uint64(k.Device), 10) + ":" + strconv.FormatUint(k.Seq, 10)
 }
 
-// ParseKey reads what String writes; "" is the zero Key.
+// ParseKey parses the output of [Key.String].
 func ParseKey(s string) (Key, error) {
 	if s == "" {
 		return Key{}, nil
@@ -55,46 +54,45 @@ func ParseKey(s string) (Key, error) {
 	return k, nil
 }
 
-// Command is what is to be written, all or nothing.
+// Command is a list of entries to record atomically.
 //
-// A zero id where an entry creates a person, household or area asks the
-// registrar to mint one. NewID names it in the later entries of the same
-// command.
+// The registrar mints an id for each new person, household or area whose id is zero. Later
+// entries of the same command refer to it with NewID.
 type Command struct {
 	Key     Key
 	Entries []population.Entry
-	Confirm []population.Confirmation // answers to soft findings
-	// ConfirmAll, not empty, is the reason given for every soft finding; for
-	// series only, where nobody can be asked.
+	Confirm []population.Confirmation // confirmations of soft findings
+	// ConfirmAll, if not empty, confirms every soft finding with this reason. It is for
+	// commands that cannot prompt the user, such as those of an import.
 	ConfirmAll string
-	Op         journal.Seq // the operation it belongs to; 0 none
-	// Reserved lets the entries state the ids of what they create, under the station's own mint
-	// number and in any order. The caller takes them from a range that begins at a Tx.NextID.
-	// An id that somebody else has taken meanwhile is replaced.
+	Op         journal.Seq // the operation that the command belongs to, or 0
+	// Reserved lets the entries specify the ids of new entities, in any order, with the
+	// station's own id prefix. The caller takes them from a range that starts at
+	// store.Tx.NextID. An id that has been used meanwhile is replaced.
 	Reserved bool
 
-	again *journal.Envelope // of the first time it was recorded, see Again; nil: it is new
+	again *journal.Envelope // envelope of a replayed command (see Replayer); nil for a new one
 }
 
-// NewID stands for the n-th id (from 1) that the command itself mints.
+// NewID returns a placeholder for the n-th id (starting at 1) that the command mints.
 func NewID(n int) population.ID { return population.StandIn(n) }
 
-// Status of an answer.
+// Status is the outcome of a command.
 type Status string
 
-// The statuses.
+// The values of Status.
 const (
 	StatusRecorded Status = "recorded" // durable
-	StatusAsk      Status = "ask"      // soft findings want a reason; nothing written
-	StatusRefused  Status = "refused"  // a hard finding; nothing written
-	StatusPassed   Status = "passed"   // Check only: would be recorded
+	StatusAsk      Status = "ask"      // soft findings need confirmation; nothing was written
+	StatusRefused  Status = "refused"  // there is a hard finding; nothing was written
+	StatusPassed   Status = "passed"   // returned by Check for a command that would be recorded
 )
 
-// Answer says what became of a command.
+// Answer is the result of a command.
 type Answer struct {
 	Status   Status          `json:"status"`
-	Seqs     []uint64        `json:"seqs,omitempty"`     // sequences of its entries
-	IDs      []population.ID `json:"ids,omitempty"`      // minted for it, in order
-	Findings []rules.Finding `json:"findings,omitempty"` // with several entries, Field begins "entries[i]."
-	Repeat   bool            `json:"repeat,omitempty"`   // this key was answered before; the same records
+	Seqs     []uint64        `json:"seqs,omitempty"`     // sequence numbers of the recorded entries
+	IDs      []population.ID `json:"ids,omitempty"`      // the minted ids, in order
+	Findings []rules.Finding `json:"findings,omitempty"` // with several entries, Field starts with "entries[i]."
+	Repeat   bool            `json:"repeat,omitempty"`   // the command had already been recorded under this key
 }

@@ -12,9 +12,8 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// TestAnInventedHalfYearRaisesNoFinding plays a commune without planted errors:
-// whatever a rule says about it is a fault of the rule or of the commune. Its
-// own account of who lives where must be what the book says.
+// A synthetic commune without planted errors must cause no findings, and the register must
+// match the generator's state.
 func TestAnInventedHalfYearRaisesNoFinding(t *testing.T) {
 	for _, f := range []synthetic.Flavour{synthetic.GiaLai, synthetic.DongNai} {
 		s := newStation(t)

@@ -1,17 +1,18 @@
-// Package registrar turns commands into entries. It is the only way to write.
+// Package registrar validates commands and writes their entries to a station's journal. All
+// changes to the register go through it.
 //
-// A command carries one to sixteen entries that stand or fall together. The
-// registrar checks the role of who sends it, recognises a command it has
-// already answered by its key, mints ids for what the entries create, decides
-// in which period they count, has every entry examined by rules around its
-// fold, and hands them to the store, which answers when they are durable.
+// A command holds one to sixteen entries, which are recorded atomically. The registrar checks
+// the user's role, detects a retried command by its idempotency key, assigns ids to new
+// entities, and decides the reporting period of each entry. It runs the checks of package rules
+// before and after applying each entry, and returns once the store has made the entries
+// durable.
 //
-// What a rule refuses, and what a rule asks and the command does not answer,
-// leaves no trace: no record, no id, no row.
+// A hard finding rejects a command, and so does a soft finding that the command does not
+// confirm. A rejected command writes nothing and uses no ids.
 //
-// Large acts (an import, its undoing) are series of commands under an
-// operation; see Begin, End and Undo.
+// A bulk change, such as an import, is an operation: a series of commands. See
+// [Registrar.Begin], [Registrar.End] and [Registrar.Undo].
 //
-// It refuses to: change or delete a record, write what the register would not
-// fold, and log anything of a person.
+// The registrar never modifies or deletes a record, never writes one that the register cannot
+// fold, and never logs personal data.
 package registrar

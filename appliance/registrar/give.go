@@ -8,9 +8,9 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Give records that persons who leave got a moving slip. sign makes the slip under the
-// number that it gets, and returns its digest; it may be called again with another number,
-// when somebody else got the first one meanwhile. A key seen before changes nothing.
+// GiveHandover records that departing persons received a handover document. sign creates the
+// document with the given id and returns its digest; it is called again if another command
+// takes that id first. A retry with the same key changes nothing.
 func (r *Registrar) Give(ctx context.Context, actor uint32, key Key, e population.HandoverGiven, sign func(population.ID) ([]byte, error)) (Answer, error) {
 	for try := 1; ; try++ {
 		var before []uint64

@@ -8,27 +8,27 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Join writes that two records are one person. keep is the one that stays where
-// both are in the book; where only one is, that one stays, so nobody who lives
-// here is lost from the count. A dead and a living one are not joined. note is
-// kept, and answers every soft finding. Unjoin gives back what was.
+// Merge records that two person records are the same person. If both are active, keep becomes
+// the canonical record; if only one is, that one does, so the population count loses no
+// resident. A dead and a living person cannot be merged. note is stored and confirms every soft
+// finding. Unmerge reverses the merge.
 func (r *Registrar) Join(ctx context.Context, actor uint32, key Key, keep, other population.ID, note string) (Answer, error) {
 	return r.pair(ctx, actor, key, note, population.SamePerson{Canonical: keep, Other: other})
 }
 
-// Unjoin takes a link between two records back, whichever of them stayed.
+// Unmerge reverses the merge of two person records, given in either order.
 func (r *Registrar) Unjoin(ctx context.Context, actor uint32, key Key, a, b population.ID, note string) (Answer, error) {
 	return r.pair(ctx, actor, key, note, population.SamePersonUndone{Canonical: a, Other: b})
 }
 
-// NotSame writes that two records are two persons, so that nobody asks again: a
-// link made and undone in one act. It changes nothing else. Joining them later
-// takes it back.
+// MarkDistinct records that two person records are different persons, so that they are no
+// longer suggested as duplicates. It writes a link and its reversal in one command. A later
+// Merge overrides it.
 func (r *Registrar) NotSame(ctx context.Context, actor uint32, key Key, a, b population.ID, note string) (Answer, error) {
 	return r.pair(ctx, actor, key, note, population.SamePerson{Canonical: a, Other: b}, population.SamePersonUndone{Canonical: a, Other: b})
 }
 
-// pair records entries about two records, found today.
+// recordLinks records duplicate link entries with the note and today's date.
 func (r *Registrar) pair(ctx context.Context, actor uint32, key Key, note string, es ...population.Entry) (Answer, error) {
 	day, err := r.firstSaid(ctx, key)
 	if err != nil {
@@ -47,8 +47,8 @@ func (r *Registrar) pair(ctx context.Context, actor uint32, key Key, note string
 	return r.Record(ctx, actor, Command{Key: key, Entries: es, ConfirmAll: cmp.Or(note, "đã xem cả hai bản ghi")})
 }
 
-// firstSaid is today, or the day a command with this key was recorded for: sent
-// again after midnight it is the same command.
+// commandDate returns the date of the command already recorded under key, or else today, so
+// that a retry after midnight is identical.
 func (r *Registrar) firstSaid(ctx context.Context, key Key) (population.Date, error) {
 	day, _ := r.clock.Today()
 	err := r.store.View(ctx, func(v *register.View) error {

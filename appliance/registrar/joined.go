@@ -7,13 +7,12 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Two records of one person know different things. What only the record that
-// goes knew is written for the one that stays, in the same act; who named the
-// one that goes as mother, father or spouse names the other from then on.
-// Health entries are not copied: package timeline reads them through the link.
+// A merge adds derived entries to its command. They copy the facts that only the duplicate has
+// to the canonical record, and redirect mother, father and spouse references to that record.
+// Health entries are not copied, because package timeline follows the link.
 
-// Learns returns what a link would tell the record that stays; ok is false when
-// that is nothing. v does not have the link yet.
+// MergedFacts returns the change that link would make to the canonical record's details. ok is
+// false if there is none. The link must not be in v yet.
 func Learns(v *register.View, link population.SamePerson) (e population.InformationChanged, ok bool) {
 	link = orient(v, link).(population.SamePerson)
 	keep, other := v.Person(link.Canonical), v.Person(link.Other)
@@ -33,11 +32,10 @@ func learns(v *register.View, keep, other *population.Person, day population.Dat
 	return population.Tidy(population.InformationChanged{Person: keep.ID, Changed: fields, To: to, Date: day}).(population.InformationChanged), true
 }
 
-// gained lists the columns in which the record other says more of a person than
-// keep does.
+// betterFields returns the fields in which other has more information than keep.
 func gained(keep, other *population.Person) []population.Field {
 	unnamed := func(p *population.Person) bool { return p.Name == "Trai" || p.Name == "Gái" }
-	// Nobody becomes never married again, so such a line is the outdated one.
+	// A status of never married is always the older one.
 	married := keep.Marital < other.Marital && keep.Marital <= population.NeverMarried
 	same := married || keep.Marital == 0 || keep.Marital == other.Marital
 	var out []population.Field
@@ -49,7 +47,7 @@ func gained(keep, other *population.Person) []population.Field {
 		{population.FieldSex, keep.Sex == population.SexUnknown && other.Sex != population.SexUnknown},
 		{population.FieldBorn, finer(other.Born, keep.Born)},
 		{population.FieldEthnicity, (keep.Ethnicity == 0 || keep.Ethnicity == unknownEthnicity) && other.Ethnicity != 0 && other.Ethnicity != keep.Ethnicity},
-		{population.FieldNumber, len(other.Number) > len(keep.Number)}, // 12 digits take the place of the older card's 9
+		{population.FieldNumber, len(other.Number) > len(keep.Number)}, // a 12-digit number replaces an old 9-digit one
 		{population.FieldInsurance, keep.Insurance == "" && other.Insurance != ""},
 		{population.FieldEducation, keep.Education == 0 && other.Education != 0},
 		{population.FieldMarital, married},
@@ -68,7 +66,7 @@ func gained(keep, other *population.Person) []population.Field {
 // unknownEthnicity is the code for "not stated".
 const unknownEthnicity = 99
 
-// finer reports whether a is the same date as b, told more exactly.
+// isMorePrecise reports whether a agrees with b and has more date components.
 func finer(a, b population.Date) bool {
 	switch {
 	case b.IsZero():
@@ -81,7 +79,8 @@ func finer(a, b population.Date) bool {
 	return a.Month == b.Month && a.Exact()
 }
 
-// linkOf returns the link that e makes. Striking a line as written twice is one, too.
+// linkOf returns the duplicate link that e creates, either directly or as a scope correction
+// that removes a duplicate.
 func linkOf(e population.Entry) (link population.SamePerson, ok bool) {
 	if c, ok := e.(population.ScopeCorrection); ok && c.Scope == population.ScopeDouble {
 		return population.SamePerson{Canonical: c.Canonical, Other: c.Person, Date: c.Date}, true
@@ -90,8 +89,7 @@ func linkOf(e population.Entry) (link population.SamePerson, ok bool) {
 	return link, ok
 }
 
-// joined returns the changes that go with the links a command has made; v has
-// the links.
+// mergeEntries returns the derived entries for the links in es, which v must already contain.
 func joined(v *register.View, es []population.Entry) []population.Entry {
 	var out []population.Entry
 	for _, e := range es {
@@ -104,7 +102,7 @@ func joined(v *register.View, es []population.Entry) []population.Entry {
 			keep, other = other, keep
 		}
 		if keep == nil || other == nil || other.Same != keep.ID || !keep.Active() {
-			continue // undone at once, or nobody who is here
+			continue // the link was undone, or the person is not a resident
 		}
 		if e, ok := learns(v, keep, other, link.Date); ok {
 			out = append(out, e)
@@ -114,10 +112,10 @@ func joined(v *register.View, es []population.Entry) []population.Entry {
 	return out[:min(len(out), maxAlong)]
 }
 
-// maxAlong bounds what goes with one command.
+// maxDerived bounds the entries that merges add to one command.
 const maxAlong = 40
 
-// staying is the record that stands for id now.
+// canonicalID returns the record that id was merged into, or id itself.
 func staying(v *register.View, id population.ID) population.ID {
 	if p := v.Person(id); id != 0 && p != nil && p.Same != 0 {
 		return p.Same
@@ -125,7 +123,7 @@ func staying(v *register.View, id population.ID) population.ID {
 	return id
 }
 
-// renamed lets the family of the record other name keep instead.
+// relinkFamily returns the entries that redirect the relatives' references from other to keep.
 func renamed(v *register.View, keep, other *population.Person, day population.Date) []population.Entry {
 	family := append(v.Children(other.ID), v.Members(keep.Household())...)
 	if n := len(other.Stays); n > 0 {
@@ -158,8 +156,7 @@ func renamed(v *register.View, keep, other *population.Person, day population.Da
 	return out
 }
 
-// parted returns the annulments of what came with the links that a command has
-// undone or annulled.
+// unmergeEntries returns annulments of the derived entries of each link that es undoes or annuls.
 func parted(v *register.View, es []population.Entry) []population.Entry {
 	var out []population.Entry
 	takeBack := func(seq uint64, link population.SamePerson) {
@@ -188,7 +185,7 @@ func parted(v *register.View, es []population.Entry) []population.Entry {
 	return out
 }
 
-// cameWith reports whether an entry is one that a link to the record keep brought.
+// isMergeEntry reports whether e could be a derived entry of a merge into keep.
 func cameWith(e population.Entry, keep population.ID) bool {
 	if population.GroupOf(e) == population.Health { // copied by earlier releases
 		return slices.Contains(population.About(e), keep)

@@ -10,9 +10,8 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// TestJoiningKeepsWhatOnlyOneKnew: the record that stays learns what the other
-// one knew, and its family names the one that stays; parting the two, or taking
-// the act back, leaves the book as it was.
+// The canonical record must gain the duplicate's facts and relatives, and an unmerge or
+// annulment must restore the previous state.
 func TestJoiningKeepsWhatOnlyOneKnew(t *testing.T) {
 	ctx := context.Background()
 	s := newStation(t).withOfficer()
@@ -70,7 +69,8 @@ func TestJoiningKeepsWhatOnlyOneKnew(t *testing.T) {
 	}
 }
 
-// TestJoiningKeepsTheMethodInUse, and the pregnancy: parting the two gives them back.
+// A merge must keep the contraceptive method and the pregnancy, and an unmerge must separate
+// them again.
 func TestJoiningKeepsTheMethodInUse(t *testing.T) {
 	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	ctx := context.Background()

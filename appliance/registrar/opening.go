@@ -105,7 +105,7 @@ func (r *Registrar) moveEntries(tx *store.Tx, actor uint32, seqs []uint64) error
 	return v.Err()
 }
 
-// correction is the opening date in force with the dates that it replaced.
+// correction holds the current opening date and the dates that it replaced.
 type correction struct {
 	register.Opening
 	former []population.Date

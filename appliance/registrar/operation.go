@@ -10,24 +10,23 @@ import (
 	"tramxa/appliance/store"
 )
 
-// seriesDevices begins the device numbers of operations. Devices proper are
-// numbered from 1 and never get this far.
+// seriesDevices is the first device number reserved for operations. Real devices are numbered from 1.
 const seriesDevices = 1 << 31
 
-// SeriesKey is the key of the n-th command (from 1) of an operation: a series
-// broken off is taken up again by sending it from the start.
+// SeriesKey returns the idempotency key of the n-th command (starting at 1) of an operation. An
+// interrupted operation resumes by resending all of its commands.
 func SeriesKey(op journal.Seq, n uint64) Key {
 	return Key{Device: seriesDevices | uint32(op), Seq: n}
 }
 
-// Begin opens an operation and returns its id, once durable. The envelope of
-// every command of the series carries it (Command.Op).
+// Begin durably starts an operation and returns its id, which each of its commands must carry
+// in Command.Op.
 func (r *Registrar) Begin(ctx context.Context, actor uint32, e population.OperationBegun) (journal.Seq, error) {
 	got, err := r.station(ctx, actor, func(*store.Tx) (population.Entry, error) { return e, nil }, 0)
 	return got.First, err
 }
 
-// End closes an operation. Ending one that has ended changes nothing.
+// End marks an operation as finished. It does nothing if the operation has already ended.
 func (r *Registrar) End(ctx context.Context, actor uint32, e population.OperationEnded) error {
 	_, err := r.station(ctx, actor, func(tx *store.Tx) (population.Entry, error) {
 		o := tx.View().Operation(e.Operation)
@@ -42,8 +41,8 @@ func (r *Registrar) End(ctx context.Context, actor uint32, e population.Operatio
 	return err
 }
 
-// station writes an entry that is the station's own book-keeping, on behalf of
-// a user who may write vital entries.
+// writeSystemEntry writes a bookkeeping entry on behalf of actor. It checks the user's role but
+// runs no rules.
 func (r *Registrar) station(ctx context.Context, actor uint32, make func(*store.Tx) (population.Entry, error), op journal.Seq) (store.Committed, error) {
 	return r.store.Update(ctx, func(tx *store.Tx) error {
 		e, err := make(tx)

@@ -11,17 +11,16 @@ import (
 	"tramxa/appliance/population"
 )
 
-// MaxLine bounds the JSON text of a command, in bytes.
+// MaxLine is the maximum size in bytes of a JSON command.
 const MaxLine = 64 << 10
 
-// ParseCommand reads a command as JSON:
+// ParseCommand parses a JSON command:
 //
 //	{"key":"3:17","entry":{"kind":"death", …},"confirm":[{"rule":"D04","reason":"…"}]}
 //	{"key":"3:18","entries":[{"kind":"head_changed", …},{"kind":"death", …}]}
 //
-// key and confirm may be left out. It is strict: every name at most once and
-// exactly so, no other names, nothing behind. The error wraps ErrBadCommand and
-// never repeats what was given.
+// key and confirm are optional. Field names are case-sensitive; unknown or duplicate fields and
+// trailing data are errors. Errors wrap ErrBadCommand and never quote the input.
 func ParseCommand(line []byte) (Command, error) {
 	if len(line) > MaxLine {
 		return Command{}, fmt.Errorf("%w: longer than %d bytes", ErrBadCommand, MaxLine)
@@ -93,14 +92,14 @@ func confirmations(raw json.RawMessage) ([]population.Confirmation, error) {
 		rule, err1 := text(m["rule"])
 		reason, err2 := text(m["reason"])
 		if err1 != nil || err2 != nil || rule == "" || reason == "" {
-			return nil, errors.New("a rule and a reason are needed, as texts")
+			return nil, errors.New("rule and reason must be non-empty strings")
 		}
 		out = append(out, population.Confirmation{Rule: rule, Reason: reason})
 	}
 	return out, nil
 }
 
-// object takes a JSON object apart.
+// object splits a JSON object into its fields, which must be among names.
 func object(b []byte, names ...string) (map[string]json.RawMessage, error) {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	if t, err := dec.Token(); err != nil || t != json.Delim('{') {
@@ -114,7 +113,7 @@ func object(b []byte, names ...string) (map[string]json.RawMessage, error) {
 		}
 		name, ok := t.(string)
 		if !ok || !contains(names, name) {
-			return nil, fmt.Errorf("a name other than %q", names)
+			return nil, fmt.Errorf("unknown field; allowed fields are %q", names)
 		}
 		if _, twice := out[name]; twice {
 			return nil, fmt.Errorf("%q stands twice", name)
@@ -128,7 +127,7 @@ func object(b []byte, names ...string) (map[string]json.RawMessage, error) {
 	return out, closing(dec)
 }
 
-// array takes a JSON array of 1 to max items apart.
+// array splits a JSON array of 1 to max items.
 func array(b []byte, max int) ([]json.RawMessage, error) {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	if t, err := dec.Token(); err != nil || t != json.Delim('[') {
@@ -137,7 +136,7 @@ func array(b []byte, max int) ([]json.RawMessage, error) {
 	var out []json.RawMessage
 	for dec.More() {
 		if len(out) == max {
-			return nil, fmt.Errorf("more than %d", max)
+			return nil, fmt.Errorf("more than %d items", max)
 		}
 		var raw json.RawMessage
 		if err := dec.Decode(&raw); err != nil {
@@ -151,7 +150,7 @@ func array(b []byte, max int) ([]json.RawMessage, error) {
 	return out, closing(dec)
 }
 
-// closing reads the end of what dec is in, and that nothing follows.
+// expectEnd consumes the closing delimiter and checks that no data follows.
 func closing(dec *json.Decoder) error {
 	if _, err := dec.Token(); err != nil {
 		return errors.New("malformed JSON")
@@ -165,7 +164,7 @@ func closing(dec *json.Decoder) error {
 func text(raw json.RawMessage) (string, error) {
 	var s *string
 	if err := json.Unmarshal(raw, &s); err != nil || s == nil {
-		return "", errors.New("not a text")
+		return "", errors.New("not a string")
 	}
 	return *s, nil
 }

@@ -5,10 +5,10 @@ import (
 	"tramxa/appliance/register"
 )
 
-// PeriodOf decides in which month's report an entry counts: the month it
-// happened in, but never one that is closed nor one before the book was opened;
-// then the first one open. What is known only by the year counts as late as it
-// may have happened; what has no date counts today.
+// PeriodOf returns the month in whose report e counts: the month of the event, or the first
+// open month if that is later. An event dated only by year counts in December or, if earlier,
+// the current month; an undated one in the current month. Office entries count in no period,
+// and the result is 0.
 func PeriodOf(v *register.View, e population.Entry, today population.Date) population.Period {
 	if population.GroupOf(e) == population.Office {
 		return 0
@@ -23,7 +23,7 @@ func PeriodOf(v *register.View, e population.Entry, today population.Date) popul
 	return max(p, FirstOpen(v))
 }
 
-// FirstOpen is the first period in which something may still count.
+// FirstOpen returns the earliest period that is neither closed nor before the register's opening date.
 func FirstOpen(v *register.View) population.Period {
 	first := v.Opening().Period
 	if last := v.LastClosed(); last != 0 {

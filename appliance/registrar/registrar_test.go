@@ -227,7 +227,7 @@ func TestUndoAndRedo(t *testing.T) {
 	for i := range uint32(3) {
 		a := s.record(2, registrar.Command{Key: registrar.SeriesKey(op, uint64(i+1)), Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), i+1)}})
 		ids = append(ids, a.IDs[0])
-		s.must(2, family(population.NewID(mint, 1), i+100)) // somebody else's, between
+		s.must(2, family(population.NewID(mint, 1), i+100)) // an interleaved command outside the operation
 	}
 	if _, err := s.Undo(ctx, 2, op, nil); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Fatalf("undone before its end: %v", err)
@@ -285,7 +285,6 @@ func TestUndoIsRefusedWhenSomethingRestsOnIt(t *testing.T) {
 	}
 }
 
-// TestUndoBrokenOff stops an undoing in the middle; called again it goes on.
 func TestUndoBrokenOff(t *testing.T) {
 	s := newStation(t).withOfficer()
 	op, err := s.Begin(context.Background(), 2, population.OperationBegun{What: "import"})
@@ -340,7 +339,7 @@ func TestDeadClockOnlyAsks(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
 	s.now = start.AddDate(-50, 0, 0)                                   // the battery is dead
-	death := population.Death{Person: f.IDs[3], Date: day(2150, 5, 1)} // after the day of the program itself
+	death := population.Death{Person: f.IDs[3], Date: day(2150, 5, 1)} // after the program's release date
 	a := s.record(2, registrar.Command{Entries: []population.Entry{death}})
 	if a.Status != registrar.StatusAsk || a.Findings[0].Rule != "D01" {
 		t.Fatalf("got %+v", a)
@@ -351,8 +350,8 @@ func TestDeadClockOnlyAsks(t *testing.T) {
 	}
 }
 
-// TestAHandoverGetsANumber: it is minted like that of a person, so its check letter lets
-// it be typed from paper, and the same command gives no second one.
+// A handover's id is minted like a person's, so it has a check letter. A retry must not mint a
+// second one.
 func TestAHandoverGetsANumber(t *testing.T) {
 	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	s := newStation(t).withOfficer()
@@ -377,8 +376,8 @@ func TestAHandoverGetsANumber(t *testing.T) {
 	}
 }
 
-// TestAFamilyKeepsItsNumbers: who comes by the slip of another commune has the id that he
-// had there, and is the same person in both books. Without a slip nobody can state one.
+// A person who arrives with a handover keeps the id from the old commune. Without a handover, a
+// foreign id is rejected.
 func TestAFamilyKeepsItsNumbers(t *testing.T) {
 	s := newStation(t).withOfficer()
 	if err := s.store.Raise(2); err != nil {
@@ -421,8 +420,6 @@ func TestAFamilyKeepsItsNumbers(t *testing.T) {
 	})
 }
 
-// TestWhatIsPreparedIsNotRecorded: the station says which level it needs, and writes
-// nothing.
 func TestWhatIsPreparedIsNotRecorded(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))

@@ -12,21 +12,20 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Undone says how an undoing went.
+// UndoResult is the result of [Registrar.Undo].
 type Undone struct {
-	Op       journal.Seq     // the operation that holds the annulments; undo it to redo
-	Entries  int             // entries annulled
-	Kept     int             // areas left, because other households stand in them now
-	Findings []rules.Finding // not empty: refused. With Op 0 nothing was written
+	Op       journal.Seq     // the operation that holds the annulments; undoing it redoes the original
+	Entries  int             // number of entries annulled
+	Kept     int             // number of areas kept because other households now use them
+	Findings []rules.Finding // why the undo was refused; if Op is 0, nothing was written
 }
 
-// Undo annuls all that was written under an operation, newest first, as an
-// operation of its own: a series of annulments of at most
-// population.MaxEntities persons and households each. Undoing an undoing does
-// again what was undone. Broken off, it goes on where it was when called again.
+// Undo annuls all entries of an operation, newest first. The annulments form a new operation,
+// and each covers at most population.MaxEntities entities. Undoing that operation restores the
+// original one. An interrupted Undo resumes when called again.
 //
-// It refuses, before it writes anything, when an entry made since relies on
-// what would go, or a closed period counts it. progress may be nil.
+// Undo writes nothing if a later entry depends on the operation or a closed period counts it.
+// progress may be nil.
 func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, progress func(done, total int)) (Undone, error) {
 	if progress == nil {
 		progress = func(int, int) {}
@@ -66,7 +65,8 @@ func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, prog
 	return r.annul(ctx, actor, under, ranges, progress)
 }
 
-// ErrHealthRemains is returned by Undo if persons whom the operation added have health entries from elsewhere.
+// ErrHealthRemains is returned by Undo if persons added by the operation have health entries
+// that are not part of it.
 var ErrHealthRemains error = healthRemains{}
 
 type healthRemains struct{}
@@ -105,16 +105,15 @@ func (r *Registrar) checkHealth(ctx context.Context, op journal.Seq) error {
 	})
 }
 
-// span is a run of sequences of one series, annulled in one record.
+// span is a range of an operation's sequence numbers that one annulment covers.
 type span struct {
 	first, last uint64
 	entries     int
-	base        bool // is an area: it goes when nothing stands in it any more
+	base        bool // the entry defines an area, which is annulled only once it is empty
 }
 
-// ranges cuts the series of an operation into runs for annulment, newest
-// first: consecutive sequences only, for other people's entries may lie
-// between, and few enough persons and households.
+// ranges splits an operation into spans, newest first. A span contains no records of other
+// commands and at most population.MaxEntities entities.
 func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) {
 	var out []span
 	err := r.store.View(ctx, func(v *register.View) error {
@@ -129,7 +128,7 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 		err := v.Series(uint64(op), func(seq uint64) bool {
 			e := v.Written(seq)
 			n := weight(e)
-			if n == 0 { // the end of the series, or what cannot be annulled
+			if n == 0 { // the OperationEnded, or another entry that cannot be annulled
 				flush()
 				return true
 			}
@@ -155,7 +154,7 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 	return out, err
 }
 
-// weight is how many entities annulling e touches; 0 for what is not annulled.
+// weight returns the number of entities affected by annulling e, or 0 if Undo skips e.
 func weight(e population.Entry) int {
 	switch e.(type) {
 	case nil, population.OperationBegun, population.OperationEnded, population.Unknown:
@@ -166,8 +165,8 @@ func weight(e population.Entry) int {
 	return max(1, len(e.Refs()))
 }
 
-// foresee asks the rules about every annulment, one by one, and writes nothing.
-// Areas are left out: they are free once the households are gone.
+// checkUndo does a dry run of each annulment and returns the first hard findings. It skips
+// areas, which become empty once their households are annulled.
 func (r *Registrar) foresee(ctx context.Context, actor uint32, op journal.Seq, ranges []span, progress func(done, total int)) ([]rules.Finding, error) {
 	for i, s := range ranges {
 		progress(i, 2*len(ranges))
@@ -191,8 +190,8 @@ func (r *Registrar) foresee(ctx context.Context, actor uint32, op journal.Seq, r
 	return nil, nil
 }
 
-// foreseeEntry returns the hard findings against annulling an entry after the later entries
-// of its operation that are about the same persons, or about those whom a finding names.
+// checkUndoEntry returns the hard findings against annulling entry seq together with the
+// operation's later entries about the same persons, or about persons named in a finding.
 func (r *Registrar) foreseeEntry(ctx context.Context, actor uint32, op journal.Seq, seq uint64) ([]rules.Finding, error) {
 	seqs := []uint64{seq}
 	var found []rules.Finding
@@ -224,7 +223,7 @@ func (r *Registrar) foreseeEntry(ctx context.Context, actor uint32, op journal.S
 			return found, err
 		}
 		if len(seqs) > MaxEntries {
-			return nil, nil // too many for one trial; the undoing itself reports an obstacle
+			return nil, nil // too many for one dry run; the undo itself reports any conflict
 		}
 		slices.Sort(seqs)
 		cmd := Command{ConfirmAll: "undo"}
@@ -242,7 +241,7 @@ func (s span) command() Command {
 	return Command{Entries: []population.Entry{population.Annulment{First: s.first, Last: s.last}}, ConfirmAll: "undo"}
 }
 
-// gone reports that there was nothing left to annul: someone did it before.
+// alreadyAnnulled reports whether the only finding is that nothing is left to annul.
 func gone(fs []rules.Finding) bool {
 	return len(fs) == 1 && fs[0].Rule == "A01"
 }
@@ -275,7 +274,7 @@ func (r *Registrar) annul(ctx context.Context, actor uint32, under journal.Seq, 
 	})
 }
 
-// openUndo finds an undoing of op that was broken off, 0 when none.
+// openUndo returns the id of an interrupted undo of op, or 0.
 func (r *Registrar) openUndo(ctx context.Context, op journal.Seq) (journal.Seq, error) {
 	var under journal.Seq
 	err := r.store.View(ctx, func(v *register.View) error {

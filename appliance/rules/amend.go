@@ -6,23 +6,21 @@ import (
 	"tramxa/appliance/population"
 )
 
-// An amendment or annulment must not leave a contradiction. What is settled:
+// An amendment or annulment must not leave the register inconsistent:
 //
-//   - only entries about persons, households, couples and areas are amended or
-//     annulled; users and operations are changed by entries of their own, a
-//     closed period stays closed, a signed report stays signed, an amendment is
-//     amended again rather than annulled;
-//   - annulling an annulment brings its entries back, if the book can have them;
-//   - an entry that counts in a closed period is amended with a reason, which is
-//     kept. It is annulled so only when the report of the last closed month is
-//     signed: that stays as it is, and the next one has a line for corrections.
-//     Else a report was sent that nobody could compare any more: a scope
-//     correction says what was wrong;
-//   - whatever the target said first, later entries must still make sense: the
-//     lives of all persons touched are walked again, and new trouble refuses.
+//   - Only entries about persons, households, couples and areas can be amended or annulled.
+//     Users and operations are changed by new entries. Closed months and signed reports are
+//     final. An amendment is amended again, not annulled.
+//   - Annulling an annulment restores its entries, if they are still valid.
+//   - Amending an entry of a closed month requires a reason, which is stored. Annulling one
+//     also requires that the last closed month's report is signed, so that the next report can
+//     show the correction. Otherwise the sent report could no longer be compared, and a scope
+//     correction must be used.
+//   - Later entries must remain valid. The histories of all affected persons are checked again,
+//     and any new violation rejects the change.
 
-// amendment prepares the examination of an amendment: from then on x.e is the
-// body it brings. It returns false when there is nothing to go on with.
+// amendment prepares to examine an amendment by setting x.e to its new body. It returns false
+// if the examination cannot continue.
 func (x *Examination) amendment(a population.Amendment) bool {
 	old, live := x.v.Entry(a.Target)
 	switch {
@@ -85,8 +83,7 @@ func (x *Examination) annulment(a population.Annulment) bool {
 	return true
 }
 
-// target admits one entry to be annulled, or brought back by the annulment of
-// its annulment.
+// target checks that one entry may be annulled, or restored if it is an annulment.
 func (x *Examination) target(e population.Entry) bool {
 	if back, ok := e.(population.Annulment); ok {
 		for seq := back.First; seq <= back.Last; seq++ {
@@ -112,8 +109,8 @@ func (x *Examination) target(e population.Entry) bool {
 	return true
 }
 
-// mayTakeBack looks at the month in which something counts that is to be taken out of the
-// book, or brought back.
+// mayAnnul reports whether an entry that counts in month p may be annulled or restored. It adds
+// a finding if p is closed.
 func (x *Examination) mayTakeBack(p population.Period) bool {
 	if p == 0 || !x.v.PeriodClosed(p) {
 		return true
@@ -146,8 +143,8 @@ func amendable(e population.Entry) bool {
 	return population.GroupOf(e) != population.Office
 }
 
-// annullable is wider: a same-person link is taken back by its undoing, but a
-// mistyped pair may also be annulled.
+// annullable reports whether e can be annulled. It allows more kinds than amendable: for
+// example, a mistyped same-person link can be annulled as well as undone.
 func annullable(e population.Entry) bool {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone, population.NoticeAnswered, population.DocumentKept:
@@ -156,9 +153,9 @@ func annullable(e population.Entry) bool {
 	return amendable(e)
 }
 
-// created lists the ids an entry brings into the book, in a fixed order. New
-// members of a household opening may be added or taken away by an amendment;
-// their lives are checked instead.
+// created returns the ids that an entry creates, in a fixed order. It omits the members of
+// HouseholdOpened: an amendment may add or remove them, and their histories are checked
+// instead.
 func created(e population.Entry) []population.ID {
 	switch e := e.(type) {
 	case population.HouseholdOpened:

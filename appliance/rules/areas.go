@@ -4,8 +4,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ruleAreaNumberFree (E01, G01): địa bàn số is unique in the station, and an
-// area has a commune and a hamlet.
+// ruleAreaNumberFree (E01, G01) checks that an area has a commune, a hamlet and a number that
+// is unique in the station.
 func ruleAreaNumberFree(x *Examination) {
 	a, ok := x.e.(population.AreaDefined)
 	if !ok {
@@ -28,7 +28,7 @@ func ruleAreaNumberFree(x *Examination) {
 	}
 }
 
-// ruleAreaOpen (G02): an area's collaborator is a user.
+// ruleAreaOpen (G02) checks that an area's collaborator is a user.
 func ruleAreaOpen(x *Examination) {
 	a, ok := x.e.(population.AreaDefined)
 	if ok && a.Collaborator != 0 && x.v.User(a.Collaborator) == nil {
@@ -36,8 +36,7 @@ func ruleAreaOpen(x *Examination) {
 	}
 }
 
-// rulePeriodClosing (C01, C02): a period is closed after its last day, one
-// after the other.
+// rulePeriodClosing (C01, C02) checks that months are closed in order, and only after they end.
 func rulePeriodClosing(x *Examination) {
 	c, ok := x.e.(population.PeriodClosed)
 	if !ok {
@@ -53,8 +52,8 @@ func rulePeriodClosing(x *Examination) {
 	}
 }
 
-// ruleClockTrusted (C03): a month is closed or signed only under a trusted date,
-// because neither can be undone.
+// ruleClockTrusted (C03) requires a trusted clock to close a month or sign a report, because
+// neither can be undone.
 func ruleClockTrusted(x *Examination) {
 	switch x.e.(type) {
 	case population.PeriodClosed, population.ReportSigned:
@@ -64,7 +63,7 @@ func ruleClockTrusted(x *Examination) {
 	}
 }
 
-// areaTroubles (A04): an area with open households stays open.
+// areaViolations (A04) checks that an area with open households is open.
 func (x *Examination) areaTroubles(id population.ID) []trouble {
 	if a := x.v.Area(id); a != nil && !a.Closed {
 		return nil

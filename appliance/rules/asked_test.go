@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// TestAskedNeedsNoArguments: what stands beside a kept reason is whole.
 func TestAskedNeedsNoArguments(t *testing.T) {
 	for _, r := range rules.PackOn(population.Date{Year: 2026, Month: 6, Day: 1}).Rules {
 		for _, lang := range []string{"vi", "en"} {

@@ -5,7 +5,7 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// birth returns the entry as a birth, with the mother where she is registered.
+// birth returns the entry if it is a Birth, and the mother if she is registered.
 func (x *Examination) birth() (b population.Birth, mother *population.Person, ok bool) {
 	b, ok = x.e.(population.Birth)
 	if ok && b.Child.Mother != 0 {
@@ -14,17 +14,16 @@ func (x *Examination) birth() (b population.Birth, mother *population.Person, ok
 	return b, mother, ok
 }
 
-// ruleMotherFemale (B01).
+// ruleMotherFemale (B01) checks that the mother is not male.
 func ruleMotherFemale(x *Examination) {
 	if _, m, ok := x.birth(); ok && m != nil && m.Sex == population.Male {
 		x.add("B01", "child.mother", nil)
 	}
 }
 
-// ruleMotherInBook (B02, B14): newborns of resident mothers are counted (domain
-// scope rules), so she was in the book on that day; that she died of it or has
-// left since does not matter. When the book was begun after the birth, nobody can
-// say that she was not here: it only asks.
+// ruleMotherInBook (B02, B14) checks that the mother was in the register on the day of birth,
+// because only births to resident mothers are counted. She may have died or left since. If she
+// was first registered after the birth, her presence is unknown and the finding is soft.
 func ruleMotherInBook(x *Examination) {
 	b, m, ok := x.birth()
 	if !ok || m == nil || b.Child.Born.IsZero() || len(m.Stays) == 0 {
@@ -42,7 +41,8 @@ func ruleMotherInBook(x *Examination) {
 	x.add("B02", "child.mother", args("date", m.Stays[len(m.Stays)-1].From.String()))
 }
 
-// ruleMotherAge (B03, and B13: she is not younger than her child).
+// ruleMotherAge (B03, B13) checks that the mother's age is plausible and that she is not
+// younger than her child.
 func ruleMotherAge(x *Examination) {
 	b, m, ok := x.birth()
 	if !ok || m == nil {
@@ -60,7 +60,8 @@ func ruleMotherAge(x *Examination) {
 	}
 }
 
-// ruleBirthGap (B04): at least 180 days between deliveries, twins within three.
+// ruleBirthGap (B04) checks that deliveries are at least 180 days apart, or within three days
+// for twins.
 func ruleBirthGap(x *Examination) {
 	b, m, ok := x.birth()
 	if !ok || m == nil || !b.Child.Born.Exact() {
@@ -81,12 +82,11 @@ func ruleBirthGap(x *Examination) {
 	}
 }
 
-// ruleBirthOrder (B05, B15): con thứ = the live births of this mother in the
-// book, and one; a twin may have the number of the other. But a twin of the
-// second delivery is no third child. A book taken over from paper seldom says who
-// a child's mother is, so the children of the household without one may be hers:
-// it asks where the order is too low even for those it is sure of, or too high
-// though it knows her as a mother.
+// ruleBirthOrder (B05, B15) checks that the birth order (con thứ) is one more than the mother's
+// earlier live births. Twins may share a number, and a twin of the second delivery is not a
+// third child. Imported books seldom name mothers, so children of the household without a
+// mother may be hers. The rule therefore reports an order only if it is too low for her certain
+// children, or too high although the register has another birth of hers.
 func ruleBirthOrder(x *Examination) {
 	b, m, ok := x.birth()
 	if !ok || m == nil || b.Order == 0 {
@@ -104,8 +104,8 @@ func ruleBirthOrder(x *Examination) {
 	}
 }
 
-// boreHere reports whether the book has recorded another birth of the mother. Of children
-// taken over from a list, some may have died or live elsewhere.
+// hasRecordedBirth reports whether the register has another Birth entry for the mother.
+// Imported children do not count, because their siblings may have died or live elsewhere.
 func (x *Examination) boreHere(mother, child population.ID) bool {
 	for _, id := range x.v.Children(mother) {
 		if c := x.v.Person(id); id != child && c != nil && c.Stays[0].In == population.CauseBirth {
@@ -115,8 +115,7 @@ func (x *Examination) boreHere(mother, child population.ID) bool {
 	return false
 }
 
-// births counts the children of a mother that the book knows besides the child:
-// those of earlier deliveries, and those of the same.
+// births counts the mother's other children: those of earlier deliveries, and the child's twins.
 func (x *Examination) births(mother population.ID, child population.Member) (before, twins int) {
 	for _, c := range timeline.Children(x.v, mother) {
 		if c.ID == child.ID || surelyBefore(child.Born, c.Born) {
@@ -131,10 +130,9 @@ func (x *Examination) births(mother population.ID, child population.Member) (bef
 	return before, twins
 }
 
-// motherless counts the members of the mother's household who are written
-// without a mother and old and young enough to be hers: own are those written
-// as children of the couple she is of and of whom the book knows neither parent,
-// perhaps are all.
+// motherless counts the members of m's household who have no recorded mother and could be hers
+// by age. perhaps counts all of them. own counts those listed as children of her and her
+// spouse, with neither parent recorded.
 func (x *Examination) motherless(m *population.Person, child population.Member) (own, perhaps int) {
 	couple := m.Relation == population.RelHead || m.Relation == population.RelSpouse
 	for _, id := range x.v.Members(m.Household()) {
@@ -149,7 +147,7 @@ func (x *Examination) motherless(m *population.Person, child population.Member) 
 		case couple && c.Relation == population.RelChild && c.Father == 0:
 			own++
 			perhaps++
-		case couple && c.Relation == population.RelChild: // the book knows parents, and did not name her
+		case couple && c.Relation == population.RelChild: // the father is recorded, but not she
 			perhaps++
 		case !couple && (c.Relation == population.RelGrandch || c.Relation == population.RelOther):
 			perhaps++
@@ -158,22 +156,22 @@ func (x *Examination) motherless(m *population.Person, child population.Member) 
 	return own, perhaps
 }
 
-// ruleMotherGiven (B12).
+// ruleMotherGiven (B12) checks that a birth has a mother or her name.
 func ruleMotherGiven(x *Examination) {
 	if b, _, ok := x.birth(); ok && b.Child.Mother == 0 && b.MotherName == "" {
 		x.add("B12", "child.mother", nil)
 	}
 }
 
-// ruleMotherHousehold (B11).
+// ruleMotherHousehold (B11) checks that a newborn joins the mother's household.
 func ruleMotherHousehold(x *Examination) {
 	if b, m, ok := x.birth(); ok && m != nil && m.Household() != 0 && m.Household() != b.Household {
 		x.add("B11", "household", nil, m.Household())
 	}
 }
 
-// ruleFather (B06, B07, B08, B13): the father's sex, age, and that he lived at
-// most 300 days before.
+// ruleFather (B06, B07, B08, B13) checks the father's sex and age, and that he died no more
+// than 300 days before the birth.
 func ruleFather(x *Examination) {
 	b, _, ok := x.birth()
 	if !ok || b.Child.Father == 0 {
@@ -198,7 +196,7 @@ func ruleFather(x *Examination) {
 	}
 }
 
-// ruleBirthWeight (B09, B10), in grams.
+// ruleBirthWeight (B09, B10) checks that the birth weight, in grams, is plausible.
 func ruleBirthWeight(x *Examination) {
 	b, ok := x.e.(population.Birth)
 	if !ok || b.Weight == 0 {

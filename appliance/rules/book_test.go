@@ -11,12 +11,11 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// The register is the view the rules are written for.
 var _ rules.View = (*register.View)(nil)
 
 const mint = population.Mint(7)
 
-// book is a register in memory that entries are written into.
+// book is an in-memory register.
 type book struct {
 	t   *testing.T
 	tx  *register.Tx
@@ -44,8 +43,7 @@ func newBook(t *testing.T, db *badger.DB) *book {
 	return &book{t: t, tx: register.Begin(txn, 1)}
 }
 
-// write folds an entry and returns its findings. Unless keep says otherwise,
-// nothing of it stays.
+// write folds an entry and returns its findings. It rolls back unless keep returns true.
 func (b *book) write(now rules.Now, e population.Entry, keep func([]rules.Finding) bool) []rules.Finding {
 	b.t.Helper()
 	v := b.tx.View()

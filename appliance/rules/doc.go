@@ -1,19 +1,15 @@
-// Package rules says what is wrong, or odd, about an entry before it goes into
-// the population book.
+// Package rules validates entries before they are written to the register.
 //
-// It owns the edit rules of the book: each rule has a stable id ("B03") that
-// is never given another meaning, and looks at one thing. A rule's level
-// (hard refuses, soft asks for a reason), its texts in Vietnamese and English,
-// its limits and the day it comes into force stand in a dated pack (data, see
-// packs/), because circulars change and the program should not have to.
+// Each rule checks one thing and has a stable id, such as "B03", that is never reused. A
+// violation is a [Finding]. A hard finding rejects the entry; a soft finding requires the user
+// to confirm it with a reason. Levels, Vietnamese and English messages, limits and start dates
+// are data in dated packs (packs/), because regulations change.
 //
-// An entry is examined in two steps around its fold: Examine looks at the book
-// before it, After at the book that has it. So a rule judges what the book
-// would become, which is the same question for a new entry, an amendment, an
-// annulment and the annulment of an annulment.
+// An entry is checked in two steps: [Examine] sees the register before the entry is folded, and
+// [Examination.After] sees it afterwards. Rules therefore validate the resulting state, which
+// works alike for a new entry, an amendment, an annulment and the annulment of an annulment.
 //
-// It refuses to: write, read a clock (the caller says what day it is), fail on
-// content, and warn because a child bears another surname or clan than the
-// head. A finding never carries personal data beyond what the form itself
-// shows: ids, dates and numbers of the entry, no names.
+// The package writes nothing, reads no clock (the caller passes the date) and never fails on an
+// entry's content. It does not warn when a child's surname or clan differs from the head's. A
+// finding contains only ids, dates and numbers that the form already shows, and never names.
 package rules

@@ -6,12 +6,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ruleDoubles asks about who may be in the book already: same folded name, date
-// of birth and sex (X01), same folded name and mother (X02), a newborn without a
-// name beside another of that mother and day (X06), same folded name and sex in
-// one household and dates that may be one because not all is known of them (X07).
-// Equal names alone, or with the year of birth, are no suspicion worth a
-// question; package match looks for such over the whole book.
+// ruleDuplicates reports persons who may already be in the register:
+//
+//   - X01: same folded name, date of birth and sex
+//   - X02: same folded name and mother
+//   - X06: an unnamed newborn and another child with the same mother and day
+//   - X07: same folded name, sex and household, and compatible partial dates
+//
+// A name alone, or with the year of birth, is too weak; package match searches the whole
+// register for such pairs.
 func ruleDoubles(x *Examination, p *population.Person) []trouble {
 	var out []trouble
 	if p.Mother != 0 {
@@ -35,7 +38,7 @@ func ruleDoubles(x *Examination, p *population.Person) []trouble {
 	return out
 }
 
-// sameMother compares with the other children of the mother.
+// sameMother compares p with the other children of its mother.
 func (x *Examination) sameMother(p *population.Person) []trouble {
 	var out []trouble
 	children := x.v.Children(p.Mother)
@@ -56,14 +59,13 @@ func (x *Examination) sameMother(p *population.Person) []trouble {
 	return out
 }
 
-// maybeOneDay reports whether two dates can be the same day, something being
-// known of both.
+// mayBeSameDay reports whether two non-zero dates can be the same day.
 func maybeOneDay(a, b population.Date) bool {
 	return !a.IsZero() && !b.IsZero() && a.Before(b) != population.Yes && b.Before(a) != population.Yes
 }
 
-// bornNamed lists who has the folded name and the date of birth of p: of both
-// lists little is left, so that a large book costs no more than a small one.
+// sameNameAndBirthday returns the persons with p's folded name and date of birth. It intersects
+// two indexes, so its cost hardly depends on the size of the register.
 func (x *Examination) bornNamed(p *population.Person) []population.ID {
 	born := x.v.Born(p.Born)
 	if len(born) == 0 || len(born) == 1 && born[0] == p.ID {
@@ -76,8 +78,7 @@ func (x *Examination) bornNamed(p *population.Person) []population.ID {
 	})
 }
 
-// namesakes are the others among ids who are in the book under the same folded
-// name.
+// namesakes returns the other active persons among ids who have p's folded name.
 func (x *Examination) namesakes(p *population.Person, ids []population.ID) []*population.Person {
 	key := population.Key2(p.Name)
 	var out []*population.Person
@@ -92,13 +93,14 @@ func (x *Examination) namesakes(p *population.Person, ids []population.ID) []*po
 	return out
 }
 
-// double keeps the pair in the key: the same suspicion is not raised twice.
+// duplicateViolation returns a violation whose key includes both persons, so that a pair is
+// reported only once.
 func double(rule string, p *population.Person, other population.ID) trouble {
 	return trouble{troubleKey: troubleKey{rule: rule, id: p.ID, other: other}, field: "name", about: []population.ID{other}}
 }
 
-// unnamed reports the names a newborn without a name is written with; twins
-// would always be each other's double.
+// unnamed reports whether name is a placeholder for a newborn. Comparing such names would make
+// all twins duplicates.
 func unnamed(name string) bool {
 	switch population.Key2(name) {
 	case "trai", "gai":

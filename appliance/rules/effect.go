@@ -7,15 +7,15 @@ import (
 	"tramxa/appliance/population/territory"
 )
 
-// Entries are folded in date order, so one with an early date can be overridden by an
-// entry that was recorded before it. The rules in this file make sure that nobody is told
-// "saved" without being told that the current state stays as it was.
+// Entries are folded in date order, so an entry with an early date can be overridden by one
+// that was recorded before it. The rules in this file warn the user when a saved entry does not
+// change the current state.
 
 // setting is a value that an entry gives to a field of a person, household or area.
 type setting struct {
 	slot
 	value any
-	path  string // of the field in the entry
+	path  string // JSON path of the field in the entry
 }
 
 type slot struct {
@@ -91,7 +91,7 @@ func settingsOf(e population.Entry) []setting {
 	return list
 }
 
-// holds reports whether the book now has the value of a setting.
+// holds reports whether the register now has the value of a setting.
 func (x *Examination) holds(s setting) bool {
 	var now map[string]any
 	switch id := s.of.ID; s.of.Type {
@@ -119,8 +119,8 @@ func (x *Examination) holds(s setting) bool {
 	return now == nil || now[s.field] == s.value
 }
 
-// assigned reports whether an area is now with the collaborator or user n. An AreaDefined
-// without a collaborator says nothing about one that no AreaDefined has named.
+// assigned reports whether an area is now assigned to collaborator or user n. An AreaDefined
+// without a collaborator does not conflict with an assignment made by another kind of entry.
 func (x *Examination) assigned(area population.ID, n uint32) bool {
 	m := x.territory()
 	if m == nil || x.v.Area(area) == nil {
@@ -133,8 +133,8 @@ func (x *Examination) assigned(area population.ID, n uint32) bool {
 	return c.Number == n || n != 0 && c.User == n
 }
 
-// ruleTakesEffect (Y01, Y02, Y03) reports the changes that leave the current state as it
-// was. Of an amendment it checks the values that were amended.
+// ruleTakesEffect (Y01, Y02, Y03) reports changes that do not affect the current state. For an
+// amendment it checks only the amended values.
 func ruleTakesEffect(x *Examination) {
 	switch e := x.e.(type) {
 	case population.UserChanged:
@@ -200,7 +200,7 @@ func implies(e population.Entry, field string) bool {
 	case population.HamletDefined: // it renames areas that it does not list
 		return field == "hamlet"
 	}
-	if field == "closed" { // whoever moves into a closed household opens it again
+	if field == "closed" { // moving into a closed household reopens it
 		return len(membersOf(e))+len(placedOf(e)) > 0
 	}
 	return field == "relation" && (len(placedOf(e)) > 0 || e.Kind() == population.KindHeadChanged)

@@ -6,21 +6,21 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Finding is what a rule says about an entry.
+// Finding is a rule's error or warning about an entry.
 type Finding struct {
 	Rule  string            `json:"rule"`            // id, e.g. "B03"
-	Hard  bool              `json:"hard"`            // refuses; otherwise it asks
-	Field string            `json:"field,omitempty"` // JSON path in the entry, e.g. "child.born"; "" the entry as a whole
-	Args  map[string]string `json:"args,omitempty"`  // for the text: {name} is replaced by the value; no names of persons
-	About []population.ID   `json:"about,omitempty"` // the persons or households it speaks of besides the form itself
-	// Who is the person it is about, unless the entry itself brings that person:
-	// whoever shows the finding puts the name before the text.
+	Hard  bool              `json:"hard"`            // rejects the entry; otherwise the user must confirm
+	Field string            `json:"field,omitempty"` // JSON path in the entry, such as "child.born"; "" for the whole entry
+	Args  map[string]string `json:"args,omitempty"`  // values for the {name} placeholders of the message; never names of persons
+	About []population.ID   `json:"about,omitempty"` // other persons or households that the finding refers to
+	// Who is the person concerned, unless the entry itself adds that person. Callers display
+	// the person's name before the message.
 	Who     population.ID `json:"who,omitempty"`
-	Entries []uint64      `json:"entries,omitempty"` // the entries that are in the way: amend or annul them first
+	Entries []uint64      `json:"entries,omitempty"` // conflicting entries, to be amended or annulled first
 }
 
-// In returns the finding as that of the i-th of n entries of one command: with several, its
-// field begins "entries[i].".
+// In returns f as a finding of entry i in a command of n entries. If n > 1, it prefixes Field
+// with "entries[i].".
 func (f Finding) In(i, n int) Finding {
 	if n > 1 {
 		f.Field = strings.TrimSuffix("entries["+itoa(i)+"]."+f.Field, ".")
@@ -28,7 +28,7 @@ func (f Finding) In(i, n int) Finding {
 	return f
 }
 
-// ViDates returns a finding with the days in its text written as the forms have them.
+// ViDates returns f with the dates in its Args in Vietnamese format.
 func ViDates(f Finding) Finding {
 	args := make(map[string]string, len(f.Args))
 	for k, v := range f.Args {
@@ -41,7 +41,7 @@ func ViDates(f Finding) Finding {
 	return f
 }
 
-// Hard reports whether any finding refuses.
+// AnyHard reports whether any of the findings is hard.
 func Hard(fs []Finding) bool {
 	for _, f := range fs {
 		if f.Hard {
@@ -51,8 +51,7 @@ func Hard(fs []Finding) bool {
 	return false
 }
 
-// Open returns the soft findings not answered by confirmed: those whose rule
-// has no confirmation with a reason.
+// Unconfirmed returns the soft findings whose rule has no confirmation with a reason.
 func Open(fs []Finding, confirmed []population.Confirmation) []Finding {
 	var open []Finding
 	for _, f := range fs {

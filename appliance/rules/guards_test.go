@@ -14,7 +14,7 @@ var today = rules.Now{Day: population.Date{Year: 2026, Month: 3, Day: 20}, Trust
 
 func never([]rules.Finding) bool { return false }
 
-// What the codec or the registrar keeps from happening is refused here too.
+// The rules also reject entries that the codec or the registrar would normally stop.
 func TestGuards(t *testing.T) {
 	b := newBook(t, newDB(t))
 	fs := b.write(today, population.Unknown{Of: 999, Version: 1}, never)
@@ -27,7 +27,7 @@ func TestGuards(t *testing.T) {
 	}
 }
 
-// One annulment takes back at most 500 persons and households.
+// One annulment can affect at most 500 persons and households.
 func TestAnnulmentIsBounded(t *testing.T) {
 	b := newBook(t, newDB(t))
 	keep := func(fs []rules.Finding) bool { return !rules.Hard(fs) }
@@ -59,8 +59,8 @@ func TestAnnulmentIsBounded(t *testing.T) {
 
 var argument = regexp.MustCompile(`\{[a-z]+\}`)
 
-// Every rule has both texts, with the same arguments, lower case and without a
-// full stop, as they stand beside fields.
+// Every rule has both messages, with the same arguments, in lower case and without a final
+// period, because they are shown next to fields.
 func TestTexts(t *testing.T) {
 	p := rules.PackOn(today.Day)
 	for _, r := range p.Rules {
@@ -97,7 +97,7 @@ func TestOpen(t *testing.T) {
 	}
 }
 
-// A station whose clock stands at 1970 still has rules.
+// A station whose clock was reset to 1970 still has rules.
 func TestPackOnAnyDay(t *testing.T) {
 	for _, y := range []uint16{1970, 2026, 2080} {
 		if p := rules.PackOn(population.Date{Year: y, Month: 1, Day: 1}); p == nil || len(p.Rules) == 0 {

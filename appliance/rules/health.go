@@ -7,27 +7,27 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// HealthLimits are the ages, days and codes that the rules about health compare with.
+// HealthLimits holds the ages, durations and codes that the health rules use.
 type HealthLimits struct {
-	MethodMin     int               `json:"method_min"` // ages at which contraception is followed
+	MethodMin     int               `json:"method_min"` // age range in which contraception is tracked
 	MethodMax     int               `json:"method_max"`
-	OfMen         []population.Code `json:"of_men"`     // methods that men use
-	Lasting       []population.Code `json:"lasting"`    // after which there is no other
-	StopFirst     []population.Code `json:"stop_first"` // that somebody has to take out
-	Lasts         map[string]int    `json:"lasts"`      // method → months until it has to be renewed
-	Replaced      population.Code   `json:"replaced"`   // how: in the place of the old one
-	Before        population.Code   `json:"before"`     // how: in use before the book knew of it
+	OfMen         []population.Code `json:"of_men"`     // methods used by men
+	Lasting       []population.Code `json:"lasting"`    // methods that no other method should follow
+	StopFirst     []population.Code `json:"stop_first"` // methods that must be removed before another starts
+	Lasts         map[string]int    `json:"lasts"`      // months until renewal, by method
+	Replaced      population.Code   `json:"replaced"`   // start code for replacing the previous method
+	Before        population.Code   `json:"before"`     // start code for a method in use before it was recorded
 	PregnancyDays int               `json:"pregnancy_days"`
 	NewbornDays   int               `json:"newborn_days"`
-	OverdueDays   int               `json:"overdue_days"` // after the day due
+	OverdueDays   int               `json:"overdue_days"` // days after the due date
 	OldAge        int               `json:"old_age"`
-	AgainDays     int               `json:"again_days"` // one check of a kind within so many
-	Prenatal      population.Code   `json:"prenatal"`   // checks, by what for
+	AgainDays     int               `json:"again_days"` // a similar entry within this many days may be a duplicate
+	Prenatal      population.Code   `json:"prenatal"`   // codes of the list health_check
 	Newborn       population.Code   `json:"newborn"`
 	Old           population.Code   `json:"old"`
 }
 
-// ofHealth returns the person and day of an entry about health.
+// healthSubject returns the person and date of the entry, if it is a health entry.
 func (x *Examination) ofHealth() (p *population.Person, day population.Date, ok bool) {
 	if population.GroupOf(x.e) != population.Health {
 		return nil, day, false
@@ -48,8 +48,7 @@ func (x *Examination) healthOf(id population.ID) []population.Located {
 	return timeline.Live(x.v, population.TypeHealth, id)
 }
 
-// daysBetween is the least number of days from one date to a later one; 0 when a date
-// is unknown.
+// daysBetween returns the minimum number of days between two partial dates, or 0 if either is unknown.
 func (x *Examination) daysBetween(from, to population.Date) int {
 	if from.IsZero() || to.IsZero() {
 		return 0
@@ -57,8 +56,8 @@ func (x *Examination) daysBetween(from, to population.Date) int {
 	return max(0, first(to)-last(from))
 }
 
-// ruleHealthPresent (L02, L03, L06, D02): nothing happens to the health of somebody
-// before the birth, after death, or after leaving. Before coming here it does.
+// ruleHealthPresent (L02, L03, L06, D02) checks that a health entry is not dated before the
+// person's birth, or after death or departure. A date before arrival is allowed.
 func ruleHealthPresent(x *Examination) {
 	p, day, ok := x.ofHealth()
 	if !ok {
@@ -77,8 +76,8 @@ func ruleHealthPresent(x *Examination) {
 	}
 }
 
-// healthAfter (L02, L03) returns the entries about the health of somebody after death or
-// leaving.
+// healthAfter (L02, L03) returns a violation for each health entry dated after the person's
+// death or departure.
 func (x *Examination) healthAfter(p *population.Person) (out []trouble) {
 	n := len(p.Stays)
 	if p.Active() || p.Same != 0 || n == 0 {
@@ -96,7 +95,8 @@ func (x *Examination) healthAfter(p *population.Person) (out []trouble) {
 	return out
 }
 
-// ruleMethodStarted (K01–K04, K07, K08).
+// ruleMethodStarted (K01–K04, K07, K08) checks a new method of contraception against the
+// person's sex, age, pregnancy and current method.
 func ruleMethodStarted(x *Examination) {
 	e, ok := x.e.(population.ContraceptionStarted)
 	p, day, found := x.ofHealth()
@@ -131,8 +131,8 @@ func ruleMethodStarted(x *Examination) {
 	}
 }
 
-// stoppedAfter is the month in which a method in use on a day was stopped, 0 when that was
-// in the month of the day or never: months with two methods there are none.
+// stoppedAfter returns the month in which method m was stopped, if that is after the month of
+// day, and otherwise 0. No month may end with two methods in use.
 func (x *Examination) stoppedAfter(id population.ID, m *timeline.Spell, day population.Date) population.Period {
 	for _, s := range x.healthOn(id, population.Date{}).Spells {
 		if s.Seq == m.Seq && s.End == timeline.Stopped && population.PeriodOf(s.To) > population.PeriodOf(day) && population.PeriodOf(day) != 0 {
@@ -142,8 +142,8 @@ func (x *Examination) stoppedAfter(id population.ID, m *timeline.Spell, day popu
 	return 0
 }
 
-// ruleMethodStopped (K05, K06): what is stopped was in use. Who changes the method may
-// have written the new one first.
+// ruleMethodStopped (K05, K06) checks that the stopped method was in use. When a method is
+// changed, the new one may be entered first.
 func ruleMethodStopped(x *Examination) {
 	e, ok := x.e.(population.ContraceptionStopped)
 	p, day, found := x.ofHealth()
@@ -162,7 +162,8 @@ func ruleMethodStopped(x *Examination) {
 	}
 }
 
-// rulePregnancy (T01–T06).
+// rulePregnancy (T01–T06) checks the woman's sex and age, the dates of a pregnancy, and that it
+// is not entered twice.
 func rulePregnancy(x *Examination) {
 	p, day, ok := x.ofHealth()
 	if !ok {
@@ -199,8 +200,8 @@ func rulePregnancy(x *Examination) {
 	}
 }
 
-// endedNear is the day of another entry that ended a pregnancy of hers so shortly before or
-// after a day that it may be the same one; zero when there is none.
+// endedNear returns the date of another PregnancyEnded entry close enough to day to be a
+// duplicate, or the zero Date.
 func (x *Examination) endedNear(id population.ID, day population.Date) population.Date {
 	for _, l := range x.healthOf(id) {
 		other, ok := l.Entry.(population.PregnancyEnded)
@@ -211,12 +212,13 @@ func (x *Examination) endedNear(id population.ID, day population.Date) populatio
 	return population.Date{}
 }
 
-// near reports whether two exact days are so close that one thing may have been written twice.
+// near reports whether two exact dates are close enough for their entries to be duplicates.
 func (x *Examination) near(a, b population.Date) bool {
 	return a.Exact() && b.Exact() && max(a.Days()-b.Days(), b.Days()-a.Days()) <= x.pack.Limits.Health.AgainDays
 }
 
-// Overdue returns the pregnancy that must be over by a day although the book has neither a birth nor another end of it, or nil.
+// OverduePregnancy returns the pregnancy that must have ended by day but has no recorded birth
+// or other end, or nil.
 func Overdue(t timeline.Timeline, day population.Date) *timeline.Pregnancy {
 	x := &Examination{pack: PackOn(day)}
 	lim, g := x.pack.Limits.Health, t.Unended()
@@ -226,8 +228,8 @@ func Overdue(t timeline.Timeline, day population.Date) *timeline.Pregnancy {
 	return nil
 }
 
-// samePregnancy reports whether one noticed on a day is one that the book has, noticed
-// before or after, and when that was.
+// samePregnancy reports whether a pregnancy noticed on day is already recorded, and returns the
+// date on which that one was noticed.
 func (x *Examination) samePregnancy(id population.ID, day population.Date) (population.Date, bool) {
 	if g := x.healthOn(id, day).PregnancyOn(day); g != nil {
 		return g.From, true
@@ -243,7 +245,8 @@ func (x *Examination) samePregnancy(id population.ID, day population.Date) (popu
 	return population.Date{}, false
 }
 
-// ruleChecked (S01–S05).
+// ruleChecked (S01–S05) checks that a health check suits the person's age or pregnancy, and
+// that no check or disease is entered twice.
 func ruleChecked(x *Examination) {
 	e, ok := x.e.(population.HealthChecked)
 	p, day, found := x.ofHealth()

@@ -10,8 +10,8 @@ import (
 
 // The language of the tables in testdata; testdata/README.md explains it.
 
-// line is one line taken apart: words, key=value pairs, and what stands behind
-// the colon, by semicolons.
+// line is a parsed table line: words, key=value pairs, and the semicolon-separated items after
+// the colon.
 type line struct {
 	words []string
 	keys  map[string]string
@@ -36,7 +36,7 @@ func parseLine(s string) line {
 	return l
 }
 
-// names gives ids to the words of one case.
+// names assigns ids to the names used in one test case.
 type names struct {
 	ids    map[string]population.ID
 	labels map[string]uint64
@@ -81,7 +81,7 @@ var maritals = map[string]population.Code{
 
 var sexes = map[string]population.Sex{"m": population.Male, "f": population.Female, "?": population.SexUnknown}
 
-// date reads a date; 2026-02-31 is let through, for the rules to find.
+// date parses a date. It accepts 2026-02-31, so that the rules can reject it.
 func date(s string) (population.Date, error) {
 	if s == "" || s == "-" {
 		return population.Date{}, nil

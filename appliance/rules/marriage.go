@@ -13,17 +13,17 @@ func couple(e population.Entry) (a, b population.ID, ok bool) {
 	return 0, 0, false
 }
 
-// ruleSpousesDiffer (M04).
+// ruleSpousesDiffer (M04) checks that a marriage or divorce names two different persons.
 func ruleSpousesDiffer(x *Examination) {
 	if a, b, ok := couple(x.e); ok && a == b && a != 0 {
 		x.add("M04", "b", nil)
 	}
 }
 
-// ruleMarriage (M01, M02, M03, M06): who marries is not married, is of age (Luật Hôn
-// nhân và gia đình 2014: men 20, women 18; else it is counted as tảo hôn), and
-// the two are of different sex and both named. All soft: it happened, the book
-// says so.
+// ruleMarriage (M01, M02, M03, M06) checks that both partners are named, unmarried, of
+// different sex and of legal age: 20 for men and 18 for women (Luật Hôn nhân và gia đình 2014).
+// The findings are soft, because the register must record what happened, including under-age
+// marriage (tảo hôn).
 func ruleMarriage(x *Examination) {
 	m, ok := x.e.(population.Marriage)
 	if !ok {
@@ -55,8 +55,7 @@ func ruleMarriage(x *Examination) {
 	}
 }
 
-// ruleDivorce (M05): the two are recorded as married, to each other where the
-// book knows.
+// ruleDivorce (M05) checks that each partner was married or separated, if the status is known.
 func ruleDivorce(x *Examination) {
 	d, ok := x.e.(population.Divorce)
 	if !ok {
@@ -72,8 +71,7 @@ func ruleDivorce(x *Examination) {
 	}
 }
 
-// maritalBefore is the person's marital status as the entries before this one
-// in order leave it.
+// maritalBefore returns the person's marital status just before the examined entry, in fold order.
 func (x *Examination) maritalBefore(id population.ID) population.Code {
 	var c population.Code
 	for _, l := range population.InOrder(x.v.Live(population.Ref{Type: population.TypePerson, ID: id})) {

@@ -5,8 +5,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ruleNumbersFormed (N01, N03): the forms of số định danh and of the insurance
-// number. The number is optional: a newborn has none yet.
+// ruleNumberFormats (N01, N03) checks the formats of personal and insurance numbers. Both are
+// optional, because a newborn has none.
 func ruleNumbersFormed(x *Examination) {
 	for _, m := range membersOf(x.e) {
 		x.numbers(m.path+".", m.Facts)
@@ -29,7 +29,7 @@ func (x *Examination) numbers(path string, f population.Facts) {
 	}
 }
 
-// ruleNumberUnique (N02, N05): one number, one person.
+// ruleNumberUnique (N02, N05) checks that no two persons share a personal number.
 func ruleNumberUnique(x *Examination, p *population.Person) []trouble {
 	if p.Number == "" {
 		return nil
@@ -37,8 +37,8 @@ func ruleNumberUnique(x *Examination, p *population.Person) []trouble {
 	return x.unique(p, x.v.ByNumber(p.Number), "number", p.Number, "N02")
 }
 
-// ruleInsuranceUnique (N04, N05): the 15-character and the 10-digit form of one
-// insurance number are the same number.
+// ruleInsuranceUnique (N04, N05) checks that no two persons share an insurance number. The
+// 15-character and 10-digit forms of a number are equal.
 func ruleInsuranceUnique(x *Examination, p *population.Person) []trouble {
 	if p.Insurance == "" {
 		return nil
@@ -65,9 +65,9 @@ func (x *Examination) unique(p *population.Person, ids []population.ID, field, v
 	return out
 }
 
-// ruleNumberAgrees (N06, N07, N08): a số định danh holds sex, year of birth and
-// the province of birth registration. Soft: the officer cannot change a card
-// that was issued wrongly (NĐ 137/2015, Luật Căn cước 26/2023 Điều 12).
+// ruleNumberAgrees (N06, N07, N08) checks the sex, year of birth and province encoded in a
+// personal number. The findings are soft, because the officer cannot change a wrongly issued
+// card (NĐ 137/2015, Luật Căn cước 26/2023 Điều 12).
 func ruleNumberAgrees(_ *Examination, p *population.Person) []trouble {
 	m, ok := population.NumberFacts(p.Number)
 	if !ok {
@@ -86,6 +86,6 @@ func ruleNumberAgrees(_ *Examination, p *population.Person) []trouble {
 	return out
 }
 
-// abroad is the first of the codes for births registered in other countries,
-// of which no list is known.
+// abroad is the first prefix for births registered in other countries. No list of these
+// prefixes is available.
 const abroad = 100

@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// officeRules look at what the office records beside the book.
+// officeRules check entries of the group population.Office.
 var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, ruleTaken, ruleNotice, ruleCase}
 
 func ruleOffice(x *Examination) {
@@ -15,14 +15,14 @@ func ruleOffice(x *Examination) {
 	}
 }
 
-// need (G01) asks for a value.
+// need adds the finding G01 (required field) unless given is true.
 func (x *Examination) need(given bool, field string) {
 	if !given {
 		x.add("G01", field, nil)
 	}
 }
 
-// ruleVerified (V01): a household is verified in a review.
+// ruleVerified (V01) checks that a household visit belongs to a review.
 func ruleVerified(x *Examination) {
 	e, ok := x.e.(population.HouseholdVerified)
 	if !ok {
@@ -46,8 +46,8 @@ func ruleUnitChanged(x *Examination) {
 	x.some(len(e.Households), "households")
 }
 
-// ruleFigures (V02, A06): a figure stands once in an entry. One that was given for a month
-// since closed may have been reported.
+// ruleFigures (V02, A06) checks that no figure occurs twice in an entry. It also warns before a
+// figure of a closed month is changed, because it may have been reported.
 func ruleFigures(x *Examination) {
 	e, ok := x.e.(population.FiguresGiven)
 	if !ok {
@@ -69,7 +69,7 @@ func ruleFigures(x *Examination) {
 	}
 }
 
-// replaces reports whether one of the figures takes the place of another.
+// replaces reports whether e changes the value of an existing figure.
 func (x *Examination) replaces(e population.FiguresGiven) bool {
 	m := population.FoldMonth(e.Period, x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(e.Period)}))
 	return slices.ContainsFunc(m.Figures, func(old population.GivenFigure) bool {
@@ -77,8 +77,8 @@ func (x *Examination) replaces(e population.FiguresGiven) bool {
 	})
 }
 
-// ruleSigned (V03, V04): a report is signed when its time is over, and each issue has the
-// next number.
+// ruleSigned (V03, V04) checks that a report is signed after its months have ended, and with
+// the next issue number.
 func ruleSigned(x *Examination) {
 	e, ok := x.e.(population.ReportSigned)
 	if !ok {
@@ -117,8 +117,8 @@ func ruleAdopted(x *Examination) {
 	}
 }
 
-// rulePhone (V05, V06): a phone is a collaborator's, and has its number until it is
-// closed.
+// rulePhone (V05, V06) checks that a phone is paired for an enabled collaborator and gets an
+// unused number.
 func rulePhone(x *Examination) {
 	state := func(number uint32) (open, known bool) {
 		live := x.v.Live(population.Ref{Type: population.TypePhone, ID: population.ID(number)})
@@ -141,7 +141,7 @@ func rulePhone(x *Examination) {
 	}
 }
 
-// ruleTaken (V07): a family is taken in by its slip once.
+// ruleHandoverOnce (V07) checks that a handover slip is accepted only once.
 func ruleTaken(x *Examination) {
 	e, ok := x.e.(population.HandoverTaken)
 	if !ok {
@@ -153,9 +153,9 @@ func ruleTaken(x *Examination) {
 	}
 }
 
-// TakenBefore returns the entry, other than the one at seq, that took in the same slip as e, or
-// nil. Stations of two provinces may give slips the same number, so the digests must agree
-// too, or the communes if an entry has no digest.
+// PriorHandover returns an entry other than seq that accepted the same handover slip as e, or
+// nil. Stations of two provinces may issue the same slip id, so the digests must match too, or
+// the communes if an entry has no digest.
 func TakenBefore(v View, e population.HandoverTaken, seq uint64) *population.HandoverTaken {
 	for _, l := range v.Live(population.Ref{Type: population.TypeHandover, ID: e.Handover}) {
 		was, ok := l.Entry.(population.HandoverTaken)
@@ -173,7 +173,7 @@ func TakenBefore(v View, e population.HandoverTaken, seq uint64) *population.Han
 	return nil
 }
 
-// ruleNotice (V08): a notice is answered once.
+// ruleNotice (V08) checks that a notice is answered only once.
 func ruleNotice(x *Examination) {
 	e, ok := x.e.(population.NoticeAnswered)
 	if !ok {
@@ -184,7 +184,7 @@ func ruleNotice(x *Examination) {
 	x.once(population.Ref{Type: population.TypeNotice, ID: population.ID(e.Notice)}, "V08", "notice")
 }
 
-// once adds a finding when the book has an entry of the same kind about ref.
+// once adds a finding if the register has another entry of the same kind about ref.
 func (x *Examination) once(ref population.Ref, rule, field string) {
 	for _, l := range x.v.Live(ref) {
 		if l.Entry.Kind() == x.e.Kind() && l.Seq != x.seq {

@@ -15,8 +15,8 @@ import (
 	"tramxa/localui/phonesite"
 )
 
-// TestTablesOnAPhone puts the questions of the same tables to the committed wasm, as the
-// app loads it, in a browser.
+// TestTablesOnAPhone runs the same tables against the committed wasm in a browser, loaded as
+// the app loads it.
 func TestTablesOnAPhone(t *testing.T) {
 	site, err := phonesite.NewSite(nil)
 	if err != nil {
@@ -44,8 +44,8 @@ func TestTablesOnAPhone(t *testing.T) {
 	}
 }
 
-// reachesAPhone reports whether the rules on a phone can meet an entry. A phone has no users
-// and no closed months, and it amends nothing. A malformed entry ends at the form.
+// reachesAPhone reports whether the rules on a phone can receive e. A phone has no users,
+// closed months or amendments, and its forms reject malformed entries.
 func reachesAPhone(e population.Entry) bool {
 	switch e.(type) {
 	case population.Amendment, population.Annulment, population.UserCreated, population.UserChanged,
@@ -64,7 +64,7 @@ func reachesAPhone(e population.Entry) bool {
 	return err == nil && string(again) == string(typed)
 }
 
-// onPhone gives a phone the live entries of the book, and has it examine one more.
+// onPhone loads the register's live entries into a phone and examines e there.
 func (b *book) onPhone(h *browsertest.Hand, now rules.Now, e population.Entry) (found []rules.Finding) {
 	b.t.Helper()
 	var list []population.Located

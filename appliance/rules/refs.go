@@ -2,8 +2,8 @@ package rules
 
 import "tramxa/appliance/population"
 
-// ruleKindAllowed (G06): what this program does not know cannot be judged, so
-// it is not written here (it may still arrive from elsewhere and is kept).
+// ruleKindAllowed (G06) rejects entries of unknown kinds, which cannot be validated. Such
+// entries are still stored if they come from another journal.
 func ruleKindAllowed(x *Examination) {
 	if _, ok := x.e.(population.Unknown); ok {
 		x.add("G06", "", nil)
@@ -14,7 +14,8 @@ func ruleKindAllowed(x *Examination) {
 	}
 }
 
-// ruleRefsExist (G01, G02): what an entry names is in the book.
+// ruleRefsExist (G01, G02) checks that required fields are set and that the entities an entry
+// refers to exist.
 func ruleRefsExist(x *Examination) {
 	for _, r := range householdsNamed(x.e) {
 		x.household(r)
@@ -86,7 +87,7 @@ func (x *Examination) household(r named) {
 	}
 }
 
-// area (G01, G02, E02): a household stands in an open area.
+// area (G01, G02, E02) checks that a household's area exists and is open.
 func (x *Examination) area(id population.ID, needed bool) {
 	if id == 0 {
 		if needed {
@@ -120,8 +121,7 @@ func (x *Examination) person(r named, optional bool) {
 	}
 }
 
-// kin checks mother, father and spouse: in the book, or brought by the same
-// entry.
+// kin checks that mother, father and spouse are in the register or are added by the same entry.
 func (x *Examination) kin(path string, f population.Facts, e population.Entry) {
 	for _, r := range [3]named{{f.Mother, "mother"}, {f.Father, "father"}, {f.Spouse, "spouse"}} {
 		if r.id != 0 && x.v.Person(r.id) == nil && !brings(e, r.id) {
@@ -135,7 +135,7 @@ func brings(e population.Entry, id population.ID) bool {
 	return ok && hasMember(o.Members, id)
 }
 
-// ruleNoPersonTwice (G04): one line, one person; also one number, one line.
+// ruleNoPersonTwice (G04) checks that an entry lists each person only once.
 func ruleNoPersonTwice(x *Examination) {
 	seen := make(map[population.ID]bool)
 	twice := func(id population.ID, field string) {
@@ -155,7 +155,7 @@ func ruleNoPersonTwice(x *Examination) {
 	}
 }
 
-// ruleTextsShort (G05).
+// ruleTextsShort (G05) checks that no text exceeds its maximum length.
 func ruleTextsShort(x *Examination) {
 	long := population.TooLong(x.e)
 	if x.amends() {

@@ -2,7 +2,7 @@ package rules
 
 import "tramxa/appliance/population"
 
-// spouses are the members written as spouse of the head.
+// spouses returns the members listed as spouse of the head.
 func spouses(h *population.Household, members []*population.Person) []*population.Person {
 	var out []*population.Person
 	for _, p := range members {
@@ -13,7 +13,7 @@ func spouses(h *population.Household, members []*population.Person) []*populatio
 	return out
 }
 
-// ruleSpouseAge (R01): a spouse of the head is 15 or older.
+// ruleSpouseAge (R01) checks that the head's spouse is at least 15.
 func ruleSpouseAge(x *Examination, h *population.Household, members []*population.Person) []trouble {
 	var out []trouble
 	for _, p := range spouses(h, members) {
@@ -24,7 +24,7 @@ func ruleSpouseAge(x *Examination, h *population.Household, members []*populatio
 	return out
 }
 
-// ruleSpouseSex (R02): asked, because one of the two is mostly mistyped.
+// ruleSpouseSex (R02) reports a head and spouse of the same sex, which is usually a typing error.
 func ruleSpouseSex(_ *Examination, h *population.Household, members []*population.Person) []trouble {
 	head := headOf(h, members)
 	if head == nil || head.Sex == population.SexUnknown {
@@ -39,7 +39,7 @@ func ruleSpouseSex(_ *Examination, h *population.Household, members []*populatio
 	return out
 }
 
-// ruleSpouseOne (R03).
+// ruleSpouseOne (R03) reports a head with more than one spouse.
 func ruleSpouseOne(_ *Examination, h *population.Household, members []*population.Person) []trouble {
 	var out []trouble
 	for i, p := range spouses(h, members) {
@@ -50,7 +50,7 @@ func ruleSpouseOne(_ *Examination, h *population.Household, members []*populatio
 	return out
 }
 
-// ruleSpouseGap (R04).
+// ruleSpouseGap (R04) reports a large age gap between head and spouse.
 func ruleSpouseGap(x *Examination, h *population.Household, members []*population.Person) []trouble {
 	head := headOf(h, members)
 	if head == nil {
@@ -65,7 +65,7 @@ func ruleSpouseGap(x *Examination, h *population.Household, members []*populatio
 	return out
 }
 
-// yearsApart is the least number of years between two births.
+// yearsApart returns the minimum number of years between two dates of birth.
 func yearsApart(a, b population.Date) (int, bool) {
 	if a.IsZero() || b.IsZero() {
 		return 0, false
@@ -80,8 +80,8 @@ func yearsApart(a, b population.Date) (int, bool) {
 	return 0, true
 }
 
-// ruleSpouseMarried (R05, R08): head and spouse are both recorded as married. A
-// divorce is what ends it, and is not asked about.
+// ruleSpouseMarried (R05, R08) checks that head and spouse are both recorded as married. It
+// does not apply to Divorce entries.
 func ruleSpouseMarried(x *Examination, h *population.Household, members []*population.Person) []trouble {
 	if _, ok := x.e.(population.Divorce); ok {
 		return nil
@@ -99,8 +99,8 @@ func ruleSpouseMarried(x *Examination, h *population.Household, members []*popul
 	return out
 }
 
-// ruleChildYounger (R06): a child of one's own is at least eight years younger.
-// Adopted children and in-laws have another code and are not judged.
+// ruleChildYounger (R06) checks that the head's own child is at least eight years younger.
+// Adopted children and in-laws have another code and are not checked.
 func ruleChildYounger(x *Examination, h *population.Household, members []*population.Person) []trouble {
 	head := headOf(h, members)
 	if head == nil {
@@ -118,7 +118,8 @@ func ruleChildYounger(x *Examination, h *population.Household, members []*popula
 	return out
 }
 
-// ruleParentOlder (R07): soft, for a step-mother is written as mother too.
+// ruleParentOlder (R07) reports a parent younger than the head. The finding is soft, because a
+// stepmother is also listed as mother.
 func ruleParentOlder(_ *Examination, h *population.Household, members []*population.Person) []trouble {
 	head := headOf(h, members)
 	if head == nil {
@@ -133,7 +134,7 @@ func ruleParentOlder(_ *Examination, h *population.Household, members []*populat
 	return out
 }
 
-// pair makes a trouble about a member in relation to the head.
+// pairViolation returns a violation that involves a member and the head.
 func pair(rule string, p, head *population.Person, field string, a map[string]string) trouble {
 	return trouble{troubleKey: troubleKey{rule: rule, id: p.ID, other: head.ID}, field: field, args: a, about: []population.ID{head.ID}}
 }

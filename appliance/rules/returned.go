@@ -6,13 +6,12 @@ import (
 	"tramxa/appliance/population"
 )
 
-// maxReturned bounds the persons who are offered as the one who comes back.
+// maxReturned is the maximum number of persons that FindDeparted returns.
 const maxReturned = 3
 
-// ruleReturned (X09): who is written as new may have been in the book before and
-// have left. One person is one record: an arrival under the old id goes on with
-// it. The dead never come back, and who is here is a double (X01). Of who has the
-// same number N05 asks.
+// ruleReturned (X09) reports a new person who may be a former resident. A person should have
+// one record, which an arrival under the old id continues. Active persons are covered by X01,
+// and equal personal numbers by N05.
 func ruleReturned(x *Examination) {
 	if x.amends() {
 		return
@@ -34,9 +33,9 @@ func ruleReturned(x *Examination) {
 	}
 }
 
-// Left finds who has left the book and may be the person with these facts: by
-// personal number, or by name and year of birth; the likeliest first, at most
-// three. The dead and those in the book are never among them.
+// FindDeparted returns up to three former residents who may be the person with facts f,
+// likeliest first. It matches by personal number, or by name and year of birth. It never
+// returns dead or active persons.
 func Left(v View, f population.Facts) []population.ID {
 	var found []population.ID
 	add := func(ids []population.ID, like func(*population.Person) bool) {
@@ -62,8 +61,7 @@ func Left(v View, f population.Facts) []population.ID {
 	return found[:min(len(found), maxReturned)]
 }
 
-// mistyped reports whether two dates of one year can be the same: nothing known
-// differs, or only the day or the month.
+// mistyped reports whether two dates have the same year and differ in at most the day or the month.
 func mistyped(a, b population.Date) bool {
 	if a.Year != b.Year {
 		return false

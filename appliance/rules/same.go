@@ -2,8 +2,8 @@ package rules
 
 import "tramxa/appliance/population"
 
-// ruleSamePerson (X03, X04): two records are linked, and a link is made and
-// undone once.
+// ruleSamePerson (X03, X04) checks that a link joins two different unlinked records, and that
+// an undone link exists.
 func ruleSamePerson(x *Examination) {
 	switch e := x.e.(type) {
 	case population.SamePerson:
@@ -23,8 +23,8 @@ func ruleSamePerson(x *Examination) {
 	}
 }
 
-// ruleBothLive (X08): of two linked records one must not be dead and the other
-// here; a death was written on the wrong one, or is missing on the other.
+// ruleBothLive (X08) reports a link between a dead record and an active one. Either the death
+// was recorded for the wrong person, or it is missing from the other record.
 func ruleBothLive(x *Examination) {
 	e, ok := x.e.(population.SamePerson)
 	if !ok {
@@ -40,8 +40,8 @@ func ruleBothLive(x *Examination) {
 	}
 }
 
-// linkedRound (X04): links that lead back to where they began would leave nobody
-// to count. Annulling the undoing of a link could make them.
+// linkCycle (X04) reports a cycle of same-person links, which would leave no record to count.
+// Annulling a SamePersonUndone can create one.
 func (x *Examination) linkedRound(p *population.Person) []trouble {
 	at := p
 	for range population.MaxEntities {
@@ -55,8 +55,7 @@ func (x *Examination) linkedRound(p *population.Person) []trouble {
 	return []trouble{personal("X04", p, "", "", nil)}
 }
 
-// ruleCanonicalStays (X05): when one of two lines is struck as written twice,
-// the other must stay.
+// ruleCanonicalStays (X05) checks that when a duplicate is removed, the other record is active.
 func ruleCanonicalStays(x *Examination) {
 	e, ok := x.e.(population.ScopeCorrection)
 	if !ok || e.Scope != population.ScopeDouble {

@@ -2,7 +2,7 @@ package rules
 
 import "tramxa/appliance/population"
 
-// troubles returns what is wrong in the state of every entity touched.
+// violations returns the violations in the state of every affected entity.
 func (x *Examination) troubles() []trouble {
 	var out []trouble
 	for _, id := range x.persons {
@@ -20,12 +20,12 @@ func (x *Examination) troubles() []trouble {
 func (x *Examination) personTroubles(id population.ID) []trouble {
 	for _, m := range x.missing {
 		if m == id {
-			return nil // G02 has said it
+			return nil // already reported as G02
 		}
 	}
 	p := x.v.Person(id)
 	if p == nil && !x.past && !x.after {
-		return nil // not yet: the entry under examination creates the person
+		return nil // the examined entry creates the person
 	}
 	live := x.v.Live(population.Ref{Type: population.TypePerson, ID: id})
 	out := lifeline(id, live)
@@ -48,7 +48,7 @@ func (x *Examination) personTroubles(id population.ID) []trouble {
 	return out
 }
 
-// personRule looks at the state of one person in the book.
+// A personRule checks the state of an active person.
 type personRule func(x *Examination, p *population.Person) []trouble
 
 var personRules = []personRule{
@@ -56,7 +56,7 @@ var personRules = []personRule{
 	ruleNumberUnique, ruleInsuranceUnique, ruleNumberAgrees, ruleDoubles,
 }
 
-// householdRule looks at the state of one household with its members.
+// A householdRule checks the state of a household and its members.
 type householdRule func(x *Examination, h *population.Household, members []*population.Person) []trouble
 
 var householdRules = []householdRule{
@@ -95,8 +95,8 @@ func (x *Examination) householdTroubles(id population.ID) []trouble {
 	return out
 }
 
-// vanishedTroubles: a person that no live entry puts in the book any more must
-// not be somebody's mother.
+// removedPersonViolations (A04) checks that a person whom no live entry registers is not
+// referenced as a mother.
 func (x *Examination) vanishedTroubles(id population.ID) []trouble {
 	if len(x.v.Children(id)) == 0 {
 		return nil
@@ -104,8 +104,7 @@ func (x *Examination) vanishedTroubles(id population.ID) []trouble {
 	return []trouble{{troubleKey: troubleKey{rule: "A04", id: id}, about: []population.ID{id}}}
 }
 
-// bornBefore returns the entries that say something happened to the person
-// before the birth.
+// bornBefore (D02) returns a violation for each entry dated before the person's birth.
 func bornBefore(p *population.Person, live []population.Located) []trouble {
 	var out []trouble
 	for _, l := range live {
@@ -120,9 +119,8 @@ func bornBefore(p *population.Person, live []population.Located) []trouble {
 	return out
 }
 
-// report turns new trouble into a finding beside the field it came from.
-// Trouble that shows in the place of another entry is a contradiction to that
-// entry, whatever its rule.
+// report turns a new violation into a finding on the field that caused it. A violation that
+// occurs at another entry is reported as a conflict with that entry (L05), whatever its rule.
 func (x *Examination) report(t trouble) {
 	if t.seq != 0 && (t.seq != x.seq || x.isAnnulment()) {
 		x.contradiction(t)
@@ -140,8 +138,8 @@ func (x *Examination) report(t trouble) {
 	}
 }
 
-// who is the person a trouble is about; 0 for a household, and for a person that
-// the entry itself brings.
+// who returns the value for Finding.Who: id, or 0 for a household or a person that the entry
+// itself adds.
 func (x *Examination) who(id population.ID) population.ID {
 	for _, m := range membersOf(x.e) {
 		if m.ID == id {
@@ -154,11 +152,11 @@ func (x *Examination) who(id population.ID) population.ID {
 	return id
 }
 
-// maxInTheWay bounds the entries named as being in the way of an annulment.
+// maxConflicts is the maximum number of entries listed as conflicting with an annulment.
 const maxInTheWay = 8
 
-// since lists the entries written about a person or household after those that
-// are to be annulled, the newest first: what was built on them.
+// laterEntries returns the entries about a person or household that were written after those
+// being annulled and may depend on them, newest first.
 func (x *Examination) since(id population.ID) []uint64 {
 	a, ok := x.given.(population.Annulment)
 	if !ok {

@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// TestTables runs the situations of testdata/*.txt against a real register.
+// TestTables runs the scenarios of testdata/*.txt against a real register.
 func TestTables(t *testing.T) {
 	met := make(map[string]bool)
 	runTables(t, func(b *book, now rules.Now, e population.Entry, s step) {
@@ -31,7 +31,7 @@ func TestTables(t *testing.T) {
 	}
 }
 
-// question is called for a line "?", with the book as the lines before have left it.
+// question is called for each "?" line, with the register as the earlier lines left it.
 type question func(b *book, now rules.Now, e population.Entry, s step)
 
 func runTables(t *testing.T, ask question) {
@@ -54,7 +54,7 @@ func runTables(t *testing.T, ask question) {
 	}
 }
 
-// unreachable lists rules that no line of a table can meet; see guards_test.go.
+// unreachable lists the rules that no table can trigger; see guards_test.go.
 var unreachable = map[string]bool{"G06": true, "A08": true}
 
 type step struct {

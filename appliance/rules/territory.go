@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population/territory"
 )
 
-// territory returns the book's hamlets and assignments. A phone's book has none: nil.
+// territory returns the register's hamlets and assignments, or nil on a phone, which has none.
 func (x *Examination) territory() *territory.Map {
 	if v, ok := x.v.(interface{ Territory() *territory.Map }); ok {
 		return v.Territory()
@@ -15,8 +15,8 @@ func (x *Examination) territory() *territory.Map {
 	return nil
 }
 
-// ruleTerritory (G01, G02, U02, A06) checks the entries about hamlets and collaborators,
-// and asks before one of them changes a closed month.
+// ruleTerritory (G01, G02, U02, A06) checks the entries about hamlets and collaborators, and
+// warns if one changes a closed month.
 func ruleTerritory(x *Examination) {
 	switch e := x.e.(type) {
 	case population.HamletDefined:

@@ -2,14 +2,14 @@ package rules
 
 import "tramxa/appliance/population"
 
-// Bounds of users.
+// Limits on users.
 const (
 	maxUsers = 10000
 	maxLogin = 32
 )
 
-// ruleUser (U01–U04): users are numbered 1, 2, 3 …, logins are unique, a head
-// of station stays, and only a collaborator has areas.
+// ruleUser (U01–U04) checks that users are numbered consecutively from 1, logins are unique, an
+// enabled head of station remains, and only collaborators have areas.
 func ruleUser(x *Examination) {
 	switch e := x.e.(type) {
 	case population.UserCreated:
@@ -63,7 +63,7 @@ func (x *Examination) role(r population.Role, areas []population.ID) {
 	}
 }
 
-// otherHead reports an enabled head of station beside user n.
+// otherHead reports whether a user other than n is an enabled head of station.
 func (x *Examination) otherHead(n uint32) bool {
 	for i := uint32(1); i <= maxUsers; i++ {
 		u := x.v.User(i)
@@ -77,7 +77,8 @@ func (x *Examination) otherHead(n uint32) bool {
 	return false
 }
 
-// loginFormed: 1–32 of a–z, 0–9, dot, hyphen; a letter first.
+// validLogin reports whether s has 1 to 32 characters from a–z, 0–9, dot and hyphen, and starts
+// with a letter.
 func loginFormed(s string) bool {
 	if s == "" || len(s) > maxLogin || s[0] < 'a' || s[0] > 'z' {
 		return false

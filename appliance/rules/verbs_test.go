@@ -8,10 +8,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// verb reads the entry that a line of a table says.
+// entryParser parses the entry on a line of a table.
 type verb func(n *names, l line) (population.Entry, error)
 
-// verbs by their word, with the least number of words they take.
+// entryParsers returns the parsers by keyword, each with its minimum number of words.
 func verbs() map[string]struct {
 	words int
 	read  verb

@@ -2,45 +2,42 @@ package rules
 
 import "tramxa/appliance/population"
 
-// View is the state of the book a rule may look at: the register inside one
-// transaction. Absent things are nil, 0 or empty. What it returns is not
-// changed by rules and need stay valid only until the next entry is folded.
-// Errors of the storage stick inside the implementation; the caller of this
-// package asks for them afterwards.
+// View gives rules read access to the register within one transaction. Methods return nil, 0 or
+// an empty slice for anything missing. Rules do not modify the results, which need to stay
+// valid only until the next entry is folded. The implementation records storage errors, and the
+// caller of this package checks them afterwards.
 type View interface {
 	Person(id population.ID) *population.Person
 	Household(id population.ID) *population.Household
 	Area(id population.ID) *population.Area
 	User(number uint32) *population.User // numbers run 1, 2, 3 …
-	// Members are the persons whose current household it is, in A0 order.
+	// Members returns the current members of a household, in A0 order.
 	Members(household population.ID) []population.ID
-	// Children are the persons whose mother she is.
+	// Children returns the persons who have the given mother.
 	Children(mother population.ID) []population.ID
-	// Duplicates are the records that were merged directly into a person.
+	// Duplicates returns the records that were merged directly into a person.
 	Duplicates(id population.ID) []population.ID
-	// WithKin returns p with the mother and spouse filled in that can be inferred.
+	// WithKin returns p with the inferred mother and spouse filled in.
 	WithKin(p *population.Person) *population.Person
-	// ByNumber finds persons by số định danh as NormNumber gives it, whether
-	// still in the book or not.
+	// ByNumber returns the active and former persons with a personal number, normalized by
+	// population.NormNumber.
 	ByNumber(norm string) []population.ID
-	// ByInsurance finds persons by the core of the insurance number
-	// (population.InsuranceCore), whether still in the book or not.
+	// ByInsurance returns the active and former persons with an insurance number, reduced by
+	// population.InsuranceCore.
 	ByInsurance(core string) []population.ID
-	// Born finds persons by date of birth, whether still in the book or not.
+	// Born returns the active and former persons with a date of birth.
 	Born(day population.Date) []population.ID
-	// Similar finds persons by the folded name (population.Key2), whether still in
-	// the book or not.
+	// Similar returns the active and former persons whose name has the given population.Key2.
 	Similar(key2 string) []population.ID
-	// HouseholdAt is the open household with that number in an area.
+	// HouseholdAt returns the open household with number n in an area.
 	HouseholdAt(area population.ID, n population.HouseholdNumber) population.ID
-	// HouseholdsOf are the open households of an area.
+	// HouseholdsOf returns the open households of an area.
 	HouseholdsOf(area population.ID) []*population.Household
 	AreaByNumber(n uint32) population.ID
-	// Entry returns what was written at seq, amendments in place, and whether
-	// it is live (not annulled); nil when seq is not in the journal.
+	// Entry returns the entry at seq with amendments applied, and reports whether it is live
+	// (not annulled). It returns nil if seq is not in the journal.
 	Entry(seq uint64) (e population.Entry, live bool)
-	// Live returns the live entries that touch an entity, amendments in
-	// place, in any order: what the entity's state is the fold of.
+	// Live returns the live entries that refer to an entity, with amendments applied, in any order.
 	Live(ref population.Ref) []population.Located
 	PeriodClosed(p population.Period) bool
 	LastClosed() population.Period

@@ -14,16 +14,16 @@ type AccessLog struct{ s *Store }
 // AccessLog returns the store's access log.
 func (s *Store) AccessLog() AccessLog { return AccessLog{s} }
 
-// Head returns the last durable record and the chain's hash at it.
+// Head returns the sequence and chain hash of the last durable record.
 func (l AccessLog) Head() (journal.Seq, journal.Hash) { return l.s.lanes[journal.LaneAccess].Head() }
 
-// Read calls fn for the records from a sequence to the head; see journal.Journal.Read.
+// Read calls fn for each record from sequence from to the head; see journal.Journal.Read.
 func (l AccessLog) Read(ctx context.Context, from journal.Seq, fn func(journal.Record) error) error {
 	return l.s.lanes[journal.LaneAccess].Read(ctx, from, fn)
 }
 
-// Append adds records that come from a copy of the log. They are durable when it returns
-// nil; after an error only some of them may be.
+// Append adds records from a replica of the log. They are durable when it returns nil; after an
+// error, only some of them may be.
 func (l AccessLog) Append(ctx context.Context, drafts []journal.Draft) error {
 	for group := range slices.Chunk(drafts, journal.MaxGroup) {
 		if err := l.append(ctx, group); err != nil {

@@ -11,10 +11,10 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// branchingExt ends the name of a branch that is being built.
+// branchingExt is the name suffix of a branch that is being built.
 const branchingExt = ".branching"
 
-// AddBranch stores records that another copy of this station wrote as a Branch. They are
+// AddBranch stores, as a Branch, records that another copy of this station wrote. They must be
 // consecutive and follow a record of the register's lane. Adding the same records again does
 // nothing. Calls must not overlap.
 func (s *Store) AddBranch(ctx context.Context, records []journal.Record) error {

@@ -9,25 +9,24 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Kept is a source that remembers what another one gave, so that Rejoin, while the
-// station is closed, waits for no line. It is for one goroutine.
+// A CachingSource is a Source that caches the responses of From, so that Rejoin need not wait
+// for the network while the station is closed. It is not safe for concurrent use.
 type Kept struct {
 	From  Source
 	given map[journal.Stretch]given
 	size  int
 }
 
-// given is an answer: records, and then perhaps that the next ones are of another history.
+// cachedRange is a cached response: records, possibly followed by journal.ErrForked.
 type given struct {
 	records []journal.Record
 	forked  error
 }
 
-// mostKept bounds the bytes of records that are remembered; what is beyond is asked for
-// again.
+// maxCachedBytes limits the size of the cache. Responses beyond it are requested again.
 const mostKept = 64 << 20
 
-// Records is Source.
+// Records implements Source.
 func (k *Kept) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
 	if had, is := k.given[s]; is {
 		for _, r := range had.records {
@@ -55,9 +54,10 @@ func (k *Kept) Records(ctx context.Context, s journal.Stretch, fn func(journal.R
 	return err
 }
 
-// Ahead reports whether the hub holds records of this station, which is running, that
-// are not in its journals: whether Rejoin has something to do. hub has given all that
-// Rejoin will ask for then, unless something is written in between.
+// HubIsAhead reports whether the hub holds records of this running station that are missing
+// from its journals, that is, whether Rejoin has work to do. It requests all the records that
+// Rejoin will need, unless the station writes in between, so that a CachingSource can cache
+// them.
 func (s *Store) Ahead(ctx context.Context, hub Source) (ahead bool, err error) {
 	for lane, own := range s.lanes {
 		h := healer{o: s.o, keys: s.keys, lane: journal.Lane(lane), genesis: s.Genesis()}

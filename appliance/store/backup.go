@@ -24,27 +24,26 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Sink takes the files of a backup.
+// A Sink receives the files of a backup.
 type Sink interface {
-	// Keep stores what open gives under name (relative, with slashes), durably, and
-	// says what that was. open may be called again and gives the same bytes. Some
-	// files are kept while nobody can write, so it should be quick.
+	// Put durably stores the data from open under name (relative, with slashes), and returns
+	// its size and hash. Each call of open yields the same bytes. Put should be fast, because
+	// writes are blocked during some calls.
 	Keep(name string, open func() (io.ReadCloser, error)) (ManifestFile, error)
-	// Earlier returns the files of that name in earlier backups, newest first.
+	// Previous returns the files with the given name in earlier backups, newest first.
 	Earlier(name string) iter.Seq[[]byte]
 }
 
-// Backup writes a copy of the station to the folder to, which must be empty or
-// not there: a checkpoint made now, both journals whole, the cursor, the inventory's
-// items, and a manifest with the hash of every file, written last. Then it reads
-// everything back as a restore would. Writing goes on meanwhile but for the moment
-// in which the newest segment is copied.
+// Backup backs the station up to the folder to, which must be empty or absent. It writes a
+// fresh checkpoint, both journals, the cursor, the inventory's items and, last, a manifest with
+// the hash of every file. It then verifies the backup as a restore would. Writes are blocked
+// only while the newest segments are copied.
 //
-// A damaged item does not fail the backup. The caller must report what
-// Inventory().Problems().InBackups() returns afterwards.
+// A damaged item does not fail the backup. The caller must report
+// Inventory().Problems().InBackups() afterward.
 //
-// The copy is encrypted as the original is and worth nothing without the key
-// file, of which there must be a copy elsewhere.
+// The backup is encrypted and cannot be restored without the key file, which must be backed up
+// separately.
 func (s *Store) Backup(ctx context.Context, to string) (Manifest, error) {
 	if err := emptyDir(s.fs, to); err != nil {
 		return Manifest{}, err
@@ -66,9 +65,9 @@ func (s *Store) Backup(ctx context.Context, to string) (Manifest, error) {
 	return m, verifyBackup(ctx, s.fs, to, m, s.keys)
 }
 
-// BackupTo gives the files of a backup to a sink, and what belongs into the
-// manifest, which the caller writes last. State is the register's at the
-// manifest's sequence. Nothing is read back.
+// BackupTo writes the files of a backup to a sink, without verifying them. It returns the
+// manifest, which the caller must write last, and the state of the register at the manifest's
+// sequence.
 func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) {
 	b := backup{s: s, to: to, got: map[string]ManifestFile{}, release: func() {}}
 	defer func() { b.release() }()
@@ -93,7 +92,7 @@ func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) 
 	return b.manifest(), state, nil
 }
 
-// folderSink keeps files under their own names in a folder.
+// folderSink is a Sink that stores files under their own names in a folder.
 type folderSink struct {
 	fs  vfs.FS
 	dir string
@@ -132,7 +131,7 @@ func emptyDir(fsys vfs.FS, dir string) error {
 	return nil
 }
 
-// backup is one being made.
+// backup is the state of a backup in progress.
 type backup struct {
 	s      *Store
 	to     Sink
@@ -141,12 +140,12 @@ type backup struct {
 	chain  journal.Hash
 	access journal.Seq
 
-	view    *view // held from the moment nobody wrote until release
+	view    *view // held from the snapshot until release
 	txn     *badger.Txn
 	release func()
 }
 
-// copy gives one file of the station's directory to the sink.
+// copy writes one file of the station's directory to the sink.
 func (b *backup) copy(name string) error {
 	rel, err := filepath.Rel(b.s.dir, name)
 	if err != nil {
@@ -172,9 +171,9 @@ func (b *backup) checkpoint(ctx context.Context) error {
 	return b.copy(ckptPath(b.s.dir, seq))
 }
 
-// segments copies the files of both journals that are not copied yet: all but
-// the two newest segments of each lane, which the writer may still have in hand,
-// or, when nobody appends, those too.
+// segments copies the files of both journals that are not copied yet. It skips the two newest
+// segments of each lane, which the writer may still modify, unless newest is set because
+// appends are blocked.
 func (b *backup) segments(ctx context.Context, newest bool) error {
 	for lane := range b.s.lanes {
 		dir := laneDir(b.s.dir, b.s.keys.Epoch, journal.Lane(lane))
@@ -201,7 +200,7 @@ func (b *backup) segments(ctx context.Context, newest bool) error {
 	return nil
 }
 
-// settled leaves out the two newest segments. Their names sort by age.
+// withoutNewest removes the two newest segments from names, which are sorted by age.
 func settled(names []string) []string {
 	isSegment := func(name string) bool { return filepath.Ext(name) == segmentExt }
 	count := 0
@@ -219,7 +218,7 @@ func settled(names []string) []string {
 	})
 }
 
-// last copies what is still written to, while nobody does.
+// copyTail copies the newest segments. It runs in the writer, with appends blocked.
 func (b *backup) last(ctx context.Context) error {
 	b.s.access.Lock()
 	defer b.s.access.Unlock()
@@ -231,8 +230,8 @@ func (b *backup) last(ctx context.Context) error {
 	return b.segments(ctx, true)
 }
 
-// hold keeps the register as it is now for state. It runs in the writer, whose
-// own lock on the view it must not wait for; release may come from anywhere.
+// snapshot pins the current register for the state method. It runs in the writer, so it must
+// not wait for the writer's own lock on the view. Any goroutine may call release.
 func (b *backup) hold() error {
 	b.s.viewMu.RLock()
 	v := b.s.view
@@ -246,7 +245,7 @@ func (b *backup) hold() error {
 	return nil
 }
 
-// state is the hash of the register that hold keeps.
+// state returns the State of the register that snapshot pinned.
 func (b *backup) state() (State, error) {
 	state, err := b.view.state(b.txn, b.seq, b.s.origin.Station)
 	if err != nil {
@@ -259,12 +258,12 @@ func (b *backup) cursor() error {
 	b.s.cursorMu.Lock()
 	defer b.s.cursorMu.Unlock()
 	if b.s.cursor.Seq > b.seq || b.s.cursor.Seq == 0 {
-		return nil // the hub states it again
+		return nil // the hub resends the cursor
 	}
 	return b.copy(filepath.Join(b.s.dir, cursorName))
 }
 
-// items copies what the station stores beside the journal.
+// items copies the inventory's items.
 func (b *backup) items(ctx context.Context) error {
 	if err := b.s.expectItems(ctx); err != nil {
 		return err
@@ -293,8 +292,8 @@ func (b *backup) manifest() Manifest {
 	return m
 }
 
-// verifyBackup reads a backup back: every file's hash, the journals' chains up
-// to the head that the manifest states, every checkpoint.
+// verifyBackup checks a backup's file hashes, its journals up to the heads in the manifest, and
+// its checkpoints.
 func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys Keys) error {
 	for _, f := range m.Files {
 		if err := ctx.Err(); err != nil {
@@ -313,7 +312,7 @@ func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys
 			return badBackup(fmt.Sprintf("lane %d", lane), err)
 		}
 		if r.Head != want || lane == int(journal.LaneRegister) && r.Hash != journal.Hash(m.Chain) {
-			return fmt.Errorf("%w: lane %d ends at %d, the manifest says %d", ErrBadBackup, lane, r.Head, want)
+			return fmt.Errorf("%w: lane %d ends at record %d, the manifest at %d", ErrBadBackup, lane, r.Head, want)
 		}
 	}
 	seqs, err := checkpoints(fsys, dir)
@@ -328,20 +327,17 @@ func verifyBackup(ctx context.Context, fsys vfs.FS, dir string, m Manifest, keys
 	return nil
 }
 
-// Restore copies the backup in from to the directory o.Dir, which must be empty
-// or not there, after verifying all of it with the keys in o.KeyFile, and opens
-// it once, so that what is left is a station with a view. Nothing is written
-// into from.
+// Restore verifies the backup in from with the keys in o.KeyFile, copies it to o.Dir, which
+// must be empty or absent, and opens it once to build the view. It does not modify from.
 //
-// A restored station that has exchanged with its hub since the backup is a copy
-// of the past: the hub tells so at the first hello. It gives out ids under a number of
-// its own (BeginCopy).
+// If the station has synchronized with the hub since the backup, the restored station is out of
+// date, which the hub reports at the first connection. The restored station allocates ids under
+// a new mint; see ResetCopyID.
 func Restore(ctx context.Context, from string, o Options) (Manifest, error) {
 	return RestoreFrom(ctx, o.FS, from, o)
 }
 
-// RestoreFrom is Restore of a backup that lies on another file system than the
-// station to be made; src is only read. nil: the real one.
+// RestoreFrom is like Restore but reads the backup from the file system src. A nil src means vfs.OS.
 func RestoreFrom(ctx context.Context, src vfs.FS, from string, o Options) (Manifest, error) {
 	return restore(ctx, src, from, o, false)
 }
@@ -396,14 +392,14 @@ func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bo
 	return m, openOnce(ctx, o, m)
 }
 
-// restoreDamaged makes the named items, which the backup does not have as it wrote them,
-// damaged or missing in the restored station. A slip's readable changes are kept that way.
+// restoreDamaged handles the named items, which are damaged or missing in the backup. It
+// reproduces the problem in the restored station, which preserves a slip's readable changes.
 func restoreDamaged(src vfs.FS, from string, o Options, keys Keys, names []string) error {
 	inv := inventory.New(o.FS, o.Dir, keys.Data.Bytes[:])
 	inv.Expect(names...)
 	for _, name := range names {
 		file, err := vfs.ReadFile(src, filepath.Join(from, filepath.FromSlash(name)), inventory.MaxSize)
-		if err != nil || inv.Verify(name, file) == nil { // a truncated slip would pass for whole
+		if err != nil || inv.Verify(name, file) == nil { // a truncated slip would appear intact
 			continue
 		}
 		to := filepath.Join(o.Dir, filepath.FromSlash(name))
@@ -414,9 +410,9 @@ func restoreDamaged(src vfs.FS, from string, o Options, keys Keys, names []strin
 	return nil
 }
 
-// VerifyBackup reads a backup whole: every file's hash, both chains, every
-// checkpoint. Nothing is written. A backup with records that this program does not
-// understand is journal.ErrNewer. src nil: the real file system.
+// VerifyBackup checks a backup's file hashes, both hash chains and every checkpoint, without
+// writing. It returns journal.ErrNewer if the backup has records of a newer version. A nil src
+// means vfs.OS.
 func VerifyBackup(ctx context.Context, src vfs.FS, dir string, keys Keys) (Manifest, error) {
 	if src == nil {
 		src = vfs.OS
@@ -428,7 +424,7 @@ func VerifyBackup(ctx context.Context, src vfs.FS, dir string, keys Keys) (Manif
 	return m, verifyFor(ctx, src, dir, m, keys)
 }
 
-// verifyFor is verifyBackup for a backup that another station or program may have written.
+// verifyFor is like verifyBackup for a backup that another station or version may have written.
 func verifyFor(ctx context.Context, src vfs.FS, dir string, m Manifest, keys Keys) error {
 	if m.Station != keys.Station || m.Epoch != keys.Epoch {
 		return fmt.Errorf("%w: the backup is of station %d, epoch %d, the keys of station %d, epoch %d",
@@ -440,7 +436,7 @@ func verifyFor(ctx context.Context, src vfs.FS, dir string, m Manifest, keys Key
 	return understoodIn(ctx, src, dir, keys)
 }
 
-// ReadManifest reads the manifest of the backup in dir. fsys nil: the real one.
+// ReadManifest reads the manifest of the backup in dir. A nil fsys means vfs.OS.
 func ReadManifest(fsys vfs.FS, dir string) (Manifest, error) {
 	if fsys == nil {
 		fsys = vfs.OS
@@ -452,8 +448,8 @@ func ReadManifest(fsys vfs.FS, dir string) (Manifest, error) {
 	return parseManifest(b)
 }
 
-// restoreFiles copies lane 0's genesis last: without it the directory is no
-// station, so an interrupted restore cannot be taken for one.
+// restoreFiles copies a backup's files, lane 0's genesis last. Without that file the directory
+// is not a station, so an interrupted restore cannot be mistaken for a complete one.
 func restoreFiles(ctx context.Context, src vfs.FS, from string, fsys vfs.FS, to string, m Manifest) error {
 	genesis := ""
 	var dirs []string
@@ -486,13 +482,13 @@ func restoreFiles(ctx context.Context, src vfs.FS, from string, fsys vfs.FS, to 
 	return fmt.Errorf("%w: it has no genesis", ErrBadBackup)
 }
 
-// Names in a lane's folder, as package journal has them.
+// File names in a lane's folder, as defined by package journal.
 const (
 	genesisFile = "genesis.txg"
 	segmentExt  = ".txj"
 )
 
-// restoreFile copies one file, durably but for the folder's entry.
+// restoreFile copies and syncs one file. The caller syncs the directory.
 func restoreFile(src vfs.FS, from string, fsys vfs.FS, to string, want ManifestFile) error {
 	target := filepath.Join(to, filepath.FromSlash(want.Name))
 	if err := fsys.MkdirAll(filepath.Dir(target), 0o700); err != nil {
@@ -513,22 +509,23 @@ func restoreFile(src vfs.FS, from string, fsys vfs.FS, to string, want ManifestF
 	return nil
 }
 
-// openOnce opens and closes what was restored and looks whether it is all there.
+// openOnce opens and closes a restored station and checks that its register reaches the
+// manifest's sequence.
 func openOnce(ctx context.Context, o Options, m Manifest) error {
 	s, err := Open(ctx, o)
 	if err != nil {
-		return fmt.Errorf("open what was restored: %w", err)
+		return fmt.Errorf("open the restored station: %w", err)
 	}
 	err = s.View(ctx, func(v *register.View) error {
 		if v.Applied() != m.Seq {
-			return fmt.Errorf("%w: the register stands at %d, the manifest says %d", ErrBadBackup, v.Applied(), m.Seq)
+			return fmt.Errorf("%w: the register ends at record %d, the manifest at %d", ErrBadBackup, v.Applied(), m.Seq)
 		}
 		return nil
 	})
 	return errors.Join(err, s.Close())
 }
 
-// BackupSize is about how many bytes a backup made now has.
+// BackupSize estimates the size in bytes of a backup made now.
 func (s *Store) BackupSize() (sum int64, err error) {
 	dirs := []string{filepath.Join(s.dir, ckptName)}
 	for lane := range s.lanes {
@@ -543,7 +540,7 @@ func (s *Store) BackupSize() (sum int64, err error) {
 			return 0, err
 		}
 		for _, name := range names {
-			if size, err := s.fs.Stat(filepath.Join(dir, name)); err == nil { // a checkpoint may go meanwhile
+			if size, err := s.fs.Stat(filepath.Join(dir, name)); err == nil { // a checkpoint may be pruned concurrently
 				sum += size
 			}
 		}

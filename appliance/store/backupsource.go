@@ -10,21 +10,21 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// BackupSource gives the records of a backup.
+// A BackupSource is a Source that reads records from a backup.
 type BackupSource struct {
 	dir  string
-	fs   vfs.FS // the backup lies on
+	fs   vfs.FS // holds the backup
 	keys Keys
 	m    Manifest
 	good [2]bool // the lane's chain is verified
 }
 
-// OpenBackup reads the manifest of the backup in dir for HealJournal. o names the
-// station to be healed, whose keys must fit.
+// OpenBackup opens the backup in dir as a Source for RepairJournal. o identifies the station to
+// repair, whose keys must match the backup.
 func OpenBackup(dir string, o Options) (*BackupSource, error) { return OpenBackupFrom(o.FS, dir, o) }
 
-// OpenBackupFrom is OpenBackup of a backup on another file system than the
-// station's. nil: the real one.
+// OpenBackupFrom is like OpenBackup but reads the backup from the file system src. A nil src
+// means vfs.OS.
 func OpenBackupFrom(src vfs.FS, dir string, o Options) (*BackupSource, error) {
 	o, err := o.defaults()
 	if err != nil {
@@ -37,7 +37,7 @@ func OpenBackupFrom(src vfs.FS, dir string, o Options) (*BackupSource, error) {
 	return OpenBackupWith(src, dir, keys)
 }
 
-// OpenBackupWith is OpenBackupFrom for keys that lie in no file.
+// OpenBackupWith is like OpenBackupFrom but takes the keys directly.
 func OpenBackupWith(src vfs.FS, dir string, keys Keys) (*BackupSource, error) {
 	if src == nil {
 		src = vfs.OS
@@ -49,8 +49,8 @@ func OpenBackupWith(src vfs.FS, dir string, keys Keys) (*BackupSource, error) {
 	return &BackupSource{dir: dir, fs: src, keys: keys, m: m}, err
 }
 
-// Records is Source. The backup's whole chain is verified before the first record
-// is given.
+// Records implements Source. It verifies the lane's whole hash chain before it returns the
+// first record.
 func (b *BackupSource) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
 	if s.Epoch != b.m.Epoch {
 		return nil
@@ -69,7 +69,7 @@ func (b *BackupSource) Records(ctx context.Context, s journal.Stretch, fn func(j
 	chain := journal.Chain{Secret: b.keys.Secret, Lane: s.Lane, Hash: journal.Base(jo.Genesis, s.Lane)}
 	err = journal.Salvage(ctx, jo, func(r journal.Record) error {
 		if chain.Seq+1 == s.From && chain.Hash != s.Pre {
-			return fmt.Errorf("%w: the backup's up to %d", journal.ErrForked, chain.Seq)
+			return fmt.Errorf("%w: the backup differs at or before record %d", journal.ErrForked, chain.Seq)
 		}
 		if s.To > 0 && r.Seq > s.To {
 			return errEnough

@@ -13,9 +13,9 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// BenchmarkSave is a save as clerks wait for it, on the real disk: rules aside,
-// fold, journal, one sync a group. Beside it is what the disk alone takes for a
-// record of that size; ratios count, not times.
+// BenchmarkSave measures the latency of a save on the real disk, without rules: fold, journal
+// append and one fsync per group. It also measures a bare write and fsync of that size; compare
+// the ratios, not the times.
 func BenchmarkSave(b *testing.B) {
 	b.Run("bare append and sync", func(b *testing.B) {
 		f, err := os.OpenFile(filepath.Join(b.TempDir(), "f"), os.O_RDWR|os.O_CREATE, 0o600)
@@ -66,9 +66,9 @@ func benchmarkSave(b *testing.B, writers int) {
 	b.ReportMetric(float64(after.Groups-before.Groups)/float64(b.N), "syncs/save")
 }
 
-// BenchmarkSumOfASave tells what the sum of all rows costs: each save is also done
-// twice without the journal, once with the sum and once without. sum/save is the
-// difference against the whole save, sum/fold against the work in memory alone.
+// BenchmarkSumOfASave measures the cost of the row checksum by repeating each save in memory
+// with and without it. sum/save is the difference relative to the whole save, sum/fold relative
+// to the in-memory work.
 func BenchmarkSumOfASave(b *testing.B) {
 	s := open(b, onDisk(b))
 	record(b, s, synthetic.New(synthetic.Options{Seed: 1, Persons: 5_000, Mint: 12}))
@@ -76,7 +76,7 @@ func BenchmarkSumOfASave(b *testing.B) {
 	for n := uint64(1); b.Loop(); n++ {
 		write := func(tx *store.Tx) error { return content(tx, 100, n) }
 		for i, do := range []func() error{
-			func() error { return s.Dry(write, n%2 == 0) }, // in turns first, for the first finds colder caches
+			func() error { return s.Dry(write, n%2 == 0) }, // alternate the order, since the first run has colder caches
 			func() error { return s.Dry(write, n%2 != 0) },
 			func() error { _, err := save(s, 100, n); return err },
 		} {

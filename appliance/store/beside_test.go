@@ -16,7 +16,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// paused is a file system that stops before a checkpoint gets its name.
+// paused is a file system that pauses before a checkpoint is renamed into place.
 type paused struct {
 	vfs.FS
 	meanwhile func() // nil: it does not stop
@@ -30,9 +30,8 @@ func (p *paused) Rename(from, to string) error {
 	return p.FS.Rename(from, to)
 }
 
-// TestWhoReadsBesideTakesNothingAway looks at a station in the very moment in which
-// it writes a checkpoint, as the proof at night does, or another process: the
-// checkpoint comes to be all the same.
+// TestConcurrentReaderDoesNotDisturbCheckpoint verifies a station while it writes a checkpoint,
+// which must still succeed.
 func TestWhoReadsBesideTakesNothingAway(t *testing.T) {
 	o := onDisk(t)
 	disk := &paused{FS: vfs.OS}
@@ -56,8 +55,8 @@ func TestWhoReadsBesideTakesNothingAway(t *testing.T) {
 	}
 }
 
-// TestWhatAnInterruptedCheckpointLeftIsRemoved: at the next start, and at the next
-// checkpoint.
+// TestCheckpointTempFilesAreRemoved checks that the next start and the next checkpoint both
+// remove them.
 func TestWhatAnInterruptedCheckpointLeftIsRemoved(t *testing.T) {
 	o := onDisk(t)
 	s := open(t, o)
@@ -85,8 +84,8 @@ func TestWhatAnInterruptedCheckpointLeftIsRemoved(t *testing.T) {
 	gone("after a checkpoint")
 }
 
-// scanned is a disk on which somebody has files open whose name contains held, as a
-// virus scanner on Windows: they can be neither renamed nor removed.
+// scanned simulates a Windows virus scanner: files whose name contains held cannot be renamed
+// or removed.
 type scanned struct {
 	*crashfs.FS
 	held string // "" none
@@ -108,7 +107,7 @@ func (d *scanned) Remove(name string) error {
 	return d.FS.Remove(name)
 }
 
-// unfinished are the files of checkpoints that did not get their name, and their size.
+// unfinished returns the temporary checkpoint files and their total size.
 func (d *scanned) unfinished(t *testing.T) (names []string, size int64) {
 	t.Helper()
 	for _, name := range d.Files() {
@@ -123,8 +122,8 @@ func (d *scanned) unfinished(t *testing.T) (names []string, size int64) {
 	return names, size
 }
 
-// TestACheckpointIsGoodWhateverIsLeftBesideIt: what another left and nobody can
-// remove fails neither the checkpoint nor the clean stop, and goes when it can.
+// TestCheckpointIgnoresUndeletableTempFile checks that such a file fails neither a checkpoint
+// nor Close, and is removed later.
 func TestACheckpointIsGoodWhateverIsLeftBesideIt(t *testing.T) {
 	o, disk := onCrashFS(t)
 	d := &scanned{FS: disk}
@@ -178,8 +177,8 @@ func TestACheckpointThatDoesNotGetItsNameLeavesNothing(t *testing.T) {
 	checkWhole(t, s, 1, 5)
 }
 
-// TestFailedCheckpointsDoNotFillTheDisk: each leaves what cannot be removed just then.
-// The next one that can removes it, before it looks whether there is room.
+// TestFailedCheckpointsDoNotFillTheDisk checks that a checkpoint removes earlier temporary
+// files before it checks for disk space.
 func TestFailedCheckpointsDoNotFillTheDisk(t *testing.T) {
 	o, disk := onCrashFS(t)
 	d := &scanned{FS: disk, held: ".txc" + vfs.TempSuffix}

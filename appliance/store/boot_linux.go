@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// survivesReboot says that files badger has closed are on the disk: its Close
-// flushes with msync and fsync, which are real here.
+// survivesReboot reports that badger's files are durable after Close, because its msync and
+// fsync calls work on this system.
 const survivesReboot = true
 
-// bootID names the running boot of the system; "" when it cannot be told.
+// bootID returns the id of the current boot, or "" if it is unknown.
 func bootID() string {
 	b, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {

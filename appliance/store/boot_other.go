@@ -6,7 +6,6 @@ package store
 // Windows, and are unproven elsewhere.
 const survivesReboot = false
 
-// bootID names the running boot of the system. There is no id to be had here
-// that is sure to change with a boot, so the view is never trusted and every
-// start loads the checkpoint of the last clean stop.
+// bootID returns "" because this system has no reliable boot id. The view is therefore never
+// trusted, and every start loads the checkpoint of the last clean shutdown.
 func bootID() string { return "" }

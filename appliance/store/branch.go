@@ -10,18 +10,17 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Branch is what was written on a copy of the past before it rejoined: records
-// whose sequences the hub holds with other content. They are in no register any
-// more, until they are written again (registrar.Again).
+// A Branch holds the records that a restored station wrote before it rejoined the hub's
+// history, under sequences for which the hub has other records. They are not in the register
+// until they are recorded again (see registrar.Again).
 type Branch struct {
 	Lane   journal.Lane
 	From   journal.Seq // its first record
-	Made   string      // when it was put aside, by the station's clock, 20060102T150405, UTC
-	Folder string      // the whole journal it ends, in the station's directory
+	Made   string      // when it was set aside, by the station's clock; UTC, layout 20060102T150405
+	Folder string      // the complete journal that ends in the branch, inside the station's directory
 }
 
-// Branches lists the branches a station keeps, oldest name first. The station may
-// be open.
+// Branches lists a station's branches, sorted by folder name. The station may be open.
 func Branches(o Options) ([]Branch, error) {
 	o, err := o.defaults()
 	if err != nil {
@@ -58,8 +57,8 @@ func parseBranch(name string) (b Branch, ok bool) {
 	return b, false
 }
 
-// ReadBranch calls fn for the records of a branch, in order, after verifying the
-// whole journal they end. A record is valid only until fn returns.
+// ReadBranch verifies the journal that holds a branch, and then calls fn for each of the
+// branch's records in order. A record is valid only until fn returns.
 func ReadBranch(ctx context.Context, o Options, b Branch, fn func(journal.Record) error) error {
 	o, err := o.defaults()
 	if err != nil {

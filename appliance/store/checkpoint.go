@@ -24,23 +24,22 @@ const (
 	keptCheckpoints = 2
 	rejectedExt     = ".bad"
 	dueAfter        = 5000
-	// rowsPerRecord is about how many rows of the register one person has; a
-	// third of the register is meant in persons.
+	// rowsPerRecord is the approximate number of rows per person. checkpointAfter uses it to
+	// estimate the number of persons.
 	rowsPerRecord = 16
-	// mostAfter bounds what a start after a cut folds again.
+	// maxReplayRecords limits the number of records that are replayed after a crash.
 	mostAfter = 40_000
 )
 
-// checkpointAfter is after how many records a checkpoint is due, while the register
-// has so many rows. What grows quickly, as in an import, is so written only a few
-// times; the journal has it all, and a start after a cut folds the rest again.
+// checkpointAfter returns the number of records between checkpoints for a register with the
+// given number of rows. The interval grows with the register, so that a large import writes few
+// checkpoints; after a crash the rest is replayed from the journal.
 func (s *Store) checkpointAfter(rows uint64) uint64 {
 	return max(uint64(s.o.CheckpointEvery), min(rows/rowsPerRecord/3, mostAfter))
 }
 
-// Checkpoint writes the register as it is now to a file, durably, and removes
-// all but the two newest. It does nothing when nothing was recorded since the
-// last. Writing goes on meanwhile.
+// Checkpoint durably writes a snapshot of the register to a file and removes all but the two
+// newest checkpoints. It does nothing if there are no new records. It does not block writes.
 func (s *Store) Checkpoint(ctx context.Context) error {
 	s.checkpointing.Lock()
 	defer s.checkpointing.Unlock()
@@ -48,8 +47,8 @@ func (s *Store) Checkpoint(ctx context.Context) error {
 	return err
 }
 
-// checkpoint returns the sequence of the newest checkpoint, made now if need be.
-// The caller has s.checkpointing.
+// checkpoint writes a checkpoint if necessary and returns the sequence of the newest one.
+// s.checkpointing must be held.
 func (s *Store) checkpoint(ctx context.Context) (journal.Seq, error) {
 	s.viewMu.RLock()
 	defer s.viewMu.RUnlock()
@@ -64,8 +63,7 @@ func (s *Store) checkpoint(ctx context.Context) (journal.Seq, error) {
 	return seq, err
 }
 
-// checkpointOf is checkpoint of the view v. made says that all of v was read, into a
-// new file.
+// checkpointOf is like checkpoint for the view v. made reports that all of v was read into a new file.
 func (s *Store) checkpointOf(ctx context.Context, v *view) (seq journal.Seq, made bool, err error) {
 	txn, seq, done := v.read()
 	defer done()
@@ -75,7 +73,7 @@ func (s *Store) checkpointOf(ctx context.Context, v *view) (seq journal.Seq, mad
 	if _, err := s.fs.Stat(ckptPath(s.dir, seq)); seq == last && (err == nil || seq == 0) {
 		return seq, false, nil
 	}
-	sweepCheckpoints(s.fs, s.dir) // before the room is asked for: it may be what is missing
+	sweepCheckpoints(s.fs, s.dir) // before the space check, since it may free enough
 	if err := s.space.Check(); err != nil {
 		return 0, false, err
 	}
@@ -123,8 +121,8 @@ func (s *Store) saveRows(ctx context.Context, v *view, txn *badger.Txn, seq jour
 	return rows, err
 }
 
-// prune removes all checkpoints but the newest, and those that did not verify. The
-// caller has s.checkpointing.
+// prune removes all but the newest keptCheckpoints checkpoints, and those that failed
+// verification. s.checkpointing must be held.
 func (s *Store) prune() error {
 	seqs, err := checkpoints(s.fs, s.dir)
 	if err != nil {
@@ -146,15 +144,14 @@ func (s *Store) prune() error {
 	return errors.Join(err, s.fs.SyncDir(folder))
 }
 
-// rejectCheckpoint takes a file that did not verify out of the row. It is kept
-// until the next checkpoint is durable.
+// rejectCheckpoint renames a checkpoint that failed verification. The file is retained until
+// the next checkpoint is durable.
 func (s *Store) rejectCheckpoint(seq journal.Seq) error {
 	name := ckptPath(s.dir, seq)
 	return errors.Join(s.fs.Rename(name, name+rejectedExt), syncParent(s.fs, name))
 }
 
-// readCheckpointInfo reads what a checkpoint's header states, which is not
-// authenticated.
+// readCheckpointInfo reads a checkpoint's header without authenticating it.
 func readCheckpointInfo(fsys vfs.FS, name string) (CheckpointInfo, error) {
 	f, err := fsys.OpenFile(name, os.O_RDONLY, 0)
 	if err != nil {
@@ -169,8 +166,8 @@ func readCheckpointInfo(fsys vfs.FS, name string) (CheckpointInfo, error) {
 	return h.CheckpointInfo, err
 }
 
-// newestCheckpoint is the sequence of the newest checkpoint by its header, 0 when
-// there is none. Whether all of it verifies shows when it is needed, or at night.
+// newestCheckpoint returns the sequence of the newest checkpoint with a valid header, or 0. The
+// rest of the file is verified when it is loaded, and every night.
 func (s *Store) newestCheckpoint() (journal.Seq, error) {
 	seqs, err := checkpoints(s.fs, s.dir)
 	if err != nil {
@@ -184,26 +181,26 @@ func (s *Store) newestCheckpoint() (journal.Seq, error) {
 	return 0, nil
 }
 
-// forgetCheckpoint makes the next Checkpoint write one although nothing was
-// recorded since.
+// forgetCheckpoint forces the next Checkpoint call to write a file even if there are no new records.
 func (s *Store) forgetCheckpoint() {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()
 	s.stats.checkpoint = 0
 }
 
-// acceptable refuses a checkpoint that is not of this journal.
+// checkCheckpointInfo returns an error if a checkpoint does not belong to this journal or has
+// an unsupported level.
 func (s *Store) acceptable(info CheckpointInfo, seq journal.Seq) error {
 	chain, err := s.lanes[journal.LaneRegister].HashAt(seq)
 	switch {
 	case info.Seq != seq || !s.ours(info):
-		return fmt.Errorf("%w: another place or station in its header than in its name", ErrBadCheckpoint)
+		return fmt.Errorf("%w: its header has the wrong sequence or station", ErrBadCheckpoint)
 	case info.Fold < 1 || info.Fold > uint32(register.Newest()):
-		return fmt.Errorf("%w: its rows are of level %d, this program folds up to %d", ErrBadCheckpoint, info.Fold, register.Newest())
+		return fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", ErrBadCheckpoint, info.Fold, register.Newest())
 	case err != nil:
 		return err
 	case chain != info.Chain:
-		return fmt.Errorf("%w: it does not meet the journal's chain", ErrBadCheckpoint)
+		return fmt.Errorf("%w: its chain hash does not match the journal", ErrBadCheckpoint)
 	}
 	return nil
 }
@@ -230,7 +227,7 @@ func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq)
 		err = v.adopt(s.origin.Station)
 	}
 	if err == nil && v.seq() != seq {
-		err = fmt.Errorf("%w: its rows stand at %d", ErrBadCheckpoint, v.seq())
+		err = fmt.Errorf("%w: its rows are at record %d", ErrBadCheckpoint, v.seq())
 	}
 	if err == nil && v.waits(s.origin.Station) {
 		err = fmt.Errorf("%w: %w", ErrBadCheckpoint, errWaits)
@@ -244,7 +241,7 @@ func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq)
 	return v, nil
 }
 
-// loader writes sorted rows straight into tables of an empty view.
+// loader streams sorted rows directly into the tables of an empty view.
 type loader struct {
 	sw       *badger.StreamWriter
 	buf      *z.Buffer
@@ -254,7 +251,7 @@ type loader struct {
 	err      error
 }
 
-// loadBuffer is how many bytes of rows are handed over at a time.
+// loadBuffer is the number of bytes of rows passed to badger at a time.
 const loadBuffer = 1 << 20
 
 func newLoader(v *view, seq journal.Seq, progress func(int64)) *loader {

@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// TestAGrowingBookIsWrittenFewTimes: a checkpoint costs as much as the register is
-// large, so an import must not make one for every few thousand households.
+// TestImportWritesFewCheckpoints checks that the checkpoint interval grows with the register,
+// as a checkpoint's cost does.
 func TestAGrowingBookIsWrittenFewTimes(t *testing.T) {
 	const households, rows = 70_000, 61 // a ward of 270,000 persons
 	for _, every := range []int{0, 10_000, 20_000} {

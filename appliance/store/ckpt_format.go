@@ -22,17 +22,16 @@ import (
 //	  length u32 (bit 31: the last chunk; the rest: bytes of ciphertext) · ciphertext
 //	  key = HKDF-SHA256(data key, salt, "tramxa checkpoint key v1"), nonce = chunk
 //	  number u64 ‖ 0 0 0 ‖ last u8, additional data = SHA-256(header)
-//	SHA-256 over all before it
+//	SHA-256 over all preceding bytes
 //
-// The plain bytes of the chunks, at most 64 KiB each and only the last shorter,
-// are one zstd stream (window at most 256 KiB) of
+// Each chunk but the last holds 64 KiB of plaintext. Together they form one zstd stream (window
+// at most 256 KiB) of
 //
 //	rows, keys strictly ascending: uvarint length of key (1..4096) · key · uvarint length of value (≤ 1 MiB) · value
 //	end: uvarint 0 · uvarint number of rows · content hash 32
 //
-// The content hash is SHA-256 over contentDomain, the header's bytes 8..63 and
-// the rows as written: it says what the register is, whatever key and salt the
-// file was written with.
+// The content hash is SHA-256 over ckptDomain, the header's bytes 8..63 and the encoded rows.
+// It identifies the register independently of the file's key and salt.
 const (
 	ckptMagic    = "TXC1"
 	ckptVersion  = 1
@@ -45,19 +44,19 @@ const (
 	maxRowValue  = 1 << 20
 	ckptKeyInfo  = "tramxa checkpoint key v1"
 	ckptDomain   = "tramxa checkpoint content v1"
-	contentFirst = 8  // header bytes that enter the content hash …
-	contentEnd   = 64 // … end before this
+	contentFirst = 8  // first header byte in the content hash
+	contentEnd   = 64 // end of those bytes, exclusive
 )
 
-// ErrBadCheckpoint is wrapped by every error about a checkpoint file's bytes.
-var ErrBadCheckpoint = errors.New("checkpoint file is damaged or not understood")
+// ErrBadCheckpoint is wrapped by errors about the contents of a checkpoint file.
+var ErrBadCheckpoint = errors.New("checkpoint file is damaged or unsupported")
 
-// CheckpointInfo is what a checkpoint's header states.
+// CheckpointInfo is the metadata in a checkpoint's header.
 type CheckpointInfo struct {
 	Origin journal.Origin // Lane is LaneRegister
-	Fold   uint32         // level of the rows, see package register
-	Seq    journal.Seq    // every record up to it is folded in, none after it
-	Chain  journal.Hash   // h(Seq)
+	Fold   uint32         // data level of the rows; see package register
+	Seq    journal.Seq    // last record folded into the rows
+	Chain  journal.Hash   // chain hash at Seq
 }
 
 type ckptHead struct {
@@ -87,7 +86,7 @@ func parseCkptHead(b []byte) (ckptHead, error) {
 	case len(b) != ckptHeader || string(b[:4]) != ckptMagic:
 		return h, fmt.Errorf("%w: not a checkpoint", ErrBadCheckpoint)
 	case binary.BigEndian.Uint32(b[ckptHeader-4:]) != crc32.Checksum(b[:ckptHeader-4], castagnoli):
-		return h, fmt.Errorf("%w: header checksum", ErrBadCheckpoint)
+		return h, fmt.Errorf("%w: header checksum mismatch", ErrBadCheckpoint)
 	case b[4] > ckptVersion:
 		return h, fmt.Errorf("%w: %w: version %d", ErrBadCheckpoint, journal.ErrNewer, b[4])
 	case b[4] != ckptVersion || b[5] != ckptAESGCM || b[6] != ckptZstd || b[7] != 0:

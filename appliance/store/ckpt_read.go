@@ -17,10 +17,9 @@ import (
 	"tramxa/appliance/lib/aesgcm"
 )
 
-// readCheckpoint decodes a whole checkpoint, strictly, and gives its rows to row
-// in order; the slices are the reader's. It returns the content hash and the
-// number of rows. What row was given is worth nothing until nil is returned.
-// Memory is bounded whatever r holds.
+// readCheckpoint strictly decodes a checkpoint and calls row for each row in order; the slices
+// are reused. It returns the content hash and the number of rows. The rows must not be trusted
+// unless it returns a nil error. Memory use is bounded for any input.
 func readCheckpoint(ctx context.Context, r io.Reader, key journal.Key, accept func(CheckpointInfo) error, row func(key, value []byte) error) (journal.Hash, uint64, error) {
 	sum := sha256.New()
 	in := bufio.NewReaderSize(r, aesgcm.ChunkSize)
@@ -70,7 +69,7 @@ func endOfFile(in io.Reader, want []byte) error {
 		return err
 	}
 	if !bytes.Equal(rest, want) {
-		return fmt.Errorf("%w: file hash", ErrBadCheckpoint)
+		return fmt.Errorf("%w: file hash mismatch", ErrBadCheckpoint)
 	}
 	return nil
 }
@@ -88,7 +87,7 @@ func (c contextReader) Read(p []byte) (int, error) {
 	return c.r.Read(p)
 }
 
-// rowReader decodes the plain stream.
+// rowReader decodes the decrypted, decompressed stream of rows.
 type rowReader struct {
 	r    *bufio.Reader
 	head ckptHead
@@ -135,7 +134,7 @@ func (rr *rowReader) end(w *rowWriter) (journal.Hash, uint64, error) {
 	}
 	content := journal.Hash(w.content.Sum(nil))
 	if n != w.n || !bytes.Equal(stated, content[:]) {
-		return journal.Hash{}, 0, fmt.Errorf("%w: content hash", ErrBadCheckpoint)
+		return journal.Hash{}, 0, fmt.Errorf("%w: content hash mismatch", ErrBadCheckpoint)
 	}
 	if _, err := rr.r.ReadByte(); !errors.Is(err, io.EOF) {
 		if err != nil {
@@ -165,7 +164,7 @@ func (rr *rowReader) bytes(b []byte, n uint64) ([]byte, error) {
 	return b, nil
 }
 
-// fail names the file as the cause unless the reading itself was stopped.
+// fail wraps err in ErrBadCheckpoint unless the context was canceled or expired.
 func (rr *rowReader) fail(err error) error {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrBadCheckpoint) {
 		return err

@@ -18,7 +18,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// rowSource gives the rows of a register in the order of their keys.
+// A rowSource calls row for each row of a register, in key order.
 type rowSource func(row func(key, value []byte) error) error
 
 // writeCheckpoint writes a checkpoint to w and returns its content hash and the
@@ -56,7 +56,7 @@ func writeCheckpoint(w io.Writer, info CheckpointInfo, key journal.Key, salt [ck
 	return journal.Hash(rw.content.Sum(nil)), rw.n, nil
 }
 
-// rowWriter writes rows and the end of the plain stream.
+// rowWriter encodes the rows and the end marker.
 type rowWriter struct {
 	w       io.Writer
 	content hash.Hash
@@ -90,16 +90,15 @@ func (r *rowWriter) end() error {
 	return err
 }
 
-// sweepCheckpoints removes what an interrupted or failed writing of a checkpoint
-// left. It is worth nothing and may be as large as a checkpoint. One that cannot be
-// removed, as while a virus scanner holds it, is left to the next time. Nobody may
-// be writing a checkpoint.
+// sweepCheckpoints removes the temporary files, possibly large, of interrupted or failed
+// checkpoints. A file that cannot be removed, for example because a virus scanner has it open,
+// is left for the next call. No checkpoint may be in progress.
 func sweepCheckpoints(fsys vfs.FS, dir string) {
 	folder := filepath.Join(dir, ckptName)
-	names, _ := fsys.ReadDir(folder) // whether it can be read shows when it matters
+	names, _ := fsys.ReadDir(folder) // later operations report an unreadable folder
 	for _, name := range names {
 		if strings.HasSuffix(name, vfs.TempSuffix) {
-			_ = fsys.Remove(filepath.Join(folder, name)) // tried again before the next checkpoint
+			_ = fsys.Remove(filepath.Join(folder, name)) // retried before the next checkpoint
 		}
 	}
 }

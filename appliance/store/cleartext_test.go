@@ -76,8 +76,8 @@ func TestNoFileOfAStationNamesAPerson(t *testing.T) {
 	nothingInClear(t, o, "beside a view set aside")
 }
 
-// TestAViewInClearIsMadeAgainOnce: earlier versions left the view unencrypted. The
-// first start replaces it and leaves nothing of it, nor of one that was set aside.
+// TestUnencryptedViewIsRebuiltOnce checks that the first start replaces an earlier version's
+// unencrypted view and deletes it, along with any that was set aside.
 func TestAViewInClearIsMadeAgainOnce(t *testing.T) {
 	o := onDisk(t)
 	s := open(t, o)

@@ -10,10 +10,10 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Close ends the store: what is queued and not begun gets ErrClosed, a
-// checkpoint is made, everything is closed and, last, the clean marker vouches
-// for the view. After an error nothing answered is missing; the next start only
-// has more to do. A second Close returns what the first did.
+// Close shuts the store down. Queued commands that have not started fail with ErrClosed. Close
+// writes a checkpoint, closes all files and, last, writes the clean marker, which lets the next
+// Open reuse the view. If Close fails, no acknowledged record is lost; the next Open only takes
+// longer. Later calls return the first call's result.
 func (s *Store) Close() error {
 	s.closing.Do(func() { s.closed = s.close() })
 	return s.closed
@@ -42,8 +42,8 @@ func (s *Store) close() error {
 	return errors.Join(errs...)
 }
 
-// closeView waits for readers and closes the view. Without room on the disk it is
-// left as it is, for badger would be killed; the next start makes it again.
+// closeView waits for readers and closes the view. On a full disk, where badger would crash, it
+// leaves the view unclosed; the next start rebuilds it.
 func (s *Store) closeView() error {
 	s.viewMu.Lock()
 	defer s.viewMu.Unlock()
@@ -58,10 +58,10 @@ func (s *Store) closeView() error {
 	return v.close()
 }
 
-// lastLook reads the closed view whole, makes a checkpoint of it if anything was
-// recorded since the last, and returns what vouches for its files. The tables are
-// summed before they are read, so that a bit that flips at any moment is found now or
-// by the next start. With an error and m the view is whole, but has no checkpoint.
+// finalCheck reads the whole closed view, writes a checkpoint if there are new records, and
+// returns the clean marker. The tables are checksummed before they are read, so that a bit flip
+// at any moment is detected now or at the next start. If both m and err are set, the view is
+// intact but the checkpoint failed.
 func (s *Store) lastLook() (m cleanMarker, err error) {
 	tables, err := sumFiles(s.o.ViewDir, func(int64) {})
 	if err != nil {
@@ -86,11 +86,11 @@ func (s *Store) lastLook() (m cleanMarker, err error) {
 		done()
 	}
 	if err := errors.Join(err, v.close()); err != nil {
-		return m, fmt.Errorf("nobody vouches for the view, the next start makes it again: %w", err)
+		return m, fmt.Errorf("cannot verify the view, the next start rebuilds it: %w", err)
 	}
 	files, err := sumFiles(s.o.ViewDir, func(int64) {})
 	if err != nil {
-		return m, fmt.Errorf("vouch for the view: %w", err)
+		return m, fmt.Errorf("checksum the view: %w", err)
 	}
 	if !slices.Equal(onlyTables(tables), onlyTables(files)) {
 		return m, fmt.Errorf("%w: a table has changed while it was read", errBadView)
@@ -106,8 +106,8 @@ func onlyTables(files []viewFile) []viewFile {
 	return slices.DeleteFunc(slices.Clone(files), func(f viewFile) bool { return filepath.Ext(f.Name) != ".sst" })
 }
 
-// keepLast reads all of v, into a checkpoint when one is due. missed says why none
-// could be written, bad what is wrong with the view.
+// finalCheckpoint reads all of v, into a checkpoint if one is due. missed is the error from
+// writing the checkpoint; bad reports damage in the view.
 func (s *Store) keepLast(v *view) (missed, bad error) {
 	s.checkpointing.Lock()
 	defer s.checkpointing.Unlock()
@@ -133,7 +133,7 @@ func (s *Store) closeLanes() error {
 	return errors.Join(errs...)
 }
 
-// abandon gives back what a failed Open had taken.
+// abandon releases the resources of a failed Open.
 func (s *Store) abandon() error {
 	s.end()
 	var errs []error

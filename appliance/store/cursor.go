@@ -11,16 +11,15 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Cursor is what the hub has acknowledged of lane 0: every record up to Seq is
-// committed and applied there. It can be lost: the hub's next welcome states it
-// again.
+// A Cursor marks the last record of lane 0 that the hub has acknowledged as committed and
+// applied. Losing it is harmless: the hub resends it at the next connection.
 type Cursor struct {
 	Seq  journal.Seq
-	Hash journal.Hash // h(Seq)
-	At   time.Time    // when, by the hub's clock; zero: never
+	Hash journal.Hash // chain hash at Seq
+	At   time.Time    // time of the acknowledgment by the hub's clock; zero if none
 }
 
-// cursorFile is its JSON, version 1, frozen.
+// cursorFile is the JSON form of a Cursor, version 1, frozen.
 type cursorFile struct {
 	Version int         `json:"version"`
 	Seq     journal.Seq `json:"sequence"`
@@ -30,8 +29,8 @@ type cursorFile struct {
 
 const cursorVersion = 1
 
-// ErrCursor means that an acknowledgement does not fit this journal.
-var ErrCursor = errors.New("acknowledgement does not fit this journal")
+// ErrCursor means that the hub acknowledged a record that this journal does not hold.
+var ErrCursor = errors.New("acknowledgment does not match this journal")
 
 func readCursor(fsys vfs.FS, dir string) (c Cursor, ok bool, err error) {
 	b, err := vfs.ReadFile(fsys, filepath.Join(dir, cursorName), 4096)
@@ -67,16 +66,16 @@ func fromUnix(s int64) time.Time {
 	return time.Unix(s, 0).UTC()
 }
 
-// Acked returns the cursor.
+// Acked returns the cursor: the last record that the hub has acknowledged.
 func (s *Store) Acked() Cursor {
 	s.cursorMu.Lock()
 	defer s.cursorMu.Unlock()
 	return s.cursor
 }
 
-// SetAcked moves the cursor; the move is durable when nil is returned. It may
-// move back: a hub restored from an old backup wants records again. ErrCursor:
-// the hub has what this journal does not hold, so one of the two is a copy.
+// SetAcked durably moves the cursor. It may move back, because a hub restored from an old
+// backup needs records again. SetAcked returns ErrCursor if this journal lacks the acknowledged
+// record, which means that the hub has records from another copy of the station.
 func (s *Store) SetAcked(c Cursor) error {
 	s.cursorMu.Lock()
 	defer s.cursorMu.Unlock()
@@ -88,7 +87,7 @@ func (s *Store) SetAcked(c Cursor) error {
 		return err
 	}
 	if hash != c.Hash {
-		return fmt.Errorf("%w: another record %d is at the hub", ErrCursor, c.Seq)
+		return fmt.Errorf("%w: the hub has a different record %d", ErrCursor, c.Seq)
 	}
 	if err := writeCursor(s.fs, s.dir, c); err != nil {
 		return fmt.Errorf("write cursor: %w", err)

@@ -1,22 +1,20 @@
-// Package store is a station's directory: the journal, the view of the register
-// folded from it, and the checkpoint files that make the view quick to rebuild,
-// opened, written and recovered together.
+// Package store manages a station's data directory: the journal, the view (a badger database
+// that holds the register folded from the journal), and the checkpoint files from which the
+// view is quickly rebuilt.
 //
-// The journal is the truth. Update answers after one append and one sync of the
-// journal; the view (badger) is never synced and never believed: only a clean
-// stop vouches for it, with a checksum of every file. After anything else it is
-// set aside and rebuilt from the newest checkpoint that verifies and the records
-// after it. DESIGN.md of package appliance tells the order of a start, and what
-// is promised under which faults.
+// The journal is the source of truth. Update returns after one append and one fsync of the
+// journal. The view is never synced, and is trusted only after a clean shutdown has recorded a
+// checksum of each of its files. Otherwise it is set aside and rebuilt from the newest valid
+// checkpoint and the records after it. DESIGN.md in package appliance describes the startup
+// order and the guarantees under each kind of fault.
 //
-// One goroutine writes. It takes what has queued, at most 64 commands, folds
-// them one after the other in one transaction, appends their records as one
-// group and answers all. There is no timer.
+// One goroutine writes. It takes the queued commands, at most 64, folds them in order in one
+// transaction, appends their records as one group, and then acknowledges them all. There is no
+// batching timer.
 //
-// It owns the key file, the checkpoint file, the clean marker, the cursor, the
-// lock, the manifest of a backup, and which rows the view holds at which
-// sequence. It refuses a second process, a 32-bit build, to write on a disk that
-// is nearly full, records of a newer program (journal.ErrNewer), to go on after a failed sync, and to open a journal that ends
-// before something it is known to have held. It judges no entry: that is for the
-// register (can it be folded?) and the rules (may it be?).
+// The package also defines the key file, the clean marker, the cursor, the lock and the backup
+// manifest. It refuses to run in a second process or a 32-bit build, to write on a nearly full
+// disk or after a failed fsync, and to open a journal that has records of a newer version
+// (journal.ErrNewer) or ends before a record known to have been durable. It does not validate
+// entries; the register and the rules do.
 package store

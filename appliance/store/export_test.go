@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Queued is how many commands wait.
+// Queued returns the number of queued commands.
 func (s *Store) Queued() int { return len(s.requests) }
 
 // CompareFold is the part of Verify that is about the view.
@@ -33,13 +33,13 @@ func (s *Store) ViewHash(context.Context) (journal.Hash, error) {
 	return h, err
 }
 
-// RefoldedBy writes a checkpoint file anew as a program of another fold would.
+// RefoldedBy rewrites a checkpoint file with another data level.
 func RefoldedBy(name string, key journal.Key, fold uint32) error {
 	return rewriteCheckpoint(name, key, func(i *CheckpointInfo, rows [][2][]byte) [][2][]byte { i.Fold = fold; return rows })
 }
 
-// ShortenCheckpoint leaves rows out of a checkpoint, as versions did that took a bad
-// block for the end.
+// ShortenCheckpoint drops rows from a checkpoint, like the versions that mistook a bad block
+// for the end.
 func ShortenCheckpoint(name string, key journal.Key) error {
 	return rewriteCheckpoint(name, key, func(_ *CheckpointInfo, rows [][2][]byte) [][2][]byte {
 		return slices.Delete(rows, len(rows)/3, len(rows)/2)
@@ -76,8 +76,8 @@ func rewriteCheckpoint(name string, key journal.Key, change func(*CheckpointInfo
 	return os.WriteFile(name, out.Bytes(), 0o600)
 }
 
-// Compact brings all rows of the view into one level. What badger says of damage
-// meanwhile is not needed: the store has to notice.
+// Compact compacts the view into one level. It ignores badger's errors: the store must detect
+// damage itself.
 func (s *Store) Compact() {
 	s.viewMu.RLock()
 	defer s.viewMu.RUnlock()
@@ -86,8 +86,8 @@ func (s *Store) Compact() {
 	}
 }
 
-// ViewAsBefore writes the view of a stopped station anew as version 1.0 left it: with
-// a key that badger never takes, without a sum, vouched for.
+// ViewAsBefore rewrites a stopped station's view as version 1.0 left it: unencrypted, without a
+// row checksum, and with a clean marker.
 func ViewAsBefore(o Options) error {
 	o, err := o.defaults()
 	if err != nil {
@@ -132,7 +132,7 @@ func ViewAsBefore(o Options) error {
 	return writeMarker(o.FS, o.Dir, m)
 }
 
-// Dry does what a save does in memory, with the sum of all rows or without, and drops it.
+// Dry runs a command in memory, with or without the row checksum, and discards the result.
 func (s *Store) Dry(fn func(*Tx) error, summed bool) error {
 	return s.between(context.Background(), func() error {
 		g := s.newGroup()

@@ -15,9 +15,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// TestASmallDiskFullToTheBrim runs a station on a real file system that
-// something else fills up: it refuses, survives, starts again by giving up its
-// ballast, and goes on when there is room. Badger alone would be killed.
+// TestRealDiskFull fills a real file system under a station. The station must reject writes,
+// restart by deleting its ballast, and resume once there is space. Badger alone would crash.
 func TestASmallDiskFullToTheBrim(t *testing.T) {
 	disk := smallDisk(t)
 	o := store.Options{
@@ -61,7 +60,7 @@ func TestASmallDiskFullToTheBrim(t *testing.T) {
 	}
 }
 
-// smallDisk mounts a file system of 200 MiB, where the test may.
+// smallDisk mounts a 200 MiB file system, if permitted.
 func smallDisk(t *testing.T) string {
 	t.Helper()
 	if runtime.GOOS != "linux" || os.Getuid() != 0 {

@@ -74,7 +74,7 @@ func TestAFullDiskRefusesAndLaterGoesOn(t *testing.T) {
 	checkWhole(t, s, 1, 8)
 }
 
-// TestADiskThatIsFullerThanTheReserveSays meets the journal's own refusal.
+// TestENOSPCFailsOnlyOneGroup makes the journal hit a full disk despite the reserve.
 func TestADiskThatFillsBehindTheReserveRefusesTheGroupOnly(t *testing.T) {
 	o, disk := onCrashFS(t)
 	s := open(t, o)
@@ -164,7 +164,7 @@ func TestCheckpointsAreMadeByThemselvesAndTwoAreKept(t *testing.T) {
 	o.CheckpointEvery = 10
 	initStation(t, o)
 	s := open(t, o)
-	made := map[journal.Seq]bool{} // as seen: how far the writer runs ahead of them is nobody's promise
+	made := map[journal.Seq]bool{} // as observed: the writer may run arbitrarily far ahead
 	for n := uint64(1); len(made) < 3; n++ {
 		mustSave(t, s, 1, n, n)
 		if at := s.Status().Checkpoint; at > 0 {

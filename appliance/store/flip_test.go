@@ -55,9 +55,9 @@ func inRoot(root string) store.Options {
 	}
 }
 
-// TestEveryFlippedBitIsFoundAndTheViewHealsItself flips one random bit in a
-// random file of a stopped station: journal damage is named with its range, all
-// else heals by itself, and no answer is ever wrong.
+// TestFlippedBitIsDetectedOrRepaired flips a random bit in a random file of a stopped station.
+// Journal damage must be reported with its range, other damage repaired automatically, and no
+// result may be wrong.
 func TestEveryFlippedBitIsFoundAndTheViewHealsItself(t *testing.T) {
 	flips := testsize.Pick(10, 50)
 	if long() {
@@ -86,8 +86,8 @@ func TestEveryFlippedBitIsFoundAndTheViewHealsItself(t *testing.T) {
 	t.Logf("%d flips: %v", flips, count)
 }
 
-// afterFlip opens a station with one flipped bit in the file name and says how
-// it was met.
+// afterFlip opens a station with a flipped bit in the named file and returns how the damage was
+// handled.
 func afterFlip(t *testing.T, o store.Options, name string, want [32]byte) string {
 	t.Helper()
 	s, err := store.Open(context.Background(), o)
@@ -145,8 +145,7 @@ func namedDamage(t *testing.T, name string, err error) string {
 	return ""
 }
 
-// TestAViewThatGoesBadWhileItIsReadIsMadeAgain damages table files under an open
-// store.
+// TestViewDamagedWhileOpenIsRebuilt damages the table files of an open store.
 func TestAViewThatGoesBadWhileItIsReadIsMadeAgain(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
@@ -192,20 +191,19 @@ func destroy(t *testing.T, o store.Options) {
 	}
 }
 
-// TestNoCommandIsDecidedOnAViewKnownToBeBad holds the writer until a command and
-// the word of a reader who found the view damaged wait together: the view is made
-// again first.
+// TestNoCommandRunsOnDamagedView blocks the writer until both a command and a damage report are
+// pending. The view must be rebuilt first.
 func TestNoCommandIsDecidedOnAViewKnownToBeBad(t *testing.T) {
 	from, _ := template(t)
-	for n := range 6 { // which of the two comes first would be chance
+	for n := range 6 { // select would pick one at random
 		if heals := decidedOnBad(t, from); heals == 0 {
 			t.Errorf("station %d: a command is decided on a view that was found damaged", n)
 		}
 	}
 }
 
-// decidedOnBad destroys the view of a copy of the station in from while the writer is
-// held, and returns how often it was made again before the command that waited.
+// decidedOnBad destroys the view of a copy of the station in from while the writer is blocked,
+// and returns the number of rebuilds before the queued command ran.
 func decidedOnBad(t *testing.T, from string) (heals int) {
 	t.Helper()
 	root := quickDir(t)
@@ -253,8 +251,8 @@ func waitHealed(t *testing.T, s *store.Store) {
 	}
 }
 
-// TestATailThatIsKnownToHaveBeenLongerIsDamage cuts the last records off a
-// cleanly stopped journal as a whole, which no checksum can show.
+// TestMissingLastSegmentIsDamage removes the last segment after a clean shutdown, which no
+// checksum can detect.
 func TestATailThatIsKnownToHaveBeenLongerIsDamage(t *testing.T) {
 	root, _ := template(t)
 	o := inRoot(root)

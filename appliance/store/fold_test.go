@@ -10,9 +10,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// TestAViewOfADamagedCheckpointGivesWayToTheFold: earlier versions could write a
-// checkpoint that lacks rows, and a view made from it is whole but wrong. The night's
-// proof finds that, and the register folded from the journal takes its place.
+// TestVerifyReplacesViewFromIncompleteCheckpoint loads a checkpoint that lacks rows, as earlier
+// versions could write. Verify must detect the wrong view and replace it.
 func TestAViewOfADamagedCheckpointGivesWayToTheFold(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)

@@ -11,14 +11,14 @@ import (
 	"tramxa/appliance/register"
 )
 
-// folder brings a view that nobody reads to a later record. The rows of records go
-// to the database as they come; persons and households are folded when many wait, or
-// at the end: once for all records about them, which is what makes a replay quick.
-// Until finish the database is of no use to anybody else.
+// A replayer applies journal records to a view that has no readers. It writes the records' own
+// rows as they arrive, but folds persons and households only when many are pending or at the
+// end, once for all their records, which makes replay fast. The view is inconsistent until
+// finish returns.
 type folder struct {
 	v      *view
 	origin journal.Origin
-	txn    *badger.Txn // what is read
+	txn    *badger.Txn // for reads
 	sum    rowsum.Sum
 	reg    *register.Tx
 	last   journal.Seq
@@ -26,10 +26,10 @@ type folder struct {
 }
 
 const (
-	heldRows    = 32 << 10 // of the records, before they are written
+	heldRows    = 32 << 10 // buffered before they are written
 	heldBytes   = 6 << 20
-	mostWaiting = 100_000 // entities that wait to be folded: some 10 MB
-	foldAtOnce  = 256     // of them, before their rows are written
+	mostWaiting = 100_000 // entities pending a fold; about 10 MB
+	foldAtOnce  = 256     // entities folded between checks of the buffer's size
 )
 
 func newFolder(v *view, origin journal.Origin) *folder {
@@ -42,7 +42,7 @@ func newFolder(v *view, origin journal.Origin) *folder {
 
 func (f *folder) discard() { f.txn.Discard() }
 
-// fold takes the next record in.
+// fold applies the next record.
 func (f *folder) fold(rec journal.Record) error {
 	if _, err := f.reg.Apply(population.Mint(f.origin.Mint), rec); err != nil {
 		return err
@@ -54,7 +54,7 @@ func (f *folder) fold(rec journal.Record) error {
 	return f.settle()
 }
 
-// settle folds everybody who waits.
+// foldPending folds all pending entities.
 func (f *folder) settle() error {
 	for f.reg.Waiting() > 0 {
 		if err := f.reg.Fold(foldAtOnce); err != nil {
@@ -67,8 +67,8 @@ func (f *folder) settle() error {
 	return nil
 }
 
-// unload writes what is held when that is much. Each time takes a timestamp that the
-// records before the last one have left free; while there is none it waits.
+// flushIfFull writes the buffered rows if they exceed the limits. Each write uses a free
+// timestamp below that of the last record; if there is none yet, the write is postponed.
 func (f *folder) unload() error {
 	if rows, bytes := f.reg.Held(); rows < heldRows && bytes < heldBytes || f.at+1 >= stamp(f.last) {
 		return nil
@@ -82,7 +82,7 @@ func (f *folder) unload() error {
 	return nil
 }
 
-// finish makes the view stand at the last record folded.
+// finish commits the view at the last applied record.
 func (f *folder) finish() error {
 	if f.last == f.v.seq() {
 		return nil
@@ -96,7 +96,7 @@ func (f *folder) finish() error {
 	return f.v.commit(f.v.db.NewTransactionAt(f.at, true), f.last, f.sum)
 }
 
-// write commits what is held at a timestamp, in as many transactions as it needs.
+// write commits the buffered rows at timestamp at, in as many transactions as necessary.
 func (f *folder) write(at uint64) error {
 	w := f.v.db.NewTransactionAt(f.at, true)
 	defer func() { w.Discard() }()

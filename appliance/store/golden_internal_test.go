@@ -19,8 +19,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files of formats anew")
 
-// golden compares got with testdata/name. A difference means that files written
-// by an earlier program would not be what they were.
+// golden compares got with testdata/name. A difference means that the stored format has changed.
 func golden(t *testing.T, name string, got []byte) []byte {
 	t.Helper()
 	path := filepath.Join("testdata", name)
@@ -270,8 +269,7 @@ func TestRowsOutOfOrderAreRefused(t *testing.T) {
 	}
 }
 
-// FuzzCheckpoint feeds the reader with bytes that were sealed with the right
-// key, so that the row decoder behind the encryption is reached too.
+// FuzzCheckpoint encrypts its input with the right key, so that it also reaches the row decoder.
 func FuzzCheckpoint(f *testing.F) {
 	b, _ := encodeCheckpoint(f, testRows()[:3])
 	f.Add(b, false)
@@ -301,7 +299,7 @@ func FuzzCheckpoint(f *testing.F) {
 	})
 }
 
-// FuzzSealed feeds the small files' reader.
+// FuzzSmallFiles fuzzes the decoders of the checksummed JSON files.
 func FuzzSealed(f *testing.F) {
 	keys, err := testKeys(f).Marshal()
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Committed names the records of an answered command; zero when it added none.
+// Committed is the range of records that a command added. It is zero if the command added none.
 type Committed struct{ First, Last journal.Seq }
 
-// request is a command on its way through the writer.
+// request is a command queued for the writer.
 type request struct {
 	fn    func(*Tx) error
-	taken atomic.Bool // by the writer, or by the caller who gave up
+	taken atomic.Bool // claimed by the writer, or by a caller that stopped waiting
 	done  chan struct{}
 
 	// Written by the writer before done is closed.
@@ -28,15 +28,14 @@ type request struct {
 	panicked any
 }
 
-// Update queues fn for the writer and returns when it is decided. If fn returns
-// nil and has added records, nil means that they are durable. If fn returns an
-// error or adds nothing, nothing is written and the error is returned as it is.
-// fn may be called more than once, each time from the start; only the last call
-// counts. It must not wait for anything.
+// Update runs fn as a command in the writer goroutine and waits for the result. If Update
+// returns nil, the records that fn added are durable. If fn returns an error, nothing is
+// written and Update returns that error. fn may be called more than once; only the last call
+// takes effect. It must not block.
 //
-// ErrFull: the disk is nearly full. journal.ErrStopped: the disk failed; whether
-// the records are there shows after the next start. ErrClosed. ctx ends the
-// waiting in the queue only: once fn was called the answer is awaited.
+// Update returns ErrFull if the disk is nearly full, and ErrClosed after Close. After
+// journal.ErrStopped, a disk failure, the records may or may not be present after a restart.
+// ctx cancels only the wait in the queue; once fn has been called, Update waits for the result.
 func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (Committed, error) {
 	r := &request{fn: fn, done: make(chan struct{})}
 	select {
@@ -63,12 +62,12 @@ func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (Committed, erro
 	}
 	<-r.done
 	if r.panicked != nil {
-		panic(r.panicked) // fn's, in the goroutine it came from
+		panic(r.panicked) // re-raise fn's panic in the caller's goroutine
 	}
 	return r.got, r.err
 }
 
-// group is what one append makes durable.
+// group collects the commands whose records one append makes durable.
 type group struct {
 	s      *Store
 	txn    *badger.Txn
@@ -76,9 +75,9 @@ type group struct {
 	reg    *register.Tx
 	next   journal.Seq
 	drafts []journal.Draft
-	size   int // upper bound of the frame's bytes
+	size   int // upper bound on the frame's size
 	taken  int // commands that added records
-	since  int // index of the first of them among the requests
+	since  int // index of the first such command in the requests
 }
 
 func (s *Store) newGroup() *group {
@@ -90,8 +89,8 @@ func (s *Store) newGroup() *group {
 	return g
 }
 
-// serve decides all reqs, in as many groups as they need. What was decided on a
-// damaged view is decided again when that is mended.
+// serve executes all reqs, in as many groups as necessary. Commands that ran on a damaged view
+// are rerun after it is rebuilt.
 func (s *Store) serve(reqs []*request) {
 	heals := 0
 	for len(reqs) > 0 {
@@ -117,8 +116,7 @@ func answer(reqs []*request, err error) {
 	}
 }
 
-// group decides the first n of reqs and answers them. With an error none is
-// answered.
+// group executes and completes the first n of reqs. On error it completes none.
 func (s *Store) group(reqs []*request) (n int, err error) {
 	if err := s.writable(); err != nil {
 		return 0, err
@@ -143,9 +141,9 @@ func (g *group) flush() (err error) {
 	return g.reg.Flush()
 }
 
-// answer tells the commands of the group what became of them. Those decided
-// before any had added records do not depend on err. Those decided after may
-// rest on what did not become durable.
+// complete delivers the results of the group's commands. The commit error err applies to the
+// first command that added records and to all later ones, which may depend on records that did
+// not become durable.
 func (g *group) answer(reqs []*request, err error) {
 	for i, r := range reqs {
 		if err != nil && g.taken > 0 && i >= g.since {
@@ -155,8 +153,8 @@ func (g *group) answer(reqs []*request, err error) {
 	}
 }
 
-// run calls the commands one after the other until the group is full, and
-// returns how many are decided, at least one. An error is the view's.
+// run executes commands in order until the group is full, and returns how many it executed, at
+// least one. An error means that the view failed.
 func (g *group) run(reqs []*request) (int, error) {
 	for i, r := range reqs {
 		tx := &Tx{g: g}
@@ -167,7 +165,7 @@ func (g *group) run(reqs []*request) (int, error) {
 		if err := errors.Join(tx.bad, g.reg.Err()); err != nil {
 			return 0, err
 		}
-		if r.panicked != nil { // perhaps badger, over a block
+		if r.panicked != nil { // possibly badger, on a corrupt block
 			g.s.suspect(g.s.view, errDoubt)
 		}
 		tx.over = tx.over || g.tooBig()
@@ -186,16 +184,16 @@ func (g *group) run(reqs []*request) (int, error) {
 		}
 		g.drafts, g.size, g.next = g.drafts[:kept], size, next
 		if tx.over && g.taken > 0 {
-			return i, nil // it begins the next group
+			return i, nil // retry this command in the next group
 		}
 		if tx.over {
-			r.err = fmt.Errorf("%w: at most %d records, %d bytes and what one transaction of the view holds", ErrTooLarge, journal.MaxGroup, journal.MaxFrame)
+			r.err = fmt.Errorf("%w: the limits are %d records, %d bytes and one transaction of the view", ErrTooLarge, journal.MaxGroup, journal.MaxFrame)
 		}
 	}
 	return len(reqs), nil
 }
 
-// tooBig says that the rows to be written do not fit one transaction of the view.
+// tooBig reports whether the pending rows exceed one transaction of the view.
 func (g *group) tooBig() bool {
 	rows, bytes := g.reg.Size()
 	return !g.s.view.fits(rows, bytes)
@@ -225,18 +223,18 @@ func (g *group) commit() error {
 		return full(err)
 	}
 	if want := g.next - journal.Seq(len(g.drafts)); first != want {
-		panic(fmt.Sprintf("store: internal error: journal gave sequence %d, the register has %d", first, want))
+		panic(fmt.Sprintf("store: internal error: journal assigned sequence %d, the register expects %d", first, want))
 	}
 	if err := s.view.commit(g.txn, last, g.sum); err != nil {
-		// The journal has the records, so they are saved whatever becomes of the
-		// view. If it cannot be made again, the next command learns why.
+		// The records are durable in the journal, so the commands succeed regardless of the
+		// view. If the rebuild fails, the next command gets the error.
 		_ = s.heal(err)
 	}
 	s.committed(last, len(g.drafts), g.sum.Rows)
 	return nil
 }
 
-// full marks an error of a full disk as ErrFull.
+// wrapFull wraps journal.ErrNoSpace in ErrFull.
 func full(err error) error {
 	if errors.Is(err, journal.ErrNoSpace) {
 		return fmt.Errorf("%w: %w", ErrFull, err)

@@ -71,9 +71,8 @@ func draft(mint population.Mint, e population.Entry, dev uint32, devSeq uint64) 
 	}, Body: body}, err
 }
 
-// content is a small invented book: command n of a device adds one entry or two.
-// Whether it does depends on nothing but n and what the register holds, so a
-// second attempt after a cut adds the same.
+// content adds the one or two synthetic entries of a device's command n. They depend only on n
+// and the register, so a retry after a power cut adds the same.
 func content(tx *store.Tx, dev uint32, n uint64) error {
 	if _, seen := tx.Repeat(dev, n); seen {
 		return nil
@@ -159,8 +158,7 @@ func missing(s *store.Store, dev uint32, last uint64) (n uint64, err error) {
 	return n, err
 }
 
-// checkWhole fails the test unless everything saved is there and the view is the
-// fold of the journal.
+// checkIntact fails the test unless all saved commands are present and the view matches the journal.
 func checkWhole(t testing.TB, s *store.Store, dev uint32, last uint64) {
 	t.Helper()
 	if n, err := missing(s, dev, last); n != 0 || err != nil {
@@ -178,8 +176,7 @@ func wantError(t testing.TB, err, want error) {
 	}
 }
 
-// quickDir is a temporary directory in memory where the system has one: for
-// views, whose durability nobody relies on.
+// quickDir returns a temporary directory, in memory if possible, for views, which need no durability.
 func quickDir(t testing.TB) string {
 	t.Helper()
 	const memory = "/dev/shm"
@@ -191,11 +188,10 @@ func quickDir(t testing.TB) string {
 	return dir
 }
 
-// hang is when a test gives up that waits for another goroutine. No test that passes
-// comes near it.
+// hang is the timeout for waiting on another goroutine. No passing test comes near it.
 const hang = 2 * time.Minute
 
-// bounded is a context that ends what would hang.
+// bounded returns a context with the timeout hang.
 func bounded(t testing.TB) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), hang)
@@ -226,8 +222,8 @@ func holdWriter(t testing.TB, ctx context.Context, s *store.Store) (release func
 	return release
 }
 
-// waitQueued returns when n commands wait for the writer, which is held. early, if
-// not nil, tells that one of them came back instead.
+// waitQueued waits until n commands are queued for the blocked writer. early, if not nil,
+// reports a command that returned instead.
 func waitQueued(t testing.TB, ctx context.Context, s *store.Store, n int, early <-chan error) {
 	t.Helper()
 	for s.Queued() < n {

@@ -9,33 +9,33 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// mostHeals bounds how often the view is made again while nothing is recorded: if
-// that does not help, the cause is not the view.
+// maxRebuilds limits how often the view is rebuilt with no record in between. If that many
+// rebuilds do not help, the fault is not in the view.
 const (
 	mostHeals = 3
-	healsLast = time.Hour // those before are forgotten
+	healsLast = time.Hour // earlier rebuilds do not count
 )
 
-// sickView is a view that a reader found damaged.
+// viewDamage is a reader's report that a view is damaged.
 type sickView struct {
 	view *view
 	why  error
 }
 
-// suspect asks the writer to make the view v again.
+// suspect asks the writer to check or rebuild the view v.
 func (s *Store) suspect(v *view, why error) {
 	select {
 	case s.sick <- sickView{v, why}:
-	default: // it was asked already
+	default: // a request is already pending
 	}
 }
 
-// heal sets the view aside and makes it again from checkpoint and journal, or, when
-// why is errDoubt, finds it whole and keeps it. Only the writer calls it. Readers get
-// ErrRebuilding meanwhile. An error is the end of writing.
+// repairView sets the view aside and rebuilds it from a checkpoint and the journal. If why is
+// errBadBlock, it first verifies the view and retains it if intact. Only the writer calls it;
+// readers get ErrRebuilding meanwhile. An error disables writing.
 func (s *Store) heal(why error) error { return s.healWith(why, s.rebuild) }
 
-// healWith is heal by another way to a new view.
+// repairViewWith is like repairView but builds the new view with make.
 func (s *Store) healWith(why error, make maker) error {
 	s.viewMu.Lock()
 	old := s.view
@@ -47,13 +47,13 @@ func (s *Store) healWith(why error, make maker) error {
 	s.announce()
 	err := s.makeAgain(old, why, make)
 	if err != nil {
-		err = fmt.Errorf("make the view again: %w", err)
+		err = fmt.Errorf("rebuild the view: %w", err)
 		s.fail(err)
 	}
 	return err
 }
 
-// maker makes the view anew in its place.
+// A viewBuilder builds a new view in the view's directory.
 type maker func(ctx context.Context, key []byte, why error) (*view, error)
 
 func (s *Store) makeAgain(old *view, why error, make maker) error {
@@ -63,7 +63,7 @@ func (s *Store) makeAgain(old *view, why error, make maker) error {
 	}
 	if old != nil {
 		if err := errors.Join(s.makeRoom(viewRoom), old.close()); err != nil {
-			s.log.Warn("store: the damaged view does not close", "cause", err)
+			s.log.Warn("store: cannot close the damaged view", "cause", err)
 		}
 	}
 	var v *view
@@ -72,13 +72,13 @@ func (s *Store) makeAgain(old *view, why error, make maker) error {
 	}
 	for v == nil {
 		if s.healedInVain() {
-			return errors.Join(why, hint.New("it was made again too often", "check the memory and the disk of this machine"))
+			return errors.Join(why, hint.New("the view was rebuilt too often", "check the memory and the disk of this machine"))
 		}
 		if v, err = make(s.life, key, why); err != nil {
 			return err
 		}
 		if why = v.whole(s.origin.Station); why != nil {
-			s.log.Error("store: the view that was made again is not whole", "cause", why, "close", v.close())
+			s.log.Error("store: the rebuilt view is damaged", "cause", why, "close", v.close())
 			v = nil
 		}
 	}
@@ -90,8 +90,7 @@ func (s *Store) makeAgain(old *view, why error, make maker) error {
 	return nil
 }
 
-// reopen opens the closed view again and reads all of it from its files. An error
-// says what is wrong with it.
+// reopen reopens the closed view and verifies all its rows from disk.
 func (s *Store) reopen(key []byte) (*view, error) {
 	v, err := openView(s.o.ViewDir, s.o.View, key, s.log)
 	if err != nil {
@@ -106,8 +105,7 @@ func (s *Store) reopen(key []byte) (*view, error) {
 	return v, nil
 }
 
-// healedInVain counts a heal, and says whether there were too many without a record
-// between them.
+// tooManyRebuilds counts a rebuild and reports whether there were too many with no record in between.
 func (s *Store) healedInVain() bool {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()

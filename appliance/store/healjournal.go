@@ -13,41 +13,40 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Source holds records this station wrote: the hub's archive, or a backup.
+// A Source supplies records that this station wrote, from the hub's archive or a backup.
 type Source interface {
-	// Records calls fn for the records of a stretch, in order and without a hole
-	// from its first on, as many as it holds: fewer is no error. It has verified
-	// them, and that they follow on the stretch's Pre: journal.ErrForked when its
-	// own do not. A record may be kept.
+	// Records calls fn for the records in s, in order and without gaps, starting at s.From. It
+	// is not an error if the source has fewer. The source verifies the records, and returns
+	// journal.ErrForked if they do not follow s.Pre. fn may retain a record.
 	Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error
 }
 
-// HealOptions of HealJournal.
+// RepairOptions configure RepairJournal.
 type HealOptions struct {
 	Options
-	Sources []Source // asked in this order
-	// AcceptEnd lets the journal end where its damaged end and all sources end,
-	// although nobody can say whether records followed.
+	Sources []Source // tried in this order
+	// AcceptEnd accepts a journal with a damaged end as complete once all sources are
+	// exhausted, although later records may have existed.
 	AcceptEnd bool
 }
 
-// HealedLane tells what was done to one journal.
+// A RepairedLane describes the repair of one journal.
 type HealedLane struct {
 	Lane    journal.Lane
-	Damage  []*journal.Damage // what was found
-	Fetched uint64            // records taken from a source
-	Head    journal.Seq       // last record of the journal made anew
+	Damage  []*journal.Damage // the damage found
+	Fetched uint64            // records fetched from sources
+	Head    journal.Seq       // last record of the rebuilt journal
 	Hash    journal.Hash
-	Aside   string // where the damaged one is kept
+	Aside   string // new path of the damaged journal
 }
 
-// ErrLost means that records are damaged and no source has them. It is a *LostError.
+// ErrLost means that records are damaged and no source has them. Every *LostError wraps it.
 var ErrLost = errors.New("damaged records are nowhere else")
 
-// LostError names the records that cannot be brought back. Nothing was changed.
+// A LostError identifies records that cannot be recovered. The journal is unchanged.
 type LostError struct {
 	Lane     journal.Lane
-	From, To journal.Seq // To 0: nobody can say how many, or whether there were any
+	From, To journal.Seq // To is 0 if the number of lost records, possibly none, is unknown
 }
 
 func (e *LostError) Error() string { return e.Unwrap().Error() }
@@ -58,18 +57,17 @@ func (e *LostError) Unwrap() error {
 		return hint.Wrap(fmt.Errorf("%w: lane %d is damaged at its end, and nobody can say whether records from %d on were there", ErrLost, e.Lane, e.From),
 			fmt.Sprintf("nothing was changed; accept the end at %d, or restore a newer backup", e.From-1))
 	}
-	return hint.Wrap(fmt.Errorf("%w: lane %d, records %d to %d", ErrLost, e.Lane, e.From, e.To), "nothing was changed; give a backup that has them")
+	return hint.Wrap(fmt.Errorf("%w: lane %d, records %d to %d", ErrLost, e.Lane, e.From, e.To), "nothing was changed; provide a backup that has them")
 }
 
-// HealJournal makes the damaged journals of a station that is not running anew:
-// good records from the damaged one, the others from a source. The new journal is
-// built beside, must follow the chain from the genesis through every hash that the
-// old one's headers and seals state to its end, is read back whole, and takes the
-// place of the old one by renaming. The old one is kept. Cut at any point, it is
-// called again, or the next start ends what was begun; nothing is lost between.
+// RepairJournal rebuilds the damaged journals of a stopped station from their intact records
+// and the sources. It builds each new journal in a temporary folder, checks its chain from the
+// genesis against every hash in the old headers and seals, verifies it in full, and renames it
+// into place. The old journal is retained. An interruption loses nothing: call RepairJournal
+// again, or the next Open completes the rename.
 //
-// ErrLost: some records are nowhere; nothing was changed. A journal without damage
-// is left alone, and does not stand in the answer.
+// If no source has some records, it returns ErrLost and leaves that journal unchanged.
+// Undamaged journals are not modified and not listed in the result.
 func HealJournal(ctx context.Context, ho HealOptions) (healed []HealedLane, err error) {
 	o, err := ho.Options.defaults()
 	if err != nil {
@@ -92,8 +90,8 @@ func HealJournal(ctx context.Context, ho HealOptions) (healed []HealedLane, err 
 	return healed, nil
 }
 
-// offline takes a station that is not running in hand: its keys and its lock, and
-// what an interrupted swap has left to do is done.
+// lockOffline reads the keys of a stopped station, locks its directory, and completes any
+// interrupted journal swap.
 func offline(o Options) (keys Keys, release func() error, err error) {
 	if keys, err = ReadKeys(o.FS, o.KeyFile); err != nil {
 		return keys, nil, err
@@ -112,15 +110,15 @@ func offline(o Options) (keys Keys, release func() error, err error) {
 	return keys, lock.release, nil
 }
 
-// Names beside a lane's folder while it is healed, and after.
+// Suffixes of a lane's folder during and after a repair.
 const (
-	healingExt = ".healing" // being built; worth nothing
-	healedExt  = ".healed"  // whole; about to take the place
-	asideExt   = ".bad-"    // and the time, UTC; the damaged one
-	branchExt  = ".branch-" // first record of the branch, -, and the time; see Branch
+	healingExt = ".healing" // being built; safe to delete
+	healedExt  = ".healed"  // complete; about to be renamed into place
+	asideExt   = ".bad-"    // followed by the UTC time; the damaged journal
+	branchExt  = ".branch-" // followed by the branch's first sequence, "-" and the time; see Branch
 )
 
-// healer makes one lane anew.
+// A repairer rebuilds one lane.
 type healer struct {
 	o         Options
 	keys      Keys
@@ -129,8 +127,8 @@ type healer struct {
 	lane      journal.Lane
 	dir       string
 	genesis   journal.Genesis
-	known     journal.Seq // what must have been there
-	open      bool        // more than that may have been there
+	known     journal.Seq // last record known to have existed
+	open      bool        // later records may have existed too
 	did       HealedLane
 }
 
@@ -151,12 +149,12 @@ func (h *healer) heal(ctx context.Context) error {
 	}
 	r, err := journal.Verify(ctx, h.options(temp), nil)
 	if err == nil && (r.Head != head || r.Hash != hash) {
-		err = fmt.Errorf("%w: what was made anew does not read back", journal.ErrDamaged)
+		err = fmt.Errorf("%w: the rebuilt journal fails verification", journal.ErrDamaged)
 	}
 	if err != nil {
 		return err
 	}
-	if h.open && h.lane == journal.LaneRegister { // ids may have been given out behind this end
+	if h.open && h.lane == journal.LaneRegister { // lost records may have allocated ids
 		if err := BeginCopy(h.o.FS, h.o.Dir); err != nil {
 			return err
 		}
@@ -166,7 +164,7 @@ func (h *healer) heal(ctx context.Context) error {
 	return err
 }
 
-// examine says what is damaged and up to where there were records.
+// examine finds the damage and the last record known to have existed.
 func (h *healer) examine(ctx context.Context) (err error) {
 	if h.genesis, err = journal.ReadGenesis(h.o.FS, h.dir); err != nil {
 		return hint.Wrap(err, "the other lane's folder has the same file")
@@ -186,7 +184,7 @@ func (h *healer) examine(ctx context.Context) (err error) {
 	}
 	for _, d := range r.Damage {
 		if h.open = h.open || d.Open; !d.Open || d.To > d.From {
-			h.known = max(h.known, d.To) // with one alone at an open end it is a guess
+			h.known = max(h.known, d.To) // a single record at an open end is only a guess
 		}
 	}
 	return nil
@@ -197,7 +195,7 @@ func (h *healer) options(dir string) journal.Options {
 		Signer: h.keys.Signer, SegmentSize: h.o.SegmentSize, Log: h.o.Log}
 }
 
-// build writes the journal anew into dir and returns its end.
+// build writes the new journal into dir and returns its head.
 func (h *healer) build(ctx context.Context, dir string) (journal.Seq, journal.Hash, error) {
 	if err := journal.Create(h.options(dir)); err != nil {
 		return 0, journal.Hash{}, err
@@ -216,8 +214,8 @@ func (h *healer) build(ctx context.Context, dir string) (journal.Seq, journal.Ha
 	return seq, hash, errors.Join(err, j.Close())
 }
 
-// swapFolder puts the folder made anew in place of the old one, which is kept. Between the steps
-// finishSwap knows what is left to do.
+// swapFolder replaces a lane's folder with the rebuilt one and retains the old one. finishSwap
+// recovers from an interruption between the steps.
 func swapFolder(fsys vfs.FS, dir, ext string, now time.Time) (aside string, err error) {
 	aside = dir + ext + now.UTC().Format("20060102T150405")
 	for {
@@ -226,34 +224,34 @@ func swapFolder(fsys vfs.FS, dir, ext string, now time.Time) (aside string, err 
 		} else if err != nil {
 			return "", err
 		}
-		aside += "x" // a second one in the same second, or by a clock that stands still
+		aside += "x" // the name is taken: same second, or a stopped clock
 	}
 	for _, step := range [][2]string{{dir + healingExt, dir + healedExt}, {dir, aside}, {dir + healedExt, dir}} {
 		if err := fsys.Rename(step[0], step[1]); err != nil {
-			return "", fmt.Errorf("put the healed journal in place: %w", err)
+			return "", fmt.Errorf("rename the repaired journal into place: %w", err)
 		}
 		if err := syncParent(fsys, dir); err != nil {
-			return "", fmt.Errorf("put the healed journal in place: %w", err)
+			return "", fmt.Errorf("rename the repaired journal into place: %w", err)
 		}
 	}
 	return aside, nil
 }
 
-// finishSwap ends a swap that was cut after the damaged folder was put aside.
+// finishSwap completes a swap that was interrupted after the damaged folder was set aside.
 func finishSwap(fsys vfs.FS, dir string) error {
 	if _, err := fsys.ReadDir(dir); !errors.Is(err, fs.ErrNotExist) {
-		return nil // in place; what is wrong with it shows when it is opened
+		return nil // the folder exists; opening it reports any error
 	}
 	if _, err := fsys.ReadDir(dir + healedExt); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err := fsys.Rename(dir+healedExt, dir); err != nil {
-		return fmt.Errorf("put the healed journal in place: %w", err)
+		return fmt.Errorf("rename the repaired journal into place: %w", err)
 	}
 	return syncParent(fsys, dir)
 }
 
-// removeFolder takes away a folder of files that is worth nothing; none is fine.
+// removeFolder removes dir and its files. A missing folder is not an error.
 func removeFolder(fsys vfs.FS, dir string) error {
 	names, err := fsys.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {

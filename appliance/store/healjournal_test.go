@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// backedUp is a stopped station of several segments, with a backup of all but its
-// last commands beside it and one of everything.
+// backedUp returns a stopped station with several segments, a backup that lacks its last
+// commands, and a complete backup.
 func backedUp(t *testing.T) (o store.Options, partly, whole string, head journal.Seq, hash journal.Hash) {
 	t.Helper()
 	root := quickDir(t)
@@ -86,8 +86,8 @@ func heal(o store.Options, sources ...store.Source) ([]store.HealedLane, error) 
 	return store.HealJournal(context.Background(), store.HealOptions{Options: o, Sources: sources})
 }
 
-// TestDamagedJournalIsHealedFromABackup: whatever is damaged, the journal made
-// anew has the same records under the same chain, and the old one is kept.
+// TestRepairJournalFromBackup checks, for each kind of damage, that the rebuilt journal has the
+// same records and chain, and that the old one is retained.
 func TestDamagedJournalIsHealedFromABackup(t *testing.T) {
 	from, _, _, head, hash := backedUp(t)
 	root := filepath.Dir(from.Dir)
@@ -142,7 +142,6 @@ func size(t *testing.T, name string) int64 {
 	return info.Size()
 }
 
-// TestAccessLogIsHealed: the other lane too.
 func TestAccessLogIsHealed(t *testing.T) {
 	o, _, whole, _, _ := backedUp(t)
 	spoil(t, segments(t, o, "lane1")[1], 130, 4)
@@ -153,8 +152,8 @@ func TestAccessLogIsHealed(t *testing.T) {
 	checkWhole(t, open(t, o), 1, 120)
 }
 
-// TestWhatNobodyHasIsNamed: nothing is changed, and the answer says which records
-// are lost.
+// TestRepairReportsLostRecords checks that the error names the lost records and that nothing is
+// changed.
 func TestWhatNobodyHasIsNamed(t *testing.T) {
 	o, partly, _, head, _ := backedUp(t)
 	all := segments(t, o, "lane0")
@@ -174,8 +173,8 @@ func TestWhatNobodyHasIsNamed(t *testing.T) {
 	}
 }
 
-// TestDamagedEndNobodyKnows: where a whole file is gone at the end, nobody can say
-// what it held; only a person can accept that.
+// TestRepairWithMissingLastSegments checks the repair of a journal whose last files, with
+// unknown contents, are gone.
 func TestDamagedEndNobodyKnows(t *testing.T) {
 	o, partly, _, _, _ := backedUp(t)
 	all := segments(t, o, "lane0")
@@ -213,7 +212,7 @@ func TestDamagedEndNobodyKnows(t *testing.T) {
 	}
 }
 
-// TestForeignSourceIsRefused: a source of another history helps nobody.
+// TestForeignSourceIsRefused checks that records of a diverged history are rejected.
 func TestForeignSourceIsRefused(t *testing.T) {
 	o, _, whole, _, _ := backedUp(t)
 	name := segments(t, o, "lane0")[0]
@@ -226,7 +225,7 @@ func TestForeignSourceIsRefused(t *testing.T) {
 	}
 }
 
-// twisted gives other bodies than were written.
+// twisted is a Source that alters record bodies.
 type twisted struct{ store.Source }
 
 func (s twisted) Records(ctx context.Context, st journal.Stretch, fn func(journal.Record) error) error {
@@ -257,8 +256,8 @@ func tree(t *testing.T, dir string) (out string) {
 	return out
 }
 
-// TestHealCutAnywhere: the power goes at any write, sync or rename of a heal; a
-// second one, or the next start, ends it, and no record is lost.
+// TestRepairSurvivesPowerCut cuts the power at any write, sync or rename of a repair. A second
+// repair or the next start must complete it without losing a record.
 func TestHealCutAnywhere(t *testing.T) {
 	cuts := testsize.Pick(6, 25)
 	if long() {
@@ -315,7 +314,7 @@ func TestHealCutAnywhere(t *testing.T) {
 	}
 }
 
-// callsOf counts the changing calls of one whole heal.
+// callsOf counts the modifying file system calls of one repair.
 func callsOf(t *testing.T, disk *crashfs.FS, o store.Options) int {
 	t.Helper()
 	o.FS, o.ViewDir = disk, filepath.Join(quickDir(t), "view")
@@ -327,9 +326,8 @@ func callsOf(t *testing.T, disk *crashfs.FS, o store.Options) int {
 	return disk.Calls() - before
 }
 
-// TestAnyDamageIsHealed: bits flipped, bytes overwritten, files cut short or gone,
-// anywhere in the journal of a stopped station; with a whole backup at hand the
-// same chain comes back, and never another.
+// TestRepairRandomDamage corrupts, truncates or deletes journal files at random. A complete
+// backup must restore exactly the same chain.
 func TestAnyDamageIsHealed(t *testing.T) {
 	rounds := 40
 	if long() {

@@ -14,22 +14,22 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// InitOptions name a new station.
+// InitOptions describe a new station.
 type InitOptions struct {
 	Dir     string
-	KeyFile string // outside Dir; made, unless an interrupted Init has left it
+	KeyFile string // outside Dir; created unless an interrupted Init left it
 	FS      vfs.FS
 	Station journal.Station
 	Epoch   journal.Epoch // 0: 1
 	Mint    uint32        // granted by the hub with the epoch
 	Unit    string        // administrative unit code, five digits
-	Now     time.Time     // evidence only
+	Now     time.Time     // informational only
 	Rand    io.Reader     // nil: crypto/rand
 }
 
-// Init makes a station's directory with an empty journal, and its key file. A
-// directory that has a station is fs.ErrExist. Interrupted at any point it can
-// be called again with the same options.
+// Init creates a station's directory with empty journals, and its key file. It returns
+// fs.ErrExist if the directory already holds a station. After an interruption it can be called
+// again with the same options.
 func Init(o InitOptions) (journal.Genesis, error) {
 	if o.FS == nil {
 		o.FS = vfs.OS
@@ -42,8 +42,8 @@ func Init(o InitOptions) (journal.Genesis, error) {
 		return journal.Genesis{}, errors.New("a station needs a directory, a key file, its number and its mint number")
 	}
 	if rel, err := filepath.Rel(o.Dir, o.KeyFile); err == nil && filepath.IsLocal(rel) {
-		return journal.Genesis{}, hint.Wrap(fmt.Errorf("key file %s lies inside the data directory: a thief or a copy of the one would have the other", o.KeyFile),
-			fmt.Sprintf("choose a place outside %s", o.Dir))
+		return journal.Genesis{}, hint.Wrap(fmt.Errorf("key file %s is inside the data directory: anyone with a copy of the data would have the key", o.KeyFile),
+			fmt.Sprintf("choose a location outside %s", o.Dir))
 	}
 	switch _, err := journal.ReadGenesis(o.FS, laneDir(o.Dir, o.Epoch, journal.LaneRegister)); {
 	case err == nil:
@@ -58,14 +58,14 @@ func Init(o InitOptions) (journal.Genesis, error) {
 	return o.journals(keys)
 }
 
-// keys makes the key file, or takes the one an interrupted Init has left.
+// keys creates the key file, or reuses the one that an interrupted Init left.
 func (o InitOptions) keys() (Keys, error) {
 	k, err := ReadKeys(o.FS, o.KeyFile)
 	switch {
 	case err == nil && k.Station == o.Station && k.Epoch == o.Epoch:
 		return k, nil
 	case err == nil:
-		return Keys{}, hint.Wrap(fmt.Errorf("key file %s is station %d's: %w", o.KeyFile, k.Station, fs.ErrExist), "choose another place for the new one")
+		return Keys{}, hint.Wrap(fmt.Errorf("key file %s belongs to station %d: %w", o.KeyFile, k.Station, fs.ErrExist), "choose another location for the new key file")
 	case !errors.Is(err, ErrNoKeys):
 		return Keys{}, err
 	}
@@ -75,7 +75,7 @@ func (o InitOptions) keys() (Keys, error) {
 	return k, writeKeys(o.FS, o.KeyFile, k)
 }
 
-// journals makes the lanes, lane 0 last: it stands for the whole.
+// journals creates the lanes. Lane 0 is last, because its genesis marks the station as complete.
 func (o InitOptions) journals(keys Keys) (journal.Genesis, error) {
 	access := laneDir(o.Dir, o.Epoch, journal.LaneAccess)
 	g, err := journal.ReadGenesis(o.FS, access)

@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// CheckItems verifies everything that the station stores beside the journal, and that the
-// items that the journal refers to exist.
+// CheckItems verifies the files that the station stores outside the journal, and checks that
+// those the journal refers to exist.
 func (s *Store) CheckItems(ctx context.Context) (inventory.Problems, error) {
 	if err := s.expectItems(ctx); err != nil {
 		return nil, err
@@ -21,12 +21,13 @@ func (s *Store) CheckItems(ctx context.Context) (inventory.Problems, error) {
 // The years in which expectItems looks for signed reports.
 const firstReportYear, lastReportYear = 2010, 2070
 
-// minSessionDevice separates uploads from scripts. Only the upload page stores a PDF; 'station
-// record' can write a digest for which no file ever existed. Login sessions number their
-// devices from a random 28-bit start, and scripts use none or small ones.
+// minSessionDevice distinguishes uploads from scripts. Only the upload page stores a PDF;
+// 'station record' can write a digest for which no file ever existed. Login sessions number
+// their devices from a random 28-bit start, and scripts use none or small ones.
 const minSessionDevice = 256
 
-// expectItems tells the inventory of the signed PDFs and approved slips that the register names.
+// expectItems registers with the inventory the signed PDFs and approved slips that the register
+// refers to.
 func (s *Store) expectItems(ctx context.Context) error {
 	var names []string
 	err := s.View(ctx, func(v *register.View) error {

@@ -14,31 +14,30 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Keys are the secrets of one epoch of a station. They live in a file outside
-// the data directory, because the machine must start unattended after a power
-// cut: who takes both has the register; who loses the keys has lost it, backups
-// included.
+// Keys are the secrets of one epoch of a station. They are stored in a file outside the data
+// directory, without a passphrase, because the machine must start unattended after a power cut.
+// The keys and the data together give access to the register; without the keys, the data and
+// all backups are unreadable.
 type Keys struct {
 	Station journal.Station
 	Epoch   journal.Epoch
 	Data    journal.Key        // encrypts segments, checkpoints and the view
-	Secret  journal.Secret     // salts of the chain; the hub has it too
-	Signer  ed25519.PrivateKey // seals segments, signs genesis and batches
+	Secret  journal.Secret     // derives the hash chain's salts; shared with the hub
+	Signer  ed25519.PrivateKey // signs segments, the genesis and batches
 }
 
 // Errors about keys.
 var (
 	ErrNoKeys  = errors.New("key file not found")
-	ErrBadKeys = errors.New("key file is damaged or not of this program")
+	ErrBadKeys = errors.New("key file is damaged or has an unknown format")
 )
 
-// String tells whose keys they are and none of them, so that they cannot get
-// into a log.
+// String returns the station and epoch but no key material, so that keys are never logged.
 func (k Keys) String() string {
 	return fmt.Sprintf("keys of station %d, epoch %d (secret)", k.Station, k.Epoch)
 }
 
-// GoString is String.
+// GoString hides the keys, like String.
 func (k Keys) GoString() string { return k.String() }
 
 // keyFile is the file's JSON, version 1, frozen.
@@ -58,13 +57,13 @@ const (
 	keyVersion = 1
 )
 
-// NewKeys makes keys from rand (crypto/rand.Reader but in tests).
+// NewKeys generates keys from rand, which should be crypto/rand.Reader.
 func NewKeys(station journal.Station, epoch journal.Epoch, rand io.Reader) (Keys, error) {
 	k := Keys{Station: station, Epoch: epoch, Data: journal.Key{ID: 1}}
 	seed := make([]byte, ed25519.SeedSize)
 	for _, p := range [][]byte{k.Data.Bytes[:], k.Secret[:], seed} {
 		if _, err := io.ReadFull(rand, p); err != nil {
-			return Keys{}, fmt.Errorf("make keys: %w", err)
+			return Keys{}, fmt.Errorf("generate keys: %w", err)
 		}
 	}
 	k.Signer = ed25519.NewKeyFromSeed(seed)
@@ -79,7 +78,7 @@ func (k Keys) Marshal() ([]byte, error) {
 	})
 }
 
-// ParseKeys decodes the content of a key file; ErrBadKeys.
+// ParseKeys decodes the contents of a key file. Any error wraps ErrBadKeys.
 func ParseKeys(b []byte) (Keys, error) {
 	var f keyFile
 	if err := unseal(b, &f); err != nil {
@@ -100,11 +99,12 @@ func ParseKeys(b []byte) (Keys, error) {
 	return k, nil
 }
 
-// ReadKeys reads a key file; ErrNoKeys, ErrBadKeys.
+// ReadKeys reads a key file. The error wraps ErrNoKeys if it is missing, or ErrBadKeys if it is
+// invalid.
 func ReadKeys(fsys vfs.FS, name string) (Keys, error) {
 	b, err := vfs.ReadFile(fsys, name, 64<<10)
 	if errors.Is(err, fs.ErrNotExist) {
-		return Keys{}, hint.Wrap(fmt.Errorf("%w: %s", ErrNoKeys, name), "plug in the medium it is on, or give its place")
+		return Keys{}, hint.Wrap(fmt.Errorf("%w: %s", ErrNoKeys, name), "plug in the drive that holds it, or specify its path")
 	}
 	if err != nil {
 		return Keys{}, fmt.Errorf("read key file: %w", err)
@@ -112,8 +112,8 @@ func ReadKeys(fsys vfs.FS, name string) (Keys, error) {
 	return ParseKeys(b)
 }
 
-// writeKeys makes a key file readable by its owner only. It refuses to replace
-// one: keys overwritten are a register lost.
+// writeKeys creates a key file readable only by its owner. It never overwrites one, since that
+// would make a register unreadable.
 func writeKeys(fsys vfs.FS, name string, k Keys) error {
 	if _, err := fsys.Stat(name); err == nil {
 		return hint.Wrap(fmt.Errorf("key file %s: %w", name, fs.ErrExist), "it may be another station's, move it away only if you are sure")
@@ -123,16 +123,16 @@ func writeKeys(fsys vfs.FS, name string, k Keys) error {
 		return err
 	}
 	if err := fsys.MkdirAll(filepath.Dir(name), 0o700); err != nil {
-		return fmt.Errorf("make key file: %w", err)
+		return fmt.Errorf("create key file: %w", err)
 	}
 	if err := vfs.WriteFileAtomic(fsys, name, b, os.FileMode(0o600)); err != nil {
-		return fmt.Errorf("make key file: %w", err)
+		return fmt.Errorf("create key file: %w", err)
 	}
 	return nil
 }
 
-// PutKeys puts the key file of a station that is restored or moved where it
-// belongs. The same keys there already are fine; others are fs.ErrExist.
+// PutKeys writes the key file of a restored or moved station. It succeeds if the file already
+// holds the same keys, and returns fs.ErrExist if it holds others.
 func PutKeys(fsys vfs.FS, name string, k Keys) error {
 	if fsys == nil {
 		fsys = vfs.OS

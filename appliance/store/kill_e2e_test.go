@@ -15,8 +15,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// TestKilledProcessesLoseNothingAnswered kills a real process under load at
-// random moments, starts and checkpoints included.
+// TestKillKeepsAcknowledgedCommands kills a real process under load at random moments,
+// including startup and checkpoints.
 func TestKilledProcessesLoseNothingAnswered(t *testing.T) {
 	kills := 20
 	if long() {
@@ -48,8 +48,8 @@ func TestKilledProcessesLoseNothingAnswered(t *testing.T) {
 	}
 }
 
-// moment is from when on the time to a kill is counted. On a slow disk nothing is
-// answered within the time after it was open, so some wait for an answer.
+// moment is the event from which the delay before a kill is measured. Some runs wait for an
+// acknowledgment, which a slow disk would not produce in time.
 type moment string
 
 const (
@@ -60,7 +60,7 @@ const (
 
 var moments = []moment{fromStart, fromOpen, fromOpen, fromAnswer}
 
-// killOne kills a station some time after a moment of its life.
+// killOne kills a station some time after the given moment.
 func killOne(o store.Options, last map[uint32]uint64, after time.Duration, from moment) (opened bool, err error) {
 	cmd := exec.Command(os.Args[0], "-test.run=^$")
 	cmd.Env = append(os.Environ(), childDir+"="+o.Dir, childKeys+"="+o.KeyFile)

@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// station saves without end and tells of each save after it was answered.
+// station saves commands forever and prints each one once it is acknowledged.
 func station(dir, keys string) error {
 	s, err := store.Open(context.Background(), childOptions(dir, keys))
 	if err != nil {

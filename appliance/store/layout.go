@@ -13,21 +13,21 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Names in a station's directory that this package writes; package inventory lists all:
+// Names that this package writes in a station's directory; package inventory lists all files:
 //
-//	journal/e<epoch>/lane0, lane1   package journal
-//	view/                           badger; rebuildable
-//	view.bad-<time>/                the last view that was not believed
+//	journal/e<epoch>/lane0, lane1   see package journal
+//	view/                           badger; can be rebuilt
+//	view.bad-<time>/                the last untrusted view
 //	checkpoints/<sequence>.txc      the two newest
-//	clean.json                      after a clean stop only
-//	cursor.json                     what the hub has
-//	level.json                      up to which level entries are written; above 1 only
-//	mint.json                       under which number this copy gives out ids; the first has none
+//	clean.json                      only after a clean shutdown
+//	cursor.json                     last record acknowledged by the hub
+//	level.json                      data level for new entries; only if above 1
+//	mint.json                       this copy's id and mint; see mintFile
 //	verify-*/                       while Verify runs
 //	ballast  lock
 const (
 	viewName   = "view"
-	badName    = "view.bad-" // and the time, UTC, 20060102T150405
+	badName    = "view.bad-" // followed by the UTC time, layout 20060102T150405
 	verifyName = "verify-"
 	ckptName   = "checkpoints"
 	ckptExt    = ".txc"
@@ -46,7 +46,7 @@ func ckptPath(dir string, seq journal.Seq) string {
 	return filepath.Join(dir, ckptName, fmt.Sprintf("%016d%s", seq, ckptExt))
 }
 
-// ckptSeq reads the sequence out of a checkpoint's name.
+// ckptSeq parses the sequence in a checkpoint's file name.
 func ckptSeq(name string) (journal.Seq, bool) {
 	stem, ok := strings.CutSuffix(name, ckptExt)
 	if !ok {
@@ -56,8 +56,8 @@ func ckptSeq(name string) (journal.Seq, bool) {
 	return journal.Seq(n), err == nil && filepath.Base(ckptPath("", journal.Seq(n))) == name
 }
 
-// checkpoints lists the sequences of the checkpoint files, newest first. It changes
-// nothing: who asks may be reading beside a station that is just writing one.
+// checkpoints returns the sequences of the checkpoint files, newest first. It must not modify
+// anything, because a running station may be writing a checkpoint concurrently.
 func checkpoints(fsys vfs.FS, dir string) ([]journal.Seq, error) {
 	folder := filepath.Join(dir, ckptName)
 	names, err := fsys.ReadDir(folder)
@@ -79,7 +79,7 @@ func checkpoints(fsys vfs.FS, dir string) ([]journal.Seq, error) {
 
 func syncParent(fsys vfs.FS, name string) error { return fsys.SyncDir(filepath.Dir(name)) }
 
-// removeFile removes a file durably; none there is fine.
+// removeFile durably removes a file. A missing file is not an error.
 func removeFile(fsys vfs.FS, name string) error {
 	err := fsys.Remove(name)
 	if errors.Is(err, fs.ErrNotExist) {

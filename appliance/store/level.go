@@ -15,13 +15,13 @@ import (
 	"tramxa/appliance/register"
 )
 
-// What is in a station's journal is folded: it was in force when it was written. What
-// may be written is another question. An older program may have to come back and read
-// it, and the hub has to fold it. So entries are written up to a level that rises once
-// both are sure of it, and never falls.
+// Every entry already in the journal is folded, since its level was in force when it was
+// written. New entries are limited to the station's data level, because the program may be
+// rolled back to an older version and the hub must fold them too. The level rises once both are
+// safe, and never falls.
 
-// levelFile is the JSON of level.json, version 1, frozen. It can be lost: then the
-// level is that of the rows, until who raised it does so again.
+// levelFile is the JSON of level.json, version 1, frozen. If the file is lost, the level of the
+// rows applies until RaiseLevel is called again.
 type levelFile struct {
 	Version int   `json:"version"`
 	Level   uint8 `json:"level"`
@@ -29,12 +29,12 @@ type levelFile struct {
 
 const levelVersion = 1
 
-// LevelError says that an entry cannot be written yet: its kind came with a level that
-// this station does not write. Nothing of the command was written.
+// A LevelError reports that an entry's kind requires a higher data level than the station's.
+// None of the command's records were written.
 type LevelError struct {
 	Kind    population.Kind
 	Needs   uint8 // the level of the entry
-	InForce uint8 // what the station writes
+	InForce uint8 // the station's level
 }
 
 func (e *LevelError) Error() string { return e.Unwrap().Error() }
@@ -45,13 +45,13 @@ func (e *LevelError) Unwrap() error {
 		"finalize the update, first at the province's hub ('tramxa hub finalize'), then here ('tramxa update finalize')")
 }
 
-// openLevel finds the level written before, and raises it to that of the options.
+// openLevel loads the stored data level and raises it to Options.Level.
 func (s *Store) openLevel() error {
 	txn, _, done := s.view.read()
 	level, err := levelOf(txn, s.origin.Station)
 	done()
 	if err != nil {
-		s.suspect(s.view, err) // the writer makes it again
+		s.suspect(s.view, err) // the writer rebuilds it
 		level = 1
 	}
 	kept, err := readLevel(s.fs, s.dir)
@@ -62,7 +62,7 @@ func (s *Store) openLevel() error {
 	return s.Raise(s.o.Level)
 }
 
-// readLevel reads the file; 0 when there is none or it does not hold together.
+// readLevel returns the level in level.json, or 0 if the file is missing or corrupt.
 func readLevel(fsys vfs.FS, dir string) (uint8, error) {
 	b, err := vfs.ReadFile(fsys, filepath.Join(dir, levelName), 4096)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, vfs.ErrTooLarge) {
@@ -78,13 +78,12 @@ func readLevel(fsys vfs.FS, dir string) (uint8, error) {
 	return f.Level, nil
 }
 
-// Level returns up to which level entries are written.
+// Level returns the station's data level, the highest level of entry that may be written.
 func (s *Store) Level() uint8 { return uint8(s.level.Load()) }
 
-// Raise lets entries up to a level be written, but none that this program does not
-// fold; that is durable when nil is returned. The level never falls. Who calls it knows
-// that no older program comes back to this station, and that the hub folds the level or
-// there is none.
+// RaiseLevel durably raises the data level, at most to the highest that this version supports.
+// It never lowers it. The caller must ensure that the station will not be rolled back to an
+// older version, and that the hub, if any, supports the level.
 func (s *Store) Raise(level uint8) error {
 	s.levelMu.Lock()
 	defer s.levelMu.Unlock()
@@ -103,8 +102,8 @@ func (s *Store) Raise(level uint8) error {
 	return nil
 }
 
-// mayWrite refuses an entry above the level that is written: *LevelError. What this
-// source does not know itself is carried as it is, as ever.
+// checkLevel returns a *LevelError for an entry above the station's data level. Kinds unknown
+// to this version are allowed.
 func (s *Store) mayWrite(e journal.Envelope) error {
 	kind := population.Kind(e.Kind)
 	if l := register.LevelOf(kind, e.Version); l > s.Level() && l != register.Unknown {
@@ -113,12 +112,12 @@ func (s *Store) mayWrite(e journal.Envelope) error {
 	return nil
 }
 
-// errWaits says that rows were folded before this program's levels: they hold records as
-// pending that it folds.
-var errWaits = errors.New("records wait in it that are folded now")
+// errPendingRecords means that an older version folded the rows and left records pending that
+// this version can fold.
+var errWaits = errors.New("it has pending records that this version can fold")
 
-// waits reports whether the committed rows hold such a record. A failure to read is for
-// who reads them next.
+// hasFoldablePending reports whether the committed rows have a pending record that this version
+// can fold. Read errors are left for the next reader to report.
 func (v *view) waits(station journal.Station) (waits bool) {
 	txn, _, done := v.read()
 	defer done()
@@ -132,7 +131,7 @@ func (v *view) waits(station journal.Station) (waits bool) {
 	return waits && err == nil
 }
 
-// levelOf is the level of the rows that txn sees.
+// levelOf returns the data level of the rows that txn sees.
 func levelOf(txn *badger.Txn, station journal.Station) (uint32, error) {
 	reg := register.NewView(txn, station)
 	level := uint32(reg.Level())

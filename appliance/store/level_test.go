@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// birthsAt are the levels of a program with which births came at that level.
+// birthsAt returns a level table in which births require the given level.
 func birthsAt(level uint8) func(population.Kind) uint8 {
 	return func(k population.Kind) uint8 {
 		if k == population.KindBirth {
@@ -23,8 +23,8 @@ func birthsAt(level uint8) func(population.Kind) uint8 {
 	}
 }
 
-// TestEntriesOfALevelWaitForIt: they are refused until somebody raises the level, and
-// that outlives the process, lost files and a fold of the journal alone.
+// TestEntriesAboveLevelAreRejected also checks that a raised level survives a restart, lost
+// files and a rebuild.
 func TestEntriesOfALevelWaitForIt(t *testing.T) {
 	defer register.Pretend(2, birthsAt(2))()
 	o := onDisk(t)
@@ -68,8 +68,8 @@ func TestEntriesOfALevelWaitForIt(t *testing.T) {
 	}
 }
 
-// TestTheStartFoldsWhatWaited: a view and checkpoints of a program that kept births as
-// pending give way to a fold with them.
+// TestOpenFoldsPendingRecords checks that a view and checkpoints in which an older version left
+// births pending are rebuilt.
 func TestTheStartFoldsWhatWaited(t *testing.T) {
 	o := onDisk(t)
 	undo := register.Pretend(1, birthsAt(255))
@@ -102,8 +102,7 @@ func TestTheStartFoldsWhatWaited(t *testing.T) {
 	}
 }
 
-// TestWhatIsPreparedIsRefused: kinds that stand in the source for a later level are
-// not written, whoever asks for them.
+// TestKindsOfFutureLevelsAreRejected checks that kinds defined for a later level cannot be written.
 func TestWhatIsPreparedIsRefused(t *testing.T) {
 	s := open(t, onDisk(t))
 	mustSave(t, s, 1, 1, 4)

@@ -12,12 +12,12 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// ErrLocked means that another process has the directory.
+// ErrLocked means that another process has locked the station's directory.
 var ErrLocked = errors.New("directory is in use by another tramxa")
 
-// lockFile holds a station's directory for one process. The lock is the
-// system's, on an open file, so it ends with the process however that ends; what
-// is written in the file only tells a person who has it.
+// lockFile is an exclusive lock on a station's directory. It is an operating system lock on an
+// open file, so it is released however the process exits. The file's contents only identify the
+// holder in error messages.
 type lockFile struct{ f *os.File }
 
 type lockHolder struct {
@@ -26,8 +26,7 @@ type lockHolder struct {
 	Since string `json:"since"`
 }
 
-// takeLock locks the file name, making it when there is none. ErrLocked says
-// who has it.
+// takeLock locks the named file, creating it if necessary. An ErrLocked error identifies the holder.
 func takeLock(name string, now time.Time) (*lockFile, error) {
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -38,9 +37,9 @@ func takeLock(name string, now time.Time) (*lockFile, error) {
 		if !errors.Is(err, errWouldBlock) {
 			return nil, fmt.Errorf("lock the directory: %w", err)
 		}
-		return nil, hint.Wrap(fmt.Errorf("%w%s", ErrLocked, describeHolder(f)), "stop that one first, or give another directory")
+		return nil, hint.Wrap(fmt.Errorf("%w%s", ErrLocked, describeHolder(f)), "stop that process first, or specify another directory")
 	}
-	// A full disk refuses even this; it must not keep the station from starting.
+	// This write fails on a full disk, which must not prevent startup.
 	if b, err := json.Marshal(lockHolder{PID: os.Getpid(), Boot: bootID(), Since: now.UTC().Format(time.RFC3339)}); err == nil && f.Truncate(0) == nil {
 		_, _ = f.WriteAt(append(b, '\n'), 0)
 	}
@@ -56,8 +55,8 @@ func describeHolder(f *os.File) string {
 	return fmt.Sprintf(" (process %d, since %.40s)", h.PID, h.Since)
 }
 
-// release gives the directory back. The file stays: removing it would let two
-// processes lock two files of one name.
+// release unlocks the directory. The file stays: removing it would let two processes lock
+// different files of the same name.
 func (l *lockFile) release() error {
 	if l == nil {
 		return nil
@@ -65,8 +64,8 @@ func (l *lockFile) release() error {
 	return errors.Join(l.f.Truncate(0), unlockAndClose(l.f))
 }
 
-// InUse says whether a process has the directory. It writes nothing, so it can
-// ask on a disk that is only read.
+// InUse reports whether a process has locked the station in dir. It writes nothing, so it works
+// on a read-only disk.
 func InUse(dir string) bool {
 	f, err := os.Open(filepath.Join(dir, lockName))
 	if err != nil {

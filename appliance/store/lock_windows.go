@@ -8,8 +8,8 @@ import (
 
 const errWouldBlock = windows.ERROR_LOCK_VIOLATION
 
-// lockExclusive locks one byte far behind the content, so that others can still
-// read who has the lock.
+// lockExclusive locks one byte far beyond the contents, so that other processes can still read
+// the holder.
 func lockExclusive(f *os.File) error {
 	at := windows.Overlapped{OffsetHigh: 1}
 	return windows.LockFileEx(windows.Handle(f.Fd()),

@@ -13,16 +13,16 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Manifest is what a backup says of itself. It is written last, so a folder with
-// one is a whole backup. Version 1, frozen.
+// A Manifest describes a backup and lists its files. It is written last, so its presence marks
+// the backup as complete. Version 1, frozen.
 type Manifest struct {
 	Version int             `json:"version"`
 	Station journal.Station `json:"station"`
 	Epoch   journal.Epoch   `json:"epoch"`
 	Mint    uint32          `json:"mint"`
 	Unit    string          `json:"unit"`
-	Seq     journal.Seq     `json:"sequence"` // last record of lane 0 in it
-	Chain   hexHash         `json:"chain"`    // h(Seq)
+	Seq     journal.Seq     `json:"sequence"` // last record of lane 0
+	Chain   hexHash         `json:"chain"`    // chain hash at Seq
 	Access  journal.Seq     `json:"access_sequence"`
 	Made    string          `json:"made"` // by the station's clock, RFC 3339
 	Files   []ManifestFile  `json:"files"`
@@ -40,7 +40,7 @@ const (
 	manifestVersion = 1
 )
 
-// ErrBadBackup is wrapped by every error about the content of a backup.
+// ErrBadBackup is wrapped by errors about the contents of a backup.
 var ErrBadBackup = errors.New("backup is incomplete or damaged")
 
 // ManifestName is the name of a backup's manifest in its folder.
@@ -62,8 +62,8 @@ func (m Manifest) Marshal() ([]byte, error) {
 	return b, err
 }
 
-// NewerManifest says, with an error that wraps journal.ErrNewer, that a manifest
-// that lies in another file, as JSON, is of a later version; nil of any other bytes.
+// CheckManifestVersion returns an error that wraps journal.ErrNewer if b is a JSON manifest,
+// without checksum, of a later version. It returns nil for any other input.
 func NewerManifest(b []byte) error {
 	if err := newerJSON(b, manifestVersion); err != nil {
 		return fmt.Errorf("manifest of the backup: %w", err)
@@ -71,15 +71,14 @@ func NewerManifest(b []byte) error {
 	return nil
 }
 
-// Check says what is wrong with a manifest that came in another form than its
-// file; ErrBadBackup.
+// Check validates the manifest's version and file names. Any error wraps ErrBadBackup.
 func (m Manifest) Check() error {
 	if m.Version != manifestVersion {
 		return fmt.Errorf("%w: manifest version %d", ErrBadBackup, m.Version)
 	}
 	for _, f := range m.Files {
 		if f.Size < 0 || !filepath.IsLocal(filepath.FromSlash(f.Name)) || strings.ContainsAny(f.Name, `\:`) {
-			return fmt.Errorf("%w: file name in the manifest", ErrBadBackup)
+			return fmt.Errorf("%w: invalid file name in the manifest", ErrBadBackup)
 		}
 	}
 	return nil
@@ -96,8 +95,8 @@ func parseManifest(b []byte) (Manifest, error) {
 	return m, m.Check()
 }
 
-// writeCopy makes the file to of what in gives, durably but for the folder's
-// entry, and returns what that was.
+// writeCopy creates and syncs the file to with the data from in, and returns its size and hash.
+// The caller syncs the directory.
 func writeCopy(fsys vfs.FS, in io.Reader, to string) (ManifestFile, error) {
 	out, err := fsys.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
@@ -114,7 +113,7 @@ func writeCopy(fsys vfs.FS, in io.Reader, to string) (ManifestFile, error) {
 	return ManifestFile{Size: n, SHA256: hexHash(sum.Sum(nil))}, err
 }
 
-// verifyFile reads a file of a backup back.
+// verifyFile checks the size and hash of one file of a backup.
 func verifyFile(fsys vfs.FS, dir string, want ManifestFile) error {
 	f, err := fsys.OpenFile(filepath.Join(dir, filepath.FromSlash(want.Name)), os.O_RDONLY, 0)
 	if err != nil {

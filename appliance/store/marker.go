@@ -14,18 +14,18 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// cleanMarker is written last at a clean stop and removed before the view is
-// opened: it vouches for every file of the view. Version 1, frozen.
+// cleanMarker lists the checksums of the view's files. It is written last in a clean shutdown,
+// and removed before the view is opened. Version 1, frozen.
 type cleanMarker struct {
 	Version int         `json:"version"`
 	Seq     journal.Seq `json:"sequence"`
-	Chain   hexHash     `json:"chain"` // h(Seq)
+	Chain   hexHash     `json:"chain"` // chain hash at Seq
 	Fold    uint32      `json:"fold"`
 	Boot    string      `json:"boot"`
 	Files   []viewFile  `json:"files"`
 }
 
-// viewFile is one file of the view as the clean stop left it.
+// viewFile describes one file of the view at the clean shutdown.
 type viewFile struct {
 	Name string `json:"name"`
 	Size int64  `json:"size"`
@@ -34,8 +34,8 @@ type viewFile struct {
 
 const cleanVersion = 1
 
-// believable says whether what a marker states can still hold after what the
-// system went through since.
+// stillValid reports whether the marker can be trusted: badger's files survive a reboot, or
+// there has been none.
 func (m cleanMarker) believable() bool {
 	return survivesReboot || m.Boot != "" && m.Boot == bootID()
 }
@@ -49,8 +49,7 @@ func writeMarker(fsys vfs.FS, dir string, m cleanMarker) error {
 	return vfs.WriteFileAtomic(fsys, filepath.Join(dir, cleanName), b, 0o600)
 }
 
-// readMarker returns the marker; ok is false when there is none or it does not
-// hold together, which is the same.
+// readMarker reads the clean marker. ok is false if it is missing or corrupt.
 func readMarker(fsys vfs.FS, dir string) (m cleanMarker, ok bool, err error) {
 	b, err := vfs.ReadFile(fsys, filepath.Join(dir, cleanName), maxSealed)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, vfs.ErrTooLarge) {
@@ -65,8 +64,8 @@ func readMarker(fsys vfs.FS, dir string) (m cleanMarker, ok bool, err error) {
 	return m, true, nil
 }
 
-// sumFiles takes the checksum of every file of a closed view. The files are read
-// once, in order: on an old disk a second for each 100 MB.
+// sumFiles checksums every file of a closed view. It reads each file once, sequentially: about
+// a second per 100 MB on an old disk.
 func sumFiles(dir string, read func(n int64)) ([]viewFile, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -98,7 +97,7 @@ func sumFile(name string) (viewFile, error) {
 	return viewFile{Name: filepath.Base(name), Size: n, CRC: h.Sum32()}, err
 }
 
-// hexHash is a hash that is text in JSON.
+// hexHash is a hash that is encoded as hexadecimal in JSON.
 type hexHash journal.Hash
 
 func (h hexHash) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, h[:]), nil }

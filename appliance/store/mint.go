@@ -12,30 +12,29 @@ import (
 	"tramxa/appliance/population"
 )
 
-// The first copy of a station gives out ids under the mint number of its genesis. Any
-// other copy (restored, moved, led back to the hub's history) cannot know which ids the
-// one before has given out and never sent. So it has a number of its own: at first one
-// taken from a random name, which needs nobody's word, later a short one from the hub.
-// Bodies are written under the genesis' number for ever; an id of another stands in
-// them whole, as every program reads it.
+// The original copy of a station allocates ids under the mint of its genesis. Any other copy
+// (restored, moved or rejoined) cannot know which ids its predecessor allocated but never sent,
+// so it needs its own mint. It first derives one from its random CopyID, without coordination,
+// and later gets a short one from the hub. Bodies are always encoded relative to the genesis'
+// mint; ids of other mints are written in full, which every version can read.
 
-// Copy names one copy of a station. The zero Copy is the first, which Init made.
+// A CopyID identifies one copy of a station's data directory. Restoring or moving a station
+// makes a new copy. The zero CopyID is the original, which Init created.
 type Copy [16]byte
 
-// String is the name as the hub hears it.
+// String returns the id in the form that is sent to the hub.
 func (c Copy) String() string { return base64.RawURLEncoding.EncodeToString(c[:]) }
 
-// ownMints begins the numbers that copies take without asking; the hub grants none
-// of them.
+// ownMints is the start of the range of self-assigned mints. The hub never grants these.
 const ownMints population.Mint = 1 << 31
 
-// mint is the number that a copy takes until the hub grants one.
+// mint returns the mint that the copy uses until the hub grants one.
 func (c Copy) mint() population.Mint {
 	return ownMints | population.Mint(c[0])<<24 | population.Mint(c[1])<<16 | population.Mint(c[2])<<8 | population.Mint(c[3])
 }
 
-// mintFile is the JSON of mint.json, version 1, frozen. The first copy has none, or one
-// with a zero Copy once the hub has confirmed the mint of its genesis.
+// mintFile is the JSON of mint.json, version 1, frozen. The original copy has no such file, or
+// one with a zero Copy once the hub has confirmed the mint of its genesis.
 type mintFile struct {
 	Version int    `json:"version"`
 	Copy    []byte `json:"copy"` // 16 bytes
@@ -44,13 +43,13 @@ type mintFile struct {
 
 const mintVersion = 1
 
-// minting is under which number ids are given out.
+// minting is the state that determines the mint of new ids.
 type minting struct {
 	copy    Copy
-	granted population.Mint // by the hub; 0 not yet
+	granted population.Mint // by the hub; 0 if not yet
 }
 
-// number is the mint number in use; first is that of the genesis.
+// number returns the mint in use; first is the mint of the genesis.
 func (m minting) number(first population.Mint) population.Mint {
 	switch {
 	case m.copy == Copy{}:
@@ -61,9 +60,8 @@ func (m minting) number(first population.Mint) population.Mint {
 	return m.copy.mint()
 }
 
-// BeginCopy makes the station in a directory that nobody has open another copy: no id
-// that it gives out from now on can have been given out before, here or elsewhere. That
-// is durable when nil is returned.
+// ResetCopyID durably gives the stopped station in dir a new random CopyID, and thus a new
+// mint. The ids that it allocates afterward cannot collide with those of any earlier copy.
 func BeginCopy(fsys vfs.FS, dir string) error {
 	_, err := beginCopy(fsys, dir)
 	return err
@@ -82,31 +80,31 @@ func writeMinting(fsys vfs.FS, dir string, m minting) error {
 		err = vfs.WriteFileAtomic(fsys, filepath.Join(dir, mintName), b, 0o600)
 	}
 	if err != nil {
-		return fmt.Errorf("write the number under which ids are given out: %w", err)
+		return fmt.Errorf("write the mint file: %w", err)
 	}
 	return nil
 }
 
-// openMinting reads the file. One that does not hold together says that this is not the
-// first copy, and not which, so another begins.
+// openMinting reads mint.json. A corrupt file shows that this is not the original copy, but not
+// which one, so the station gets a new CopyID.
 func (s *Store) openMinting() error {
 	b, err := vfs.ReadFile(s.fs, filepath.Join(s.dir, mintName), 4096)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil && !errors.Is(err, vfs.ErrTooLarge) {
-		return fmt.Errorf("read the number under which ids are given out: %w", err)
+		return fmt.Errorf("read the mint file: %w", err)
 	}
 	var f mintFile
 	if err != nil || unseal(b, &f) != nil || f.Version != mintVersion || len(f.Copy) != len(Copy{}) {
-		s.log.Warn("store: " + mintName + " is damaged; ids get another number")
+		s.log.Warn("store: " + mintName + " is damaged; new ids get a new mint")
 		return s.BeginCopy()
 	}
 	s.minting = minting{copy: Copy(f.Copy), granted: population.Mint(f.Granted)}
 	return nil
 }
 
-// BeginCopy is BeginCopy of an open station.
+// ResetCopyID is like the function ResetCopyID for an open station.
 func (s *Store) BeginCopy() error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
@@ -117,16 +115,16 @@ func (s *Store) BeginCopy() error {
 	return err
 }
 
-// Copy says which copy of the station this is, and whether it still waits for the hub
-// to grant it a mint number. The first copy never does.
+// CopyID returns the id of this copy of the station, and whether the copy is still waiting for
+// the hub to grant it a mint. The original never waits.
 func (s *Store) Copy() (c Copy, waits bool) {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
 	return s.minting.copy, s.minting.copy != Copy{} && s.minting.granted == 0
 }
 
-// Grant takes the mint number that the hub grants to a copy of this station. A number
-// for another copy, a second one, and one that the hub does not grant change nothing.
+// SetGrantedMint stores the mint that the hub has granted to copy c. It ignores a grant for
+// another copy, a second grant, and a number outside the hub's range.
 func (s *Store) Grant(c Copy, number population.Mint) error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
@@ -158,10 +156,10 @@ func (s *Store) wantsNationalMint() bool {
 	return !confirmed && s.minting.number(population.Mint(s.origin.Mint)) < minNationalMint
 }
 
-// ChangeMint applies the hub's answer to a station with a local mint that asked under the
-// name c. A national mint is used for all later ids, and the first copy becomes copy c.
-// The mint of the genesis confirms that the first copy keeps it. Other answers, such as a
-// local mint from an older hub, are ignored.
+// ChangeMint applies the hub's response to a station with a local mint that requested a
+// national one under the id c. A national mint is used for all later ids, and the original copy
+// becomes copy c. The mint of the genesis confirms that the original keeps it. Other responses,
+// such as a local mint from an older hub, are ignored.
 func (s *Store) ChangeMint(c Copy, number population.Mint) error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
@@ -181,7 +179,7 @@ func (s *Store) ChangeMint(c Copy, number population.Mint) error {
 	return nil
 }
 
-// mint is the number under which the next id is given out.
+// mint returns the mint of new ids.
 func (s *Store) mint() population.Mint {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()

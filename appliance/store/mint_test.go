@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// givenOut lists the ids that the records after a sequence have brought into the book.
+// givenOut returns the ids that the records after a sequence have introduced.
 func givenOut(t testing.TB, s *store.Store, after journal.Seq) (ids []population.ID) {
 	t.Helper()
 	err := s.Journal(journal.LaneRegister).Read(context.Background(), after+1, func(r journal.Record) error {
@@ -39,9 +39,9 @@ func givenOut(t testing.TB, s *store.Store, after journal.Seq) (ids []population
 	return ids
 }
 
-// TestNoIDIsGivenTwice: a disk is lost with records that nobody has. Two copies made
-// from the same backup, one of them copied again, write on without a hub: no id is given
-// by two of them, also after the hub has granted numbers and over restarts.
+// TestCopiesAllocateDistinctIDs restores two copies from one backup, copies one of them again,
+// and lets all write without a hub. No id may be allocated twice, even after hub grants and
+// restarts.
 func TestNoIDIsGivenTwice(t *testing.T) {
 	root := quickDir(t)
 	o := inRoot(root)
@@ -123,8 +123,7 @@ func TestNoIDIsGivenTwice(t *testing.T) {
 	}
 }
 
-// TestDamagedMintBeginsACopy: a copy that does not know its number any more takes none
-// that was used.
+// TestDamagedMintFileResetsCopyID checks that a copy that has lost its mint does not reuse an old one.
 func TestDamagedMintBeginsACopy(t *testing.T) {
 	p := newPast(t)
 	s := open(t, p.restored)
@@ -149,8 +148,8 @@ func TestDamagedMintBeginsACopy(t *testing.T) {
 	}
 }
 
-// TestMintCutAnywhere: whenever the power goes while a backup is restored and a number
-// granted, there is no station, or one that knows that it is a copy.
+// TestMintSurvivesPowerCut cuts the power during a restore and a grant. The result must be no
+// station, or one with a new CopyID.
 func TestMintCutAnywhere(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	o := store.Options{Dir: "station", KeyFile: "keys/station.key", FS: disk, ViewDir: filepath.Join(quickDir(t), "view"), Reserve: 1, Now: fixedNow}

@@ -11,12 +11,12 @@ import (
 	"tramxa/appliance/register"
 )
 
-// A record of a newer program is carried and chained as any other, but it cannot be
-// folded here: persons it made would be missing, and the serials it used would be
-// given once more. So this program neither opens such a station nor restores it.
+// A record of a newer version can be stored and chained, but not folded: the persons it created
+// would be missing, and their serials would be reused. This package therefore neither opens nor
+// restores such a station.
 
-// refuseNewer refuses a station whose checkpoints a later fold made and whose
-// journal has a record that is not understood, before anything is touched.
+// rejectNewer returns journal.ErrNewer if a checkpoint has a newer data level and the journal
+// has an unsupported record. It runs before the view is modified.
 func (s *Store) refuseNewer(ctx context.Context) error {
 	if later, err := laterFold(s.fs, s.dir); err != nil || !later {
 		return err
@@ -24,8 +24,8 @@ func (s *Store) refuseNewer(ctx context.Context) error {
 	return s.lanes[journal.LaneRegister].Read(ctx, 1, notUnderstood)
 }
 
-// understood refuses a station whose register has records kept for a newer program,
-// which no checkpoint told of.
+// rejectPending returns journal.ErrNewer if the register has records pending for a newer
+// version, which no checkpoint revealed.
 func (s *Store) understood() error {
 	txn, _, done := s.view.read()
 	defer done()
@@ -37,7 +37,7 @@ func (s *Store) understood() error {
 		return first == 0
 	})
 	if err != nil {
-		s.suspect(s.view, err) // the writer makes it again
+		s.suspect(s.view, err) // the writer rebuilds it
 		return nil
 	}
 	if first != 0 {
@@ -57,7 +57,7 @@ func newerRecord(seq journal.Seq) error {
 	return fmt.Errorf("%w: record %d and maybe later ones", journal.ErrNewer, seq)
 }
 
-// understoodIn is refuseNewer for a backup, or a station that is not open.
+// rejectNewerIn is like rejectNewer for a backup or a stopped station.
 func understoodIn(ctx context.Context, fsys vfs.FS, dir string, keys Keys) error {
 	if later, err := laterFold(fsys, dir); err != nil || !later {
 		return err
@@ -70,9 +70,9 @@ func understoodIn(ctx context.Context, fsys vfs.FS, dir string, keys Keys) error
 	return journal.Salvage(ctx, o, notUnderstood, func(journal.Seq, journal.Hash) error { return nil })
 }
 
-// laterFold says whether a checkpoint in dir has rows of a level that this program does
-// not fold. Only where such are there may be records that it does not know. What a checkpoint that
-// does not hold together says counts for nothing.
+// hasNewerCheckpoint reports whether a checkpoint in dir has a data level that this version
+// does not support. Only then is the journal searched for unsupported records. Corrupt
+// checkpoints are ignored.
 func laterFold(fsys vfs.FS, dir string) (bool, error) {
 	seqs, err := checkpoints(fsys, dir)
 	if err != nil {
@@ -87,8 +87,7 @@ func laterFold(fsys vfs.FS, dir string) (bool, error) {
 	return false, nil
 }
 
-// badBackup wraps what was found wrong with a backup. What a newer program wrote is
-// not damaged.
+// badBackup wraps err in ErrBadBackup, unless it is journal.ErrNewer, which is not damage.
 func badBackup(what string, err error) error {
 	if errors.Is(err, journal.ErrNewer) {
 		return fmt.Errorf("backup: %s: %w", what, err)

@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// TestLaterFormatsAreNotCalledDamaged: what to do about them is another thing.
+// TestNewerFormatsAreNotDamage checks that the two errors, which need different remedies, are distinct.
 func TestLaterFormatsAreNotCalledDamaged(t *testing.T) {
 	b, err := seal(map[string]any{"version": manifestVersion + 1, "station": 7, "something": "new"})
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// filesOf is every file below dir but the lock, with the hash of its bytes.
+// filesOf returns every file below dir except the lock, with its hash.
 func filesOf(t *testing.T, dir string) string {
 	t.Helper()
 	var list string
@@ -45,8 +45,8 @@ func newest(t *testing.T, o store.Options) string {
 	return names[len(names)-1]
 }
 
-// later makes a station as a program of a later fold leaves it, and a backup by
-// that program; with a record that only that program knows, or without.
+// later creates a station and a backup as a version with a higher data level would, with or
+// without a record unknown to this version.
 func later(t *testing.T, unknown bool) (o store.Options, backup string, hash journal.Hash) {
 	t.Helper()
 	o = onDisk(t)
@@ -81,8 +81,8 @@ func later(t *testing.T, unknown bool) (o store.Options, backup string, hash jou
 	return o, backup, hash
 }
 
-// TestWhatANewerProgramWroteIsRefused: its records would be missing from the book,
-// and the serials in them be given to other persons.
+// TestNewerRecordsAreRejected checks that such a station is not opened: its records would be
+// missing from the register, and their serials reused.
 func TestWhatANewerProgramWroteIsRefused(t *testing.T) {
 	o, backup, _ := later(t, true)
 	before := filesOf(t, o.Dir)
@@ -121,8 +121,8 @@ func TestWhatANewerProgramWroteIsRefused(t *testing.T) {
 	}
 }
 
-// TestALaterFoldOfKnownRecordsIsTaken: a newer program that wrote nothing new was
-// here and is gone again, as when an update is left.
+// TestNewerCheckpointWithKnownRecordsIsAccepted simulates rolling back an update that wrote no
+// new kinds of record.
 func TestALaterFoldOfKnownRecordsIsTaken(t *testing.T) {
 	o, backup, want := later(t, false)
 	second := o

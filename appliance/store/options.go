@@ -11,54 +11,54 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Options of a store. Dir and KeyFile are required.
+// Options configure a Store. Dir and KeyFile are required.
 type Options struct {
 	Dir     string
 	KeyFile string // outside Dir
-	FS      vfs.FS // nil: vfs.OS. With another there is no lock and no ballast
+	FS      vfs.FS // nil: vfs.OS; any other value disables the lock and the ballast
 	ViewDir string // always on the real file system; "": Dir/view
 	Log     *slog.Logger
-	Now     func() time.Time // names what is set aside; nil: time.Now
+	Now     func() time.Time // for the names of files set aside; nil: time.Now
 
-	Reserve         uint64 // bytes of the disk that stay free; 0: max(512 MiB, min(5 %, 2 GiB))
-	Ballast         int64  // bytes given up when the disk is full at a start; 0: 64 MiB, below 0: none
-	CheckpointEvery int    // records after which a checkpoint is due, or a third of the register if that is more; 0: 5,000
+	Reserve         uint64 // disk space to leave free, in bytes; 0: max(512 MiB, min(5%, 2 GiB))
+	Ballast         int64  // size of a file that is deleted to free space at startup; 0: 64 MiB, negative: none
+	CheckpointEvery int    // records between checkpoints, more for a large register; 0: 5,000
 	SegmentSize     int64  // see journal.Options
 
-	// Level is as with Raise, from the start. 0: as it was.
+	// Level raises the data level at startup; see Store.RaiseLevel. 0 leaves it unchanged.
 	Level uint8
 
-	View ViewOptions // sizes of the register in memory
+	View ViewOptions // memory limits of the view
 
-	Progress func(Progress) // told during Open, and when the view is made again; nil: nobody
+	Progress func(Progress) // called during Open and view rebuilds; may be nil
 }
 
-// Progress of a start.
+// Progress reports how far a startup, rebuild or verification has come.
 type Progress struct {
-	Stage string // StageJournal …
+	Stage string // one of the Stage constants
 	Done  int64  // of Total; records, bytes or rows
 	Total int64  // 0: not known
 }
 
-// The stages of a start, in their order.
+// The stages of Open, in order.
 const (
 	StageJournal    = "journal"    // segments are verified
 	StageView       = "view"       // files of a cleanly closed view are verified: bytes
 	StageCheckpoint = "checkpoint" // a checkpoint is loaded: rows
-	StageReplay     = "replay"     // records after it are folded again
+	StageReplay     = "replay"     // later records are replayed
 	StageReady      = "ready"
 )
 
-// Errors of a store, beside those of package journal.
+// Errors returned by a Store, in addition to those of package journal.
 var (
 	ErrNoStation  = errors.New("there is no station in this directory")
 	ErrClosed     = errors.New("store is closed")
-	ErrTooLarge   = errors.New("too much for one command")
-	ErrRebuilding = errors.New("the register is being made again from the journal, this takes a moment")
-	ErrNotFolded  = errors.New("entry makes no sense to the register")
+	ErrTooLarge   = errors.New("command is too large")
+	ErrRebuilding = errors.New("the register is being rebuilt from the journal, try again in a moment")
+	ErrNotFolded  = errors.New("entry cannot be applied to the register")
 	Err32Bit      = hint.New("this is a 32-bit program, and the database it uses corrupts its files on 32 bits", "install the 64-bit build")
 	errBadView    = errors.New("the view is damaged")
-	errNotTrusted = errors.New("the view is not vouched for by a clean stop")
+	errNotTrusted = errors.New("the view is not trusted")
 )
 
 func (o Options) defaults() (Options, error) {

@@ -18,11 +18,10 @@ import (
 	"tramxa/appliance/store"
 )
 
-// TestPowerCutKeepsWhatWasAnswered cuts the power at a random place of record →
-// journal → checkpoint → view, starts and stops included, again and again on
-// the same disk. The view's folder is kept, lost, replaced by an older copy or
-// has a bit flipped meanwhile. Every answered command must be there, and the
-// view must be the fold of the journal.
+// TestPowerCutKeepsAcknowledgedCommands repeatedly cuts the power at a random point, including
+// startup and shutdown, on the same disk. In between, the view is retained, lost, replaced by
+// an older copy or corrupted. Every acknowledged command must survive, and the view must match
+// the journal.
 func TestPowerCutKeepsWhatWasAnswered(t *testing.T) {
 	want := testsize.Pick(30, 200)
 	if long() {
@@ -54,7 +53,7 @@ func TestPowerCutKeepsWhatWasAnswered(t *testing.T) {
 	}
 }
 
-// tally counts what a campaign has met.
+// tally counts the cases that a run has covered.
 type tally struct {
 	cuts    int
 	answers uint64
@@ -69,7 +68,7 @@ func (t *tally) add(o tally) {
 	}
 }
 
-// life is one station over many power cuts.
+// crashRun tracks one station across many power cuts.
 type life struct {
 	tally
 	rng      *rand.Rand
@@ -91,7 +90,7 @@ func newLife(t *testing.T, seed uint64) *life {
 	return l
 }
 
-// live is one start, some commands, and an end.
+// live opens the station, runs some commands, and stops or crashes it.
 func (l *life) live() error {
 	switch l.rng.IntN(8) {
 	case 0: // ends by itself
@@ -143,7 +142,7 @@ func (l *life) run() error {
 	return faulty(s.Close())
 }
 
-// side does one of the things that happen beside saving.
+// side performs one operation other than a save.
 func (l *life) side(s *store.Store) error {
 	switch l.rng.IntN(3) {
 	case 0:
@@ -155,7 +154,7 @@ func (l *life) side(s *store.Store) error {
 	return s.Access(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte("x")})
 }
 
-// look checks what a start has found.
+// check checks the station's state after a start.
 func (l *life) look(s *store.Store) error {
 	st := s.Status()
 	kind := "trusted"
@@ -197,7 +196,7 @@ func sameAsFold(s *store.Store) error {
 	return err
 }
 
-// spoil does to the view's folder what a power cut may do to files nobody syncs.
+// spoil damages the view's folder as a power cut may damage unsynced files.
 func (l *life) spoil() error {
 	dir := l.o.ViewDir
 	if l.older == "" || l.rng.IntN(4) == 0 {
@@ -238,7 +237,7 @@ func (l *life) final() error {
 	return errors.Join(err, s.Close())
 }
 
-// faulty lets pass what the faults of this test explain, and only that.
+// ignoreInjected returns nil only for errors that the injected faults explain.
 func faulty(err error) error {
 	for _, expected := range []error{crashfs.ErrPower, crashfs.ErrDead, syscall.EIO, journal.ErrStopped} {
 		if errors.Is(err, expected) {

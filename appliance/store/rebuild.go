@@ -14,16 +14,16 @@ import (
 	"tramxa/appliance/register"
 )
 
-// ViewState says how the view of this start, or of the last heal, came to be.
+// ViewState describes how the current view was obtained, at startup or by the last rebuild.
 type ViewState struct {
-	Trusted    bool        // a clean stop vouched for it
-	Why        string      // why not; "" when trusted, "new" when there was none
-	Checkpoint journal.Seq // loaded; 0 when folded from the beginning
-	Replayed   uint64      // records folded after it
-	SetAside   string      // folder the old view was moved to; "" none
+	Trusted    bool        // reused after a clean shutdown
+	Why        string      // why it was rebuilt; "" if trusted, "new" if there was no view
+	Checkpoint journal.Seq // the checkpoint loaded; 0 if the whole journal was replayed
+	Replayed   uint64      // records replayed after the checkpoint
+	SetAside   string      // folder the old view was moved to; "" if none
 }
 
-// openView brings the view to the journal's head.
+// openView opens or rebuilds the view and brings it up to the journal's head.
 func (s *Store) openView(ctx context.Context) error {
 	key, err := viewKey(s.keys.Data)
 	if err != nil {
@@ -50,8 +50,7 @@ func (s *Store) openView(ctx context.Context) error {
 	return err
 }
 
-// sweep removes what an interrupted Verify left beside the view, and what the
-// interrupted writing of a checkpoint left.
+// sweep removes the temporary files of an interrupted Verify or checkpoint.
 func (s *Store) sweep() error {
 	sweepCheckpoints(s.fs, s.dir)
 	left, err := filepath.Glob(filepath.Join(filepath.Dir(s.o.ViewDir), verifyName+"*"))
@@ -61,15 +60,15 @@ func (s *Store) sweep() error {
 	return err
 }
 
-// trusted opens the view that the last clean stop left. The marker is taken away
-// first: from here on nobody vouches for the files.
+// openTrusted opens the view that the last clean shutdown left. It removes the marker first,
+// because opening the view changes its files.
 func (s *Store) trusted(key []byte) (*view, error) {
 	m, ok, err := readMarker(s.fs, s.dir)
 	if err != nil {
 		return nil, err
 	}
 	if err := removeFile(s.fs, filepath.Join(s.dir, cleanName)); err != nil {
-		return nil, fmt.Errorf("take the clean marker away: %w", err)
+		return nil, fmt.Errorf("remove the clean marker: %w", err)
 	}
 	switch {
 	case !ok:
@@ -77,7 +76,7 @@ func (s *Store) trusted(key []byte) (*view, error) {
 	case !m.believable():
 		return nil, fmt.Errorf("%w: the system was restarted since", errNotTrusted)
 	case m.Fold < 1 || m.Fold > uint32(register.Newest()):
-		return nil, fmt.Errorf("%w: its rows are of level %d, this program folds up to %d", errNotTrusted, m.Fold, register.Newest())
+		return nil, fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", errNotTrusted, m.Fold, register.Newest())
 	}
 	chain, err := s.lanes[journal.LaneRegister].HashAt(m.Seq)
 	if err != nil {
@@ -97,7 +96,7 @@ func (s *Store) trusted(key []byte) (*view, error) {
 		return nil, fmt.Errorf("%w: %w", errBadView, err)
 	}
 	if err := v.adopt(s.origin.Station); err != nil || v.seq() != m.Seq {
-		return nil, errors.Join(fmt.Errorf("%w: it stands at %d, the clean stop was at %d", errBadView, v.seq(), m.Seq), err, v.close())
+		return nil, errors.Join(fmt.Errorf("%w: it is at record %d, the clean stop was at %d", errBadView, v.seq(), m.Seq), err, v.close())
 	}
 	if v.waits(s.origin.Station) {
 		return nil, errors.Join(fmt.Errorf("%w: %w", errNotTrusted, errWaits), v.close())
@@ -105,7 +104,7 @@ func (s *Store) trusted(key []byte) (*view, error) {
 	return v, nil
 }
 
-// compareFiles reads every file of the view before badger may touch it.
+// compareFiles verifies the checksum of every file of the view before badger opens it.
 func (s *Store) compareFiles(want []viewFile) error {
 	var done, total int64
 	for _, f := range want {
@@ -119,12 +118,12 @@ func (s *Store) compareFiles(want []viewFile) error {
 		return fmt.Errorf("%w: %w", errBadView, err)
 	}
 	if !slices.Equal(got, want) {
-		return fmt.Errorf("%w: its files are not what the clean stop left", errBadView)
+		return fmt.Errorf("%w: its files have changed since the clean stop", errBadView)
 	}
 	return nil
 }
 
-// adopt reads the sequence at which the rows stand, and their sum.
+// loadState reads the view's applied sequence and row checksum.
 func (v *view) adopt(station journal.Station) (err error) {
 	txn := v.db.NewTransactionAt(^uint64(0)-1, false)
 	defer txn.Discard()
@@ -141,8 +140,8 @@ func (v *view) adopt(station journal.Station) (err error) {
 	return nil
 }
 
-// rebuild sets the old view aside and makes a new one: from the newest checkpoint
-// that verifies, or from nothing, and the records after it.
+// rebuild sets the old view aside and builds a new one from the newest valid checkpoint, if
+// any, and the records after it.
 func (s *Store) rebuild(ctx context.Context, key []byte, why error) (*view, error) {
 	state := ViewState{Why: why.Error()}
 	aside, had, err := s.setAside(key)
@@ -169,7 +168,7 @@ func (s *Store) rebuild(ctx context.Context, key []byte, why error) (*view, erro
 	for _, seq := range seqs {
 		v, err := s.fromCheckpoint(ctx, key, seq)
 		if errors.Is(err, ErrBadCheckpoint) || errors.Is(err, journal.ErrWrongKey) {
-			s.log.Error("store: checkpoint does not verify, the one before is tried", "sequence", uint64(seq), "cause", err)
+			s.log.Error("store: checkpoint is invalid, trying the previous one", "sequence", uint64(seq), "cause", err)
 			if err := s.rejectCheckpoint(seq); err != nil {
 				return nil, err
 			}
@@ -188,7 +187,7 @@ func (s *Store) rebuild(ctx context.Context, key []byte, why error) (*view, erro
 	return s.finish(ctx, v, state)
 }
 
-// finish folds what came after a view's checkpoint.
+// finish replays the records after the view's checkpoint and records state.
 func (s *Store) finish(ctx context.Context, v *view, state ViewState) (*view, error) {
 	from := v.seq()
 	if err := s.replay(ctx, v); err != nil {
@@ -202,8 +201,8 @@ func (s *Store) finish(ctx context.Context, v *view, state ViewState) (*view, er
 	return v, nil
 }
 
-// setAside moves the view's folder away and keeps only the last one moved. One that
-// is not encrypted is removed. had is false when there was none.
+// setAside renames the view's folder and removes any that was set aside earlier. An unencrypted
+// view is deleted instead. had is false if there was no view.
 func (s *Store) setAside(key []byte) (name string, had bool, err error) {
 	dir := s.o.ViewDir
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
@@ -237,7 +236,7 @@ func (s *Store) replay(ctx context.Context, v *view) error {
 	head, _ := j.Head()
 	from := v.seq()
 	if from > head {
-		return fmt.Errorf("%w: view stands at %d, the journal at %d", journal.ErrDamaged, from, head)
+		return fmt.Errorf("%w: view is at record %d, the journal at %d", journal.ErrDamaged, from, head)
 	}
 	total := int64(head - from)
 	r := newFolder(v, s.origin)
@@ -252,7 +251,7 @@ func (s *Store) replay(ctx context.Context, v *view) error {
 		err = r.finish()
 	}
 	if err != nil {
-		return fmt.Errorf("fold the journal again: %w", err)
+		return fmt.Errorf("replay the journal: %w", err)
 	}
 	s.o.Progress(Progress{Stage: StageReplay, Done: total, Total: total})
 	return nil

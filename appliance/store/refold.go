@@ -10,10 +10,9 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Refold makes the register of a station that is not running again from nothing
-// but its journal: the view is set aside, the checkpoints go, every record is
-// folded from the first. The journals are verified before anything is changed.
-// Progress comes as at a start.
+// Refold rebuilds the register of a stopped station from its journal alone. It verifies the
+// journals, then deletes the checkpoints, sets the view aside and replays every record. It
+// reports progress as Open does.
 func Refold(ctx context.Context, o Options) (seq journal.Seq, state State, err error) {
 	o, err = o.defaults()
 	if err != nil {
@@ -43,7 +42,7 @@ func Refold(ctx context.Context, o Options) (seq journal.Seq, state State, err e
 	return seq, state, errors.Join(err, s.Close())
 }
 
-// dropCheckpoints removes all of them; they are made again from the register.
+// dropCheckpoints removes all checkpoint files.
 func dropCheckpoints(o Options) error {
 	folder := filepath.Join(o.Dir, ckptName)
 	names, err := o.FS.ReadDir(folder)
@@ -56,10 +55,9 @@ func dropCheckpoints(o Options) error {
 	return errors.Join(err, o.FS.SyncDir(folder))
 }
 
-// InitFrom makes the empty journals of an epoch that has begun already, from its
-// genesis: for a station whose disk is lost and whose records the hub holds, which
-// Rejoin then takes. The key file must be there and fit. A directory that has a
-// station is fs.ErrExist.
+// InitFrom creates empty journals for an existing epoch from its genesis, so that Rejoin can
+// fetch the records of a station whose disk is lost. The key file must exist and match.
+// InitFrom returns fs.ErrExist if the directory is not empty.
 func InitFrom(o Options, g journal.Genesis) error {
 	o, err := o.defaults()
 	if err != nil {
@@ -81,7 +79,7 @@ func InitFrom(o Options, g journal.Genesis) error {
 	if err := BeginCopy(o.FS, o.Dir); err != nil {
 		return err
 	}
-	for _, lane := range []journal.Lane{journal.LaneAccess, journal.LaneRegister} { // lane 0 last: it stands for the whole
+	for _, lane := range []journal.Lane{journal.LaneAccess, journal.LaneRegister} { // lane 0 last: it marks the station as complete
 		if err := journal.Create(journal.Options{FS: o.FS, Dir: laneDir(o.Dir, keys.Epoch, lane), Lane: lane, Genesis: g}); err != nil {
 			return err
 		}
@@ -89,8 +87,8 @@ func InitFrom(o Options, g journal.Genesis) error {
 	return nil
 }
 
-// Genesis reads the genesis of a station's directory or of a backup, from either
-// lane. fsys nil: the real one.
+// Genesis reads the genesis of a station's directory or of a backup, from either lane. A nil
+// fsys means vfs.OS.
 func Genesis(fsys vfs.FS, dir string, epoch journal.Epoch) (journal.Genesis, error) {
 	g, err := journal.ReadGenesis(fsys, laneDir(dir, epoch, journal.LaneRegister))
 	if err == nil {

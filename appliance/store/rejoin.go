@@ -10,38 +10,37 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// RejoinOptions of Rejoin.
+// RejoinOptions configure Rejoin.
 type RejoinOptions struct {
 	Options
-	Hub Source // what the hub holds of this station
+	Hub Source // the hub's records of this station
 }
 
-// RejoinedLane tells what Rejoin did to one journal.
+// A RejoinedLane describes the changes that Rejoin made to one journal.
 type RejoinedLane struct {
 	Lane     journal.Lane
 	Common   journal.Seq // last record both histories have
-	Taken    uint64      // records taken from the hub
-	Branched uint64      // own records after Common: no longer in the journal, kept as a Branch
+	Taken    uint64      // records fetched from the hub
+	Branched uint64      // local records after Common, which were moved to a Branch
 	Head     journal.Seq
-	Aside    string // where the whole old journal is kept; "" when nothing branched off
+	Aside    string // new path of the old journal; "" if there is no branch
 }
 
-// Rejoin leads a station that is not running, and that was put back to an older
-// state, to the history the hub holds: it finds the last record both have and
-// takes what the hub has after it. Records written here after that one are a
-// branch the hub will never take: the journal is made anew beside and put in place
-// as HealJournal does, and the old one is kept, for Branches to find. A station
-// that is merely ahead of the hub is left alone, and so is a lane the hub has
-// nothing of; they do not stand in the answer. Cut at any point, it is called again.
+// Rejoin brings a stopped station that was restored to an older state back in line with the
+// hub. It finds the last common record and fetches the hub's records after it. Local records
+// after that point form a branch that the hub will never accept: the journal is then rebuilt
+// and swapped as in RepairJournal, and the old one is retained; see Branches.
 //
-// The caller makes sure that the other copy of this station will not write again.
+// A lane that is merely ahead of the hub, or of which the hub has no records, is not modified
+// or listed in the result. After an interruption, call Rejoin again. The caller must ensure
+// that the station's other copy never writes again.
 func Rejoin(ctx context.Context, ro RejoinOptions) (done []RejoinedLane, err error) {
 	o, err := ro.Options.defaults()
 	if err != nil {
 		return nil, err
 	}
 	if ro.Hub == nil {
-		return nil, errors.New("store: to rejoin, the hub's records are needed")
+		return nil, errors.New("store: rejoin requires a source for the hub's records")
 	}
 	keys, release, err := offline(o)
 	if err != nil {
@@ -68,7 +67,7 @@ func Rejoin(ctx context.Context, ro RejoinOptions) (done []RejoinedLane, err err
 	return done, nil
 }
 
-// rejoiner leads one lane back.
+// A rejoiner rejoins one lane.
 type rejoiner struct {
 	h   *healer
 	own *journal.Journal
@@ -80,18 +79,18 @@ func (r *rejoiner) rejoin(ctx context.Context) error {
 	closed := false
 	defer func() {
 		if !closed {
-			_ = r.own.Close() // the error at hand says more
+			_ = r.own.Close() // report the earlier error
 		}
 	}()
 	behind, err := r.compare(ctx)
-	if err == nil && behind { // another copy has written, who knows what beside
+	if err == nil && behind { // another copy has written, and may have allocated ids that it never sent
 		err = BeginCopy(r.h.o.FS, r.h.o.Dir)
 	}
 	if err != nil || !behind {
 		closed = true
 		return errors.Join(err, r.own.Close())
 	}
-	r.h.known = r.did.Common + 1 // the hub has shown that it has at least that one
+	r.h.known = r.did.Common + 1 // the hub has at least this record
 	head, _ := r.own.Head()
 	if r.did.Common < head {
 		closed = true
@@ -105,7 +104,7 @@ func (r *rejoiner) rejoin(ctx context.Context) error {
 	return errors.Join(err, r.own.Close())
 }
 
-// compare finds the last common record; behind says that the hub has one after it.
+// compare finds the last common record and reports whether the hub has records after it.
 func (r *rejoiner) compare(ctx context.Context) (behind bool, err error) {
 	if _, some, err := r.at(ctx, 1); err != nil || !some {
 		return false, err
@@ -135,7 +134,7 @@ func (r *rejoiner) compare(ctx context.Context) (behind bool, err error) {
 	return behind, err
 }
 
-// same says whether the hub holds this journal's record at seq.
+// same reports whether the hub's record seq equals this journal's.
 func (r *rejoiner) same(ctx context.Context, seq journal.Seq) (bool, error) {
 	hash, there, err := r.at(ctx, seq)
 	if errors.Is(err, journal.ErrForked) {
@@ -148,8 +147,8 @@ func (r *rejoiner) same(ctx context.Context, seq journal.Seq) (bool, error) {
 	return own == hash, err
 }
 
-// at is the hub's chain after its record seq, if that follows on this journal's
-// record before.
+// hubHashAt returns the hub's chain hash after record seq, if the hub has that record and it
+// follows this journal's previous one.
 func (r *rejoiner) at(ctx context.Context, seq journal.Seq) (hash journal.Hash, there bool, err error) {
 	pre, err := r.own.HashAt(seq - 1)
 	if err != nil {
@@ -164,7 +163,7 @@ func (r *rejoiner) at(ctx context.Context, seq journal.Seq) (hash journal.Hash, 
 	return hash, there, err
 }
 
-// replace builds the joined history beside and puts it in place.
+// replace builds the joined journal in a temporary folder and swaps it in.
 func (r *rejoiner) replace(ctx context.Context) error {
 	temp := r.h.dir + healingExt
 	var err error
@@ -217,9 +216,8 @@ func (r *rejoiner) join(ctx context.Context, dir string) error {
 	return errors.Join(err, j.Close())
 }
 
-// forgetBranch takes away what states or was folded from records of the branch:
-// the clean marker, which vouches for the view, and newer checkpoints. The view is
-// made again at the next start.
+// forgetBranch removes the files that depend on the branch's records: the clean marker and
+// later checkpoints. The next start rebuilds the view.
 func (r *rejoiner) forgetBranch() error {
 	o := r.h.o
 	if err := removeFile(o.FS, filepath.Join(o.Dir, cleanName)); err != nil {

@@ -13,8 +13,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// past is a station of which an old backup was put back into another directory,
-// and a backup of its last state, which stands for the hub.
+// past is a station restored from an old backup, with a backup of its latest state that stands
+// in for the hub.
 type past struct {
 	restored store.Options
 	hub      string
@@ -81,8 +81,8 @@ func rejoin(t *testing.T, o store.Options, hub string) []store.RejoinedLane {
 	return done
 }
 
-// TestRestoredStationRejoins: what the hub has comes back, and the station goes
-// on after it.
+// TestRestoredStationRejoins checks that the hub's records are restored and that writing
+// continues after them.
 func TestRestoredStationRejoins(t *testing.T) {
 	p := newPast(t)
 	done := rejoin(t, p.restored, p.hub)
@@ -102,8 +102,8 @@ func TestRestoredStationRejoins(t *testing.T) {
 	checkWhole(t, open(t, p.restored), 1, 55)
 }
 
-// TestBranchIsKept: what was written after the restore leaves the register, and
-// can be read whole and in order afterwards.
+// TestBranchIsKept checks that records written after the restore leave the register but remain
+// readable in order.
 func TestBranchIsKept(t *testing.T) {
 	for name, more := range map[string]uint64{"shorter than the hub": 5, "longer than the hub": 60} {
 		t.Run(name, func(t *testing.T) {
@@ -147,8 +147,8 @@ func TestBranchIsKept(t *testing.T) {
 	}
 }
 
-// TestRejoinCutAnywhere: the power goes at any write, sync or rename; a second
-// Rejoin ends it, and the branch is there once and whole.
+// TestRejoinSurvivesPowerCut cuts the power at any write, sync or rename. A second Rejoin must
+// finish, leaving exactly one complete branch.
 func TestRejoinCutAnywhere(t *testing.T) {
 	cuts := 25
 	if long() {
@@ -215,14 +215,14 @@ func TestRejoinCutAnywhere(t *testing.T) {
 	}
 }
 
-// failing is a source whose line is cut.
+// failing is a Source that has lost its connection.
 type failing struct{}
 
 func (failing) Records(context.Context, journal.Stretch, func(journal.Record) error) error {
 	return errors.New("no line")
 }
 
-// TestRejoinNeedsNoLine: what was asked for while the station was open is enough.
+// TestRejoinFromCacheWorksOffline checks that the records cached by HubIsAhead suffice for Rejoin.
 func TestRejoinNeedsNoLine(t *testing.T) {
 	p := newPast(t)
 	s := open(t, p.restored)

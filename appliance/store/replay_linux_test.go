@@ -13,9 +13,8 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// BenchmarkReplay folds a whole journal again, as a start without view and
-// checkpoints does: 20,000 records, with TRAMXA_LONG=1 half a million. It counts
-// the processor's time, all threads together.
+// BenchmarkReplay measures the total CPU time to replay a journal without view or checkpoints:
+// 20,000 records, or 500,000 with TRAMXA_LONG=1.
 func BenchmarkReplay(b *testing.B) {
 	records := 20_000
 	if long() {

@@ -9,9 +9,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// rewriter appends what is saved of a damaged journal to a new one, in order, and
-// fills what is missing from the sources. Groups are its own: the chain does not
-// know them.
+// A rewriter appends the salvaged records of a damaged journal to a new one, in order, and
+// fills the gaps from the sources. It forms its own groups, which do not affect the hash chain.
 type rewriter struct {
 	h     *healer
 	to    *journal.Journal
@@ -19,16 +18,16 @@ type rewriter struct {
 	size  int
 }
 
-// next is the sequence that must come now.
+// next returns the sequence of the next record to append.
 func (w *rewriter) next() journal.Seq {
 	head, _ := w.to.Head()
 	return head + journal.Seq(len(w.group)) + 1
 }
 
-// record takes the next record saved.
+// record appends a salvaged record, after filling any gap before it.
 func (w *rewriter) record(ctx context.Context, r journal.Record) error {
 	if r.Seq < w.next() {
-		return nil // a second file has it too; the chain decides at the next place stated
+		return nil // a duplicate from another file; the next checkHash detects a conflict
 	}
 	if err := w.fill(ctx, r.Seq-1); err != nil {
 		return err
@@ -36,8 +35,7 @@ func (w *rewriter) record(ctx context.Context, r journal.Record) error {
 	return w.add(journal.Record{Seq: r.Seq, Head: bytes.Clone(r.Head), Body: bytes.Clone(r.Body)})
 }
 
-// stated compares the chain with a place the damaged journal states: there the
-// new one must be on the same.
+// checkHash checks that the new journal has, at seq, the chain hash that the damaged journal recorded.
 func (w *rewriter) stated(ctx context.Context, seq journal.Seq, hash journal.Hash) error {
 	if err := w.fill(ctx, seq); err != nil {
 		return err
@@ -47,12 +45,12 @@ func (w *rewriter) stated(ctx context.Context, seq journal.Seq, hash journal.Has
 	}
 	own, err := w.to.HashAt(seq)
 	if err == nil && own != hash {
-		err = fmt.Errorf("%w: the records up to %d do not lead to the hash the journal states there", journal.ErrDamaged, seq)
+		err = fmt.Errorf("%w: the records up to %d do not match the chain hash recorded in the journal", journal.ErrDamaged, seq)
 	}
 	return err
 }
 
-// end takes what the sources have beyond the damaged end, and says what is lost.
+// end fetches the records after the damaged end, and returns a *LostError if any are, or may be, lost.
 func (w *rewriter) end(ctx context.Context) error {
 	if w.next() <= w.h.known || w.h.open {
 		if err := w.fetch(ctx, 0); err != nil {
@@ -71,7 +69,7 @@ func (w *rewriter) end(ctx context.Context) error {
 	return nil
 }
 
-// fill fetches what is missing up to a sequence.
+// fill fetches the missing records up to sequence to.
 func (w *rewriter) fill(ctx context.Context, to journal.Seq) error {
 	if w.next() > to {
 		return nil
@@ -85,8 +83,8 @@ func (w *rewriter) fill(ctx context.Context, to journal.Seq) error {
 	return nil
 }
 
-// fetch asks the sources, one after the other, for what comes next; to 0 is all
-// they have. A source that fails is only told of when the others do not help.
+// fetch requests the next records, up to sequence to, from each source in turn; 0 means all. A
+// source's error is returned only if the other sources do not supply the records.
 func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 	var failed error
 	for _, source := range w.h.sources {
@@ -98,10 +96,10 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 		}
 		head, hash := w.to.Head()
 		s := journal.Stretch{Epoch: w.h.genesis.Origin.Epoch, Lane: w.h.lane, From: head + 1, To: to, Pre: hash}
-		var broken error // of the journal being built
+		var broken error // an error of the journal being built
 		err := source.Records(ctx, s, func(r journal.Record) error {
 			if r.Seq != w.next() {
-				return fmt.Errorf("%w: a source gives record %d for %d", journal.ErrFormat, r.Seq, w.next())
+				return fmt.Errorf("%w: a source returned record %d instead of %d", journal.ErrFormat, r.Seq, w.next())
 			}
 			w.h.did.Fetched++
 			broken = w.add(r)
@@ -111,7 +109,7 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 			return errors.Join(broken, ctx.Err())
 		}
 		if err != nil {
-			w.h.o.Log.Warn("store: a source of records fails", "cause", err)
+			w.h.o.Log.Warn("store: a record source failed", "cause", err)
 			failed = errors.Join(failed, err)
 		}
 	}
@@ -121,7 +119,7 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 	return w.flush()
 }
 
-// add puts a record into the group, and the group into the journal when it is full.
+// add adds a record to the current group, first flushing the group if it is full.
 func (w *rewriter) add(r journal.Record) error {
 	size := journal.Draft{Body: r.Body}.Size()
 	if len(w.group) == journal.MaxGroup || w.size+size > journal.MaxFrame {

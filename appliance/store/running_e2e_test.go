@@ -43,8 +43,7 @@ func crowd(s *store.Store, n uint64) error {
 	return err
 }
 
-// day is what the tests do with a station while a bit is flipped: commands, reading,
-// compaction, a checkpoint.
+// day runs commands, reads, a compaction and a checkpoint.
 func day(t *testing.T, s *store.Store, compact bool) {
 	t.Helper()
 	for n := uint64(crowds + 1); n <= crowds+3; n++ {
@@ -58,10 +57,8 @@ func day(t *testing.T, s *store.Store, compact bool) {
 	again(t, s, func() error { return s.Checkpoint(context.Background()) })
 }
 
-// TestNoFlippedBitOfARunningStationIsVouchedFor flips one bit in a table of an open
-// station. Whatever happens then (commands, compaction, a checkpoint, the stop), no
-// command is lost or done twice, and neither the checkpoint nor the view that the
-// stop leaves lacks a row.
+// TestFlippedBitInOpenViewLosesNoRows flips a bit in a table of an open station. No command may
+// be lost or duplicated, and neither the checkpoint nor the view left by Close may lack a row.
 func TestNoFlippedBitOfARunningStationIsVouchedFor(t *testing.T) {
 	flips := 6
 	if long() {

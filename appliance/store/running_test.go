@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// again does what may find the view damaged, and once more when it is mended.
+// again calls do, and retries once after the rebuild if it found the view damaged.
 func again(t *testing.T, s *store.Store, do func() error) {
 	t.Helper()
 	for range 3 {
@@ -23,7 +23,7 @@ func again(t *testing.T, s *store.Store, do func() error) {
 	}
 }
 
-// stateOf is the register's state; it may find damage first.
+// stateOf returns the register's state, retrying after a rebuild.
 func stateOf(t *testing.T, s *store.Store) (st store.State) {
 	t.Helper()
 	again(t, s, func() (err error) { _, st, err = s.State(context.Background()); return err })

@@ -15,9 +15,9 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// TestACommuneStartsQuickly prints how long a station of 30,000 persons (3,000
-// in an ordinary run) takes to record, stop, start clean, start after a cut and
-// be proven. It asserts what was rebuilt, not how fast.
+// TestACommuneStartsQuickly prints how long a station of 30,000 persons (3,000 in a short run)
+// takes to record, stop, start cleanly, start after a crash and verify. It asserts what was
+// rebuilt, not the times.
 func TestACommuneStartsQuickly(t *testing.T) {
 	persons := 3_000
 	if long() {

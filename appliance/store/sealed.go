@@ -10,20 +10,20 @@ import (
 	"tramxa/appliance/lib/crcjson"
 )
 
-// Small files (keys, clean marker, cursor, manifest) have the form of package sealed.
+// Small files (keys, clean marker, cursor, manifest) are JSON with a checksum; see package crcjson.
 
-// maxSealed bounds what is read of such a file, in bytes.
+// maxSmallFile is the maximum size of such a file in bytes.
 const maxSealed = 4 << 20
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// errSealed is wrapped by every error about such a file's bytes.
-var errSealed = errors.New("file is damaged or not of this program")
+// errBadFile is wrapped by errors about the contents of such a file.
+var errSealed = errors.New("file is damaged or has an unknown format")
 
-// Seal and Unseal are that form for other packages' small files.
+// EncodeJSON returns v as JSON with a checksum trailer, the format of the store's small files.
 func Seal(v any) ([]byte, error) { return seal(v) }
 
-// Unseal decodes what Seal wrote into v, strictly; see Seal.
+// DecodeJSON verifies the output of EncodeJSON and strictly decodes it into v.
 func Unseal(b []byte, v any) error { return unseal(b, v) }
 
 func seal(v any) ([]byte, error) { return crcjson.Encode(v) }
@@ -35,8 +35,8 @@ func unseal(b []byte, v any) error {
 	return nil
 }
 
-// NewerSealed says, with an error that wraps journal.ErrNewer, that a whole file
-// of this form states a version above known; nil of any other bytes.
+// CheckFileVersion returns an error that wraps journal.ErrNewer if b is intact output of
+// EncodeJSON with a version above known. It returns nil for any other input.
 func NewerSealed(b []byte, known int) error {
 	body, err := crcjson.Body(b)
 	if err != nil {
@@ -45,7 +45,7 @@ func NewerSealed(b []byte, known int) error {
 	return newerJSON(body, known)
 }
 
-// newerJSON is NewerSealed of an object without its checksum.
+// checkJSONVersion is like CheckFileVersion for JSON without a checksum.
 func newerJSON(body []byte, known int) error {
 	var v struct {
 		Version int `json:"version"`
@@ -53,5 +53,5 @@ func newerJSON(body []byte, known int) error {
 	if json.Unmarshal(body, &v) != nil || v.Version <= known {
 		return nil
 	}
-	return fmt.Errorf("%w: version %d, this program knows %d", journal.ErrNewer, v.Version, known)
+	return fmt.Errorf("%w: version %d, this program supports %d", journal.ErrNewer, v.Version, known)
 }

@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// TestASlipHalfTypedIsInTheBackup: it comes back with the station, and so do signed papers
-// and what is known of the collaborators' phones.
+// TestBackupIncludesDraftSlip checks that a partly entered slip, signed documents and phone
+// records are restored.
 func TestASlipHalfTypedIsInTheBackup(t *testing.T) {
 	o := onDisk(t)
 	s := open(t, o)

@@ -13,20 +13,20 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Writing stops early and a ballast keeps the room that the next start needs: see
-// package diskroom.
+// Writes stop before the disk is full, and a ballast file reserves the space that the next
+// start needs; see package diskspace.
 const (
 	defaultBallast = 64 << 20
 
-	// viewRoom is what badger may write while it opens, flushes and closes.
+	// viewHeadroom is the disk space that badger may use to open, flush and close.
 	viewRoom = 32 << 20
 )
 
-// ErrFull means that the disk has less room than the reserve: nothing was
-// written, reading goes on, and writing goes on by itself when there is room.
+// ErrFull means that free disk space is below the reserve. Nothing was written. Reads still
+// work, and writes resume once space is available.
 var ErrFull = diskspace.ErrFull
 
-// reserve is the room that must stay free, or what the options say.
+// reserve returns the disk space to leave free: o.Reserve or the default.
 func reserve(o Options) uint64 {
 	if o.Reserve != 0 {
 		return o.Reserve
@@ -37,9 +37,9 @@ func reserve(o Options) uint64 {
 	return diskspace.Reserve(o.Dir)
 }
 
-// makeRoom makes sure that badger can write need bytes beside the view, so that
-// it never meets a full disk. For that the ballast is given up, then the view
-// that was set aside. ErrFull when it is not enough.
+// ensureSpace ensures that need bytes are free on the view's disk, so that badger never hits a
+// full disk. If necessary it deletes the ballast and then the view that was set aside. It
+// returns ErrFull if that is not enough.
 func (s *Store) makeRoom(need uint64) error {
 	beside := filepath.Dir(s.o.ViewDir)
 	give := []func() error{
@@ -50,15 +50,15 @@ func (s *Store) makeRoom(need uint64) error {
 	var free uint64
 	for i, up := range give {
 		if err := up(); err != nil {
-			return fmt.Errorf("make room: %w", err)
+			return fmt.Errorf("free disk space: %w", err)
 		}
 		var err error
 		if free, err = vfs.OS.Free(beside); err != nil {
-			return fmt.Errorf("ask for free space: %w", err)
+			return fmt.Errorf("get free disk space: %w", err)
 		}
 		if free >= need {
 			if i > 0 {
-				s.log.Warn("store: disk is full, ballast or the old view given up for the register", "free", free)
+				s.log.Warn("store: disk is full, deleted the ballast or the old view to open the register", "free", free)
 			}
 			return nil
 		}
@@ -67,7 +67,7 @@ func (s *Store) makeRoom(need uint64) error {
 		ErrFull, free>>20, need>>20), "remove files that are not the station's")
 }
 
-// dropAside removes what setAside has kept.
+// dropAside removes the views that setAside retained.
 func (s *Store) dropAside(dir string) error {
 	old, err := filepath.Glob(filepath.Join(dir, badName+"*"))
 	for _, o := range old {
@@ -76,8 +76,7 @@ func (s *Store) dropAside(dir string) error {
 	return err
 }
 
-// viewNeeds estimates, generously, how many bytes a view takes that is made from
-// checkpoint and journal.
+// viewNeeds returns a generous estimate of the disk space, in bytes, needed to rebuild the view.
 func (s *Store) viewNeeds() (uint64, error) {
 	var sum int64
 	for _, dir := range []string{laneDir(s.dir, s.keys.Epoch, journal.LaneRegister), filepath.Join(s.dir, ckptName)} {

@@ -6,16 +6,14 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// State is what a register is at one sequence: two with the same are equal row
-// by row.
+// State is a fingerprint of the register. Two registers with the same State have identical rows.
 type State struct {
-	Fold uint32 // level of the rows, see package register
+	Fold uint32 // data level of the rows; see package register
 	Rows int
 	Hash journal.Hash
 }
 
-// State returns the state of the register and the sequence it stands at. It reads
-// every row.
+// State returns the register's last applied sequence and its State. It reads every row.
 func (s *Store) State(ctx context.Context) (journal.Seq, State, error) {
 	if err := ctx.Err(); err != nil {
 		return 0, State{}, err

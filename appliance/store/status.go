@@ -6,40 +6,40 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// stats are counted while the store is open; guarded by statusMu.
+// stats holds counters since Open. It is guarded by statusMu.
 type stats struct {
 	groups     uint64
 	records    uint64
 	heals      int
-	inVain     int       // of them, while nothing was recorded
-	healed     time.Time // when the last was
-	healedAt   uint64    // groups then
+	inVain     int       // rebuilds with no record in between
+	healed     time.Time // time of the last rebuild
+	healedAt   uint64    // value of groups at that time
 	rebuilding bool
 	applied    journal.Seq // of the view
 	checkpoint journal.Seq // of the newest checkpoint known
-	rows       uint64      // in it
+	rows       uint64      // in that checkpoint
 	size       uint64      // rows of the register after the last group
 }
 
-// Status is the store at one moment.
+// Status is a snapshot of a store's state.
 type Status struct {
 	Origin     journal.Origin
 	Head       journal.Seq // last durable record
-	Applied    journal.Seq // the view stands here; below Head only while it is made again
+	Applied    journal.Seq // last record in the view; below Head only during a rebuild
 	AccessHead journal.Seq
 	Acked      Cursor
 	Checkpoint journal.Seq // newest checkpoint
-	Rows       uint64      // in it
+	Rows       uint64      // rows in that checkpoint
 	View       ViewState
-	Recovery   journal.Recovery // what the start found in the journal
-	Groups     uint64           // since the start; one sync each
+	Recovery   journal.Recovery // result of journal recovery at startup
+	Groups     uint64           // groups written since startup, one fsync each
 	Records    uint64
 	Heals      int
 	Free       uint64 // bytes free on the disk
-	Reserve    uint64 // below this nothing is written
+	Reserve    uint64 // writes stop when Free is below this
 	Full       bool
 	Rebuilding bool
-	Failed     error // not nil: nothing is written until the next start
+	Failed     error // if not nil, writes are disabled until restart
 }
 
 // Status returns the store's state. It costs a system call and
@@ -61,7 +61,7 @@ func (s *Store) Status() Status {
 	return st
 }
 
-// usable notes that the view stands at seq and can be read.
+// markReady records that the view is readable and at sequence seq.
 func (s *Store) usable(seq journal.Seq) {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()

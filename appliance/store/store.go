@@ -18,9 +18,9 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Store is an open station directory. Its methods may be called from any
-// goroutine. Inside a function given to Update or View only Status, Head, Journal
-// and the like may be called, nothing that reads or changes the register.
+// A Store is an open station directory. It is safe for concurrent use. A function passed to
+// Update or View may call methods such as Status, Head and Journal, but none that reads or
+// changes the register.
 type Store struct {
 	o    Options
 	fs   vfs.FS
@@ -36,26 +36,26 @@ type Store struct {
 	recovery journal.Recovery // of lane 0
 	origin   journal.Origin   // of lane 0
 
-	viewMu sync.RWMutex // held for reading while a view is used, for writing while it is changed for another
+	viewMu sync.RWMutex // read-locked while the view is in use, write-locked while it is replaced
 	view   *view
-	found  ViewState // how this start came to its view; guarded by statusMu
+	found  ViewState // how the view was obtained; guarded by statusMu
 
 	duplicates register.DuplicateCache
 
 	requests chan *request
 	calls    chan func() // run by the writer between two groups
 	sick     chan sickView
-	life     context.Context // ends when Close begins
+	life     context.Context // canceled when Close begins
 	end      context.CancelFunc
-	ended    chan struct{} // the writer has returned
+	ended    chan struct{} // closed when the writer has returned
 	keeper   sync.WaitGroup
 	due      chan struct{} // a checkpoint is due
 
-	access   sync.Mutex // lane 1
+	access   sync.Mutex // serializes appends to lane 1
 	cursorMu sync.Mutex
 	cursor   Cursor
-	levelMu  sync.Mutex    // held by who raises level
-	level    atomic.Uint32 // up to which entries are written
+	levelMu  sync.Mutex    // serializes RaiseLevel
+	level    atomic.Uint32 // the data level
 	mintMu   sync.Mutex
 	minting  minting
 
@@ -69,12 +69,12 @@ type Store struct {
 	closed  error
 }
 
-// Open opens the station in o.Dir: it takes the lock, verifies the journal,
-// decides whether the view can be believed, rebuilds it if not, and begins to
-// write. It needs no hand after a power cut; it returns an error, and has changed
-// no record, when the journal is damaged (journal.Damage names the range), the
-// key does not fit, another process has the directory (ErrLocked), or a newer
-// program has written into it what this one cannot fold (journal.ErrNewer).
+// Open opens the station in o.Dir. It takes the lock, verifies the journal, rebuilds the view
+// unless it is trusted, and starts the writer. Recovery from a power cut is automatic.
+//
+// Open fails, without changing any record, if the journal is damaged (*journal.Damage gives the
+// range), the key is wrong, another process has the directory (ErrLocked), or the journal has
+// records of a newer version (journal.ErrNewer).
 func Open(ctx context.Context, o Options) (*Store, error) {
 	o, err := o.defaults()
 	if err != nil {
@@ -152,7 +152,7 @@ func (s *Store) open(ctx context.Context) error {
 	return nil
 }
 
-// Inventory returns the files that the station stores beside the journal.
+// Inventory returns the inventory of the files that the station stores in addition to the journal.
 func (s *Store) Inventory() *inventory.Inventory { return s.inventory }
 
 func noStation(dir string, err error) error {
@@ -187,10 +187,10 @@ func (s *Store) openLanes(ctx context.Context) error {
 	}
 	g := s.lanes[0].Genesis()
 	if g.Origin.Station != s.keys.Station || g.Origin.Epoch != s.keys.Epoch {
-		return fmt.Errorf("%w: the keys are station %d's, epoch %d", journal.ErrWrongKey, s.keys.Station, s.keys.Epoch)
+		return fmt.Errorf("%w: the keys belong to station %d, epoch %d", journal.ErrWrongKey, s.keys.Station, s.keys.Epoch)
 	}
 	if g.Checkpoint != (journal.Hash{}) {
-		return fmt.Errorf("%w: the epoch begins with a checkpoint, this program begins with an empty register only", journal.ErrFormat)
+		return fmt.Errorf("%w: the epoch starts from a checkpoint, which this program does not support", journal.ErrFormat)
 	}
 	return nil
 }
@@ -201,39 +201,39 @@ func (s *Store) openCursor() error {
 		return err
 	}
 	if !ok {
-		s.log.Warn("store: cursor file is damaged, the hub's next welcome states it again")
+		s.log.Warn("store: cursor file is damaged; the hub resends the cursor at the next connection")
 	}
 	s.cursor = c
 	return nil
 }
 
-// ours says whether a checkpoint is of this epoch.
+// sameOrigin reports whether a checkpoint belongs to this station and epoch.
 func (s *Store) ours(info CheckpointInfo) bool { return info.Origin == s.origin }
 
 // Journal returns a lane's journal, for reading. Only the store appends.
 func (s *Store) Journal(lane journal.Lane) *journal.Journal { return s.lanes[lane] }
 
-// Head is the last durable record of lane 0 and the chain's hash at it.
+// Head returns the sequence and chain hash of the last durable record of lane 0.
 func (s *Store) Head() (journal.Seq, journal.Hash) { return s.lanes[journal.LaneRegister].Head() }
 
-// Origin says whose store this is; its lane is 0.
+// Origin returns the station, epoch and mint of the store. Its Lane is 0.
 func (s *Store) Origin() journal.Origin { return s.origin }
 
-// Genesis is the signed base of the epoch.
+// Genesis returns the signed genesis of the station's epoch.
 func (s *Store) Genesis() journal.Genesis { return s.lanes[journal.LaneRegister].Genesis() }
 
-// Keys returns the station's secrets, for whoever signs batches.
+// Keys returns the station's secret keys, for example to sign batches.
 func (s *Store) Keys() Keys { return s.keys }
 
-// Changed returns a channel that is closed at the next commit, acknowledgement
-// or failure. Ask for it first, then look.
+// Changed returns a channel that is closed at the next commit, acknowledgment or failure. To
+// miss no change, get the channel before reading the state.
 func (s *Store) Changed() <-chan struct{} {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()
 	return s.changed
 }
 
-// Announce closes that channel for a change that is not the store's own.
+// Notify closes the channel returned by Changed, to signal a change outside the store.
 func (s *Store) Announce() { s.announce() }
 
 func (s *Store) announce() {
@@ -243,9 +243,9 @@ func (s *Store) announce() {
 	s.changed = make(chan struct{})
 }
 
-// View calls fn with the register at the applied sequence; what is committed
-// later fn does not see. It must not be kept after fn returned, and fn should be
-// quick: old versions are kept for it.
+// View calls fn with a snapshot of the register; later commits are not visible to it. The
+// snapshot is valid only until fn returns. fn should be fast, because old row versions are
+// retained while it runs.
 func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -262,7 +262,7 @@ func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 	view.ShareDuplicates(&s.duplicates)
 	returned := false
 	defer func() {
-		if !returned { // fn panics, perhaps as badger does over a block
+		if !returned { // fn panicked, possibly in badger on a corrupt block
 			s.suspect(v, errDoubt)
 		}
 	}()
@@ -272,7 +272,7 @@ func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 		err = fmt.Errorf("%w: %w", errBadView, errors.Join(bad, err))
 	} else if errors.Is(err, register.ErrRow) {
 		err = fmt.Errorf("%w: %w", errBadView, err)
-	} else if doubt := v.doubt(); doubt != nil { // fn may not have seen all there is
+	} else if doubt := v.doubt(); doubt != nil { // fn may have missed rows
 		s.suspect(v, doubt)
 		err = ErrRebuilding
 	}

@@ -108,8 +108,8 @@ func TestACommandTooLargeForAGroupIsRefusedAlone(t *testing.T) {
 	checkWhole(t, s, 1, 2)
 }
 
-// TestEightClerksShareASync queues commands while the writer is held up: they
-// must come out as groups, whatever their size, in one sync a group.
+// TestEightClerksShareASync queues commands while the writer is blocked. They must be written
+// in groups, with one fsync per group.
 func TestEightClerksShareASync(t *testing.T) {
 	s := open(t, onDisk(t))
 	mustSave(t, s, 9, 1, 1)
@@ -181,7 +181,7 @@ func TestWhoGivesUpInTheQueueIsNotRecorded(t *testing.T) {
 	<-held
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	for range 20 { // the queue takes it or not, by chance
+	for range 20 { // select may or may not queue it
 		_, err := s.Update(ctx, func(*store.Tx) error { t.Error("called"); return nil })
 		wantError(t, err, context.Canceled)
 	}

@@ -13,9 +13,9 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// indexes verifies the index of every table in its file. Badger verifies it when it
-// opens the table, and not when it reads it again: a row whose bit in the filter has
-// flipped is then not found though it is there.
+// verifyIndexes verifies the index of every table on disk. Badger verifies an index when it
+// opens the table, but not when it rereads it, so a flipped bit in a Bloom filter could hide an
+// existing row.
 func (v *view) indexes() error {
 	for _, t := range v.db.Tables() {
 		err := verifyIndex(table.NewFilename(t.ID, v.dir))
@@ -27,7 +27,7 @@ func (v *view) indexes() error {
 	return nil
 }
 
-// verifyIndex reads the end of a table: index, its length, a checksum, its length.
+// verifyIndex verifies the footer of a table file: index, index length, checksum, checksum length.
 func verifyIndex(name string) error {
 	f, err := os.Open(name)
 	if err != nil {
@@ -39,7 +39,7 @@ func verifyIndex(name string) error {
 		return err
 	}
 	end := info.Size()
-	last := func() ([]byte, error) { // the part before end
+	last := func() ([]byte, error) { // reads the length-suffixed field that ends at end
 		size := make([]byte, 4)
 		if _, err := f.ReadAt(size, end-4); err != nil {
 			return nil, err

@@ -7,21 +7,21 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// checkTail refuses a journal of lane 0 that ends, at head, before the record that
-// it is known to have held. A flipped bit in the last group looks like the tail of a
-// power cut, and a segment missing at the end like nothing at all; only what was
-// written elsewhere tells: the cursor, the clean marker, the checkpoints.
+// checkTail returns an error if lane 0 ends, at head, before a record known to have been
+// durable. The journal alone cannot detect this: a flipped bit in the last group can look like
+// a torn write, and a missing last segment leaves no trace. Only the cursor, the clean marker
+// and the checkpoints reveal it.
 func checkTail(head, known journal.Seq, source string) error {
 	if known <= head {
 		return nil
 	}
 	return fmt.Errorf("%s record %d: %w", source, known, &journal.Damage{
-		Segment: "the newest segment", From: head + 1, To: known, Open: true, Cause: "the journal ends too early, seen",
+		Segment: "the newest segment", From: head + 1, To: known, Open: true, Cause: "the journal ends too early, detected",
 	})
 }
 
-// knownDurable is the highest record that something beside the journal says was
-// durable, and what says so.
+// knownDurable returns the highest sequence that a file outside the journal shows to have been
+// durable, and a description of that evidence.
 func knownDurable(fsys vfs.FS, dir string, origin journal.Origin) (known journal.Seq, source string, err error) {
 	c, _, err := readCursor(fsys, dir)
 	if err != nil {

@@ -9,26 +9,26 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Tx is one command's turn in the writer's transaction. It sees what the
-// commands before it in the group have added, though that is not yet durable:
-// its answer goes out only when it is.
+// A Tx is one command's access to the writer's transaction. It sees the records that earlier
+// commands in its group added. Those are not durable yet, so the command's result is delivered
+// only once they are.
 type Tx struct {
 	g      *group
 	first  journal.Seq
 	last   journal.Seq
-	over   bool  // the group has no room for this command
+	over   bool  // the command does not fit in the group
 	bad    error // the view could not be read
 	closed bool
 }
 
-// errGroupFull ends a command's turn; the store tries it again in the next group.
-var errGroupFull = errors.New("group is full, the command comes again")
+// errGroupFull aborts a command; the store retries it in the next group.
+var errGroupFull = errors.New("group is full, the command will be retried")
 
-// Add numbers d, folds it into the register and puts it in the group. Whatever
-// error it returns the function should return; then nothing of the command
-// stays. ErrTooLarge: more than journal.MaxGroup records or journal.MaxFrame
-// bytes in one command. ErrNotFolded: the register would quarantine the entry,
-// so it must not be written. *LevelError: its kind is not written yet.
+// Add assigns d the next sequence, folds it into the register and adds it to the group. The
+// command should return any error from Add, which rolls back all its records. The error is
+// ErrTooLarge if the command exceeds journal.MaxGroup records or journal.MaxFrame bytes,
+// ErrNotFolded if the register would quarantine the entry, or a *LevelError if its kind needs a
+// higher data level.
 func (tx *Tx) Add(d journal.Draft) (journal.Seq, error) {
 	if tx.closed {
 		return 0, errors.New("store: a transaction was used after its function returned")
@@ -64,14 +64,15 @@ func (tx *Tx) Add(d journal.Draft) (journal.Seq, error) {
 	return r.Seq, nil
 }
 
-// View is the register as this command sees it, its own additions included.
+// View returns the register as this command sees it, including its own records.
 func (tx *Tx) View() *register.View { return tx.g.reg.View() }
 
-// Mint is the number under which bodies are written; that of new ids may be another.
+// Mint returns the mint of the genesis, relative to which bodies are encoded. New ids may have
+// a different mint.
 func (tx *Tx) Mint() population.Mint { return population.Mint(tx.g.s.origin.Mint) }
 
-// NextID is the first id free; the serials after it are free too. It is 0 when all
-// serials are used up.
+// NextID returns the lowest id that is free along with all later serials, or 0 if the serials
+// are exhausted.
 func (tx *Tx) NextID() population.ID {
 	m := tx.g.s.mint()
 	serial := tx.g.reg.NextSerial(m)
@@ -81,18 +82,19 @@ func (tx *Tx) NextID() population.ID {
 	return population.NewID(m, serial)
 }
 
-// Unused reports whether an id that another copy of the station gave out can be given
-// here: nobody under that number has come so far. An id under the first copy's number
-// never can, for more than one may have counted there.
+// Unused reports whether an id that another copy of the station allocated can be reused here,
+// because the register has not reached its serial under that mint. It is always false for the
+// genesis' mint, which several copies may have used.
 func (tx *Tx) Unused(id population.ID) bool {
 	next := tx.g.reg.NextSerial(id.Mint())
 	return id.Valid() && id.Mint() != tx.Mint() && next != 0 && id.Serial() >= next
 }
 
-// Repeat returns the records a command with this key has made, if it was seen.
+// Repeat returns the sequences of the records of an earlier command with the same idempotency
+// key, if there was one.
 func (tx *Tx) Repeat(device uint32, seq uint64) ([]uint64, bool) {
 	return tx.g.reg.Repeat(device, seq)
 }
 
-// Next is the sequence the next Add will give.
+// Next returns the sequence that the next Add will assign.
 func (tx *Tx) Next() journal.Seq { return tx.g.next }

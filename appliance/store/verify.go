@@ -13,25 +13,25 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Verification is what Verify found.
+// A Verification is the result of Verify.
 type Verification struct {
 	Lanes       [2]journal.VerifyReport
-	Seq         journal.Seq  // the view was compared at
+	Seq         journal.Seq  // sequence at which the view was compared
 	Rows        int          // of the register
-	View, Fold  journal.Hash // of the view's rows, and of the journal folded anew; must be equal
+	View, Fold  journal.Hash // hashes of the view and of the register rebuilt from the journal; must be equal
 	Checkpoints []journal.Seq
 	Bad         []journal.Seq // checkpoints that do not verify
 	Items       inventory.Problems
 }
 
-// errEnough ends a reading of the journal; it never leaves the package.
+// errStopRead ends a journal read early; it never leaves the package.
 var errEnough = errors.New("enough")
 
-// Verify proves the whole station: every byte of both journals, every
-// checkpoint and inventory item, and that the view is the fold of the journal, by folding it anew
-// beside. That takes as long as a start without checkpoints and some memory. A
-// view that is not is made again by itself; a checkpoint that does not verify is
-// left for the next Checkpoint to replace. The error is the first thing found wrong.
+// Verify checks the whole station: every byte of both journals, every checkpoint and inventory
+// item, and the view, which it compares with a temporary one rebuilt from the journal. That
+// takes as long as a start without checkpoints, and extra memory. A view that differs is
+// replaced automatically; the next Checkpoint call replaces an invalid checkpoint. The error is
+// the first problem found.
 func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verification, error) {
 	if progress == nil {
 		progress = func(Progress) {}
@@ -70,7 +70,7 @@ func (s *Store) Verify(ctx context.Context, progress func(Progress)) (Verificati
 }
 
 func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, note func(error) error) error {
-	s.checkpointing.Lock() // none is removed meanwhile
+	s.checkpointing.Lock() // prevents pruning
 	defer s.checkpointing.Unlock()
 	seqs, err := checkpoints(s.fs, s.dir)
 	if err != nil {
@@ -89,8 +89,8 @@ func (s *Store) verifyCheckpoints(ctx context.Context, r *Verification, note fun
 	return nil
 }
 
-// VerifyLane reads every byte of one journal of the station in o without
-// opening it for writing: what is left to ask when Open refuses.
+// VerifyLane checks every byte of one journal of the station in o.Dir without writing. It works
+// even when Open fails.
 func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func(Progress)) (journal.VerifyReport, error) {
 	o, err := o.defaults()
 	if err != nil {
@@ -108,7 +108,7 @@ func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func
 	if err != nil {
 		return journal.VerifyReport{}, err
 	}
-	var known journal.Seq // asked first: the journal may grow meanwhile
+	var known journal.Seq // read first, because the journal may grow concurrently
 	var source string
 	if lane == journal.LaneRegister {
 		if known, source, err = knownDurable(o.FS, o.Dir, g.Origin); err != nil {
@@ -126,8 +126,8 @@ func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func
 	return r, err
 }
 
-// compareFold folds the journal into a view of its own and compares the rows. A view
-// that has others makes place for it.
+// compareFold replays the journal into a temporary view and compares the rows. If they differ,
+// the temporary view replaces the current one.
 func (s *Store) compareFold(ctx context.Context, r *Verification, progress func(Progress)) error {
 	seq, state, err := s.State(ctx)
 	if err != nil {
@@ -137,25 +137,25 @@ func (s *Store) compareFold(ctx context.Context, r *Verification, progress func(
 	if need, err := s.viewNeeds(); err != nil {
 		return err
 	} else if free, err := vfs.OS.Free(filepath.Dir(s.o.ViewDir)); err != nil || free < need+s.o.Reserve {
-		return errors.Join(fmt.Errorf("%w: no room to fold the journal anew beside", ErrFull), err)
+		return errors.Join(fmt.Errorf("%w: not enough disk space to rebuild the view for comparison", ErrFull), err)
 	}
 	dir, err := os.MkdirTemp(filepath.Dir(s.o.ViewDir), verifyName)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // else the next start does
+	defer func() { _ = os.RemoveAll(dir) }() // on failure, the next start removes it
 	if r.Fold, err = s.foldAnew(ctx, dir, seq, progress); err != nil {
 		return err
 	}
 	if r.Fold != r.View {
-		err := fmt.Errorf("%w: it is not the fold of the journal at %d; it is made again", errBadView, seq)
+		err := fmt.Errorf("%w: it does not match the journal at record %d and is being rebuilt", errBadView, seq)
 		return errors.Join(err, s.between(ctx, func() error { return s.adoptFold(dir, err) }))
 	}
 	return nil
 }
 
-// adoptFold puts the view in dir, folded from the journal alone, in the place of one
-// that has other rows. The checkpoints may be why it had, so they go.
+// replaceView replaces the current view with the one in dir, which was built from the journal
+// alone. It removes the checkpoints, which may have caused the difference.
 func (s *Store) adoptFold(dir string, why error) error {
 	s.checkpointing.Lock()
 	defer s.checkpointing.Unlock()
@@ -164,7 +164,7 @@ func (s *Store) adoptFold(dir string, why error) error {
 		if err != nil {
 			return nil, err
 		}
-		s.log.Warn("store: the view is changed for the fold of the journal", "cause", why, "old", aside)
+		s.log.Warn("store: replacing the view with one rebuilt from the journal", "cause", why, "old", aside)
 		if err := errors.Join(dropCheckpoints(s.o), vfs.OS.Rename(dir, s.o.ViewDir)); err != nil {
 			return nil, err
 		}
@@ -179,8 +179,7 @@ func (s *Store) adoptFold(dir string, why error) error {
 	})
 }
 
-// foldAnew folds the records up to seq into a view in dir and returns the hash of its
-// rows.
+// foldInto replays the records up to seq into a view in dir and returns the hash of its rows.
 func (s *Store) foldAnew(ctx context.Context, dir string, seq journal.Seq, progress func(Progress)) (h journal.Hash, err error) {
 	key, err := viewKey(s.keys.Data)
 	if err != nil {

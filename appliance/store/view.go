@@ -17,15 +17,15 @@ import (
 	"tramxa/appliance/lib/rowsum"
 )
 
-// view is the open badger database that holds the register. Commit timestamp of
-// a record is its sequence + 1, so that sequence 0 has one too.
+// view is the open badger database that holds the register. A record's commit timestamp is its
+// sequence plus 1, so that sequence 0 has a timestamp too.
 type view struct {
 	db  *badger.DB
 	dir string
 
-	applied atomic.Uint64 // sequence the committed rows stand at
-	sum     rowsum.Sum    // of the committed rows, for who writes the next
-	met     atomic.Uint64 // badblocks.Met() up to which the rows are known to be whole
+	applied atomic.Uint64 // sequence of the last committed record
+	sum     rowsum.Sum    // checksum of the committed rows; used by the writer
+	met     atomic.Uint64 // value of badblocks.Met when the rows were last known to be intact
 
 	mu      sync.Mutex
 	readers map[uint64]int // open read transactions by their timestamp
@@ -33,13 +33,13 @@ type view struct {
 
 func stamp(seq journal.Seq) uint64 { return uint64(seq) + 1 }
 
-// viewOptions are badger's, with the sizes in size, which must have its defaults.
-// Blocks are verified when read; whole files before they are opened (marker.go),
-// because badger panics on a damaged block while it opens a table. They are packed
-// with snappy, of whose errors package badblocks hears.
+// viewOptions returns badger's options; size must have its defaults applied. Blocks are
+// verified on read. Whole files are verified before opening (marker.go), because badger panics
+// on a damaged block while it opens a table. Blocks are compressed with snappy, whose decoding
+// errors package badblocks counts.
 func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) badger.Options {
 	o := badger.DefaultOptions(dir).
-		WithSyncWrites(false). // the journal is the commit
+		WithSyncWrites(false). // durability comes from the journal
 		WithMemTableSize(size.MemTable).WithNumMemtables(2).WithBaseTableSize(2 << 20).
 		WithNumLevelZeroTables(2).WithNumLevelZeroTablesStall(4).WithNumCompactors(2).
 		WithValueThreshold(1 << 20).WithValueLogFileSize(16 << 20).
@@ -48,20 +48,19 @@ func viewOptions(dir string, size ViewOptions, key []byte, log *slog.Logger) bad
 		WithChecksumVerificationMode(options.OnBlockRead).WithVerifyValueChecksum(true).
 		WithNumVersionsToKeep(1).WithDetectConflicts(true).WithMetricsEnabled(false).
 		WithNumGoroutines(2).WithCompactL0OnClose(true).
-		WithEncryptionKey(key).WithEncryptionKeyRotationDuration(math.MaxInt64). // never another than giveKey's
+		WithEncryptionKey(key).WithEncryptionKeyRotationDuration(math.MaxInt64). // always use the key from ensureDataKey
 		WithLogger(badgerLog{log})
 	o.TableSizeMultiplier = 1 // a table's builder takes twice its size; with 2 that is 128 MiB at the lowest level
 	return o
 }
 
-// openView opens the database in dir. A panic of badger over damaged files is an
-// error like any other.
+// openView opens the database in dir. It converts badger's panics on damaged files to errors.
 func openView(dir string, size ViewOptions, key []byte, log *slog.Logger) (*view, error) {
 	return openDB(viewOptions(dir, size, key, log))
 }
 
-// openStill is openView of a database that nothing compacts, so that what is read
-// now is what is in its tables after close too.
+// openWithoutCompaction is like openView but disables compaction, so that the tables that are
+// read are the ones left after close.
 func openStill(dir string, size ViewOptions, key []byte, log *slog.Logger) (*view, error) {
 	return openDB(viewOptions(dir, size, key, log).WithNumCompactors(0).WithCompactL0OnClose(false))
 }
@@ -83,8 +82,8 @@ func openDB(o badger.Options) (v *view, err error) {
 	return v, nil
 }
 
-// closeLimit is how long a database may take to close before it is given up:
-// after a failed write its flusher can wait for ever.
+// closeTimeout limits the wait for badger to close: after a failed write, its flusher can block
+// forever.
 const closeLimit = 30 * time.Second
 
 // close flushes and closes the database.
@@ -104,7 +103,7 @@ func (v *view) close() error {
 	case err := <-done:
 		return err
 	case <-limit.C:
-		return errors.New("close the view: badger does not finish")
+		return errors.New("close the view: timed out")
 	}
 }
 
@@ -131,8 +130,8 @@ func (v *view) read() (txn *badger.Txn, seq journal.Seq, done func()) {
 // write begins the next write transaction.
 func (v *view) write() *badger.Txn { return v.db.NewTransactionAt(stamp(v.seq()), true) }
 
-// commit makes txn visible as the rows at sequence last, whose sum is sum, and lets
-// badger forget versions nobody reads any more.
+// commit makes txn visible as the rows at sequence last, with checksum sum, and lets badger
+// discard versions that no reader needs.
 func (v *view) commit(txn *badger.Txn, last journal.Seq, sum rowsum.Sum) error {
 	err := txn.Set(sumKey, sum.Row(uint64(last)))
 	if err == nil {
@@ -153,15 +152,15 @@ func (v *view) commit(txn *badger.Txn, last journal.Seq, sum rowsum.Sum) error {
 	return nil
 }
 
-// fits says whether so many rows with so many bytes of keys and values can be
-// written in one transaction. Badger counts 12 bytes more a row, 10 when it
-// commits, and one row for the transaction's end; the sum is a row too.
+// fits reports whether the given rows and bytes of keys and values fit in one transaction.
+// Badger adds 12 bytes per row (10 at commit) and one row for the transaction's end; the
+// checksum is a row too.
 func (v *view) fits(rows, bytes int) bool {
 	return int64(rows)+3 < v.db.MaxBatchCount() && int64(bytes+12*rows)+128 < v.db.MaxBatchSize()
 }
 
-// badgerLog passes on what badger has to say, warnings and worse. Its messages
-// name files and numbers, never a key or value.
+// badgerLog forwards badger's warnings and errors. Its messages contain file names and numbers,
+// never keys or values.
 type badgerLog struct{ log *slog.Logger }
 
 func (l badgerLog) Errorf(f string, a ...any)   { l.log.Error("view: " + fmt.Sprintf(f, a...)) }

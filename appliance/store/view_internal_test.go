@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/lib/rowsum"
 )
 
-// TestWhatFitsCanBeCommitted finds the limits of a transaction by trying, and
-// that fits never says yes above them.
+// TestFitsMatchesTransactionLimits finds badger's transaction limits by trial and checks that
+// fits never exceeds them.
 func TestWhatFitsCanBeCommitted(t *testing.T) {
 	key, err := viewKey(journal.Key{})
 	if err != nil {

@@ -15,24 +15,24 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// viewKey encrypts the view at rest with a key of its own.
+// viewKey derives the key that encrypts the view at rest.
 func viewKey(data journal.Key) ([]byte, error) {
 	return hkdf.Key(sha256.New, data.Bytes[:], nil, "tramxa view key v1", 32)
 }
 
-// Badger does not encrypt with the key it is given but with a data key from its
-// registry, made when the last one is older than the rotation. It takes the last one
-// of an empty registry to be of 1970, so that a long rotation, or a clock in 1970,
-// leaves it without any key, and it writes in clear without a word.
+// Badger encrypts not with the key it is given but with a data key from its registry, which it
+// creates when the last one is older than the rotation period. It dates an empty registry to
+// 1970, so with a long period, or a clock in 1970, it creates no key and silently writes
+// plaintext.
 
 // firstDataKey is the number of the only data key of a view.
 const firstDataKey = 1
 
-// giveKey puts a data key into the registry of the view in dir, which need not be
-// there, unless it has one.
+// ensureDataKey adds a data key to the registry of the view in dir, which it creates if
+// necessary, unless it has one.
 func giveKey(dir string, key []byte) error {
 	r, err := badger.OpenKeyRegistry(badger.KeyRegistryOptions{
-		Dir: dir, EncryptionKey: key, EncryptionKeyRotationDuration: math.MinInt64, // any key is too old: a new one is made
+		Dir: dir, EncryptionKey: key, EncryptionKeyRotationDuration: math.MinInt64, // forces a new key
 	})
 	if err != nil {
 		return fmt.Errorf("key of the view: %w", err)
@@ -43,8 +43,8 @@ func giveKey(dir string, key []byte) error {
 	return errors.Join(err, r.Close())
 }
 
-// inClear says whether the view in dir was written without a key, as earlier versions
-// did. One whose registry cannot be read is not known to be encrypted.
+// isUnencrypted reports whether the view in dir was written without a key, as by earlier
+// versions. A view with an unreadable registry counts as unencrypted.
 func inClear(dir string, key []byte) bool {
 	if _, err := os.Stat(filepath.Join(dir, badger.KeyRegistryFileName)); errors.Is(err, fs.ErrNotExist) {
 		return true

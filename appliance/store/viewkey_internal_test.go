@@ -13,8 +13,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// TestNoClockLeavesTheViewWithoutAKey: badger decides by the wall clock whether it
-// needs a data key. Whatever that says, it takes the one that giveKey made, and keeps it.
+// TestNoClockLeavesTheViewWithoutAKey checks that badger always uses the key from
+// ensureDataKey, whatever the wall clock shows.
 func TestNoClockLeavesTheViewWithoutAKey(t *testing.T) {
 	key, err := viewKey(journal.Key{})
 	if err != nil {

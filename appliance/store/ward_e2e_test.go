@@ -18,9 +18,9 @@ import (
 // included.
 const wardMemory = 512
 
-// TestAWardWorksInHalfAGigabyte lets a process of its own, set as on a PC with 2 GB,
-// open the book of a ward of 150,000 persons (2,000 in an ordinary run) and use it. It
-// prints how long things take and asserts what they need.
+// TestAWardWorksInHalfAGigabyte opens and uses a register of 150,000 persons (2,000 in a short
+// run) in a child process configured as on a 2 GB PC. It prints the times and asserts the
+// memory use.
 func TestAWardWorksInHalfAGigabyte(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("memory is read from /proc, which Linux has")

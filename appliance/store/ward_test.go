@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// ward is the child: the day of a station with a large book.
+// ward is the child process: a day's work at a station with a large register.
 func ward(dir, keys string) error {
 	ctx := context.Background()
 	step := stepper()
@@ -76,7 +76,7 @@ func ward(dir, keys string) error {
 	return nil
 }
 
-// stepper prints what each step took, of the clock and of the processors.
+// stepper returns a function that prints each step's wall and CPU time.
 func stepper() func(what string) {
 	wall, cpu := time.Now(), processors()
 	return func(what string) {
@@ -85,7 +85,7 @@ func stepper() func(what string) {
 	}
 }
 
-// processors is the time that this process had a processor, to the hundredth of a second.
+// processors returns this process's CPU time, to a hundredth of a second.
 func processors() time.Duration {
 	b, _ := os.ReadFile("/proc/self/stat")
 	_, rest, _ := strings.Cut(string(b), ") ")

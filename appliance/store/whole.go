@@ -12,15 +12,16 @@ import (
 	"tramxa/appliance/register"
 )
 
-// sumKey is the row with the sum of all others. It comes after them, and it is the
-// view's own: no station's, so in no checkpoint and no state.
+// sumKey is the key of the row that holds the checksum of all other rows. It sorts last and
+// belongs to no station, so checkpoints and State exclude it.
 var sumKey = []byte("\xff\xff\xff\xff\xff\xff\xff\xffsum")
 
-// errDoubt says that badger met a block that it cannot read. It may be another
-// database's; if it is this view's, what was read from it may not be all.
-var errDoubt = errors.New("a block that cannot be read was met")
+// errBadBlock means that badger encountered an unreadable block, in this view or another
+// database. If it was in this view, reads may have missed rows.
+var errDoubt = errors.New("encountered an unreadable block")
 
-// doubt returns errDoubt unless the view is whole as far as anybody has noticed.
+// checkBadBlocks returns errBadBlock if an unreadable block was encountered since the view was
+// last verified.
 func (v *view) doubt() error {
 	if badblocks.Met() != v.met.Load() {
 		return errDoubt
@@ -28,37 +29,36 @@ func (v *view) doubt() error {
 	return nil
 }
 
-// caught makes badger's panic over a block that it cannot decode an error. It is
-// deferred.
+// recoverBadView, when deferred, converts badger's panic on a corrupt block to an error.
 func caught(err *error) {
 	if p := recover(); p != nil {
 		*err = fmt.Errorf("%w: %v", errBadView, p)
 	}
 }
 
-// sumAt reads the sum of the rows that txn sees, which stand at seq.
+// sumAt reads the row checksum in txn and checks that it is for sequence seq.
 func (v *view) sumAt(txn *badger.Txn, seq journal.Seq) (rowsum.Sum, error) {
 	item, err := txn.Get(sumKey)
 	if errors.Is(err, badger.ErrKeyNotFound) && seq == 0 {
 		return rowsum.Sum{}, nil
 	}
 	if err != nil {
-		return rowsum.Sum{}, fmt.Errorf("%w: the sum of its rows: %w", errBadView, err)
+		return rowsum.Sum{}, fmt.Errorf("%w: row checksum: %w", errBadView, err)
 	}
 	var sum rowsum.Sum
 	var at uint64
 	err = item.Value(func(val []byte) error { sum, at, err = rowsum.Parse(val); return err })
 	if err == nil && at != uint64(seq) {
-		err = fmt.Errorf("it is of %d, the rows stand at %d", at, seq)
+		err = fmt.Errorf("it is for record %d, the rows are at %d", at, seq)
 	}
 	if err != nil {
-		return rowsum.Sum{}, fmt.Errorf("%w: the sum of its rows: %w", errBadView, err)
+		return rowsum.Sum{}, fmt.Errorf("%w: row checksum: %w", errBadView, err)
 	}
 	return sum, nil
 }
 
-// rows visits all rows of the register that txn sees, which stand at seq, in order.
-// It ends with errBadView when these were not all.
+// rows calls fn, in key order, for each row of the register in txn, which is at sequence seq.
+// It returns errBadView if the rows do not match their checksum.
 func (v *view) rows(txn *badger.Txn, seq journal.Seq, station journal.Station, fn func(key, val []byte) error) (err error) {
 	defer caught(&err)
 	met := badblocks.Met()
@@ -84,14 +84,14 @@ func (v *view) rows(txn *badger.Txn, seq journal.Seq, station journal.Station, f
 	return nil
 }
 
-// whole reads all rows of the committed view.
+// verify reads all committed rows and checks their checksum.
 func (v *view) whole(station journal.Station) error {
 	txn, seq, done := v.read()
 	defer done()
 	return v.rows(txn, seq, station, func(_, _ []byte) error { return nil })
 }
 
-// state is the hash of all rows that txn sees, which stand at seq.
+// state returns the State of the rows in txn, which is at sequence seq.
 func (v *view) state(txn *badger.Txn, seq journal.Seq, station journal.Station) (State, error) {
 	h, rows, err := register.HashOf(func(row func(key, val []byte) error) error { return v.rows(txn, seq, station, row) })
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// write is the writer goroutine. It takes what has queued while it was busy, and
-// waits for nothing else.
+// write is the writer goroutine. Each round serves the commands that queued during the previous
+// one, without waiting for more.
 func (s *Store) write() {
 	defer close(s.ended)
 	for {
@@ -23,13 +23,13 @@ func (s *Store) write() {
 		case sick := <-s.sick:
 			s.treat(sick)
 		case <-s.life.Done():
-			return // who still waits learns it from s.ended
+			return // s.ended wakes the waiting callers
 		}
 	}
 }
 
-// cure makes a view again that a reader has found damaged by now: when a command
-// and such a word wait together, the command must not be decided on that view.
+// repairIfReported handles a pending damage report, so that no command runs on a view that is
+// known to be damaged.
 func (s *Store) cure() {
 	select {
 	case sick := <-s.sick:
@@ -39,12 +39,12 @@ func (s *Store) cure() {
 }
 
 func (s *Store) treat(sick sickView) {
-	if sick.view == s.view { // not healed meanwhile
-		_ = s.heal(sick.why) // its failure is in Status and meets the next command
+	if sick.view == s.view { // not replaced since the report
+		_ = s.heal(sick.why) // a failure appears in Status and fails the next command
 	}
 }
 
-// queued returns first and what waits behind it, without those who gave up.
+// queued returns first and the requests queued behind it, except canceled ones.
 func (s *Store) queued(first *request) []*request {
 	reqs := make([]*request, 0, journal.MaxGroup)
 	take := func(r *request) {
@@ -53,7 +53,7 @@ func (s *Store) queued(first *request) []*request {
 		}
 	}
 	take(first)
-	runtime.Gosched() // who was just answered may have the next command ready
+	runtime.Gosched() // let callers that were just acknowledged queue their next command
 	for len(reqs) < journal.MaxGroup {
 		select {
 		case r := <-s.requests:
@@ -65,7 +65,7 @@ func (s *Store) queued(first *request) []*request {
 	return reqs
 }
 
-// between runs fn in the writer, between two groups.
+// runInWriter runs fn in the writer goroutine, between two groups.
 func (s *Store) between(ctx context.Context, fn func() error) error {
 	done := make(chan error, 1)
 	select {
@@ -78,12 +78,12 @@ func (s *Store) between(ctx context.Context, fn func() error) error {
 	}
 }
 
-// Answers returns nil when the writer takes its turn and writing has not failed.
-// It writes nothing; a disk that is full is not its matter. A writer that hangs
-// keeps it waiting, whatever becomes of ctx then.
+// CheckHealth returns nil if the writer is responsive and has not failed. It writes nothing and
+// ignores a full disk. If the writer hangs after accepting the call, CheckHealth blocks
+// regardless of ctx.
 func (s *Store) Answers(ctx context.Context) error { return s.between(ctx, s.failure) }
 
-// writable says why nothing may be written now.
+// checkWritable returns an error if writes have failed or the disk is full.
 func (s *Store) writable() error {
 	if err := s.failure(); err != nil {
 		return err
@@ -91,14 +91,14 @@ func (s *Store) writable() error {
 	return s.space.Check()
 }
 
-// fail ends writing until the next start.
+// fail disables writes until restart.
 func (s *Store) fail(err error) {
 	s.statusMu.Lock()
 	if s.failed == nil {
 		s.failed = err
 	}
 	s.statusMu.Unlock()
-	s.log.Error("store: nothing is written until the next start", "cause", err)
+	s.log.Error("store: writes are disabled until restart", "cause", err)
 	s.announce()
 }
 
@@ -108,7 +108,7 @@ func (s *Store) failure() error {
 	return s.failed
 }
 
-// committed notes a group that left so many rows, and whether a checkpoint is due.
+// committed updates the statistics after a group, and requests a checkpoint if one is due.
 func (s *Store) committed(last journal.Seq, records int, rows uint64) {
 	s.statusMu.Lock()
 	s.stats.groups++
@@ -131,13 +131,13 @@ func (s *Store) checkpointDue() bool {
 	return uint64(s.stats.applied-s.stats.checkpoint) > s.checkpointAfter(s.stats.size)
 }
 
-// keep makes checkpoints when they are due, beside the writer.
+// checkpointLoop writes checkpoints in the background when they are due.
 func (s *Store) keep() {
 	defer s.keeper.Done()
 	for {
 		select {
 		case <-s.due:
-			if !s.checkpointDue() { // it was asked for while the last was being written
+			if !s.checkpointDue() { // requested while the previous one was being written
 				continue
 			}
 			if err := s.Checkpoint(s.life); err != nil && !errors.Is(err, context.Canceled) {

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// arrival brings one young person, or a couple with children, from another
-// commune; the couple and a third of the single open a household.
+// arrival generates the arrival of a young person, or a couple with children, from another
+// commune. Couples and a third of single persons open a household.
 func (c *Commune) arrival(d dice) {
 	a := c.areas[d.IntN(len(c.areas))]
 	group := kinh
@@ -69,7 +69,7 @@ func (c *Commune) arriveAlone(d dice, a *area, group population.Code, sex popula
 	c.admit(d, p, h, 1, c.when(d, nil, h))
 }
 
-// newcomers opens an empty household; who arrives first will be its head.
+// newcomers opens an empty household. The first person to arrive becomes its head.
 func (c *Commune) newcomers(d dice, a *area, group population.Code) (*house, int) {
 	day := c.when(d, nil)
 	h := c.openHouse(a, fmt.Sprintf("Số %d, %s", d.between(1, 240), a.hamlet), group, day)
@@ -79,7 +79,7 @@ func (c *Commune) newcomers(d dice, a *area, group population.Code) (*house, int
 	return h, day
 }
 
-// stranger makes a grown or young person who is not in the book yet.
+// stranger creates a person who is not yet in the register.
 func (c *Commune) stranger(d dice, g population.Code, sex population.Sex, age int) *person {
 	p := &person{since: c.start}
 	p.Sex, p.Ethnicity = sex, g
@@ -107,7 +107,7 @@ func (c *Commune) admit(d dice, p *person, h *house, reason population.Code, day
 	})
 }
 
-// departure lets one person leave, with minor children, or a whole household.
+// departure generates the departure of a person with any minor children, or of a whole household.
 func (c *Commune) departure(d dice) {
 	p := c.find(d, func(p *person) bool {
 		switch age := p.age(c.today); {
@@ -162,7 +162,7 @@ func (c *Commune) depart(d dice, h *house, party []*person, head *person, reason
 	c.put(e)
 }
 
-// elsewhere draws where people come from or go to.
+// elsewhere draws the origin or destination of a move.
 func (c *Commune) elsewhere(d dice) (uint32, string) {
 	if u := c.opt.Units; u != nil && u.Len() > 0 {
 		r := u.All()[d.IntN(u.Len())]

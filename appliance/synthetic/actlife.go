@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// birth draws a mother by age and marriage; now and then twins.
+// birth generates a birth, occasionally of twins, to a mother drawn by age and marital status.
 func (c *Commune) birth(d dice) {
 	m := c.expecting()
 	if m == nil {
@@ -74,7 +74,7 @@ func (c *Commune) bear(d dice, m *person, day int) {
 	})
 }
 
-// join1 puts a person with an id into a household and into the book.
+// addToHousehold adds a person who has an id to a household and to the register.
 func (c *Commune) join1(p *person, h *house) {
 	p.house = h
 	h.members = append(h.members, p)
@@ -85,7 +85,8 @@ func (c *Commune) join1(p *person, h *house) {
 	c.enter(p)
 }
 
-// death draws by age and sex. Who would leave only children behind is spared.
+// death generates a death, drawn by age and sex. It skips persons who would leave a household
+// of only children.
 func (c *Commune) death(d dice) {
 	p := c.find(d, func(p *person) bool {
 		if !d.chance(yearly(p.Sex, max(p.age(c.today), 0)) / 0.3) {
@@ -107,7 +108,7 @@ func (c *Commune) death(d dice) {
 	if widow != nil && widow.house != h {
 		people = append(people, widow)
 	}
-	if head == nil && len(h.members) > 1 { // the others have no entry of this
+	if head == nil && len(h.members) > 1 { // the other members are unaffected
 		people = []*person{p}
 		if widow != nil {
 			people = append(people, widow)
@@ -163,7 +164,7 @@ func (c *Commune) change(d dice) {
 	c.changeFacts(p, f, to, c.when(d, []*person{p}))
 }
 
-// christen gives a newborn written "Trai" or "Gái" its name.
+// nameNewborn names a newborn who was registered as "Trai" or "Gái".
 func (c *Commune) christen(d dice) {
 	if len(c.unnamed) == 0 {
 		return
@@ -179,7 +180,7 @@ func (c *Commune) christen(d dice) {
 	c.changeFacts(p, population.FieldName, population.Facts{Name: p.Name}, c.when(d, []*person{p}))
 }
 
-// review finds one of the planted errors of scope.
+// review generates a scope correction for one of the planted errors.
 func (c *Commune) review(d dice) {
 	if len(c.pending) == 0 {
 		return

@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// marriage draws a man or woman, and for half of them somebody of the book;
-// else the other comes here, or the one leaves.
+// marriage generates a marriage. Half are between two registered persons; otherwise the spouse
+// arrives or the person leaves.
 func (c *Commune) marriage(d dice) {
 	early := 0
 	if d.chance(c.opt.Errors.EarlyMarriage) {
@@ -38,7 +38,7 @@ func (c *Commune) marriage(d dice) {
 	c.marryOutside(d, a)
 }
 
-// match looks for a partner: other sex, of age, not of the family.
+// match draws a partner for a: of the other sex, of age, and not a close relative.
 func (c *Commune) match(d dice, a *person, free func(*person) bool) *person {
 	return c.find(d, func(b *person) bool {
 		if b.Sex == a.Sex || !free(b) || b.house == a.house || b.Ethnicity != a.Ethnicity && !d.chance(0.05) {
@@ -54,8 +54,8 @@ func (c *Commune) match(d dice, a *person, free func(*person) bool) *person {
 	})
 }
 
-// marryInside lets the wife move to the husband, among Jrai and Ê Đê the
-// husband to the wife, with minor children.
+// marryInside marries two registered persons. The wife moves to the husband with any minor
+// children; among Jrai and Ê Đê, the husband moves.
 func (c *Commune) marryInside(d dice, a, b *person) {
 	stay, mover := a, b
 	if (a.Sex == population.Female) != matrilocal(b.Ethnicity) {
@@ -84,8 +84,7 @@ func (c *Commune) wedding(d dice, a, b *person, day int) {
 	})
 }
 
-// marryOutside marries somebody of another commune, who comes here, or whom
-// the one of the book follows.
+// marryOutside marries a to a person of another commune. Either the spouse arrives or a leaves.
 func (c *Commune) marryOutside(d dice, a *person) {
 	comes := d.chance(0.5)
 	party := c.withMinors(a)
@@ -115,7 +114,7 @@ func (c *Commune) marryOutside(d dice, a *person) {
 	c.changeFacts(a, population.FieldSpouse, population.Facts{Spouse: o.id}, day)
 }
 
-// divorce lets one of a couple open a household of one's own.
+// divorce generates a divorce, in which one partner opens a new household.
 func (c *Commune) divorce(d dice) {
 	p := c.find(d, func(p *person) bool {
 		s := p.spouse

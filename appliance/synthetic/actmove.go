@@ -7,8 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// moveParty moves persons of one household to another: nhập hộ when nobody is
-// left behind.
+// moveParty moves persons to another household. If none remain, the households are joined (nhập hộ).
 func (c *Commune) moveParty(party []*person, head *person, into *house, day int) {
 	from := party[0].house
 	if head != nil {
@@ -31,8 +30,7 @@ func (c *Commune) moveParty(party []*person, head *person, into *house, day int)
 	c.put(population.MoveInside{From: from.id, Into: into.id, Persons: placed, Date: date, Period: c.period()})
 }
 
-// move lets an unmarried adult, with minor children, live elsewhere in the
-// commune.
+// move moves an unmarried adult, with any minor children, to another household.
 func (c *Commune) move(d dice) {
 	p := c.find(d, func(p *person) bool {
 		return p.house.head != p && p.age(c.today) >= 18 && p.Marital != population.Married && p.house.kind == population.KindFamily
@@ -50,7 +48,7 @@ func (c *Commune) move(d dice) {
 	c.moveParty(party, head, into, c.when(d, party, p.house, into))
 }
 
-// join lets somebody who lives alone move to others.
+// join moves a person who lives alone into another household.
 func (c *Commune) join(d dice) {
 	p := c.find(d, func(p *person) bool { return len(p.house.members) == 1 && (p.age(c.today) > 60 || d.chance(0.1)) })
 	if p == nil {
@@ -64,7 +62,7 @@ func (c *Commune) join(d dice) {
 	c.moveParty([]*person{p}, nil, into, c.when(d, []*person{p}, p.house, into))
 }
 
-// split lets a couple that lives with parents open a household (tách hộ).
+// split opens a household for a couple that lives with parents (tách hộ).
 func (c *Commune) split(d dice) {
 	p := c.find(d, func(p *person) bool {
 		s := p.spouse
@@ -115,8 +113,7 @@ func (c *Commune) openHouse(a *area, address string, g population.Code, day int)
 	return h
 }
 
-// changeHouse gives a household another address, or a number in another area;
-// sometimes an old head hands over.
+// changeHouse gives a household a new address or a number in another area, or replaces an elderly head.
 func (c *Commune) changeHouse(d dice) {
 	h := c.findHouse(d, func(h *house) bool { return true })
 	if h == nil {

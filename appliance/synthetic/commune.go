@@ -8,14 +8,14 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Commune is an invented commune. The exported slices are its book on Start;
-// Month then goes on from there. A Commune is not safe for concurrent use.
+// Commune is a synthetic commune. The exported slices hold its register on the start date, and
+// [Commune.Month] generates later entries. A Commune is not safe for concurrent use.
 type Commune struct {
 	Areas      []population.AreaDefined     // with their collaborators; see Setup
-	Users      []population.UserCreated     // head of the station 1, officer 2, then a collaborator for each area
-	Households []population.HouseholdOpened // ids minted in this order after those of the areas: household, members
-	Planted    []Planted                    // what Errors planted, in the order of the book
-	Broken     []Broken                     // what the last WriteCSV broke
+	Users      []population.UserCreated     // 1 is the head of the station, 2 the officer, then one collaborator per area
+	Households []population.HouseholdOpened // ids follow those of the areas: each household, then its members
+	Planted    []Planted                    // the errors planted by Options.Errors, in register order
+	Broken     []Broken                     // the invalid rows of the last WriteCSV
 
 	opt    Options
 	start  int // Start as days since 1970
@@ -25,12 +25,12 @@ type Commune struct {
 	serial uint32
 	rates  rates
 
-	// border writes a departure in place of the commune, and may send the party to a
-	// neighbour. It is nil outside a Province.
+	// border, if not nil, replaces the emission of a departure and may send the party to a
+	// neighboring commune. Only a Province sets it.
 	border func(e population.Departure, party []*person)
 
-	numbers map[uint64]struct{} // identity numbers and insurance cores given out
-	seen    map[uint64]struct{} // name, birth, sex: no namesakes born on one day unless planted
+	numbers map[uint64]struct{} // personal and insurance numbers in use
+	seen    map[uint64]struct{} // hashes of name, birth and sex, to avoid unplanted duplicates
 
 	active  []*person         // in the book
 	last    population.Period // the newest month drawn
@@ -39,11 +39,11 @@ type Commune struct {
 	planted []planting
 	today   int
 	act     int
-	cared   bool // Health was asked for
+	cared   bool // Health has been called
 	out     []Event
 }
 
-// New makes a commune. It needs about a second for 100,000 persons.
+// New generates a commune. It takes about a second for 100,000 persons.
 func New(o Options) *Commune {
 	o = o.withDefaults()
 	c := draft(o, make(map[uint64]struct{}, 2*o.Persons))
@@ -51,7 +51,7 @@ func New(o Options) *Commune {
 	return c
 }
 
-// draft makes a commune whose book is not written yet. It gives none of the numbers again.
+// draft generates a commune without emitting its entries. It does not reuse any of numbers.
 func draft(o Options, numbers map[uint64]struct{}) *Commune {
 	c := &Commune{
 		opt: o, start: o.Start.Days(), names: newNamebook(o.Flavour), rates: ratesOf(o.Flavour),
@@ -70,10 +70,10 @@ func draft(o Options, numbers map[uint64]struct{}) *Commune {
 // Options returns the options with their defaults filled in.
 func (c *Commune) Options() Options { return c.opt }
 
-// Persons returns how many persons are in the book now, planted ones included.
+// Persons returns the current number of persons in the register, including planted duplicates.
 func (c *Commune) Persons() int { return len(c.active) }
 
-// Line is where a person stands and what the book should say.
+// Resident is the state that the register should have for a person.
 type Line struct {
 	ID        population.ID
 	Household population.ID
@@ -81,8 +81,8 @@ type Line struct {
 	Facts     population.Facts
 }
 
-// People yields everybody in the book now, by id: the generator's own account,
-// to be compared with the fold of what it emitted.
+// People yields the current residents in order of id. They come from the generator's own model,
+// for comparison with the fold of its entries.
 func (c *Commune) People() iter.Seq[Line] {
 	list := slices.Clone(c.active)
 	slices.SortFunc(list, func(a, b *person) int { return cmp.Compare(a.id, b.id) })
@@ -95,7 +95,7 @@ func (c *Commune) People() iter.Seq[Line] {
 	}
 }
 
-// HouseholdCount returns how many households are open.
+// HouseholdCount returns the number of open households.
 func (c *Commune) HouseholdCount() int {
 	n := 0
 	for _, h := range c.houses {
@@ -111,13 +111,13 @@ func (c *Commune) mint() population.ID {
 	return population.NewID(c.opt.Mint, c.serial)
 }
 
-// enter puts a person into the list of those in the book.
+// enter adds a person to c.active.
 func (c *Commune) enter(p *person) {
 	p.pos = len(c.active)
 	c.active = append(c.active, p)
 }
 
-// leave takes a person out of the list and of the household.
+// leave removes a person from c.active and from the household.
 func (c *Commune) leave(p *person) {
 	last := c.active[len(c.active)-1]
 	c.active[p.pos], last.pos = last, p.pos

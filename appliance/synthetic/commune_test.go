@@ -61,9 +61,8 @@ func created(e population.Entry) []population.ID {
 	return nil
 }
 
-// Every household of the first registration is one an officer could have
-// written: one head, first, grown up; the A0 order; links inside; people of
-// sensible ages to each other; clean names; numbers that fit.
+// Every initial household is plausible: it has one adult head listed first, members in A0
+// order, links within the household, sensible age gaps, clean names and consistent numbers.
 func TestTheBookIsPlausible(t *testing.T) {
 	for name, f := range flavours() {
 		t.Run(name, func(t *testing.T) {

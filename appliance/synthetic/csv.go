@@ -12,15 +12,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// CSVOptions say how WriteCSV writes the book.
+// CSVOptions configures [Commune.WriteCSV].
 type CSVOptions struct {
-	BrokenShare float64 // broken lines among all lines, 0–0.5
+	BrokenShare float64 // fraction of rows that are invalid, 0–0.5
 }
 
-// Reason says what is wrong with a broken line.
+// Reason describes why a row is invalid.
 type Reason string
 
-// The reasons, one a broken line.
+// The reasons. Each invalid row has exactly one.
 const (
 	ReasonDate            Reason = "impossible date"
 	ReasonFuture          Reason = "born in the future"
@@ -39,30 +39,28 @@ func reasons() []Reason {
 		ReasonRelation, ReasonEthnicity, ReasonArea}
 }
 
-// Broken is a line of WriteCSV that must not be taken.
+// BrokenRow is a deliberately invalid row of WriteCSV, which an importer must reject.
 type Broken struct {
-	Row    int // from 1, the header not counted
+	Row    int // from 1, excluding the header
 	Reason Reason
 }
 
-// CSVHeader is the header of WriteCSV: columns of mục I of the A0 book with
-// those that say where the household is.
+// CSVHeader returns the header of WriteCSV: the columns that locate the household, and those of
+// section I of the A0 book.
 func CSVHeader() []string {
 	return []string{"Địa bàn", "Thôn", "Hộ số", "Địa chỉ", "Loại hộ", "Số TT", "Họ và tên", "Quan hệ với chủ hộ", "Giới tính",
 		"Ngày sinh", "Dân tộc", "Số định danh", "Số thẻ BHYT", "Trình độ học vấn", "Tình trạng hôn nhân", "Tình trạng cư trú"}
 }
 
-// Columns of CSVHeader that broken lines need.
+// The columns of CSVHeader that invalid rows modify.
 const (
 	colArea, colNumber, colPlace, colName, colRelation, colSex, colBorn, colEthnicity, colID = 0, 2, 5, 6, 7, 8, 9, 10, 11
 )
 
-// WriteCSV writes the book of Start (Households) as a spreadsheet would export
-// it, one line a person. Broken lines stand between the households, each a
-// household of its own with an unused number, so that whatever is refused with
-// them takes nobody else along. They are listed in c.Broken; nothing else of c
-// is changed. It returns how many lines were written, the header not counted,
-// and how many of them are broken.
+// WriteCSV writes c.Households as a spreadsheet would export them, one row per person. Each
+// invalid row is a separate household with an unused number, so rejecting it affects no other
+// person. WriteCSV lists those rows in c.Broken and otherwise leaves c unchanged. It returns
+// the number of rows, excluding the header, and the number of invalid rows.
 func (c *Commune) WriteCSV(w io.Writer, o CSVOptions) (rows, bad int, err error) {
 	d := newDice(c.opt.Seed, 5)
 	areas := make(map[population.ID]population.AreaDefined)
@@ -82,7 +80,7 @@ func (c *Commune) WriteCSV(w io.Writer, o CSVOptions) (rows, bad int, err error)
 		}
 	}
 	write(CSVHeader())
-	taken := "" // a number given to somebody
+	taken := "" // a personal number already in use
 	for _, h := range c.Households {
 		a := areas[h.Area]
 		for i, m := range h.Members {
@@ -114,7 +112,7 @@ func (c *Commune) WriteCSV(w io.Writer, o CSVOptions) (rows, bad int, err error)
 	return rows, len(c.Broken), err
 }
 
-// broken draws how many broken lines go with n good ones.
+// broken draws the number of invalid rows that accompany n valid ones.
 func broken(d dice, share float64, n int) int {
 	k := 0
 	for range n {
@@ -125,7 +123,7 @@ func broken(d dice, share float64, n int) int {
 	return k
 }
 
-// line writes a member as the book of paper would say it.
+// line returns the CSV row of a member, worded as in a paper book.
 func line(a population.AreaDefined, h population.HouseholdOpened, i int, m population.Member) []string {
 	kind := "Hộ gia đình"
 	if h.Type == population.KindCollective {
@@ -149,7 +147,7 @@ func sexWord(s population.Sex) string {
 	return ""
 }
 
-// relationWord is the word people write, which says the sex too.
+// relationWord returns the everyday word for a member's relation, which also implies the sex.
 func relationWord(m population.Member) string {
 	words, ok := map[population.Code][2]string{
 		population.RelSpouse: {"Chồng", "Vợ"}, population.RelChild: {"Con trai", "Con gái"},
@@ -161,7 +159,7 @@ func relationWord(m population.Member) string {
 	return words[sexIndex(m.Sex)]
 }
 
-// brokenLine invents a person who lives alone and breaks one thing.
+// brokenLine returns the row of a new one-person household with defect r.
 func (c *Commune) brokenLine(d dice, r Reason, a population.AreaDefined, h population.HouseholdOpened, number uint32, taken string) []string {
 	p := &person{born: c.start - 8000 - d.IntN(12000)}
 	p.Sex = population.Male + population.Sex(d.IntN(2))

@@ -13,8 +13,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// Reading the spreadsheet back gives the book again: every word leads to one
-// code, every date to the date; what is broken is what is listed.
+// Parsing the CSV gives the original register, and the invalid rows are exactly those listed.
 func TestCSVSaysWhatTheBookSays(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 91, Persons: 3000, Errors: synthetic.ErrorRates{NFD: 0.02}})
 	var b bytes.Buffer
@@ -87,8 +86,8 @@ func checkLine(t *testing.T, rec []string, m population.Member) {
 	}
 }
 
-// Each broken line is a household of its own whose number nobody else has, so
-// that an importer may refuse the line or the household: nobody else goes.
+// Each invalid row is a household with a unique number, so an importer can reject the row or
+// the household without affecting others.
 func TestBrokenLinesStandAlone(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 92, Persons: 1500})
 	var b bytes.Buffer

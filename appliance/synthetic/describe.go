@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// describe gives every person name, number, card, schooling and the rest, the
-// older before the younger so that names can be handed down.
+// describe gives every person a name, numbers, education and residence. Older members come
+// first, so that children can inherit family names.
 func (c *Commune) describe(d dice) {
 	for _, h := range c.houses {
 		byAge := slices.Clone(h.members)
@@ -40,8 +40,8 @@ func (c *Commune) inherit(d dice, p *person) {
 	p.clan = c.names.clan(d, p.Ethnicity)
 }
 
-// writtenBirth is the date of birth as the book has it: the year alone for 8 %
-// of those over 60, the month for 1 % of those over 50.
+// writtenBirth returns the recorded date of birth. It has only the year for 8% of persons over
+// 60, and no day for 1% of those over 50.
 func (c *Commune) writtenBirth(d dice, p *person) population.Date {
 	b := population.DateOfDays(p.born)
 	switch age := p.age(c.start); {
@@ -53,8 +53,8 @@ func (c *Commune) writtenBirth(d dice, p *person) population.Date {
 	return b
 }
 
-// giveName draws a name no brother or sister has and no namesake of the same
-// day of birth. Of the children under two months one in ten has none yet.
+// giveName draws a name that no sibling has, nor any person born on the same day. One in ten
+// children under two months stays unnamed.
 func (c *Commune) giveName(d dice, p *person, h *house) {
 	if c.start-p.born < 60 && d.chance(0.1) && c.newborn(p) {
 		return
@@ -62,7 +62,7 @@ func (c *Commune) giveName(d dice, p *person, h *house) {
 	c.nameAmong(d, p, h.members)
 }
 
-// newborn calls a child "Trai" or "Gái", unless one of that day has it already.
+// newborn names a child "Trai" or "Gái", unless another born that day has the name.
 func (c *Commune) newborn(p *person) bool {
 	p.Name = [2]string{"Trai", "Gái"}[sexIndex(p.Sex)]
 	if p.key = population.Key2(p.Name); !c.fresh(p) {
@@ -86,8 +86,8 @@ func (c *Commune) nameAmong(d dice, p *person, others []*person) {
 	}
 }
 
-// fresh reports whether nobody yet has this name, birth and sex, and notes it.
-// A hash is enough: taken for the same by accident, another name is drawn.
+// fresh records p's name, date of birth and sex, and reports whether the combination is new. A
+// hash collision only causes another name to be drawn.
 func (c *Commune) fresh(p *person) bool {
 	k := uint64(14695981039346656037)
 	mix := func(b byte) { k = (k ^ uint64(b)) * 1099511628211 }

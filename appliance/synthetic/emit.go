@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// emit mints the ids and writes the book on Start.
+// emit allocates the ids and builds the entries of the start date.
 func (c *Commune) emit() {
 	d := newDice(c.opt.Seed, 4)
 	c.Users = []population.UserCreated{
@@ -32,9 +32,9 @@ func (c *Commune) emit() {
 	c.namePlanted()
 }
 
-// Setup returns what brings Areas and Users into an empty register, in an order
-// in which nothing is named before it is there: head and officer, the areas
-// without a collaborator, the collaborators with their areas, the areas again.
+// Setup returns the entries that add Areas and Users to an empty register, ordered so that
+// nothing is referenced before it exists: the head and officer, the areas without
+// collaborators, the collaborators, and then the areas with collaborators.
 func (c *Commune) Setup() []population.Entry {
 	var out []population.Entry
 	for _, u := range c.Users[:2] {

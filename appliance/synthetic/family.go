@@ -11,7 +11,7 @@ import (
 type nucleus struct {
 	wife, husband *person
 	kids          []*person
-	want          int // children before others are filled
+	want          int // desired number of children
 	below         []*nucleus
 	merged        bool
 }
@@ -33,7 +33,7 @@ func (n *nucleus) members() []*person {
 
 func (n *nucleus) size() int { return len(n.members()) }
 
-// motherYears is the age that decides whose mother, or father, she or he can be.
+// motherYears returns the age used to match children to the nucleus.
 func (n *nucleus) motherYears(day int) int {
 	if n.wife != nil {
 		return n.wife.age(day)
@@ -41,11 +41,11 @@ func (n *nucleus) motherYears(day int) int {
 	return n.husband.age(day) - 3
 }
 
-// byAge are persons by completed years.
+// byAge groups persons by completed years.
 type byAge [111][]*person
 
-// take removes and returns a person of an age as near as possible to want,
-// none when nobody is within far years.
+// take removes and returns a person whose age is nearest to want and not below least. It
+// returns nil if none is within far years.
 func (b *byAge) take(want, far, least int) *person {
 	for off := 0; off <= far; off++ {
 		for _, a := range []int{want + off, want - off} {
@@ -60,8 +60,8 @@ func (b *byAge) take(want, far, least int) *person {
 	return nil
 }
 
-// families pairs off the adults of one group, gives children their mothers and
-// returns the nuclei, those of one person among them. Nobody is left out.
+// families pairs the adults of one ethnic group and assigns children to mothers. Every person
+// ends up in one of the returned nuclei.
 func (c *Commune) families(d dice, g population.Code, people []*person) []*nucleus {
 	var men byAge
 	var nuclei []*nucleus
@@ -101,8 +101,8 @@ func (c *Commune) families(d dice, g population.Code, people []*person) []*nucle
 	return append(nuclei, c.children(d, g, nuclei, single)...)
 }
 
-// wed makes the nucleus of a woman who has married. The husband is 3 ± 3.5
-// years older (§9.8), at least 20, never more than 12 older.
+// wed creates the nucleus of an ever-married woman. The husband is 3 ± 3.5 years older, at most
+// 12 years older, and at least 20.
 func (c *Commune) wed(d dice, g population.Code, w *person, age int, men *byAge) *nucleus {
 	n := &nucleus{wife: w, want: wanted(d, g)}
 	w.Marital = population.Married
@@ -131,7 +131,7 @@ func (c *Commune) wed(d dice, g population.Code, w *person, age int, men *byAge)
 	return n
 }
 
-// wanted draws how many children a couple is given before others are.
+// wanted draws a couple's desired number of children.
 func wanted(d dice, g population.Code) int {
 	table := [7]int{4, 20, 48, 20, 6, 2, 0}
 	if highland(g) {
@@ -146,8 +146,8 @@ func wanted(d dice, g population.Code) int {
 	return 2
 }
 
-// children gives those never married to mothers old enough: all minors, and
-// adults with a chance that falls with age. It returns those left alone.
+// children assigns never-married persons to mothers who are old enough: all minors, and adults
+// with a probability that falls with age. It returns nuclei for the rest.
 func (c *Commune) children(d dice, g population.Code, nuclei []*nucleus, single []*person) []*nucleus {
 	var mothers [140][]*nucleus
 	for _, n := range nuclei {
@@ -202,8 +202,8 @@ func (c *Commune) giveMother(d dice, g population.Code, p *person, age int, moth
 	return false
 }
 
-// adopt makes p a child of the nucleus, unless a brother or sister was born
-// within ten months; one in a hundred of these is a twin.
+// adopt makes p a child of the nucleus, unless a sibling was born within ten months. About one
+// in a hundred such children becomes a twin instead.
 func (c *Commune) adopt(d dice, n *nucleus, p *person) bool {
 	for _, k := range n.kids {
 		if gap := abs(k.born - p.born); gap < 310 {

@@ -11,12 +11,11 @@ import (
 type hamlet struct {
 	name    string
 	group   population.Code
-	persons map[population.Code]int // wanted
+	persons map[population.Code]int // target size of each group
 }
 
-// hamlets draws how many hamlets there are, which group lives in each (groups
-// live by village) and who else lives among them. It returns
-// the hamlets and the persons of each group.
+// hamlets draws the hamlets, each with a main ethnic group and minorities. It also returns the
+// total number of persons in each group.
 func (c *Commune) hamlets(d dice) ([]*hamlet, map[population.Code]int) {
 	mix := mixOf(c.opt.Flavour)
 	n := max(1, c.opt.Persons/950)
@@ -85,8 +84,8 @@ func (c *Commune) mains(d dice, mix []share, n int) []population.Code {
 	return out
 }
 
-// hamletName invents a name; numbers for the Kinh of the south and highlands,
-// old words in the delta, syllables for a làng.
+// hamletName returns a fictional name: a number for Kinh hamlets of the south and highlands, a
+// traditional word in the delta, and syllables for a làng.
 func hamletName(f Flavour, g population.Code, i int) string {
 	delta := []string{"Đông", "Đoài", "Thượng", "Hạ", "Trung", "Nội", "Ngoại", "Cầu", "Đình", "Bến", "Chùa", "Mới", "Trại", "Vàng", "Lẻ"}
 	lang := []string{"Ia Mơn", "Brông", "Kép Ping", "Ơi Yố", "Pleih", "Bông Krái", "Ngo Rông", "Klăh Tơ", "Dơ Nâu", "Hơ Lang", "Tơ Ver", "Krêl Óp", "Bi Dông"}
@@ -107,8 +106,8 @@ func hamletName(f Flavour, g population.Code, i int) string {
 	return fmt.Sprintf("Thôn %d", i+1)
 }
 
-// settle makes the households of each group. Groups of a few dozens are cut
-// from the largest one, so that nobody of them is without a family.
+// settle creates the households of each ethnic group. Groups of a few dozen persons take whole
+// households from the largest group, so that their members have families.
 func (c *Commune) settle(d dice, groups map[population.Code]int) map[population.Code][]*house {
 	const few = 80
 	biggest, small := population.Code(0), 0
@@ -154,8 +153,8 @@ func (c *Commune) settle(d dice, groups map[population.Code]int) map[population.
 	return out
 }
 
-// layOut puts the households into hamlets and these into areas of about 134
-// households (Gia Lai: 2,662 collaborators), numbered along the way.
+// layOut assigns households to hamlets and divides the hamlets into numbered areas of about 134
+// households, the average in Gia Lai (2,662 collaborators).
 func (c *Commune) layOut(d dice, list []*hamlet, byGroup map[population.Code][]*house) {
 	for i, hm := range list {
 		var in []*house

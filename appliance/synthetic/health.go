@@ -6,15 +6,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// care is what the generator knows of a person's health.
+// care is the generator's health state for a person.
 type care struct {
 	method   population.Code // 0: none
-	noticed  int             // day on which the pregnancy under way was noticed, 0: none is
+	noticed  int             // day on which the current pregnancy was noticed; 0 if none
 	due      int
 	screened int // tests of this pregnancy, or of a newborn
 	tested   int // day of the newest of them
 	checked  int // year of the newest check of an older person
-	lost     int // day on which a pregnancy ended without a child, 0: none did
+	lost     int // day on which a pregnancy last ended without a birth; 0 if none
 }
 
 // Codes of the lists of package codelist that appear.
@@ -26,8 +26,8 @@ const (
 	forPregnancy, forNewborn, forMarriage, forOld = population.Code(1), population.Code(2), population.Code(3), population.Code(4)
 )
 
-// methods are the shares of the methods among users, in percent by code: vòng, triệt sản
-// nam and nữ, bao cao su, thuốc uống, tiêm, cấy, other (general knowledge).
+// methods returns the estimated percentage of users of each method, by code: vòng, triệt sản
+// nam, triệt sản nữ, bao cao su, thuốc uống, tiêm, cấy, other.
 func methods() [8]int { return [8]int{47, 1, 3, 15, 19, 2, 1, 12} }
 
 // Users per 100 couples; events per 1,000 persons and year.
@@ -40,8 +40,8 @@ const (
 	oldChecked  = 0.7 // of people of 60 and more, each year
 )
 
-// Methods returns the contraception in use on Start, as mục II of the paper book has it:
-// entries of level 2, to be written after Households.
+// Methods returns entries for the contraception in use on the start date, as in section II of
+// the paper book. They need data level 2 and must be written after Households.
 func (c *Commune) Methods() []population.Entry {
 	d := newDice(c.opt.Seed, 5)
 	var out []population.Entry
@@ -59,8 +59,8 @@ func (c *Commune) Methods() []population.Entry {
 	return out
 }
 
-// fertile reports whether contraception of a person is followed: of a married woman of
-// 15 to 49 whose line is not one planted twice.
+// fertile reports whether contraception is tracked for p: a married woman of childbearing age
+// who is not a planted duplicate.
 func fertile(p *person, day int) bool {
 	age := p.age(day)
 	return p.Sex == population.Female && p.Marital == population.Married && age >= 16 && age < 49 && !p.extra
@@ -76,9 +76,9 @@ func drawMethod(d dice) population.Code {
 	return pill
 }
 
-// Health draws the entries about health of a month that Month has drawn, as the slips of
-// the collaborators bring them at its end: entries of level 2. From then on births are
-// those of the women who are expecting, as far as there are any.
+// Health generates the health entries (data level 2) of month p, which must be the month last
+// passed to [Commune.Month]. Once Health has been called, births go to pregnant women whenever
+// possible.
 func (c *Commune) Health(p population.Period) []Event {
 	if p != c.last {
 		return nil
@@ -112,21 +112,20 @@ func (c *Commune) Health(p population.Period) []Event {
 	return out
 }
 
-// dayOf draws a day of the month on which something happens to a person, not before the
-// newest entry about her.
+// dayOf draws a day of the month for an event of p, no earlier than p's newest entry.
 func (c *Commune) dayOf(d dice, p *person, first int) int {
 	p.since = d.between(max(first, p.since), c.today)
 	return p.since
 }
 
-// tell emits one entry as an act.
+// emitAlone emits e as its own command.
 func (c *Commune) tell(e population.Entry) {
 	c.begin()
 	c.put(e)
 }
 
-// follow is what is due for a person: the tests of a pregnancy and of a newborn, the
-// yearly check.
+// follow generates the checks due for a person: prenatal and newborn tests, and the yearly
+// check of the elderly.
 func (c *Commune) follow(d dice, p *person, first int) {
 	k := &p.care
 	weeks := (c.today - k.noticed) / 7
@@ -170,7 +169,7 @@ func (c *Commune) check(d dice, p *person, day int, what, from, to population.Co
 	c.tell(e)
 }
 
-// changeMethod lets a woman stop her method, and often begin another, or the same anew.
+// changeMethod stops a woman's method of contraception, and often starts another or renews it.
 func (c *Commune) changeMethod(d dice, first int) {
 	p := c.find(d, func(p *person) bool {
 		return fertile(p, c.today) && p.care.noticed == 0 && p.care.method != 2 && p.care.method != sterilised
@@ -200,7 +199,7 @@ func (c *Commune) changeMethod(d dice, first int) {
 	c.tell(population.ContraceptionStarted{Person: p.id, Date: population.DateOfDays(p.since), Method: k.method, How: newMethod, Place: population.Code(1 + d.IntN(3)), Period: c.period()})
 }
 
-// conceive lets a woman know that she is pregnant; some lose the child later.
+// conceive generates a pregnancy. Some end without a birth.
 func (c *Commune) conceive(d dice, first int) {
 	p := c.find(d, func(p *person) bool {
 		age := p.age(c.today)
@@ -228,7 +227,7 @@ func (c *Commune) conceive(d dice, first int) {
 	c.tell(population.PregnancyNoticed{Person: p.id, Date: on, Due: population.DateOfDays(k.due), Order: uint8(p.kids + 1), Period: c.period()})
 }
 
-// expecting returns the woman whose child is due next, nil when none is about now.
+// expecting returns the woman whose child is due next, or nil if none is due within two weeks.
 func (c *Commune) expecting() *person {
 	if !c.cared {
 		return nil

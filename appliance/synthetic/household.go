@@ -6,14 +6,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-// households merges nuclei until about the wanted number is left: lone elders
-// move in with a child, young couples live with his parents, among Jrai and Ê
-// Đê with hers, and some who are alone lodge with others. One in three hundred
-// becomes a collective household.
+// households merges nuclei until about the target number remains. Lone elders move in with a
+// child, young couples live with the husband's parents (the wife's among Jrai and Ê Đê), and
+// some single persons become lodgers. One household in 300 is collective.
 func (c *Commune) households(d dice, g population.Code, people []*person) []*house {
 	nuclei := c.families(d, g, people)
 	goal := len(people) * 100 / householdMean(c.opt.Flavour, g)
-	parents := make(map[int][]*nucleus) // by the age that counts
+	parents := make(map[int][]*nucleus) // by motherYears
 	for _, n := range nuclei {
 		a := n.motherYears(c.start)
 		parents[a] = append(parents[a], n)
@@ -47,7 +46,7 @@ func (c *Commune) households(d dice, g population.Code, people []*person) []*hou
 	return out
 }
 
-// anchor is the one through whom a nucleus may live with parents.
+// anchor returns the partner whose parents the nucleus may live with, or nil.
 func (n *nucleus) anchor(g population.Code) *person {
 	first, second := n.husband, n.wife
 	if matrilocal(g) {
@@ -97,8 +96,7 @@ func (n *nucleus) within(other *nucleus) bool {
 	return slices.ContainsFunc(n.below, func(b *nucleus) bool { return b == other || b.within(other) })
 }
 
-// roomFor reports whether x can be another child: no brother or sister within
-// ten months.
+// roomFor reports whether x can be a child of n: no sibling was born within ten months.
 func (n *nucleus) roomFor(x *person) bool {
 	near := func(o *person) bool { return abs(o.born-x.born) < 310 }
 	if slices.ContainsFunc(n.kids, near) {
@@ -144,8 +142,8 @@ func (c *Commune) dormitories(d dice, nuclei []*nucleus, n int, left *int) []*ho
 	return out
 }
 
-// lodge lets some who are alone live with others, while there are too many
-// households; orphans always.
+// lodge moves orphans into other households, and some single adults too while there are too
+// many households.
 func (c *Commune) lodge(d dice, nuclei []*nucleus, left *int, goal int) {
 	for _, x := range nuclei {
 		if x.merged || x.size() != 1 {
@@ -172,8 +170,8 @@ func (n *nucleus) adult(day int) bool {
 	return slices.ContainsFunc(n.members(), func(p *person) bool { return p.age(day) >= 20 })
 }
 
-// chooseHead picks the chủ hộ: the older man while he is not too old, then the
-// younger, sometimes a wife, among Jrai and Ê Đê more often.
+// chooseHead picks the head (chủ hộ): usually the older man unless he is 70 or over, then the
+// younger man. Sometimes it picks a wife, more often among Jrai and Ê Đê.
 func (c *Commune) chooseHead(d dice, n *nucleus) *person {
 	down := n
 	if len(n.below) > 0 {

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// person is a line of the book, as the generator knows it. The links are
-// pointers; the ids of Facts are filled in when a line is emitted.
+// person is the generator's model of a person. Relatives are pointers; their ids in Facts are
+// filled in when an entry is emitted.
 type person struct {
 	population.Facts
 	id                     population.ID // 0: not in the book
@@ -19,12 +19,12 @@ type person struct {
 	house                  *house // nil: not in the book now
 	rel                    population.Code
 	since                  int // day of the newest entry about the person
-	kids                   int // births of hers in the book
+	kids                   int // her births in the register
 	lastBirth              int
 	pos                    int // place in Commune.active
 	extra                  bool
 	care                   care
-	card                   string   // the true number of a mover, which this book may lack
+	card                   string   // a mover's true personal number, which this register may lack
 	been                   []*Place // the communes that a mover has left
 }
 
@@ -42,7 +42,7 @@ type house struct {
 	closed  bool
 }
 
-// area is a collaborator's.
+// area is a collaborator's area.
 type area struct {
 	id       population.ID
 	number   uint32
@@ -56,8 +56,7 @@ type area struct {
 // age returns completed years on a day.
 func (p *person) age(day int) int { return yearsBetween(p.born, day) }
 
-// yearsBetween returns completed years; a day early or late around birthdays
-// of leap years does not matter here.
+// yearsBetween returns the completed years between two days. It may be off by a day around birthdays.
 func yearsBetween(from, to int) int {
 	if to < from {
 		return -1
@@ -65,7 +64,7 @@ func yearsBetween(from, to int) int {
 	return int(float64(to-from) / 365.2425)
 }
 
-// relation returns what m is to the head, from the links alone.
+// relation returns m's relation to the head, derived from their links.
 func relation(head, m *person) population.Code {
 	childOf := func(c, p *person) bool { return p != nil && (c.mother == p || c.father == p) }
 	childOfHead := func(c *person) bool { return c != nil && (childOf(c, head) || childOf(c, head.spouse)) }
@@ -103,7 +102,7 @@ func order(members []*person) {
 	})
 }
 
-// settle names the head of a household and all relations.
+// settle sets the head of a household and the relations of all members.
 func (h *house) settle(head *person) {
 	h.head = head
 	for _, m := range h.members {

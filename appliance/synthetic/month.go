@@ -6,19 +6,18 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Event is an entry with the day on which it becomes known at the station.
+// Event is an entry with the day on which the station learns of it.
 type Event struct {
 	Day   population.Date
-	Act   int  // entries with one number are one act: record them in one command, in order
-	Late  bool // known a month or more after it happened
+	Act   int  // consecutive events with the same number form one command
+	Late  bool // reported a month or more after it happened
 	Entry population.Entry
 }
 
-// Month draws the entries of a month in the order in which they become known,
-// at the published rates. Months are asked for in ascending order;
-// one before Start, or drawn already, is empty. An entry of the month counts
-// in it (Period), also when it happened earlier: the months before are taken
-// as closed.
+// Month generates the events of month p at the published rates, in the order in which the
+// station learns of them. Call it with ascending months; it returns nil for a month before the
+// start or one already generated. Every entry counts in p even if it happened earlier, as if
+// the previous months were closed.
 func (c *Commune) Month(p population.Period) []Event {
 	if p <= c.last || !p.Valid() {
 		return nil
@@ -35,13 +34,13 @@ func (c *Commune) Month(p population.Period) []Event {
 	return out
 }
 
-// task is something to happen on a day.
+// task is an event scheduled for a day.
 type task struct {
 	day int
 	do  func(dice)
 }
 
-// schedule draws how much of each kind happens, and on which days.
+// schedule draws the number of events of each kind and their days.
 func (c *Commune) schedule(d dice, p population.Period) []task {
 	from, to := max(p.First().Days(), c.start), p.Last().Days()
 	r := c.rates
@@ -54,7 +53,7 @@ func (c *Commune) schedule(d dice, p population.Period) []task {
 	}
 	add(r.births, c.birth)
 	add(r.deaths, c.death)
-	add(r.marriages/1.5, c.marriage) // half of them between two of the book
+	add(r.marriages/1.5, c.marriage) // half involve two registered persons
 	add(r.divorces/2, c.divorce)
 	add((r.arrivals-2)/1.75, c.arrival) // one to four persons each; about 2 come by marriage
 	add(r.departures/1.7, c.departure)
@@ -73,11 +72,9 @@ func (c *Commune) schedule(d dice, p population.Period) []task {
 	return tasks
 }
 
-// when draws the day of an act: within the two weeks before it is known and in
-// the same month, or for the late ones one to six months before. It is never
-// earlier than the newest entry about any of the persons and households, so
-// that the order of the entries by their dates is the order in which they were
-// drawn.
+// when draws the date of an event: up to two weeks before it is reported and in the same month
+// or, if it is late, one to six months before. The date is never before the newest entry about
+// any of the persons and households, so date order equals generation order.
 func (c *Commune) when(d dice, people []*person, houses ...*house) int {
 	floor := c.start
 	for _, p := range people {
@@ -100,10 +97,10 @@ func (c *Commune) when(d dice, people []*person, houses ...*house) int {
 	return day
 }
 
-// longestDelay is how many days after it an act may become known.
+// maxDelay is the maximum number of days by which an event is reported late.
 const longestDelay = 180
 
-// put emits an entry of the act under way.
+// put adds an entry to the current command.
 func (c *Commune) put(e population.Entry) {
 	late := false
 	if w := e.When(); !w.IsZero() {
@@ -112,14 +109,14 @@ func (c *Commune) put(e population.Entry) {
 	c.out = append(c.out, Event{Day: population.DateOfDays(c.today), Act: c.act, Late: late, Entry: e})
 }
 
-// begin starts an act; what is put until the next belongs to it.
+// begin starts a new command.
 func (c *Commune) begin() { c.act++ }
 
-// period is the month in which what is emitted counts.
+// period returns the month in which emitted entries count.
 func (c *Commune) period() population.Period { return c.last }
 
-// find draws persons of the book until one will do; nil when none of the many
-// tries does. Lines planted twice live no life of their own.
+// find draws active persons until one satisfies ok, and returns nil after too many tries. It
+// skips planted duplicates, which have no events.
 func (c *Commune) find(d dice, ok func(*person) bool) *person {
 	if len(c.active) == 0 {
 		return nil
@@ -132,7 +129,7 @@ func (c *Commune) find(d dice, ok func(*person) bool) *person {
 	return nil
 }
 
-// findHouse draws open family households until one will do.
+// findHouse is like find for open family households.
 func (c *Commune) findHouse(d dice, ok func(*house) bool) *house {
 	for range 400 {
 		if h := c.houses[d.IntN(len(c.houses))]; !h.closed && len(h.members) > 0 && h.kind == population.KindFamily && ok(h) {
@@ -142,8 +139,8 @@ func (c *Commune) findHouse(d dice, ok func(*house) bool) *house {
 	return nil
 }
 
-// successor returns who becomes head when some leave: nobody when the head
-// stays or all leave. It is false when only minors would be left behind.
+// successor returns the new head when some members leave, or nil if the head stays or all
+// leave. It returns false if only minors would remain.
 func (c *Commune) successor(h *house, leaving ...*person) (*person, bool) {
 	var best *person
 	left, adults := 0, 0
@@ -192,7 +189,7 @@ func (c *Commune) changeHead(h *house, head *person, day int) {
 	c.put(e)
 }
 
-// closeIfEmpty emits the closing of a household nobody is left in.
+// closeIfEmpty emits an entry that closes h if it has no members.
 func (c *Commune) closeIfEmpty(h *house, day int) {
 	if len(h.members) > 0 || h.closed {
 		return
@@ -201,7 +198,7 @@ func (c *Commune) closeIfEmpty(h *house, day int) {
 	c.put(population.HouseholdChanged{Household: h.id, Closed: true, Date: population.DateOfDays(day), Period: c.period()})
 }
 
-// changeFacts emits a change of one column. to holds the new value alone.
+// changeFacts emits a change of one field. to holds only the new value.
 func (c *Commune) changeFacts(p *person, f population.Field, to population.Facts, day int) {
 	c.put(population.InformationChanged{
 		Person: p.id, Changed: []population.Field{f}, To: to, Date: population.DateOfDays(day), Period: c.period(),

@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// book is the plainest register there can be: all entries of each entity.
+// book is a minimal register: all entries of each entity.
 type book struct {
 	seq  uint64
 	live map[population.Ref][]population.Located
@@ -40,8 +40,7 @@ func replay(t testing.TB, o synthetic.Options, months int) (*synthetic.Commune, 
 	return c, b, all
 }
 
-// The fold of what was emitted is what the generator itself believes: two
-// programs that know nothing of each other say who lives where.
+// Folding the emitted entries must give the state of the generator's independent model.
 func TestFoldAgreesWithTheGenerator(t *testing.T) {
 	for name, o := range map[string]synthetic.Options{
 		"clean":      {Seed: 21, Persons: 4000},
@@ -125,8 +124,8 @@ func delta(e population.Entry) int {
 	return 0
 }
 
-// What is known by day d happened by day d; the days of one act are one day;
-// about one entry in ten comes a month or more late.
+// No event is reported before it happens, the events of one command share a day, and about one
+// in ten is a month or more late.
 func TestEventsComeInOrderAndSomeLate(t *testing.T) {
 	_, _, events := replay(t, synthetic.Options{Seed: 41, Persons: 20_000}, 24)
 	late, act := 0, -1
@@ -154,7 +153,7 @@ func TestEventsComeInOrderAndSomeLate(t *testing.T) {
 	}
 }
 
-// An act must fit a command: at most sixteen entries.
+// A command has at most sixteen entries.
 func TestActsAreSmall(t *testing.T) {
 	_, _, events := replay(t, synthetic.Options{Seed: 51, Persons: 20_000, Errors: synthetic.Published()}, 12)
 	n := 0
@@ -168,7 +167,7 @@ func TestActsAreSmall(t *testing.T) {
 	}
 }
 
-// Counts of three years against the published rates.
+// TestEventRates compares three years of events with the published rates.
 func TestRatesAreThoseOfTheTables(t *testing.T) {
 	for name, f := range flavours() {
 		t.Run(name, func(t *testing.T) {
@@ -220,7 +219,7 @@ func TestRatesAreThoseOfTheTables(t *testing.T) {
 	}
 }
 
-// What is written to a file changes nothing of what comes later.
+// WriteCSV must not affect later months.
 func TestWritingTheSpreadsheetChangesNothing(t *testing.T) {
 	o := synthetic.Options{Seed: 72, Persons: 2000}
 	plain, written := synthetic.New(o), synthetic.New(o)
@@ -251,8 +250,7 @@ func TestMonthsAreDrawnOnce(t *testing.T) {
 	}
 }
 
-// Of what Health draws: about as much as collaborators bring, and births are those of
-// women who were expecting.
+// Health generates entries at realistic rates, and births go to women who were pregnant.
 func TestHealthIsThatOfTheTables(t *testing.T) {
 	const persons, years = 20_000, 3
 	c := synthetic.New(synthetic.Options{Seed: 62, Persons: persons})

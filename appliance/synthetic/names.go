@@ -46,8 +46,7 @@ func newNamebook(f Flavour) *namebook {
 	}
 }
 
-// clan draws what a person hands down: a surname or clan. Groups without one
-// get a word that decides their pattern.
+// clan draws a surname or clan name for group g, or "" if the person has none.
 func (n *namebook) clan(d dice, g population.Code) string {
 	if w := n.surname[g]; w != nil {
 		return d.pick(w)
@@ -58,9 +57,9 @@ func (n *namebook) clan(d dice, g population.Code) string {
 	return ""
 }
 
-// name draws a full name: the clan in its place, middle names by sex and year
-// of birth (§9.2), H' and Y where they belong (§9.3). A quarter
-// of the Jrai men have a plain Vietnamese given name.
+// name draws a full name in the pattern of group g: the position of the clan name, middle names
+// by sex and year of birth, and the prefixes H' and Y. A quarter of Jrai men have a Kinh given
+// name.
 func (n *namebook) name(d dice, g population.Code, sex population.Sex, clan string, year int) string {
 	own, has := n.given[g]
 	man := sex == population.Male
@@ -131,9 +130,8 @@ func between01(x float64) float64 { return min(max(x, 0), 1) }
 
 func sexIndex(s population.Sex) int { return int(s) - int(population.Male) }
 
-// otherStyle writes the tone on the other vowel in words that end in oa, oe or
-// uy (Hòa, Hoà); ok is false when the name has no such word. The two are one
-// name by population.Key1.
+// otherStyle moves the tone to the other vowel in words that end in oa, oe or uy (Hòa, Hoà),
+// and reports whether the name has such a word. Both spellings have the same population.Key1.
 func otherStyle(name string) (string, bool) {
 	words := strings.Fields(norm.NFD.String(name))
 	changed := false
@@ -154,11 +152,11 @@ func otherStyle(name string) (string, bool) {
 
 func tone(r rune) bool { return strings.ContainsRune("\u0300\u0301\u0303\u0309\u0323", r) }
 
-// toned reports whether a name has a tone to get wrong.
+// toned reports whether a name has a tone mark.
 func toned(name string) bool { return strings.ContainsFunc(norm.NFD.String(name), tone) }
 
-// wrongTone drops or exchanges the tone of one word: another name by Key1, the
-// same by Key2. A name without tones stays as it is.
+// wrongTone drops or changes the tone of one word, which changes Key1 but not Key2. A name
+// without tones is returned unchanged.
 func wrongTone(d dice, name string) string {
 	r := []rune(norm.NFD.String(name))
 	var at []int

@@ -1,17 +1,17 @@
 package synthetic
 
-// Names of groups whose names do not follow the Kinh pattern, §9.3: clans of
-// the Jrai and Ê Đê with the weights counted there, Ba Na, Xtiêng, Chơ Ro and
-// Mạ patterns, and usual surnames of the northern groups (general knowledge).
+// These lists hold names that do not follow the Kinh pattern: Jrai and Ê Đê clans with counted
+// frequencies, the Ba Na, Xtiêng, Chơ Ro and Mạ patterns, and common surnames of the northern
+// groups (estimated).
 
-// Jrai: clan before the name, handed down by the mother; women carry H'.
+// Jrai: the clan comes first and is inherited from the mother; women have H'.
 const (
 	clansJrai      = "Ksor:188 Nay:122 Siu:64 Kpă:59 Rah_Lan:20 Rơ_Lan:11 Rơ_Châm:30 Rơ_Mah:24 R'com:18 Puih:8 Rơ_Ô:8 Kpuih:5 Hiao:4"
 	givenJrai      = "Brok:4 Choai:3 Chuc:3 Blum:3 Buong:3 Doai:4 Hieng:4 Hleu:3 Beng:3 Blun:3 Phao:4 Hech:3 Triet:3 Troa:3 Y_Nei:2 Y_Bach:2 Thul:3 Blin:3 Bông:2 Jú:2 Kim:3 Tiêng:2 Ngơi:2 Phiên:3 Grung:2 Djuang:2"
 	givenJraiWomen = "H'Bích:4 H'Linh:5 H'Hiên:4 H'Hoan:4 H'Nu:3 H'Thu:5 H'Lan:5 H'Ngan:4 H'Uyên:3 H'Mien:3 H'Dri:3 H'Huyền:3 H'Blaih:3 H'Broch:2 H'Don:3 H'Yam:3 H'Nguyệt:3 H'Djuyn:2 H'Lom:2 H'Bluen:2 H'Phương:3 H'Trang:3 H'Nhung:2 H'Ring:2 H'Yưn:2"
 )
 
-// Ê Đê: the clan stands last; men Y, women H'.
+// Ê Đê: the clan comes last; men have Y and women H'.
 const (
 	clansEde      = "Niê:751 Mlô:297 Êban:288 Byă:228 Ayŭn:191 Adrơng:104 Ktla:42"
 	givenEde      = "Y_Bhăm:3 Y_Blô:3 Y_Khoa:3 Y_Thanh:3 Y_Wăn:2 Y_Dhun:2 Y_Ngŏk:2 Y_Sam:3 Y_Tuấn:2 Y_Hoăt:2 Y_Jŭt:2"

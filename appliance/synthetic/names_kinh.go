@@ -1,10 +1,9 @@
 package synthetic
 
-// Names of the Kinh, with weights. Shares of surnames: published counts,
-// from the list of duyet/vietnamese-namedb (MIT) and the shares commonly
-// quoted for the country; the regional lean (Vũ, Hoàng, Đào in the north;
-// Võ, Huỳnh, Phan in the south) is general knowledge. Given names: the
-// frequencies of §9.2, whose source has no diacritics; these are put in by us.
+// Kinh names with weights. Surname shares come from duyet/vietnamese-namedb (MIT) and commonly
+// quoted national figures. The regional bias (Vũ, Hoàng, Đào in the north; Võ, Huỳnh, Phan in
+// the south) is an estimate. Given names follow a frequency list without diacritics, which were
+// added by hand.
 
 const surnamesNorth = "Nguyễn:352 Trần:95 Lê:70 Phạm:85 Vũ:62 Hoàng:48 Bùi:42 Đỗ:36 Đặng:25 Đào:22 Ngô:21 " +
 	"Phan:15 Dương:15 Đinh:18 Trịnh:12 Lương:12 Mai:10 Hà:12 Đoàn:14 Lưu:8 Tạ:9 Cao:8 Phùng:7 Tô:6 Quách:3 " +
@@ -14,7 +13,8 @@ const surnamesSouth = "Nguyễn:330 Trần:97 Lê:90 Phạm:58 Võ:38 Huỳnh:34
 	"Đỗ:18 Đặng:20 Hồ:20 Ngô:15 Dương:14 Đoàn:12 Đinh:10 Trịnh:9 Cao:9 Đào:8 Mai:9 Lương:7 Lưu:6 Lâm:9 Hà:5 " +
 	"Thái:6 Phùng:4 Tạ:4 Lý:6 Văn:4 Tô:4 Vương:3 Châu:4 Tăng:2 Thân:2 La:2 Kiều:2 Từ:2 Đàm:1 Biện:1"
 
-// Middle names of men before and after about 1995 ("Văn" fades, §9.2).
+// middleMenOld and middleMenNew are the middle names of men born before and after about 1995,
+// when "Văn" became less common.
 const middleMenOld = "Văn:420 Đức:55 Hữu:50 Xuân:40 Ngọc:45 Minh:40 Thanh:45 Quang:40 Đình:40 Công:35 Quốc:30 Thế:25 " +
 	"Trọng:20 Duy:18 Tiến:15 Anh:12 Hoàng:20 Viết:12 Bá:12 Sỹ:8 Như:5 Hồng:10 Tấn:10 Phước:6 Chí:8"
 const middleMenNew = "Gia:90 Minh:95 Bảo:60 Đăng:45 Nhật:45 Tuấn:55 Quang:50 Hoàng:60 Anh:45 Đức:50 Quốc:45 Thiên:30 " +
@@ -34,8 +34,8 @@ const givenBoysNew = "Huy:40 Bảo:42 Khôi:36 Minh:38 Khang:34 Phúc:32 Khoa:28
 	"Trí:12 Nhân:10 Khánh:14 Thiên:8 Dương:10 Đăng:12 Hoàng:14 Tùng:8 Quang:10 Việt:8 Kiên:8 Hiếu:12 Sơn:6 Vũ:6 " +
 	"Tú:6 Trung:6 Thành:8 Dũng:6 Cường:5 Tài:5 Toàn:5 Luân:3 Lộc:5 Nghĩa:5 Bách:5 Gia:3 Hào:5 Khải:8 Nhật:6 Tâm:3"
 
-// The second middle name of women after "Thị"; nearly all women born before
-// 1980 carry Thị, under 40 % of those born since 2005 (§9.2).
+// middleWomen lists the second middle names of women, after "Thị". Nearly all women born before
+// 1980 have Thị, but under 40% of those born since 2005.
 const middleWomen = "Thu:88 Thanh:79 Ngọc:70 Thúy:67 Kim:60 Hồng:57 Mỹ:42 Phương:39 Minh:37 Bích:30 Lan:12 Quỳnh:18 Mai:18 " +
 	"Tuyết:16 Như:16 Cẩm:16 Kiều:15 Huyền:14 Ánh:12 Diệu:10 Hoài:14 Hải:10 Vân:10 Xuân:14 Thùy:20 Trúc:8 Yến:8 Tường:3"
 const middleGirlsNew = "Ngọc:95 Bảo:70 Gia:40 Khánh:45 Minh:45 Thảo:30 Phương:35 Quỳnh:35 Thùy:20 Hoài:12 Tường:15 " +

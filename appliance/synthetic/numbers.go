@@ -42,7 +42,7 @@ func (c *Commune) newNumber(d dice, p *person) string {
 	}
 }
 
-// take gives a number out once.
+// take reserves a number and reports whether it was free.
 func (c *Commune) take(n uint64) bool {
 	if _, ok := c.numbers[n]; ok {
 		return false
@@ -74,8 +74,7 @@ func (c *Commune) birthProvince(d dice, p *person) int {
 	return from[d.IntN(len(from))]
 }
 
-// insurance draws a health insurance number in one of the three forms that
-// live side by side; 8 % have none.
+// insurance draws a health insurance number in one of the three forms in use. 8% of persons have none.
 func (c *Commune) insurance(d dice, p *person) string {
 	switch n := d.IntN(100); {
 	case n < 8:
@@ -91,13 +90,13 @@ func (c *Commune) insurance(d dice, p *person) string {
 func (c *Commune) insuranceCore(d dice) string {
 	for {
 		n := uint64(d.Int64N(9_000_000_000) + 1_000_000_000)
-		if c.take(n<<8 | 1) { // apart from the identity numbers
+		if c.take(n<<8 | 1) { // a key distinct from personal numbers
 			return fmt.Sprintf("%010d", n)
 		}
 	}
 }
 
-// cardPrefix is the object group, rate and province of an old 15-character card.
+// cardPrefix returns the beneficiary group, rate and province of an old 15-character card.
 func (c *Commune) cardPrefix(d dice, p *person) string {
 	province := [...]string{"64", "34", "75"}[c.opt.Flavour%3]
 	age := p.age(c.start)

@@ -5,50 +5,50 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Flavour is a kind of commune.
+// Flavour selects the region whose demographics a commune has.
 type Flavour uint8
 
-// The flavours, by the provinces whose figures shape them.
+// The flavours, named after the provinces whose statistics they follow.
 const (
-	GiaLai   Flavour = 0 // highland: Kinh villages and Jrai and Ba Na làng side by side, young
+	GiaLai   Flavour = 0 // highlands: young; Kinh, Jrai and Ba Na villages
 	ThaiBinh Flavour = 1 // Red River delta: Kinh, old, few arrivals
 	DongNai  Flavour = 2 // industrial south-east: many arrivals, surnames of the south
 )
 
-// Options say what commune to make. The zero value is a highland commune of
-// 10,000 persons on 1 January 2026.
+// Options configures a synthetic commune. The zero value is a highland commune of 10,000
+// persons on 1 January 2026.
 type Options struct {
 	Seed    int64
-	Persons int // in the book on Start; 0: 10,000; at least 50
+	Persons int // population on Start; default 10,000, minimum 50
 	Flavour Flavour
-	Start   population.Date // day of the first registration; zero: 2026-01-01
-	Mint    population.Mint // 0: 1
-	Unit    uint32          // commune code; 0: one of the flavour's province
-	Units   *codelist.Units // where arrivals come from and departures go to; nil: a few names without code
+	Start   population.Date // day of first registration; default 2026-01-01
+	Mint    population.Mint // default 1
+	Unit    uint32          // commune code; default one in the flavour's province
+	Units   *codelist.Units // origins and destinations of moves; if nil, a few names without codes
 	Errors  ErrorRates
 }
 
-// ErrorRates says how much of what goes wrong in real books is planted, each
-// as a part of 1. The zero value plants nothing, and what the generator then
-// emits is meant to raise no finding. Published gives the usual rates.
+// ErrorRates gives the rate, from 0 to 1, at which each kind of error is planted in the
+// register. With the zero value, the entries are meant to raise no findings. [PublishedRates]
+// returns realistic rates.
 type ErrorRates struct {
-	Duplicate          float64 // persons written a second time, in another household
-	Missed             float64 // persons who live here and are not in the book
-	OutOfScope         float64 // persons in the book who are not to be counted
-	DuplicateHousehold float64 // households written twice, with all members
+	Duplicate          float64 // persons registered twice, in different households
+	Missed             float64 // residents missing from the register
+	OutOfScope         float64 // registered persons who should not be counted
+	DuplicateHousehold float64 // households registered twice, with all members
 	Transposed         float64 // day and month of birth exchanged
 	ToneVariant        float64 // names spelled with a wrong or missing tone
-	ToneStyle          float64 // of the names with oa, oe or uy: the tone on the other vowel (hoà for hòa); same name by Key1
+	ToneStyle          float64 // names with oa, oe or uy that have the tone on the other vowel (hoà for hòa)
 	SpouseSwapped      float64 // years of birth of husband and wife exchanged
-	EarlyMarriage      float64 // marriages of Month below 20 (men) or 18 (women): true, but asked by a rule
-	NFD                float64 // lines of WriteCSV in decomposed text
+	EarlyMarriage      float64 // marriages of men under 20 or women under 18; true, but they raise a finding
+	NFD                float64 // rows of WriteCSV in Unicode NFD
 
-	// Late is the part of the entries of Month known one to six months after
-	// the day: no error of the book. 0 means the usual 0.1, below 0 none.
+	// Late is the fraction of events reported one to six months late, which is not an error. 0
+	// selects the default of 0.1, and a negative value selects none.
 	Late float64
 }
 
-// Published returns the usual rates of reviews.
+// PublishedRates returns the error rates typically found by reviews of real registers.
 func Published() ErrorRates {
 	return ErrorRates{Duplicate: 0.035, Missed: 0.03, OutOfScope: 0.03, DuplicateHousehold: 0.05, Transposed: 0.005,
 		ToneVariant: 0.05, ToneStyle: 0.3, SpouseSwapped: 0.002, EarlyMarriage: 0.1, NFD: 0.01}

@@ -6,27 +6,27 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Fault says what was planted.
+// Fault is a kind of planted error.
 type Fault string
 
 // The faults; see the fields of ErrorRates with these names.
 const (
-	FaultDuplicate          Fault = "duplicate"           // Person is Other written again
-	FaultMissed             Fault = "missed"              // Truth lives in Household, without an id
-	FaultOutOfScope         Fault = "out_of_scope"        // Person
-	FaultDuplicateHousehold Fault = "duplicate_household" // Household is OtherHousehold written again
-	FaultTransposed         Fault = "transposed"          // Person, born as in Truth
-	FaultToneVariant        Fault = "tone_variant"        // Person, named as in Truth
-	FaultToneStyle          Fault = "tone_style"          // Person, named as in Truth
+	FaultDuplicate          Fault = "duplicate"           // Person duplicates Other
+	FaultMissed             Fault = "missed"              // Truth lives in Household but is not registered
+	FaultOutOfScope         Fault = "out_of_scope"        // Person should not be counted
+	FaultDuplicateHousehold Fault = "duplicate_household" // Household duplicates OtherHousehold
+	FaultTransposed         Fault = "transposed"          // Truth has the correct date of birth of Person
+	FaultToneVariant        Fault = "tone_variant"        // Truth has the correct name of Person
+	FaultToneStyle          Fault = "tone_style"          // Truth has the original spelling of Person
 	FaultSpouseSwapped      Fault = "spouse_swapped"      // Person and Other
 )
 
-// Planted is one error of the book and the truth behind it.
+// Planted describes one error planted in the register, and the correct values.
 type Planted struct {
 	Fault                     Fault
 	Person, Other             population.ID
 	Household, OtherHousehold population.ID
-	Truth                     population.Facts // what the book should say, where Fault says so
+	Truth                     population.Facts // the correct facts, for faults that have them
 }
 
 // scopeFind is a planted error that a review of Month may find.
@@ -43,11 +43,11 @@ type planting struct {
 	house, same   *house
 }
 
-// planter puts errors into the book. Nobody gets two of them.
+// planter plants errors in the register, at most one per person.
 type planter struct {
 	c       *Commune
 	d       dice
-	all     []*person // of the book before
+	all     []*person // the persons before planting
 	touched map[*person]bool
 	list    []planting
 }
@@ -68,7 +68,7 @@ func (c *Commune) plant(d dice) {
 	d.Shuffle(len(c.pending), func(i, j int) { c.pending[i], c.pending[j] = c.pending[j], c.pending[i] })
 }
 
-// some does something to n persons drawn among those who will do.
+// some calls do for n random persons who satisfy ok.
 func (p *planter) some(n float64, ok func(*person) bool, do func(*person)) {
 	left := int(n + 0.5)
 	if left <= 0 {
@@ -85,7 +85,7 @@ func (p *planter) some(n float64, ok func(*person) bool, do func(*person)) {
 	}
 }
 
-// part is a rate as a number of persons.
+// part converts a rate to a number of persons.
 func (p *planter) part(rate float64) float64 { return rate * float64(len(p.all)) }
 
 func (p *planter) add(f Fault, x *person, truth population.Facts) {
@@ -132,8 +132,8 @@ func (p *planter) dates(e ErrorRates) {
 	})
 }
 
-// scopes leaves people out, and calls others out of scope: grown children who
-// live and work elsewhere.
+// scopes omits some persons from the register, and marks others as out of scope: adult children
+// who live and work elsewhere.
 func (p *planter) scopes(e ErrorRates) {
 	c := p.c
 	plain := func(x *person) bool {
@@ -175,8 +175,8 @@ func (p *planter) duplicates(rate float64) {
 
 func styled(name string) bool { _, ok := otherStyle(name); return ok }
 
-// copyOf writes a person a second time: no number or one with a digit wrong, no
-// card or another, the name sometimes with another tone.
+// copyOf returns a duplicate of p. Its personal number is missing or has a wrong digit, its
+// insurance number is missing or different, and its name sometimes has a wrong tone.
 func (c *Commune) copyOf(d dice, p *person) *person {
 	q := &person{Facts: p.Facts, born: p.born, clan: p.clan, key: p.key, since: c.start, extra: true}
 	q.Insurance = ""

@@ -8,8 +8,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// What is planted is listed, in about the number asked for, and is what the
-// list says it is.
+// Planted errors are listed, occur at about the requested rates, and match their descriptions.
 func TestPlantedErrorsAreThere(t *testing.T) {
 	const persons = 8000
 	rates := synthetic.Published()
@@ -90,7 +89,7 @@ func TestNothingIsPlantedUnasked(t *testing.T) {
 	}
 }
 
-// The reviews of later months find what was planted, once each.
+// Later reviews find each planted error once.
 func TestReviewsFindThePlanted(t *testing.T) {
 	c, _, events := replay(t, synthetic.Options{Seed: 103, Persons: 4000, Errors: synthetic.Published()}, 24)
 	planted := make(map[population.ID]synthetic.Fault)

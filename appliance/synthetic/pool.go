@@ -58,8 +58,8 @@ func yearly(sex population.Sex, age int) float64 {
 	return float64(t[i].women) / 1e6
 }
 
-// widowed is the chance that a husband three years older has died, remarriage
-// taken off.
+// widowed returns the probability that a woman's husband, three years older, has died and she
+// has not remarried.
 func widowed(wifeAge int) float64 {
 	alive := 1.0
 	for a := 25; a < wifeAge+3; a++ {
@@ -68,8 +68,9 @@ func widowed(wifeAge int) float64 {
 	return 0.85 * (1 - alive)
 }
 
-// everMarried is the share of women of an age who have married (§9.8): means
-// of 25.2 for the country, earlier in the highland groups, sd 4.5, 96 % in all.
+// everMarried returns the share of women of an age who have married. The mean age at marriage
+// is 25.2 nationally and lower in highland groups, with a standard deviation of 4.5; 96%
+// eventually marry.
 func everMarried(g population.Code, f Flavour, age int) float64 {
 	mean := 23.8
 	switch {

@@ -8,31 +8,31 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ProvinceOptions say what province to make. The zero value is twelve communes of about
-// 1,500 persons with the three years before July 2026.
+// ProvinceOptions configures a synthetic province. The zero value is twelve communes of about
+// 1,500 persons, with events for the three years before July 2026.
 type ProvinceOptions struct {
 	Seed     int64
-	Communes int // 0: 12; at most MaxCommunes
-	Persons  int // of a commune on the first day, on average; 0: 1,500
-	Months   int // whole months of events, the last of them before that of Today; 0: 36
-	Signed   int // only so many of the newest months have signed reports; 0: all; below 0: none
+	Communes int // default 12; at most MaxCommunes
+	Persons  int // mean starting population of a commune; default 1,500
+	Months   int // months of events, ending before the month of Today; default 36
+	Signed   int // number of recent months with signed reports; 0 for all, negative for none
 
-	Today    population.Date // nothing is dated later; zero: 2026-07-10
-	Clean    bool            // both communes write each move, and nobody stands in two books
+	Today    population.Date // the latest date used; default 2026-07-10
+	Clean    bool            // both communes record every move, and no person is registered twice
 	Punctual bool            // every station is OnTime
 }
 
-// MaxCommunes bounds a province.
+// MaxCommunes is the maximum number of communes in a province.
 const MaxCommunes = 300
 
-// The invented province has a code that no real one has.
+// The code and name of the synthetic province. No real province has the code.
 const (
 	ProvinceCode = "99"
 	ProvinceName = "Tỉnh Sông Mây"
 )
 
-// Province is an invented province, a pure function of its options. Making it takes about a
-// kilobyte a person.
+// Province is a synthetic province, a pure function of its options. Generating it takes about a
+// kilobyte of memory per person.
 type Province struct {
 	First, Last population.Period // months with events; the books open on the first day of First
 	Today       population.Date
@@ -40,38 +40,38 @@ type Province struct {
 	Truth       []Case
 }
 
-// Conduct is how a station keeps its months.
+// Conduct is how promptly a station closes and signs its months.
 type Conduct string
 
-// The conducts. Of each twelve communes the 4th and 11th are Late, the 5th is Silent and the
-// 6th Unsigned.
+// The values of Conduct. In every twelve communes, the 4th and 11th are Late, the 5th is Silent
+// and the 6th Unsigned.
 const (
 	OnTime   Conduct = "on_time"  // closes and signs by the 3rd of the next month
-	Late     Conduct = "late"     // does so after the 20th, and has not closed the last month
+	Late     Conduct = "late"     // closes and signs after the 20th, and has not closed the last month
 	Unsigned Conduct = "unsigned" // has closed the last month without signing it
-	Silent   Conduct = "silent"   // has written nothing of the last two months
+	Silent   Conduct = "silent"   // has no entries for the last two months
 )
 
 // Place is a commune of a province, with its one station.
 type Place struct {
-	Station uint32 // 1, 2, 3 …; its mint number too
+	Station uint32 // from 1; also the station's mint
 	Unit    uint32 // 99001, 99002 …
 	Kind    string // "xa" or "phuong"
 	Name    string // without the kind
 	Conduct Conduct
 	Hamlets []string
-	Acts    []Act // all that the station writes, in order
-	Persons int   // in the book after the last act
+	Acts    []Act // all commands of the station, in order
+	Persons int   // population after the last command
 
 	c      *Commune
 	until  population.Period // the last month that it writes
 	coming []party
 }
 
-// Code returns the unit's code as tables have it.
+// Code returns the commune's five-digit code.
 func (p *Place) Code() string { return fmt.Sprintf("%05d", p.Unit) }
 
-// Title returns kind and name, as people write them.
+// Title returns the commune's name with its kind, such as "Xã Suối Mơ".
 func (p *Place) Title() string {
 	if p.Kind == "phuong" {
 		return "Phường " + p.Name
@@ -79,15 +79,15 @@ func (p *Place) Title() string {
 	return "Xã " + p.Name
 }
 
-// Act is one command of a station: entries, or the signing of a month's report, which takes
-// the book as it is then (Signed).
+// Command is one command of a station. It either has Entries or signs a month's report; see
+// [Command.Signed].
 type Act struct {
-	Day     population.Date // when it is written; it never runs backwards
+	Day     population.Date // the day it is recorded; never decreases
 	Entries []population.Entry
-	Sign    population.Period // not 0: there are no Entries
+	Sign    population.Period // if not 0, the month to sign; then Entries is empty
 }
 
-// maker draws a province.
+// maker generates a province.
 type maker struct {
 	*Province
 	o    ProvinceOptions
@@ -95,7 +95,7 @@ type maker struct {
 	told []told
 }
 
-// NewProvince makes a province.
+// NewProvince generates a province.
 func NewProvince(o ProvinceOptions) *Province {
 	o.Communes, o.Persons = min(max(cmp.Or(o.Communes, 12), 1), MaxCommunes), cmp.Or(o.Persons, 1500)
 	o.Months, o.Today = max(cmp.Or(o.Months, 36), 1), cmp.Or(o.Today, population.Date{Year: 2026, Month: 7, Day: 10})
@@ -118,7 +118,7 @@ func NewProvince(o ProvinceOptions) *Province {
 	return m.Province
 }
 
-// found draws the communes: their sizes, peoples and rates.
+// createCommunes draws the communes with their sizes, flavours and rates.
 func (m *maker) found() {
 	weights, sum := make([]int, m.o.Communes), 0
 	for i := range weights {
@@ -146,7 +146,8 @@ func (m *maker) found() {
 	}
 }
 
-// vary makes the rates those of one commune. Half of its arrivals will come from neighbours.
+// vary randomizes the rates for one commune. It halves arrivals, because neighboring communes
+// supply the rest.
 func (r *rates) vary(d dice) {
 	for _, rate := range []*float64{&r.births, &r.deaths, &r.marriages, &r.arrivals, &r.departures} {
 		*rate *= float64(d.between(80, 120)) / 100
@@ -155,14 +156,14 @@ func (r *rates) vary(d dice) {
 	r.srb, r.using, r.screened = d.between(1040, 1180), d.between(62, 82), float64(d.between(40, 90))/100
 }
 
-// placeName invents the name of a commune; the first 323 differ.
+// placeName returns a fictional commune name. The first 323 are distinct.
 func placeName(i int) string {
 	first := [...]string{"Suối", "Bến", "Đồi", "Đồng", "Thác", "Gò", "Đèo", "Cầu", "Núi", "Bàu", "Khe", "Cồn", "Rừng", "Hồ", "Lũng", "Bãi", "Vườn"}
 	second := [...]string{"Mơ", "Trăng", "Sim", "Sen", "Ngà", "Cúc", "Sương", "Liễu", "Biếc", "Hạc", "Trúc", "Én", "Quế", "Ngọc", "Đào", "Lau", "Xoan", "Nắng", "Vạc"}
 	return first[i%len(first)] + " " + second[i%len(second)]
 }
 
-// write adds an act.
+// write appends a command.
 func (p *Place) write(a Act) {
 	if n := len(p.Acts); n > 0 && a.Day.Days() < p.Acts[n-1].Day.Days() {
 		a.Day = p.Acts[n-1].Day
@@ -170,7 +171,7 @@ func (p *Place) write(a Act) {
 	p.Acts = append(p.Acts, a)
 }
 
-// open writes the book of the first day.
+// open writes the commands of the first day.
 func (p *Place) open() {
 	c := p.c
 	c.emit()
@@ -200,7 +201,7 @@ func (p *Place) writeEvents(events []Event) {
 	}
 }
 
-// month lets a month happen. All leave before any arrive.
+// month generates a month in all communes, with all departures before any arrival.
 func (m *maker) month(month population.Period) {
 	awake := slices.DeleteFunc(slices.Clone(m.Places), func(p *Place) bool { return month > p.until })
 	for _, p := range awake {
@@ -216,7 +217,7 @@ func (m *maker) month(month population.Period) {
 	}
 }
 
-// setTargets writes what the commune is to reach in the year.
+// setTargets writes the commune's targets for the year.
 func (p *Place) setTargets(month population.Period) {
 	e := population.FiguresGiven{Period: population.MonthPeriod(month.Year(), 12), Target: true}
 	births := p.c.rates.births

@@ -8,18 +8,19 @@ import (
 	"tramxa/appliance/population"
 )
 
-// party is people on their way to another commune.
+// party is a group of persons moving to another commune.
 type party struct {
 	kind   CaseKind
 	from   *Place
-	people []*person // as the old book has them
+	people []*person // as recorded in the old register
 	reason population.Code
 	day    int
-	month  population.Period // in which they are written
+	month  population.Period // the month in which they are registered
 	slip   population.HandoverGiven
 }
 
-// largestParty arrives by one command, with slip and methods.
+// largestParty is the largest party whose arrival fits in one command, with its handover slip
+// and methods.
 const largestParty = 8
 
 // neighbour draws another commune, mostly a near one.
@@ -32,7 +33,7 @@ func (m *maker) neighbour(of *Place) *Place {
 	return m.Places[(int(of.Station)-1+step)%n]
 }
 
-// named is a commune as a clerk writes it: with its code, or in words alone.
+// named returns a commune as a clerk might enter it: with its code, or by name only.
 func (m *maker) named(p *Place) (uint32, string) {
 	switch m.d.IntN(4) {
 	case 0:
@@ -43,7 +44,7 @@ func (m *maker) named(p *Place) (uint32, string) {
 	return p.Unit, p.Title()
 }
 
-// destination draws the commune to which people go; nil: they leave the province.
+// destination draws the commune to which people move, or nil if they leave the province.
 func (m *maker) destination(from *Place, people []*person) *Place {
 	if len(m.Places) < 2 || len(people) > largestParty || m.d.chance(0.4) {
 		return nil
@@ -55,7 +56,7 @@ func (m *maker) destination(from *Place, people []*person) *Place {
 	return to
 }
 
-// depart writes a departure and sends the people on their way.
+// depart writes a departure and schedules the arrival, if any.
 func (m *maker) depart(from *Place, e population.Departure, people []*person) {
 	c, to, kind := from.c, m.destination(from, people), OutOfProvince
 	if to != nil {
@@ -86,7 +87,8 @@ func (m *maker) depart(from *Place, e population.Departure, people []*person) {
 	to.coming = append(to.coming, g)
 }
 
-// arrivals draws who comes from other communes of the province, written at the month's end.
+// arrivals generates the arrivals from other communes of the province, recorded at the end of
+// the month.
 func (m *maker) arrivals(to *Place, month population.Period) []Event {
 	c := to.c
 	c.out, c.today = nil, month.Last().Days()
@@ -141,8 +143,8 @@ func (m *maker) arrive(to *Place, g party) {
 	}
 }
 
-// retype does to a line what the clerk of the new commune does, and returns what kind of
-// mover that makes.
+// retype applies the omissions and typing errors of the new commune's clerk to p, and returns
+// the resulting kind of case.
 func (m *maker) retype(c *Commune, p *person, kind CaseKind) CaseKind {
 	if kind == MoverSlip {
 		return kind

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// Signed returns the entries of an act that signs, counted in the book as the acts before
-// have left it. There are none for a month before the oldest form.
+// Signed returns the entries for a command that signs a report. book must reflect all earlier
+// commands. It returns no entries for a month before the oldest layout.
 func (a Act) Signed(book *register.View) ([]population.Entry, error) {
 	r, err := report.Compute(book, report.Options{From: a.Sign})
 	if errors.Is(err, report.ErrLayout) {

@@ -7,42 +7,43 @@ import (
 	"tramxa/appliance/population"
 )
 
-// CaseKind says what was planted between two communes.
+// CaseKind is the type of a planted [Case].
 type CaseKind string
 
-// The kinds. A is where the person left or was first written, B the other commune.
+// The kinds of case. A is the commune that the person left or was first registered in, and B is
+// the other commune.
 const (
-	MoverSlip     CaseKind = "mover_slip"      // came with a moving slip, and kept the id
-	MoverNumber   CaseKind = "mover_number"    // was typed anew with the same personal number
-	MoverNoNumber CaseKind = "mover_no_number" // was typed anew without any number
-	MoverMistyped CaseKind = "mover_mistyped"  // the same with a mistake in name or birth, or with a digit wrong
-	DepartureOnly CaseKind = "departure_only"  // B, which the departure names, wrote nothing: no B.Person
-	ArrivalOnly   CaseKind = "arrival_only"    // A, which the arrival names, wrote no departure
+	MoverSlip     CaseKind = "mover_slip"      // moved with a handover slip and kept the id
+	MoverNumber   CaseKind = "mover_number"    // re-entered with the same personal number
+	MoverNoNumber CaseKind = "mover_no_number" // re-entered without any number
+	MoverMistyped CaseKind = "mover_mistyped"  // re-entered with an error in the name, date of birth or number
+	DepartureOnly CaseKind = "departure_only"  // the departure names B, which recorded no arrival; B.Person is 0
+	ArrivalOnly   CaseKind = "arrival_only"    // the arrival names A, which recorded no departure
 	OutOfProvince CaseKind = "out_of_province" // there is no B
 
-	DoubleNumber   CaseKind = "double_number"    // stands in both books with one number
-	DoubleNoNumber CaseKind = "double_no_number" // B has name and birth alone
-	DoubleMistyped CaseKind = "double_mistyped"  // B has a tone and a digit wrong
-	DoubleFamily   CaseKind = "double_family"    // B has the whole household too, without numbers
+	DoubleNumber   CaseKind = "double_number"    // in both registers with the same number
+	DoubleNoNumber CaseKind = "double_no_number" // B has only the name and date of birth
+	DoubleMistyped CaseKind = "double_mistyped"  // B has a wrong tone and a wrong digit
+	DoubleFamily   CaseKind = "double_family"    // B has the whole household, without numbers
 
-	Namesake      CaseKind = "namesake"       // two persons of one name, sex and day of birth, with two numbers
-	NamesakeChild CaseKind = "namesake_child" // the same without numbers, of two mothers
+	Namesake      CaseKind = "namesake"       // two persons with the same name, sex and date of birth, and different numbers
+	NamesakeChild CaseKind = "namesake_child" // like Namesake, but without numbers and with different mothers
 )
 
-// Side is a line in the book of a station.
+// RecordRef identifies a person's record at a station.
 type Side struct {
 	Station uint32
 	Person  population.ID
 }
 
-// Case is the truth about one person, or about two namesakes.
+// Case is the ground truth about a mover, a duplicate or a pair of namesakes across two communes.
 type Case struct {
 	Kind CaseKind
 	A, B Side
-	Over bool // both lines stood in the books at once, and one has left since
+	Over bool // both records were active at once, and one has since left
 }
 
-// told is a Case before the ids are known.
+// pendingCase is a Case before the ids are known.
 type told struct {
 	kind     CaseKind
 	from, to *Place
@@ -65,8 +66,8 @@ func (m *maker) tellTruth() {
 	}
 }
 
-// plantDoubles plants each kind of double and namesake for one person in 1,500. These lines
-// live no life of their own.
+// plantDuplicates plants each kind of duplicate and namesake for one person in 1,500. These
+// records have no later events.
 func (m *maker) plantDoubles() {
 	for _, from := range m.Places {
 		for i := range max(from.c.opt.Persons/1500, 1) {
@@ -81,7 +82,7 @@ func (m *maker) plantDoubles() {
 	}
 }
 
-// somebody draws a person of a book that is not written yet; nil when none will do.
+// drawPerson draws a person who satisfies ok from a commune that is not yet emitted, or returns nil.
 func (m *maker) somebody(at *Place, ok func(*person) bool) *person {
 	h := at.c.findHouse(m.d, func(h *house) bool {
 		return !slices.ContainsFunc(h.members, isExtra) && slices.ContainsFunc(h.members, ok)
@@ -156,7 +157,7 @@ func (m *maker) plantFamily(from, to *Place) {
 	a.houses, to.c.houses = append(a.houses, h), append(to.c.houses, h)
 }
 
-// copies returns the persons as another book gets them: with the kin among themselves alone.
+// copies returns copies of the persons for another register. It retains only the links among them.
 func copies(people []*person) []*person {
 	of, out := make(map[*person]*person), make([]*person, len(people))
 	for i, p := range people {
@@ -172,7 +173,7 @@ func copies(people []*person) []*person {
 	return out
 }
 
-// wrongDigit mistypes a personal number into one that nobody has.
+// wrongDigit changes one digit of a personal number so that the result is unused.
 func (c *Commune) wrongDigit(d dice, number string) string {
 	for {
 		b := []byte(number)

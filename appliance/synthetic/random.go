@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// dice is a seeded source with the few distributions needed. The algorithms
+// rng is a seeded random source with the distributions that the generator needs. The algorithms
 // are fixed, so a seed gives the same commune everywhere.
 type dice struct{ *rand.Rand }
 
@@ -16,10 +16,10 @@ func newDice(seed int64, stream uint64) dice {
 	return dice{rand.New(rand.NewPCG(uint64(seed), stream))}
 }
 
-// chance is true with probability p.
+// chance returns true with probability p.
 func (d dice) chance(p float64) bool { return d.Float64() < p }
 
-// between returns a number of lo…hi, both included.
+// between returns a number in [lo, hi].
 func (d dice) between(lo, hi int) int {
 	if hi <= lo {
 		return lo
@@ -32,7 +32,7 @@ func (d dice) normal(mean, sd float64) int { return int(math.Round(d.NormFloat64
 
 // poisson counts events with the given mean.
 func (d dice) poisson(mean float64) int {
-	if mean > 30 { // close enough, and quick
+	if mean > 30 { // the normal approximation is faster
 		return max(0, d.normal(mean, math.Sqrt(mean)))
 	}
 	n, p, limit := 0, d.Float64(), math.Exp(-mean)
@@ -57,7 +57,7 @@ func parseWeighted(s string) weighted {
 		i := strings.LastIndexByte(f, ':')
 		n, err := strconv.Atoi(f[i+1:])
 		if err != nil {
-			panic("populationtest: internal error: " + f)
+			panic("synthetic: internal error: " + f)
 		}
 		sum += n
 		w.words = append(w.words, strings.ReplaceAll(f[:i], "_", " "))

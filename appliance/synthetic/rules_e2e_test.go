@@ -10,7 +10,8 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// The same over many seeds and ten years; takes minutes.
+// TestCommunePassesRulesLong is like TestCommunePassesRules for many seeds and ten years. It
+// takes minutes.
 func TestTheRulesAgreeForLong(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") == "" {
 		t.Skip("a campaign over many seeds; set TRAMXA_LONG=1 to run it")
@@ -18,7 +19,7 @@ func TestTheRulesAgreeForLong(t *testing.T) {
 	for seed := range int64(12) {
 		for name, f := range flavours() {
 			for _, e := range []synthetic.ErrorRates{{}, synthetic.Published()} {
-				t.Run(fmt.Sprintf("%s %d %v", name, seed, e != synthetic.ErrorRates{}), func(t *testing.T) { // its register is closed with it
+				t.Run(fmt.Sprintf("%s %d %v", name, seed, e != synthetic.ErrorRates{}), func(t *testing.T) { // a subtest, so that its register is closed when it ends
 					t.Parallel()
 					newClerk(t).keep(synthetic.Options{Seed: seed, Persons: 3000, Flavour: f, Errors: e}, 120)
 				})

@@ -84,7 +84,7 @@ func (c *clerk) write(day population.Date, e population.Entry) []rules.Finding {
 	return fs
 }
 
-// keep writes the whole life of a commune for some months.
+// keep writes a commune and some months of its events.
 func (c *clerk) keep(o synthetic.Options, months int) *synthetic.Commune {
 	c.t.Helper()
 	com := synthetic.New(o)
@@ -129,8 +129,8 @@ func (c *clerk) keep(o synthetic.Options, months int) *synthetic.Commune {
 	return com
 }
 
-// A commune without planted errors passes every rule, soft ones too; one with
-// the published errors is never refused, but is asked about.
+// A commune without planted errors raises no findings. One with the published error rates
+// raises only soft findings.
 func TestTheRulesAgree(t *testing.T) {
 	t.Run("clean", func(t *testing.T) {
 		for name, f := range flavours() {

@@ -11,9 +11,8 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// Ages and sexes against the projection of the GSO itself, not the table typed
-// from it: the chi-square sum over 34 cells stays far below what a wrong table
-// would give.
+// Ages and sexes are compared with the GSO's original projection, not with the table copied
+// from it. The chi-square sum over 34 cells stays far below what a wrong table would give.
 func TestAgesAndSexesFollowTheProjection(t *testing.T) {
 	rows := testfiles.SharedCSV(t, "age_sex_2019_projection.csv")
 	for name, f := range flavours() {
@@ -52,7 +51,7 @@ func TestAgesAndSexesFollowTheProjection(t *testing.T) {
 	}
 }
 
-// Surnames of the south against a list from the south.
+// Southern surnames are compared with an independent list from the south.
 func TestSurnamesFollowTheList(t *testing.T) {
 	rows := testfiles.SharedCSV(t, "surnames_uit.csv")
 	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 20_000, Flavour: synthetic.DongNai})
@@ -75,9 +74,8 @@ func TestSurnamesFollowTheList(t *testing.T) {
 	}
 }
 
-// Ethnic groups live by village: in nearly every household all are of one
-// group, in a hamlet nearly all, and the commune as a whole is near the mix of
-// the province.
+// Ethnic groups cluster: nearly every household has one group, each hamlet has a dominant
+// group, and the commune is close to the province's mix.
 func TestGroupsLiveByVillage(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 9, Persons: 40_000})
 	hamlet := make(map[population.ID]string)

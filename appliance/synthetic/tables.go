@@ -44,7 +44,7 @@ type rates struct {
 	births, deaths, marriages, divorces, arrivals, departures float64
 	moves, changes, splits, joins, houses                     float64
 	srb                                                       int
-	screened                                                  float64 // part of pregnant women and newborns
+	screened                                                  float64 // fraction of pregnant women and newborns
 	using                                                     int     // users of a method in 100 couples
 }
 
@@ -60,7 +60,7 @@ func ratesOf(f Flavour) rates {
 	return r
 }
 
-// share is the part of an ethnic group in ten thousand.
+// share is the size of an ethnic group per 10,000 persons.
 type share struct {
 	group population.Code
 	part  int
@@ -98,11 +98,11 @@ const (
 	choRo  population.Code = 32
 )
 
-// matrilocal reports groups in which a couple lives with the wife's parents
-// and children take the mother's clan.
+// matrilocal reports whether couples of group g live with the wife's parents and children take
+// the mother's clan.
 func matrilocal(g population.Code) bool { return g == jrai || g == ede }
 
-// highland reports groups with larger families and earlier marriage (§9.7).
+// highland reports whether g is a highland group, with larger families and earlier marriage.
 func highland(g population.Code) bool {
 	switch g {
 	case jrai, ede, bana, xtieng, choRo, ma, mong:
@@ -111,8 +111,8 @@ func highland(g population.Code) bool {
 	return false
 }
 
-// householdMean is the mean size aimed at, in hundredths of a person: 3.5 in
-// the country, about 4.1 in Gia Lai (§9.9), less in the old delta.
+// householdMean returns the target household size in hundredths of a person. It is 3.5
+// nationally, about 4.1 in Gia Lai, and lower in the aging delta.
 func householdMean(f Flavour, g population.Code) int {
 	switch {
 	case highland(g):

@@ -88,7 +88,7 @@ func day(s string) population.Date {
 	return d
 }
 
-// house is a household of one area with its members; the first is its head.
+// house returns the entry for a household whose first member is its head.
 func house(serial, number uint32, members ...population.Member) population.Entry {
 	return population.HouseholdOpened{ID: id(serial), Type: population.KindFamily, Area: id(900), Number: population.HouseholdNumber{Number: number},
 		Address: "12 Hùng Vương", Date: day("2026-01-01"), Period: population.PeriodOf(day("2026-01-01")), Members: members}

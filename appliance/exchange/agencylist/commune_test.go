@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// commune is the book of an invented commune through some months from January 2026.
+// commune returns a synthetic commune and its register, simulated for some months from January 2026.
 func commune(t testing.TB, persons, months int) (*synthetic.Commune, *book) {
 	c := synthetic.New(synthetic.Options{Seed: 9, Persons: persons, Mint: mint})
 	entries := c.Setup()
@@ -28,8 +28,7 @@ func commune(t testing.TB, persons, months int) (*synthetic.Commune, *book) {
 	return c, newBook(t, entries...)
 }
 
-// TestListsAreWhatACountGives compares the lists of a commune with a count over the
-// generator's own account of who is there.
+// TestListsMatchGenerator compares the lists with a count over the generator's own data.
 func TestListsAreWhatACountGives(t *testing.T) {
 	c, b := commune(t, 3000, 6)
 	number := func(d population.Date) int { return int(d.Year)*10000 + int(d.Month)*100 + int(d.Day) }

@@ -1,12 +1,12 @@
-// Package agencylist makes the lists that other offices ask a commune for: children for
-// the first grade, men for the military register, voters, children to be insured,
-// birthdays of the old, women with a right to support.
+// Package agencylist builds the lists of residents that other agencies request from a commune:
+// children entering first grade, men due for military registration, voters, children to be
+// insured, elderly people with a milestone birthday, and mothers entitled to support.
 //
-// It owns who is on such a list on a day, and its columns: those of the form of the
-// office that asks, and no more. Lists are data, in one table (lists.go). On a list
-// is a usual resident of today; the day says which ages count, and may lie ahead.
+// Each list has selection conditions and exactly the columns of the agency's form; lists.go
+// defines them all. Only current usual residents are listed. The requested date determines ages
+// and may be in the future.
 //
-// It refuses to guess. Who may belong and may not, because the book lacks a date of
-// birth, is named apart. What the book does not know stays empty, and the remarks of
-// the row say so. It keeps no access log: who hands a list out does.
+// Missing data is never guessed. A person whose eligibility depends on a missing value is
+// returned separately. A missing value leaves its cell empty and is noted in the row's remarks.
+// The caller must write the access log.
 package agencylist

@@ -8,25 +8,25 @@ import (
 	"tramxa/appliance/register"
 )
 
-// List is what one office asks for.
+// List defines the selection conditions and columns of a list for one agency.
 type List struct {
-	Name    string // of the verb, the page and the access log
-	Vi, En  string // what it is called
-	Form    string // the form its columns follow
+	Name    string // identifier in commands, pages and the access log
+	Vi, En  string // title
+	Form    string // the official form that defines the columns
 	who     []condition
 	columns []column
 }
 
-// column is a column of a form. Where the book has nothing for it, cell is nil: the
-// office that gets the list fills it in.
+// column is a column of a form. If the register has no data for it, cell is nil and the
+// receiving agency fills it in.
 type column struct {
 	head   string
 	cell   func(*row) string
-	remark bool // what the row lacks
-	ethnic bool // it tells the ethnic group, which the law counts as sensitive
+	remark bool // the column lists the row's missing values
+	ethnic bool // the column reveals ethnicity, which is sensitive data by law
 }
 
-// Named returns the list with that name.
+// Lookup returns the list with the given name and reports whether it exists.
 func Named(name string) (List, bool) {
 	all := Lists()
 	i := slices.IndexFunc(all, func(l List) bool { return l.Name == name })
@@ -36,7 +36,7 @@ func Named(name string) (List, bool) {
 	return all[i], true
 }
 
-// Heads returns the heads of the columns, in order.
+// Headings returns the column headings in order.
 func (l List) Heads() []string {
 	var heads []string
 	for _, c := range l.columns {
@@ -45,7 +45,7 @@ func (l List) Heads() []string {
 	return heads
 }
 
-// Blank returns the heads of the columns that stay empty on every row.
+// Blank returns the headings of the columns that are empty in every row.
 func (l List) Blank() []string {
 	var heads []string
 	for _, c := range l.columns {
@@ -56,7 +56,7 @@ func (l List) Blank() []string {
 	return heads
 }
 
-// WithoutEthnicity returns the list with those columns blank that tell the ethnic group.
+// WithoutEthnicity returns a copy of the list in which the columns that reveal ethnicity are blank.
 func (l List) WithoutEthnicity() List {
 	l.columns = slices.Clone(l.columns)
 	for i, c := range l.columns {
@@ -67,27 +67,27 @@ func (l List) WithoutEthnicity() List {
 	return l
 }
 
-// Row returns the cells of somebody whom Find found, at place n of the list, from 1.
+// Row returns the cells for a person returned by Find. n is the row number, starting at 1.
 func (l List) Row(v *register.View, day population.Date, id population.ID, n int) ([]string, error) {
 	r := row{asker: asker{v, day}, n: n - 1}
 	cells := r.of(id, l.columns)
 	return cells, v.Err()
 }
 
-// Found is who is on a list, in the order of the book.
+// Found holds the persons selected for a list, in register order.
 type Found struct {
 	Persons []population.ID
 	Unsure  []Unsure
 }
 
-// Unsure is somebody who may belong on a list; he is not on it.
+// Unsure is a person who is left off a list because a value needed to decide is missing.
 type Unsure struct {
 	Person  population.ID
-	Missing i18n.Text // what the book would have to know
+	Missing i18n.Text
 }
 
-// Find looks through the book once for who is on each of the lists on a day, which is
-// an exact one. The answers are in the order of the lists.
+// Find scans the register once and returns, for each list in order, the persons who belong on
+// it on day. The day must be an exact date.
 func Find(v *register.View, day population.Date, lists ...List) ([]Found, error) {
 	found := make([]Found, len(lists))
 	at := asker{v, day}
@@ -116,8 +116,8 @@ func (f *Found) take(l List, at asker, p *population.Person) {
 	}
 }
 
-// asks puts the conditions to a person, and returns the first that the book cannot
-// answer when none is failed.
+// evaluate checks a person against the list's conditions. If none fails but some cannot be
+// decided, it returns the first missing field.
 func (l List) asks(at asker, p *population.Person) (belongs population.Tri, missing i18n.Text) {
 	belongs = population.Yes
 	for _, c := range append(slices.Clip(l.who), usualResident) {
@@ -133,13 +133,13 @@ func (l List) asks(at asker, p *population.Person) (belongs population.Tri, miss
 	return belongs, missing
 }
 
-// Table takes the rows of a list, the heads first. A sheet.Writer is one.
+// Table receives the rows of a list, headings first. A tablewriter.Writer implements it.
 type Table interface {
 	Row(cells ...string) error
 }
 
-// Write writes the list of a day: the heads, and a row for everybody on it. It
-// returns whom Find finds.
+// Write writes the headings and one row for each person on the list on day. It returns the
+// result of Find.
 func (l List) Write(v *register.View, day population.Date, out Table) (Found, error) {
 	found, err := Find(v, day, l)
 	if err == nil {

@@ -2,9 +2,9 @@ package agencylist
 
 import "tramxa/appliance/population"
 
-// Lists returns all lists, in the order in which they are offered. Of the forms that
-// the schools and the insurance use today, and of that of the next election, the
-// columns are not known for certain: an earlier form, or one program, has these.
+// Lists returns all lists in display order. The current school and insurance forms and the form
+// for the next election are not confirmed, so their columns follow an earlier form or one
+// existing program.
 func Lists() []List {
 	return []List{
 		{
@@ -37,8 +37,8 @@ func Lists() []List {
 			},
 		},
 		{
-			// There are no districts any more, so their column is left out. Who may
-			// vote for what is for the committee to mark.
+			// Districts were abolished, so their column is omitted. The election committee
+			// marks the ballots that each voter gets.
 			Name: "voters", Vi: "Cử tri", En: "Voters",
 			Form: "Mẫu 33/HĐBC (2021)",
 			who:  []condition{citizen, aged(18)},
@@ -59,9 +59,9 @@ func Lists() []List {
 			},
 		},
 		{
-			// The names of the fields that programs of the insurance read, of those
-			// fields that the book can fill. The sex stays a word: programs do not
-			// agree on its code, and a wrong one would stand on every card.
+			// The headings are the field names that insurance software imports, limited to
+			// those the register can fill. Sex is written as a word because programs use
+			// different codes, and a wrong code would be printed on every card.
 			Name: "insurance", Vi: "Trẻ dưới 6 tuổi, thẻ BHYT", En: "Children under 6, health insurance",
 			Form: "D03-TS",
 			who:  []condition{under(6)},

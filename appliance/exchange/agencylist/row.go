@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// row is the person of a row, and where he lives.
+// row holds the current person of a list, with household and area.
 type row struct {
 	asker
 	n         int // from 1
@@ -19,7 +19,7 @@ type row struct {
 	lacks     []string
 }
 
-// of goes on to a person who is in the book, and returns the cells of his row.
+// of advances to the given person and returns the cells of that row.
 func (r *row) of(id population.ID, columns []column) []string {
 	r.n, r.person, r.lacks = r.n+1, r.v.Person(id), nil
 	if r.person == nil {
@@ -49,15 +49,13 @@ func (r *row) of(id population.ID, columns []column) []string {
 
 func (r *row) lack(what i18n.Text) { r.lacks = append(r.lacks, what.Vi) }
 
-// remark says what the cells of the row lack.
+// remark lists the values missing from the row.
 func (r *row) remark() string {
 	if len(r.lacks) == 0 {
 		return ""
 	}
 	return "Chưa rõ: " + strings.Join(r.lacks, ", ")
 }
-
-// The cells.
 
 func place(r *row) string { return strconv.Itoa(r.n) }
 func name(r *row) string  { return r.person.Name }
@@ -80,13 +78,13 @@ func sex(r *row) string {
 	return ""
 }
 
-// marked is a cross in the column of one sex.
+// marked returns a cell function that writes "x" for persons of sex s.
 func marked(s population.Sex) func(*row) string {
 	return func(r *row) string {
 		if r.person.Sex == s {
 			return "x"
 		}
-		if r.person.Sex == population.SexUnknown && s == population.Male { // said once
+		if r.person.Sex == population.SexUnknown && s == population.Male { // noted for only one of the two columns
 			r.lack(lackSex)
 		}
 		return ""
@@ -100,7 +98,7 @@ func number(r *row) string {
 	return r.person.Number
 }
 
-// insurance is the number of ten digits, which the longer one ends with.
+// insurance returns the last ten digits of the insurance number.
 func insurance(r *row) string {
 	if core := population.InsuranceCore(r.person.Insurance); len(core) == 10 {
 		return core
@@ -118,7 +116,7 @@ func education(r *row) string {
 
 func years(r *row) string { return strconv.Itoa(turning(r.asker, r.person)) }
 
-// address ends with the hamlet, which often stands in the book's address already.
+// address returns the address, with the hamlet appended unless the address already ends with it.
 func address(r *row) string {
 	s := r.household.Address
 	if r.area == nil {
@@ -130,7 +128,7 @@ func address(r *row) string {
 	return join(", ", s, r.area.Hamlet)
 }
 
-// home is the address with the number of the household in the A0 book.
+// home returns the address and the household's number in the A0 book.
 func home(r *row) string {
 	number := r.household.Number.String()
 	if r.area != nil && number != "" {
@@ -183,8 +181,8 @@ func mother(r *row) string {
 	return parent(r, r.v.WithKin(r.person).Mother, population.Female, lackMother)
 }
 
-// parent is name and year of birth of a parent. Where the book names none, a child of
-// the head has the head.
+// parent returns a parent's name and year of birth. If no parent is recorded, a child of the
+// head of household gets the head.
 func parent(r *row, id population.ID, sex population.Sex, lack i18n.Text) string {
 	p := r.v.Person(id)
 	if p == nil && r.person.Relation == population.RelChild {
@@ -205,7 +203,7 @@ func parent(r *row, id population.ID, sex population.Sex, lack i18n.Text) string
 func childBorn(r *row) string { return r.support(r.person).born.Vi() }
 func ground(r *row) string    { return r.support(r.person).ground }
 
-// joined puts several cells into one, as forms with few columns have them.
+// joined combines several cell functions into one, for forms with few columns.
 func joined(cells ...func(*row) string) func(*row) string {
 	return func(r *row) string {
 		parts := make([]string, len(cells))
@@ -216,7 +214,7 @@ func joined(cells ...func(*row) string) func(*row) string {
 	}
 }
 
-// titled says what a part of a cell is.
+// titled prefixes a non-empty cell with a title.
 func titled(title string, cell func(*row) string) func(*row) string {
 	return func(r *row) string {
 		if s := cell(r); s != "" {
@@ -226,7 +224,7 @@ func titled(title string, cell func(*row) string) func(*row) string {
 	}
 }
 
-// join puts a sign between the parts that are there.
+// join joins the non-empty parts with sign.
 func join(sign string, parts ...string) string {
 	var there []string
 	for _, p := range parts {

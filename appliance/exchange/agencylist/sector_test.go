@@ -18,7 +18,7 @@ const (
 	woman = population.Female
 )
 
-// rows keeps the rows of a table.
+// rows collects the rows of a table.
 type rows [][]string
 
 func (r *rows) Row(cells ...string) error {
@@ -35,8 +35,8 @@ func list(t testing.TB, name string) agencylist.List {
 	return l
 }
 
-// on returns the rows of a list on a day, each by its heads, and what is missing of
-// those who may belong.
+// on returns the rows of a list on a date, keyed by heading, and the missing field of each
+// unsure person.
 func on(t testing.TB, b *book, name, when string) (table []map[string]string, unsure map[population.ID]string) {
 	t.Helper()
 	l, unsure := list(t, name), make(map[population.ID]string)
@@ -60,7 +60,6 @@ func on(t testing.TB, b *book, name, when string) (table []map[string]string, un
 	return table, unsure
 }
 
-// TestWhoIsOnAList asks of one person at a time whether he is on a list on a day.
 func TestWhoIsOnAList(t *testing.T) {
 	for _, c := range []struct {
 		list, day string
@@ -124,8 +123,8 @@ func TestWhoIsOnAList(t *testing.T) {
 	}
 }
 
-// TestWhoLeftIsOnNoList: neither the dead, nor who moved away, nor a foreigner where
-// citizens are asked for.
+// TestIneligiblePersonsAreNotListed covers persons who died or moved away, and foreigners on
+// lists of citizens.
 func TestWhoLeftIsOnNoList(t *testing.T) {
 	foreign := member(4, man, "Bounmy", "1990-01-01")
 	foreign.Ethnicity = 55
@@ -138,8 +137,7 @@ func TestWhoLeftIsOnNoList(t *testing.T) {
 	}
 }
 
-// TestRowsAreWhatTheFormHas compares whole rows, where the book knows all, and where
-// it does not.
+// TestRowsMatchForm compares whole rows, with complete and with missing data.
 func TestRowsAreWhatTheFormHas(t *testing.T) {
 	father, mother := member(1, man, "Ksor Ĕban", "1980-02-01"), member(2, woman, "Nay H'Ñơ̆", "1982")
 	son := member(3, man, "Nay Čơ̆", "2010-04-30")
@@ -186,7 +184,6 @@ func TestRowsAreWhatTheFormHas(t *testing.T) {
 	}
 }
 
-// TestTheHamletStandsOnceInAnAddress also where the book's address ends with it.
 func TestTheHamletStandsOnceInAnAddress(t *testing.T) {
 	for written, want := range map[string]string{"": "Làng Kép", "Tổ 2": "Tổ 2, Làng Kép", "Tổ 2, làng Kép": "Tổ 2, làng Kép", "Làng Kép": "Làng Kép", "Tổ 2 Làng Kép 1": "Tổ 2 Làng Kép 1, Làng Kép"} {
 		h := house(100, 7, member(1, man, "Siu Thă", "1946-01-01")).(population.HouseholdOpened)
@@ -197,7 +194,7 @@ func TestTheHamletStandsOnceInAnAddress(t *testing.T) {
 	}
 }
 
-// TestSupport: who gave birth in the year, by order, age, ethnic group and day.
+// TestSupport checks entitlement by birth order, age, ethnic group and date.
 func TestSupport(t *testing.T) {
 	const second, few = "Sinh con thứ hai trước 35 tuổi", "Dân tộc rất ít người"
 	period := population.PeriodOf(day("2027-12-01"))
@@ -254,8 +251,8 @@ func TestSupport(t *testing.T) {
 	}
 }
 
-// TestFilesKeepNames: a name that a spreadsheet would run stays text, and letters of
-// all languages of the country come back from a file.
+// TestFilesPreserveNames checks that a name that looks like a formula stays text and that
+// letters of minority languages survive a round trip.
 func TestFilesKeepNames(t *testing.T) {
 	names := []string{"=HYPERLINK(\"http://example.invalid\")", "+84", "Rơ Châm Blơ̆", "Y Ĕban Čñ", "H'Ñe \"Út\", con"}
 	var members []population.Member
@@ -294,8 +291,8 @@ func TestFilesKeepNames(t *testing.T) {
 	}
 }
 
-// TestTheTableOfLists: names tell lists apart, heads tell columns apart, and somebody
-// who reads the page in either language knows what a list is.
+// TestListDefinitions checks that list names and headings are unique and that every list has a
+// title in both languages.
 func TestTheTableOfLists(t *testing.T) {
 	seen := make(map[string]bool)
 	for _, l := range agencylist.Lists() {

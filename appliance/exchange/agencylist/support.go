@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// What the law of 2025 gives a woman who gives birth a right to support by. That of
-// provinces where few are born is not here: which they are is not known to the book.
+// Grounds on which the 2025 population law entitles a mother to support. Living in a
+// low-fertility province is omitted, because the register has no list of such provinces.
 const (
 	groundSecond = "Sinh con thứ hai trước 35 tuổi"
 	groundFew    = "Dân tộc rất ít người"
@@ -18,7 +18,7 @@ const (
 // supportSince is when the law came into force.
 var supportSince = population.Date{Year: 2026, Month: 7, Day: 1}
 
-// fewest are the ethnic groups that had fewer than 10,000 persons in 2019: Ngái, Lự,
+// smallEthnicGroups are the ethnic groups that had fewer than 10,000 persons in 2019: Ngái, Lự,
 // Lô Lô, Chứt, Mảng, Pà Thẻn, Cơ Lao, Cống, Bố Y, Si La, Pu Péo, Brâu, Ơ Đu, Rơ Măm.
 var fewest = []population.Code{11, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52, 53, 54}
 
@@ -31,8 +31,7 @@ type claim struct {
 	sure   population.Tri
 }
 
-// support returns the surest claim of a woman by a birth in the year of the day, up
-// to the day.
+// support returns a woman's most certain claim among her births from January 1 up to the query date.
 func (at asker) support(mother *population.Person) claim {
 	best := claim{sure: population.No}
 	if mother.Born.Year != 0 && turning(at, mother) > 60 {
@@ -69,7 +68,7 @@ func (at asker) children(mother population.ID) []*population.Person {
 	return list
 }
 
-// order is the birth order that was written with a birth, 0 when none was.
+// order returns the birth order recorded with a birth, or 0.
 func (at asker) order(child population.ID) int {
 	for _, l := range timeline.Live(at.v, population.TypePerson, child) {
 		if b, ok := l.Entry.(population.Birth); ok && b.Order != 0 {

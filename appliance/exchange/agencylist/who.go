@@ -8,15 +8,15 @@ import (
 	"tramxa/appliance/register"
 )
 
-// asker is the book and the day on which it is asked.
+// query holds the register view and the date for which a list is built.
 type asker struct {
 	v   *register.View
 	day population.Date
 }
 
-// condition is one thing that must hold for who is on a list.
+// condition is a requirement for being on a list.
 type condition struct {
-	needs i18n.Text // what the book must know to answer
+	needs i18n.Text // the field needed to evaluate it
 	holds func(asker, *population.Person) population.Tri
 }
 
@@ -26,7 +26,7 @@ var (
 
 	citizen = condition{i18n.Text{}, func(_ asker, p *population.Person) population.Tri { return truth(p.Ethnicity != foreigner) }}
 
-	// usualResident holds on every list, as it does in the reports.
+	// usualResident applies to every list, as it does to the reports.
 	usualResident = condition{lackStay, func(_ asker, p *population.Person) population.Tri {
 		if p.Residence == population.ResTemporary {
 			return population.Maybe
@@ -35,7 +35,7 @@ var (
 	}}
 )
 
-// foreigner is the code of ethnicity of who is of another nationality.
+// foreigner is the ethnicity code of foreign nationals.
 const foreigner = 55
 
 func ofSex(s population.Sex) condition {
@@ -47,7 +47,7 @@ func ofSex(s population.Sex) condition {
 	}}
 }
 
-// turns wants a birthday of one of the ages in the year of the day.
+// turns selects persons who reach one of the ages in the year of the query date.
 func turns(ages ...int) condition {
 	return condition{lackYear, func(at asker, p *population.Person) population.Tri {
 		if p.Born.IsZero() {
@@ -57,23 +57,22 @@ func turns(ages ...int) condition {
 	}}
 }
 
-// turning is the age that somebody reaches in the year of the day.
+// turning returns the age that p reaches in the year of the query date.
 func turning(at asker, p *population.Person) int { return int(at.day.Year) - int(p.Born.Year) }
 
-// aged wants so many completed years.
+// aged selects persons of at least the given age.
 func aged(years int) condition {
 	return condition{lackBorn, func(at asker, p *population.Person) population.Tri { return reached(p.Born, at.day, years) }}
 }
 
-// under wants somebody who is born and has not completed so many years.
+// under selects persons who are already born and younger than the given age.
 func under(years int) condition {
 	return condition{lackBorn, func(at asker, p *population.Person) population.Tri {
 		return min(reached(p.Born, at.day, 0), -reached(p.Born, at.day, years))
 	}}
 }
 
-// reached reports whether who is born on one day has completed so many years on
-// another.
+// reached reports whether a person born on born is at least years old on day.
 func reached(born, day population.Date, years int) population.Tri {
 	switch least, most := born.AgeOn(day); {
 	case least >= years:

@@ -7,11 +7,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Column is what a column of a list holds. The values are the words of mapping
-// files.
+// Column identifies the kind of data in a spreadsheet column. Its values appear in mapping files.
 type Column string
 
-// The columns.
+// The columns of mục I, the A0 book's section on households and their members.
 const (
 	ColArea      Column = "area"      // địa bàn số
 	ColHamlet    Column = "hamlet"    // thôn, làng, tổ dân phố
@@ -20,7 +19,7 @@ const (
 	ColType      Column = "type"      // loại hộ
 	ColOrder     Column = "order"     // số TT
 	ColName      Column = "name"      // họ và tên
-	ColSurname   Column = "surname"   // họ và chữ đệm, where the given name stands apart
+	ColSurname   Column = "surname"   // họ và chữ đệm, if the given name has its own column
 	ColGiven     Column = "given"     // tên
 	ColRelation  Column = "relation"  // quan hệ với chủ hộ
 	ColHead      Column = "head"      // name of the head, instead of the relation
@@ -28,7 +27,7 @@ const (
 	ColMale      Column = "male"      // Nam: a cross, or the date of birth of a man
 	ColFemale    Column = "female"    // Nữ
 	ColBorn      Column = "born"      // ngày sinh
-	ColDay       Column = "day"       // of birth, where day, month and year stand apart
+	ColDay       Column = "day"       // of birth, if day, month and year have separate columns
 	ColMonth     Column = "month"     //
 	ColYear      Column = "year"      //
 	ColEthnicity Column = "ethnicity" // dân tộc
@@ -37,12 +36,12 @@ const (
 	ColEducation Column = "education" // trình độ học vấn
 	ColMarital   Column = "marital"   // tình trạng hôn nhân
 	ColResidence Column = "residence" // tình trạng cư trú
-	ColStatus    Column = "status"    // a word that says whether the person has died or moved away
-	ColGone      Column = "gone"      // a cross or a date that says so
+	ColStatus    Column = "status"    // a word for whether the person has died or moved away
+	ColGone      Column = "gone"      // a cross or a date of death or departure
 	ColSkip      Column = "skip"      // not read
 )
 
-// Columns lists all but skip, in the order of the book.
+// Columns returns all columns except ColSkip, in the order of the A0 book.
 func Columns() []Column {
 	out := []Column{ColArea, ColHamlet, ColNumber, ColAddress, ColType, ColOrder, ColName, ColSurname, ColGiven, ColRelation, ColHead,
 		ColSex, ColMale, ColFemale, ColBorn, ColDay, ColMonth, ColYear, ColEthnicity, ColID, ColInsurance, ColEducation, ColMarital,
@@ -53,7 +52,7 @@ func Columns() []Column {
 	return append(out, healthColumns...)
 }
 
-// synonyms are the headers a column is known by: Key2 without spaces.
+// synonyms lists the known headings of each column, normalized by Key2 and without spaces.
 var synonyms = map[Column]string{
 	ColArea:      "diaban diabanso sodiaban madiaban db dbso sodb madb dban dbds area",
 	ColHamlet:    "thon thonpho thonban thonto lang buon ap ban khom khupho xom todanpho tdp thonlang thontodanpho thonbuon thonap tenthon tenthonbuon donvithon hamlet",
@@ -97,11 +96,11 @@ var headers = func() map[string]Column {
 	return m
 }()
 
-// marked are headers that only their marks tell apart.
+// marked holds the headings that differ only in their diacritics.
 var marked = keyed(map[string]Column{"họ": ColSurname, "hộ": ColNumber, "năm": ColYear, "ngày": ColDay, "tháng": ColMonth,
 	"nam": ColMale, "tổ": ColHamlet, "bản": ColHamlet})
 
-// keyed makes words comparable by Key1.
+// keyed returns m with its keys normalized by Key1.
 func keyed[V any](m map[string]V) map[string]V {
 	out := make(map[string]V, len(m))
 	for k, v := range m {
@@ -110,8 +109,8 @@ func keyed[V any](m map[string]V) map[string]V {
 	return out
 }
 
-// parts of longer headers, the more telling first: all words of the first list
-// and none of the second.
+// headingPhrases identifies longer headings by a phrase, the most specific first. A heading
+// matches if it contains the phrase all and no word of none.
 var telling = []struct {
 	all, none string
 	means     Column
@@ -133,7 +132,7 @@ var telling = []struct {
 	{"dia chi", "", ColAddress}, {"thuong tru", "", ColAddress},
 }
 
-// meaning says what a header means by itself; "" when it says nothing known.
+// meaning returns the column that a heading identifies by itself, or "".
 func meaning(header string) Column {
 	if c, ok := marked[population.Key1(header)]; ok {
 		return c
@@ -179,8 +178,7 @@ func ownMeaning(words string) Column {
 	return ""
 }
 
-// foldHeader is the header by which mappings know a column: Key2 with every
-// sign a space.
+// foldHeader normalizes a heading for comparison: it replaces punctuation with spaces and applies Key2.
 func foldHeader(s string) string {
 	s = strings.Map(func(r rune) rune {
 		switch r {

@@ -51,7 +51,7 @@ func (s *sheet) sample() *sample {
 	return in
 }
 
-// share returns the part of the values of column i that fit; 0 if it has none.
+// share returns the fraction of the values of column i that fit, or 0 if it has none.
 func (in *sample) share(i int, fits func(tablereader.Cell) bool) float64 {
 	n := 0
 	for _, c := range in.values[i] {
@@ -87,7 +87,8 @@ func (in *sample) varied(i int) bool {
 	return len(seen)*10 >= len(in.values[i])*7
 }
 
-// allOld reports whether everybody with a date in column i was at least 60 in its year.
+// allOld reports whether nearly all persons with a date in column i were about 60 or older in
+// that year.
 func (in *sample) allOld(s *sheet, i int) bool {
 	born := slices.IndexFunc(s.cols, func(c column) bool { return c.means == ColBorn || c.means == ColYear })
 	old, all := 0, 0
@@ -144,7 +145,7 @@ func isInsuranceCard(c tablereader.Cell) bool {
 	return ok && len(s) == 15
 }
 
-// isName returns a test for names of so many words.
+// isName returns a predicate for names of least to most words.
 func isName(least, most int) func(tablereader.Cell) bool {
 	return func(c tablereader.Cell) bool {
 		words := strings.Fields(c.Text)
@@ -179,8 +180,8 @@ var byContent = []struct {
 	{ColBorn, isFullDate},
 }
 
-// identify decides what each column holds from its heading, its values and its neighbors.
-// What a mapping says is never overruled.
+// identify determines the meaning of each column from its heading, its values and its
+// neighbors. It never overrides the mapping.
 func (s *sheet) identify(o Options) {
 	in := s.sample()
 	s.readTitle()
@@ -214,8 +215,8 @@ func (s *sheet) identify(o Options) {
 	s.hasKin = slices.ContainsFunc(relatives, func(c Column) bool { return s.has(c) || s.has(c.born()) || s.has(c.id()) })
 }
 
-// rejectHeadings drops a meaning that the values contradict: "ĐT" over telephone numbers is no
-// ethnic group.
+// rejectHeadings clears meanings that the values contradict. For example, "ĐT" above telephone
+// numbers does not mean ethnicity.
 func (s *sheet) rejectHeadings(in *sample) {
 	for i := range s.cols {
 		c := &s.cols[i]
@@ -228,7 +229,7 @@ func (s *sheet) rejectHeadings(in *sample) {
 			c.means == ColOrder && in.mostly(i, isName(1, 5)):
 			c.means = ""
 		case c.means == ColMale && !s.means(ColFemale) && in.mostly(i, between(1880, 2100)):
-			c.means = ColYear // "Năm" without its marks
+			c.means = ColYear // "Năm" without diacritics
 		}
 	}
 }
@@ -335,7 +336,7 @@ func (s *sheet) assignToRelatives() {
 	}
 }
 
-// guess identifies the columns whose headings say nothing known by their values.
+// guess identifies columns with unknown headings by their values.
 func (s *sheet) guess(in *sample) {
 	open := func(i int) bool { return s.cols[i].means == "" && len(in.values[i]) > 0 }
 	set := func(i int, means Column) { s.cols[i].means, s.cols[i].guessed = means, true }
@@ -386,7 +387,8 @@ func (s *sheet) guess(in *sample) {
 // numberWords matches a folded heading that may be that of a household's number.
 var numberWords = regexp.MustCompile(`\b(so|ma|ho|hk)|(so|ho|hk)$`)
 
-// spansYears reports whether the dates of column i lie as far apart as the births of a family.
+// spansYears reports whether the dates of column i span at least 15 years, as the births of a
+// family do.
 func (in *sample) spansYears(i int) bool {
 	least, most := 9999, 0
 	for _, c := range in.values[i] {
@@ -424,7 +426,8 @@ func (in *sample) numbersHouseholds(i, relation int) bool {
 	return len(seen) > 1 && members > 0
 }
 
-// findSubject makes the wife or the mother the row's person in a list of mục II that names nobody else.
+// findSubject treats the wife or the mother as the row's person in a health list that has no
+// other name column.
 func (s *sheet) findSubject() {
 	if s.means(ColName) || s.means(ColGiven) || s.topic == "" && !slices.ContainsFunc(s.cols, func(c column) bool { return c.means.IsHealth() }) {
 		return
@@ -443,8 +446,9 @@ func (s *sheet) findSubject() {
 	}
 }
 
-// choose settles which of several columns with one meaning is read: the one that a mapping names,
-// else the one with the best values. A second column of births or numbers fills its gaps.
+// choose selects which of several columns with the same meaning is read: the one named by the
+// mapping, or else the one with the best values. A second column of birth dates or personal
+// numbers fills its gaps.
 func (s *sheet) choose(in *sample) {
 	clear(s.of)
 	rank := func(i int) float64 {

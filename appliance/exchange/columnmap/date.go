@@ -8,20 +8,19 @@ import (
 	"tramxa/appliance/population"
 )
 
-// dateText is a written date, cut into its numbers.
+// dateText is a date split into its numbers.
 type dateText struct {
 	n       [3]int
-	digits  [3]int // how many each has
+	digits  [3]int // number of digits in each part
 	parts   int
-	named   int  // which part is the name of a month, from 1; 0 none
+	named   int  // position of a month name, from 1; 0 if none
 	slashes bool // 3/4/1980
-	short   bool // a part of one digit
-	filled  bool // a part filled up with a zero, 05, as an English Windows never does
+	short   bool // a part has one digit
+	filled  bool // a part is zero-padded (05), which English Windows never does
 }
 
-// cutDate cuts a date out of its text; ok is false when it has no such shape. A
-// time behind it is dropped, words around the numbers are not looked at: “ngày
-// 05 tháng 3 năm 1980”.
+// cutDate splits a date into its numbers and reports whether s looks like a date. It ignores a
+// trailing time and words around the numbers, as in “ngày 05 tháng 3 năm 1980”.
 func cutDate(s string) (d dateText, ok bool) {
 	if i := strings.IndexByte(s, ':'); i > 0 { // a time
 		i = strings.LastIndexAny(s[:i], " T")
@@ -69,7 +68,7 @@ func (d *dateText) add(digits string) bool {
 	return true
 }
 
-// month reads the English name of a month, as Excel writes 5-Mar-80.
+// month returns the number of an English month name, as in Excel's 5-Mar-80, or 0.
 func month(s string) int {
 	if len(s) < 3 {
 		return 0
@@ -81,19 +80,19 @@ func month(s string) int {
 	return i/3 + 1
 }
 
-// yearFirst reports 1980-03-05 and 1980/3/5.
+// yearFirst reports whether the year comes first, as in 1980-03-05 and 1980/3/5.
 func (d dateText) yearFirst() bool { return d.parts > 1 && d.digits[0] == 4 }
 
-// dateVotes judges how a column writes its dates.
+// dateVotes counts the evidence for a column's date format.
 type dateVotes struct {
-	day, month int // dates that only day/month, only month/day can be
-	open       int // that may be either
-	openShort  int // of these, written as an English Windows does: 3/4/1980
-	filled     int // dates it never writes: 03/04/1980
+	day, month int // dates valid only as day/month, only as month/day
+	open       int // dates valid in both orders
+	openShort  int // of these, in the style of English Windows: 3/4/1980
+	filled     int // zero-padded dates: 03/04/1980
 	serials    int // plain numbers that may be days since 1900
-	texts      int // all that are written as text
+	texts      int // all dates stored as text
 	typed      int // date cells that may have day and month swapped
-	typedSure  int // that cannot
+	typedSure  int // date cells that cannot be swapped
 	packed8    int // 05031980
 	packedISO  int // 19800305
 }
@@ -142,20 +141,18 @@ func (v *dateVotes) add(c tablereader.Cell) {
 	}
 }
 
-// dateHow is how a column writes its dates.
+// dateFormat describes how a column writes its dates.
 type dateHow struct {
 	monthFirst bool
 	serial     bool // days since 1900
-	swapped    bool // Excel took the day of typed dates for the month
+	swapped    bool // Excel swapped day and month when the dates were typed
 	iso8       bool // 19800305
 }
 
-// Rare is how few of a hundred may contradict the rest of a column and be taken
-// for slips.
+// rare is the percentage of values that may contradict their column and still count as typos.
 const rare = 3
 
-// judge decides what the votes tell; ask is true when they leave open whether
-// the month stands first.
+// decide returns the date format. ask is true if the order of day and month is ambiguous.
 func (v *dateVotes) judge(answer string) (how dateHow, ask bool) {
 	how.serial = v.serials*2 > v.texts
 	how.iso8 = v.packedISO > v.packed8
@@ -170,14 +167,13 @@ func (v *dateVotes) judge(answer string) (how dateHow, ask bool) {
 	default:
 		ask = v.openShort > 0 && v.filled == 0
 	}
-	// Typed as 05/03/1980 into an English Excel, a date becomes 3 May; one like
-	// 25/03/1980 stays a text. So all date cells have a small day, and all texts
-	// have a large one.
+	// English Excel converts 05/03/1980 to May 3 but leaves 25/03/1980 as text. Then every date
+	// cell has a day up to 12 and every text a larger one.
 	how.swapped = v.typed >= 5 && v.typedSure == 0 && v.day > 0 && v.open == 0 && v.month == 0
 	return how, ask
 }
 
-// read reads a date. why is set when it is written and cannot be read.
+// read parses a date. why is set if the cell is filled but invalid.
 func (how dateHow) read(c tablereader.Cell, today population.Date) (d population.Date, twoDigits bool, why Reason) {
 	if none(c.Text) {
 		return d, false, ""
@@ -207,10 +203,10 @@ func (how dateHow) read(c tablereader.Cell, today population.Date) (d population
 	return population.Date{}, false, BadDate
 }
 
-// typed reads a date cell.
+// typed parses a cell of type date.
 func (how dateHow) typed(x dateText) (population.Date, bool, Reason) {
 	d := population.Date{Year: uint16(x.n[0]), Month: uint8(x.n[1]), Day: uint8(x.n[2])}
-	if d.Year == 1905 { // a year typed into a cell for dates: 1980 is a day of 1905
+	if d.Year == 1905 { // Excel shows the number 1980 in a date cell as a day in 1905
 		if s, ok := yearOfSerial(d); ok {
 			return s, false, ""
 		}
@@ -234,7 +230,7 @@ func yearOfSerial(d population.Date) (population.Date, bool) {
 	return d, false
 }
 
-// one reads a date of a single number.
+// one parses a date written as a single number.
 func (how dateHow) one(x dateText, text string) (population.Date, bool, Reason) {
 	n, digits := x.n[0], x.digits[0]
 	switch {
@@ -258,7 +254,7 @@ func (how dateHow) one(x dateText, text string) (population.Date, bool, Reason) 
 	return population.Date{}, false, BadDate
 }
 
-// parts reads a date of two or three numbers.
+// parts parses a date of two or three numbers.
 func (how dateHow) parts(x dateText, text string, today population.Date) (d population.Date, twoDigits, ok bool) {
 	a, b, year, digits := x.n[0], x.n[1], x.n[2], x.digits[2]
 	switch {

@@ -8,15 +8,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ColumnPlan is a column as a page shows it.
+// ColumnPlan describes for display how one column is read.
 type ColumnPlan struct {
-	Header   string // as written; what a mapping knows it by
-	Means    Column // "": not known, and not read
-	Reading  []Note // how its values are read, where that is not plain
+	Header   string // as written; the key in Mapping.Columns
+	Means    Column // "" if the column is unknown and not read
+	Reading  []Note // notes on unusual formats
 	Examples []Example
-	Filled   int     // lines with a value
-	Unread   int     // of these, not understood
-	Values   []Value // of a column of words: those not understood, the most frequent first
+	Filled   int     // rows with a value
+	Unread   int     // of these, values that cannot be parsed
+	Values   []Value // unrecognized values of a coded column, most frequent first
 
 	blank bool
 }
@@ -24,15 +24,15 @@ type ColumnPlan struct {
 // Used reports whether the column is read.
 func (c ColumnPlan) Used() bool { return c.Means != "" && c.Means != ColSkip }
 
-// Example is a value and what it is taken for.
+// Example is a cell's text and its parsed value.
 type Example struct {
 	Written, Read string
 }
 
-// Note is a remark in words.
+// Note identifies a remark on how a column is read, such as its date order.
 type Note string
 
-// Text words the note in a language ("en", otherwise Vietnamese).
+// Text returns the note in English if lang is "en", and in Vietnamese otherwise.
 func (n Note) Text(lang string) string {
 	text, _ := say("note "+string(n), lang)
 	return text
@@ -40,7 +40,7 @@ func (n Note) Text(lang string) string {
 
 const maxExamples = 3
 
-// describe reads all lines once and tells of every column.
+// describe reads all rows once and fills in p.Columns.
 func (p *Plan) describe() {
 	type key struct {
 		header string
@@ -82,7 +82,7 @@ func (p *Plan) describe() {
 	slices.SortStableFunc(p.Aside, func(a, b Aside) int { return a.At - b.At })
 }
 
-// tally notes what must be asked about a person, once for the file.
+// tally counts a person toward the questions that are asked once per file.
 func (p *Plan) tally(x *Person, row tablereader.Row) {
 	count := func(why Reason, q Question) {
 		if p.marked[why] == nil {
@@ -121,7 +121,7 @@ func (c *ColumnPlan) add(col column, written string, x *Person) {
 	}
 }
 
-// unread lists the values of a column of words that are not understood.
+// unread returns the unrecognized values of a coded column.
 func (p *Plan) unread(c Column) []Value {
 	var out []Value
 	if v := p.words[c]; v != nil {
@@ -149,7 +149,7 @@ func (p *Plan) unread(c Column) []Value {
 	return out
 }
 
-// notes says how a column is read.
+// notes returns the notes on how a column is read.
 func (s *sheet) notes(c column) []Note {
 	var out []Note
 	add := func(is bool, n Note) {

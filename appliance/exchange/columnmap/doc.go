@@ -1,23 +1,18 @@
-// Package columnmap understands a list of persons in a table: where it begins,
-// what each column holds and how its values are to be read.
+// Package columnmap interprets a spreadsheet of persons: it finds the header, identifies each
+// column and parses the values. [Analyze] returns a [Plan] that a page can display, and
+// [Plan.People] returns the parsed persons. The package does not access the register.
 //
-// It judges columns, never single cells: 3/4/1980 is the third of April where
-// another row of the column has 25/12, and the fourth of March where one has
-// 12/25. What the list itself does not tell is a Question, asked once for the
-// file. What a person answers or corrects is a Mapping, which is kept and fits
-// the next file with the same header.
+// Formats are decided per column, never per cell: 3/4/1980 is April 3 if another row has 25/12,
+// and March 4 if one has 12/25. A column is identified by its heading, its values and its
+// neighbors. An ambiguity becomes a [Question], which is asked once per file. The user's
+// answers and corrections form a [Mapping], which can be reused for files with the same header.
 //
-// A value that cannot be read costs that value, not the person: it is listed as
-// Lost, with its line. Nothing is concluded that is not written.
+// Nothing is dropped silently, and missing values are not inferred. A value that cannot be
+// parsed is reported as a [DroppedValue] and the rest of its row is kept. Each non-empty row
+// becomes a [Person] or a [SkippedRow] with a reason. Each column that has values is read or
+// listed by [Plan.Unused].
 //
-// Nothing is dropped silently. Each row that is not empty is a Person or an Aside
-// with its reason, and each column that has values is read or listed by Plan.Unused.
-// A column is identified by its heading, its values and its neighbors.
-//
-// The columns of mục II give a person's Health. A sheet that has them but no
-// households is a list about persons who are in the book (Person.Listed).
-//
-// The steps: Understand makes a Plan, which a page can show; Plan.People gives
-// the persons as the plan reads them. Neither knows of a book or of households:
-// the importer and the comparing of lists are built on it.
+// The columns of mục II (the A0 book's section on family planning and health) fill a person's
+// [Health]. A sheet that has such columns but no households is a health list: its rows refer to
+// persons already in the register (Person.Listed).
 package columnmap

@@ -6,22 +6,21 @@ import (
 	"tramxa/appliance/lib/tablereader"
 )
 
-// font is what the letters of a column were typed in.
+// font is the character encoding of a column: Unicode or a legacy Vietnamese font.
 type font string
 
 const (
 	unicodeFont font = ""
 	tcvn3Font   font = "tcvn3"
 	vniFont     font = "vni"
-	mixedFonts  font = "mixed" // Unicode, with some cells in an old font
+	mixedFonts  font = "mixed" // Unicode, with some cells in a legacy font
 )
 
 var fonts = []font{unicodeFont, tcvn3Font, vniFont}
 
-// decode reads a text of a column. In a column of one old font every text is in
-// it, but for those with letters that only Unicode has. In a mixed one, only
-// texts with letters that Vietnamese does not have are in an old font: “Lê Minh
-// Anh” is right as it stands.
+// decode converts a cell to Unicode. In a column with one legacy font it converts every text
+// except those with letters that only Unicode has. In a mixed column it converts only texts
+// with letters that Vietnamese lacks, so “Lê Minh Anh” is unchanged.
 func (f font) decode(s string) string {
 	switch f {
 	case unicodeFont:
@@ -38,8 +37,8 @@ func (f font) decode(s string) string {
 	return f.turn(s)
 }
 
-// likeliest is the old font in which a text reads as Vietnamese; Unicode when it
-// does in none: Müller is no name in TCVN3.
+// likeliest returns the legacy font in which s reads as Vietnamese, or unicodeFont if there is
+// none, as for "Müller".
 func likeliest(s string) font {
 	if hasSign(s) {
 		return tcvn3Font
@@ -63,17 +62,17 @@ func (f font) turn(s string) string {
 	return s
 }
 
-// hasSign reports signs that are letters only in TCVN3: ¨ © ª « ¬ ® µ ¶ · ¸ ¹ …
+// hasSign reports whether s has a symbol that is a letter only in TCVN3: ¨ © ª « ¬ ® µ ¶ · ¸ ¹ …
 func hasSign(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return r >= 0xA1 && r < 0xC0 })
 }
 
-// textKind says what the letters of a text tell of its font.
+// textKind classifies a text by the fonts in which its letters exist.
 type textKind uint8
 
 const (
 	asciiText   textKind = iota
-	latinText            // letters that Unicode and old fonts have: à, ê, ó
+	latinText            // letters that Unicode and legacy fonts share: à, ê, ó
 	oldText              // letters below U+0100 that Vietnamese does not have: ø, ®
 	unicodeText          // letters that only Unicode has: ễ, ư, ạ
 )
@@ -96,8 +95,8 @@ func kindOf(s string) textKind {
 	return k
 }
 
-// marks reports a letter that only marks the one before it, as in VNI fonts:
-// “aê” is ă there, and nothing in Unicode.
+// marks reports whether r is a VNI diacritic for the preceding letter: “aê” is ă in VNI and
+// meaningless in Unicode.
 func marks(before, r rune) bool {
 	switch before {
 	case 'a', 'e':
@@ -118,13 +117,13 @@ func isVietnameseLatin(r rune) bool {
 	return false
 }
 
-// fontVotes judges the font of a column by its texts.
+// fontVotes counts the evidence for a column's font.
 type fontVotes struct {
 	count [4]int // by textKind
 	sum   [3]int
 }
 
-// enoughVotes is how many texts in foreign letters tell a font.
+// enoughVotes is the number of non-Vietnamese texts that suffices to identify a font.
 const enoughVotes = 500
 
 func (v *fontVotes) add(s string) {

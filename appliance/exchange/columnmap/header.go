@@ -11,13 +11,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-// headerRows is how far down a header is looked for.
+// headerRows is the number of rows searched for a header.
 const headerRows = 60
 
 // column is a column of one sheet as it is read.
 type column struct {
-	at     int    // place in the row
-	header string // as written; the second of a name has " (2)" behind it
+	at     int    // index in the row
+	header string // as written; a repeated heading gets the suffix " (2)"
 	means  Column
 	font   font
 
@@ -26,18 +26,18 @@ type column struct {
 	guessed   bool // the values give the meaning
 	joined    bool // it continues the name in the column before
 	duplicate bool // another column with its meaning is read
-	foreign   bool // it is about somebody else
+	foreign   bool // it is about another person
 }
 
 // sheet is a table with its header: a whole sheet, or the part up to another header.
 type sheet struct {
 	*tablereader.Sheet
 	index  int
-	titles []string // what stands above the header
+	titles []string // the rows above the header
 	first  int      // line of the header
-	last   int      // of its last row
+	last   int      // line of the header's last row
 	cols   []column
-	of     map[Column]int    // places in cols; one each, but skip
+	of     map[Column]int    // index in cols of each meaning except ColSkip
 	spare  map[Column]int    // read where the column in of is empty
 	known  map[string]Column // the mapping's columns, by folded heading
 	seen   map[string]int    // how often each folded heading occurs
@@ -45,9 +45,9 @@ type sheet struct {
 	until  int               // first line of the next part; 0 if there is none
 	shape  string            // the folded headings
 
-	topic     Column         // what the title says all rows are about
-	uncrossed population.Sex // of a row that has no sex
-	list      bool           // a list of mục II about persons who are in the book
+	topic     Column         // the subject of all rows, according to the title
+	uncrossed population.Sex // default for a row without a sex
+	list      bool           // the sheet is a health list
 	hasKin    bool
 	hasHealth bool
 	judged
@@ -103,9 +103,9 @@ type headRow struct {
 	cells []tablereader.Cell
 }
 
-// findHeader finds the header of a sheet: the row, or the two rows, that name
-// the most columns. Where none names two, it is the first row with the most
-// texts, or none if that row holds values; nil when there is none with two.
+// findHeader finds the header of a sheet: the row or pair of rows that identifies the most
+// columns. If no row identifies two, the header is the first row with the most texts, or empty
+// if the table starts with values. findHeader returns nil if no row has two texts.
 func findHeader(s *tablereader.Sheet, m Mapping) *sheet {
 	var best *sheet
 	var rows []headRow
@@ -196,8 +196,8 @@ func holdsValues(cells []tablereader.Cell) bool {
 		slices.ContainsFunc(cells, func(c tablereader.Cell) bool { return isFullDate(c) || isPersonalNumber(c) })
 }
 
-// isSecond reports that a row goes on with the header above: it has texts under
-// merged or empty cells, and its long words are no values.
+// isSecond reports whether row continues the header in top: it holds no values, and most of its
+// texts are below merged or empty cells.
 func isSecond(top, row headRow) bool {
 	if len(distinct(top.cells)) < 2 {
 		return false
@@ -243,7 +243,7 @@ func newSheet(s *tablereader.Sheet, head []headRow, known map[string]Column) *sh
 			if i < len(r.cells) {
 				text = strings.Join(strings.Fields(r.cells[i].Text), " ")
 			}
-			if k == 0 && len(head) == 2 { // a group name may stand over the first of its columns only
+			if k == 0 && len(head) == 2 { // a group's name may appear only above its first column
 				if text != "" {
 					group = text
 				} else if i < len(head[1].cells) && head[1].cells[i].Text != "" {
@@ -285,8 +285,8 @@ func (s *sheet) addColumn(parts []string) {
 	s.cols = append(s.cols, c)
 }
 
-// nameColumn makes one header of the rows above a column and says what it means:
-// by the mapping, by both rows, by the lower, by the upper.
+// nameColumn joins the header rows of a column and returns its meaning. It tries the mapping,
+// then both rows together, then the lower row, then the upper.
 func nameColumn(parts []string, known map[string]Column) (header string, means Column, said bool) {
 	header = strings.Join(parts, " ")
 	tries := []string{header}
@@ -310,7 +310,7 @@ func nameColumn(parts []string, known map[string]Column) (header string, means C
 	return header, "", false
 }
 
-// numbered reports a row that only numbers the columns: 1 2 3, (1) (2) (3), A B 1.
+// numbered reports whether a row only numbers the columns: 1 2 3, (1) (2) (3), A B 1.
 func numbered(cells []tablereader.Cell) bool {
 	n, last := 0, 0
 	for _, c := range cells {

@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Health is what a row says about mục II. Dates that the row does not give are zero.
+// Health holds a row's family planning and health data (mục II). Missing dates are zero.
 type Health struct {
 	Method, How, Place population.Code
 	Since              population.Date
@@ -30,7 +30,7 @@ type Health struct {
 	Checks []Check
 }
 
-// Check is a screening or an examination.
+// Check is a health screening or examination.
 type Check struct {
 	What     population.Code
 	Date     population.Date
@@ -41,10 +41,10 @@ type Check struct {
 // PregnancyDays is the time from the last menstrual period to the due date.
 const PregnancyDays = 280
 
-// Separator divides the checks of one kind in a cell.
+// Separator separates several checks of the same kind within a cell.
 const Separator = " | "
 
-// Codes of the list contraception_start.
+// Codes of the code list contraception_start, for Health.How.
 const (
 	HowNew      population.Code = 1
 	HowReplaced population.Code = 2
@@ -75,10 +75,10 @@ func (r *reader) health(row tablereader.Row) {
 	}
 }
 
-// titled reports whether the title says that every row is a case of c, and no column says which are.
+// titled reports whether the title says that c applies to every row and the sheet has no column c.
 func (s *sheet) titled(c Column) bool { return s.list && s.topic == c && !s.has(c) }
 
-// day reads a date of mục II from a cell. Only a due date may lie in the future.
+// day parses a date of mục II. Only a due date may be in the future.
 func (r *reader) day(c Column, cell tablereader.Cell) (d population.Date, ok bool) {
 	if none(cell.Text) {
 		return d, true
@@ -241,8 +241,8 @@ func (r *reader) methodCode(n int, text string, h *Health) population.Code {
 	return code
 }
 
-// methodCodes returns the code list of the column of methods: "circular", "mis", "unknown", or ""
-// if it must be asked. Only the list of the former program has codes above 8, and it has no 0.
+// methodCodes returns the code list used in the method column: "circular", "mis", "unknown", or
+// "" if the user must be asked. Only the former MIS program has codes above 8, and it has no 0.
 func (p *Plan) methodCodes() string {
 	if a := p.mapping.Answers[AskMethodCodes]; a != "" {
 		return a
@@ -349,7 +349,7 @@ func (r *reader) checks(row tablereader.Row, h *Health, what population.Code) {
 	for i := range min(strings.Count(all, "|")+1, most) {
 		cell, result := tablereader.Cell{Text: part(all, i), Kind: dates.Kind}, part(results, i)
 		if result == "" && !yes(cell.Text) && !no(cell.Text) && (foundOf(cell.Text) != 0 || diseaseCount(cell.Text) != 0) {
-			cell.Text, result = "", cell.Text // the result stands in the place of the date
+			cell.Text, result = "", cell.Text // the date column holds the result
 		}
 		k := Check{What: what, Results: slices.Clone(columns), FollowUp: yes(part(followUps, i))}
 		var done bool
@@ -395,7 +395,7 @@ func diseaseCount(text string) int {
 	return n
 }
 
-// found reads the cell of one disease. A cross says that the test was done, not its result.
+// found parses the result cell of one disease. A cross means only that the test was done.
 func (r *reader) found(c Column, text string) population.Found {
 	found := foundOf(text)
 	switch {
@@ -452,7 +452,7 @@ func (r *reader) results(c Column, text string) []population.Result {
 	return out
 }
 
-// FormatResults writes the results of a check as the import reads them.
+// FormatResults formats the results of a check in the form that this package parses.
 func FormatResults(results []population.Result) string {
 	var parts []string
 	for _, x := range results {
@@ -463,7 +463,7 @@ func FormatResults(results []population.Result) string {
 	return strings.Join(parts, "; ")
 }
 
-// value returns what the column c says, in words.
+// value returns the value of column c as display text.
 func (h *Health) value(c Column, lang string) string {
 	switch {
 	case h == nil:

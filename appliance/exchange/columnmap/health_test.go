@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/lib/tablereader"
 )
 
-// healthOf reads a list for a station that has a book, and writes its rows of mục II.
+// healthOf parses a file for a non-empty register and formats its health data and questions.
 func healthOf(t *testing.T, file string, answers map[string]string) (rows, questions string) {
 	t.Helper()
 	x, err := tablereader.Read(strings.NewReader(file))

@@ -33,7 +33,7 @@ const (
 	ColElderly    Column = "elderly"
 )
 
-// Headings that get their meaning from the columns beside them or from the title.
+// Provisional meanings, which are resolved from neighboring columns or the title.
 const (
 	colDate     Column = "?date"
 	colResult   Column = "?result"
@@ -66,20 +66,21 @@ var healthColumns = func() []Column {
 	return append(out, diseases...)
 }()
 
-// IsHealth reports whether the column belongs to mục II.
+// IsHealth reports whether the column belongs to mục II, the A0 book's section on family
+// planning and health.
 func (c Column) IsHealth() bool { return slices.Contains(healthColumns, c) }
 
-// CheckColumns returns the columns of the checks, in the order of their codes.
+// CheckColumns returns the date columns of the health checks, ordered by code.
 func CheckColumns() []Column { return slices.Clone(checks) }
 
-// CheckColumn returns the column that holds the date of a kind of check.
+// CheckColumn returns the date column of the health check with the given code.
 func CheckColumn(what population.Code) Column { return checks[what-1] }
 
 // Codes of the list contraception.
 const (
 	coil, vasectomy, tubal, condom, pill, injection, implant, otherMethod population.Code = 1, 2, 3, 4, 5, 6, 7, 8
 
-	sterilised population.Code = 254 // the word does not say whether he or she is
+	sterilised population.Code = 254 // vasectomy or tubal ligation, depending on the person's sex
 	noMethod   population.Code = 255
 )
 
@@ -123,7 +124,7 @@ func without(words string, drop ...string) string {
 	return strings.Join(strings.Fields(words), " ")
 }
 
-// says reports whether a folded text contains any of the phrases as whole words.
+// hasPhrase reports whether a folded text contains any of the phrases as whole words.
 func says(words string, phrases ...string) bool {
 	words = " " + words + " "
 	return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(words, " "+p+" ") })
@@ -221,7 +222,7 @@ func healthMeaning(words string) Column {
 	return ""
 }
 
-// topicOf returns the column that holds the date of what c is about, or "".
+// topicOf returns the date column that belongs with c, or "".
 func topicOf(c Column) Column {
 	for _, check := range checks {
 		if c == check || c == check.result() || c == check.followUp() {
@@ -241,7 +242,7 @@ func topicOf(c Column) Column {
 	return ""
 }
 
-// readTitle finds what the title or the name of a sheet says that all its rows are about.
+// readTitle sets s.topic from the sheet's title or name.
 func (s *sheet) readTitle() {
 	words := foldHeader(strings.Join(append(slices.Clone(s.titles), s.Name), " "))
 	switch s.topic = checkOf(words); {

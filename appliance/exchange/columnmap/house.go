@@ -12,7 +12,7 @@ import (
 
 func itoa(n int) string { return strconv.Itoa(n) }
 
-// houseVotes judges how household numbers are written.
+// houseVotes counts the evidence for the format of household numbers.
 type houseVotes struct {
 	plain, sheets, zeros int               // 12 · 12.1 · 12.0
 	codes                map[string]string // the code by hamlet and digits
@@ -51,14 +51,13 @@ func (v *houseVotes) add(s, hamlet string) {
 }
 
 func (v *houseVotes) judge() (pointZero, codes, ordinals bool) {
-	mostly := v.other*2 > v.plain+v.sheets+v.zeros // fewer are slips
+	mostly := v.other*2 > v.plain+v.sheets+v.zeros // a minority are typos
 	return v.zeros > 0 && v.plain == 0, mostly && !v.same, mostly && v.same
 }
 
-// plainHouse reads "12", "12.1" and, as a Vietnamese Excel writes it, "12,1"; also
-// 1.2E+01, and "hộ 12".
+// plainHouse parses a household number: "12", "12.1", Vietnamese Excel's "12,1", "1.2E+01" or "hộ 12".
 func plainHouse(s string) (n population.HouseholdNumber, ok bool) {
-	s = norm.NFKC.String(s) // digits of Asian keyboards
+	s = norm.NFKC.String(s) // full-width digits
 	if strings.ContainsAny(s, "eE") {
 		if f, err := strconv.ParseFloat(s, 64); err == nil && f == math.Trunc(f) && f > 0 && f < 1<<31 {
 			return population.HouseholdNumber{Number: uint32(f)}, true
@@ -76,8 +75,7 @@ func plainHouse(s string) (n population.HouseholdNumber, ok bool) {
 	return population.HouseholdNumber{Number: uint32(a), Sheet: uint8(b)}, err == nil && err2 == nil && a > 0
 }
 
-// lastDigits are the digits at the end of a code, HK011 or 26113-005101; 0 when
-// it has none.
+// lastDigits returns the number at the end of a code such as HK011 or 26113-005101, or 0.
 func lastDigits(s string) uint32 {
 	s = strings.TrimSpace(s)
 	i := len(s)
@@ -95,7 +93,7 @@ func lastDigits(s string) uint32 {
 var hamletWords = keyed(map[string]bool{"thôn": true, "làng": true, "buôn": true, "bản": true, "ấp": true, "khóm": true, "xóm": true, "plei": true,
 	"kon": true, "tdp": true, "thon": true, "lang": true, "buon": true, "xom": true})
 
-// hamletOf is the hamlet an address begins with, or has between commas.
+// hamletOf returns the part of an address that names a hamlet, or "".
 func hamletOf(address string) string {
 	for _, part := range strings.FieldsFunc(address, func(r rune) bool { return r == ',' || r == ';' || r == '-' || r == '–' || r == ':' }) {
 		words := strings.Fields(part)

@@ -7,13 +7,11 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Personal numbers have twelve digits and begin with 0. A spreadsheet that takes
-// them for numbers drops the first zeros, adds .0, or keeps only the first six
-// digits and an exponent.
+// Personal numbers have twelve digits and begin with 0. A spreadsheet that treats them as
+// numbers drops the leading zeros, adds .0, or keeps only six digits and an exponent.
 
-// wholeNumber undoes what spreadsheets do to a long number written as text: the
-// point with zeros behind it, an exponent that has kept all digits, separators
-// of thousands.
+// wholeNumber removes spreadsheet formatting from a long number: trailing decimal zeros, an
+// exponent that kept all digits, and thousands separators.
 func wholeNumber(s string) (text string, why Reason) {
 	s = strings.TrimPrefix(strings.TrimSpace(s), "'")
 	if i := strings.IndexAny(s, "eE"); i > 0 && i < len(s)-1 && strings.Trim(s[:i], "0123456789.,") == "" {
@@ -40,7 +38,7 @@ func atoi(s string) (n int, ok bool) {
 	return n, s != ""
 }
 
-// idVotes judges whether a column of personal numbers has lost its first zeros.
+// idVotes counts the evidence that a column of personal numbers has lost its leading zeros.
 type idVotes struct {
 	full  int // twelve digits that begin with 0
 	short int // ten or eleven that do not
@@ -59,11 +57,11 @@ func (v *idVotes) add(c tablereader.Cell) {
 	}
 }
 
-// lost reports that the column as a whole has no first zeros.
+// lost reports whether the whole column has lost its leading zeros.
 func (v idVotes) lost() bool { return v.short > 0 && v.full == 0 }
 
-// readID reads a personal number. What the person is known by decides whether a
-// short one has only lost its zeros; where that is not known, the column does.
+// readID parses a personal number. It restores the leading zeros of a short number if the
+// result fits the person's sex and birth year, or if the whole column has lost them.
 func readID(c tablereader.Cell, sex population.Sex, born population.Date, lost bool) (norm string, why Reason) {
 	if none(c.Text) {
 		return "", ""
@@ -87,7 +85,7 @@ func readID(c tablereader.Cell, sex population.Sex, born population.Date, lost b
 		len(norm) == 10 && fits && (lost || known):
 		return full, ""
 	case len(norm) == 8 && lost:
-		return "0" + norm, "" // a card of nine digits
+		return "0" + norm, "" // an old nine-digit identity card
 	}
 	return "", BadIDNumber
 }
@@ -103,8 +101,8 @@ func fitsPerson(number string, sex population.Sex, born population.Date) (fits, 
 	return fits, sex != population.SexUnknown && born.Year != 0
 }
 
-// readInsurance reads an insurance number. Ten digits are the number of social
-// insurance, or a personal number without its first two zeros: the person tells.
+// readInsurance parses an insurance number. Ten digits may be a social insurance number or a
+// personal number without its two leading zeros; the person's sex and birth year decide.
 func readInsurance(c tablereader.Cell, sex population.Sex, born population.Date, personal bool) (norm string, why Reason) {
 	if none(c.Text) {
 		return "", ""
@@ -123,7 +121,7 @@ func readInsurance(c tablereader.Cell, sex population.Sex, born population.Date,
 		case !known && personal && len(norm) == 11:
 			return full, ""
 		case !known && personal:
-			return "", BadInsurance // one or the other
+			return "", BadInsurance // ambiguous
 		}
 	}
 	if ok {

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// judged is how the columns of a sheet are read, after all of them were looked at.
+// formats holds the column formats of a sheet, as detected from all its rows.
 type judged struct {
 	dates     dateHow
 	askMonth  bool
@@ -15,29 +15,29 @@ type judged struct {
 	dateOpen  []string // examples of dates
 	sexes     map[string]population.Sex
 	sexSeen   map[string]*sexVotes
-	idLost    bool // the personal numbers have no first zeros
-	idInCard  bool // the column of insurance numbers has personal ones
+	idLost    bool // the personal numbers have no leading zeros
+	idInCard  bool // the insurance column holds personal numbers
 	pointZero bool // household numbers are 12.0, 13.0
-	codes     bool // household numbers are codes whose digits tell them apart
-	ordinals  bool // they are codes that do not
-	hamletOf  bool // the address says the hamlet
+	codes     bool // household numbers are codes with unique digits
+	ordinals  bool // they are codes whose digits are not unique
+	hamletOf  bool // the address contains the hamlet
 }
 
-// votes are what the rows say.
+// votes holds the evidence collected from the rows of a sheet.
 type votes struct {
 	fonts  []fontVotes
 	dates  dateVotes
 	sexes  map[string]*sexVotes
 	ids    idVotes
 	cards  idVotes
-	fits   int // insurance numbers of ten digits that are the person's own
-	fits10 int // of so many
+	fits   int // ten-digit insurance numbers that match the person's birth year
+	fits10 int // all ten-digit insurance numbers
 	houses houseVotes
-	places int // addresses that begin with a hamlet
-	homes  int // of so many
+	places int // addresses that contain a hamlet
+	homes  int // all addresses
 }
 
-// judge looks at all rows and decides.
+// detectFormats reads all rows and sets the sheet's formats.
 func (s *sheet) judge(answers map[string]string, codes *codeVotes) {
 	v := votes{fonts: make([]fontVotes, len(s.cols)), sexes: make(map[string]*sexVotes), houses: newHouseVotes()}
 	var others dateVotes // of mục II
@@ -77,7 +77,7 @@ func (s *sheet) judge(answers map[string]string, codes *codeVotes) {
 		s.cols[i].font = v.fonts[i].font()
 	}
 	s.dates, s.askMonth = v.dates.judge(answers["month-first"])
-	if v.dates.day+v.dates.month == 0 && others.day+others.month+others.open > 0 { // the births do not tell the order
+	if v.dates.day+v.dates.month == 0 && others.day+others.month+others.open > 0 { // the birth dates leave the order ambiguous
 		others.filled += v.dates.filled
 		others.openShort += v.dates.openShort
 		how, ask := others.judge(answers["month-first"])
@@ -95,7 +95,7 @@ func (s *sheet) judge(answers map[string]string, codes *codeVotes) {
 	s.hamletOf = !hamlet && v.homes > 0 && v.places*10 >= v.homes*8
 }
 
-// voteSex notes what others say of a person whose sex is no word.
+// voteSex collects evidence from other columns for a sex value that is not a known word.
 func (s *sheet) voteSex(v *votes, r tablereader.Row) {
 	text := s.cell(r, ColSex).Text
 	if none(text) && text != "0" {
@@ -133,7 +133,7 @@ func (s *sheet) voteNumbers(v *votes, r tablereader.Row) {
 	}
 }
 
-// cell is the cell of a column; empty when there is none.
+// cell returns the row's cell for column c, or an empty cell if there is no such column.
 func (s *sheet) cell(r tablereader.Row, c Column) tablereader.Cell {
 	i, ok := s.of[c]
 	if !ok {
@@ -159,7 +159,7 @@ func (s *sheet) cellAt(r tablereader.Row, i int) tablereader.Cell {
 	return x
 }
 
-// name is the whole name of a person.
+// name returns the row's full name.
 func (s *sheet) name(r tablereader.Row) string {
 	name := s.cell(r, ColName).Text
 	if name == "" {

@@ -25,7 +25,7 @@ const bornSuffix, idSuffix = "_born", "_id"
 func (c Column) born() Column { return c + bornSuffix }
 func (c Column) id() Column   { return c + idSuffix }
 
-// Relative is a mother, father or spouse as a row names them. Any part may be missing.
+// Relative is a mother, father or spouse named in a row. Any field may be empty.
 type Relative struct {
 	Name   string
 	Born   population.Date
@@ -51,8 +51,8 @@ var roles = []struct {
 	{"me", ColMother}, {"cha", ColFather}, {"bo", ColFather}, {"vo", ColWife}, {"chong", ColHusband},
 }
 
-// kinMeaning returns the meaning of a heading that is about somebody other than the
-// row's person, such as "Năm sinh mẹ" or "CCCD chủ hộ". It returns "" for any other.
+// kinMeaning returns the meaning of a heading about a relative or the head of household, such
+// as "Năm sinh mẹ" or "CCCD chủ hộ". It returns "" for other headings.
 func kinMeaning(words string) Column {
 	padded := " " + words + " "
 	for _, r := range roles {
@@ -113,7 +113,7 @@ func (r *reader) kin(row tablereader.Row) {
 	}
 }
 
-// value returns what the column c says of a relative, or "" if c is about none.
+// value returns the value of the relative's column c, or "" if c is not such a column.
 func (k *Kin) value(c Column) string {
 	for i, x := range []Relative{k.Mother, k.Father, k.Parent, k.Spouse, k.Spouse, k.Spouse} {
 		switch role := relatives[i]; c {

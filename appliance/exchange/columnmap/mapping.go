@@ -14,13 +14,13 @@ import (
 	"tramxa/appliance/lib/textenc"
 )
 
-// Mapping is what a person has said about files of one shape. It is kept as
+// Mapping holds the user's corrections and answers for files with one header. It is stored as
 // JSON or TOML:
 //
 //	"Mã hộ khẩu" = "number"      a column
 //	[values]
-//	"Jarai" = "Gia Rai"          a value, in whatever column it stands
-//	"sex:1" = "Nam"              a value of one column
+//	"Jarai" = "Gia Rai"          a value in any column
+//	"sex:1" = "Nam"              a value in one column
 //	[answers]
 //	"month-first" = "yes"        a question
 type Mapping struct {
@@ -30,12 +30,12 @@ type Mapping struct {
 }
 
 // ErrMapping is wrapped by errors about mapping files.
-var ErrMapping = errors.New("mapping file is not understood")
+var ErrMapping = errors.New("invalid mapping file")
 
 // maxMapping bounds a mapping file, in bytes.
 const maxMapping = 64 << 10
 
-// ParseMapping reads a mapping: JSON when it begins with "{", else TOML.
+// ParseMapping parses a mapping file, as JSON if it begins with "{" and as TOML otherwise.
 func ParseMapping(b []byte) (Mapping, error) {
 	var m Mapping
 	if len(b) > maxMapping {
@@ -50,7 +50,7 @@ func ParseMapping(b []byte) (Mapping, error) {
 		err = toml.Unmarshal(b, &raw)
 	}
 	if err != nil {
-		return m, fmt.Errorf(`%w: it is a list of "header" = "column": %w`, ErrMapping, err)
+		return m, fmt.Errorf(`%w: want a list of "header" = "column": %w`, ErrMapping, err)
 	}
 	for key, v := range raw {
 		switch v := v.(type) {
@@ -65,7 +65,7 @@ func ParseMapping(b []byte) (Mapping, error) {
 				continue
 			}
 		}
-		return Mapping{}, fmt.Errorf(`%w: it is a list of "header" = "column", with [values] and [answers] below`, ErrMapping)
+		return Mapping{}, fmt.Errorf(`%w: want a list of "header" = "column", followed by [values] and [answers]`, ErrMapping)
 	}
 	return m, m.check()
 }
@@ -82,10 +82,10 @@ func allStrings(from map[string]any, into *map[string]string) bool {
 	return true
 }
 
-// SetColumn says what the column under a header holds.
+// SetColumn maps the column with the given header to c.
 func (m *Mapping) SetColumn(header string, c Column) error {
 	if c != ColSkip && !slices.Contains(Columns(), c) {
-		return hint.Wrap(fmt.Errorf("%w: %q is no column", ErrMapping, c), fmt.Sprintf("one of %s, skip", columnNames()))
+		return hint.Wrap(fmt.Errorf("%w: unknown column %q", ErrMapping, c), fmt.Sprintf("use one of %s, skip", columnNames()))
 	}
 	if m.Columns == nil {
 		m.Columns = make(map[string]Column)
@@ -94,8 +94,8 @@ func (m *Mapping) SetColumn(header string, c Column) error {
 	return nil
 }
 
-// SetValue says what a written value means, in words of the code list; c may be
-// "" for any column.
+// SetValue maps the cell text written to the code list label meant. If c is "", the mapping
+// applies to every column.
 func (m *Mapping) SetValue(c Column, written, meant string) {
 	if m.Values == nil {
 		m.Values = make(map[string]string)
@@ -106,7 +106,7 @@ func (m *Mapping) SetValue(c Column, written, meant string) {
 	m.Values[written] = meant
 }
 
-// SetAnswer answers a question.
+// SetAnswer sets the answer to the question with the given ID.
 func (m *Mapping) SetAnswer(question, answer string) {
 	if m.Answers == nil {
 		m.Answers = make(map[string]string)
@@ -114,7 +114,7 @@ func (m *Mapping) SetAnswer(question, answer string) {
 	m.Answers[question] = answer
 }
 
-// With returns the mapping with what another says over it.
+// With returns a copy of m merged with over, which takes precedence.
 func (m Mapping) With(over Mapping) Mapping {
 	out := Mapping{Columns: make(map[string]Column), Values: make(map[string]string), Answers: make(map[string]string)}
 	maps.Copy(out.Columns, m.Columns)
@@ -133,7 +133,7 @@ func (m Mapping) With(over Mapping) Mapping {
 	return out
 }
 
-// MarshalJSON writes what ParseMapping reads.
+// MarshalJSON encodes the mapping in the format that ParseMapping reads.
 func (m Mapping) MarshalJSON() ([]byte, error) {
 	out := make(map[string]any, len(m.Columns)+2)
 	for h, c := range m.Columns {
@@ -148,7 +148,7 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 	return json.Marshal(out)
 }
 
-// UnmarshalJSON reads what ParseMapping reads.
+// UnmarshalJSON decodes a mapping with ParseMapping.
 func (m *Mapping) UnmarshalJSON(b []byte) error {
 	got, err := ParseMapping(b)
 	if err == nil {
@@ -157,14 +157,14 @@ func (m *Mapping) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// check refuses two headers that are one and the same in a file but shall be
-// different columns: which of them held would be chance.
+// check rejects headers that are equal after normalization but map to different columns, since
+// the result would depend on map order.
 func (m Mapping) check() error {
 	known := make(map[string]Column, len(m.Columns))
 	for header, c := range m.Columns {
 		fold := foldHeader(header)
 		if other, twice := known[fold]; twice && other != c {
-			return hint.Wrap(fmt.Errorf("%w: one header is both %s and %s", ErrMapping, min(c, other), max(c, other)), "case, marks and signs do not tell headers apart")
+			return hint.Wrap(fmt.Errorf("%w: one header is mapped to both %s and %s", ErrMapping, min(c, other), max(c, other)), "case, diacritics and punctuation are ignored in headers")
 		}
 		known[fold] = c
 	}

@@ -2,7 +2,7 @@ package columnmap
 
 import "strings"
 
-// none reports what people write where there is nothing to write.
+// none reports whether s is empty or a placeholder such as "không có" or "-".
 func none(s string) bool {
 	if s == "" {
 		return true

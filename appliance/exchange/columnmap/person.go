@@ -10,39 +10,39 @@ import (
 	"tramxa/appliance/population"
 )
 
-// maxCell bounds the texts that are kept of a person, in bytes.
+// maxCell is the maximum length in bytes of a person's text fields.
 const maxCell = 1000
 
-// Person is one line of the list, as the plan reads it.
+// Person is one parsed row of the spreadsheet.
 type Person struct {
-	At       int // the line; see Plan.Where
+	At       int // position of the row; see Plan.Where
 	Area     uint32
 	Hamlet   string
-	House    string                     // the household as written
-	Number   population.HouseholdNumber // zero: House is a code, the households are to be numbered in order
-	Same     bool                       // no household is written: it is that of the line above
+	House    string                     // the household number as written
+	Number   population.HouseholdNumber // zero if households must be numbered sequentially
+	Same     bool                       // the row has no household number and continues the household above
 	Address  string
 	Kind     population.HouseholdKind
 	Order    int
-	Member   population.Member // without ids; relation 0 when it is not known
-	Head     string            // name of the head, where the list has it
+	Member   population.Member // without IDs; Relation is 0 if unknown
+	Head     string            // name of the head of household, if given
 	Relation string            // to the head, as written
 	Kin      Kin
-	Health   *Health // nil if the row says nothing about mục II
-	Listed   bool    // the row is in a list of mục II: the person is to be found, not added
+	Health   *Health // nil if the row has no health data
+	Listed   bool    // the row is in a health list: the person must be looked up, not added
 	Mark     Reason  // MarkedGone, Struck or Hidden; "" if the row is not marked
 	Skip     bool    // the row is marked, and such rows are to be left out
 	Lost     []Lost
 }
 
-// Lost is a written value that is not taken.
+// DroppedValue is a cell value that was left out, with the reason.
 type Lost struct {
 	Column  Column
 	Reason  Reason
 	Written string
 }
 
-// reader reads the lines of a plan.
+// reader parses the rows of one sheet.
 type reader struct {
 	plan  *Plan
 	sheet *sheet
@@ -50,11 +50,11 @@ type reader struct {
 	house string // of the line above
 	num   population.HouseholdNumber
 	any   bool   // a household has begun
-	place string // hamlet by a heading between the lines
+	place string // hamlet named by the last subheading
 	p     Person
 }
 
-// lose notes a value that is not taken.
+// lose records a dropped value.
 func (r *reader) lose(c Column, why Reason, written string) {
 	if len(written) > maxCell {
 		written = strings.ToValidUTF8(written[:maxCell], "")
@@ -62,12 +62,12 @@ func (r *reader) lose(c Column, why Reason, written string) {
 	r.p.Lost = append(r.p.Lost, Lost{Column: c, Reason: why, Written: written})
 }
 
-// lost reports whether a value of the column was not taken.
+// lost reports whether a value of column c was dropped.
 func (r *reader) lost(c Column) bool {
 	return slices.ContainsFunc(r.p.Lost, func(l Lost) bool { return l.Column == c })
 }
 
-// text is the text of a column, without what stands for nothing.
+// text returns the text of column c, or "" for a placeholder.
 func (r *reader) text(row tablereader.Row, c Column) string {
 	s := r.sheet.cell(row, c).Text
 	switch {
@@ -124,8 +124,7 @@ func (r *reader) name(row tablereader.Row) {
 	r.p.Member.Name = name
 }
 
-// relation reads the relation; a list may have the head's name in its place,
-// which tells the head and nobody else.
+// relation parses the relation to the head. A column with the head's name identifies only the head.
 func (r *reader) relation(row tablereader.Row) {
 	m := &r.p.Member
 	r.p.Relation = r.text(row, ColRelation)
@@ -161,8 +160,8 @@ func (r *reader) where(row tablereader.Row) {
 	}
 }
 
-// household reads the household's number; where it is written once, the lines
-// below belong to it up to the next head.
+// household parses the household number. If the number is written only once, the following rows
+// belong to it up to the next head.
 func (r *reader) household(row tablereader.Row) {
 	p, s := &r.p, r.sheet
 	p.House = r.text(row, ColNumber)
@@ -268,7 +267,7 @@ func (r *reader) born(row tablereader.Row) {
 	}
 }
 
-// apart joins day, month and year that stand in columns of their own.
+// apart joins day, month and year from separate columns.
 func (r *reader) apart(row tablereader.Row) tablereader.Cell {
 	var parts []string
 	for _, x := range []Column{ColDay, ColMonth, ColYear} {
@@ -282,8 +281,8 @@ func (r *reader) apart(row tablereader.Row) tablereader.Cell {
 	return tablereader.Cell{Text: strings.Join(parts, "/")}
 }
 
-// century tells 1920 from 2020 where only 20 is written: by the personal number,
-// or because a head, a spouse or a parent is no child.
+// century resolves a two-digit birth year, using the personal number or the fact that a head,
+// spouse or parent cannot be a child.
 func (r *reader) century(row tablereader.Row, d population.Date) uint16 {
 	if s, why := wholeNumber(r.sheet.cell(row, ColID).Text); why == "" && len(s) >= 10 && len(s) <= 12 {
 		if m, ok := population.NumberFacts(strings.Repeat("0", 12-len(s)) + s); ok && m.Year%100 == int(d.Year)%100 && m.Year <= int(r.plan.options.Today.Year) {
@@ -300,12 +299,13 @@ func (r *reader) century(row tablereader.Row, d population.Date) uint16 {
 	return d.Year
 }
 
-// word finds the code of a written word.
+// word returns the code for the text in column c.
 func (r *reader) word(row tablereader.Row, c Column) population.Code {
 	return r.coded(c, r.text(row, c))
 }
 
-// residence reads the residence. The answer for the file says how long a bare "Tạm trú" lasts.
+// residence parses the residence status. The answer to AskTemporary decides whether a bare "Tạm
+// trú" is long-term.
 func (r *reader) residence(row tablereader.Row) population.Code {
 	text := r.text(row, ColResidence)
 	if r.p.Mark == MarkedGone && saysGone(text) {
@@ -348,7 +348,7 @@ func (r *reader) numbers(row tablereader.Row) {
 	}
 }
 
-// Value is what a column says of the person, in words.
+// Value returns the person's value for column c as display text in the given language.
 func (p *Person) Value(c Column, lang string) string {
 	m := p.Member
 	if c.IsHealth() {

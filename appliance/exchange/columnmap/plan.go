@@ -11,32 +11,34 @@ import (
 	"tramxa/appliance/population"
 )
 
-// lineBits are the bits of Person.At that hold the line; the sheet stands above.
+// lineBits is the number of low bits of Person.At that hold the line. The higher bits hold the
+// sheet index.
 const lineBits = 21
 
-// Options say what is known beside the file.
+// Options configures Analyze.
 type Options struct {
-	Today population.Date // nobody is born after it; zero: not checked
-	Date  population.Date // the day the list states; zero: not stated
-	House bool            // households are wanted: their numbers, heads and hamlets
-	Book  bool            // there is a book already, whose persons a list of mục II may be about
+	Today population.Date // later birth dates are dropped; zero disables the check
+	Date  population.Date // the date that the file describes; zero if unknown
+	House bool            // read households: their numbers, heads and hamlets
+	Book  bool            // the register has persons to whom a health list can refer
 
 	// Unattended answers the questions that have a safe default and lists them in Plan.Defaults.
 	Unattended bool
 }
 
-// Plan is how a list is read.
+// Plan is the result of Analyze. It describes how each column and row of a file is read, and
+// lists the open questions.
 type Plan struct {
-	Columns   []ColumnPlan          // of all sheets, as they stand
-	Questions []Question            // what the list does not tell
-	Defaults  []Question            // what it does not tell either, but can be read without
-	Skipped   []string              // sheets without a list
-	Aside     []Aside               // with Lines, every row of the file that is not empty
-	Warnings  []tablereader.Warning // what was lost in reading the file
+	Columns   []ColumnPlan          // of all sheets, in file order
+	Questions []Question            // ambiguities that the user must resolve
+	Defaults  []Question            // ambiguities that have a default answer
+	Skipped   []string              // names of the sheets that are not read
+	Aside     []Aside               // the non-empty rows not counted in Lines
+	Warnings  []tablereader.Warning // problems in decoding the file
 	LastBorn  population.Date       // the latest birth among the households
 	TitleDate population.Date       // the date that a title says the file describes; zero if none does
-	Lines     int                   // lines of persons
-	Shape     string                // the same for files with the same header: what a mapping is remembered by
+	Lines     int                   // number of person rows
+	Shape     string                // hash of the header; the key under which a mapping is saved
 
 	table   *tablereader.Table
 	options Options
@@ -50,22 +52,21 @@ type Plan struct {
 	marked  map[Reason]*Question
 }
 
-// ErrNoList is returned for a table in which no header of a list of persons is
-// found.
+// ErrNoList is returned for a table that contains no list of persons.
 var ErrNoList error = noList{}
 
 type noList struct{}
 
 func (e noList) Error() string { return e.Text("en") }
 
-// Text words the error in a language ("en", otherwise Vietnamese).
+// Text returns the error message in English if lang is "en", and in Vietnamese otherwise.
 func (noList) Text(lang string) string {
 	text, _ := say("no_list", lang)
 	return text
 }
 
-// Understand looks at a table and decides how it is read. The mapping may be
-// empty.
+// Analyze detects the header, columns and value formats of a table and returns the plan for
+// reading it. The mapping may be empty.
 func Understand(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
 	if err := m.checkAnswers(); err != nil {
 		return nil, err
@@ -97,8 +98,8 @@ func Understand(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
 	return p, nil
 }
 
-// findSheets finds the sheets with persons. Where no header tells the column of
-// the names, the longest sheet is taken, for a person to say what it holds.
+// findSheets finds the sheets that list persons. If no sheet has a name column, it selects the
+// longest sheet so that the user can map its columns.
 func (p *Plan) findSheets() {
 	var longest *sheet
 	for i, s := range p.table.Sheets {
@@ -134,8 +135,8 @@ func (p *Plan) findSheets() {
 	}
 }
 
-// findLists tells the lists of mục II from the sheets that hold households. A list has no
-// households with heads, and there is a book, here or in the station, for it to be about.
+// findLists separates health lists from sheets of households. A health list has no households
+// with heads, and needs persons to refer to, in this file or in the register.
 func (p *Plan) findLists() {
 	if !p.options.House {
 		return
@@ -200,7 +201,7 @@ func (s *sheet) hasName() bool {
 	return name || given
 }
 
-// said is what the mapping says of a value.
+// said returns the mapping's replacement for a value.
 func (p *Plan) said(c Column, written string) (meant string, ok bool) {
 	if len(p.values) == 0 {
 		return "", false
@@ -212,12 +213,12 @@ func (p *Plan) said(c Column, written string) (meant string, ok bool) {
 	return meant, ok
 }
 
-// Has reports whether a sheet that is no list of mục II has the column.
+// Has reports whether any sheet other than a health list has column c.
 func (p *Plan) Has(c Column) bool {
 	return slices.ContainsFunc(p.sheets, func(s *sheet) bool { return s.has(c) && !s.list })
 }
 
-// OnlyLists reports whether the file holds lists of mục II and no households.
+// OnlyLists reports whether the file holds only health lists and no households.
 func (p *Plan) OnlyLists() bool {
 	return !slices.ContainsFunc(p.sheets, func(s *sheet) bool { return !s.list })
 }
@@ -227,25 +228,26 @@ func (p *Plan) Unused() []ColumnPlan {
 	return slices.DeleteFunc(slices.Clone(p.Columns), func(c ColumnPlan) bool { return c.Used() || c.Filled == 0 })
 }
 
-// Complete reports whether nothing in the file is left unread or in doubt.
+// Complete reports whether the whole file was read, with no open questions, warnings or doubtful rows.
 func (p *Plan) Complete() bool {
 	return len(p.Questions)+len(p.Warnings)+len(p.Unused()) == 0 && !slices.ContainsFunc(p.Aside, Aside.Doubtful) &&
 		!slices.ContainsFunc(p.Columns, func(c ColumnPlan) bool { return c.Unread > 0 })
 }
 
-// Mapping is what the plan was made with.
+// Mapping returns the mapping that was passed to Analyze.
 func (p *Plan) Mapping() Mapping { return p.mapping }
 
-// Digest is of the file's bytes.
+// Digest returns the SHA-256 hash of the file.
 func (p *Plan) Digest() [sha256.Size]byte { return p.table.Digest }
 
-// Lines says where the lines of a file stand. It holds nothing of the file.
+// Lines converts row positions to sheet names and line numbers. It holds no reference to the
+// file's contents.
 type Lines struct {
-	sheets []string // their names; nil where the file has one
+	sheets []string // sheet names; nil if the file has one sheet
 }
 
-// Where says which sheet and line Person.At means; the sheet is "" where the
-// file has only one.
+// Where returns the sheet name and line number for a Person.At value. The name is "" if the
+// file has only one sheet.
 func (l Lines) Where(at int) (sheet string, line int) {
 	if i := at >> lineBits; i < len(l.sheets) {
 		sheet = l.sheets[i]
@@ -253,10 +255,10 @@ func (l Lines) Where(at int) (sheet string, line int) {
 	return sheet, at & (1<<lineBits - 1)
 }
 
-// Where says which sheet and line Person.At means.
+// Where returns the sheet name and line number for a Person.At value.
 func (p *Plan) Where(at int) (sheet string, line int) { return p.Places().Where(at) }
 
-// Places is Where without the plan.
+// Places returns a Lines value, which resolves row positions without retaining the plan.
 func (p *Plan) Places() Lines {
 	var l Lines
 	if len(p.table.Sheets) > 1 {
@@ -267,15 +269,15 @@ func (p *Plan) Places() Lines {
 	return l
 }
 
-// People gives the persons in the order of the file. A person is valid until the
-// next; its texts stay.
+// People returns an iterator over the persons in file order. Each Person is valid only until
+// the next iteration, but its strings may be retained.
 func (p *Plan) People() iter.Seq[*Person] {
 	return func(yield func(*Person) bool) {
 		p.read(func(x *Person, _ *sheet, _ tablereader.Row, _ Reason) bool { return x == nil || yield(x) })
 	}
 }
 
-// read gives every line: a person, or nil and the reason why it is none.
+// read calls yield for every row, with a person or with nil and the reason why the row has none.
 func (p *Plan) read(yield func(*Person, *sheet, tablereader.Row, Reason) bool) {
 	for _, s := range p.sheets {
 		r := reader{plan: p, sheet: s, words: p.words, place: p.hamletOfSheet(s)}
@@ -295,7 +297,7 @@ func (p *Plan) read(yield func(*Person, *sheet, tablereader.Row, Reason) bool) {
 	}
 }
 
-// heading is the hamlet that a line between the persons names.
+// heading returns the hamlet named by a subheading row, or "".
 func heading(row tablereader.Row) string {
 	texts := distinct(row.Cells)
 	if len(texts) != 1 {
@@ -304,8 +306,8 @@ func heading(row tablereader.Row) string {
 	return hamletOf(strings.TrimRight(texts[0], ":"))
 }
 
-// hamletOfSheet is what is said once for all lines of a sheet: by the mapping,
-// by the title, or by the name of the sheet where each hamlet has one.
+// hamletOfSheet returns the default hamlet for a sheet's rows. It comes from the mapping, the
+// title, or the sheet name if there is one sheet per hamlet.
 func (p *Plan) hamletOfSheet(s *sheet) string {
 	if h := p.mapping.Answers["hamlet"]; h != "" {
 		return h

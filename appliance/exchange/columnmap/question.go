@@ -17,7 +17,7 @@ const (
 	AskMethodCodes  = "method-codes"
 	AskKind         = "kind"
 	AskDate         = "date"  // the date that the file describes
-	AskLine         = "line-" // followed by Person.At: who the person of that row is
+	AskLine         = "line-" // followed by Person.At: asks which person the row refers to
 
 	diseasesSuffix = "-diseases" // after "prenatal" or "newborn"
 )
@@ -51,7 +51,7 @@ func (p *Plan) answer(id string) string {
 	return safeDefaults[id]
 }
 
-// ValidAnswer reports whether a question admits the answer.
+// ValidAnswer reports whether answer is allowed for the question with the given ID.
 func ValidAnswer(id, answer string) bool {
 	list, closed := choices[id]
 	return !closed || slices.Contains(list, answer)
@@ -61,32 +61,33 @@ func ValidAnswer(id, answer string) bool {
 func (m Mapping) checkAnswers() error {
 	for id, answer := range m.Answers {
 		if !ValidAnswer(id, answer) {
-			return fmt.Errorf("%w: the answer to %s is one of %s", ErrMapping, id, strings.Join(choices[id], ", "))
+			return fmt.Errorf("%w: the answer to %s must be one of %s", ErrMapping, id, strings.Join(choices[id], ", "))
 		}
 	}
 	return nil
 }
 
-// Question is something the list does not tell. It is answered once for the
-// file, in Mapping.Answers under its ID; "name-column" by Mapping.SetColumn.
+// Question is an ambiguity in a file that the user must resolve. The answer is stored in
+// Mapping.Answers under the ID and applies to the whole file. The question "name-column" is
+// answered with Mapping.SetColumn instead.
 type Question struct {
 	ID       string
 	Column   Column
-	Choices  []string // the answers; none: a text
-	Examples []string // values of the file it is about; all its rows if the import is unattended
-	Values   []Value  // what each of these means is asked: answered in Mapping.Values
-	Headers  []string // of the columns of methods that it is about
-	Rows     int      // how many rows it is about; 0 if it is about a column
+	Choices  []string // allowed answers; empty for free text
+	Examples []string // sample values; all affected rows if the import is unattended
+	Values   []Value  // unrecognized values, to be answered in Mapping.Values
+	Headers  []string // headings of the affected method columns
+	Rows     int      // number of affected rows; 0 for a question about a column
 	Default  string   // in Plan.Defaults: the answer in force
 }
 
-// Text words the question in a language ("en", otherwise Vietnamese).
+// Text returns the question in English if lang is "en", and in Vietnamese otherwise.
 func (q Question) Text(lang string) string {
 	text, _ := say("ask "+q.ID, lang)
 	return text
 }
 
-// Choice words an answer.
+// Choice returns the label of an answer in the given language.
 func (q Question) Choice(answer, lang string) string {
 	if text, ok := say("ask "+q.ID+" "+answer, lang); ok {
 		return text
@@ -97,7 +98,7 @@ func (q Question) Choice(answer, lang string) string {
 
 var yesNo = []string{"yes", "no"}
 
-// ask notes what must be known before the list can be taken.
+// ask collects the questions that must be answered before the file can be imported.
 func (p *Plan) ask() {
 	add := func(open bool, q Question) {
 		if _, answered := p.mapping.Answers[q.ID]; !open || answered {
@@ -163,7 +164,7 @@ func (p *Plan) ask() {
 	}
 }
 
-// assume notes the questions that have a safe default, with the answers in force.
+// assume collects the questions that have a safe default, with their current answers.
 func (p *Plan) assume() {
 	if p.hidden {
 		p.Defaults = append(p.Defaults, Question{ID: AskHiddenSheets, Choices: skipOrTake, Default: "skip"})

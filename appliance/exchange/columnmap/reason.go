@@ -12,11 +12,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Reason says why a value or a line is not taken; the values are the keys of
-// words.json.
+// Reason identifies why a value or row was left out. Its values are keys in words.json.
 type Reason string
 
-// The reasons of values.
+// Reasons for dropping a value.
 const (
 	NoName          Reason = "no_name"
 	BadName         Reason = "bad_name"
@@ -44,7 +43,7 @@ const (
 	NotKept         Reason = "not_kept"
 )
 
-// The reasons of rows that hold no person.
+// Reasons why a row holds no person.
 const (
 	Title       Reason = "title"
 	AboveHeader Reason = "above_header"
@@ -56,7 +55,7 @@ const (
 	HiddenSheet Reason = "hidden_sheet"
 )
 
-// The marks of rows whose person may not belong in the book.
+// Markings that suggest that a row's person does not belong in the register.
 const (
 	MarkedGone Reason = "marked_gone"
 	Struck     Reason = "struck"
@@ -69,12 +68,13 @@ var wordsJSON []byte
 var words = sync.OnceValue(func() map[string]i18n.Text {
 	m := make(map[string]i18n.Text)
 	if err := json.Unmarshal(wordsJSON, &m); err != nil {
-		panic("roster: internal error: words.json: " + err.Error())
+		panic("columnmap: internal error: words.json: " + err.Error())
 	}
 	return m
 })
 
-// say words a key, with {} for each argument; ok is false when there are none.
+// translate returns the text for a key, with each {} replaced by an argument, and reports
+// whether the key exists.
 func say(key, lang string, args ...string) (string, bool) {
 	w, ok := words()[key]
 	text := w.In(lang)
@@ -84,13 +84,13 @@ func say(key, lang string, args ...string) (string, bool) {
 	return text, ok
 }
 
-// Text words the reason in a language ("en", otherwise Vietnamese).
+// Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
 func (r Reason) Text(lang string) string {
 	text, _ := say(string(r), lang)
 	return text
 }
 
-// Label is what the book calls the column.
+// Label returns the column's display name in the given language.
 func (c Column) Label(lang string) string {
 	if text, ok := say("column "+string(c), lang); ok {
 		return text

@@ -29,7 +29,7 @@ func understand(t testing.TB, file string, m columnmap.Mapping) *columnmap.Plan 
 	return p
 }
 
-// people writes the persons of a plan, a line each.
+// people formats the persons of a plan, one per line.
 func people(p *columnmap.Plan) string {
 	var b strings.Builder
 	for x := range p.People() {
@@ -51,7 +51,7 @@ func asked(p *columnmap.Plan) string {
 	return strings.Join(ids, " ")
 }
 
-// list is a small list with the columns most have; edit changes it.
+// list is a small file with the most common columns.
 const list = `Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh;Dân tộc;Số CCCD
 Làng Hố;21;Siu Khăm;Chủ hộ;Nam;05/03/1970;Gia Rai;064070001234
 Làng Hố;21;Kpă H'Bia;Vợ;Nữ;11/12/1974;Gia Rai;064174005678
@@ -67,7 +67,7 @@ Làng Hố|22|Đỗ Thị Hường|1|2|1961-09-08|1|001161009012|
 Làng Hố|22|Phạm Văn Ước|3|1|1989-07-10|1|036089003456|
 `
 
-// column writes one column of the list anew.
+// column returns list with one column rewritten.
 func column(name string, change func(row int, old string) string) string {
 	rows := strings.Split(strings.TrimSpace(list), "\n")
 	at := -1
@@ -84,7 +84,7 @@ func column(name string, change func(row int, old string) string) string {
 	return strings.Join(rows, "\n") + "\n"
 }
 
-// values puts other values into a column, the header kept.
+// values returns list with the values of one column replaced.
 func values(name string, list ...string) string {
 	return column(name, func(row int, old string) string {
 		if row == 0 {
@@ -96,7 +96,7 @@ func values(name string, list ...string) string {
 
 func header(from, to string) string { return strings.Replace(list, from, to, 1) }
 
-// TestOneListWrittenInManyWays: every way gives the same persons.
+// TestEquivalentLayouts checks that different layouts of one list yield the same persons.
 func TestOneListWrittenInManyWays(t *testing.T) {
 	for name, file := range map[string]string{
 		"as it is":          list,
@@ -150,8 +150,8 @@ func TestOneListWrittenInManyWays(t *testing.T) {
 	}
 }
 
-// TestAFewNamesInAnOldFont: the others of the column stay as they are, also those
-// whose letters an old font has too.
+// TestMixedFonts checks that names in a legacy font are converted and the other names in the
+// column are unchanged.
 func TestAFewNamesInAnOldFont(t *testing.T) {
 	right := []string{"Lê Minh Anh", "Trần Khánh", "Hoà Bình", "Nguyễn Thị Hường", "Đỗ Văn Ước", "Phạm Văn Dũng"}
 	typed := []string{"Lê Minh Anh", "Trần Khánh", "Hoà Bình", "NguyÔn ThÞ H\u00adêng", "Ñoã Vaên Öôùc", "Ph¹m V¨n Dòng"}
@@ -193,7 +193,7 @@ func TestMapping(t *testing.T) {
 	}
 }
 
-// TestQuestions: what a list does not tell is asked once, and nothing else is.
+// TestQuestions checks that each ambiguity is asked about once, and nothing else is.
 func TestQuestions(t *testing.T) {
 	months := values("Ngày sinh", "3/5/1970", "12/11/1974", "6/2/2008", "9/8/1961", "7/10/1989")
 	proved := months + "Làng Hố;23;Siu Bluih;Chủ hộ;Nam;12/25/1990;Gia Rai;\n"
@@ -232,8 +232,8 @@ func TestQuestions(t *testing.T) {
 	}
 }
 
-// TestValuesNotUnderstood: they are listed with their number, and said once for
-// all lines.
+// TestUnknownValues checks that unknown values are listed with their counts and that one
+// mapping fixes all their rows.
 func TestValuesNotUnderstood(t *testing.T) {
 	file := strings.NewReplacer("Gia Rai", "Người núi", "Kinh", "Mán").Replace(list)
 	p := understand(t, file, columnmap.Mapping{})
@@ -253,7 +253,7 @@ func TestValuesNotUnderstood(t *testing.T) {
 	}
 }
 
-// TestSheets: a hamlet has a sheet of its own, another sheet has notes.
+// TestSheets reads a workbook with one sheet per hamlet and a sheet of notes.
 func TestSheets(t *testing.T) {
 	sheet := func(name, rows string) string {
 		rows = strings.ReplaceAll(strings.ReplaceAll(rows, ";", "</Data></Cell><Cell><Data>"), "\n", "</Data></Cell></Row><Row><Cell><Data>")

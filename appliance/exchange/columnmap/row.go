@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Aside is a row that holds no person, or a whole sheet that is not read.
+// SkippedRow is a row that holds no person, or a whole sheet that is not read.
 type Aside struct {
 	At     int // see Plan.Where; line 0 is the whole sheet
 	Rows   int // 1, or the rows of the sheet
@@ -17,7 +17,7 @@ type Aside struct {
 	Text   string // the start of the row
 }
 
-// Doubtful reports whether somebody should verify that the row holds no person.
+// Doubtful reports whether the user should verify that the row holds no person.
 func (a Aside) Doubtful() bool {
 	return slices.Contains([]Reason{AboveHeader, LoneText, NoName, NoListHere, HiddenSheet}, a.Reason)
 }
@@ -38,10 +38,10 @@ func asideOf(s *sheet, row tablereader.Row, why Reason) Aside {
 	return Aside{At: s.index<<lineBits | row.Line, Rows: 1, Reason: why, Text: strings.Join(strings.Fields(b.String()), " ")}
 }
 
-// facts are the columns of which a person has some.
+// facts are the columns that indicate a person row.
 var facts = []Column{ColRelation, ColSex, ColMale, ColFemale, ColBorn, ColYear, ColEthnicity, ColID, ColInsurance, ColNumber}
 
-// classify returns why a row is no person, or "" if it is one.
+// classify returns the reason why a row holds no person, or "" if it holds one.
 func (s *sheet) classify(r tablereader.Row) Reason {
 	switch {
 	case r.Line < s.first && len(distinct(r.Cells)) > 2:
@@ -159,7 +159,7 @@ func saysGone(text string) bool {
 	return false
 }
 
-// goneWords are given names too, but for their marks.
+// goneWords are the words that look like given names once their diacritics are removed.
 var goneWords = keyed(map[string]bool{"mất": true, "đi": true, "xóa": true, "chuyển": true})
 
 // mark returns how a row is marked as not belonging in the book, or "".

@@ -7,13 +7,12 @@ import (
 	"tramxa/appliance/population"
 )
 
-// sexWord reads the words for a sex.
+// sexWord parses a word for a sex.
 func sexWord(s string) (population.Sex, bool) {
 	sex, ok := sexWords.of(s)
 	return sex, ok
 }
 
-// sexWords and kinds remember what the few values of a column mean.
 var (
 	sexWords = vocabulary[population.Sex]{list: map[string]population.Sex{
 		"nam": population.Male, "m": population.Male, "trai": population.Male, "male": population.Male, "ong": population.Male,
@@ -27,16 +26,15 @@ var (
 	}}
 )
 
-// sexVotes are what other columns say of the persons who have one value in the
-// column for the sex.
+// sexVotes counts the sex implied by other columns for the rows that share one value in the sex column.
 type sexVotes struct {
 	count        int
 	male, female int
 }
 
-// meant is the sex a value stands for, when the persons who have it agree.
+// meant returns the sex that the value stands for, if its rows agree.
 func (v *sexVotes) meant() population.Sex {
-	const agree = 20 // one in twenty may be a slip
+	const agree = 20 // one in twenty may be a typo
 	switch {
 	case v.male >= 2 && v.female*agree <= v.male:
 		return population.Male
@@ -46,7 +44,7 @@ func (v *sexVotes) meant() population.Sex {
 	return population.SexUnknown
 }
 
-// sexByOthers is what number, relation and name say of a person's sex.
+// sexByOthers infers a person's sex from the personal number, relation or name.
 func sexByOthers(number tablereader.Cell, relation, name string) population.Sex {
 	if s, why := wholeNumber(number.Text); why == "" && len(s) >= 10 && len(s) <= 12 {
 		if m, ok := population.NumberFacts(strings.Repeat("0", 12-len(s)) + s); ok && m.Year < 2100 {
@@ -62,7 +60,7 @@ func sexByOthers(number tablereader.Cell, relation, name string) population.Sex 
 	return population.SexUnknown
 }
 
-// relationSex are the relations only one sex has, middleSex the middle names.
+// relationSex and middleSex map relations and middle names to the sex they imply.
 var (
 	relationSex = keyed(map[string]population.Sex{
 		"vợ": population.Female, "con gái": population.Female, "mẹ": population.Female, "con dâu": population.Female, "bà": population.Female,
@@ -71,7 +69,7 @@ var (
 	middleSex = keyed(map[string]population.Sex{"thị": population.Female, "văn": population.Male})
 )
 
-// crossed reports a cross in a column "Nam" or "Nữ".
+// crossed reports whether s is a check mark, as in a column "Nam" or "Nữ".
 func crossed(s string) bool {
 	switch strings.ToLower(strings.TrimSpace(s)) {
 	case "x", "×", "✓", "✔", "v", "1", "+", "có", "nam", "nữ", "true":

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// vocabulary is a short list of words by Key2. It remembers the spellings met:
-// a column has few, and a hundred thousand cells.
+// vocabulary maps words, normalized by Key2, to values. It caches raw spellings, because a
+// column may have 100,000 cells but few distinct values.
 type vocabulary[V any] struct {
 	list map[string]V
 
@@ -16,7 +16,7 @@ type vocabulary[V any] struct {
 	seen map[string]V
 }
 
-// maxSpellings bounds what a vocabulary remembers.
+// maxSpellings limits the cache of a vocabulary.
 const maxSpellings = 1000
 
 func (w *vocabulary[V]) of(s string) (v V, ok bool) {

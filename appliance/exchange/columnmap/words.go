@@ -15,25 +15,26 @@ var coded = map[Column]codelist.List{
 	ColMethod: codelist.Contraception, ColHow: codelist.ContraceptionStart, ColPlace: codelist.ServicePlace,
 }
 
-// List returns the code list whose words the column holds, or "".
+// List returns the code list for the column's values, or "" if the column is not coded.
 func (c Column) List() codelist.List { return coded[c] }
 
-// maxValues bounds how many different values of a column are remembered.
+// maxValues limits the number of distinct values cached per column.
 const maxValues = 20_000
 
-// values remembers what the values of a column mean.
+// values caches the codes of a column's values.
 type values struct {
 	list codelist.List
-	said func(written string) (meant string, ok bool) // by the mapping
+	said func(written string) (meant string, ok bool) // looks up the mapping
 	seen map[string]*Value
 }
 
-// Value is one value of a column of words.
+// Value is a distinct value of a coded column, such as ethnicity, with its code and number of
+// occurrences.
 type Value struct {
 	Written string
 	Count   int
 	Code    population.Code // 0: not known
-	Why     Reason          // when it is not known: UnknownWord or AmbiguousWord
+	Why     Reason          // UnknownWord or AmbiguousWord if Code is 0
 	Choices []codelist.Item // of an ambiguous word
 }
 
@@ -64,11 +65,10 @@ func (v *values) find(written string) *Value {
 	return x
 }
 
-// ordinal is what stands behind a relation: con thứ 2, con trai thứ ba, con (1).
+// ordinal matches a number after a relation: con thứ 2, con trai thứ ba, con (1).
 var ordinal = regexp.MustCompile(`(?i)[\s(]*(thứ\s*)?(\d+|nhất|hai|ba|tư|năm|sáu|bảy|tám|chín)\)?$`)
 
-// match is codelist.Match, also without the dot behind a word and the number
-// behind a relation.
+// match is like codelist.Match but ignores trailing punctuation and a number after a relation.
 func match(list codelist.List, text string) []codelist.Item {
 	text = strings.TrimRight(text, " .,;*")
 	items := codelist.Match(list, text)

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// healthHeads returns the columns of mục II, as the import knows them.
+// healthHeads returns the headings of the health columns (mục II), as the importer recognizes them.
 func healthHeads() []string {
 	heads := []string{"Biện pháp tránh thai", "Ngày bắt đầu sử dụng", "Mới hay thay", "Nơi thực hiện", "Số con hiện có", "Số con trai", "Số con gái",
 		"Ngày kết hôn", "Ngày phát hiện mang thai", "Ngày dự kiến sinh", "Mang thai lần thứ"}
@@ -31,7 +31,7 @@ func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today 
 	var status timeline.Status
 	if p.Sex != population.Male && (len(entries) > 0 || p.Marital != population.NeverMarried) {
 		status = r.On(p, today)
-	} else if len(entries) > 0 { // a husband's method stands on his wife's line
+	} else if len(entries) > 0 { // a husband's method is written in his wife's row
 		if wife := v.Person(v.WithKin(p).Spouse); wife == nil || !wife.Active() {
 			status = r.On(p, today)
 		}

@@ -1,5 +1,5 @@
 package export
 
-// Purposes returns what a list of persons may be taken out of the book for; the
-// access log keeps which. The first is what a list is mostly wanted for.
+// Purposes returns the purposes that a user can state when exporting personal data, the most
+// common first. The access log records the choice.
 func Purposes() []string { return []string{"work", "check", "report", "office", "move"} }

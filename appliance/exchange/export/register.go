@@ -1,5 +1,5 @@
-// Package export writes the register as the table that the import reads, and knows
-// what lists are taken out of the book for.
+// Package export writes the register as a spreadsheet that package importer can read back. It
+// also defines the allowed purposes of an export.
 package export
 
 import (
@@ -13,17 +13,16 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// Heads are the columns of Register: mục I of the A0 book, and where the household
-// is. The import knows them by these words.
+// Headings returns the column headings that Register writes: the household's location and the
+// personal data of mục I of the A0 book. The importer recognizes these headings.
 func Heads() []string {
 	return []string{"Địa bàn", "Thôn", "Hộ số", "Địa chỉ", "Loại hộ", "Số TT", "Họ và tên", "Quan hệ với chủ hộ", "Giới tính", "Ngày sinh",
 		"Dân tộc", "Số định danh", "Số thẻ BHYT", "Trình độ học vấn", "Tình trạng hôn nhân", "Tình trạng cư trú", "Họ tên mẹ", "Họ tên cha"}
 }
 
-// Register writes a line for everybody who is in the book now, by area and
-// household, as on the sheets, and returns how many. Words are Vietnamese, numbers
-// are in full. Of parents the table has the names. Who left and what happened have
-// no column in a table: for those there are backups.
+// Register writes one row for each current resident, ordered by area and household, and returns
+// the number of persons. Labels are in Vietnamese, numbers are not masked, and parents are
+// given by name. Former residents and past events are not exported; only a backup has those.
 //
 // Register writes no health data; see WithHealth.
 func Register(v *register.View, out tablewriter.Writer) (persons int, err error) {
@@ -31,15 +30,15 @@ func Register(v *register.View, out tablewriter.Writer) (persons int, err error)
 	return persons, err
 }
 
-// WithHealth is Register with the columns of mục II as of today. It reports whether the book has
-// any. It is for the roles that may see health data.
+// WithHealth is like Register but adds the health columns (mục II) as of today, and reports
+// whether there was any health data. The caller must check that the user may see health data.
 func WithHealth(v *register.View, out tablewriter.Writer, today population.Date) (persons int, health bool, err error) {
 	r := timeline.NewReader(v)
 	persons, heads, err := write(v, out, spouses(v), extra{healthHeads(), func(p *population.Person) []string { return healthOf(v, r, p, today) }})
 	return persons, slices.Contains(heads, healthHeads()[0]), err
 }
 
-// extra is a group of columns that is written only if somebody has a value in it.
+// extra is a group of columns that is written only if at least one person has a value in it.
 type extra struct {
 	heads []string
 	cells func(*population.Person) []string

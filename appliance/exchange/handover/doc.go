@@ -1,8 +1,9 @@
-// Package handover is the slip that a family takes along when it leaves a commune: mục I
-// of those who go, and the method of contraception in use, as a QR code that the station
-// of the old commune signed. The new commune reads it without a network and types nothing
-// again.
+// Package handover encodes and verifies the moving slip, a signed QR code that a family takes
+// along when it leaves a commune. The slip holds the personal data (mục I) of the persons who
+// move and their current contraceptive methods. The new commune imports it offline, without
+// retyping.
 //
-// It refuses to carry pregnancies, abortions and checks, and to say whether the signer is
-// who he says he is: the province pairs both sides later.
+// A slip never holds pregnancies, abortions or health checks. The signature proves that the
+// slip is unchanged but does not authenticate the signer; the province matches departure and
+// arrival later.
 package handover

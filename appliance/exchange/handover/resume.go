@@ -7,18 +7,19 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// Resume returns the entries that make the book agree with the method that a person uses on arrival, 0 for none.
-// The book may still have a method of a person who returns. Reports count none of these entries.
+// Resume returns the entries that record the contraceptive method (0 for none) that a person
+// uses on arrival. If the register still has another method for a returning person, the entries
+// stop it. Reports do not count these entries.
 func Resume(book timeline.Book, person population.ID, method population.Code, since, arrival population.Date) (list []population.Entry) {
 	t := timeline.Of(book, person)
 	if since = cmp.Or(since, arrival); len(t.Spells) > 0 || t.Unended() != nil {
-		since = arrival // after everything that this book knows
+		since = arrival // after all earlier entries in this register
 	}
 	switch was := t.Unstopped(); {
 	case was == nil:
 	case was.Method == method && method != timeline.Vasectomy:
 		return nil
-	case was.Method != timeline.Vasectomy: // a stop would reverse it for the man
+	case was.Method != timeline.Vasectomy: // a stop entry would record a reversal for the husband
 		list = append(list, population.ContraceptionStopped{Person: person, Date: arrival, Method: was.Method})
 	}
 	if method != 0 {
@@ -27,8 +28,8 @@ func Resume(book timeline.Book, person population.ID, method population.Code, si
 	return list
 }
 
-// ResumeBrought is Resume for a person with the id of another commune, which the entries name.
-// known is the person's id in this book, as match.Identify returns it.
+// ResumeBrought is like Resume, but the entries refer to the person by brought, the ID from
+// another commune. known is the person's local ID, as returned by Identify.
 func ResumeBrought(book timeline.Book, brought, known population.ID, method population.Code, since, arrival population.Date) (list []population.Entry) {
 	if known == 0 {
 		if method != 0 {

@@ -16,54 +16,56 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// The bytes of a slip, version 1, frozen:
+// The encoding of a slip, version 1, must not change:
 //
 //	u8 1 ‖ tuple {mint and serial of the slip, code and name of the old commune, code of
 //	the new one, household, list of methods} ‖ 32 key ‖ 64 signature
 //
-// The household and each method are bodies of entries as the journal has them, under the
-// mint of the slip. The Ed25519 signature covers context and all before it. As text the
-// bytes are one decimal number: a hand scanner types the text, and digits are all that an
-// input method for Vietnamese leaves alone.
+// The household and each method are journal entry bodies, encoded with the slip's mint. The
+// Ed25519 signature covers context and all preceding bytes. The text form is a single decimal
+// number, because a handheld scanner acts as a keyboard and Vietnamese input methods leave only
+// digits unchanged.
 const (
 	version = 1
 	layout  = 1 // of the bodies
 	context = "tramxa handover v1\x00"
 	tail    = ed25519.PublicKeySize + ed25519.SignatureSize
 
-	// MaxPersons bounds a slip: they arrive by one command, with what goes beside them.
+	// MaxPersons is the maximum number of persons on a slip. Their arrivals and related entries
+	// must fit in one command.
 	MaxPersons = 9
-	maxBytes   = 1200 // what one QR code holds, still read by an old camera
+	maxBytes   = 1200 // fits in a QR code that an old camera can read
 	maxPlace   = 80
 )
 
 // Errors of Parse and New.
 var (
-	// ErrText: not the text of a slip, or not all of it.
-	ErrText = errors.New("this is not a moving slip, or a part of it is missing")
-	// ErrNewer: a later program made it.
+	// ErrText means that the text is not a slip or is incomplete.
+	ErrText = errors.New("invalid or incomplete moving slip")
+	// ErrNewer means that the slip has a newer format version.
 	ErrNewer = errors.New("a newer version of tramxa made this slip")
-	// ErrSignature: what it says is not what the old commune signed.
+	// ErrSignature means that the slip's content does not match its signature.
 	ErrSignature = errors.New("the slip was changed after it was signed")
-	// ErrPersons: nobody goes, or more than one slip has room for.
-	ErrPersons = errors.New("a slip is for 1 to 9 persons")
+	// ErrPersons means that the slip has no persons or too many.
+	ErrPersons = errors.New("a slip must list 1 to 9 persons")
 )
 
-// Slip is what a family takes along.
+// Slip holds the data of a family that moves to another commune.
 type Slip struct {
-	ID       population.ID // of the handover, under the mint of the old commune
-	Unit     uint32        // the old commune's code as a number
-	Place    string        // its name
-	To       uint32        // the new one's, 0 unknown
+	ID       population.ID // handover ID, with the old commune's mint
+	Unit     uint32        // code of the old commune
+	Place    string        // name of the old commune
+	To       uint32        // code of the new commune; 0 if unknown
 	Date     population.Date
 	Kind     population.HouseholdKind
 	Members  []population.Member // the head first
 	Methods  []population.ContraceptionStarted
-	Verified ed25519.PublicKey // who signed it; set by Parse
+	Verified ed25519.PublicKey // the signer's key; set by Parse
 }
 
-// New puts those who leave on a slip that says the rest. method returns nil for who uses none. Relatives
-// who do not leave with them are left out, for the new commune does not know them.
+// New returns s with people added as its members. method returns a person's current
+// contraceptive method, or nil. Links to relatives who stay behind are removed, because the new
+// commune has no record of them.
 func New(s Slip, people []*population.Person, method func(*population.Person) *timeline.Spell) (Slip, error) {
 	if len(people) == 0 || len(people) > MaxPersons {
 		return s, ErrPersons
@@ -86,12 +88,12 @@ func New(s Slip, people []*population.Person, method func(*population.Person) *t
 	return s, nil
 }
 
-// ByHub is the mint of the ids of hand-overs that came through the hub, without a slip. It lies
-// between the numbers that a hub grants and those that copies draw.
+// HubMint is the mint of the IDs of handovers that arrive through the hub without a slip. It is
+// above the mints that a hub grants and below those that restored stations choose at random.
 const ByHub population.Mint = 1<<31 - 1
 
-// lead puts a head first: the old one, else the oldest, who leads the household until
-// the officer says otherwise.
+// putHeadFirst moves the head of household to the front. If the old head stays behind, the
+// oldest member becomes head until the officer changes that.
 func (s *Slip) lead() {
 	at := slices.IndexFunc(s.Members, func(m population.Member) bool { return m.Relation == population.RelHead })
 	if at < 0 {
@@ -111,7 +113,7 @@ func (s *Slip) lead() {
 	}
 }
 
-// relation is what somebody is to a new head; 0: the officer has to ask.
+// relation returns m's relation to a new head, or 0 if the officer must ask.
 func relation(m, head population.Member) population.Code {
 	switch {
 	case m.ID == head.ID:
@@ -128,7 +130,7 @@ func (s Slip) household() population.HouseholdOpened {
 	return population.HouseholdOpened{ID: s.ID, Type: s.Kind, Date: s.Date, Members: s.Members}
 }
 
-// Sign returns the bytes of the slip.
+// Sign encodes the slip and signs it with key.
 func (s Slip) Sign(key ed25519.PrivateKey) ([]byte, error) {
 	mint := s.ID.Mint()
 	var w tuple.Writer
@@ -159,17 +161,17 @@ func (s Slip) Sign(key ed25519.PrivateKey) ([]byte, error) {
 	return b, nil
 }
 
-// Digest is by what entries name a signed slip.
+// Digest returns the SHA-256 hash by which journal entries refer to a signed slip.
 func Digest(signed []byte) []byte {
 	sum := sha256.Sum256(signed)
 	return sum[:]
 }
 
-// Text is the text of the QR code: digits alone.
+// Text returns a signed slip as the decimal digits that the QR code holds.
 func Text(signed []byte) string { return new(big.Int).SetBytes(signed).String() }
 
-// Parse reads the text of a slip, with spaces and lines that a scanner or a messenger put
-// into it, and returns the signed bytes too.
+// Parse decodes and verifies the text of a slip, and returns the slip and its signed bytes. It
+// ignores white space added by a scanner or messaging app.
 func Parse(text string) (Slip, []byte, error) {
 	text = strings.Join(strings.Fields(text), "")
 	if len(text) < 2*tail || len(text) > 3*maxBytes || strings.Trim(text, "0123456789") != "" {

@@ -27,7 +27,7 @@ func person(n uint32, name string, relation population.Code, year uint16, kin po
 	return p
 }
 
-// family is five invented persons; the mother of the head stays behind.
+// family returns five synthetic persons. The head's mother stays behind.
 func family() []*population.Person {
 	return []*population.Person{
 		person(11, "Rơ Châm Thị Blơm", population.RelSpouse, 1991, population.Facts{Sex: population.Female, Marital: population.Married, Spouse: id(10)}),
@@ -58,8 +58,8 @@ func signed(t testing.TB) (Slip, []byte) {
 	return s, b
 }
 
-// TestAFamilyOfFiveFitsOneCode: what was signed comes back, with kin of the family alone,
-// the head first and the method in use.
+// TestRoundTrip checks that a family of five fits in one QR code and is decoded with the head
+// first, the current method, and links only within the family.
 func TestAFamilyOfFiveFitsOneCode(t *testing.T) {
 	_, b := signed(t)
 	text := Text(b)
@@ -82,8 +82,7 @@ func TestAFamilyOfFiveFitsOneCode(t *testing.T) {
 	}
 }
 
-// TestAChangedSlipIsRefused: a digit that was read wrong, left out or made up never gives
-// another family.
+// TestParseRejectsAlteredSlip checks that any changed, missing or extra digit is an error.
 func TestAChangedSlipIsRefused(t *testing.T) {
 	_, b := signed(t)
 	text := []byte(Text(b))
@@ -102,7 +101,7 @@ func TestAChangedSlipIsRefused(t *testing.T) {
 	}
 }
 
-// TestOldSlipsAreRead: paper lives long; what version 1 wrote stays readable.
+// TestParseVersion1 checks that printed slips of version 1 stay readable.
 func TestOldSlipsAreRead(t *testing.T) {
 	const name = "testdata/v1.json"
 	type golden struct {
@@ -170,7 +169,6 @@ func FuzzSlip(f *testing.F) {
 	})
 }
 
-// TestALongNameOfThePlace is cut: the slip stays one that can be read.
 func TestALongNameOfThePlace(t *testing.T) {
 	s, _ := signed(t)
 	s.Place = strings.Repeat("ộ", 40)
@@ -183,7 +181,8 @@ func TestALongNameOfThePlace(t *testing.T) {
 	}
 }
 
-// TestChildrenLeaveAlone: the oldest leads, and what the others are to him is not guessed.
+// TestChildrenLeaveAlone checks that the oldest child becomes head and the other relations stay
+// unknown.
 func TestChildrenLeaveAlone(t *testing.T) {
 	s, err := New(Slip{ID: id(900), Kind: population.KindFamily}, family()[2:], health)
 	if err != nil {

@@ -7,29 +7,31 @@ import (
 	"strings"
 )
 
-// Where nothing reads the code, its digits are typed. They are printed in lines that prove
-// themselves, so that a wrong key costs one line. Version 1, frozen:
+// If no scanner is available, the user types the slip's digits. They are printed in lines with
+// check digits, so a typo requires retyping only one line. The format, version 1, must not
+// change:
 //
 //  07. 12345 67890 12345 67890 12345 67890 42
 //
-// The line's number, 30 digits of the text (the last line fewer), and two with which all
-// digits of the line, read as one number, leave 1 when divided by 97.
+// Each line has its number, 30 digits of the text (fewer in the last line), and two check
+// digits, chosen so that all digits of the line, read as one number, equal 1 modulo 97.
 const (
 	lineDigits  = 30
 	groupDigits = 5
 )
 
-// LineError says which typed line is wrong or missing.
+// LineError reports a typed line of a slip that is wrong or missing.
 type LineError struct{ Line int }
 
 func (e *LineError) Error() string {
 	return fmt.Sprintf("line %d of the slip is wrong or missing", e.Line)
 }
 
-// Unwrap makes it an ErrText.
+// Unwrap returns ErrText.
 func (e *LineError) Unwrap() error { return ErrText }
 
-// Lines is the text of a slip as it is printed for typing.
+// Lines splits the text of a slip into numbered lines with check digits, to be printed for
+// manual entry.
 func Lines(text string) (lines []string) {
 	for n := 1; text != ""; n++ {
 		digits := text[:min(lineDigits, len(text))]
@@ -43,7 +45,7 @@ func Lines(text string) (lines []string) {
 	return lines
 }
 
-// proof is the last two digits of a line.
+// checkDigits returns the last two digits of a line.
 func proof(line int, digits string) string {
 	rest := 0
 	for _, d := range strconv.Itoa(line) + digits + "00" {
@@ -54,8 +56,8 @@ func proof(line int, digits string) string {
 
 var typedLine = regexp.MustCompile(`^(?:\d{1,2}\.)?(\d{1,30})(\d\d)$`)
 
-// Typed returns the text that was typed line by line, with or without spaces and the lines'
-// numbers. Lines that are missing at the end show when it is parsed.
+// ParseLines verifies typed lines in the format of Lines and returns the slip's text. Spaces
+// and line numbers are optional. Lines missing at the end are detected only by Parse.
 func Typed(typed string) (string, error) {
 	var text strings.Builder
 	n := 0

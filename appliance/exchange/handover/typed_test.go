@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestASlipIsTyped: the lines give the text again, and any wrong digit or line left out is
-// named by its line.
+// TestParseLines checks the round trip, and that an error names the wrong or missing line.
 func TestASlipIsTyped(t *testing.T) {
 	if got := Lines("1234567"); !slices.Equal(got, []string{"01. 12345 67 17"}) {
 		t.Errorf("the printed form changed: %q", got)
@@ -16,7 +15,7 @@ func TestASlipIsTyped(t *testing.T) {
 	_, b := signed(t)
 	lines := Lines(Text(b))
 	t.Logf("a family of five: %d lines", len(lines))
-	lines[1] = strings.ReplaceAll(lines[1][3:], " ", "") // as somebody in a hurry types it
+	lines[1] = strings.ReplaceAll(lines[1][3:], " ", "") // without number and spaces
 	if got, err := Typed(strings.Join(lines, "\r\n\n")); err != nil || got != Text(b) {
 		t.Fatal(err)
 	}

@@ -12,15 +12,15 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// A file that was imported before may come again: an earlier release may have left some of its
-// rows and columns unread, or its unmatched rows may have answers now. Only what is new is written.
+// A file may be imported again: an earlier release may have skipped some of its rows and
+// columns, or its unmatched rows may have answers now. Only new data is written.
 
 var errAlreadyIn = hint.Wrap(ErrAlreadyIn, "undo that import first")
 
-// isNews reports whether the import adds anything to the book.
+// hasChanges reports whether the import adds anything to the register.
 func (r *Result) isNews() bool { return r.Taken+r.Changed > 0 }
 
-// requireNews returns ErrAlreadyIn if the file was imported before and adds nothing.
+// requireChanges returns ErrAlreadyImported if the file was imported before and adds nothing.
 func (r *run) requireNews(ctx context.Context) error {
 	if len(r.before) == 0 {
 		return nil
@@ -34,8 +34,8 @@ func (r *run) requireNews(ctx context.Context) error {
 	return errAlreadyIn
 }
 
-// importedBefore returns the persons that earlier imports of the file made of a household's
-// lines, by member; 0 where they made none. It finds them whatever has changed about them since.
+// importedBefore returns, for each member of h, the person that an earlier import of the file
+// created, or 0. Later edits to the person do not affect the match.
 func (r *run) importedBefore(v *register.View, h *Household) []population.ID {
 	var made []population.Member
 	for _, op := range r.before {
@@ -79,7 +79,8 @@ type markedRow struct {
 	house population.HouseholdNumber
 }
 
-// findMarked points out the marked lines whose person is in the book. An import removes nobody.
+// findMarked flags the marked rows whose person is still in the register. An import never
+// removes a person.
 func (r *run) findMarked(ctx context.Context) error {
 	return r.o.Store.View(ctx, func(v *register.View) error {
 		present := make(map[int]population.ID)
@@ -125,7 +126,8 @@ func (b *Book) keeps(m markedRow) bool {
 	})
 }
 
-// StillInBook returns the marked lines whose persons the book still counts.
+// StillInBook returns the rows that are marked as gone although the register still lists their
+// persons as residents.
 func (r *Result) StillInBook() []Refusal {
 	return slices.DeleteFunc(slices.Clone(r.Refused), func(x Refusal) bool { return x.Reason != StillInBook })
 }

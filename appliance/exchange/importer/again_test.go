@@ -20,7 +20,7 @@ Làng Hố;2;Đỗ Thị Hường;Chủ hộ;Nữ;08/09/1961;Kinh;001161009012
 Làng Hố;3;;Chủ hộ;Nam;10/07/1989;Kinh;
 `
 
-// book writes the persons in the book, a line each.
+// book formats the persons in the register, one per line.
 func (s *station) book() string {
 	var out []string
 	s.view(func(v *register.View) {
@@ -51,8 +51,8 @@ func (s *station) missing() string {
 	return strings.Join(out, ", ")
 }
 
-// TestAMendedFileGoesOn: who is in the book is known again, mended values and new
-// persons are taken, nobody stands there twice, and all of it can be taken back.
+// TestImportCorrectedFile checks that a corrected file adds new values and persons without
+// duplicates, and can be undone.
 func TestAMendedFileGoesOn(t *testing.T) {
 	s := newStation(t)
 	first := s.run(read(t, given), s.options())
@@ -80,8 +80,8 @@ Làng Hố 3 Phạm Văn Ước 1 1989-07-10 1 `
 	}
 }
 
-// TestWhatSomebodyWroteStays: a later file does not overwrite a change by hand,
-// and does not bring back who has left.
+// TestImportPreservesManualChanges checks that a later file neither overwrites a manual edit
+// nor restores a person who left.
 func TestWhatSomebodyWroteStays(t *testing.T) {
 	s := newStation(t)
 	s.run(read(t, given), s.options())
@@ -100,7 +100,6 @@ func TestWhatSomebodyWroteStays(t *testing.T) {
 	}
 }
 
-// TestForeseeSaysWhatRunDoes, and writes nothing.
 func TestForeseeSaysWhatRunDoes(t *testing.T) {
 	s := newStation(t)
 	file := given + "Làng Hố;4;Lê Thị Na;Chủ hộ;Nữ;1990;Kinh;\nLàng Hố;4;Lê Văn Bé;Con;Nam;1992;Kinh;\nLàng Hố;5;Đỗ Thị Hường;Chủ hộ;Nữ;08/09/1961;Kinh;\n"
@@ -117,8 +116,8 @@ func TestForeseeSaysWhatRunDoes(t *testing.T) {
 	}
 }
 
-// TestForeseeKnowsAFileThatIsIn: who looks at the same file again is told so before
-// anything else; once that import is taken back, it is foreseen like a new one.
+// TestPreviewDetectsImportedFile checks that Preview returns ErrAlreadyImported until the
+// import is undone.
 func TestForeseeKnowsAFileThatIsIn(t *testing.T) {
 	s := newStation(t)
 	did := s.run(read(t, given), s.options())
@@ -135,8 +134,8 @@ func TestForeseeKnowsAFileThatIsIn(t *testing.T) {
 	}
 }
 
-// TestHouseholdsWithoutTheirOwnNumber: a number that comes again is another
-// family's, and nobody joins strangers.
+// TestRepeatedHouseholdNumber checks that a second head with the same number starts a separate
+// household.
 func TestHouseholdsWithoutTheirOwnNumber(t *testing.T) {
 	s := newStation(t)
 	s.run(read(t, `Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ

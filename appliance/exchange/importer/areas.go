@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// makeAreas finds the areas of the book, and creates those missing.
+// makeAreas looks up the file's areas in the register and creates the missing ones.
 func (r *run) makeAreas(ctx context.Context) error {
 	r.areas = make([]population.ID, len(r.book.Areas))
 	r.making = make([]population.AreaDefined, len(r.book.Areas))

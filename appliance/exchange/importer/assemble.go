@@ -9,39 +9,38 @@ import (
 	"tramxa/appliance/population"
 )
 
-// place is where a household stands in the file: its hamlet and its number as
-// written.
+// place identifies a household in the file by its hamlet and its number as written.
 type place struct {
 	hamlet string // Key2
 	house  string
 }
 
-// group is a household under way.
+// group is a household that is being assembled.
 type group struct {
 	Household
 	area     uint32
 	hamlet   string
-	written  bool // the hamlet stands on one of its lines
+	written  bool // one of its rows names the hamlet
 	orders   []int
 	head     bool
 	headGone bool // the line of its head is left out
 	unread   bool // the household number of its first line cannot be read
 }
 
-// assembly puts lines together into households.
+// assembly groups rows into households.
 type assembly struct {
 	book    *Book
 	groups  []group
 	index   map[place][]int32 // the newest last
-	numbers map[uint64]int    // personal and insurance numbers: the line
-	last    int               // the group of the line above, −1 none
-	mixed   bool              // the lines of a household do not all stand together
+	numbers map[uint64]int    // first line of each personal and insurance number
+	last    int               // group of the previous row, or -1
+	mixed   bool              // the rows of some household are not adjacent
 	keys    map[string]string // Key2 of the hamlets
 	texts   keeper
 	answers map[string]string
 }
 
-// key is Key2 of a hamlet; a file has few, on many lines.
+// key returns Key2 of a hamlet name, cached.
 func (a *assembly) key(hamlet string) string {
 	k, ok := a.keys[hamlet]
 	if !ok {
@@ -52,7 +51,7 @@ func (a *assembly) key(hamlet string) string {
 	return k
 }
 
-// Assemble puts the lines of a plan together into households and areas.
+// Assemble groups the rows of a plan into households and areas.
 func Assemble(p *columnmap.Plan, o columnmap.Options) *Book {
 	defer beLean(p.Lines)()
 	a := &assembly{book: &Book{Lines: p.Places(), Digest: p.Digest(), options: o}, index: make(map[place][]int32), numbers: make(map[uint64]int), last: -1, keys: make(map[string]string),
@@ -129,7 +128,7 @@ func (a *assembly) lost(x *columnmap.Person, l columnmap.Lost) Lost {
 	return Lost{Line: x.At, Column: l.Column, Written: a.texts.keep(l.Written), Reason: l.Reason}
 }
 
-// locate fills in what a line says about where its household is.
+// locate fills in a household's area, hamlet and address from a row.
 func (a *assembly) locate(g *group, x *columnmap.Person) {
 	if g.area == 0 {
 		g.area = x.Area
@@ -154,7 +153,7 @@ func (a *assembly) skip(x *columnmap.Person) {
 	a.locate(g, x)
 }
 
-// takeHealth keeps what a line says about mục II.
+// takeHealth saves a row's health data.
 func (a *assembly) takeHealth(x *columnmap.Person) {
 	row := healthRow{line: x.At, Health: x.Health, sex: x.Member.Sex, born: x.Member.Born, wed: x.Member.Marital == population.Married}
 	for _, l := range x.Lost {
@@ -170,9 +169,9 @@ func (a *assembly) takeHealth(x *columnmap.Person) {
 	}
 }
 
-// succeed makes the spouse, or else the first member, the head of a household whose head is left
-// out, and returns the new head's place in order. Relations to the old head are translated where
-// they can be, and listed to be filled in where they cannot.
+// replaceHead makes the spouse, or else the first member, the head of a household whose head is
+// skipped, and returns the new head's index in order. Relations to the old head are converted
+// if possible and otherwise reported as missing.
 func (g *group) succeed(order []int) int {
 	head := max(0, slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelSpouse }))
 	was := g.Members[order[head]].Relation
@@ -192,8 +191,8 @@ func (g *group) succeed(order []int) int {
 	return head
 }
 
-// find returns the household of a line, a new one for a new head: a number that
-// comes again is another family's.
+// find returns the index of a row's household. A second head with the same household number
+// starts a new household.
 func (a *assembly) find(x *columnmap.Person) int {
 	head := x.Member.Relation == population.RelHead
 	if x.Same && a.last >= 0 && !head {
@@ -240,14 +239,14 @@ func (a *assembly) find(x *columnmap.Person) int {
 	return len(a.groups) - 1
 }
 
-// unread reports that a household number is written and cannot be read.
+// unread reports whether a row has a household number that cannot be parsed.
 func unread(x *columnmap.Person) bool {
 	return slices.ContainsFunc(x.Lost, func(l columnmap.Lost) bool { return l.Column == columnmap.ColNumber && l.Written != "" })
 }
 
-// slip reports that a line belongs to the household above though its number is
-// another: one of the two cannot be read. Where it is the head's, the household
-// gets the number of this line.
+// fixNumberTypo reports whether a row belongs to the previous household although their numbers
+// differ, because one of the two is invalid. If the head's number is the invalid one, the
+// household gets the number of this row.
 func (a *assembly) slip(x *columnmap.Person, at place) bool {
 	if a.last < 0 || a.mixed || x.Member.Relation == 0 || x.Member.Relation == population.RelHead {
 		return false
@@ -269,13 +268,13 @@ func (a *assembly) slip(x *columnmap.Person, at place) bool {
 	return true
 }
 
-// isAt reports that a group was opened under a household number.
+// isAt reports whether a group is indexed under the household number house.
 func (a *assembly) isAt(group int, house string) bool {
 	list := a.index[place{a.key(a.groups[group].hamlet), house}]
 	return slices.Contains(list, int32(group))
 }
 
-// repeated reports that a person stands in the household already, line for line.
+// repeated reports whether x duplicates a row that is already in the household.
 func (a *assembly) repeated(g *group, x *columnmap.Person) bool {
 	m := x.Member
 	return slices.ContainsFunc(g.Members, func(o population.Member) bool {
@@ -284,7 +283,7 @@ func (a *assembly) repeated(g *group, x *columnmap.Person) bool {
 	})
 }
 
-// twice takes a number away that stands on a line above.
+// dropDuplicateNumber clears a personal or insurance number that an earlier row already has.
 func (a *assembly) twice(g *group, line int, c columnmap.Column, field *string, core string, kind uint64) {
 	if core == "" {
 		return
@@ -329,7 +328,7 @@ func (a *assembly) finish(g *group, firstHead bool) {
 	}
 	for i := range g.Members {
 		if g.Members[i].Relation == 0 {
-			g.Members[i].Relation = population.RelOther // listed to be filled in
+			g.Members[i].Relation = population.RelOther // reported as missing
 		}
 	}
 	first := order[head]
@@ -346,9 +345,9 @@ func (a *assembly) finish(g *group, firstHead bool) {
 	b.Households = append(b.Households, h)
 }
 
-// number gives numbers to the households that have none of their own: those
-// above all of their area, or 1, 2, 3 … where none has one. Who was moved to
-// another area gives way to who has the number there.
+// number assigns numbers to households that have none, continuing after the highest number in
+// the area. A household that was moved to another area is renumbered if its number is in use
+// there.
 func (b *Book) number() {
 	type key struct {
 		area int

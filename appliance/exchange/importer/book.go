@@ -10,58 +10,58 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Household is the lines of one household, the head first.
+// Household holds the rows of one household, the head first.
 type Household struct {
 	Area      int // index in Book.Areas
 	Number    population.HouseholdNumber
-	Renumber  bool // the number is ours: the file has it twice, or none
+	Renumber  bool // the file's number is missing or duplicate, so the importer assigns one
 	Type      population.HouseholdKind
 	Address   string
-	Members   []population.Member // without ids
-	Lines     []int               // of the members
-	Lost      []Lost              // values of the members that are not taken
-	Named     []Named             // of the members whose lines say more about their kin
-	id        population.ID       // reserved for it; 0: the registrar chooses
+	Members   []population.Member // without IDs
+	Lines     []int               // line of each member
+	Lost      []Lost              // dropped values of the members
+	Named     []Named             // relatives named in the members' rows
+	id        population.ID       // reserved ID; if 0, the registrar assigns one
 	succeeded bool                // its head is left out, and the relations are derived
-	unlinked  bool                // the rules refuse the links that the lines name
-	moved     bool                // to the area its hamlet usually has
-	unmarried bool                // the rules do not let head and spouse be linked
+	unlinked  bool                // the rules reject the named relatives
+	moved     bool                // moved to its hamlet's usual area
+	unmarried bool                // the rules reject the link between head and spouse
 }
 
-// Lost is a value of a line that is not taken. It can be filled in later.
+// DroppedValue is a cell value that was not imported. A user can fill it in later.
 type Lost struct {
 	Line    int
 	Column  columnmap.Column
 	Written string
 	Reason  Reason
-	Finding string // the rule that refused it, "" none
+	Finding string // the rule that rejected it, or ""
 }
 
-// Area is an area the file speaks of.
+// Area is an area that occurs in the file.
 type Area struct {
-	Number     uint32 // 0: the file has hamlets only
+	Number     uint32 // 0 if the file has only hamlets
 	Hamlet     string
 	Households int
 	Persons    int
 }
 
-// Book is a file as it will stand in the register. It holds nothing of the table
-// it was made from.
+// Book holds the contents of a file, grouped into areas and households and ready to be
+// imported. It holds no reference to the source table.
 type Book struct {
-	columnmap.Lines                   // where a line stands
+	columnmap.Lines                   // resolves row positions
 	Digest          [sha256.Size]byte // of the file
-	Count           int               // lines of persons, refused ones included
+	Count           int               // number of person rows, including rejected ones
 	Areas           []Area
 	Households      []Household // in the order of the file
-	Refused         []Refusal   // lines that cannot be taken, by line
+	Refused         []Refusal   // rejected rows, ordered by line
 	options         columnmap.Options
 	marked          []markedRow // the lines that are left out as gone
 	named           []Named     // the lines that name a relative
 	health          []healthRow // by line
-	packed          [][]byte    // Households, while and after they are written
+	packed          [][]byte    // Households, encoded, during and after Run
 }
 
-// Persons counts the lines that can be taken.
+// Persons returns the number of rows that can be imported.
 func (b *Book) Persons() int {
 	n := 0
 	for _, h := range b.Households {
@@ -70,7 +70,7 @@ func (b *Book) Persons() int {
 	return n
 }
 
-// Lost lists the values that cannot be read, by line.
+// Lost returns the dropped values, ordered by line.
 func (b *Book) Lost() []Lost {
 	var out []Lost
 	for _, h := range b.Households {
@@ -81,17 +81,17 @@ func (b *Book) Lost() []Lost {
 }
 
 // ErrFile is wrapped by errors about the file as a whole.
-var ErrFile = errors.New("file cannot be read")
+var ErrFile = errors.New("cannot read file")
 
-// ReadOptions say how to read a file.
+// ReadOptions configures Read.
 type ReadOptions struct {
 	Mapping columnmap.Mapping
-	Today   population.Date // nobody is born after it; zero: not checked
-	Date    population.Date // the day the book states; zero: not stated
+	Today   population.Date // later birth dates are dropped; zero disables the check
+	Date    population.Date // the date that the file describes; zero if unknown
 }
 
-// Read is the steps up to Assemble in one. The plan may have questions; who does
-// not look at them takes what is assumed.
+// Read decodes, analyzes and assembles a file in one call. It ignores the plan's questions and
+// uses the assumed formats.
 func Read(r io.Reader, o ReadOptions) (*Book, error) {
 	t, err := tablereader.Read(r)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// change brings the new values of a line to a person in the book: where none
-// was, or where only imports have written so far.
+// change updates an existing person from a row. It sets a field only if the field is empty or
+// only imports have written about the person.
 func (r *run) change(ctx context.Context, id population.ID, m population.Member, line int, lost []Lost) error {
 	var p *population.Person
 	ours := false
@@ -56,8 +56,8 @@ func (r *run) change(ctx context.Context, id population.ID, m population.Member,
 	return nil
 }
 
-// onlyImports reports that nothing but imports has written about a person. A file that
-// comes again must not undo a later one, so then only its own imports count.
+// onlyImports reports whether all entries about a person come from imports. When a file is
+// imported again, only its own earlier imports count, so that it cannot revert a later file.
 func (r *run) onlyImports(v *register.View, id population.ID) bool {
 	for _, l := range v.Live(population.Ref{Type: population.TypePerson, ID: id}) {
 		meta, ok := v.Meta(l.Seq)
@@ -68,8 +68,8 @@ func (r *run) onlyImports(v *register.View, id population.ID) bool {
 	return true
 }
 
-// differences lists the fields of a line that the book does not have so. What
-// somebody has written by hand stays, and is told.
+// differences returns the fields to update from a row. A value that conflicts with a manual
+// edit is appended to lost instead.
 func differences(p *population.Person, m *population.Member, ours bool, line int, lost []Lost) ([]population.Field, []Lost) {
 	var out []population.Field
 	have := population.Member{Relation: p.Relation, Facts: p.Facts}
@@ -91,7 +91,7 @@ func differences(p *population.Person, m *population.Member, ours bool, line int
 	return out, lost
 }
 
-// only keeps the fields listed, as an entry wants them.
+// only returns the listed fields of m, in the form that InformationChanged needs.
 func only(m population.Member, list []population.Field) (population.Facts, population.Code) {
 	var out population.Member
 	for _, f := range fields {

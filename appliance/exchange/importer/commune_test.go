@@ -19,8 +19,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// expected is what the importer says of each way the generator breaks a line:
-// most cost a value, some the line.
+// expected maps each kind of broken row from the generator to the importer's reason.
 var expected = map[synthetic.Reason]importer.Reason{
 	synthetic.ReasonDate: columnmap.BadDate, synthetic.ReasonFuture: columnmap.Future, synthetic.ReasonSex: columnmap.UnknownWord,
 	synthetic.ReasonNumber: columnmap.BadIDNumber, synthetic.ReasonDuplicateNumber: importer.SameNumber,
@@ -28,13 +27,14 @@ var expected = map[synthetic.Reason]importer.Reason{
 	synthetic.ReasonEthnicity: columnmap.UnknownWord, synthetic.ReasonArea: importer.OtherArea,
 }
 
-// costsTheLine are the ways after which nobody is left to be taken.
+// rejectsRow reports whether the defect rejects the whole row and not just a value.
 func costsTheLine(r synthetic.Reason) bool {
 	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
 }
 
-// TestCommuneBook imports an invented commune with 1% broken lines. Each of those
-// is named for its reason, and the book equals a straight count of the file. TRAMXA_LONG=1 takes the ordinary case of 27,000 persons.
+// TestCommuneBook imports a synthetic commune with 1% broken rows. Each must be reported with
+// its reason, and the register must match a direct count of the file. TRAMXA_LONG=1 uses 27,000
+// persons.
 func TestCommuneBook(t *testing.T) {
 	persons := testsize.Pick(1500, 4000)
 	if os.Getenv("TRAMXA_LONG") == "1" {

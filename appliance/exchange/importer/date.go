@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// ErrDate is returned for a date that a file cannot describe.
-var ErrDate = errors.New("the date of a file is a day such as 2026-01-01, and not in the future")
+// ErrDate is returned by ParseDate for a date that is malformed, before 2000 or in the future.
+var ErrDate = errors.New("the date of a file must be a day such as 2026-01-01, and not in the future")
 
 // ParseDate reads the date that a file describes, written 2026-07-01 or 1/7/2026. A month or a
 // year means its first day.
@@ -23,15 +23,16 @@ func ParseDate(text string, today population.Date) (population.Date, error) {
 	return d.First(), nil
 }
 
-// Date returns the date that the book describes; it is zero if none was given.
+// Date returns the date that the file describes, or the zero date if none was given.
 func (b *Book) Date() population.Date { return b.options.Date }
 
-// SetDate changes the date that the book describes. Nobody in it may be born later.
+// SetDate sets the date that the file describes. No birth in the file may be later than d.
 func (b *Book) SetDate(d population.Date) { b.options.Date = d }
 
-// ProposeDate returns the date that a file most likely describes. For an empty book it is the
-// first of last month, whose slips come next. For a later file it is the start of the months that
-// are still open. It is never before lastBorn, the latest birth in the file.
+// ProposeDate returns the date that a file most likely describes. For an empty register this is
+// the first day of the previous month, whose slips are entered next. Otherwise it is the first
+// day of the earliest open month. The result is never before lastBorn, the latest birth in the
+// file.
 //
 // A nonzero title, the date that the file states, takes precedence unless it is in the future,
 // before lastBorn, or before the open months.

@@ -1,30 +1,28 @@
-// Package importer brings a commune's existing book in from a list of persons
-// that package roster understands, in steps that pages and command line share:
+// Package importer imports a commune's existing population book from a spreadsheet into the
+// register. The web pages and the command line use the same steps:
 //
-//	table.Read           the file
-//	roster.Understand    how it is read; questions, corrections
-//	Assemble             the households and areas of the file
-//	Foresee              what Run would do, nothing is written
-//	Run                  records households, named relatives and mục II, under one operation
+//	tablereader.Read     decode the file
+//	columnmap.Analyze    identify the columns; collect questions
+//	Assemble             group the rows into households and areas
+//	Preview              report what Run would do, without writing
+//	Run                  record households, relatives and health data as one operation
 //
-// A value that cannot be read, or that a hard rule refuses, costs that value and
-// not the person: it stands in the household's note and is listed by Missing
-// until somebody has filled it in. A line is left out only when it has no name,
-// when its household has no head, when the same person stands on another line, or
-// when it is marked as gone and the answer leaves such lines out; it is then refused with its number and the reason.
+// A value that cannot be parsed, or that violates a hard rule, is dropped and the rest of its
+// row is imported. The value is saved in the household's note, and ListMissing reports it until
+// a user fills it in. A row is rejected, with its line number and a reason, only if it has no
+// name, its household has no head, it duplicates another row, or it is marked as gone and such
+// rows are to be skipped.
 //
-// The operation is known by the file's digest: broken off, the same file goes on
-// where it was; finished, it adds only what was left unread; as a whole it is undone with
-// registrar.Undo. Another file of the same people, a mended one say, finds them
-// in the book: who is there is not written again, new persons join their
-// households, and values go where none were, or where the import itself had put
-// others. What somebody has written since is never overwritten.
+// An import is identified by the file's digest. Importing the same file again resumes an
+// interrupted import, or adds only what a finished one left out. Registrar.Undo reverts a whole
+// import. Another file about the same people, such as a corrected one, is matched against the
+// register: existing persons are not duplicated, new persons join their households, and values
+// replace only empty or imported ones. Manual edits are never overwritten.
 //
-// Facts of mục II keep their own dates. A method is new only if it was started after
-// the book opened. The rows of a separate list add nobody: each is matched to a person
-// in the book, or returned as a Doubt to be answered. In an empty book, ids follow the
-// order of the file.
+// Health data (mục II) keeps its own dates. A contraceptive method counts as new only if it
+// started after the register's opening date. A separate health list adds no persons: each row
+// is matched to an existing person or returned as a [Doubt] for the user to resolve. In an
+// empty register, IDs are assigned in file order.
 //
-// It refuses to guess what a word means when it may mean two things, to invent
-// what is not written, and to repeat the content of a cell in a log.
+// The importer does not guess ambiguous or missing values, and never logs cell contents.
 package importer

@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// field is a column a person may do without.
+// field describes an optional column of a person.
 type field struct {
 	name   string // in the findings of the rules
 	column columnmap.Column
@@ -43,9 +43,9 @@ var fields = []field{
 	coded("relation", columnmap.ColRelation, population.FieldRelation, codelist.Relation, func(m *population.Member) *population.Code { return &m.Relation }),
 }
 
-// without takes the value away that a finding points at. ok is false when the
-// person cannot do without it. A relation nobody knows is written “Khác”: the
-// book demands one.
+// without clears the field that a finding names and returns its old value. ok is false if the
+// field is required or already empty. A relation is mandatory, so it is replaced by “Khác”
+// (other).
 func without(m *population.Member, name string) (c columnmap.Column, written string, ok bool) {
 	for _, f := range fields {
 		if f.name != name {
@@ -68,7 +68,7 @@ func without(m *population.Member, name string) (c columnmap.Column, written str
 	return "", "", false
 }
 
-// lacks reports that a person still has no value in a column.
+// lacks reports whether m has no value in column c.
 func lacks(m *population.Member, c columnmap.Column) bool {
 	for _, f := range fields {
 		if f.column == c {

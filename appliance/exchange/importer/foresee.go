@@ -8,16 +8,15 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Double is a line whose person may be in the book, or in the file, a second
-// time.
+// Duplicate is a row whose person may already be in the register or in another row.
 type Double struct {
 	Line      int
-	OtherLine int           // 0: the other is in the book
-	Other     population.ID // then: who
+	OtherLine int           // 0 if the other person is in the register
+	Other     population.ID // the other person, if OtherLine is 0
 }
 
-// Foresee says what Run would do now, ErrAlreadyIn too, and writes nothing. It also
-// compares the lines of the file with each other.
+// Preview returns the result or error that Run would return, including ErrAlreadyImported,
+// without writing anything. It also looks for duplicates within the file.
 func Foresee(ctx context.Context, b *Book, o Options) (*Result, error) {
 	r := newRun(b, o)
 	r.dry = true
@@ -35,7 +34,7 @@ func Foresee(ctx context.Context, b *Book, o Options) (*Result, error) {
 	return &r.res, nil
 }
 
-// doubles compares the persons of the file with each other.
+// duplicates returns the likely duplicates among the file's rows.
 func (b *Book) doubles() []Double {
 	people := make([]match.Person, 0, b.Persons())
 	for i, h := range b.Households {
@@ -58,7 +57,7 @@ func (b *Book) doubles() []Double {
 	return out
 }
 
-// told notes what rules say of persons who are taken.
+// countFindings adds the soft findings about imported persons to the result.
 func (r *run) told(lines []int, fs []rules.Finding) {
 	for _, f := range fs {
 		r.res.Confirmed[f.Rule]++

@@ -14,7 +14,7 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		book, err := importer.Read(bytes.NewReader(b), importer.ReadOptions{Today: today})
 		if err != nil {
-			return // package table and roster look at their errors
+			return // tablereader and columnmap test their own errors
 		}
 		lines := make(map[int]bool)
 		for _, r := range book.Refused {

@@ -16,17 +16,17 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// HealthCounts counts the facts of mục II in a file.
+// HealthCounts counts the family planning and health facts (mục II) in a file.
 type HealthCounts struct {
 	Methods     int `json:"methods"`
-	NewMethods  int `json:"new_methods"` // of these, started after the book opened
+	NewMethods  int `json:"new_methods"` // of these, started after the register's opening date
 	Pregnancies int `json:"pregnancies"`
 	Children    int `json:"children"` // women whose number of children is recorded
 	Checks      int `json:"checks"`
-	Known       int `json:"known"` // facts that the book has already; the others are new
+	Known       int `json:"known"` // facts already in the register; the other counts exclude them
 }
 
-// healthRow is a line that says something about mục II, or any line of a list.
+// healthRow is a row with health data, or any row of a health list.
 type healthRow struct {
 	line int
 	*columnmap.Health
@@ -40,8 +40,8 @@ type healthRow struct {
 // ofMen reports whether a method can be a man's: vasectomy, condom or other.
 func ofMen(method population.Code) bool { return method == 2 || method == 4 || method == 8 }
 
-// patient is a person with the rows about them. In a preview, id is the line of one who is
-// not in the book yet.
+// patient is a person with the health rows about that person. In a preview, the id of a new
+// person is the line number.
 type patient struct {
 	id   population.ID
 	sex  population.Sex
@@ -49,7 +49,7 @@ type patient struct {
 	rows []healthRow
 }
 
-// health records mục II.
+// health records the file's health data.
 func (r *run) health(ctx context.Context) error {
 	if len(r.book.health) == 0 {
 		return nil
@@ -96,8 +96,8 @@ func (r *run) health(ctx context.Context) error {
 	}, r.patient)
 }
 
-// toWives moves to the wife what a man's row says about the couple: the number of children, a
-// method that only she can use, and one that her own row has too.
+// toWives moves data about a couple from the husband's row to the wife: the number of children,
+// a method that only women use, and a method that her own row also has.
 func (r *run) toWives(v *register.View, patients map[population.ID]*patient, add func(match.Person, healthRow)) {
 	wives := r.newWives()
 	for _, id := range slices.Sorted(maps.Keys(patients)) {
@@ -125,8 +125,8 @@ func (r *run) toWives(v *register.View, patients map[population.ID]*patient, add
 	}
 }
 
-// newWives returns the wives of the heads and the heads who are wives in the households that a
-// preview would add, by the line of the husband.
+// newWives returns, for the head and spouse of each household in the file, the other partner,
+// keyed by line. A preview uses it for couples not yet in the register.
 func (r *run) newWives() map[population.ID]match.Person {
 	out := make(map[population.ID]match.Person)
 	for _, h := range r.book.Households {
@@ -140,14 +140,14 @@ func (r *run) newWives() map[population.ID]match.Person {
 	return out
 }
 
-// chart is what the book has of a person's health, with what the import has added so far.
+// chart holds a person's health entries, including those that the import has planned so far.
 type chart struct {
 	*patient
 	run        *run
 	entries    []population.Located
 	spouse     *population.HealthState
 	count      timeline.Count      // children now
-	wed, dated bool                // she is married; the book has the date of her wedding
+	wed, dated bool                // she is married; the register has her wedding date
 	marriage   population.Marriage // to be written with that date
 	todo       []fact
 }
@@ -274,7 +274,7 @@ func (c *chart) known() bool {
 	return false
 }
 
-// asOf is the date of what a file states without a date.
+// asOf returns the date assigned to facts that have none in the file.
 func (r *run) asOf() population.Date {
 	if d := r.book.options.Date; r.opened.Before(d) == population.Yes {
 		return d.First()
@@ -336,8 +336,8 @@ func (c *chart) method(row healthRow) bool {
 	return c.plan(row, columnmap.ColMethod, written, e)
 }
 
-// children plans the number of children. Below the level that has an entry for it, the entry
-// of a method carries it.
+// children plans the entry for the number of children. At data levels without that kind of
+// entry, the method's entry carries the number.
 func (c *chart) children(row healthRow, withMethod bool) {
 	r := c.run
 	const adult = 15
@@ -378,8 +378,9 @@ func (c *chart) children(row healthRow, withMethod bool) {
 
 func isMarriage(l population.Located) bool { return l.Entry.Kind() == population.KindMarriage }
 
-// wedding plans the marriage of a wife without children, which the yearly report counts by its
-// length. A wedding after the opening is an event, and comes with a slip.
+// wedding plans the marriage entry of a childless wife, because the yearly report counts such
+// couples by length of marriage. A wedding after the opening date is an event and must come
+// from a slip.
 func (c *chart) wedding(row healthRow) {
 	switch {
 	case row.Wedding.IsZero() || row.Children > 0 || c.sex != population.Female || c.dated:
@@ -393,8 +394,8 @@ func (c *chart) wedding(row healthRow) {
 	}
 }
 
-// pregnancy plans a pregnancy. One without a date of its own is dated by its due date, or else
-// so that it is no event of the book's first month.
+// pregnancy plans a pregnancy entry. If the row has no date for it, the date is derived from
+// the due date, or else chosen so that the register's first month does not count it.
 func (c *chart) pregnancy(row healthRow) {
 	if !row.Pregnant {
 		return

@@ -59,7 +59,7 @@ func newestStation(t *testing.T) *station {
 	return s
 }
 
-// assemble reads a file as pages and command do. answers are pairs of question and answer.
+// assemble reads a file as the pages and the command line do. answers are pairs of question and answer.
 func (s *station) assemble(file string, answers ...string) *importer.Book {
 	s.t.Helper()
 	var m columnmap.Mapping

@@ -18,7 +18,7 @@ import (
 // itself are within population.MaxEntities.
 const maxMembers = population.MaxEntities - 1
 
-// household takes one household of the file.
+// household imports one household of the file.
 func (r *run) household(ctx context.Context, h Household) error {
 	lines := len(h.Lines)
 	defer func() {
@@ -76,7 +76,7 @@ func (r *run) open(ctx context.Context, key registrar.Key, h Household) error {
 	return nil
 }
 
-// write records a command of the series, or asks what would become of it.
+// write records a command of the import. In a preview it only checks the command.
 func (r *run) write(ctx context.Context, cmd registrar.Command) (registrar.Answer, error) {
 	cmd.ConfirmAll, cmd.Reserved = reason, true
 	if r.dry {
@@ -87,10 +87,10 @@ func (r *run) write(ctx context.Context, cmd registrar.Command) (registrar.Answe
 	return r.o.Registrar.Record(ctx, r.o.Actor, cmd)
 }
 
-// opening is the entry of a household, and before it, in a trial, that of its
-// area; first is the place of the household among the ids minted. The one spouse
-// of the head is linked to the head: that is what the word says. Other links are
-// written only where a line names them.
+// opening returns the entries that create a household, preceded in a preview by the entry for
+// its new area. first is the household's position among the IDs that the command mints. A head
+// with exactly one spouse is linked to that spouse; other relatives are linked only if a row
+// names them.
 func (r *run) opening(h Household) (entries []population.Entry, first int) {
 	e := population.HouseholdOpened{
 		ID: h.id, Type: h.Type, Area: r.areas[h.Area], Number: h.Number, Address: h.Address, Date: r.book.options.Date, Members: slices.Clone(h.Members),
@@ -107,7 +107,7 @@ func (r *run) opening(h Household) (entries []population.Entry, first int) {
 	return append(append(entries, e), stops...), first
 }
 
-// spouseOf returns the place of the head's one spouse, or 0.
+// spouseOf returns the index of the head's only spouse, or 0.
 func spouseOf(members []population.Member) (spouse int) {
 	for i, m := range members {
 		if m.Relation == population.RelSpouse {
@@ -125,7 +125,7 @@ func spouseOf(members []population.Member) (spouse int) {
 
 func married(m population.Member) bool { return m.Marital == 0 || m.Marital == population.Married }
 
-// taken counts a new household. ids are those of its members; a preview has none.
+// taken counts a newly imported household. ids are its members' IDs, and empty in a preview.
 func (r *run) taken(h Household, ids []population.ID, fs []rules.Finding) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -138,8 +138,8 @@ func (r *run) taken(h Household, ids []population.ID, fs []rules.Finding) {
 	r.told(h.Lines, fs)
 }
 
-// mend takes out of a household what hard findings point at: a value, else the
-// line it stands on; a finding about the household refuses all.
+// removeRejected removes the values that hard findings name, or the whole row if the value is
+// required. A finding about the household itself rejects all its rows.
 func (r *run) mend(h Household, fs []rules.Finding) Household {
 	bad := make(map[int]bool)
 	changed := false
@@ -169,14 +169,14 @@ func (r *run) mend(h Household, fs []rules.Finding) Household {
 			r.refuse(h.Lines[i:i+1], Refusal{Column: c, Reason: RuleRefused, Finding: &f})
 		}
 	}
-	if len(bad) == 0 && !changed { // refused without a hard finding cannot be
+	if len(bad) == 0 && !changed { // unreachable: a rejection always has a hard finding
 		r.refuse(h.Lines, Refusal{Reason: NotUnderstood})
 		return Household{}
 	}
 	return h.drop(bad)
 }
 
-// drop leaves members out, with what was lost of them.
+// drop returns h without the given members and their dropped values.
 func (h Household) drop(bad map[int]bool) Household {
 	if len(bad) == 0 {
 		return h
@@ -196,7 +196,7 @@ func (h Household) drop(bad map[int]bool) Household {
 	return rest
 }
 
-// memberOf reads "members[3].number", also behind "entries[1].".
+// memberOf parses a field path such as "members[3].number" or "entries[1].members[3].number".
 func memberOf(path string) (i int, name string, ok bool) {
 	_, rest, ok := strings.Cut(path, "members[")
 	if !ok {
@@ -221,8 +221,8 @@ func householdColumn(path string) columnmap.Column {
 	return ""
 }
 
-// already reports that the household was recorded before the import was broken
-// off, and counts its lines.
+// alreadyRecorded reports whether the household was recorded before the import was interrupted,
+// and if so counts its rows.
 func (r *run) already(ctx context.Context, key registrar.Key, h Household) (bool, error) {
 	var was population.Entry
 	err := r.o.Store.View(ctx, func(v *register.View) error {

@@ -26,7 +26,7 @@ const small = `Địa bàn;Thôn;Hộ số;Họ và tên;Quan hệ với chủ h
 1;Làng Kép;6;Lê Văn Giang;Chủ nhà;nam;1970;Kinh;05207000001
 `
 
-// told writes what a book says of the lines that are not taken whole.
+// told formats rejected rows and dropped values.
 func told(refused []importer.Refusal, lost []importer.Lost) string {
 	var got []string
 	for _, r := range refused {
@@ -73,8 +73,7 @@ func TestABadValueCostsTheValue(t *testing.T) {
 	}
 }
 
-// TestAHouseholdNumberMistypedOnOneLine: the household stays one, and has the number
-// of its other lines.
+// TestMistypedHouseholdNumber checks that one mistyped number does not split the household.
 func TestAHouseholdNumberMistypedOnOneLine(t *testing.T) {
 	const head, wife, child = "%s;Nguyễn Văn An;Chủ hộ\n", "%s;Trần Thị Bình;Vợ\n", "%s;Nguyễn Thị Chi;Con\n"
 	const next = "11;Lê Văn Tám;Chủ hộ\n11;Hoàng Thị Lý;Vợ\n"
@@ -162,7 +161,7 @@ func TestRulesRefuseSingleLines(t *testing.T) {
 	}
 }
 
-// TestBrokenOffAndResumed stops an import in the middle, again and again.
+// TestResumeInterruptedImport interrupts an import repeatedly.
 func TestBrokenOffAndResumed(t *testing.T) {
 	s := newStation(t)
 	var csv bytes.Buffer

@@ -2,11 +2,11 @@ package importer
 
 import "strings"
 
-// keeper copies texts into a few large pieces, so that the table they come from
-// can go: a commune has some hundred thousand short ones.
+// stringArena copies strings into a few large buffers, so that the source table can be freed. A
+// commune has several hundred thousand short strings.
 type keeper struct {
 	piece strings.Builder
-	last  string // lines in a row often say the same
+	last  string // consecutive rows often repeat a value
 }
 
 const pieceSize = 64 << 10

@@ -13,11 +13,12 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Named is what a line says about a person's relatives beyond the code of the relation.
+// Named holds a row's data about relatives: the relation as written and the names of parents
+// and spouse.
 type Named struct {
 	Line     int
 	Relation string         // as written
-	Kin      *columnmap.Kin // nil if the line names nobody
+	Kin      *columnmap.Kin // nil if the row names no relative
 }
 
 // named returns what a line says about relatives; ok is false if it says nothing.
@@ -48,7 +49,7 @@ func (n Named) told() kin.Told {
 	return t
 }
 
-// maxStops bounds the entries that follow a household in its command.
+// maxStops limits the entries that follow HouseholdOpened in its command.
 const maxStops = 12
 
 // stateKin links the members of e as their lines say, and returns the entries that must follow e.
@@ -125,7 +126,7 @@ func (r *run) link(ctx context.Context) error {
 	})
 }
 
-// setByHand reports whether somebody has changed a field of a person outside an import.
+// setByHand reports whether a user has changed the person's field outside an import.
 func setByHand(v *register.View, id population.ID, f population.Field) bool {
 	return slices.ContainsFunc(v.Live(population.Ref{Type: population.TypePerson, ID: id}), func(l population.Located) bool {
 		e, ok := l.Entry.(population.InformationChanged)

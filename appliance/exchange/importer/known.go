@@ -13,16 +13,17 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// known says who of a household of the file is in the book.
+// known records which members of a household in the file are already in the register.
 type known struct {
 	some  bool
 	house population.ID   // where new members go
 	ids   []population.ID // by member; 0: new
 }
 
-// recognise looks the members of a household up: by their numbers, by their name
-// in the household that has its number, by name and full date of birth in its
-// area. A household of our own numbering gets a number that is free in the book.
+// lookUpMembers searches the register for a household's members: by personal or insurance
+// number, by name within the household of the same number, and by name and full date of birth
+// within the area. A renumbered household with no known member gets a number that is free in
+// the register.
 func (r *run) recognise(ctx context.Context, h *Household) (known, error) {
 	k := known{ids: make([]population.ID, len(h.Members))}
 	err := r.o.Store.View(ctx, func(v *register.View) error {
@@ -63,7 +64,7 @@ func (r *run) recognise(ctx context.Context, h *Household) (known, error) {
 	return k, err
 }
 
-// find looks one person up; 0 when they are not in the book.
+// find returns the ID of m in the register, or 0.
 func find(v *register.View, m *population.Member, at, area population.ID) population.ID {
 	for _, ids := range [][]population.ID{v.ByNumber(m.Number), v.ByInsurance(population.InsuranceCore(m.Insurance))} {
 		for _, id := range ids {
@@ -102,16 +103,15 @@ func find(v *register.View, m *population.Member, at, area population.ID) popula
 	return 0
 }
 
-// alike reports that a person whose number agrees agrees otherwise too: the name
-// or the date of birth.
+// alike reports whether a person with a matching number also has a matching name or date of birth.
 func alike(p *population.Person, m *population.Member) bool {
 	a, b := population.Key3(p.Name), population.Key3(m.Name)
 	return a == b || p.Born == m.Born && !m.Born.IsZero() || strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
 }
 
-// join takes the members of a household that is in the book.
+// join imports the members of a household that is already in the register.
 func (r *run) join(ctx context.Context, h Household, k known) error {
-	if k.house == 0 { // all that are known have left: the others are a household of their own
+	if k.house == 0 { // all known members have left, so the others form a new household
 		gone := make(map[int]bool)
 		for i, id := range k.ids {
 			if id != 0 {
@@ -148,7 +148,7 @@ func (r *run) join(ctx context.Context, h Household, k known) error {
 	return nil
 }
 
-// of is what was lost of one line.
+// of returns the dropped values of one row.
 func (h Household) of(line int) []Lost {
 	var out []Lost
 	for _, l := range h.Lost {
@@ -162,7 +162,7 @@ func (h Household) of(line int) []Lost {
 // register adds a person to a household of the book.
 func (r *run) register(ctx context.Context, house population.ID, m population.Member, line int, lost []Lost) error {
 	if m.Relation == population.RelHead {
-		m.Relation = population.RelOther // the household has one
+		m.Relation = population.RelOther // the household already has a head
 		lost = append(lost, Lost{Line: line, Column: columnmap.ColRelation, Written: "Chủ hộ", Reason: RuleRefused, Finding: "H01"})
 	}
 	for {
@@ -187,8 +187,8 @@ func (r *run) register(ctx context.Context, house population.ID, m population.Me
 	}
 }
 
-// submit writes the entries as the n-th command of the import. A command that the registrar
-// does not understand gets a hard finding.
+// submit writes the entries as the n-th command of the import. A malformed command yields a
+// hard finding, not an error.
 func (r *run) submit(ctx context.Context, n uint64, entries ...population.Entry) (registrar.Answer, error) {
 	for {
 		ans, err := r.write(ctx, registrar.Command{Key: registrar.SeriesKey(r.op, n), Entries: entries})
@@ -201,7 +201,8 @@ func (r *run) submit(ctx context.Context, n uint64, entries ...population.Entry)
 	}
 }
 
-// lighten takes a value away that a rule refuses; false: the line is refused.
+// dropRejectedValue clears a value that a hard rule rejects. If the value is required, it
+// rejects the row and returns false.
 func (r *run) lighten(m *population.Member, line int, fs []rules.Finding, lost *[]Lost) bool {
 	for _, f := range fs {
 		if !f.Hard {

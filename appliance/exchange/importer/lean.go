@@ -6,21 +6,20 @@ import (
 	"sync"
 )
 
-// An import writes more in a minute than a station in a year, and leaves as much
-// garbage. On a PC of 2 GB that must not push out everything else: while one
-// runs, the collector keeps what the process has grown by within room. A large book
-// needs more than the process may have been given: without it the collector would
-// work more than the import.
+// An import allocates more in a minute than a station does in a year. So that it fits on a PC
+// with 2 GB, it sets a memory limit that keeps heap growth within room. A large file raises the
+// limit, even above the configured one, or garbage collection would take longer than the
+// import.
 const (
 	room    = 52 << 20 // bytes
 	percent = 40       // GOGC
-	least   = 40 << 20 // bytes that any import gets,
-	perLine = 670      // for each line,
-	large   = 60_000   // and for each line beyond so many
-	perMore = 1300     // this instead: a book that large outgrows what was there before
+	least   = 40 << 20 // base allowance in bytes
+	perLine = 670      // bytes per row
+	large   = 60_000   // threshold in rows
+	perMore = 1300     // bytes per row above the threshold
 )
 
-// share is the memory that an import of so many lines gets.
+// memoryAllowance returns the memory limit in bytes for importing the given number of rows.
 func share(lines int) int64 {
 	return int64(least + min(lines, large)*perLine + max(0, lines-large)*perMore)
 }
@@ -32,8 +31,8 @@ var lean struct {
 	percent int
 }
 
-// beLean bounds the garbage of the process while a list of so many lines is read or
-// taken; the function it returns ends that.
+// limitMemory tunes the garbage collector for reading or importing the given number of rows.
+// The returned function restores the previous settings.
 func beLean(lines int) (end func()) {
 	lean.Lock()
 	defer lean.Unlock()

@@ -13,20 +13,20 @@ import (
 	"tramxa/appliance/register"
 )
 
-// SkipRow is the answer for a row of a list that is about nobody in the book.
+// SkipRow is the answer that skips a row of a health list because its person is not in the register.
 const SkipRow = "skip"
 
-// A Doubt is a row of a list of mục II whose person is not certain. The answer to the question
-// roster.AskLine+Line decides it: the Ref of a candidate, a person's id, personal number or
-// name, or SkipRow.
+// A Doubt is a row of a health list that could not be matched to a person with certainty. The
+// user resolves it by answering the question columnmap.AskLine+Line with a candidate's Ref, a
+// person's ID, personal number or name, or SkipRow.
 type Doubt struct {
 	Line       int
 	Reason     Reason // NoMatch, Ambiguous, Similar, Chosen or Skipped
-	Chosen     string // Ref of the person who gets the row; "" if nobody does
+	Chosen     string // Ref of the matched person, or ""
 	Candidates []Candidate
 }
 
-// A Candidate is a person whom a row may be about.
+// A Candidate is a person who may match a row of a health list.
 type Candidate struct {
 	Ref    string
 	Name   string
@@ -38,7 +38,7 @@ type Candidate struct {
 
 const maxCandidates = 8
 
-// listed is how a row of a list identifies its person.
+// listed holds the fields by which a row of a health list identifies its person.
 type listed struct {
 	match.Person
 	home
@@ -63,8 +63,8 @@ func (a *assembly) listed(x *columnmap.Person) *listed {
 	}
 }
 
-// directory holds the persons whom a list can be about. In a preview it includes those whom
-// the same file would add; their Ref is their line.
+// directory indexes the persons that a health list can refer to. In a preview it includes the
+// persons that the same file would add, with their line number as Ref.
 type directory struct {
 	people   []match.Person
 	index    *match.Index
@@ -99,7 +99,7 @@ func (r *run) directory(ctx context.Context) (*directory, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, h := range r.book.Households { // none but in a preview
+	for _, h := range r.book.Households { // empty except in a preview
 		a, house := r.book.Areas[h.Area], uint64(h.Lines[0])
 		for i, m := range h.Members {
 			if id, taken := r.ids[h.Lines[i]]; taken && id == 0 {
@@ -171,10 +171,10 @@ func (d *directory) place(l *listed, h home) vote {
 // evidence is the comparison of a row with one person.
 type evidence struct {
 	at                                   int32
-	likeness                             float64 // by package match; 0 below match.Likely
-	name, spelling                       bool    // the name is equal without its marks; as it is written
+	likeness                             float64 // from package match; 0 if below match.Likely
+	name, spelling                       bool    // the names are equal without diacritics; equal as written
 	number, born, day, place, house, kin vote
-	plausible                            bool // the person is of a sex and an age that the row can be about
+	plausible                            bool // the person's sex and age fit the row
 }
 
 func (d *directory) weigh(row *healthRow, at int32, today population.Date) evidence {
@@ -200,7 +200,7 @@ func (d *directory) weigh(row *healthRow, at int32, today population.Date) evide
 	return e
 }
 
-// plausible reports whether a person can be whom the facts are about.
+// plausible reports whether p's sex and age fit the health data.
 func plausible(h *columnmap.Health, p *match.Person, today population.Date) bool {
 	age, known := int(today.Year)-int(p.Born.Year), p.Born.Year != 0 && today.Year != 0
 	switch {
@@ -214,16 +214,17 @@ func plausible(h *columnmap.Health, p *match.Person, today population.Date) bool
 	return true
 }
 
-// supported reports whether more than name and year of birth speak for the person.
+// supported reports whether household, relatives or exact birth date confirm the match.
 func (e evidence) supported() bool { return e.house == agrees || e.kin == agrees || e.day == agrees }
 
-// contradicted reports whether the row places its person elsewhere and nothing outweighs that.
+// contradicted reports whether the row's location or relatives conflict with the person and
+// nothing confirms the match.
 func (e evidence) contradicted() bool {
 	return !e.supported() && (e.place == against || e.house == against || e.kin == against)
 }
 
-// candidates compares a row with everybody who has its name, number or household, and with
-// those whom package match finds alike. The likeliest come first.
+// candidates compares a row with every person who has its name, number or household, or whom
+// package match finds similar. The best matches come first.
 func (d *directory) candidates(row *healthRow, today population.Date) []evidence {
 	l := row.who
 	near := slices.Clone(d.byName[population.Key3(l.Name)])
@@ -358,8 +359,8 @@ func (r *run) identify(d *directory, row *healthRow) (at int32, why Reason, all 
 	return at, why, all
 }
 
-// findListed finds the persons of the rows of lists, and refuses the rows of whom it is not sure.
-// It returns the persons by line.
+// findListed matches the rows of health lists to persons and returns the persons by line. It
+// rejects the rows without a sufficiently certain match.
 func (r *run) findListed(ctx context.Context) (map[int]match.Person, error) {
 	found := make(map[int]match.Person)
 	if !slices.ContainsFunc(r.book.health, func(row healthRow) bool { return row.who != nil }) {

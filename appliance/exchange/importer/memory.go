@@ -16,11 +16,11 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Memory keeps mappings by the shape of the files they were made for, in a
-// station's directory. They hold headers, words of lists and answers, nothing of
-// persons.
+// MappingStore saves column mappings in the station's directory, keyed by Plan.Shape, for reuse
+// with files that have the same header. Mappings hold headings, code list labels and answers,
+// but no personal data.
 type Memory struct {
-	Dir string // of the station
+	Dir string // the station's directory
 	// Inventory, if not nil, records each save.
 	Inventory *inventory.Inventory
 
@@ -42,12 +42,12 @@ func (m *Memory) read() (map[string]columnmap.Mapping, error) {
 		return nil, err
 	}
 	if crcjson.CheckJSON(b) != nil || json.Unmarshal(b, &all) != nil {
-		return make(map[string]columnmap.Mapping), nil // a damaged memory is none
+		return make(map[string]columnmap.Mapping), nil // treat a damaged file as empty
 	}
 	return all, nil
 }
 
-// Recall returns the mapping of a shape; ok is false when none is kept.
+// Load returns the mapping saved for shape and reports whether there is one.
 func (m *Memory) Recall(shape string) (got columnmap.Mapping, ok bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -56,8 +56,8 @@ func (m *Memory) Recall(shape string) (got columnmap.Mapping, ok bool, err error
 	return got, ok, err
 }
 
-// Understand is roster.Understand with the mapping kept for files of this shape,
-// and what is said now over it. remembered is true when there was one.
+// Analyze is like columnmap.Analyze but starts from the mapping saved for the file's header;
+// now takes precedence over it. remembered reports whether a saved mapping was used.
 func (m *Memory) Understand(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error) {
 	defer beLean(t.Rows())()
 	p, err = columnmap.Understand(t, now, o)
@@ -75,7 +75,7 @@ func (m *Memory) Understand(t *tablereader.Table, now columnmap.Mapping, o colum
 	if bad != nil {
 		return nil, false, bad
 	}
-	for shape, was := range all { // the header may be known by a mapping only
+	for shape, was := range all { // the header may be recognizable only with a saved mapping
 		if again, err := columnmap.Understand(t, was.With(now), o); err == nil && again.Shape == shape {
 			return again, true, nil
 		}
@@ -83,8 +83,8 @@ func (m *Memory) Understand(t *tablereader.Table, now columnmap.Mapping, o colum
 	return nil, false, err
 }
 
-// Keep remembers a mapping. Answers that are true of one file only, such as its
-// hamlet and its date, are left out.
+// Save stores the mapping for shape. It omits answers that apply to one file only, such as the
+// hamlet and the date.
 func (m *Memory) Keep(shape string, what columnmap.Mapping) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -62,9 +62,8 @@ func child(t *testing.T, name string) {
 	t.Logf("%d lines, %d taken, %d refused in %v; %s", res.Lines, res.Taken, res.RefusedLines(), time.Since(began).Round(time.Millisecond), peak())
 }
 
-// peak is the process's highest resident memory, and how much of it is its own
-// now (the rest is the view's files, which the system may drop), where the
-// system tells.
+// peak returns the process's peak resident memory and its current anonymous memory, if the
+// system reports them. The difference is the view's mapped files, which the system can evict.
 func peak() string {
 	b, err := os.ReadFile("/proc/self/status")
 	if err != nil {

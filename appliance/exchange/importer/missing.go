@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// What could not be taken of a household's members stands in the note of its
-// entry, in words anybody can read in the history, and is read back from there:
+// noteBegins starts the note in which a household's entry lists the dropped values of its
+// members. The note is readable text, which ListMissing parses:
 //
 //	Cần bổ sung: người 2: Ngày sinh “31/02/1970”; người 3: Dân tộc “Mán”
 const noteBegins = "Cần bổ sung: "
@@ -21,7 +21,7 @@ const noteBegins = "Cần bổ sung: "
 // maxNote bounds a note, in bytes.
 const maxNote = 500
 
-// note lists what is to be filled in.
+// note returns the note that lists a household's dropped values.
 func note(h Household) string {
 	var b strings.Builder
 	for _, l := range h.Lost {
@@ -50,7 +50,7 @@ func note(h Household) string {
 	return b.String()
 }
 
-// cut shortens a text to so many bytes, between letters.
+// cut truncates s to n bytes at a character boundary and appends an ellipsis.
 func cut(s string, n int) string {
 	if len(s) <= n {
 		return s
@@ -60,17 +60,15 @@ func cut(s string, n int) string {
 
 var noteItem = regexp.MustCompile(`người (\d+): ([^“]+) “([^”]*)”`)
 
-// Missing is a value that an import could not take and that nobody has filled in
-// since.
+// Missing is a value that an import dropped and that no user has filled in since.
 type Missing struct {
 	Person    population.ID
 	Household population.ID
 	Column    columnmap.Column
-	Written   string // in the file
+	Written   string // the text in the file
 }
 
-// ListMissing lists what is still to be filled in after all imports, in the order of
-// the book.
+// ListMissing returns the values from all imports that still need to be filled in, in journal order.
 func ListMissing(v *register.View) ([]Missing, error) {
 	var out []Missing
 	for _, o := range v.Operations() {
@@ -97,7 +95,7 @@ func ListMissing(v *register.View) ([]Missing, error) {
 	return out, v.Err()
 }
 
-// open reads a note and returns what the persons still lack.
+// missingFromNote parses a note and returns the values that are still missing.
 func open(v *register.View, note string, members []population.Member) []Missing {
 	var out []Missing
 	for _, found := range noteItem.FindAllStringSubmatch(note, -1) {

@@ -9,21 +9,21 @@ import (
 	"tramxa/appliance/population"
 )
 
-// While a book is written its households lie packed: plain bytes, which the garbage
-// collector passes by. Else it would look at every person of a large file again and
-// again, and that would take longer than all the rest.
+// During Run the households are stored as encoded bytes, which the garbage collector does not
+// scan. Scanning every person of a large file repeatedly would take longer than the import
+// itself.
 
 // packedAtOnce is how many households are unpacked together.
 const packedAtOnce = 256
 
-// packed is a household with what gob leaves out.
+// packed is a Household with exported copies of the fields that gob would skip.
 type packed struct {
 	Household
 	Moved, Unmarried, Unlinked, Succeeded bool
 	ID                                    population.ID
 }
 
-// pack takes the households out of Households.
+// pack moves b.Households into b.packed.
 func (b *Book) pack() error {
 	b.open()
 	for some := range slices.Chunk(b.Households, packedAtOnce) {
@@ -33,7 +33,7 @@ func (b *Book) pack() error {
 		}
 		var to bytes.Buffer
 		if err := gob.NewEncoder(&to).Encode(list); err != nil {
-			return fmt.Errorf("pack the households: %w", err)
+			return fmt.Errorf("encode households: %w", err)
 		}
 		b.packed = append(b.packed, bytes.Clone(to.Bytes()))
 	}
@@ -41,11 +41,11 @@ func (b *Book) pack() error {
 	return nil
 }
 
-// unpack gives back what pack has put together.
+// unpack decodes one chunk written by pack.
 func unpack(b []byte) []Household {
 	var list []packed
 	if err := gob.NewDecoder(bytes.NewReader(b)).Decode(&list); err != nil {
-		panic(fmt.Sprintf("importer: internal error: households that were packed a moment ago: %v", err))
+		panic(fmt.Sprintf("importer: internal error: decode households: %v", err))
 	}
 	out := make([]Household, len(list))
 	for i, p := range list {
@@ -56,7 +56,7 @@ func unpack(b []byte) []Household {
 	return out
 }
 
-// open puts the households of a book that was written, or begun, back in place.
+// open moves packed households back into b.Households.
 func (b *Book) open() {
 	for _, p := range b.packed {
 		b.Households = append(b.Households, unpack(p)...)

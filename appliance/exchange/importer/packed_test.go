@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// fill sets every field below v to something that is not its zero.
+// fill sets every field of v, recursively, to a nonzero value.
 func fill(v reflect.Value, n *int) {
 	*n++
 	switch v.Kind() {

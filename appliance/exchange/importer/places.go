@@ -15,18 +15,15 @@ type spot struct {
 	hamlet string // Key2
 }
 
-// stray is how many times more households the usual area of a hamlet has than
-// one that is taken for a slip.
+// stray is the ratio at which a rare combination of area and hamlet counts as a typo for the usual one.
 const stray = 20
 
-// places decides which area each household belongs to. Number and hamlet may
-// contradict each other; all lines together tell which is the slip:
+// places assigns each household to an area. If area number and hamlet conflict, the majority of
+// rows decides:
 //
-//   - a few households of a hamlet under another number than the rest stand in
-//     the area of the rest;
-//   - a few households of a number under another hamlet than the rest stand in
-//     the area, whatever their hamlet is called;
-//   - numbers that begin anew in every hamlet are areas of their own.
+//   - A few households of a hamlet with a different area number move to the hamlet's usual area.
+//   - A few households of an area with a different hamlet name stay in that area.
+//   - If area numbers restart in every hamlet, each combination is a separate area.
 func (a *assembly) places() {
 	a.fillAreas()
 	count := make(map[spot]int)
@@ -62,7 +59,7 @@ func (a *assembly) places() {
 			s = own
 		}
 		if s.number != 0 && s != owner[s.number] {
-			g.area = 0 // another hamlet's own count: the station gives a number
+			g.area = 0 // the number restarts in this hamlet, so the station assigns one
 		} else {
 			g.area = s.number
 		}
@@ -80,8 +77,8 @@ func (g *group) lose(c columnmap.Column, written string, why Reason) {
 	g.Lost = append(g.Lost, Lost{Line: g.Lines[0], Column: c, Written: written, Reason: why})
 }
 
-// fillAreas gives households without an area that of the household before them
-// in their hamlet, else of the one after: it was written once.
+// fillAreas gives a household without an area number that of the previous household in its
+// hamlet, or else of the next one. Files often state the number only once.
 func (a *assembly) fillAreas() {
 	for _, step := range []int{1, -1} {
 		last := make(map[string]uint32)

@@ -13,11 +13,11 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Reason says why a line or a value is not taken: one of roster or of these, the
-// keys of reasons.json.
+// Reason identifies why a row or value was not imported. It is one of package columnmap's
+// reasons or a key in reasons.json.
 type Reason = columnmap.Reason
 
-// The reasons. RuleRefused stands for a finding.
+// The importer's own reasons. RuleRefused comes with a rule's finding.
 const (
 	SameNumber     Reason = "same_number"
 	SamePerson     Reason = "same_person"
@@ -27,10 +27,10 @@ const (
 	NoHead         Reason = "no_head"
 	NumberAgain    Reason = "number_again"
 	RuleRefused    Reason = "rule"
-	RefusedEarlier Reason = "refused_earlier" // by the run that was broken off
+	RefusedEarlier Reason = "refused_earlier" // by the interrupted run
 	LeftBook       Reason = "left_book"
 	BookDiffers    Reason = "book_differs"
-	NotUnderstood  Reason = "not_understood" // by the registrar; a fault of this program
+	NotUnderstood  Reason = "not_understood" // the registrar found the command malformed, which is a bug
 	NewHead        Reason = "new_head"
 	NoMatch        Reason = "no_match"
 	Ambiguous      Reason = "ambiguous"
@@ -46,16 +46,16 @@ const (
 	AfterOpening   Reason = "after_opening"
 	NotMarried     Reason = "not_married"
 	StillInBook    Reason = "still_in_book"
-	AlreadyIn      Reason = "already_in" // of the whole file: ErrAlreadyIn
+	AlreadyIn      Reason = "already_in" // for the whole file; see ErrAlreadyImported
 )
 
-// Refusal is one line of the file that does not go in.
+// Refusal describes a row that was not imported, with the reason.
 type Refusal struct {
-	Line    int              // see roster.Plan.Where
-	Column  columnmap.Column // "" the line as a whole
+	Line    int              // see columnmap.Plan.Where
+	Column  columnmap.Column // "" for the whole row
 	Reason  Reason           //
-	Finding *rules.Finding   // of RuleRefused
-	Person  population.ID    // of StillInBook
+	Finding *rules.Finding   // set for RuleRefused
+	Person  population.ID    // set for StillInBook
 }
 
 //go:embed reasons.json
@@ -69,7 +69,7 @@ var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
 	return m
 })
 
-// Text words the reason in a language ("en", otherwise Vietnamese).
+// Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
 func (r Refusal) Text(lang string) string {
 	if r.Finding != nil {
 		return rules.Text(*r.Finding, lang)
@@ -77,7 +77,7 @@ func (r Refusal) Text(lang string) string {
 	return ReasonText(r.Reason, lang)
 }
 
-// Text words the reason in a language ("en", otherwise Vietnamese).
+// Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
 func (l Lost) Text(lang string) string {
 	if l.Finding != "" {
 		return rules.Asked(l.Finding, lang)
@@ -85,7 +85,7 @@ func (l Lost) Text(lang string) string {
 	return ReasonText(l.Reason, lang)
 }
 
-// ReasonText words a reason of this package or of roster.
+// ReasonText returns the text of a reason from this package or columnmap in the given language.
 func ReasonText(r Reason, lang string) string {
 	if t, ok := wordings()[r]; ok {
 		return t.In(lang)

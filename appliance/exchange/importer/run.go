@@ -15,73 +15,74 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Options of a run.
+// Options configures Run and Preview.
 type Options struct {
 	Registrar *registrar.Registrar // required
-	Store     *store.Store         // required, the registrar's
-	Actor     uint32               // user; an officer or the head
-	Source    string               // file name without its folder
-	Unit      uint32               // commune code of areas the import creates
-	// KnownAreas refuses the lines of every area that is not in the book;
-	// otherwise it is made.
+	Store     *store.Store         // required; the registrar's store
+	Actor     uint32               // the importing user: an officer or the station head
+	Source    string               // base name of the file
+	Unit      uint32               // commune code for new areas
+	// KnownAreas rejects the rows of areas that are not in the register. By default such areas
+	// are created.
 	KnownAreas bool
-	Progress   func(stage string, done, total int) // nil: nobody
+	Progress   func(stage string, done, total int) // may be nil
 }
 
-// The stages of Progress.
+// Stages passed to Options.Progress.
 const (
 	StageAreas      = "areas"
 	StageHouseholds = "households" // done and total count lines
 	StageHealth     = "health"     // done and total count persons
 )
 
-// Result says what became of the lines.
+// Result summarizes an import.
 type Result struct {
-	Op         journal.Seq // 0: nothing was written
+	Op         journal.Seq // 0 if nothing was written
 	Lines      int
-	Taken      int       // new in the book
-	Known      int       // in the book already; also the rows of lists whose person is found
+	Taken      int       // persons added
+	Known      int       // persons already in the register, including matched rows of health lists
 	Changed    int       // of these, with new values
 	Refused    []Refusal // by line; a line may have several
-	Lost       []Lost    // values of persons taken, by line
-	Doubles    []Double  // persons taken who may be there twice
-	Doubts     []Doubt   // rows of lists whose person is not certain, by line
+	Lost       []Lost    // dropped values, by line
+	Doubles    []Double  // imported persons who may be duplicates
+	Doubts     []Doubt   // uncertain matches in health lists, by line
 	Health     HealthCounts
 	Households int            // new ones
 	Areas      int            // created
-	Confirmed  map[string]int // soft findings answered with "import", by rule
-	Resumed    bool           // an import that was broken off went on
+	Confirmed  map[string]int // soft findings that the import confirmed, by rule
+	Resumed    bool           // an interrupted import was resumed
 }
 
-// RefusedLines counts the lines refused.
+// RefusedLines returns the number of rows that were not imported.
 func (r *Result) RefusedLines() int { return r.Lines - r.Taken - r.Known }
 
-// ErrAlreadyIn is returned for a file that has been imported, is not undone, and adds nothing.
+// ErrAlreadyImported is returned for a file that was imported before, has not been undone, and
+// adds nothing new.
 var ErrAlreadyIn error = alreadyIn{}
 
 type alreadyIn struct{}
 
 func (alreadyIn) Error() string { return "this file is in the book already" }
 
-// Text words it in a language ("en", otherwise Vietnamese).
+// Text returns the error message in English if lang is "en", and in Vietnamese otherwise.
 func (alreadyIn) Text(lang string) string { return ReasonText(AlreadyIn, lang) }
 
-// reason is kept with every soft finding of an import.
+// reason is stored with every soft finding that an import confirms.
 const reason = "import"
 
-// inFlight is how many households are on their way to the writer at once: one
-// group of the store, one fsync.
+// inFlight is the number of households submitted concurrently. It fills one journal group,
+// which takes one fsync.
 const inFlight = journal.MaxGroup
 
-// These begin the numbers of the commands that create areas, link relatives and record
-// mục II. Those of households are line numbers.
+// First command numbers for creating areas, linking relatives and recording health data. A
+// household's command number is its line number.
 const (
 	firstArea = 1 << 40
 	firstLink = 1 << 41
 	firstFact = 1 << 48
 )
 
-// run is an import under way, or one that is only tried.
+// run holds the state of an import or preview.
 type run struct {
 	o      Options
 	book   *Book
@@ -90,14 +91,14 @@ type run struct {
 	before []journal.Seq   // finished imports of the same file
 	opened population.Date // the opening date of the book
 
-	areas  []population.ID // by Book.Areas; 0 refused, or not made
+	areas  []population.ID // indexed like Book.Areas; 0 if rejected or not created
 	making []population.AreaDefined
-	people bool // somebody is in the book already
+	people bool // the register already has persons
 
 	mu      sync.Mutex
 	res     Result
 	done    int
-	ids     map[int]population.ID // the person of each line that is taken; 0 if new in a preview
+	ids     map[int]population.ID // the person of each imported line; 0 if new in a preview
 	changed map[int]bool          // lines that are counted as taken or changed
 }
 
@@ -111,9 +112,9 @@ func newRun(b *Book, o Options) *run {
 	return r
 }
 
-// Run records a book that was read. Whatever error it returns, calling it again
-// with the same file, or the same Book, goes on. After it the Book's Households are empty.
-// With ErrAlreadyIn nothing is written, and the Result has the refused lines.
+// Run imports b into the register and leaves b.Households empty. After an error, calling Run
+// again with the same file or Book resumes the import. If the error is ErrAlreadyImported,
+// nothing was written and the Result lists the rejected rows.
 func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 	r := newRun(b, o)
 	if err := r.begin(ctx); errors.Is(err, ErrAlreadyIn) {
@@ -129,7 +130,7 @@ func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 	})
 }
 
-// all goes over areas, households, relatives and mục II.
+// all imports areas, households, relatives and health data, in that order.
 func (r *run) all(ctx context.Context) error {
 	defer beLean(r.book.Count)()
 	err := r.o.Store.View(ctx, func(v *register.View) error {
@@ -148,7 +149,7 @@ func (r *run) all(ctx context.Context) error {
 	return nil
 }
 
-// begin opens the operation, or finds the one that was broken off.
+// begin starts the operation or resumes an interrupted one.
 func (r *run) begin(ctx context.Context) (err error) {
 	r.op, err = r.earlier(ctx)
 	if r.res.Resumed = r.op != 0; err == nil && !r.res.Resumed {
@@ -163,8 +164,8 @@ func (r *run) begin(ctx context.Context) (err error) {
 	return err
 }
 
-// earlier is the import of the same file that was broken off, 0 when there is none.
-// It notes those that were finished and are not undone.
+// earlier returns the interrupted import of the same file, or 0. It appends finished imports
+// that were not undone to r.before.
 func (r *run) earlier(ctx context.Context) (op journal.Seq, err error) {
 	err = r.o.Store.View(ctx, func(v *register.View) error {
 		for _, o := range v.Operations() {
@@ -181,8 +182,8 @@ func (r *run) earlier(ctx context.Context) (op journal.Seq, err error) {
 	return op, err
 }
 
-// households takes all households, many at once. They reach the writer in any order, so
-// in an empty book their ids are reserved in the order of the file.
+// households imports all households concurrently. They are committed in any order, so in an
+// empty register their IDs are reserved in file order first.
 func (r *run) households(ctx context.Context) error {
 	total := r.book.Persons()
 	var next population.ID

@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Name is the file of a board in a station's directory.
+// Name is the name of the notice file in a station's directory.
 const Name = "notices.json"
 
 const (
@@ -24,22 +24,22 @@ const (
 	maxFile = 2 << 20
 )
 
-// Kept is a notice on the board.
+// Stored is a notice on a Board, with its ID and read status.
 type Kept struct {
 	ID   string    `json:"id"`
-	At   time.Time `json:"at"` // when the hub took it
+	At   time.Time `json:"at"` // when the hub accepted it
 	Read bool      `json:"read,omitempty"`
 	Notice
 }
 
-// file is the JSON of notices.json, version 1, frozen.
+// file is the JSON format of notices.json, version 1. It must not change.
 type file struct {
 	Version int    `json:"version"`
 	Notices []Kept `json:"notices"`
 }
 
-// Board keeps the newest notices. It may be used from several goroutines; what its
-// methods did is durable when they return nil.
+// Board stores a station's most recent notices in a file. It is safe for concurrent use, and
+// changes are durable when a method returns nil.
 type Board struct {
 	// Update, if not nil, is called to run each write of the file; see inventory.Inventory.Update.
 	Update func(name string, write func() error) error
@@ -50,8 +50,7 @@ type Board struct {
 	list []Kept // oldest first
 }
 
-// Open reads the board in a station's directory. A file that does not hold together is an
-// empty board.
+// Open loads the board from a station's directory. A damaged file yields an empty board.
 func Open(dir string) (*Board, error) {
 	b := &Board{name: filepath.Join(dir, Name)}
 	if err := b.Reload(); err != nil {
@@ -60,7 +59,7 @@ func Open(dir string) (*Board, error) {
 	return b, nil
 }
 
-// Reload reads the file again, after it was restored.
+// Reload reads the file again. Call it after the file was restored from a backup.
 func (b *Board) Reload() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -78,9 +77,9 @@ func (b *Board) Reload() error {
 	return nil
 }
 
-// Take puts a letter of the hub on the board. One that is there already, or that this
-// program does not understand, changes nothing. What was read and is said again later is
-// shown again.
+// Add decodes a message from the hub and adds its notice to the board. It ignores duplicates
+// and messages that it cannot parse. A notice that was marked as read is shown again if the hub
+// sends the same text with a new time.
 func (b *Board) Take(at time.Time, letter []byte) error {
 	n, err := Parse(letter)
 	if err != nil {
@@ -97,7 +96,7 @@ func (b *Board) Take(at time.Time, letter []byte) error {
 	return b.keep(list[max(0, len(list)-maxKept):])
 }
 
-// Shown returns what is to be shown on a day, newest first.
+// Unread returns the unread notices that have not expired by today (YYYY-MM-DD), newest first.
 func (b *Board) Shown(today string) (list []Kept) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -109,7 +108,7 @@ func (b *Board) Shown(today string) (list []Kept) {
 	return list
 }
 
-// Read takes a notice off the board. One that is not there is no error.
+// MarkRead marks a notice as read. An unknown id is not an error.
 func (b *Board) Read(id string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -122,7 +121,7 @@ func (b *Board) Read(id string) error {
 	return b.keep(list)
 }
 
-// keep writes the file, then believes it.
+// save writes list to the file and, on success, updates b.list.
 func (b *Board) keep(list []Kept) error {
 	raw, err := crcjson.Encode(file{Version: version, Notices: list})
 	write := func() error { return vfs.WriteFileAtomic(vfs.OS, b.name, raw, 0o600) }

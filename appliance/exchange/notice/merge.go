@@ -7,8 +7,7 @@ import (
 	"tramxa/appliance/lib/crcjson"
 )
 
-// Merge returns the file of a board that has the notices of two such files. A notice that both
-// have is taken from current.
+// Merge merges the contents of two notice files. If both have a notice, the copy in current is used.
 func Merge(current, earlier []byte) ([]byte, error) {
 	var now, old file
 	if err := errors.Join(crcjson.Decode(current, &now), crcjson.Decode(earlier, &old)); err != nil {

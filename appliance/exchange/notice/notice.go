@@ -1,8 +1,8 @@
-// Package notice is what the province has to say to stations: a title, a text, who says
-// it. It owns the form in which it travels as a letter of the hub, and the board on which
-// a station keeps what came until somebody has read it.
+// Package notice implements the announcements that the province sends to stations. It defines
+// their wire format and the [Board] on which a station stores them until they are read.
 //
-// A notice speaks of no person: it travels sealed, but everybody at the station reads it.
+// A notice must not contain personal data: it is encrypted in transit, but every user of the
+// station can read it.
 package notice
 
 import (
@@ -15,29 +15,29 @@ import (
 	"unicode/utf8"
 )
 
-// Bounds of a notice, in characters.
+// Maximum lengths of a notice's fields, in characters.
 const (
 	MaxTitle = 120
 	MaxText  = 4000
 	maxBy    = 80
 )
 
-// first begins the bytes of a notice; letters of phones begin otherwise.
+// first is the first byte of an encoded notice. It distinguishes notices from phone messages.
 const first = 2
 
-// ErrFormat is wrapped by errors about bytes, or words, that are no notice.
-var ErrFormat = errors.New("not a notice")
+// ErrFormat is wrapped by errors about a malformed or invalid notice.
+var ErrFormat = errors.New("invalid notice")
 
-// Notice is one, as it travels: the byte 2 and JSON. Fields of later programs are passed
-// over.
+// Notice is an announcement from the province. It is encoded as the byte 2 followed by JSON.
+// Unknown fields are ignored.
 type Notice struct {
 	Title string `json:"title"`
 	Text  string `json:"text"`
 	By    string `json:"by,omitempty"`
-	Until string `json:"until,omitempty"` // last day on which it is shown, 2027-01-31; "": until it is read
+	Until string `json:"until,omitempty"` // last day shown, such as 2027-01-31; "" means until read
 }
 
-// Marshal checks a notice and gives the bytes of its letter.
+// Marshal validates and encodes the notice.
 func (n Notice) Marshal() ([]byte, error) {
 	if err := n.check(); err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (n Notice) Marshal() ([]byte, error) {
 	return append([]byte{first}, b...), err
 }
 
-// Parse reads what Marshal wrote, or a later program.
+// Parse decodes and validates a notice encoded by Marshal in this or a later version.
 func Parse(b []byte) (n Notice, err error) {
 	if len(b) == 0 || b[0] != first {
 		return n, ErrFormat
@@ -70,7 +70,7 @@ func (n Notice) check() error {
 	}
 	if n.Until != "" {
 		if _, err := time.Parse(time.DateOnly, n.Until); err != nil {
-			return fmt.Errorf("%w: its last day is written like 2027-01-31", ErrFormat)
+			return fmt.Errorf("%w: the last day must be written like 2027-01-31", ErrFormat)
 		}
 	}
 	return nil

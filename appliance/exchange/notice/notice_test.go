@@ -21,8 +21,7 @@ func letter(t *testing.T, n notice.Notice) []byte {
 	return b
 }
 
-// TestTheBoard: a notice comes once, is shown until it is read or its day is over, and
-// outlives the process.
+// TestBoard checks that a notice is stored once, persists, and is shown until it is read or expires.
 func TestTheBoard(t *testing.T) {
 	dir := t.TempDir()
 	b, err := notice.Open(dir)
@@ -72,8 +71,8 @@ func TestTheBoard(t *testing.T) {
 	shown("2026-12-21")
 }
 
-// TestAReminderComesEachMonth: the same words are news again once they were read; the same
-// letter is not.
+// TestRepeatedNotice checks that a read notice is shown again for a new message but not for a
+// duplicate.
 func TestAReminderComesEachMonth(t *testing.T) {
 	b, err := notice.Open(t.TempDir())
 	if err != nil {
@@ -95,7 +94,6 @@ func TestAReminderComesEachMonth(t *testing.T) {
 	}
 }
 
-// TestWhatIsNoNotice: too long, empty, or with a day that is none.
 func TestWhatIsNoNotice(t *testing.T) {
 	for _, n := range []notice.Notice{{Text: "x"}, {Title: "x"}, {Title: " ", Text: "x"}, {Title: strings.Repeat("ộ", 121), Text: "x"}, {Title: "x", Text: strings.Repeat("ộ", 4001)},
 		{Title: "x\ty", Text: "x"}, {Title: "x", Text: "x", Until: "31/01/2027"}} {

@@ -46,7 +46,7 @@ func ReadRoots(file []byte) (Roots, error) {
 			return nil, fmt.Errorf("%w (%w)", ErrNoCertificate, err)
 		}
 		for _, c := range certs {
-			if !c.IsCA && c.Version >= 3 { // version 1 cannot say what it is
+			if !c.IsCA && c.Version >= 3 { // version 1 certificates have no CA flag
 				return nil, fmt.Errorf("%s: %w (%s)", Subject(c), ErrNotAuthority, Issuer(c))
 			}
 		}
@@ -86,7 +86,7 @@ func parseCertificates(der []byte) ([]*x509.Certificate, error) {
 	return nil, err
 }
 
-// With returns r and those of certs that r lacks.
+// With returns r with certs appended, skipping duplicates.
 func (r Roots) With(certs []*x509.Certificate) Roots {
 	r = slices.Clip(r)
 	for _, c := range certs {
@@ -105,14 +105,14 @@ func (r Roots) DER() (der []byte) {
 	return der
 }
 
-// Authority describes one of Roots.
+// Authority describes a trusted certificate authority for display.
 type Authority struct {
 	Name        string          `json:"name"`
 	Until       population.Date `json:"until"`
 	Fingerprint string          `json:"fingerprint"`
 }
 
-// List describes r.
+// List returns the name, expiry date and fingerprint of each certificate in r.
 func (r Roots) List() []Authority {
 	list := []Authority{}
 	for _, c := range r {
@@ -121,7 +121,7 @@ func (r Roots) List() []Authority {
 	return list
 }
 
-// Trust says whether the holder of a certificate is known.
+// Trust is the result of checking a signer's certificate against the trusted roots.
 type Trust string
 
 // The results of Check.
@@ -132,8 +132,9 @@ const (
 	Expired       Trust = "expired"        // it or its issuer was not valid at the time of signing
 )
 
-// Check checks the certificate chain[0]; the others may be its issuers. The signature was made
-// between the days first and last. A signer's own claim of the time is not used.
+// Check verifies the certificate chain[0] against r, using the rest of chain as intermediates.
+// The chain must have been valid at some time between the days first and last, when the
+// signature was made. The time claimed by the signer is not used.
 func (r Roots) Check(chain []*x509.Certificate, first, last population.Date) Trust {
 	if len(r) == 0 {
 		return NoRoots
@@ -184,7 +185,7 @@ func Subject(c *x509.Certificate) string {
 // Issuer returns the name of the issuer of c as one short line.
 func Issuer(c *x509.Certificate) string { return line(cmp.Or(c.Issuer.CommonName, c.Issuer.String())) }
 
-// Label names c in an audit entry.
+// Label returns a short fingerprint and the subject of c, for the audit log.
 func Label(c *x509.Certificate) string { return Fingerprint(c)[:16] + " " + Subject(c) }
 
 // Fingerprint returns the SHA-256 hash of c in upper-case hexadecimal.

@@ -10,10 +10,10 @@ import (
 	"tramxa/appliance/population/territory"
 )
 
-// Reason says why a row is not taken.
+// Reason identifies why a row is not imported.
 type Reason string
 
-// The reasons.
+// Reasons for skipping a row.
 const (
 	NotData      Reason = "not_data"      // a title, a note or a repeated heading
 	Hidden       Reason = "hidden"        // hidden or struck through
@@ -22,45 +22,46 @@ const (
 	UnknownPlace Reason = "unknown_place" // no such open area or hamlet
 	OtherHamlet  Reason = "other_hamlet"  // the area is in another hamlet
 	WhichArea    Reason = "which_area"    // several rows name a hamlet that has several areas
-	AreaTaken    Reason = "area_taken"    // an earlier row gives the area to somebody else
+	AreaTaken    Reason = "area_taken"    // an earlier row assigns the area to another collaborator
 	BadDate      Reason = "bad_date"      // unreadable, in the future, or the end before the start
 	BadAnswer    Reason = "bad_answer"    // neither yes nor no
 	WhichPerson  Reason = "which_person"  // the book has several collaborators of that name
 )
 
-// Options are the user's answers.
+// Options configures NewPlan.
 type Options struct {
 	Today    population.Date
 	From     population.Date // for rows without a date
-	Separate []int           // indexes of rows that are not the namesake of an earlier row
+	Separate []int           // indexes of rows that are a different person from an earlier row with the same name
 }
 
-// Outcome is what becomes of a row.
+// Outcome describes what the import will do with one row.
 type Outcome struct {
 	Row
 	Name   string
 	Areas  []population.ID
 	From   population.Date
-	Reason Reason // empty if the row is taken
+	Reason Reason // empty if the row is imported
 	Detail string // the cell or line that Reason refers to
 
 	New      bool // adds a collaborator
-	Known    bool // the book has it already
+	Known    bool // the register already has the row's data
 	Past     bool // the area has another collaborator today
-	Namesake int  // line of an earlier row with the same name that nothing tells apart from this one
+	Namesake int  // line of an earlier row that has the same name and no distinguishing data
 
 	until, joined  population.Date
 	health, family population.Tri
 	who            *territory.Collaborator
 }
 
-// Plan is what importing a list would do.
+// Plan holds the outcome of each row of a list and the entries that import it.
 type Plan struct {
 	Rows    []Outcome
 	Entries []population.Entry
 }
 
-// NewPlan compares a list with the book.
+// NewPlan compares a list with the current areas and collaborators in m and returns the plan
+// for importing it.
 func NewPlan(l *List, m *territory.Map, o Options) *Plan {
 	p := &Plan{Rows: make([]Outcome, len(l.Rows))}
 	for i, row := range l.Rows {
@@ -295,7 +296,7 @@ func (p *Plan) write(m *territory.Map, o Options) {
 	}
 }
 
-// assign adds an entry for the areas that the book does not give to who on that day.
+// assign adds an entry for the areas that are not already assigned to collaborator who on day from.
 func (p *Plan) assign(m *territory.Map, who uint32, areas []population.ID, from population.Date) {
 	areas = slices.DeleteFunc(slices.Clone(areas), func(id population.ID) bool {
 		history := m.Assignments(id)

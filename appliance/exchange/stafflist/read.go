@@ -77,7 +77,8 @@ func meaning(heading string) column {
 	return columns
 }
 
-// List is a file's rows, sorted into columns. It can be encoded as JSON.
+// List holds the rows of a collaborator file, with cells arranged by meaning. It can be encoded
+// as JSON.
 type List struct {
 	Rows   []Row
 	Used   []string // headings
@@ -92,7 +93,8 @@ type Row struct {
 	Skip  Reason          `json:"x,omitempty"` // why the row is not data
 }
 
-// Read sorts the cells of a table into columns.
+// Read finds the heading row of each sheet in t and returns the rows with their cells arranged
+// by meaning.
 func Read(t *tablereader.Table) (*List, error) {
 	if t.Rows() > MaxRows {
 		return nil, ErrTooLong

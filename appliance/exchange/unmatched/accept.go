@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Handed returns the persons of a moving slip as a hand-over has them.
+// PersonsFromSlip converts the members of a moving slip to the form used in an Item.
 func Handed(s handover.Slip) (list []Person) {
 	for _, m := range s.Members {
 		p := Person{ID: m.ID, Relation: m.Relation, Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Ethnicity: m.Ethnicity,
@@ -28,17 +28,17 @@ func Handed(s handover.Slip) (list []Person) {
 	return list
 }
 
-// Welcome is where and when the officer takes people in.
+// AcceptOptions tells Item.Accept where and when persons arrived.
 type Welcome struct {
-	Household population.ID // 0: they open a household in Area
+	Household population.ID // if 0, a new household is created in Area
 	Area      population.ID
 	Date      population.Date
-	Relations map[population.ID]population.Code // to the head; who has none did not come
+	Relations map[population.ID]population.Code // relation to the head; persons not listed did not arrive
 }
 
-// Accept returns the command by which the persons of a Coming item arrive. It names them by
-// their ids in the other commune, which the registrar replaces where they collide.
-// Those for whom one command has no room stay in the item. It is nil when nobody came.
+// Accept returns the entries that record the arrival of the persons of a Coming item, or nil if
+// none arrived. The entries use the other commune's IDs, which the registrar replaces if they
+// collide. Persons who do not fit in one command remain in the item.
 func (it Item) Accept(book *register.View, w Welcome) []population.Entry {
 	came := slices.DeleteFunc(slices.Clone(it.Theirs), func(p Person) bool { return w.Relations[p.ID] == 0 })
 	slices.SortStableFunc(came, func(a, b Person) int { return cmp.Compare(w.Relations[a.ID], w.Relations[b.ID]) }) // the head first
@@ -74,8 +74,8 @@ func (it Item) arrive(book *register.View, w Welcome, came []Person) (list []pop
 	return append(append(list, taken), after...)
 }
 
-// handover is the id under which they are taken in: that of their paper slip, so that it
-// cannot be used again, else one of the hub's.
+// handover returns the handover ID: that of the printed slip, so that the slip cannot be used
+// again, or else a new ID with handover.HubMint.
 func (it Item) handover(book *register.View) population.ID {
 	if it.Slip != 0 && rules.TakenBefore(book, population.HandoverTaken{Handover: it.Slip, FromUnit: it.Unit}, 0) == nil {
 		return it.Slip
@@ -83,7 +83,8 @@ func (it Item) handover(book *register.View) population.ID {
 	return population.NewID(handover.ByHub, crc32.ChecksumIEEE(fmt.Append(nil, it.Number, book.Applied()))>>1|1)
 }
 
-// kin gives m the relatives who are in the book before it. The entry adds those who come after.
+// kin links m to the relatives who are recorded before m. The returned entry links those
+// recorded after m.
 func (it Item) kin(p Person, m *population.Member, before, after []Person) population.InformationChanged {
 	change := population.InformationChanged{Person: p.ID}
 	link := func(field population.Field, id population.ID, now, later *population.ID) {

@@ -1,18 +1,19 @@
-// Package unmatched is a station's part of the province's suspense list: moves that only one
-// commune has written, and persons who may stand in another commune's book too.
+// Package unmatched implements the station's side of the province's list of unmatched moves:
+// moves that only one commune has recorded, and persons who may be registered in two communes.
 //
-// It owns the letter in which the hub tells them, the list that the station keeps, and the
-// entries by which the officer takes people in or answers. Nothing changes the book without
-// the officer. Answers go back as records; there is no letter to the hub.
+// It defines the message in which the hub sends these items, the list that the station stores,
+// and the entries with which the officer accepts arrivals or answers an item. Only the
+// officer's actions change the register. Answers reach the hub as ordinary journal records.
 //
-// A hand-over carries the id, mục I and the method in use. The format has no place for
-// pregnancies, abortions and checks.
+// A handover carries each person's ID, personal data (mục I) and current contraceptive method.
+// The format has no fields for pregnancies, abortions or health checks.
 //
-// # The letter, version 1
+// # Message format, version 1
 //
-//	u8 0x53 ‖ u8 1 ‖ deflate(JSON of Letter)
+//	u8 0x53 ‖ u8 1 ‖ deflate(JSON of Message)
 //
-// The list has 16 pages, and a letter replaces those that it has. So a change costs its page,
-// and a letter that comes twice does no harm. Unknown fields and items of unknown kinds are
-// passed over. Older programs drop the letter, because it does not begin like a notice.
+// The list is split into 16 pages, and a message replaces the pages that it contains. A change
+// therefore resends only one page, and duplicate messages are harmless. Unknown fields and
+// items of unknown kinds are ignored. Older versions drop the message because its first byte is
+// not that of a notice.
 package unmatched

@@ -8,29 +8,30 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Kind says what an item asks of this station.
+// Kind is the type of an unmatched item.
 type Kind string
 
-// The kinds. Coming and Left are the two ends of a departure, Claimed and Came of an arrival.
+// The kinds of items. Coming and Left are the two communes' views of a departure; Claimed and
+// Came are their views of an arrival.
 const (
-	Coming  Kind = "coming"  // the other commune wrote that they left for this one
-	Claimed Kind = "claimed" // the other commune wrote that somebody came from this one
-	Doubt   Kind = "doubt"   // both books may have one person
-	Left    Kind = "left"    // they left this commune, and the other has not written them
-	Came    Kind = "came"    // somebody came here, and the other commune wrote no departure
+	Coming  Kind = "coming"  // the other commune recorded a departure to this one
+	Claimed Kind = "claimed" // the other commune recorded an arrival from this one
+	Doubt   Kind = "doubt"   // the same person may be in both registers
+	Left    Kind = "left"    // this commune recorded a departure, the other no arrival
+	Came    Kind = "came"    // this commune recorded an arrival, the other no departure
 )
 
-// Kinds lists the kinds, first those that wait for this station.
+// Kinds returns all kinds, starting with those that need action from this station.
 func Kinds() []Kind { return []Kind{Coming, Claimed, Doubt, Left, Came} }
 
-// Answers, as the code list notice_answer has them.
+// Answers to an item, from the code list notice_answer.
 const (
-	LivesHere population.Code = 1 // to a doubt: it is one person, who lives in this commune
-	NotSo     population.Code = 2 // they did not come; nobody left; they are two persons
-	Unknown   population.Code = 3 // to an own entry: the place is not known after all
+	LivesHere population.Code = 1 // for Doubt: it is one person, who lives in this commune
+	NotSo     population.Code = 2 // the move did not happen, or they are two persons
+	Unknown   population.Code = 3 // for Left and Came: the other commune is in fact unknown
 )
 
-// Takes reports whether an item of the kind can be answered so.
+// Allows reports whether answer is valid for this kind.
 func (k Kind) Takes(answer population.Code) bool {
 	if k == Left || k == Came {
 		return answer == Unknown
@@ -38,32 +39,32 @@ func (k Kind) Takes(answer population.Code) bool {
 	return answer == NotSo || k == Doubt && answer == LivesHere
 }
 
-// Item is one matter between this commune and another.
+// Item is an unmatched move or a possible duplicate involving this commune and another.
 type Item struct {
-	Number uint64          `json:"number"` // the same at both stations; an answer names it
+	Number uint64          `json:"number"` // identifies the item at both stations
 	Kind   Kind            `json:"kind"`
 	Unit   uint32          `json:"unit,omitempty"` // the other commune
 	Place  string          `json:"place"`          // its name
 	Date   population.Date `json:"date,omitzero"`  // of the move
-	Said   population.Code `json:"said,omitempty"` // what the other commune answered
+	Said   population.Code `json:"said,omitempty"` // the other commune's answer
 
-	Ours    []population.ID `json:"ours,omitempty"`   // who it is in this book
-	Entry   uint64          `json:"entry,omitempty"`  // Left, Came: the entry of this book
-	Theirs  []Person        `json:"theirs,omitempty"` // who it is in the other
+	Ours    []population.ID `json:"ours,omitempty"`   // the persons in this register
+	Entry   uint64          `json:"entry,omitempty"`  // for Left and Came: the local entry
+	Theirs  []Person        `json:"theirs,omitempty"` // the persons in the other register
 	Reasons []match.Reason  `json:"reasons,omitempty"`
 
-	// Of Coming.
+	// The remaining fields are set only for Coming.
 	To   string          `json:"to,omitempty"`   // the destination as it was written
 	Why  population.Code `json:"why,omitempty"`  // reason of the move
-	Slip population.ID   `json:"slip,omitempty"` // the paper slip that they took along
-	// Digest is that of the paper slip as the other commune recorded it. Older hubs omit it.
+	Slip population.ID   `json:"slip,omitempty"` // ID of the printed moving slip
+	// Digest is the digest of the printed slip as the other commune recorded it. Older hubs omit it.
 	Digest []byte `json:"digest,omitempty"`
 
-	arrived map[population.ID]population.ID // set by Rest: the ids here of those it removed from Theirs
+	arrived map[population.ID]population.ID // set by Remaining: local IDs of the persons removed from Theirs
 }
 
-// Person is a line of another book. Only a hand-over has all of it. Other items have name,
-// sex, birth, hamlet and the last digits of the number.
+// Person is a person in another commune's register. Only Coming items fill all fields. Other
+// items have name, sex, date of birth, hamlet and the last digits of the personal number.
 type Person struct {
 	Name   string          `json:"name"`
 	Sex    population.Sex  `json:"sex,omitempty"`
@@ -72,7 +73,7 @@ type Person struct {
 	Hamlet string          `json:"hamlet,omitempty"`
 
 	ID        population.ID   `json:"id,omitempty"`
-	Relation  population.Code `json:"relation,omitempty"` // to the first of the item
+	Relation  population.Code `json:"relation,omitempty"` // to the item's first person
 	Ethnicity population.Code `json:"ethnicity,omitempty"`
 	Insurance string          `json:"insurance,omitempty"`
 	Education population.Code `json:"education,omitempty"`
@@ -84,7 +85,8 @@ type Person struct {
 	Since     population.Date `json:"since,omitzero"` // of the method
 }
 
-// Answer returns the entry that answers the item. It names nobody of the other commune.
+// Answer returns the entry that records an answer to the item. The entry refers to no person of
+// the other commune.
 func (it Item) Answer(answer population.Code, today population.Date) population.Entry {
 	const doubt, other = 1, 4 // of the code list notice
 	e := population.NoticeAnswered{Notice: it.Number, What: other, Answer: answer, Date: today, Persons: it.Ours, Text: it.Place}
@@ -94,7 +96,8 @@ func (it Item) Answer(answer population.Code, today population.Date) population.
 	return e
 }
 
-// Answered returns what a book answered to an item, and the entry; 0 when it did not.
+// Answered returns the recorded answer to the item with the given number and the sequence
+// number of its entry, or zeros if there is none.
 func Answered(book *register.View, number uint64) (answer population.Code, seq uint64) {
 	for _, l := range book.Live(population.Ref{Type: population.TypeNotice, ID: population.ID(number)}) {
 		if e, ok := l.Entry.(population.NoticeAnswered); ok {
@@ -104,8 +107,8 @@ func Answered(book *register.View, number uint64) (answer population.Code, seq u
 	return answer, seq
 }
 
-// Rest returns what is left of an item by this book, which may be ahead of the hub's letter.
-// It is false when nothing is.
+// Remaining returns the part of the item that is still unresolved in the local register, which
+// may be newer than the hub's message. It returns false if the item is fully resolved.
 func (it Item) Rest(book *register.View) (Item, bool) {
 	switch it.Kind {
 	case Coming:

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/exchange/handover"
 )
 
-// Bounds of a list.
+// Limits of the list and its encoding.
 const (
 	Pages     = 16
 	MaxItems  = 200
@@ -22,16 +22,16 @@ const (
 
 const head = "S\x01"
 
-// ErrFormat is wrapped by errors about bytes that are no letter of this package.
-var ErrFormat = errors.New("not a letter about movers")
+// ErrFormat is wrapped by errors about a malformed Message.
+var ErrFormat = errors.New("invalid unmatched moves message")
 
-// Letter replaces pages of a station's list.
+// Message is an update from the hub that replaces some pages of a station's list.
 type Letter struct {
-	Pages map[int][]Item `json:"pages"`          // an item stands on page Number % Pages
-	More  bool           `json:"more,omitempty"` // the hub has items that come when there is room
+	Pages map[int][]Item `json:"pages"`          // an item is on page Number % Pages
+	More  bool           `json:"more,omitempty"` // the hub has more items than fit in the list
 }
 
-// Marshal gives the bytes of a letter.
+// Marshal encodes the message.
 func (l Letter) Marshal() ([]byte, error) {
 	b := bytes.NewBufferString(head)
 	w, err := flate.NewWriter(b, flate.BestCompression)
@@ -41,7 +41,7 @@ func (l Letter) Marshal() ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Parse reads what Marshal wrote, or a later program.
+// Parse decodes and validates a message encoded by Marshal in this or a later version.
 func Parse(b []byte) (l Letter, err error) {
 	packed, ok := bytes.CutPrefix(b, []byte(head))
 	if !ok {
@@ -62,7 +62,7 @@ func Parse(b []byte) (l Letter, err error) {
 	return l, nil
 }
 
-// fits reports whether an item is whole and stands on its page.
+// fits reports whether the item is valid and belongs on page.
 func (it Item) fits(page int) bool {
 	ours, theirs := len(it.Ours), len(it.Theirs)
 	if it.Number == 0 || it.Number > MaxNumber || int(it.Number%Pages) != page || max(ours, theirs) > handover.MaxPersons {

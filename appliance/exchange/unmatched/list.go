@@ -14,14 +14,15 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 )
 
-// The list lies in the station's directory as one letter, encrypted. No backup has it: the hub
-// sends all of it to a new installation.
+// The list is stored in the station's directory as one encrypted message. Backups omit it,
+// because the hub resends the whole list to a new installation.
 const (
 	folder = "suspense"
 	file   = "list"
 )
 
-// List is what a station was told. It may be used from several goroutines.
+// List stores the unmatched items that a station has received from the hub. It is safe for
+// concurrent use.
 type List struct {
 	dir string
 	key []byte
@@ -30,8 +31,8 @@ type List struct {
 	kept Letter
 }
 
-// Open reads the list in a station's directory; key is a secret of the station. A list that
-// cannot be read is empty.
+// Open loads the list from a station's directory and decrypts it with key. If the list cannot
+// be read, Open returns an empty list.
 func Open(dir string, key []byte) *List {
 	l := &List{dir: filepath.Join(dir, folder), key: key}
 	l.kept, _ = l.read()
@@ -58,7 +59,8 @@ func (l *List) read() (Letter, error) {
 	return Parse(b)
 }
 
-// Take keeps a letter of the hub, durably. A letter of another kind changes nothing.
+// Apply merges an encoded Message into the list and saves the list durably. It ignores data
+// that Parse rejects.
 func (l *List) Take(letter []byte) error {
 	news, err := Parse(letter)
 	if err != nil {
@@ -78,7 +80,7 @@ func (l *List) Take(letter []byte) error {
 		err = d.Put(file, bytes.NewReader(b), maxJSON)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the suspense list: %w", err)
+		return fmt.Errorf("save unmatched moves: %w", err)
 	}
 	l.kept = all
 	return nil

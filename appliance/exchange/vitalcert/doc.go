@@ -1,11 +1,12 @@
-// Package vitalcert reads the electronic birth and death certificates of health facilities, and
-// finds whom they are about. It writes nothing.
+// Package vitalcert parses the electronic birth and death certificates that health facilities
+// issue, and finds their subjects in the register. It writes nothing.
 //
-// It knows HSDLGCS and HSDLGBT (CV 3220/BHXH-CNTT, annex 2) and table XML9 (QĐ 130/QĐ-BYT),
-// alone or in base64 inside a claim GIAMDINHHS or a bundle HSCHUNGTU. A ZIP may hold many
-// of them. Only what the A0 book asks for is taken: no cause of death, no diagnosis, nothing of the delivery.
+// It supports HSDLGCS and HSDLGBT (CV 3220/BHXH-CNTT, annex 2) and table XML9 (QĐ 130/QĐ-BYT),
+// alone or base64-encoded inside a GIAMDINHHS claim or an HSCHUNGTU bundle, and ZIP archives of
+// such files. It extracts only the fields that the A0 book needs, and no cause of death,
+// diagnosis or clinical details.
 //
-// A signature is checked against the certificate that comes with it. That shows that the text
-// is as the holder of this certificate signed it. Paper.CheckSigner checks who that is
-// against the province's root certificates; see package signers.
+// An XML signature is verified with the X.509 certificate embedded in it, which proves only
+// that the content is unchanged. [Certificate.CheckSigner] checks the signer against the
+// province's root certificates; see package signers.
 package vitalcert

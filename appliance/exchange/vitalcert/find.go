@@ -7,11 +7,12 @@ import (
 	"tramxa/appliance/register"
 )
 
-// deliveryDays is how far apart two dates of birth are taken for one delivery.
+// deliveryDays is the maximum number of days between two birth dates of one delivery.
 const deliveryDays = 3
 
-// Find looks for a paper's person in the book, also among those who died or left. sure says
-// that a number and the name agree. Of several who fit equally nobody is returned.
+// Find searches the register for the person, including those who died or left. sure reports
+// that both a number and the name match. Find returns nil if several persons match equally
+// well.
 func (n Named) Find(v *register.View) (p *population.Person, sure bool) {
 	var ids []population.ID
 	if n.Number != "" {
@@ -29,12 +30,13 @@ func (n Named) Find(v *register.View) (p *population.Person, sure bool) {
 	return only(v, v.Similar(population.Key2(n.Name)), func(p *population.Person) bool { return near(p.Born, n.Born, 0) && !n.otherNumber(p) }), false
 }
 
-// otherNumber: an old CMND beside a new number says nothing.
+// otherNumber reports whether p has a different personal number. An old CMND number and a new
+// number are not compared.
 func (n Named) otherNumber(p *population.Person) bool {
 	return len(p.Number) == len(n.Number) && p.Number != n.Number
 }
 
-// only returns the one who fits, or the one of them who is in the book now.
+// only returns the single person who fits, preferring current residents, or nil.
 func only(v *register.View, ids []population.ID, fits func(*population.Person) bool) *population.Person {
 	list := slices.DeleteFunc(persons(v, ids), func(p *population.Person) bool { return !fits(p) })
 	if len(list) > 1 {
@@ -46,7 +48,8 @@ func only(v *register.View, ids []population.ID, fits func(*population.Person) b
 	return list[0]
 }
 
-// persons reads each once. A double stands for the record that it was joined to.
+// persons loads the persons with the given IDs, each once. A merged duplicate is replaced by
+// the record it was merged into.
 func persons(v *register.View, ids []population.ID) (list []*population.Person) {
 	for _, id := range ids {
 		p := v.Person(id)
@@ -68,8 +71,9 @@ func near(a, b population.Date, days int) bool {
 	return !a.IsZero() && !b.IsZero() && a.First().Days() <= b.Last().Days()+days && b.First().Days() <= a.Last().Days()+days
 }
 
-// FindChild looks for the newborn among the mother's children, and those of her household who
-// are written without a mother. Without one that it surely is, doubt says that it may be there.
+// FindChild searches for the newborn among the mother's children and the members of her
+// household who have no recorded mother. If there is no certain match, doubt reports whether
+// the child may be registered anyway.
 func (p Paper) FindChild(v *register.View, mother *population.Person) (child *population.Person, doubt bool) {
 	delivery := slices.DeleteFunc(persons(v, slices.Concat(v.Children(mother.ID), v.Members(mother.Household()))), func(c *population.Person) bool {
 		return c.Mother != 0 && c.Mother != mother.ID || !near(c.Born, p.Date, deliveryDays)
@@ -80,8 +84,9 @@ func (p Paper) FindChild(v *register.View, mother *population.Person) (child *po
 			continue
 		}
 		nameless := p.Child.Name == "" || unnamed.MatchString(population.Key2(c.Name))
-		// Twins are often named alike but for a tone, so here the tones count. While one
-		// is missing an equal name proves nothing: it may be the hospital's word for both.
+		// Twins' names often differ only in a tone mark, so tones are compared. While a twin is
+		// still unregistered, an equal name proves nothing: the hospital may have used it for
+		// both.
 		if full && (population.Key1(c.Name) == population.Key1(p.Child.Name) || nameless && c.Mother != 0 && c.Born.Exact()) {
 			return c, false
 		}

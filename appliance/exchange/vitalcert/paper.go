@@ -15,26 +15,26 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Paper is one certificate, as far as the book asks for it.
+// Certificate holds the fields of a birth or death certificate that the register needs.
 type Paper struct {
 	Kind      string          `json:"kind"` // Birth or Death
 	Number    string          `json:"number,omitempty"`
 	Date      population.Date `json:"date,omitzero"`
 	Time      string          `json:"time,omitempty"`  // HHmm; it tells twins apart
-	Place     population.Code `json:"place,omitempty"` // of the book's lists; 0: not told
-	Person    Named           `json:"person"`          // the mother, or who died
+	Place     population.Code `json:"place,omitempty"` // code of the place of birth or death; 0 if unknown
+	Person    Named           `json:"person"`          // the mother or the deceased
 	Child     Child           `json:"child,omitzero"`
 	Signature Signature       `json:"signature"`
-	Unread    []string        `json:"unread,omitempty"` // fields that are not understood, or needed and missing
+	Unread    []string        `json:"unread,omitempty"` // fields that are invalid, or required and missing
 }
 
-// The kinds of papers.
+// Values of Certificate.Kind.
 const (
 	Birth = "birth"
 	Death = "death"
 )
 
-// Named is a person as a paper has her.
+// Person identifies the mother or the deceased on a certificate.
 type Named struct {
 	Name      string          `json:"name"`
 	Born      population.Date `json:"born,omitzero"`
@@ -42,9 +42,9 @@ type Named struct {
 	Insurance string          `json:"insurance,omitempty"` // see population.InsuranceCore
 }
 
-// Child is the newborn.
+// Child describes the newborn on a birth certificate.
 type Child struct {
-	Name      string `json:"name,omitempty"` // "": none yet
+	Name      string `json:"name,omitempty"` // "" if not named yet
 	Sex       string `json:"sex,omitempty"`  // male, female
 	Father    string `json:"father,omitempty"`
 	Weight    int    `json:"weight,omitempty"`   // grams
@@ -54,15 +54,16 @@ type Child struct {
 	Surrogate bool   `json:"surrogate,omitempty"`
 }
 
-// Mark tells papers apart, in 48 bits. It is the same however the file was packed or signed.
-// Books have it in the keys of their commands, so it never changes.
+// Mark returns a 48-bit hash that identifies the certificate regardless of how the file was
+// packed or signed. The hash is stored in command keys in the journal, so its definition must
+// not change.
 func (p Paper) Mark() uint64 {
 	c := p.Child
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %d", []string{p.Kind, p.Number, p.Date.String(), p.Time, p.Person.Name, p.Person.Born.String(), p.Person.Number, c.Name, c.Sex}, c.Weight))
 	return binary.BigEndian.Uint64(sum[:]) >> 16
 }
 
-// ID is the mark as people pass it on.
+// ID returns Mark as 12 hexadecimal digits.
 func (p Paper) ID() string { return fmt.Sprintf("%012x", p.Mark()) }
 
 // layout names the fields that differ between the documents.
@@ -74,7 +75,7 @@ var layouts = map[string]layout{
 	"GIAYBAOTU":               {Death, "MA_GBT", "SO_BAOTU", "NGAY_TV", "HO_TEN", "NGAY_SINH", "SO_GIAYTO", "MA_BHXH", "MA_THE", ""},
 }
 
-// fields reads one certificate and notes what it cannot.
+// fields parses the fields of one certificate and collects the names of the invalid ones.
 type fields struct {
 	*etree.Element
 	unread []string
@@ -96,14 +97,14 @@ func (l layout) read(el *etree.Element) Paper {
 	}
 	if l.kind == Birth {
 		p.Child, p.Place = f.child(l.child), birthPlace(f.text("NOI_SINH_CON"))
-	} else if f.text("TINH_TRANG_TV") == "0" { // 1: on the way there
+	} else if f.text("TINH_TRANG_TV") == "0" { // 1 means on the way to the facility
 		p.Place = diedInFacility
 	}
 	p.Unread = f.unread
 	return p
 }
 
-// unnamed matches, without marks, what hospitals write for a child that has no name yet.
+// unnamed matches the placeholders, without diacritics, that hospitals write for an unnamed child.
 var unnamed = regexp.MustCompile(`^((chua|khong) (dat|co)( ten)?$|(con (ba|cua|me|san phu)|cb) |(be )?(trai|gai)$|$)`)
 
 func (f *fields) child(name string) Child {
@@ -134,14 +135,14 @@ func (f *fields) count(tag string) int {
 	return int(n)
 }
 
-// stamp is yyyyMMdd with or without the time, or a year. Zeros stand for what is not known.
+// stamp matches a year, or yyyyMMdd with an optional time. Unknown parts are zero.
 var stamp = regexp.MustCompile(`^(\d{4})(?:(\d\d)(\d\d)(?:\d{4}|\d{6})?)?$`)
 
 func (f *fields) date(tag string) population.Date {
 	var n [3]int
 	m := stamp.FindStringSubmatch(f.text(tag))
 	for i := 1; i < len(m); i++ {
-		n[i-1], _ = strconv.Atoi(m[i]) // none is 0
+		n[i-1], _ = strconv.Atoi(m[i]) // an empty part yields 0
 	}
 	d := population.Date{Year: uint16(n[0]), Month: uint8(n[1]), Day: uint8(n[2])}
 	ok := d.Valid()
@@ -151,7 +152,7 @@ func (f *fields) date(tag string) population.Date {
 	return d
 }
 
-// name reads a name. One in capitals is written as the book has names.
+// name parses a name and converts an all-capitals name to title case.
 func (f *fields) name(tag string) string {
 	text := f.text(tag)
 	name, err := population.CleanName(text)
@@ -168,7 +169,7 @@ func (f *fields) name(tag string) string {
 	}, name)
 }
 
-// Codes of the lists of places.
+// Codes for places of birth and death.
 const (
 	bornAtStation  population.Code = 1
 	bornAtHome     population.Code = 2
@@ -191,7 +192,7 @@ func birthPlace(text string) population.Code {
 	return 0
 }
 
-// short makes a stranger's text fit to be shown: so many characters, all printable.
+// short sanitizes untrusted text for display: it keeps the printable characters among the first most.
 func short(text string, most int) string {
 	return strings.Map(func(r rune) rune {
 		if most--; most < 0 || !unicode.IsPrint(r) {

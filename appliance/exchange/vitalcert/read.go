@@ -16,22 +16,22 @@ import (
 	"tramxa/appliance/lib/textenc"
 )
 
-// Bounds of what is read.
+// Limits on the input.
 const (
-	MaxFile   = 16 << 20 // bytes of a file, and of all that a ZIP holds
+	MaxFile   = 16 << 20 // bytes of a file, and of a ZIP's uncompressed contents
 	MaxPapers = 500
-	maxNodes  = 50_000 // about the elements of one XML document
+	maxNodes  = 50_000 // approximate limit on the elements of one XML document
 	maxDepth  = 16
 )
 
 // Errors of Read.
 var (
-	ErrNotXML   = errors.New("the file is no whole XML in Unicode, and no ZIP of such")
+	ErrNotXML   = errors.New("the file is not well-formed Unicode XML or a ZIP of such files")
 	ErrNoPaper  = errors.New("the file holds no birth or death certificate")
 	ErrTooLarge = errors.New("the file is too large")
 )
 
-// FileError names the file of a ZIP that cannot be read.
+// FileError reports an error in one file of a ZIP archive.
 type FileError struct {
 	Name string
 	Err  error
@@ -40,7 +40,8 @@ type FileError struct {
 func (e FileError) Error() string { return e.Name + ": " + e.Err.Error() }
 func (e FileError) Unwrap() error { return e.Err }
 
-// Read returns the certificates in an XML or ZIP file, all or none.
+// Read returns the certificates in an XML or ZIP file. If any part is invalid, it returns only
+// an error.
 func Read(r io.Reader) (papers []Paper, err error) {
 	b, err := io.ReadAll(io.LimitReader(r, MaxFile+1))
 	switch {
@@ -71,7 +72,7 @@ func readZIP(b []byte) (papers []Paper, _ error) {
 	left := uint64(MaxFile)
 	for _, f := range z.File {
 		name := path.Base(f.Name)
-		if !strings.EqualFold(path.Ext(name), ".xml") || strings.HasPrefix(name, "._") { // the latter are a Mac's notes
+		if !strings.EqualFold(path.Ext(name), ".xml") || strings.HasPrefix(name, "._") { // the latter are macOS metadata
 			continue
 		}
 		if f.UncompressedSize64 > left || len(papers) > MaxPapers { // package zip reads no more than is stated
@@ -100,7 +101,7 @@ func readZipped(f *zip.File) ([]Paper, error) {
 	return readXML(b, true)
 }
 
-// readXML reads one document; outer says that it may have others inside.
+// readXML parses one document. If outer is true, it also parses embedded documents.
 func readXML(b []byte, outer bool) (papers []Paper, _ error) {
 	doc, err := parse(b)
 	if err != nil {
@@ -137,7 +138,7 @@ func readClaimed(text string) ([]Paper, error) {
 	if err != nil {
 		return nil, ErrNotXML
 	}
-	if len(b) == 0 { // an empty part, or one that stands there as XML
+	if len(b) == 0 { // an empty part, or one embedded as plain XML
 		return nil, nil
 	}
 	return readXML(b, false)
@@ -147,8 +148,8 @@ func unbase(text string) ([]byte, error) {
 	return base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
 }
 
-// asItIs passes over the declared encoding: .NET declares UTF-16 in files of UTF-8. Bytes
-// that are no UTF-8 are refused all the same.
+// ignoreCharset ignores the declared encoding, because .NET declares UTF-16 in UTF-8 files.
+// Invalid UTF-8 is still rejected.
 func asItIs(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 
 func parse(b []byte) (*etree.Document, error) {
@@ -164,7 +165,7 @@ func parse(b []byte) (*etree.Document, error) {
 	return doc, nil
 }
 
-// measure refuses what is not well-formed or too large, before a tree is built of it.
+// checkLimits rejects malformed or oversized XML before a tree is built.
 func measure(b []byte) error {
 	if bytes.Count(b, []byte("<"))+bytes.Count(b, []byte("=")) > 2*maxNodes {
 		return ErrTooLarge
@@ -188,7 +189,8 @@ func measure(b []byte) error {
 	return ErrTooLarge
 }
 
-// descend lists the elements below el in their order, and goes into those that enter allows.
+// descend returns the descendants of el in document order, entering only those for which enter
+// returns true.
 func descend(el *etree.Element, enter func(*etree.Element) bool) (list []*etree.Element) {
 	for _, child := range el.ChildElements() {
 		if list = append(list, child); enter(child) {
@@ -198,7 +200,7 @@ func descend(el *etree.Element, enter func(*etree.Element) bool) (list []*etree.
 	return list
 }
 
-// textOf is the text of a child, on one line.
+// textOf returns the text of el's child tag, with white space collapsed.
 func textOf(el *etree.Element, tag string) string {
 	if child := el.SelectElement(tag); child != nil && tag != "" {
 		return strings.Join(strings.Fields(child.Text()), " ")
@@ -206,8 +208,9 @@ func textOf(el *etree.Element, tag string) string {
 	return ""
 }
 
-// Add returns a list with more papers, each once. The newer copy of a paper counts unless only
-// the older is intact. With ErrTooLarge the list is as it was.
+// Add returns list with more appended and duplicates removed. The newer copy of a certificate
+// is kept unless only the older has an intact signature. With ErrTooLarge, Add returns list
+// unchanged.
 func Add(list, more []Paper) ([]Paper, error) {
 	all, at := []Paper(nil), make(map[uint64]int)
 	for _, p := range slices.Concat(list, more) {

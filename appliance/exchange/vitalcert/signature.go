@@ -15,23 +15,24 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Facilities sign in two ways: the whole document, enveloped; or the certificate by its Id,
-// with the signature beside it and a second reference to the time of signing. The validator of
-// goxmldsig knows only the first. So the references are followed here, and the library gives
-// the canonical forms.
+// Facilities sign either the whole document with an enveloped signature, or the certificate
+// element by its Id, with a sibling signature and a second reference to the signing time. The
+// goxmldsig validator supports only the first form, so this file resolves references itself and
+// uses the library only for canonicalization.
 
-// What is found of a signature.
+// Values of Signature.State.
 const (
-	Intact    = "intact"    // the paper is as the holder of the certificate signed it
+	Intact    = "intact"    // the signed content is unchanged
 	Unsigned  = "unsigned"  // the file has no signature
-	Unchecked = "unchecked" // algorithm or certificate is not one that is read here
-	Altered   = "altered"   // the file is signed, and this paper is not what was signed
+	Unchecked = "unchecked" // unsupported algorithm or X.509 certificate
+	Altered   = "altered"   // the file is signed, but no valid signature covers this certificate
 )
 
 // maxSigned bounds the signatures of a document, and the references of each.
 const maxSigned = 4
 
-// Signature is what is known of a paper's. Signer and Issuer are the certificate's own words.
+// Signature is the result of verifying a certificate's XML signature. Signer and Issuer are
+// unverified names from the X.509 certificate.
 type Signature struct {
 	State       string          `json:"state"`
 	Signer      string          `json:"claimed_signer,omitempty"`
@@ -63,7 +64,7 @@ var (
 		dsig.RSASHA384SignatureMethod: x509.SHA384WithRSA, dsig.RSASHA512SignatureMethod: x509.SHA512WithRSA}
 )
 
-// seal is a signature with the elements that it vouches for.
+// coverage is a signature with the elements that it covers.
 type seal struct {
 	Signature
 	covers []*etree.Element
@@ -71,7 +72,7 @@ type seal struct {
 
 type seals []seal
 
-// of is the signature of an element.
+// of returns the signature that covers el.
 func (all seals) of(el *etree.Element) Signature {
 	found := Signature{State: Unsigned}
 	for _, s := range all {
@@ -89,8 +90,8 @@ func (all seals) of(el *etree.Element) Signature {
 	return found
 }
 
-// signaturesOf checks all signatures. Programs indent a document when they save it, after it
-// was signed. That changes no field, so what fails is tried once more without indentation.
+// signaturesOf verifies all signatures of a document. Some programs indent a document after
+// signing it, which changes no field, so a failed signature is retried without indentation.
 func signaturesOf(doc *etree.Document) (all seals) {
 	elements := descend(&doc.Element, func(*etree.Element) bool { return true })
 	signatures := slices.DeleteFunc(slices.Clone(elements), func(el *etree.Element) bool { return el.Tag != "Signature" || el.SelectElement("SignedInfo") == nil })
@@ -132,7 +133,7 @@ func signerOf(signature, info *etree.Element) Signature {
 	if !known || signed == nil {
 		return found
 	}
-	value, _ := unbase(textOf(signature, "SignatureValue")) // what is no base64 does not verify
+	value, _ := unbase(textOf(signature, "SignatureValue")) // invalid base64 fails verification
 	certs := certificatesOf(signature)
 	for _, c := range certs {
 		if found.State = Altered; c.CheckSignature(method, signed, value) == nil {
@@ -158,7 +159,8 @@ func certificatesOf(signature *etree.Element) (certs []*x509.Certificate) {
 	return certs
 }
 
-// resolve finds what a reference names inside the document. Nothing is ever fetched.
+// resolve returns the element that a reference URI names within the document. It never fetches
+// external resources.
 func resolve(uri string, elements []*etree.Element) *etree.Element {
 	for _, el := range elements {
 		if uri == "" || slices.ContainsFunc(el.Attr, func(a etree.Attr) bool {
@@ -170,7 +172,7 @@ func resolve(uri string, elements []*etree.Element) *etree.Element {
 	return nil
 }
 
-// compare holds the target of a reference against its digest.
+// compare verifies the target of a reference against its digest and returns the signature state.
 func compare(reference, target, signature *etree.Element) string {
 	if target == nil {
 		return Altered
@@ -224,8 +226,8 @@ func detach(el, without *etree.Element) *etree.Element {
 	return alone
 }
 
-// canonical writes an element in the form that an element of the signature names; nil when
-// that cannot be done. A reference inside a document never covers comments.
+// canonical serializes el with the canonicalization algorithm named by form, or returns nil if
+// it cannot. A same-document reference never covers comments.
 func canonical(form, el *etree.Element) []byte {
 	var c dsig.Canonicalizer
 	switch dsig.AlgorithmID(algorithm(form)) {

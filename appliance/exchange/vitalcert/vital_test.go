@@ -38,7 +38,7 @@ func zipped(files ...string) string {
 	return b.String()
 }
 
-// TestPapersGolden also holds the ids, and that nothing medical is taken.
+// TestCertificatesGolden also pins the IDs and checks that no medical data is extracted.
 func TestPapersGolden(t *testing.T) {
 	got := ""
 	for _, name := range []string{"birth", "death", "claim", "xml9"} {

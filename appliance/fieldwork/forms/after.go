@@ -5,7 +5,7 @@ import "tramxa/appliance/population"
 // reasonMarriage is the code of a move because of a marriage.
 const reasonMarriage = "2"
 
-// newlyWed returns the newest marriage of a person.
+// lastMarriage returns a person's most recent marriage entry.
 func (s *Subject) newlyWed(id population.ID) (m population.Marriage, ok bool) {
 	for _, l := range s.V.Live(population.Ref{Type: population.TypePerson, ID: id}) {
 		if e, is := l.Entry.(population.Marriage); is {
@@ -15,7 +15,7 @@ func (s *Subject) newlyWed(id population.ID) (m population.Marriage, ok bool) {
 	return m, ok
 }
 
-// fillDeath proposes who follows a head who died: his wife, her husband.
+// fillDeath proposes the spouse as the successor of a deceased head of household.
 func fillDeath(sub *Subject, set func(string, string)) {
 	if sub.Person == nil || sub.Household == nil || sub.Household.Head != sub.Person.ID {
 		return
@@ -25,7 +25,8 @@ func fillDeath(sub *Subject, set func(string, string)) {
 	}
 }
 
-// fillMove ticks who moves; who married into another household mostly moves there.
+// fillMove selects the person who moves. If the person married into another household, it
+// proposes that household.
 func fillMove(sub *Subject, set func(string, string)) {
 	fillLeaving(sub, set)
 	if sub.Person == nil || sub.Person.Spouse == 0 {
@@ -41,8 +42,8 @@ func fillMove(sub *Subject, set func(string, string)) {
 	set("persons.rel."+sub.Person.ID.String(), Code(marriedTo(spouse)))
 }
 
-// fillArrival proposes what the household tells of somebody new and, when it was
-// opened for one who married somebody from outside, that husband or wife.
+// fillArrival proposes defaults from the household. If the form was opened for a member who
+// married a person outside the register, it also fills in that spouse.
 func fillArrival(sub *Subject, set func(string, string)) {
 	fillMember("member.")(sub, set)
 	one := sub.Person
@@ -62,7 +63,7 @@ func fillArrival(sub *Subject, set func(string, string)) {
 	set("member.spouse", one.ID.String())
 }
 
-// marriedTo is what the husband or wife of a member is to the head.
+// marriedTo returns the relation of p's spouse to the head of household.
 func marriedTo(p *population.Person) population.Code {
 	if p.Relation == population.RelSpouse || coupled[p.Relation] == 0 {
 		return population.RelOther

@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// withNewHead puts the change of head before the entry that takes the head away:
-// a household is never without one between two entries.
+// withNewHead inserts the change of head before the entry that removes the old head, so that
+// the household has a head after every entry.
 func withNewHead(rd *Reading) {
 	if rd.target != 0 || rd.sub.Household == nil {
 		return
@@ -31,8 +31,8 @@ func withNewHead(rd *Reading) {
 	rd.before, rd.names = append(rd.before, e), append(rd.names, alias)
 }
 
-// death makes a widow or widower of the spouse in the same command: nobody goes
-// round afterwards to change the one column.
+// death also marks the spouse as widowed in the same command, because users would not make that
+// change separately.
 func death(rd *Reading) {
 	withNewHead(rd)
 	if rd.target != 0 || rd.sub.Person == nil {
@@ -49,8 +49,8 @@ func death(rd *Reading) {
 	}
 }
 
-// householdArrives opens an empty household and lets its persons arrive in it:
-// they count as arrivals, not as first registration.
+// householdArrives opens an empty household and adds an Arrival for each member, so that
+// reports count arrivals and not first registrations.
 func householdArrives(rd *Reading) {
 	from, reason := rd.get("from"), population.Code(0)
 	if n, err := strconv.ParseUint(rd.get("reason"), 10, 8); err == nil {
@@ -68,7 +68,7 @@ func split(rd *Reading) {
 	head := rd.get("newhead")
 	list, _ := rd.tree["persons"].([]any)
 	if head == "" && len(list) == 1 {
-		head = list[0].(map[string]any)["person"].(string) // who goes alone is the head
+		head = list[0].(map[string]any)["person"].(string) // a person who leaves alone is the head
 	}
 	found := false
 	for i := range list {
@@ -89,7 +89,7 @@ func split(rd *Reading) {
 	}
 }
 
-// scope makes a correction of what a review found.
+// scope returns the Assemble function for a scope correction of kind s.
 func scope(s population.Scope) func(*Reading) {
 	names := map[population.Scope]string{population.ScopeMissed: "missed", population.ScopeDouble: "double", population.ScopeOut: "out"}
 	return func(rd *Reading) {
@@ -104,14 +104,14 @@ func scope(s population.Scope) func(*Reading) {
 	}
 }
 
-// areaDefined keeps the id of an area that is changed.
+// areaDefined keeps the ID of an area that is being edited.
 func areaDefined(rd *Reading) {
 	if id := rd.get("id"); id != "" {
 		rd.tree["id"] = id
 	}
 }
 
-// everyField are the columns a change of information may change.
+// everyField returns all fields that InformationChanged can change.
 func everyField() []population.Field {
 	var list []population.Field
 	for f := population.FieldName; f <= population.FieldRelation; f++ {
@@ -120,7 +120,7 @@ func everyField() []population.Field {
 	return list
 }
 
-// fillFacts shows a person's columns as they are.
+// fillFacts fills the form with the person's current data.
 func fillFacts(sub *Subject, set func(string, string)) {
 	if sub.Person == nil {
 		return
@@ -131,8 +131,8 @@ func fillFacts(sub *Subject, set func(string, string)) {
 	}
 }
 
-// informationChanged keeps what differs from the book as it stood when the form
-// was first shown (for an amendment: before the entry amended).
+// informationChanged keeps only the fields that differ from the register at the time the form
+// was first shown or, for an amendment, before the amended entry.
 func informationChanged(rd *Reading) {
 	if rd.sub.Person == nil {
 		return
@@ -164,9 +164,8 @@ func informationChanged(rd *Reading) {
 	rd.tree["changed"] = changed
 }
 
-// sameColumn reports whether two changes of information say the same of one
-// column. Tidy keeps the listed fields alone, which compares them whatever they
-// are.
+// sameColumn reports whether a and b have the same value in field f. It uses Tidy to clear the
+// other fields, so it works for a field of any type.
 func sameColumn(f population.Field, a, b population.InformationChanged) bool {
 	only := func(e population.InformationChanged) (population.Facts, population.Code) {
 		e.Changed = []population.Field{f}
@@ -181,7 +180,7 @@ func sameColumn(f population.Field, a, b population.InformationChanged) bool {
 	return fa == fb && ra == rb
 }
 
-// FieldNames are the names of all facts about a person that a form can change.
+// FieldNames returns the JSON names of the fields of a person that a form can change.
 func FieldNames() []any {
 	return []any{"name", "sex", "born", "ethnicity", "number", "insurance", "education",
 		"marital", "residence", "mother", "father", "spouse", "relation"}

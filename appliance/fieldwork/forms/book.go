@@ -5,18 +5,20 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Book is what forms are read beside: the register of a station, or the part of it that
-// a collaborator has on her phone.
+// Book is the read access to the register that forms need. It is backed by a station's register
+// or by the offline subset on a collaborator's phone.
 type Book interface {
 	rules.View
-	// Newest is the sequence of the newest record.
+	// Newest returns the sequence number of the latest record.
 	Newest() uint64
 	Areas() []*population.Area
-	// PersonAsOf is a person on a day (zero: whenever), as known when the record known
-	// was the newest (0: as known now); nil when not in the book by then.
+	// PersonAsOf returns a person's state on the date on (zero for no limit), using records up
+	// to sequence number known (0 for all). It returns nil if the person was not registered by
+	// then.
 	PersonAsOf(id population.ID, on population.Date, known uint64) (*population.Person, error)
-	// Found lists whom a text may mean, the likeliest first, at most limit.
+	// FindPersons returns up to limit persons who match text, best match first. If active is
+	// true, it returns only current residents.
 	Found(text string, active bool, limit int) ([]*population.Person, error)
-	// Err is the first error that a method without an error result met.
+	// Err returns the first error encountered by a method that has no error result.
 	Err() error
 }

@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Choice is one person to be named in a form: who may it be?
+// Choice finds the candidates for a form field that refers to a person, such as a mother or spouse.
 type Choice struct {
 	Sub    *Subject
 	Form   *Form
@@ -18,8 +18,8 @@ type Choice struct {
 	Values url.Values
 }
 
-// Find lists who fits, the likeliest first: of the household when no text is
-// given, else of the book.
+// Find returns the candidates, most likely first. It searches the household if text is empty
+// and the whole register otherwise.
 func (c Choice) Find(text string) ([]*population.Person, error) {
 	pool := c.Sub.Members
 	if text == "" && c.column() == "canonical" && c.Sub.Person != nil {
@@ -54,18 +54,18 @@ func (c Choice) Find(text string) ([]*population.Person, error) {
 	return out, nil
 }
 
-// column is the last word of the field: mother, father, spouse, b, canonical.
+// column returns the last element of the field's path: mother, father, spouse, b or canonical.
 func (c Choice) column() string {
 	return c.Field[strings.LastIndexByte(c.Field, '.')+1:]
 }
 
-// Ranks: a step is more than any number of years between two births.
+// Ranks; lower is more likely. A step exceeds any age difference in years.
 const (
 	step     = 100
-	unlikely = 4 * step // offered only when looked for by name
+	unlikely = 4 * step // offered only in a search by name
 )
 
-// fits says how likely a person is in this place; ok is false for who cannot be.
+// fits ranks p as a candidate for the field. ok is false if p is impossible.
 func (c Choice) fits(p *population.Person) (rank int, ok bool) {
 	self := c.Sub.Person
 	if c.Form.About == AboutPerson && self != nil && p.ID == self.ID || p.Same != 0 {
@@ -85,7 +85,7 @@ func (c Choice) fits(p *population.Person) (rank int, ok bool) {
 	return rank, true
 }
 
-// parent judges a mother or father by the years between the two births.
+// parent ranks a mother or father by age at the child's birth.
 func (c Choice) parent(p *population.Person, sex population.Sex, rank, from, to int) (int, bool) {
 	if p.Sex != 0 && p.Sex != sex {
 		return 0, false
@@ -110,8 +110,8 @@ func (c Choice) parent(p *population.Person, sex population.Sex, rank, from, to 
 	return rank, true
 }
 
-// partner judges a husband or wife: of the other sex, grown up, no near kin; to
-// marry who is free comes first, for a spouse who is married.
+// partner ranks a spouse, who must be of the other sex, old enough and not a close relative.
+// Persons who are already married to another rank last.
 func (c Choice) partner(p *population.Person, rank int) (int, bool) {
 	one := c.one()
 	if one.Sex != 0 && p.Sex == one.Sex || nearKin(one, p) {
@@ -137,14 +137,13 @@ func (c Choice) partner(p *population.Person, rank int) (int, bool) {
 	return rank, true
 }
 
-// coupled is what the husband or wife of somebody is to the same head.
+// coupled maps a member's relation to the head to that of the member's spouse.
 var coupled = map[population.Code]population.Code{
 	population.RelHead: population.RelSpouse, population.RelSpouse: population.RelHead,
 	population.RelInLaw: population.RelChild, population.RelChild: population.RelInLaw, population.RelParent: population.RelParent,
 }
 
-// one is the person whose husband or wife is looked for: in the book, or still
-// being written.
+// one returns the person whose spouse is sought, from the register or from the form's input.
 func (c Choice) one() *population.Person {
 	if c.Form.About == AboutPerson && c.Sub.Person != nil {
 		return c.Sub.Person
@@ -157,15 +156,15 @@ func (c Choice) one() *population.Person {
 	case "female":
 		p.Sex = population.Female
 	}
-	p.Born, _ = population.ParseViDateNear(c.Values.Get(prefix+"born"), c.Sub.Today) // none when it cannot be read
+	p.Born, _ = population.ParseViDateNear(c.Values.Get(prefix+"born"), c.Sub.Today) // zero if invalid
 	if n, err := strconv.ParseUint(c.Values.Get(prefix+"relation"), 10, 8); err == nil {
 		p.Relation = population.Code(n)
 	}
 	return p
 }
 
-// nearKin reports parent and child, brother and sister, as the book knows them:
-// by their parents, or by what both are to the same head.
+// nearKin reports whether a and b are parent and child or siblings, judging by their recorded
+// parents or their relations to the same head.
 func nearKin(a, b *population.Person) bool {
 	switch {
 	case a.ID == 0:
@@ -184,7 +183,7 @@ func nearKin(a, b *population.Person) bool {
 		}
 		return false
 	}
-	// The head's wife is the mother of the children, as far as the sheet tells.
+	// The head's spouse is assumed to be a parent of the head's children.
 	wife := func(c, d population.Code) bool {
 		return c == population.RelSpouse && (d == population.RelChild || d == population.RelGrandch)
 	}

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// fieldType says how a field is shown and read.
+// Type determines how a field is displayed and parsed.
 type Type string
 
 const (
@@ -16,44 +16,43 @@ const (
 	typeNote     Type = "note"   // several lines
 	TypeDigits   Type = "digits" // a whole number
 	TypeNumber   Type = "number" // personal or insurance number
-	typeSheet    Type = "sheet"  // hộ số
+	typeSheet    Type = "sheet"  // household number (hộ số)
 	typeDate     Type = "date"   // may be partial
-	TypeCode     Type = "code"   // of a code list
-	TypeWord     Type = "word"   // one of a few words
+	TypeCode     Type = "code"   // a code from Field.List
+	TypeWord     Type = "word"   // one of Field.Words
 	TypeFlag     Type = "flag"
 	TypePerson   Type = "person"    // a member of the household, or another by id
 	TypeMember   Type = "member"    // a member of the household only
 	TypeHome     Type = "household" // another household
 	TypeArea     Type = "area"
 	TypeUser     Type = "user"
-	TypePeople   Type = "people"    // which members
-	TypePlaced   Type = "placed"    // which members, and their relation there
+	TypePeople   Type = "people"    // a selection of members
+	TypePlaced   Type = "placed"    // a selection of members, with their new relations
 	TypeRelation Type = "relations" // relations of all members to a new head
-	TypeRows     Type = "rows"      // several persons, a line each
-	TypeResults  Type = "results"   // what was found of each disease
+	TypeRows     Type = "rows"      // several persons, one per row
+	TypeResults  Type = "results"   // a test result per disease
 )
 
-// Word is one answer of a typeWord field.
+// Word is an option of a TypeWord field: its value and the locale key of its label.
 type Word struct{ Value, Label string }
 
-// Field is one field of a form. Its path is the JSON path in the entry, so that
-// what a rule says of a path is shown beside the field, and the same definition
-// reads and fills it.
+// Field is one field of a form. Path is the field's JSON path in the entry, so one definition
+// serves to parse the field, fill it, and show a rule's findings next to it.
 type Field struct {
 	Path    string
 	Type    Type
-	Label   string // key of the locale files
-	Help    string // key, "" none
-	Section string // key of a heading before it, "" none
+	Label   string // locale key
+	Help    string // locale key, or ""
+	Section string // locale key of a preceding heading, or ""
 	List    codelist.List
 	Words   []Word
-	Codes   []population.Code // typeResults: the diseases asked for
+	Codes   []population.Code // the diseases of a TypeResults field
 	Must    bool
-	Span    int  // columns of twelve on a wide screen; 0: six
-	Aside   bool // not part of the entry itself; assemble reads it
+	Span    int  // width in twelfths of a wide screen; 0 means 6
+	Aside   bool // not part of the entry; read by Form.Assemble
 }
 
-// subjectKind is what a form is about: it is opened from there.
+// About is the kind of subject that a form is opened for: a household, a person or nothing.
 type About string
 
 const (
@@ -62,23 +61,23 @@ const (
 	AboutPerson    About = "nguoi"
 )
 
-// Form is one paper form: which entry it writes, about whom, with which fields.
+// Form defines a data entry form: the kind of entry it records, its subject and its fields.
 type Form struct {
 	Slug    string
 	Kind    population.Kind
 	About   About
-	Subject string          // JSON path of what it is about
-	Label   string          // key
-	Group   string          // key of the heading in the list of forms; "": not in the list
-	What    population.Code // of a health check: what for; 0: the form asks
+	Subject string          // JSON path of the subject's ID
+	Label   string          // locale key
+	Group   string          // locale key of its heading in the list of forms; "" if unlisted
+	What    population.Code // kind of health check; 0 if the user selects it
 	Fields  []Field
-	// Assemble makes the entries from what was read; nil: the one entry as it is.
+	// Assemble, if not nil, adjusts the parsed entry or adds further entries.
 	Assemble func(rd *Reading)
-	// Fill proposes values for an empty form.
+	// Fill, if not nil, sets the default values of an empty form.
 	Fill func(sub *Subject, set func(path, value string))
 }
 
-// BySlug are all forms by the end of their address.
+// BySlug returns all forms, keyed by the last element of their URL path.
 func BySlug() map[string]*Form {
 	m := make(map[string]*Form)
 	for _, f := range All() {
@@ -87,11 +86,11 @@ func BySlug() map[string]*Form {
 	return m
 }
 
-// formOfKind is the form with which an entry is amended.
+// ForEntry returns the form for amending e, or nil if there is none.
 func Of(e population.Entry) *Form {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone:
-		return nil // they are taken back by each other
+		return nil // each is reverted by the other
 	}
 	for _, f := range All() {
 		if f.Kind != e.Kind() {
@@ -118,8 +117,7 @@ func scopeSlug(s population.Scope) string {
 	return "ngoai-pham-vi"
 }
 
-// allForms lists the forms in the order in which they are offered. The P0 slip's
-// tables come first, in its order.
+// All returns all forms in display order, starting with the tables of the P0 slip.
 func All() []*Form {
 	return slices.Concat(eventForms(), healthForms(), insideForms(), bookForms())
 }
@@ -129,8 +127,8 @@ var (
 	kindWords = []Word{{"family", "household.family"}, {"collective", "household.collective"}}
 )
 
-// columns are the fields of a person in mục I of the A0 book. What nearly every
-// slip says comes first, so that the rest can be left by Ctrl+Enter.
+// columns returns the fields of a person in mục I of the A0 book. The most common fields come
+// first, so that the user can skip the rest with Ctrl+Enter.
 func columns(prefix string) []Field {
 	return []Field{
 		{Path: prefix + "name", Type: TypeName, Label: "f.name", Must: true},
@@ -155,7 +153,7 @@ func dateField(label string) Field {
 
 func noteField() Field { return Field{Path: "note", Type: typeNote, Label: "f.note", Span: 12} }
 
-// newHead are the fields that name another head in the same step.
+// newHead returns the fields that appoint a new head of household in the same command.
 func newHead() []Field {
 	return []Field{
 		{Path: "hc.head", Type: TypeMember, Label: "f.new_head", Help: "help.new_head", Section: "s.new_head", Aside: true, Span: 12},

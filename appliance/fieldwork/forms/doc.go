@@ -1,4 +1,5 @@
-// Package forms is what the forms of the book are: which entry each writes, about whom, with
-// which fields, how what was typed is read into entries, and what is proposed. Pages, slips
-// and phones share it. It refuses to know how a form looks, and to write.
+// Package forms defines the data entry forms of the register: each form's fields, the kind of
+// entry it records, its default values, and how its input is parsed into entries. The station's
+// pages, slip entry and the phone app share these definitions. The package does not render
+// forms or write to the register.
 package forms

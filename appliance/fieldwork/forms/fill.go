@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Flatten turns an entry into values by path, dates as the forms have them.
+// Flatten converts an entry to form values keyed by JSON path, with dates in Vietnamese format.
 func Flatten(e population.Entry) map[string]string {
 	out := make(map[string]string)
 	b, err := population.MarshalEntry(e)
@@ -60,11 +60,11 @@ func flattenInto(out map[string]string, path string, v any) {
 	}
 }
 
-// FillAmend shows an entry in the form it is amended with.
+// FillAmend returns the values with which form f shows e for amendment.
 func FillAmend(f *Form, e population.Entry, sub *Subject) url.Values {
 	values := url.Values{}
 	if c, ok := e.(population.InformationChanged); ok {
-		// What was not changed is shown as it was before.
+		// Unchanged fields show their previous values.
 		if was, err := sub.V.PersonAsOf(c.Person, population.Date{}, sub.Base); err == nil && was != nil {
 			for path, v := range Flatten(population.InformationChanged{Person: c.Person, Changed: everyField(), To: was.Facts, Relation: was.Relation}) {
 				values.Set(path, v)
@@ -131,7 +131,7 @@ func fillPlaced(values url.Values, fd Field, list []population.Placed) {
 	}
 }
 
-// SubjectOf names what an entry is about, as form values.
+// SubjectOf returns the form values that identify the subject of e, for LoadSubject.
 func SubjectOf(e population.Entry) url.Values {
 	v := url.Values{}
 	f := Of(e)

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// eventForms are the vital events: the tables of P0/CTV and what goes with them.
+// eventForms returns the forms for vital events, which follow the tables of the P0/CTV slip.
 func eventForms() []*Form {
 	return []*Form{
 		{Slug: "sinh", Kind: population.KindBirth, About: AboutHousehold, Subject: "household", Label: "form.birth", Group: "g.p0", Fill: fillBirth, Fields: []Field{
@@ -75,7 +75,7 @@ func eventForms() []*Form {
 	}
 }
 
-// insideForms are what happens between households of the commune.
+// insideForms returns the forms for changes between households within the commune.
 func insideForms() []*Form {
 	return []*Form{
 		{Slug: "chuyen-trong-xa", Kind: population.KindMoveInside, About: AboutHousehold, Subject: "from", Label: "form.move", Group: "g.inside", Fill: fillMove, Assemble: withNewHead,
@@ -108,7 +108,7 @@ func insideForms() []*Form {
 	}
 }
 
-// bookForms put the book in order without anything having happened.
+// bookForms returns the forms that set up or correct the register without recording an event.
 func bookForms() []*Form {
 	return []*Form{
 		{Slug: "mo-ho", Kind: population.KindHouseholdOpened, About: AboutNothing, Label: "form.household", Group: "g.book", Fill: fillHousehold,
@@ -183,7 +183,8 @@ func householdFields() []Field {
 	}
 }
 
-// informationColumns: relation stands outside of the person's own columns.
+// informationColumns returns the fields for changing a person. The relation is not below the
+// "to." prefix.
 func informationColumns() []Field {
 	list := columns("to.")
 	for i := range list {
@@ -208,15 +209,14 @@ func fillMember(prefix string) func(*Subject, func(string, string)) {
 	}
 }
 
-// fillLeaving ticks the person for whom the form was opened.
+// fillLeaving selects the person for whom the form was opened.
 func fillLeaving(sub *Subject, set func(string, string)) {
 	if sub.Person != nil {
 		set("persons", sub.Person.ID.String())
 	}
 }
 
-// fillSplit proposes the next household of the area, and the person for whom the
-// form was opened as its head.
+// fillSplit proposes the area's next household number, and the form's person as the new head.
 func fillSplit(sub *Subject, set func(string, string)) {
 	fillHousehold(sub, set)
 	fillLeaving(sub, set)
@@ -225,9 +225,8 @@ func fillSplit(sub *Subject, set func(string, string)) {
 	}
 }
 
-// mother is who bore a child, as far as the form knows when it is opened: the
-// woman for whom it was, the wife of the man for whom it was, or the only married
-// woman of an age to bear.
+// mother returns the likely mother of a newborn: the form's person, that person's wife, or the
+// household's only married woman of childbearing age.
 func (s *Subject) mother() *population.Person {
 	if p := s.Person; p != nil && p.Sex == population.Female && s.mayBear(p) {
 		return p
@@ -255,7 +254,7 @@ func (s *Subject) mayBear(p *population.Person) bool {
 	return p.Born.IsZero() || most >= 15 && least <= 49
 }
 
-// fillBirth proposes the mother, and what follows from her.
+// fillBirth proposes the mother and the values derived from her.
 func fillBirth(sub *Subject, set func(string, string)) {
 	mother := sub.mother()
 	if h := sub.head(); h != nil {
@@ -304,7 +303,7 @@ func fillSpouse(sub *Subject, set func(string, string)) {
 	}
 }
 
-// Code is a code as a form has it; "" for none.
+// Code formats c as a form value. Zero becomes "".
 func Code(c population.Code) string {
 	if c == 0 {
 		return ""
@@ -312,7 +311,7 @@ func Code(c population.Code) string {
 	return strconv.Itoa(int(c))
 }
 
-// fillSame names the entry somebody is linked to.
+// fillSame proposes the person into whom the form's person was merged.
 func fillSame(sub *Subject, set func(string, string)) {
 	if sub.Person != nil && sub.Person.Same != 0 {
 		set("canonical", sub.Person.Same.String())

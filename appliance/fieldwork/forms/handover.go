@@ -11,10 +11,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// SlipField is the hidden input with the text of the moving slip that a family brought.
+// SlipField is the name of the hidden input that holds the text of a moving slip.
 const SlipField = "giay"
 
-// FillBrought fills the form of a household that arrives with what its slip says.
+// FillFromSlip fills the household arrival form from a moving slip.
 func FillBrought(s handover.Slip, set func(path, value string)) {
 	for path, value := range Flatten(population.HouseholdOpened{Type: s.Kind, Members: s.Members}) {
 		if path != "kind" {
@@ -25,8 +25,8 @@ func FillBrought(s handover.Slip, set func(path, value string)) {
 	set("_rows", strconv.Itoa(len(s.Members)))
 }
 
-// brought adds what the form has no field for, when the household came with a slip: the
-// numbers that its persons had, kin, and the method of contraception in use.
+// brought adds the data from a moving slip for which the form has no fields: insurance numbers,
+// family links and current contraceptive methods.
 func (rd *Reading) brought() {
 	text := rd.get(SlipField)
 	if text == "" || rd.target != 0 {
@@ -41,7 +41,7 @@ func (rd *Reading) brought() {
 	rd.finish = func(e population.Entry) ([]population.Entry, []map[string]string) {
 		list, names := arrive(e)
 		taken := population.HandoverTaken{Handover: s.ID, Household: population.StandIn(1), FromUnit: s.Unit, Digest: handover.Digest(signed), Date: e.When()}
-		var later []population.Entry // kin who come further down the list
+		var later []population.Entry // links to relatives later in the list
 		known := map[population.ID]population.ID{}
 		for i := range list {
 			a, ok := list[i].(population.Arrival)
@@ -67,7 +67,8 @@ func (rd *Reading) brought() {
 			if i := slices.IndexFunc(s.Methods, func(m population.ContraceptionStarted) bool { return m.Person == id }); i >= 0 {
 				use = s.Methods[i]
 			}
-			// The book as the form first showed it, so that sending the form again gives the same entries.
+			// Use the register as it was when the form was first shown, so that resubmitting
+			// yields the same entries.
 			list = append(list, handover.ResumeBrought(rd.sub.asShown(), id, known[id], use.Method, use.Date, e.When())...)
 		}
 		list = append(list, later[:min(len(later), max(population.MaxTogether-len(list), 0))]...)
@@ -75,8 +76,8 @@ func (rd *Reading) brought() {
 	}
 }
 
-// kin gives a person the relatives of the slip who are there before him; the entry
-// returned adds those who come after.
+// kin links m to the slip's relatives who are recorded before m. The returned entry links those
+// recorded after m.
 func kin(m *population.Member, was population.Facts, before []population.ID, after []population.Entry) population.InformationChanged {
 	change := population.InformationChanged{Person: m.ID}
 	for _, k := range []struct {

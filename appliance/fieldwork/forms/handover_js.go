@@ -1,5 +1,5 @@
 package forms
 
-// brought does nothing on a phone: only a station reads moving slips, and their signatures
-// would add much to what a collaborator downloads.
+// brought does nothing on a phone. Only a station reads moving slips, and signature
+// verification would enlarge the download.
 func (rd *Reading) brought() {}

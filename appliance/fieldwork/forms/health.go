@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// What a check is for, where it has a form of its own; codes of codelist.HealthCheck.
+// The kinds of health check that have their own form, from codelist.HealthCheck.
 const (
 	checkPrenatal population.Code = 1
 	checkNewborn  population.Code = 2
@@ -17,8 +17,8 @@ const (
 	checkOld      population.Code = 4
 )
 
-// healthForms are tables 7 to 9, 10, 2 and 11 of P0/CTV: mục II of the A0 book. Nothing
-// in them is free text, and nothing asks for the sex of an unborn child.
+// healthForms returns the forms for mục II of the A0 book (tables 2 and 7 to 11 of P0/CTV).
+// They have no free text and never ask for the sex of an unborn child.
 func healthForms() []*Form {
 	place := Field{Path: "place", Type: TypeCode, List: codelist.ServicePlace, Label: "f.service_place", Span: 3}
 	form := func(slug string, kind population.Kind, label string, fill func(*Subject, func(string, string)), fields ...Field) *Form {
@@ -59,8 +59,8 @@ func healthForms() []*Form {
 	}
 }
 
-// checkForm is a form of a check. Of a screening it wants a result, because the reports
-// count who was tested for which diseases.
+// checkForm returns the form for a health check. A screening requires results, because reports
+// count tests per disease.
 func checkForm(slug, label string, what population.Code, place Field, diseases ...population.Code) *Form {
 	f := &Form{Slug: slug, Kind: population.KindHealthChecked, About: AboutPerson, Subject: "person", Label: label, Group: "g.health",
 		What: what, Fill: fillToday, Fields: []Field{dateField("f.check_date")}}
@@ -77,7 +77,8 @@ func checkForm(slug, label string, what population.Code, place Field, diseases .
 	return f
 }
 
-// asShown returns the book without the entries written since the form was first shown, so that the same form sent twice says the same.
+// asShown returns the register without the entries written since the form was first shown, so
+// that resubmitting the form yields the same entries.
 func (s *Subject) asShown() timeline.Book {
 	return timeline.Without(s.V, func(l population.Located) bool { return l.Seq > s.Base })
 }
@@ -85,8 +86,8 @@ func (s *Subject) asShown() timeline.Book {
 // health returns the timeline of the form's person when the form was first shown.
 func (s *Subject) health() timeline.Timeline { return timeline.Of(s.asShown(), s.Person.ID) }
 
-// meant is whom a form is about when it was opened for another of the couple: what is
-// used and a pregnancy are written for the wife, the screening of a newborn for the child.
+// meant returns the actual subject of a health form that was opened for a relative: the wife
+// for contraception and pregnancy, the child for newborn screening.
 func (s *Subject) meant(f *Form) *population.Person {
 	p := s.Person
 	if f.Kind.Group() != population.Health || f.What == checkMarriage || f.What == checkOld || f.Slug == "kham-khac" {
@@ -109,8 +110,7 @@ func (s *Subject) meant(f *Form) *population.Person {
 	return p
 }
 
-// Partner is the husband or wife of somebody, as the book has it now; nil when there is
-// none, or it is not certain.
+// Partner returns p's current spouse, or nil if there is none or it is uncertain.
 func Partner(v Book, p *population.Person) *population.Person {
 	s := &Subject{V: v, Base: v.Newest()}
 	s.setHousehold(p.Household())
@@ -122,8 +122,8 @@ func under1(p *population.Person, today population.Date) bool {
 	return !p.Born.IsZero() && most < 1
 }
 
-// Fits reports whether a form about health is offered for a person. It goes by sex, age
-// and marriage alone: who sees the offer learns nothing about anybody's health.
+// Fits reports whether the health form f is offered for p. It uses only sex, age and marital
+// status, so the offer reveals no health data.
 func (f *Form) Fits(p *population.Person, today population.Date) bool {
 	least, most := p.Born.AgeOn(today)
 	fertile := p.Sex == population.Female && (p.Born.IsZero() || most >= 15 && least <= 49)
@@ -142,7 +142,8 @@ func (f *Form) Fits(p *population.Person, today population.Date) bool {
 	return fertile && (p.Marital == population.Married || most >= 18)
 }
 
-// methodStarted says by itself whether a method is new, or follows one of the same kind.
+// methodStarted determines, unless the user did, whether a method is new or replaces one of the
+// same kind.
 func methodStarted(rd *Reading) {
 	if rd.get("how") != "" || rd.target != 0 || rd.sub.Person == nil {
 		return
@@ -180,14 +181,14 @@ func fillStopped(sub *Subject, set func(string, string)) {
 	}
 }
 
-// fillPregnant proposes which pregnancy it is: one more than the last told, or than her
-// children.
+// fillPregnant proposes the pregnancy's order: one more than the last recorded order or the
+// number of children.
 func fillPregnant(sub *Subject, set func(string, string)) {
 	fillToday(sub, set)
 	if sub.Person == nil {
 		return
 	}
-	// Pregnancies since the last one with an order are counted on.
+	// Count on from the last pregnancy that has an order.
 	pregnancies, n := sub.health().Pregnancies, 0
 	for _, g := range pregnancies {
 		if g.Order != 0 {

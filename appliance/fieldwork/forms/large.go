@@ -7,19 +7,19 @@ import (
 	"tramxa/appliance/population"
 )
 
-// perEntry is how many persons one entry of a large household takes along;
-// population.MaxEntities leaves room for the households.
+// perEntry is the maximum number of persons that one entry moves. It leaves room for the
+// households within population.MaxEntities.
 const perEntry = 400
 
-// maxLeaving is the most persons that one command takes along, beside a change of head.
-// The text of fault.too_many names it.
+// maxLeaving is the maximum number of persons that one command moves, leaving room for a change
+// of head. The text of fault.too_many quotes it.
 const maxLeaving = (population.MaxTogether - 1) * perEntry
 
 var errTooMany = errors.New("too many persons for one command")
 
-// apart cuts an entry that takes along more persons than one may into several of
-// the same command: a dormitory leaves as one act. The last keeps what the form
-// says of the household as a whole.
+// splitLarge splits an entry that moves more than perEntry persons, such as a dormitory, into
+// several entries of one command. The last entry keeps the fields about the household as a
+// whole.
 func (rd *Reading) apart() error {
 	list, _ := rd.tree["persons"].([]any)
 	if rd.target != 0 {

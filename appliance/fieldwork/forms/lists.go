@@ -18,9 +18,9 @@ func (rd *Reading) people(fd Field) {
 	var list []any
 	chosen := rd.values[fd.Path]
 	if rd.get("whole") != "" {
-		if shown := rd.values[fd.Path+".all"]; len(shown) > 0 { // everybody whom the form showed
+		if shown := rd.values[fd.Path+".all"]; len(shown) > 0 { // all members that the form showed
 			chosen = shown
-		} else if len(rd.sub.Members) > 0 { // none if the form is sent a second time
+		} else if len(rd.sub.Members) > 0 { // empty if the form is resubmitted
 			chosen = nil
 			for _, p := range rd.sub.Members {
 				chosen = append(chosen, p.ID.String())
@@ -43,7 +43,7 @@ func (rd *Reading) people(fd Field) {
 	rd.tree[fd.Path] = list
 }
 
-// placed reads the members chosen and what they are to their head there.
+// placed parses the selected members and their relations to the head of the new household.
 func (rd *Reading) placed(fd Field) {
 	var list []any
 	head := rd.known(rd.get("newhead"))
@@ -84,8 +84,8 @@ func (rd *Reading) known(raw string) *population.Person {
 	return rd.sub.known(id)
 }
 
-// relations reads what the members are to a new head; what is left empty is
-// proposed. Who stays what he was is left out.
+// relations parses the members' relations to a new head. Empty inputs get a default, and
+// unchanged relations are omitted.
 func (rd *Reading) relations(path string, headID population.ID, alias map[string]string) []any {
 	head := rd.sub.known(headID)
 	var list []any
@@ -109,8 +109,8 @@ func (rd *Reading) relations(path string, headID population.ID, alias map[string
 	return list
 }
 
-// rows reads the persons of a new household, a line each; lines without a name
-// and a date of birth are empty.
+// rows parses the members of a new household. It skips rows without a name, date of birth or
+// personal number.
 func (rd *Reading) rows(fd Field) {
 	var list []any
 	for row := range RowsShown(rd.values) {
@@ -142,7 +142,7 @@ func (rd *Reading) rows(fd Field) {
 	rd.setList(fd.Path, list)
 }
 
-// RowColumns are the columns of a person on a form of several.
+// RowColumns returns the fields of each person in a form with one row per person.
 func RowColumns() []Field {
 	var out []Field
 	for _, c := range columns("") {
@@ -156,7 +156,7 @@ func RowColumns() []Field {
 	return out
 }
 
-// RowsShown is how many lines a form of several persons has.
+// RowsShown returns the number of person rows in a form, between 1 and MaxRows.
 func RowsShown(values url.Values) int {
 	n, err := strconv.Atoi(values.Get("_rows"))
 	if err != nil {
@@ -165,7 +165,7 @@ func RowsShown(values url.Values) int {
 	return min(max(n, 1), MaxRows)
 }
 
-// KeepRows gives a form the lines that it had; never fewer than it has.
+// KeepRows raises the number of person rows in values to at least rows.
 func KeepRows(f *Form, values url.Values, rows int) {
 	for _, fd := range f.Fields {
 		if fd.Type == TypeRows && rows > RowsShown(values) {

@@ -11,29 +11,28 @@ import (
 	"tramxa/appliance/population"
 )
 
-// MaxRows bounds the persons of one form; population.MaxTogether with the
-// household's own entry is the reason for 15.
+// MaxRows is the maximum number of persons in one form. Their entries and the household's entry
+// must fit in one command.
 const MaxRows = population.MaxTogether - 1
 
-// fault is what cannot be read of a form, beside the field it stands in.
+// fault is a parse error in one input of a form.
 type fault struct {
-	Name string // of the input
-	Key  string // of the locale files
+	Name string // name of the input
+	Key  string // locale key of the message
 }
 
-// empty reports that something has not been filled in. While a form is being
-// typed ("_form" is sent, for the check) that is no reason not to look at the
-// rest.
+// empty reports whether the fault is a missing value. While the user is still typing (the
+// request has "_form"), such faults do not stop the other checks.
 func (f fault) empty() bool {
 	return f.Key == "fault.must" || f.Key == "fault.nobody" || f.Key == "fault.relation"
 }
 
-// Reading is a form being read into entries.
+// Parser holds the state and the faults of parsing one form into entries.
 type Reading struct {
 	form   *Form
 	sub    *Subject
 	values url.Values
-	target uint64 // the entry amended, 0 none
+	target uint64 // the entry being amended, or 0
 
 	tree   map[string]any    // the main entry as JSON
 	alias  map[string]string // JSON path → name of the input, where they differ
@@ -43,8 +42,8 @@ type Reading struct {
 	Faults []fault
 }
 
-// readForm makes the entries a form says. Faults are what cannot be read at all;
-// whether the rest makes sense is for the rules.
+// Parse converts the submitted values of form f into entries. If target is not 0, the result
+// amends that entry. Invalid input is reported in rd.Faults; the rules are not checked.
 func Read(f *Form, sub *Subject, values url.Values, target uint64) (entries []population.Entry, rd *Reading) {
 	rd = &Reading{form: f, sub: sub, values: values, target: target,
 		tree: map[string]any{"kind": f.Kind.String()}, alias: make(map[string]string)}
@@ -93,7 +92,7 @@ func (rd *Reading) entry(tree map[string]any) (population.Entry, error) {
 	return e, err
 }
 
-// all puts the entries of the command in order.
+// all returns the entries of the command in order.
 func (rd *Reading) all(e population.Entry) []population.Entry {
 	if rd.target != 0 {
 		rd.before, rd.names = nil, nil
@@ -136,8 +135,7 @@ func (rd *Reading) field(fd Field) {
 	}
 }
 
-// value reads one input; nil is an empty one. ok is false when it has been
-// reported as a fault.
+// value parses one input and returns nil if it is empty. ok is false if a fault was recorded.
 func (rd *Reading) value(fd Field, name string) (v any, ok bool) {
 	raw := rd.get(name)
 	if fd.Type == TypePerson {
@@ -193,8 +191,8 @@ func (rd *Reading) value(fd Field, name string) (v any, ok bool) {
 	return raw, true
 }
 
-// PlainDigits takes away what groups the digits of a number as the pages write it, 2.900,
-// and the gram of a scale: 2900 g. What is no whole number stays as it is.
+// PlainDigits removes thousands separators ("2.900") and a gram suffix ("2900 g") from a whole
+// number. It returns other text unchanged.
 func PlainDigits(s string) string {
 	number, weighed := strings.CutSuffix(s, "g")
 	if weighed {
@@ -214,8 +212,8 @@ func PlainDigits(s string) string {
 	return strings.Join(groups, "")
 }
 
-// personValue reads a person chosen from the list or, in the input beside it,
-// named by id, by personal number or by a name that fits nobody else.
+// personValue parses a person selected from the list, or entered in the adjacent input by ID,
+// personal number or unique name.
 func (rd *Reading) personValue(name string) (any, bool) {
 	raw := rd.get(name + "~")
 	if raw == "" {
@@ -244,8 +242,8 @@ func (rd *Reading) personValue(name string) (any, bool) {
 	return nil, false
 }
 
-// findHousehold reads a household as people write it: an id, a hộ số of the
-// same area, or area and hộ số as 3-12.
+// findHousehold resolves an ID, a household number in the same area, or an area and household
+// number such as 3-12.
 func (s *Subject) findHousehold(raw string) population.ID {
 	raw = strings.Fields(raw)[0]
 	if id, err := population.ParseID(raw); err == nil && s.V.Household(id) != nil {
@@ -272,7 +270,7 @@ func (s *Subject) findHousehold(raw string) population.ID {
 	return s.V.HouseholdAt(s.Area.ID, n)
 }
 
-// setPath puts a value at a path of objects ("child.born").
+// setPath sets the value at a dotted path such as "child.born".
 func setPath(tree map[string]any, path string, v any) {
 	for {
 		head, rest, deeper := strings.Cut(path, ".")
@@ -289,8 +287,8 @@ func setPath(tree map[string]any, path string, v any) {
 	}
 }
 
-// InputOf finds the input beside which to show what a rule says of a path of the
-// command's i-th entry of n.
+// InputOf returns the name of the input next to which a finding about path is shown. n is the
+// number of entries in the command.
 func (rd *Reading) InputOf(path string, n int) string {
 	i := 0
 	if rest, ok := strings.CutPrefix(path, "entries["); ok && n > 1 {
@@ -305,8 +303,7 @@ func (rd *Reading) InputOf(path string, n int) string {
 	return rd.input(path, rd.alias)
 }
 
-// input is the input for a path: its alias, itself, or that of what it is part
-// of; "" when the form shows nothing of it.
+// input returns the name of the input for path or for its nearest parent, or "" if the form has none.
 func (rd *Reading) input(path string, alias map[string]string) string {
 	for path != "" {
 		if name, ok := alias[path]; ok {

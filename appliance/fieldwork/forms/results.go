@@ -10,16 +10,16 @@ import (
 	"tramxa/appliance/population"
 )
 
-// FoundWords are the results of a test, the most frequent first.
+// ResultOptions returns the possible results of a medical test, most frequent first.
 func FoundWords() []Word {
 	return []Word{{"normal", "found.normal"}, {"suspected", "found.suspected"}, {"confirmed", "found.confirmed"}, {"awaited", "found.awaited"}, {"not_done", "found.not_done"}}
 }
 
-// AllResults is the end of the name of the line that answers for all diseases.
+// AllResults is the name suffix of the input that sets one result for all diseases.
 const AllResults = "all"
 
-// Diseases are the diseases that a form shows: those it asks for, and others that an
-// entry has which is amended.
+// Diseases returns the diseases that a results field shows: its own, and any others in the
+// entry being amended.
 func Diseases(fd Field, values url.Values) []population.Code {
 	list := slices.Clone(fd.Codes)
 	for name := range values {
@@ -32,8 +32,7 @@ func Diseases(fd Field, values url.Values) []population.Code {
 	return list
 }
 
-// results reads what was found of each disease. The answer for all of them holds where a
-// disease has none of its own.
+// results parses the result for each disease. The result for all diseases is the default.
 func (rd *Reading) results(fd Field) {
 	var list []any
 	for _, d := range Diseases(fd, rd.values) {

@@ -7,19 +7,18 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Who left and comes back is the same person: the arrival is written under the
-// old id, and one record has the whole history.
+// A person who returns keeps the old ID, so that one record holds the whole history.
 
 // mayReturn reports whether the person of the form has left and can come back.
 func (s *Subject) mayReturn() bool { return Gone(s.Person) }
 
-// Gone reports whether somebody was in the book, left it and may come back.
+// CanReturn reports whether p is a former resident who has neither died nor been merged into
+// another person.
 func Gone(p *population.Person) bool {
 	return p != nil && p.Exists() && !p.Active() && !p.Dead && p.Same == 0
 }
 
-// LastHome is the household the person left, when somebody can be put in it; 0
-// when not.
+// LastHome returns the household that the person left, or 0 if it is closed and cannot be reopened.
 func (s *Subject) LastHome() population.ID {
 	last := s.Person.Stays[len(s.Person.Stays)-1].Household
 	if h := s.V.Household(last); h == nil || h.Closed && !rules.CanReopen(s.V, s.Person, last) {
@@ -28,8 +27,7 @@ func (s *Subject) LastHome() population.ID {
 	return last
 }
 
-// fillReturn shows the person of the form as the book last knew him, under the
-// inputs that begin with prefix.
+// fillReturn fills the inputs that start with prefix with the last known data of a returning person.
 func fillReturn(prefix string, sub *Subject, set func(string, string)) {
 	if !sub.mayReturn() {
 		return
@@ -40,7 +38,7 @@ func fillReturn(prefix string, sub *Subject, set func(string, string)) {
 	case sub.Household == nil || len(sub.Members) == 0:
 		m.Relation = population.RelHead
 	case m.Relation == population.RelHead:
-		m.Relation = 0 // somebody else is the head now
+		m.Relation = 0 // the household has another head now
 	}
 	for path, value := range Flatten(population.Arrival{Member: m}) {
 		if column, ok := strings.CutPrefix(path, "member."); ok {
@@ -49,7 +47,7 @@ func fillReturn(prefix string, sub *Subject, set func(string, string)) {
 	}
 }
 
-// oldID puts the id of who comes back into the entry.
+// oldID adds the ID of a returning person to the entry.
 func (rd *Reading) oldID() {
 	member, ok := rd.tree["member"].(map[string]any)
 	if id := rd.get("member.id"); ok && id != "" && rd.target == 0 && rd.form.Kind != population.KindPersonRegistered {

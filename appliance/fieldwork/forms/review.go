@@ -6,18 +6,17 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A review finds whole households that the book lacks, or should not have. Their
-// persons are corrections of scope, each of them: nobody came or left.
+// A review may find whole households that are missing from the register or do not belong in it.
+// Each member is recorded as a scope correction, not as an arrival or departure.
 
-// householdMissed opens an empty household and puts in it who was missed.
+// householdMissed opens an empty household and adds its members as missed persons.
 func householdMissed(rd *Reading) {
 	opensWith(rd, func(open population.HouseholdOpened, m population.Member) population.Entry {
 		return population.ScopeCorrection{Scope: population.ScopeMissed, Household: population.StandIn(1), Member: m, Date: open.Date}
 	})
 }
 
-// opensWith opens a household that is empty, and has an entry for each person of
-// the form that puts him in it.
+// opensWith opens an empty household and adds the entry that enter returns for each member.
 func opensWith(rd *Reading, enter func(population.HouseholdOpened, population.Member) population.Entry) {
 	if rd.target != 0 {
 		return
@@ -41,7 +40,7 @@ func opensWith(rd *Reading, enter func(population.HouseholdOpened, population.Me
 	}
 }
 
-// householdOut takes all persons of a household off the book, and closes it.
+// householdOut removes all members of a household from the register and closes it.
 func householdOut(rd *Reading) {
 	if rd.sub.Household == nil || rd.target != 0 {
 		return

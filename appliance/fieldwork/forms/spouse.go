@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// OutsideField is the input of the marriage form that confirms a spouse who is not in the
-// book although a person in it has that name.
+// OutsideField is the input of the marriage form that confirms that the spouse is not in the
+// register, although a registered person has that name.
 const OutsideField = "outside"
 
 const (
@@ -17,9 +17,9 @@ const (
 	maxSpouses   = 8  // candidates offered
 )
 
-// Spouses returns the persons in the book whom a name may mean as the new spouse of
-// s.Person on the given day, exact matches first. If sure is true, the first is the only
-// plausible one and the user need not be asked.
+// Spouses returns the registered persons who match name and could marry s.Person on the given
+// day, exact matches first. If sure is true, the first is the only plausible match and the user
+// need not be asked.
 func (s *Subject) Spouses(name string, on population.Date) (list []*population.Person, sure bool) {
 	one, key := s.Person, population.Key2(name)
 	words := strings.Fields(key)
@@ -106,7 +106,7 @@ func SimilarNames(a, b string) bool {
 		!slices.ContainsFunc(short, func(w string) bool { return !slices.Contains(long, w) })
 }
 
-// Namesakes returns the persons whom the spouse's name in a marriage form may mean.
+// Namesakes returns the registered persons who may be the spouse named in a marriage form.
 func (s *Subject) Namesakes(name, date string) []*population.Person {
 	on, err := ReadDate(date, "date", 0, s.Today)
 	if err != nil || on.IsZero() {

@@ -9,24 +9,24 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// Subject is what a form is about, read from the book.
+// Subject holds the person, household and area that a form is about.
 type Subject struct {
 	V          Book
-	Base       uint64 // the newest record when the form was first shown
+	Base       uint64 // sequence number of the latest record when the form was first shown
 	Today      population.Date
 	Household  *population.Household
-	Area       *population.Area // of the household, or the one asked for
+	Area       *population.Area // of the household, or from the form values
 	Members    []*population.Person
 	Person     *population.Person
-	Areas      []*population.Area // open
-	nextNumber uint32             // a hộ số not used yet in area
+	Areas      []*population.Area // all open areas
+	nextNumber uint32             // an unused household number in Area
 }
 
-// ErrNoSubject: the form is about somebody whom the book does not know.
+// ErrNoSubject is returned by LoadSubject if the person or household does not exist.
 var ErrNoSubject = errors.New("no such person or household")
 
-// LoadSubject reads what form values name: "ho" a household, "nguoi" a person,
-// "diaban" an area, "base" the record the form was first shown at.
+// LoadSubject loads the subject that the form values name: "ho" is a household, "nguoi" a
+// person, "diaban" an area, and "base" the sequence number at which the form was first shown.
 func LoadSubject(v Book, f *Form, values url.Values, today population.Date) (*Subject, error) {
 	sub := &Subject{V: v, Today: today, Base: v.Newest()}
 	if b, err := strconv.ParseUint(values.Get("base"), 10, 64); err == nil && b > 0 && b < sub.Base {
@@ -36,7 +36,7 @@ func LoadSubject(v Book, f *Form, values url.Values, today population.Date) (*Su
 		if sub.Person = v.Person(id); sub.Person == nil {
 			return nil, ErrNoSubject
 		}
-		// Who has just died or left is, for the form that said so, still where he was.
+		// If this form just recorded a death or departure, use the person's previous household.
 		if was := sub.known(id); was != nil {
 			sub.setHousehold(was.Household())
 		}
@@ -92,8 +92,8 @@ func (s *Subject) numberFree() {
 	s.nextNumber++
 }
 
-// known returns a person as the book stood when the form was first shown, so
-// that the same form sent twice says the same; nil when there was none.
+// known returns a person's state when the form was first shown, or nil. Resubmitting the form
+// therefore yields the same entries.
 func (s *Subject) known(id population.ID) *population.Person {
 	p, err := s.V.PersonAsOf(id, population.Date{}, s.Base)
 	if err != nil {
@@ -102,9 +102,9 @@ func (s *Subject) known(id population.ID) *population.Person {
 	return p
 }
 
-// partner returns the husband or wife of a person, as the book stood when the
-// form was first shown: by the stated or inferred link, else the one other of head
-// and spouse in the household. Nil when there is none, or it is not certain.
+// partner returns a person's spouse when the form was first shown, from a recorded or inferred
+// link, or else from the relations of head and spouse. It returns nil if there is none or it is
+// uncertain.
 func (s *Subject) partner(id population.ID) *population.Person {
 	p := s.V.WithKin(s.known(id))
 	if p == nil {
@@ -132,7 +132,7 @@ func (s *Subject) partner(id population.ID) *population.Person {
 	return found
 }
 
-// stillMarried reports whether nothing says that a person's marriage is over.
+// stillMarried reports whether p is married, separated or of unknown status.
 func stillMarried(p *population.Person) bool {
 	return p.Marital == population.Married || p.Marital == population.Separated || p.Marital == 0
 }
@@ -152,13 +152,13 @@ func (s *Subject) nextOrder(mother *population.Person) (n int, ok bool) {
 	return timeline.NextBirthOrder(s.V, mother.ID, s.Today)
 }
 
-// Missing reports whether a form lacks what it is about.
+// Missing reports whether form f needs a person or household that s lacks.
 func (s *Subject) Missing(f *Form) bool {
 	return f.About == AboutHousehold && s.Household == nil || f.About == AboutPerson && s.Person == nil
 }
 
-// RelationUnder proposes what somebody is to a new head, from what both were to
-// the old one. It is for the officer to correct; what cannot be told is "khác".
+// RelationUnder proposes p's relation to a new head, based on family links and the relations of
+// both to the old head. It returns RelOther if the relation cannot be derived.
 func RelationUnder(head, p *population.Person) population.Code {
 	switch {
 	case head == nil || p == nil:

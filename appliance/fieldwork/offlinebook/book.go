@@ -7,16 +7,17 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Book is a part of the population book. It is small, so what the register indexes is
-// looked for here. One goroutine uses it. What its methods return is not to be changed.
+// Book is an in-memory subset of the register. It is small, so lookups scan it instead of using
+// indexes. It is not safe for concurrent use, and callers must not modify the values that it
+// returns.
 type Book struct {
 	made    population.Date
-	entries []population.Located // sequences are those of the journal they were cut from
+	entries []population.Located // with their original sequence numbers
 	live    map[population.Ref][]population.Located
 	persons states[population.Person]
 	houses  states[population.Household]
 	areas   states[population.Area]
-	names   map[population.ID]string // folded, by person; filled when first asked for
+	names   map[population.ID]string // cache of normalized names
 }
 
 // states are the entities of one type, by id.
@@ -39,7 +40,7 @@ func (s *states[T]) set(id population.ID, v *T) {
 	}
 }
 
-// where lists the ids of those for whom is answers true, in order.
+// where returns the sorted IDs of the entities that satisfy is.
 func (s *states[T]) where(is func(*T) bool) (ids []population.ID) {
 	for _, id := range s.ids {
 		if is(s.byID[id]) {
@@ -59,7 +60,7 @@ func newBook() *Book {
 	}
 }
 
-// add puts entries behind the others.
+// add appends entries and folds the entities that they refer to.
 func (b *Book) add(list ...population.Located) {
 	b.entries = append(b.entries, list...)
 	touched := make(map[population.Ref]bool)
@@ -74,7 +75,7 @@ func (b *Book) add(list ...population.Located) {
 	}
 }
 
-// drop takes back what was added after the first n entries.
+// drop removes all entries after the first n.
 func (b *Book) drop(n int) {
 	gone := b.entries[n:]
 	b.entries = b.entries[:n]
@@ -113,20 +114,20 @@ func known[T any](v *T, is bool) *T {
 	return v
 }
 
-// Made is the day on which the book was cut.
+// Made returns the day on which the book was extracted.
 func (b *Book) Made() population.Date { return b.made }
 
-// What follows is said of in rules.View and forms.Book.
+// The following methods implement rules.View and forms.Book.
 
 func (b *Book) Person(id population.ID) *population.Person       { return b.persons.byID[id] }
 func (b *Book) Household(id population.ID) *population.Household { return b.houses.byID[id] }
 func (b *Book) Area(id population.ID) *population.Area           { return b.areas.byID[id] }
 func (b *Book) Live(r population.Ref) []population.Located       { return slices.Clone(b.live[r]) }
 
-// Users are not hers to know.
+// User returns nil, because a phone has no user data.
 func (b *Book) User(uint32) *population.User { return nil }
 
-// What is closed is the station's to know: there an entry gets its month.
+// PeriodClosed returns false, because only the station assigns entries to reporting periods.
 func (b *Book) PeriodClosed(population.Period) bool { return false }
 func (b *Book) LastClosed() population.Period       { return 0 }
 
@@ -155,7 +156,7 @@ func (b *Book) Duplicates(id population.ID) []population.ID {
 	return b.persons.where(func(p *population.Person) bool { return id != 0 && p.Same == id })
 }
 
-// WithKin returns p: Cut has written the inferred links into the entries.
+// WithKin returns p, because Extract has already written the inferred links into the entries.
 func (b *Book) WithKin(p *population.Person) *population.Person { return p }
 
 func (b *Book) ByNumber(norm string) []population.ID {
@@ -185,7 +186,7 @@ func (b *Book) folded(p *population.Person) string {
 	return key
 }
 
-// Found finds by words of a name alone.
+// FindPersons returns up to limit persons whose names contain all words of text.
 func (b *Book) Found(text string, active bool, limit int) (list []*population.Person, err error) {
 	words := strings.Fields(population.Key2(text))
 	for _, id := range b.persons.ids {

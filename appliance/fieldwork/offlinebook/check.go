@@ -7,10 +7,10 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Check says what the rules find in entries that one command would write, as the registrar
-// of the station does, and keeps nothing of them. On is the day on the phone.
+// Check evaluates the rules on the entries of one command, as the station's registrar does, and
+// leaves the book unchanged. on is the phone's current date.
 func (b *Book) Check(on population.Date, es []population.Entry) []rules.Finding {
-	// A phone's clock is anybody's; it is later than the day on which the book was cut.
+	// Trust the phone's clock only if it is not before the day of extraction.
 	now := rules.Now{Day: on, Trusted: true}
 	if on.Before(b.made) == population.Yes {
 		now = rules.Now{Day: b.made}
@@ -40,11 +40,11 @@ func (b *Book) Check(on population.Date, es []population.Entry) []rules.Finding 
 	return out
 }
 
-// minter gives ids to what the entries of one command create. They are of no station.
+// minter assigns temporary IDs to the entities that a command creates. Its mint belongs to no station.
 type minter struct{ minted []population.ID }
 
 func (m *minter) fill(e population.Entry) population.Entry {
-	names := population.Names(e) // in the order in which Rename comes to them
+	names := population.Names(e) // in the order in which Rename visits them
 	return population.Rename(e, func(id population.ID) population.ID {
 		is := names[0]
 		names = names[1:]

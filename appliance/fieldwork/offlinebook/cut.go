@@ -12,19 +12,18 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// Areas says what a collaborator takes with her.
+// Options selects the data that Extract copies.
 type Areas struct {
 	IDs    []population.ID
-	Health bool            // she keeps the tables about health
-	Today  population.Date // at the station
+	Health bool            // include health data
+	Today  population.Date // the station's date
 }
 
-// months is how long somebody who died or left, and what was said of somebody's health,
-// stays with her: a child may be born to a mother who died, and what is told again is
-// asked about.
+// months is how long former residents and health entries stay in an extract. A birth may be
+// reported for a mother who has died, and the rules must detect events that are reported twice.
 const months = 12
 
-// Cut takes the book of some areas out of a register.
+// Extract returns the encoded offline book for the areas in a.
 func Cut(v *register.View, a Areas) ([]byte, error) {
 	c := cutter{View: v, people: make(map[population.ID]bool), homes: make(map[population.ID]bool), found: make(map[uint64]population.Entry)}
 	if c.since = a.Today; c.since.Year > 0 {
@@ -44,7 +43,8 @@ func Cut(v *register.View, a Areas) ([]byte, error) {
 	for id := range c.people {
 		c.take(population.Ref{Type: population.TypePerson, ID: id})
 	}
-	// After all persons, because health adds an end for each birth that the cut lacks.
+	// Do this after all persons, because health adds a pregnancy end for each birth that the
+	// extract lacks.
 	for id := range c.people {
 		if a.Health && v.MergedInto(id) == 0 {
 			c.health(id)
@@ -64,7 +64,7 @@ func Cut(v *register.View, a Areas) ([]byte, error) {
 	return Write(mint, a.Today, list)
 }
 
-// cutter gathers what is hers.
+// extractor collects the entries of an extract.
 type cutter struct {
 	*register.View
 	since  population.Date
@@ -73,7 +73,7 @@ type cutter struct {
 	found  map[uint64]population.Entry
 }
 
-// home takes in a household, its members and who has lately died or left from it.
+// home selects a household, its members, and those who recently died or left it.
 func (c *cutter) home(id population.ID) {
 	c.homes[id] = true
 	for _, m := range c.Members(id) {
@@ -95,7 +95,7 @@ func (c *cutter) home(id population.ID) {
 	}
 }
 
-// take takes the entries about an entity, without what is said of others.
+// take collects the entries about an entity, without the parts about other persons.
 func (c *cutter) take(ref population.Ref) {
 	for _, l := range c.Live(ref) {
 		if c.found[l.Seq] != nil {
@@ -107,7 +107,8 @@ func (c *cutter) take(ref population.Ref) {
 	}
 }
 
-// hers leaves out of an entry the persons who are not hers; nil when it tells of no other.
+// filter removes unselected persons from an entry. It returns nil if the entry is only about
+// such a person.
 func (c *cutter) hers(e population.Entry) population.Entry {
 	one := func(id population.ID) population.Entry {
 		if !c.people[id] {
@@ -149,8 +150,8 @@ func (c *cutter) hers(e population.Entry) population.Entry {
 	return e
 }
 
-// WithKin returns e with the mothers and spouses that the station infers for the persons whom
-// e puts in the book. A phone lacks the entries about other areas that the inference reads.
+// WithKin returns e with the inferred mother and spouse filled in for each person that e
+// registers. A phone cannot infer them, because it lacks the entries about other areas.
 func WithKin(v *register.View, e population.Entry) population.Entry {
 	link := func(m *population.Member) {
 		p := v.Person(m.ID)
@@ -188,8 +189,9 @@ func WithKin(v *register.View, e population.Entry) population.Entry {
 	return e
 }
 
-// health takes what the rules and forms need of a person's timeline: the method in use, the numbers of children, and the entries of
-// the last months. Entries of duplicates are renamed to the person. Results of checks and outcomes of pregnancies stay at the station.
+// health collects the health entries that rules and forms need: the current method, the numbers
+// of children, and recent entries. Entries of merged duplicates get the person's ID. Test
+// results and pregnancy outcomes are omitted.
 func (c *cutter) health(id population.ID) {
 	records := timeline.Records(c, id)
 	entries := append(timeline.Live(c, population.TypeHealth, id), timeline.Live(c, population.TypeChildren, id)...)

@@ -1,11 +1,10 @@
-// Package offlinebook is the part of the population book that a collaborator has on her phone:
-// what the rules and forms need to know of the areas she keeps, in memory.
+// Package offlinebook implements the subset of the register that a collaborator's phone holds
+// for offline use.
 //
-// Cut takes it out of a station's register and leaves behind what is not hers to know:
-// personal and insurance numbers, notes, addresses, who lives elsewhere, and, unless she
-// keeps those tables, everything about health. Read makes a Book of it, beside which
-// packages forms, p0 and rules work as beside the register.
+// [Extract] copies the entries about the collaborator's areas from a station's register. It
+// omits personal and insurance numbers, notes, addresses, residents of other areas and, unless
+// she has access to it, all health data. [Decode] loads the result into an in-memory [Book],
+// which packages forms, slipentry and rules use in place of the register.
 //
-// It refuses to keep anything: a Book is thrown away with the page that reads it. Built
-// for a browser the package has no Cut, and so no database underneath.
+// The package stores nothing. The browser build omits Extract and so does not link the database.
 package offlinebook

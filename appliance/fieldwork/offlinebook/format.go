@@ -8,25 +8,25 @@ import (
 	"tramxa/appliance/population"
 )
 
-// The format, version 1, frozen. Numbers are varints but where bytes are named:
+// version is the format version. Version 1 must not change. Numbers are varints unless a size is given:
 //
-//	1 byte version · mint under which ids are written · day on which it was cut, 4 bytes
-//	for each entry, by sequence: what is added to the sequence before · kind · 1 byte
-//	version of the body · length of the body · body as in the journal
+//	1 byte version · mint of the IDs · day of extraction, 4 bytes
+//	for each entry, in order: sequence delta · kind · 1 byte body version ·
+//	body length · body as in the journal
 //
-// What an older phone does not understand of an entry it passes over.
+// An older phone skips entries that it does not understand.
 const version = 1
 
 // maxEntries bounds a book; an area of 130 households has a few thousand.
 const maxEntries = 200_000
 
-// ErrNewer: the book is of a station newer than the reader.
-var ErrNewer = errors.New("the book is written for a newer app")
+// ErrNewer is returned by Decode for a book in a newer format.
+var ErrNewer = errors.New("the offline book requires a newer app")
 
-var errDamaged = errors.New("not a collaborator's book")
+var errDamaged = errors.New("invalid offline book")
 
-// Write makes a book of entries, given in the order of their sequences. It leaves nothing
-// out: Cut decides what a collaborator may have.
+// Encode encodes entries, which must be sorted by sequence number, as an offline book. It does
+// not filter them; Extract does.
 func Write(mint population.Mint, made population.Date, entries []population.Located) ([]byte, error) {
 	out := binary.AppendUvarint([]byte{version}, uint64(mint))
 	out = append(binary.BigEndian.AppendUint16(out, made.Year), made.Month, made.Day)
@@ -44,8 +44,7 @@ func Write(mint population.Mint, made population.Date, entries []population.Loca
 	return out, nil
 }
 
-// reader takes numbers and bytes off a book; after the first that is not there it gives
-// zeros.
+// reader decodes numbers and bytes. Once the input is exhausted, it sets broken and returns zeros.
 type reader struct {
 	b      []byte
 	broken bool
@@ -71,7 +70,7 @@ func (r *reader) bytes(n uint64) []byte {
 	return b
 }
 
-// Read makes the book that Write wrote.
+// Decode decodes a book encoded by Encode or Extract.
 func Read(b []byte) (*Book, error) {
 	r := reader{b: b}
 	if v := r.bytes(1)[0]; v != version {

@@ -23,7 +23,7 @@ var today = population.Date{Year: 2026, Month: 12, Day: 20}
 
 func id(n uint32) population.ID { return population.NewID(mint, n) }
 
-// cut writes entries into a register and cuts area 1 out of it.
+// cut records entries in a register and extracts area 1.
 func cut(t *testing.T, health bool, entries ...population.Entry) []byte {
 	t.Helper()
 	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
@@ -78,8 +78,8 @@ func commune() []population.Entry {
 	}
 }
 
-// TestCutLeavesBehindWhatIsNotHers: the phone has the people of her area as the station has
-// them, and of everybody else nothing.
+// TestExtractOmitsOtherAreas checks that the phone has the station's data for its own area and
+// nothing about other persons.
 func TestCutLeavesBehindWhatIsNotHers(t *testing.T) {
 	b := cut(t, true, commune()...)
 	book, err := offlinebook.Read(b)
@@ -115,7 +115,6 @@ func TestCutLeavesBehindWhatIsNotHers(t *testing.T) {
 	}
 }
 
-// TestCheckKeepsNothing: what is checked is in the book for as long as the rules look.
 func TestCheckKeepsNothing(t *testing.T) {
 	book, err := offlinebook.Read(cut(t, true, commune()...))
 	if err != nil {

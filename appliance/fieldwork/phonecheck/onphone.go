@@ -1,9 +1,8 @@
-// Package phonecheck answers what the app on a collaborator's phone asks about her slip: what is
-// wrong with its rows. It is the station's own reading and the station's own rules, beside
-// the part of the book that she has with her.
+// Package phonecheck validates slip rows on a collaborator's phone. It runs the station's own
+// parsing code and rules against the offline book, and exchanges JSON with the phone app.
 //
-// It refuses to keep the slip, which is the app's, and to decide: at the station the rows
-// are judged again beside the whole book.
+// The app, not this package, stores the slip. The results are advisory: the station validates
+// the rows again against the full register.
 package phonecheck
 
 import (
@@ -18,18 +17,18 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Phone is one phone with its book. One goroutine uses it.
+// Phone validates slips against one offline book. It is not safe for concurrent use.
 type Phone struct {
 	book   *offlinebook.Book
 	says   map[string]string
-	found  slipentry.Found // of the slip last judged
+	found  slipentry.Found // cached findings of the last validated slip
 	key    slip.Key
 	day    population.Date
 	drafts int
 }
 
-// Open takes the entries that came with her book (pocket.Cut), and the app's forms.json,
-// which has the words.
+// Open returns a Phone for an offline book encoded by offlinebook.Extract. formsFile is the
+// app's forms.json, which holds the message texts.
 func Open(entries, formsFile []byte) (*Phone, error) {
 	var f struct {
 		Says map[string]string `json:"says"`
@@ -44,18 +43,18 @@ func Open(entries, formsFile []byte) (*Phone, error) {
 	return &Phone{book: book, says: f.Says}, nil
 }
 
-// asked is a slip as the app has it.
+// request is a slip as the app sends it.
 type asked struct {
 	Today population.Date   `json:"today"` // by the clock of the phone
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
 	Rows  []askedRow        `json:"rows"`
-	Taken []string          `json:"taken"` // rows in the book, by ref: they are not judged
+	Taken []string          `json:"taken"` // refs of the rows already in the register, which are not validated
 }
 
 type askedRow struct {
 	Ref    string              `json:"ref"`
-	N      int                 `json:"n"` // of the change; 0 not saved yet
+	N      int                 `json:"n"` // change number; 0 if not saved yet
 	Table  int                 `json:"table"`
 	Values map[string][]string `json:"values"`
 }
@@ -86,17 +85,17 @@ func (p *Phone) read(in []byte) (a asked, now slip.Slip, b slipentry.Book, err e
 	return a, now, b, nil
 }
 
-// said is something about a row, for the app to show.
+// message is an error or warning about a row, for the app to show.
 type said struct {
-	Column string   `json:"column,omitempty"` // beside which it stands; none: the row as a whole
-	Hard   bool     `json:"hard,omitempty"`   // the station will not take the row so
-	Waits  bool     `json:"waits,omitempty"`  // nothing is wrong: another row goes first
+	Column string   `json:"column,omitempty"` // "" for the whole row
+	Hard   bool     `json:"hard,omitempty"`   // the station will reject the row
+	Waits  bool     `json:"waits,omitempty"`  // the row is valid but depends on another row
 	Text   string   `json:"text"`
-	About  []string `json:"about,omitempty"` // persons it speaks of
+	About  []string `json:"about,omitempty"` // the persons it refers to
 }
 
-// Judge takes a slip as JSON and answers what is to be said of each row, by ref; a row of
-// which there is nothing to say has an empty list.
+// Validate checks a JSON-encoded slip and returns JSON with a list of messages for each row,
+// keyed by ref. A valid row has an empty list.
 func (p *Phone) Judge(in []byte) ([]byte, error) {
 	a, now, b, err := p.read(in)
 	if err != nil {
@@ -156,8 +155,8 @@ func called(p *population.Person) string {
 	return p.Name + " · " + strconv.Itoa(int(p.Born.Year))
 }
 
-// Examine takes {today, entry} as JSON and answers the findings of the rules, without form
-// and words. The tables of the rules ask a phone this way.
+// Examine evaluates the rules on the JSON object {today, entry} and returns the raw findings as
+// JSON. The table-driven rule tests use it to check a phone.
 func (p *Phone) Examine(in []byte) ([]byte, error) {
 	var a struct {
 		Today population.Date `json:"today"`

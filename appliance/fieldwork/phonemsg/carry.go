@@ -8,19 +8,19 @@ import (
 	"strings"
 )
 
-// Letters are carried without a network as a text file, which every messenger takes, or
-// as QR codes. Both have the same bytes: of each letter its length and itself.
+// Without a network, messages travel as a text file, which any messaging app can send, or as QR
+// codes. Both encode the same bundle of length-prefixed messages.
 const (
 	textMark = "TXL1."
 	codeMark = "TXQ"
 
-	maxCarried = 1024  // letters at once
-	maxPart    = 900   // bytes in a QR code; a phone reads it from another's screen
+	maxCarried = 1024  // messages per bundle
+	maxPart    = 900   // bytes per QR code, so that a phone can scan it from another screen
 	maxParts   = 9     // QR codes
-	markSize   = 3 + 8 // with part, parts and six digits of the sum
+	markSize   = 3 + 8 // prefix, part number, part count and six checksum digits
 )
 
-// Bundle puts letters behind each other.
+// Bundle concatenates messages, each prefixed with its length.
 func Bundle(letters ...[]byte) []byte {
 	var b []byte
 	for _, l := range letters {
@@ -29,13 +29,13 @@ func Bundle(letters ...[]byte) []byte {
 	return b
 }
 
-// Unbundle splits a bundle. A damaged letter is returned like the others, so that it does
-// not block them; a bundle without any valid header is an error.
+// Unbundle splits a bundle into messages. A damaged message is returned like the others, so
+// that it does not block them. A bundle without any valid header is an error.
 func Unbundle(b []byte) (letters [][]byte, err error) {
 	valid := false
 	for len(b) > 0 {
 		if len(b) < 4 || uint64(binary.BigEndian.Uint32(b)) > uint64(len(b)-4) || len(letters) == maxCarried {
-			return nil, fmt.Errorf("%w: letters that were carried; is the file whole?", ErrFormat)
+			return nil, fmt.Errorf("%w: message bundle; the file may be incomplete", ErrFormat)
 		}
 		n := binary.BigEndian.Uint32(b)
 		_, err = ParseHead(b[4 : 4+n])
@@ -43,7 +43,7 @@ func Unbundle(b []byte) (letters [][]byte, err error) {
 		letters, b = append(letters, b[4:4+n]), b[4+n:]
 	}
 	if letters == nil {
-		return nil, fmt.Errorf("%w: there is no letter in it", ErrFormat)
+		return nil, fmt.Errorf("%w: no message found", ErrFormat)
 	}
 	if !valid {
 		return nil, err
@@ -51,17 +51,18 @@ func Unbundle(b []byte) (letters [][]byte, err error) {
 	return letters, nil
 }
 
-// Text is letters as a file that people can send each other; say tells them what it is.
+// EncodeText encodes messages as a text file that users can send to each other. The file starts
+// with say, an explanation for the recipient.
 func Text(say string, letters ...[]byte) string {
 	return say + "\r\n\r\n" + textMark + b64.EncodeToString(Bundle(letters...)) + "\r\n"
 }
 
-// ParseText finds the letters in a text. A messenger may have put lines around them, or a
-// mark of the encoding before.
+// ParseText extracts the messages from a file written by EncodeText. It ignores surrounding
+// text and a byte order mark.
 func ParseText(text []byte) ([][]byte, error) {
 	_, rest, found := bytes.Cut(text, []byte(textMark))
 	if !found {
-		return nil, fmt.Errorf("%w: there is no letter in it", ErrFormat)
+		return nil, fmt.Errorf("%w: no message found", ErrFormat)
 	}
 	end := bytes.IndexFunc(rest, func(r rune) bool {
 		return (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && r != '-' && r != '_'
@@ -71,13 +72,13 @@ func ParseText(text []byte) ([][]byte, error) {
 	}
 	b, err := b64.AppendDecode(nil, rest)
 	if err != nil {
-		return nil, fmt.Errorf("%w: letters in a text; is the file whole?", ErrFormat)
+		return nil, fmt.Errorf("%w: message text; the file may be incomplete", ErrFormat)
 	}
 	return Unbundle(b)
 }
 
-// Codes is letters as the texts of QR codes, all of about one size. ErrLarge: they are
-// for a file.
+// EncodeQR encodes messages as the texts of QR codes of about equal size. It returns
+// ErrTooLarge if they must be sent as a file.
 func Codes(letters ...[]byte) ([]string, error) {
 	b := Bundle(letters...)
 	n := (len(b) + maxPart - 1) / maxPart
@@ -99,9 +100,9 @@ func sumOf(b []byte) string {
 	return fmt.Sprintf("%X", sum[:3])
 }
 
-// Scan puts the texts of QR codes together, in whatever order they were read; others
-// among them and the same twice do not matter. missing are the parts still to be read, of
-// the newest text's letters; nil with the letters themselves.
+// ParseQR reassembles messages from scanned QR code texts in any order. It uses the bundle of
+// the most recent text and ignores duplicates and unrelated texts. If parts are still missing,
+// it returns their numbers instead of messages.
 func Scan(texts ...string) (letters [][]byte, missing []int, err error) {
 	var newest string
 	parts := make(map[byte]string)
@@ -114,7 +115,7 @@ func Scan(texts ...string) (letters [][]byte, missing []int, err error) {
 		parts[t[3]-'0'] = t[markSize:]
 	}
 	if newest == "" {
-		return nil, nil, fmt.Errorf("%w: this QR code is no letter", ErrFormat)
+		return nil, nil, fmt.Errorf("%w: this QR code holds no message", ErrFormat)
 	}
 	var all []byte
 	for n := byte(1); n <= newest[0]-'0'; n++ {
@@ -133,7 +134,7 @@ func Scan(texts ...string) (letters [][]byte, missing []int, err error) {
 		return nil, missing, nil
 	}
 	if sumOf(all) != newest[1:] {
-		return nil, nil, fmt.Errorf("%w: the QR codes do not fit together; read them once more", ErrFormat)
+		return nil, nil, fmt.Errorf("%w: the QR codes do not match their checksum; scan them again", ErrFormat)
 	}
 	letters, err = Unbundle(all)
 	return letters, nil, err
@@ -176,7 +177,7 @@ func unbase45(s string) (out []byte, err error) {
 			most = 1 << 8
 		}
 		if len(part) == 1 || n >= most {
-			return nil, fmt.Errorf("%w: a QR code; read it once more", ErrFormat)
+			return nil, fmt.Errorf("%w: QR code; scan it again", ErrFormat)
 		}
 		if len(part) == 3 {
 			out = append(out, byte(n>>8))

@@ -12,14 +12,14 @@ import (
 	"tramxa/appliance/lib/aesgcm"
 )
 
-// Code is an invitation for who cannot scan: 16 letters and digits. The invitation itself
-// waits in a mailbox that the code names and opens.
+// Code is a pairing code of 16 letters and digits, for users who cannot scan an invitation. It
+// yields the ID, access secret and key of a mailbox that holds the invitation.
 type Code struct {
 	text string
 
-	Box    BoxID    // of the mailbox in which the invitation waits
+	Box    BoxID    // the mailbox that holds the invitation
 	Access [32]byte // its access secret
-	key    []byte   // the invitation is sealed with it
+	key    []byte   // encrypts the invitation
 }
 
 // crockford has no letters that look like a digit or another letter.
@@ -27,10 +27,10 @@ var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").WithPaddi
 
 const (
 	codeBytes  = 10
-	codeRounds = 200_000 // against trying codes; an old phone takes under a second
+	codeRounds = 200_000 // slows down guessing; takes under a second on an old phone
 )
 
-// NewCode makes a code that nobody can guess.
+// NewCode returns a random pairing code.
 func NewCode() (Code, error) {
 	b := make([]byte, codeBytes)
 	if _, err := rand.Read(b); err != nil {
@@ -39,8 +39,8 @@ func NewCode() (Code, error) {
 	return stretch(crockford.EncodeToString(b))
 }
 
-// ParseCode reads a code as people type it: small letters, spaces and hyphens do not
-// matter, nor O for 0 and I or L for 1.
+// ParseCode parses a typed pairing code. It ignores case, spaces and hyphens, and accepts O for
+// 0 and I or L for 1.
 func ParseCode(typed string) (Code, error) {
 	text := strings.Map(func(r rune) rune {
 		switch r {
@@ -78,12 +78,12 @@ func stretch(text string) (c Code, err error) {
 	return c, err
 }
 
-// String is the code in groups of four: "7KQ2-M0DX-9PAB-EHT4".
+// String returns the code in groups of four: "7KQ2-M0DX-9PAB-EHT4".
 func (c Code) String() string {
 	return c.text[:4] + "-" + c.text[4:8] + "-" + c.text[8:12] + "-" + c.text[12:]
 }
 
-// Seal makes the letter that waits in the code's mailbox.
+// Seal encrypts an invitation for the code's mailbox.
 func (c Code) Seal(i Invitation) ([]byte, error) {
 	a, err := aesgcm.New(c.key)
 	if err != nil {
@@ -96,7 +96,7 @@ func (c Code) Seal(i Invitation) ([]byte, error) {
 	return a.Seal(nonce, nonce, i.Marshal(), nil), nil
 }
 
-// Open reads what Seal made.
+// Open decrypts an invitation encrypted by Seal.
 func (c Code) Open(sealed []byte) (Invitation, error) {
 	a, err := aesgcm.New(c.key)
 	if err != nil {

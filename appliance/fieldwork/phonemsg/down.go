@@ -6,38 +6,39 @@ import (
 	"tramxa/appliance/population"
 )
 
-// The kinds of letters to a phone.
+// The kinds of messages to a phone.
 const (
-	KindBook  Kind = "book"  // the households of her areas
-	KindSlips Kind = "slips" // what became of what she handed in
+	KindBook  Kind = "book"  // the households of the collaborator's areas
+	KindSlips Kind = "slips" // the status of submitted slips
 )
 
-// Down is what a station writes. The phone passes over what it does not know.
+// Down is the payload of a message from a station to a phone. The phone ignores unknown fields.
 type Down struct {
 	V     int    `json:"v"`
 	Kind  Kind   `json:"kind"`
-	Key   Bytes  `json:"key,omitempty"`   // which letters to the phone are signed with
-	Proof Bytes  `json:"proof,omitempty"` // that it is the station's
+	Key   Bytes  `json:"key,omitempty"`   // the station's public signing key
+	Proof Bytes  `json:"proof,omitempty"` // authenticates Key; see Proof
 	Slips []Fate `json:"slips"`
-	// From this month on, the station has no slip of hers but those named.
+	// From is the month from which Slips lists all of the collaborator's slips at the station.
 	From population.Period `json:"from,omitempty"`
 
 	*Book
 }
 
-// Book is what a collaborator has with her. Personal numbers are masked.
+// Book is the register data sent to a collaborator's phone. Personal numbers are masked.
 type Book struct {
-	Made    string            `json:"made"` // the day
+	Made    string            `json:"made"` // the day it was created
 	Month   population.Period `json:"month"`
 	Commune string            `json:"commune"`
 	Who     string            `json:"who"`
-	Health  bool              `json:"health"` // she keeps the tables about health too
+	Health  bool              `json:"health"` // the collaborator may access health data
 	Areas   []Area            `json:"areas"`
-	Entries Bytes             `json:"entries,omitempty"` // what the rules read
+	Entries Bytes             `json:"entries,omitempty"` // the encoded offline book, for the rules
 	Visits  []Visit           `json:"visits,omitempty"`
 }
 
-// Area is an area of hers, with its households in the order of the bảng kê.
+// Area is one of the collaborator's areas, with its households in the order of the household
+// list (bảng kê).
 type Area struct {
 	ID         population.ID `json:"id"`
 	Number     uint32        `json:"number"`
@@ -45,7 +46,7 @@ type Area struct {
 	Households []Household   `json:"households"`
 }
 
-// Household is a sheet of the A0 book.
+// Household is a household as a phone displays it.
 type Household struct {
 	ID      population.ID   `json:"id"`
 	No      string          `json:"no"`
@@ -55,13 +56,13 @@ type Household struct {
 	Members []Member        `json:"members"`
 }
 
-// Member is a line of the sheet.
+// Member is a member of a household as a phone displays it.
 type Member struct {
 	ID        population.ID   `json:"id"`
-	Order     int             `json:"order"` // on the sheet, from 1
+	Order     int             `json:"order"` // line number on the household's sheet, from 1
 	Name      string          `json:"name"`
 	Sex       population.Sex  `json:"sex,omitempty"`
-	Born      string          `json:"born,omitempty"` // as people write it, dd/mm/yyyy
+	Born      string          `json:"born,omitempty"` // dd/mm/yyyy
 	Relation  population.Code `json:"relation,omitempty"`
 	Marital   population.Code `json:"marital,omitempty"`
 	Ethnicity population.Code `json:"ethnicity,omitempty"`
@@ -76,7 +77,7 @@ type Member struct {
 	NextOrder int `json:"next_order,omitempty"` // birth order of her next child; 0 if unknown
 }
 
-// Visit is somebody whom she should see next.
+// Visit is a household or person that the collaborator should visit next, with the reason.
 type Visit struct {
 	Household population.ID `json:"household"`
 	Person    population.ID `json:"person,omitempty"`
@@ -84,7 +85,7 @@ type Visit struct {
 	Due       string        `json:"due,omitempty"`
 }
 
-// State is how far a slip, or a row of it, has come.
+// State is the processing state of a slip or of one of its rows.
 type State string
 
 // The states.
@@ -95,32 +96,33 @@ const (
 	InBook   State = "in_book"  // of a row
 )
 
-// Fate is what became of a slip.
+// SlipStatus reports to a phone how far the station has processed a slip.
 type Fate struct {
 	Area   population.ID     `json:"area"`
 	Month  population.Period `json:"month"`
 	State  State             `json:"state"`
 	Note   string            `json:"note,omitempty"`
-	Last   uint64            `json:"last,omitempty"`   // newest change of this phone in the slip that the station has
-	Letter uint64            `json:"letter,omitempty"` // newest letter about the slip that the station has
-	Rows   []RowFate         `json:"rows,omitempty"`   // rows of which there is more to say than of the slip
-	Resend bool              `json:"resend,omitempty"` // the station has lost part of the slip and wants it again
+	Last   uint64            `json:"last,omitempty"`   // the phone's latest change number that the station has for the slip
+	Letter uint64            `json:"letter,omitempty"` // number of the latest message received about the slip
+	Rows   []RowFate         `json:"rows,omitempty"`   // rows that need their own status
+	Resend bool              `json:"resend,omitempty"` // the station lost part of the slip and requests it again
 }
 
-// RowFate is what became of a row, by its Ref.
+// RowStatus is the status of one row, identified by Ref.
 type RowFate struct {
 	Ref   string `json:"ref"`
 	State State  `json:"state"`
 	Note  string `json:"note,omitempty"`
 
-	// What the row says, when this phone did not send it: she has another one now.
+	// N, Table and Values hold the row's content if it was sent from the collaborator's previous phone.
 	N      uint64              `json:"n,omitempty"`
 	Table  int                 `json:"table,omitempty"`
 	Values map[string][]string `json:"values,omitempty"`
 }
 
-// Write makes a letter to a phone. introduce adds the station's key, for a phone that has
-// had no letter yet. ErrLarge: it does not fit.
+// Seal encodes, signs and encrypts a message to a phone. Set introduce to include the station's
+// signing key for a phone that has not received a message yet. Seal returns ErrTooLarge if d
+// does not fit.
 func (s *Station) Write(to Phone, number uint64, d Down, introduce bool) ([]byte, error) {
 	if d.V = version; introduce {
 		d.Key, d.Proof = s.signed[:], Proof(s.Secret(to.Box), s.signed[:])

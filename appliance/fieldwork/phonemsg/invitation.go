@@ -9,19 +9,19 @@ import (
 	"unicode/utf8"
 )
 
-// Invitation is what a collaborator's phone is paired by. Who has it can write to the
-// station as that phone, until the phone has been heard of.
+// Invitation holds the data that pairs a phone with a station. Until the phone's first message
+// arrives, anyone who has the invitation can impersonate the phone.
 type Invitation struct {
 	Token   Token
 	Secret  Secret
-	Station [PublicSize]byte // the key that letters to the station are sealed with
-	Health  bool             // she keeps the tables about health too
-	Areas   []uint16         // their numbers
+	Station [PublicSize]byte // the station's public encryption key
+	Health  bool             // the collaborator may access health data
+	Areas   []uint16         // area numbers
 	Commune string
 }
 
 const (
-	// MaxAreas bounds the areas of an invitation.
+	// MaxAreas is the maximum number of areas in an invitation.
 	MaxAreas   = 20
 	maxCommune = 60 // bytes
 
@@ -30,10 +30,10 @@ const (
 
 var b64 = base64.RawURLEncoding.Strict()
 
-// Invite makes the invitation of a token; the name is cut to what has room.
+// Invite signs t and returns an invitation for it. A long commune name is truncated.
 func (s *Station) Invite(t Token, health bool, areas []uint16, commune string) (Invitation, error) {
 	if len(areas) > MaxAreas {
-		return Invitation{}, fmt.Errorf("an invitation is for at most %d areas", MaxAreas)
+		return Invitation{}, fmt.Errorf("an invitation can have at most %d areas", MaxAreas)
 	}
 	for len(commune) > maxCommune {
 		_, n := utf8.DecodeLastRuneInString(commune)
@@ -42,7 +42,7 @@ func (s *Station) Invite(t Token, health bool, areas []uint16, commune string) (
 	return Invitation{Token: s.Sign(t), Secret: s.Secret(t.Box), Station: s.sealed, Health: health, Areas: areas, Commune: commune}, nil
 }
 
-// Marshal returns the invitation as the phone reads it.
+// Marshal encodes the invitation.
 func (i Invitation) Marshal() []byte {
 	b := append(i.Token.Marshal(), i.Secret[:]...)
 	b = append(b, i.Station[:]...)
@@ -57,7 +57,7 @@ func (i Invitation) Marshal() []byte {
 	return append(append(b, byte(len(i.Commune))), i.Commune...)
 }
 
-// ParseInvitation reads what Marshal writes.
+// ParseInvitation decodes an invitation encoded by Marshal.
 func ParseInvitation(b []byte) (i Invitation, err error) {
 	bad := fmt.Errorf("%w: invitation", ErrFormat)
 	const fixed = TokenSize + 16 + PublicSize + 2
@@ -85,13 +85,13 @@ func ParseInvitation(b []byte) (i Invitation, err error) {
 	return i, nil
 }
 
-// Link is the invitation as an address: of the phones' site, with the invitation behind
-// the #, which a browser sends to nobody. site is "https://name" or "https://name:port".
+// Link returns the invitation as a URL of the phone site. The invitation is in the fragment,
+// which browsers do not send to the server. site is "https://name" or "https://name:port".
 func (i Invitation) Link(site string) string {
 	return strings.TrimSuffix(site, "/") + "/#" + b64.EncodeToString(i.Marshal())
 }
 
-// ParseLink reads what Link writes.
+// ParseLink decodes the invitation in a URL returned by Link.
 func ParseLink(link string) (Invitation, error) {
 	_, part, _ := strings.Cut(link, "#")
 	b, err := b64.DecodeString(part)

@@ -13,16 +13,16 @@ import (
 	"fmt"
 )
 
-// BoxID names a mailbox of the province.
+// BoxID identifies a mailbox at the province.
 type BoxID [16]byte
 
-// Secret is what the station and the phone that it invited know, and nobody else.
+// Secret is the secret shared by a station and an invited phone.
 type Secret [16]byte
 
-// PublicSize is the length of a public key: P-256, a point uncompressed.
+// PublicSize is the size of a public key, an uncompressed P-256 point.
 const PublicSize = 65
 
-// Station is a station's keys for letters. It may be used from any goroutine.
+// Station holds a station's keys for exchanging messages with phones. It is safe for concurrent use.
 type Station struct {
 	seed   []byte
 	signer ed25519.PrivateKey
@@ -32,10 +32,10 @@ type Station struct {
 	signed [PublicSize]byte // public half of sign
 }
 
-// NewStation derives the keys from the one that the key file has for signing.
+// NewStation derives the message keys from the station's signing key.
 func NewStation(signer ed25519.PrivateKey) (*Station, error) {
 	if len(signer) != ed25519.PrivateKeySize {
-		return nil, errors.New("letters need the station's key")
+		return nil, errors.New("phone messages require the station's signing key")
 	}
 	s := &Station{seed: signer.Seed(), signer: signer}
 	var err error
@@ -64,43 +64,43 @@ func (s *Station) derive(purpose string) (hpke.PrivateKey, error) {
 	return hpke.DHKEM(ecdh.P256()).DeriveKeyPair(ikm)
 }
 
-// Public returns the key that letters to the station are sealed with.
+// Public returns the station's public encryption key.
 func (s *Station) Public() [PublicSize]byte { return s.sealed }
 
-// Secret returns what stands in the invitation of a box. It is derived too: a restored
-// station knows those whom it invited.
+// Secret returns the invitation secret for a mailbox. It is derived from the station's key, so
+// a restored station still recognizes the phones that it invited.
 func (s *Station) Secret(of BoxID) (out Secret) {
 	b, err := hkdf.Key(sha256.New, s.seed, of[:], "tramxa invitation secret v1", len(out))
 	if err != nil {
-		panic(err) // only for lengths that are not asked for
+		panic(err) // only for invalid lengths
 	}
 	copy(out[:], b)
 	return out
 }
 
-// Proof shows a phone that the key which letters to it are signed with is the station's.
+// Proof returns an HMAC of the station's public signing key, with which a phone authenticates that key.
 func Proof(secret Secret, key []byte) []byte {
 	m := hmac.New(sha256.New, secret[:])
 	m.Write(key)
 	return m.Sum(nil)
 }
 
-// Phone is the public half of a phone's keys.
+// Phone holds a phone's mailbox ID and its public encryption and signing keys.
 type Phone struct {
 	Box  BoxID
 	Seal [PublicSize]byte
 	Sign [PublicSize]byte
 }
 
-// Marshal returns the form in which the register keeps them (population.PhonePaired).
+// Marshal encodes p as population.PhonePaired stores it.
 func (p Phone) Marshal() []byte {
 	return append(append(append([]byte{1}, p.Box[:]...), p.Seal[:]...), p.Sign[:]...)
 }
 
-// ParsePhone reads what Marshal writes.
+// ParsePhone decodes and validates keys encoded by Marshal.
 func ParsePhone(b []byte) (p Phone, err error) {
 	if len(b) != 1+len(p.Box)+2*PublicSize || b[0] != 1 {
-		return p, fmt.Errorf("%w: keys of a phone", ErrFormat)
+		return p, fmt.Errorf("%w: phone keys", ErrFormat)
 	}
 	b = b[1:]
 	b = b[copy(p.Box[:], b):]
@@ -109,14 +109,14 @@ func ParsePhone(b []byte) (p Phone, err error) {
 	return p, p.check()
 }
 
-// check refuses what is no point of the curve.
+// check verifies that both keys are points on the curve.
 func (p Phone) check() error {
 	_, err := ecdh.P256().NewPublicKey(p.Seal[:])
 	if err == nil {
 		_, err = ecdsa.ParseUncompressedPublicKey(elliptic.P256(), p.Sign[:])
 	}
 	if err != nil {
-		return fmt.Errorf("%w: keys of a phone: %w", ErrFormat, err)
+		return fmt.Errorf("%w: phone keys: %w", ErrFormat, err)
 	}
 	return nil
 }

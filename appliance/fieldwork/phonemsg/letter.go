@@ -16,16 +16,16 @@ import (
 	"math/big"
 )
 
-// A letter, version 1, frozen; numbers are big-endian:
+// The message format, version 1, must not change. Numbers are big-endian:
 //
 //	u8 1 | 16 box of the phone | u8 direction | u64 number | 65 enc | ciphertext
 //
-// and in the ciphertext, sealed with info = "tramxa letter v1\0" | box | direction | number:
+// The plaintext is encrypted with info = "tramxa letter v1\0" | box | direction | number:
 //
 //	u8 1 | 64 signature | u8 packing | u32 length | payload | zeros to a multiple of 256
 //
-// The signature is ECDSA P-256 with SHA-256, r and s, over info | packing | payload as
-// packed. The payload is JSON.
+// The signature is ECDSA P-256 with SHA-256, r and s, over info | packing | packed payload. The
+// payload is JSON.
 const (
 	version  = 1
 	headSize = 1 + 16 + 1 + 8
@@ -36,31 +36,31 @@ const (
 	plain    = 0
 	deflated = 1 // raw DEFLATE
 
-	// MaxUp and MaxDown bound a letter to the station and to a phone.
+	// MaxUp and MaxDown are the maximum sizes of a message to a station and to a phone.
 	MaxUp   = 64 << 10
 	MaxDown = 240 << 10
-	// MaxPayload bounds what a letter says, unpacked.
+	// MaxPayload is the maximum size of an uncompressed payload.
 	MaxPayload = 1 << 20
 )
 
-// Errors of a letter.
+// Errors from encoding and decoding messages.
 var (
-	// ErrSealed: it was not sealed for who opens it, or was changed on the way.
-	ErrSealed = errors.New("the letter is for somebody else, or was changed on its way")
-	// ErrSigned: it does not come from whom it names.
-	ErrSigned = errors.New("the letter is not signed by whom it names")
-	// ErrLarge: what it has to say does not fit.
-	ErrLarge = errors.New("too much for one letter")
+	// ErrDecrypt means that a message was encrypted for another recipient or was modified.
+	ErrSealed = errors.New("cannot decrypt the message: it is for another recipient or was modified")
+	// ErrSignature means that a message is not from its claimed sender.
+	ErrSigned = errors.New("the message is not signed by its claimed sender")
+	// ErrTooLarge means that the data exceeds the size limit of a message or of a QR code series.
+	ErrLarge = errors.New("message too large")
 )
 
-// Head is what stands in the clear before a letter.
+// Header is the unencrypted start of a message.
 type Head struct {
 	Box    BoxID  // of the phone
 	Down   bool   // to the phone
-	Number uint64 // the sender's own, rising
+	Number uint64 // the sender's increasing message number
 }
 
-// ParseHead reads the head of a letter and checks its size.
+// ParseHeader parses the header of a message and checks the message's size.
 func ParseHead(letter []byte) (h Head, err error) {
 	if len(letter) <= headSize+PublicSize || letter[0] != version || letter[17] > 1 {
 		return h, fmt.Errorf("%w: letter", ErrFormat)
@@ -68,7 +68,7 @@ func ParseHead(letter []byte) (h Head, err error) {
 	copy(h.Box[:], letter[1:])
 	h.Down, h.Number = letter[17] == 1, binary.BigEndian.Uint64(letter[18:])
 	if len(letter) > h.most() {
-		return h, fmt.Errorf("%w: letter of %d bytes", ErrFormat, len(letter))
+		return h, fmt.Errorf("%w: message of %d bytes", ErrFormat, len(letter))
 	}
 	return h, nil
 }
@@ -92,7 +92,8 @@ func (h Head) bytes() []byte {
 
 func (h Head) info() []byte { return append([]byte("tramxa letter v1\x00"), h.bytes()[1:]...) }
 
-// Seal makes a letter of a payload: to is the receiver's public key, sign the sender's.
+// Seal signs payload with the sender's key sign, encrypts it to the recipient's public key to,
+// and returns the message.
 func Seal(h Head, to []byte, sign *ecdsa.PrivateKey, payload []byte) ([]byte, error) {
 	point, err := ecdh.P256().NewPublicKey(to)
 	if err != nil {
@@ -137,16 +138,16 @@ func signedText(h Head, packing byte, packed []byte) []byte {
 	return append(append(h.info(), packing), packed...)
 }
 
-// Opened is a letter of which nobody knows yet who wrote it: ask By.
+// Opened is a decrypted message whose sender is not yet authenticated. Call Verify before trusting it.
 type Opened struct {
 	Head    Head
-	Payload []byte // unpacked
+	Payload []byte // uncompressed
 
 	signature []byte
-	signed    []byte // what it is over
+	signed    []byte // the bytes that the signature covers
 }
 
-// Unseal opens a letter; ErrSealed, ErrFormat.
+// Unseal decrypts a message without verifying its signature. Errors wrap ErrDecrypt or ErrFormat.
 func Unseal(letter []byte, key hpke.PrivateKey) (o Opened, err error) {
 	if o.Head, err = ParseHead(letter); err != nil {
 		return o, err
@@ -155,7 +156,7 @@ func Unseal(letter []byte, key hpke.PrivateKey) (o Opened, err error) {
 	if err != nil {
 		return o, ErrSealed
 	}
-	bad := fmt.Errorf("%w: what is in the letter", ErrFormat)
+	bad := fmt.Errorf("%w: message body", ErrFormat)
 	if len(text) < openSize || len(text)%padding != 0 || text[0] != version {
 		return o, bad
 	}
@@ -168,7 +169,8 @@ func Unseal(letter []byte, key hpke.PrivateKey) (o Opened, err error) {
 	return o, err
 }
 
-// By checks that who has the public key wrote the letter; ErrSigned.
+// Verify checks the message's signature against the sender's public key. It returns
+// ErrSignature if they do not match.
 func (o Opened) By(key []byte) error {
 	pub, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), key)
 	if err != nil {
@@ -208,10 +210,10 @@ func unpack(packing byte, packed []byte) ([]byte, error) {
 		r := flate.NewReader(bytes.NewReader(packed))
 		b, err := io.ReadAll(io.LimitReader(r, MaxPayload+1))
 		if err != nil {
-			return nil, fmt.Errorf("%w: what is in the letter: %w", ErrFormat, err)
+			return nil, fmt.Errorf("%w: message body: %w", ErrFormat, err)
 		}
 		if len(b) > MaxPayload {
-			return nil, fmt.Errorf("%w: the letter says too much", ErrFormat)
+			return nil, fmt.Errorf("%w: uncompressed payload too large", ErrFormat)
 		}
 		return b, nil
 	}

@@ -206,8 +206,8 @@ func TestLettersAreCarried(t *testing.T) {
 	}
 }
 
-// vectors are messages that the phone's own script reads as well. Keys of the phone are
-// the private numbers; its public keys are in the letters.
+// vectors are test vectors that the phone's JavaScript also reads. The phone's keys are given
+// as private scalars; its public keys are in the messages.
 type vectors struct {
 	StationSeed phonemsg.Bytes `json:"station_seed"`
 	Link        string         `json:"link"`
@@ -242,7 +242,7 @@ type vectors struct {
 
 const golden = "v1.json"
 
-// TestGolden: phones of the field write and read this form.
+// TestGolden pins the format that deployed phones use.
 func TestGolden(t *testing.T) {
 	name := filepath.Join("testdata", golden)
 	if *update {
@@ -369,7 +369,7 @@ func FuzzLetters(f *testing.F) {
 	})
 }
 
-// FuzzPayload seals what was never written by an app.
+// FuzzPayload opens correctly encrypted messages with arbitrary payloads.
 func FuzzPayload(f *testing.F) {
 	s := station(f, 1)
 	p := must[*phonetest.Phone](f)(phonetest.New(invite(f, s, 1)))

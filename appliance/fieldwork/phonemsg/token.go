@@ -8,26 +8,26 @@ import (
 	"time"
 )
 
-// ErrFormat is wrapped by errors about bytes that are not what they should be.
-var ErrFormat = errors.New("not of this form")
+// ErrFormat is wrapped by errors about malformed input.
+var ErrFormat = errors.New("invalid format")
 
-// Token opens one mailbox at the province: the hub takes whoever has one, and learns no
-// name. It is good once, because the box is in it.
+// Token is a station's signed permission to open one mailbox at the province. The hub admits
+// any bearer and learns no name. A token works only once, because it names its mailbox.
 type Token struct {
 	Station uint32
 	Epoch   uint32 // of the station whose key signed it
 	Box     BoxID
-	Until   uint32 // the last day, counted from 1970
+	Until   uint32 // last valid day, in days since 1970
 
 	signature [ed25519.SignatureSize]byte
 }
 
-// TokenSize is the length of every token.
+// TokenSize is the size of an encoded token.
 const TokenSize = 1 + 4 + 4 + 16 + 4 + ed25519.SignatureSize
 
 const tokenPurpose = "tramxa invitation v1\x00"
 
-// Day counts the days from 1970 to a moment, as a Token does.
+// Day converts t to days since 1970, the unit of Token.Until.
 func Day(t time.Time) uint32 { return uint32(max(t.Unix(), 0) / 86400) }
 
 func (t Token) text() []byte {
@@ -36,16 +36,16 @@ func (t Token) text() []byte {
 	return binary.BigEndian.AppendUint32(append(b, t.Box[:]...), t.Until)
 }
 
-// Marshal returns the token as it is handed in.
+// Marshal encodes the token with its signature.
 func (t Token) Marshal() []byte { return append(t.text(), t.signature[:]...) }
 
-// Sign makes a token good.
+// Sign returns t signed with the station's key.
 func (s *Station) Sign(t Token) Token {
 	copy(t.signature[:], ed25519.Sign(s.signer, append([]byte(tokenPurpose), t.text()...)))
 	return t
 }
 
-// ParseToken reads a token. Whether it is good says SignedBy.
+// ParseToken decodes a token. Use SignedBy to verify it.
 func ParseToken(b []byte) (t Token, err error) {
 	if len(b) != TokenSize || b[0] != 1 {
 		return t, fmt.Errorf("%w: token", ErrFormat)

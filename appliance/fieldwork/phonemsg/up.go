@@ -9,17 +9,17 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Kind says what a letter is about.
+// Kind is the type of a message's payload.
 type Kind string
 
-// The kinds of letters from a phone.
+// The kinds of messages from a phone.
 const (
-	KindHello Kind = "hello" // the first: who she is
-	KindSlip  Kind = "slip"  // the slip of an area and a month, as it stands
-	KindAsks  Kind = "asks"  // she wants something
+	KindHello Kind = "hello" // the first message, with the phone's keys
+	KindSlip  Kind = "slip"  // the current state of one slip
+	KindAsks  Kind = "asks"  // a request for data
 )
 
-// Bytes stand in letters as base64url.
+// Bytes is a byte slice that is encoded in JSON as base64url.
 type Bytes []byte
 
 // MarshalText implements encoding.TextMarshaler.
@@ -31,21 +31,21 @@ func (b *Bytes) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// Up is what a phone writes. Fields that a later app adds are passed over. The parts of
-// another kind are nil.
+// Up is the payload of a message from a phone to its station. Only the embedded struct for its
+// Kind is set. Unknown fields are ignored.
 type Up struct {
 	V     int    `json:"v"`
 	Kind  Kind   `json:"kind"`
-	App   string `json:"app,omitempty"`   // its release
+	App   string `json:"app,omitempty"`   // the app's version
 	Clock string `json:"clock,omitempty"` // of the phone, RFC 3339; it may be wrong
-	Got   uint64 `json:"got,omitempty"`   // newest letter to the phone that it has for good
+	Got   uint64 `json:"got,omitempty"`   // number of the latest message that the phone has stored
 
 	*Hello
 	*Slip
 	*Asks
 }
 
-// Hello introduces a phone.
+// Hello is a phone's first message. It proves the invitation and carries the phone's public keys.
 type Hello struct {
 	Secret Bytes  `json:"secret"` // of the invitation
 	Sign   Bytes  `json:"sign"`   // public key, P-256
@@ -53,47 +53,48 @@ type Hello struct {
 	Device string `json:"device"`
 }
 
-// Slip is the whole slip of an area and a month, as it stands on the phone.
+// Slip is a phone's complete copy of the slip for one area and month.
 type Slip struct {
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
 	Rows  []Row             `json:"rows"`
-	Gone  []Gone            `json:"gone,omitempty"` // rows that she removed
-	Last  uint64            `json:"last"`           // newest change of the phone, in whatever slip
-	Done  bool              `json:"done,omitempty"` // she hands it in
+	Gone  []Gone            `json:"gone,omitempty"` // deleted rows
+	Last  uint64            `json:"last"`           // the phone's latest change number in any slip
+	Done  bool              `json:"done,omitempty"` // the collaborator has submitted it
 	Note  string            `json:"note,omitempty"`
 	Have  []Have            `json:"have,omitempty"` // all slips on the phone
 }
 
-// Have says how far a slip is on the phone, so that the station sees what did not come.
+// SlipVersion gives the latest change of a slip on the phone, so that the station can detect
+// lost messages.
 type Have struct {
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
-	Last  uint64            `json:"last"` // newest change of it
+	Last  uint64            `json:"last"` // the slip's latest change number
 }
 
 // Row is a row of a slip; Ref, Table and Values are those of slip.Row.
 type Row struct {
 	Ref       string              `json:"ref"`
-	N         uint64              `json:"n"` // number of its last change; the phone counts 1, 2, 3 … and never again
+	N         uint64              `json:"n"` // number of its last change; a phone never reuses a number
 	Table     int                 `json:"table"`
 	Values    map[string][]string `json:"values"`
 	At        string              `json:"at,omitempty"`
 	Unchecked bool                `json:"unchecked,omitempty"` // the phone had no rules yet
 }
 
-// Gone is a row that was removed.
+// DeletedRow identifies a row that was deleted on the phone.
 type Gone struct {
 	Ref string `json:"ref"`
 	N   uint64 `json:"n"`
 }
 
-// Asks is a wish.
+// Asks is a phone's request for data from the station.
 type Asks struct {
 	Want string `json:"want"` // WantBook
 }
 
-// WantBook asks for the book anew.
+// WantBook requests a fresh copy of the Book.
 const WantBook = "book"
 
 const (
@@ -106,10 +107,10 @@ var refs = regexp.MustCompile(`^[0-9A-Za-z-]{1,24}$`)
 
 func parseUp(b []byte) (u Up, err error) {
 	if err := json.Unmarshal(b, &u); err != nil {
-		return u, fmt.Errorf("%w: what the letter says: %w", ErrFormat, err)
+		return u, fmt.Errorf("%w: message payload: %w", ErrFormat, err)
 	}
 	if !u.sound() {
-		return u, fmt.Errorf("%w: what the letter says, kind %.20q", ErrFormat, u.Kind)
+		return u, fmt.Errorf("%w: message payload of kind %.20q", ErrFormat, u.Kind)
 	}
 	return u, nil
 }
@@ -126,7 +127,7 @@ func (u Up) sound() bool {
 	case KindAsks:
 		return u.Asks != nil && len(u.Want) <= maxWord
 	}
-	return true // of a later app; the caller says so
+	return true // a kind from a newer app; the caller reports it
 }
 
 func (s Slip) sound() bool {
@@ -154,7 +155,7 @@ func (s Slip) sound() bool {
 	return true
 }
 
-// Open reads a letter of a phone that is known.
+// Open decrypts, verifies and parses a message from a paired phone.
 func (s *Station) Open(letter []byte, from Phone) (Up, error) {
 	o, err := Unseal(letter, s.open)
 	if err != nil {
@@ -169,8 +170,8 @@ func (s *Station) Open(letter []byte, from Phone) (Up, error) {
 	return parseUp(o.Payload)
 }
 
-// Meet reads the first letter of a phone that was invited: it has the secret of the
-// invitation, and brings the keys.
+// OpenHello decrypts and verifies the first message of an invited phone. It checks the
+// invitation secret and returns the phone's keys.
 func (s *Station) Meet(letter []byte) (Up, Phone, error) {
 	o, err := Unseal(letter, s.open)
 	if err != nil {
@@ -182,7 +183,7 @@ func (s *Station) Meet(letter []byte) (Up, Phone, error) {
 	}
 	p := Phone{Box: o.Head.Box}
 	if u.Kind != KindHello || o.Head.Down || copy(p.Seal[:], u.Seal) != len(u.Seal) || copy(p.Sign[:], u.Sign) != len(u.Sign) {
-		return u, p, fmt.Errorf("%w: not the first letter of a phone", ErrFormat)
+		return u, p, fmt.Errorf("%w: not a phone's first message", ErrFormat)
 	}
 	secret := s.Secret(p.Box)
 	if subtle.ConstantTimeCompare(secret[:], u.Secret) != 1 {

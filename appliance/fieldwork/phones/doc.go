@@ -1,10 +1,8 @@
-// Package phones keeps what a station knows of its collaborators' phones beside the
-// register: invitations, which letters came and went, and rows that came too late for
-// their slip. The register says which phones are paired and which are closed.
+// Package phones stores a station's state for each collaborator's phone: invitations, message
+// counters, and rows that could not be added to their slip. The register, not this package, is
+// the authority on which phones are paired or closed. The package does not decode messages.
 //
-// Each phone is one file, encrypted, written anew with each change and synced before the
-// change is answered. The files go with every copy of the station. Lost, they are begun
-// anew from the register; then letters are read once more, which is harmless.
-//
-// It refuses to know what is in a letter.
+// Each phone has one encrypted file, which is rewritten and synced before a change returns.
+// Backups include these files. A lost file is rebuilt from the register; messages are then
+// processed again, which is harmless.
 package phones

@@ -2,6 +2,7 @@ package phones
 
 import "time"
 
-// InvitedAfter reports whether the invitation is dated more than a day after now. It was
-// made under a clock that was ahead, and counts as expired: its last day means nothing.
+// InvitedAfter reports whether the invitation is dated more than a day after now. Such an
+// invitation was created while the clock was ahead, so its expiry date is meaningless and it
+// counts as expired.
 func (p Phone) InvitedAfter(now time.Time) bool { return p.Invited.Sub(now) > 24*time.Hour }

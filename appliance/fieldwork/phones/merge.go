@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Merge adds to the content of a phone's file, which was begun anew from the register, the
-// slips and waiting rows that only an earlier copy of it has.
+// Merge adds the slips and pending rows that only earlier has to current. Both are contents of
+// one phone's file: current was rebuilt from the register, and earlier comes from a backup.
 func Merge(current, earlier []byte) ([]byte, error) {
 	var now, old Phone
 	if err := errors.Join(json.Unmarshal(current, &now), json.Unmarshal(earlier, &old)); err != nil {

@@ -9,69 +9,70 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Phone is a phone as the station knows it. Times are of the station's clock.
+// Phone is the station's state for one phone. Times come from the station's clock.
 type Phone struct {
 	Version int            `json:"version"`
-	Box     phonemsg.Bytes `json:"box"`              // of 16 bytes
-	Number  uint32         `json:"number,omitempty"` // in the register; 0: invited, and not heard of yet
+	Box     phonemsg.Bytes `json:"box"`              // mailbox ID, 16 bytes
+	Number  uint32         `json:"number,omitempty"` // in the register; 0 until the phone is paired
 	User    uint32         `json:"user"`             // the collaborator
-	Health  bool           `json:"health,omitempty"` // keeps the tables about health
+	Health  bool           `json:"health,omitempty"` // the collaborator may access health data
 
-	By      uint32    `json:"by"` // who invited
+	By      uint32    `json:"by"` // the inviting user
 	Invited time.Time `json:"invited"`
-	Until   uint32    `json:"until"`            // last day of the invitation, as letter.Token has it
-	Code    string    `json:"code,omitempty"`   // to be typed, until the phone is heard of
-	Waits   bool      `json:"waits,omitempty"`  // the province has the invitation for the code
-	Closed  bool      `json:"closed,omitempty"` // withdrawn, lost, or another's
-	Shut    bool      `json:"shut,omitempty"`   // and the province knows it
+	Until   uint32    `json:"until"`            // last day of the invitation; see phonemsg.Token
+	Code    string    `json:"code,omitempty"`   // the pairing code, until the phone is paired
+	Waits   bool      `json:"waits,omitempty"`  // the invitation for Code was uploaded to the province
+	Closed  bool      `json:"closed,omitempty"` // withdrawn, lost or reassigned
+	Shut    bool      `json:"shut,omitempty"`   // the province has acknowledged the closing
 
-	// UserSeq is the newest entry about the user at the time of the invitation. A later
-	// entry that disables her closes the phone.
+	// UserSeq is the sequence number of the latest entry about the user at the time of the
+	// invitation. A later entry that disables the user closes the phone.
 	UserSeq uint64 `json:"user_seq,omitempty"`
 
 	Heard time.Time `json:"heard,omitzero"`
-	App   string    `json:"app,omitempty"`   // release on the phone
-	Up    uint64    `json:"up,omitempty"`    // newest letter that came
-	Got   uint64    `json:"got,omitempty"`   // newest letter that the phone has
-	Down  uint64    `json:"down,omitempty"`  // newest letter to the phone that the province took
-	Wants bool      `json:"wants,omitempty"` // the book anew
+	App   string    `json:"app,omitempty"`   // version of the app
+	Up    uint64    `json:"up,omitempty"`    // latest message received from the phone
+	Got   uint64    `json:"got,omitempty"`   // latest message that the phone has acknowledged
+	Down  uint64    `json:"down,omitempty"`  // latest message to the phone that the province accepted
+	Wants bool      `json:"wants,omitempty"` // the phone has requested a fresh book
 	Book  Sent      `json:"book,omitzero"`
-	Told  string    `json:"told,omitempty"` // sum of what it was told of its slips
+	Told  string    `json:"told,omitempty"` // hash of the slip statuses last sent
 
 	Slips []Slip `json:"slips,omitempty"`
 	Late  []Late `json:"late,omitempty"`
 }
 
-// Sent is the book that went to a phone last.
+// SentBook describes the last book sent to a phone.
 type Sent struct {
 	At    time.Time         `json:"at"`
-	Month population.Period `json:"month"` // that was open
+	Month population.Period `json:"month"` // the open month at that time
 	Sum   string            `json:"sum"`
-	Areas string            `json:"areas,omitempty"` // sum of the ids of the areas in it
-	Homes []population.ID   `json:"homes,omitempty"` // the households in it
+	Areas string            `json:"areas,omitempty"` // hash of its area IDs
+	Homes []population.ID   `json:"homes,omitempty"` // its households
 }
 
-// Slip is what a phone sent of the slip of an area and a month.
+// Slip tracks the messages that a phone has sent about the slip for one area and month.
 type Slip struct {
 	Area   population.ID     `json:"area"`
 	Month  population.Period `json:"month"`
-	Letter uint64            `json:"letter"`          // the newest that was about it
-	Came   time.Time         `json:"came,omitzero"`   // and when
-	Last   uint64            `json:"last"`            // newest change that came
-	Known  uint64            `json:"known,omitempty"` // newest change on the phone, as another letter tells
-	Done   bool              `json:"done,omitempty"`  // handed in
+	Letter uint64            `json:"letter"`          // number of the latest message about the slip
+	Came   time.Time         `json:"came,omitzero"`   // when that message arrived
+	Last   uint64            `json:"last"`            // latest change number received
+	Known  uint64            `json:"known,omitempty"` // latest change number on the phone, according to another message
+	Done   bool              `json:"done,omitempty"`  // submitted
 	Note   string            `json:"note,omitempty"`
 	Refs   []string          `json:"refs,omitempty"` // rows that are on the phone
 	Moved  []Moved           `json:"moved,omitempty"`
 
-	// These fields reveal a slip that was lost or replaced by an older one.
+	// The following fields detect a slip that was lost or replaced by an older copy.
 	Placed    map[string]uint64 `json:"placed,omitzero"`     // change number of each row that the station's slip should have, by ref
-	Lines     int               `json:"lines,omitempty"`     // of the station's slip after the letter
-	Lost      int               `json:"lost,omitempty"`      // its count of lost changes then
-	Unapplied bool              `json:"unapplied,omitempty"` // the letter came while the slip was unreadable
+	Lines     int               `json:"lines,omitempty"`     // Lines of the station's slip after the message
+	Lost      int               `json:"lost,omitempty"`      // Lost of the station's slip after the message
+	Unapplied bool              `json:"unapplied,omitempty"` // the message arrived while the slip was unreadable
 }
 
-// Home returns the slip that holds a row: this one, unless the officer has moved the row.
+// Home returns the key of the slip that holds the row ref. It is s.Key() unless the officer has
+// moved the row.
 func (s Slip) Home(ref string) slip.Key {
 	k := s.Key()
 	for _, m := range s.Moved {
@@ -82,28 +83,28 @@ func (s Slip) Home(ref string) slip.Key {
 	return k
 }
 
-// Moved is a row that went to the slip of another month.
+// Moved records a row that was moved to another month's slip.
 type Moved struct {
 	Ref   string            `json:"ref"`
 	Month population.Period `json:"month"`
 }
 
-// Key says which slip it is.
+// Key returns the slip's area and month.
 func (s Slip) Key() slip.Key { return slip.Key{Area: s.Area, Month: s.Month} }
 
-// Why says why a row is not in its slip.
+// Reason identifies why a row from a phone could not be added to its slip.
 type Why string
 
-// Why a row is late.
+// Reasons why a row is pending.
 const (
-	SlipClosed Why = "closed"  // the slip is in the book already
-	RowInBook  Why = "in_book" // the row is, as it was before
-	RowGone    Why = "gone"    // she removed it, and it is in the book
-	TooOld     Why = "old"     // nobody looks at the slip of that month any more
-	TooSoon    Why = "soon"    // the month is still to come
-	NoArea     Why = "area"    // the book has no such area
+	SlipClosed Why = "closed"  // the slip is already approved
+	RowInBook  Why = "in_book" // an earlier version of the row is already in the register
+	RowGone    Why = "gone"    // the row was deleted but is already in the register
+	TooOld     Why = "old"     // the slip's month is too far in the past
+	TooSoon    Why = "soon"    // the slip's month is in the future
+	NoArea     Why = "area"    // the area does not exist
 	NotHers    Why = "others"  // the area is another collaborator's
-	NoRoom     Why = "room"    // the slip cannot hold it
+	NoRoom     Why = "room"    // the slip is full
 	Damaged    Why = "damaged" // the slip cannot be read
 
 	ClosedNew  Why = "phone_closed"      // a closed phone sent a new row
@@ -111,7 +112,8 @@ const (
 	ClosedGone Why = "phone_closed_gone" // a closed phone removed such a row
 )
 
-// Late is a row that waits for the officer, because it has no place in its slip.
+// PendingRow is a row from a phone that could not be added to its slip and awaits the officer's
+// decision.
 type Late struct {
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
@@ -120,13 +122,13 @@ type Late struct {
 	At    time.Time         `json:"at"`
 }
 
-// ID is the phone's mailbox.
+// ID returns the ID of the phone's mailbox.
 func (p Phone) ID() (id phonemsg.BoxID) {
 	copy(id[:], p.Box)
 	return id
 }
 
-// Slip returns what came of a slip; nothing yet: an empty one.
+// Slip returns the state of the slip k, or an empty one if the phone has sent none.
 func (p Phone) Slip(k slip.Key) Slip {
 	for _, s := range p.Slips {
 		if s.Key() == k {
@@ -139,7 +141,7 @@ func (p Phone) Slip(k slip.Key) Slip {
 // maxSlips bounds how many slips are remembered: five areas for two years.
 const maxSlips = 120
 
-// SetSlip keeps what came of a slip.
+// SetSlip adds or replaces the state of a slip. Above maxSlips, it drops the oldest month.
 func (p *Phone) SetSlip(s Slip) {
 	p.Slips = slices.DeleteFunc(slices.Clone(p.Slips), func(old Slip) bool { return old.Key() == s.Key() })
 	p.Slips = append(p.Slips, s)
@@ -149,12 +151,12 @@ func (p *Phone) SetSlip(s Slip) {
 	}
 }
 
-// SetLate keeps a row for the officer, in the place of what came of it before.
+// SetPending adds a pending row, replacing any with the same ref.
 func (p *Phone) SetLate(l Late) {
 	p.Late = append(p.without(l.Row.Ref), l)
 }
 
-// TakeLate takes a row off the list; false: somebody has done that.
+// RemovePending removes and returns the pending row ref. It returns false if there is none.
 func (p *Phone) TakeLate(ref string) (Late, bool) {
 	i := slices.IndexFunc(p.Late, func(l Late) bool { return l.Row.Ref == ref })
 	if i < 0 {

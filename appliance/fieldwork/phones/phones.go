@@ -19,7 +19,7 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 )
 
-// Dir is the folder of the phones in a station's directory.
+// Dir is the subdirectory of a station's directory that holds the phone files.
 const Dir = "phones"
 
 const (
@@ -29,32 +29,32 @@ const (
 	maxFile  = 4 << 20
 )
 
-// Errors a caller decides on.
+// Errors that callers can test for.
 var (
-	ErrNone = errors.New("there is no such phone")
-	// ErrDamaged is of single files: the other phones work.
-	ErrDamaged = errors.New("the file of a phone cannot be read")
+	ErrNone = errors.New("no such phone")
+	// ErrDamaged reports an unreadable file. The other phones are unaffected.
+	ErrDamaged = errors.New("cannot read phone file")
 )
 
-// Post is how far the station's own mailbox is read.
+// Mailbox records how far the station has processed its mailbox at the province.
 type Post struct {
 	Version int    `json:"version"`
-	After   uint64 `json:"after,omitempty"` // newest letter that is taken for good
+	After   uint64 `json:"after,omitempty"` // number of the latest processed message
 	Odd     []Odd  `json:"odd,omitempty"`   // newest last
-	Site    string `json:"site,omitempty"`  // address of the phones' site, as the province said last
+	Site    string `json:"site,omitempty"`  // URL of the phone site, as last reported by the province
 }
 
-// Odd is a letter that nobody could take.
+// Rejected records a message that the station could not process.
 type Odd struct {
 	At   time.Time `json:"at"`
 	Why  string    `json:"why"`
-	From string    `json:"from,omitempty"` // whom it names
+	From string    `json:"from,omitempty"` // the claimed sender
 }
 
 const maxOdd = 20
 
-// Phones are the phones of a station. Methods may be called from any goroutine; what
-// they return is durable, and not to be changed.
+// Store holds the phones of a station. It is safe for concurrent use. Changes are durable when
+// a method returns, and callers must not modify the returned values.
 type Phones struct {
 	drawer *cryptfile.Drawer
 
@@ -63,8 +63,8 @@ type Phones struct {
 	post Post
 }
 
-// Open reads the phones in a station's directory; key is its data key. An error that
-// wraps ErrDamaged comes with the phones that can be read.
+// Open loads the phones from a station's directory, using the station's data key. If the error
+// wraps ErrDamaged, the Store is valid and holds the readable phones.
 func Open(dir string, key []byte) (*Phones, error) {
 	d, err := cryptfile.Open(filepath.Join(dir, Dir), key, nil)
 	if err != nil {
@@ -107,14 +107,14 @@ func (p *Phones) read(name string) error {
 	}
 	id, err := hex.DecodeString(strings.TrimSuffix(name, ext))
 	if err != nil || len(id) != len(phonemsg.BoxID{}) || filepath.Ext(name) != ext {
-		return nil // not ours
+		return nil // not a phone file
 	}
 	var one Phone
 	if err := p.load(name, &one, func() int { return one.Version }); err != nil {
 		return err
 	}
 	if !bytes.Equal(one.Box, id) {
-		return errors.New("it is another's")
+		return errors.New("mailbox ID does not match the file name")
 	}
 	p.all[one.ID()] = one
 	return nil
@@ -161,7 +161,7 @@ func (p *Phones) List() []Phone {
 	return list
 }
 
-// Get returns a phone.
+// Get returns the phone with the given mailbox ID and reports whether it exists.
 func (p *Phones) Get(id phonemsg.BoxID) (Phone, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -169,18 +169,18 @@ func (p *Phones) Get(id phonemsg.BoxID) (Phone, bool) {
 	return one, ok
 }
 
-// Add keeps a phone that is new.
+// Add stores a new phone. It fails if the phone already exists.
 func (p *Phones) Add(one Phone) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, there := p.all[one.ID()]; there {
-		return fmt.Errorf("phone %x is there already", one.Box)
+		return fmt.Errorf("phone %x already exists", one.Box)
 	}
 	return p.put(one)
 }
 
-// Change gives a phone to fn and keeps what it makes of it. Nobody else changes it
-// meanwhile. An error of fn changes nothing.
+// Update calls fn with the phone, under a lock, and saves the result. If fn returns an error,
+// nothing is saved.
 func (p *Phones) Change(id phonemsg.BoxID, fn func(*Phone) error) (Phone, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -207,7 +207,7 @@ func (p *Phones) put(one Phone) error {
 	return nil
 }
 
-// Remove forgets a phone: an invitation that nobody used.
+// Remove deletes a phone's file. It is meant for unused invitations.
 func (p *Phones) Remove(id phonemsg.BoxID) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -215,19 +215,19 @@ func (p *Phones) Remove(id phonemsg.BoxID) error {
 	return p.drawer.Remove(hex.EncodeToString(id[:]) + ext)
 }
 
-// Post returns how far the station's own mailbox is read.
+// Mailbox returns the state of the station's mailbox.
 func (p *Phones) Post() Post {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.post
 }
 
-// Passed keeps that the letters up to a number are taken for good.
+// MarkProcessed records that all messages up to number after are processed.
 func (p *Phones) Passed(after uint64) error {
 	return p.setPost(func(now *Post) { now.After = max(now.After, after) })
 }
 
-// Note keeps that a letter came which nobody could take.
+// AddRejected records a message that could not be processed. Only the latest 20 are retained.
 func (p *Phones) Note(o Odd) error {
 	return p.setPost(func(now *Post) {
 		now.Odd = append(slices.Clone(now.Odd), o)
@@ -235,7 +235,7 @@ func (p *Phones) Note(o Odd) error {
 	})
 }
 
-// SetSite keeps the address of the phones' site.
+// SetSite stores the URL of the phone site.
 func (p *Phones) SetSite(address string) error {
 	if p.Post().Site == address {
 		return nil

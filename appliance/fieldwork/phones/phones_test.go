@@ -27,7 +27,7 @@ var (
 
 const goldenName = "01020300000000000000000000000000.txd"
 
-// example has something in every field.
+// example returns a Phone with every field set.
 func example() phones.Phone {
 	box := make([]byte, 16)
 	copy(box, []byte{1, 2, 3})
@@ -81,7 +81,7 @@ func TestWhatWasAnsweredIsThereAgain(t *testing.T) {
 	}
 }
 
-// TestGolden: stations of the field have this file.
+// TestGolden pins the file format that deployed stations use.
 func TestGolden(t *testing.T) {
 	golden := filepath.Join("testdata", "v1_"+goldenName)
 	dir := t.TempDir()

@@ -1,5 +1,5 @@
-// Package phonetest is a collaborator's phone in Go: it does with letters what the app
-// does, for tests and for whole provinces of phones. It keeps everything in memory.
+// Package phonetest simulates a collaborator's phone for tests and load tests. It sends and
+// receives messages as the app does, and holds its state in memory.
 package phonetest
 
 import (
@@ -19,29 +19,29 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Phone is a phone that was invited. It is for one goroutine.
+// Phone is a simulated phone. It is not safe for concurrent use.
 type Phone struct {
 	Invitation phonemsg.Invitation
-	Access     [32]byte // its secret towards the hub
-	Clock      string   // what its letters say
+	Access     [32]byte // secret for its mailbox at the hub
+	Clock      string   // the time reported in its messages
 
-	Last  uint64 // number of its newest letter
-	Count uint64 // number of its newest change
+	Last  uint64 // number of its latest message
+	Count uint64 // number of its latest change
 	Slips []*Slip
 
-	Got   uint64 // newest letter of the station
+	Got   uint64 // number of the latest message from the station
 	Book  *phonemsg.Book
 	Fates []phonemsg.Fate
 
 	open    *ecdh.PrivateKey
 	sign    *ecdsa.PrivateKey
-	station []byte // the key that the station signs with
+	station []byte // the station's public signing key
 }
 
 // Slip is the slip of an area and a month on the phone.
 type Slip struct{ phonemsg.Slip }
 
-// New is a phone that has read an invitation.
+// New returns a phone with random keys for an invitation.
 func New(i phonemsg.Invitation) (*Phone, error) {
 	p := &Phone{Invitation: i}
 	if _, err := rand.Read(p.Access[:]); err != nil {
@@ -55,7 +55,7 @@ func New(i phonemsg.Invitation) (*Phone, error) {
 	return p, err
 }
 
-// With is a phone with known keys, private numbers of P-256.
+// NewWithKeys returns a phone with the given P-256 private keys.
 func With(i phonemsg.Invitation, open, sign []byte) (*Phone, error) {
 	p := &Phone{Invitation: i}
 	var err error
@@ -66,10 +66,10 @@ func With(i phonemsg.Invitation, open, sign []byte) (*Phone, error) {
 	return p, err
 }
 
-// Admission is the SHA-256 of the access secret, as the hub is told.
+// AccessHash returns the SHA-256 hash of the access secret, which the phone registers with the hub.
 func (p *Phone) Admission() [32]byte { return sha256.Sum256(p.Access[:]) }
 
-// Public is the public half of its keys.
+// Public returns the phone's mailbox ID and public keys.
 func (p *Phone) Public() (phonemsg.Phone, error) {
 	out := phonemsg.Phone{Box: p.Invitation.Token.Box}
 	copy(out.Seal[:], p.open.PublicKey().Bytes())
@@ -78,7 +78,7 @@ func (p *Phone) Public() (phonemsg.Phone, error) {
 	return out, err
 }
 
-// Write seals a letter with the next number.
+// Write encodes u as the phone's next message.
 func (p *Phone) Write(u phonemsg.Up) ([]byte, error) {
 	u.V, u.App, u.Clock, u.Got = 1, "lettertest", p.Clock, p.Got
 	b, err := json.Marshal(u)
@@ -88,13 +88,13 @@ func (p *Phone) Write(u phonemsg.Up) ([]byte, error) {
 	return p.Seal(b)
 }
 
-// Seal makes a letter with the next number out of a payload that may be anything.
+// Seal encrypts an arbitrary payload as the phone's next message.
 func (p *Phone) Seal(payload []byte) ([]byte, error) {
 	p.Last++
 	return phonemsg.Seal(phonemsg.Head{Box: p.Invitation.Token.Box, Number: p.Last}, p.Invitation.Station[:], p.sign, payload)
 }
 
-// Hello is the first letter.
+// Hello returns the phone's first message.
 func (p *Phone) Hello(device string) ([]byte, error) {
 	k, err := p.Public()
 	if err != nil {
@@ -103,12 +103,12 @@ func (p *Phone) Hello(device string) ([]byte, error) {
 	return p.Write(phonemsg.Up{Kind: phonemsg.KindHello, Hello: &phonemsg.Hello{Secret: p.Invitation.Secret[:], Sign: k.Sign[:], Seal: k.Seal[:], Device: device}})
 }
 
-// Asks wants the book anew.
+// RequestBook returns a message that requests a fresh book.
 func (p *Phone) Asks() ([]byte, error) {
 	return p.Write(phonemsg.Up{Kind: phonemsg.KindAsks, Asks: &phonemsg.Asks{Want: phonemsg.WantBook}})
 }
 
-// Slip returns the slip of an area and a month; a new one is empty.
+// Slip returns the slip for an area and month, creating an empty one if needed.
 func (p *Phone) Slip(area population.ID, month population.Period) *Slip {
 	for _, s := range p.Slips {
 		if s.Area == area && s.Month == month {
@@ -120,7 +120,7 @@ func (p *Phone) Slip(area population.ID, month population.Period) *Slip {
 	return s
 }
 
-// Put saves a row, new or in the place of the one with that ref.
+// Put adds a row to s or replaces the row with the same ref.
 func (p *Phone) Put(s *Slip, ref string, table int, values map[string][]string) {
 	p.Count++
 	row := phonemsg.Row{Ref: ref, N: p.Count, Table: table, Values: values, At: p.Clock}
@@ -131,14 +131,14 @@ func (p *Phone) Put(s *Slip, ref string, table int, values map[string][]string) 
 	s.Rows = append(s.Rows, row)
 }
 
-// Remove takes a row out.
+// Remove deletes a row from s.
 func (p *Phone) Remove(s *Slip, ref string) {
 	p.Count++
 	s.Rows = slices.DeleteFunc(s.Rows, func(r phonemsg.Row) bool { return r.Ref == ref })
 	s.Gone = append(s.Gone, phonemsg.Gone{Ref: ref, N: p.Count})
 }
 
-// Send seals a slip as it stands.
+// Send returns a message with the current state of s.
 func (p *Phone) Send(s *Slip) ([]byte, error) {
 	s.Last = p.Count
 	return p.Write(phonemsg.Up{Kind: phonemsg.KindSlip, Slip: &s.Slip})
@@ -152,20 +152,20 @@ func (p *Phone) unseal(b []byte) (phonemsg.Opened, error) {
 	return phonemsg.Unseal(b, key)
 }
 
-// Payload is what a letter to the phone says, whoever wrote it.
+// Payload decrypts a message to the phone without verifying its sender.
 func (p *Phone) Payload(b []byte) ([]byte, error) {
 	o, err := p.unseal(b)
 	return o.Payload, err
 }
 
-// Read takes a letter of the station. One that was read before is passed over.
+// Read verifies and applies a message from the station. It ignores duplicates.
 func (p *Phone) Read(b []byte) error {
 	o, err := p.unseal(b)
 	if err != nil {
 		return err
 	}
 	if !o.Head.Down || o.Head.Box != p.Invitation.Token.Box {
-		return errors.New("a letter for another phone")
+		return errors.New("message is for another phone")
 	}
 	if o.Head.Number <= p.Got {
 		return nil
@@ -177,7 +177,7 @@ func (p *Phone) Read(b []byte) error {
 	station := p.station
 	if station == nil {
 		if !hmac.Equal(d.Proof, phonemsg.Proof(p.Invitation.Secret, d.Key)) {
-			return fmt.Errorf("%w: the station's key is not proven", phonemsg.ErrSigned)
+			return fmt.Errorf("%w: invalid proof of the station's key", phonemsg.ErrSigned)
 		}
 		station = d.Key
 	}
@@ -192,7 +192,7 @@ func (p *Phone) Read(b []byte) error {
 	return nil
 }
 
-// Fate is what became of a slip, as far as the phone was told.
+// Status returns the last status that the phone received for a slip, or nil.
 func (p *Phone) Fate(area population.ID, month population.Period) *phonemsg.Fate {
 	for i, f := range p.Fates {
 		if f.Area == area && f.Month == month {

@@ -16,7 +16,7 @@ import (
 
 var b64 = base64.RawURLEncoding
 
-// Site is the province's site for phones, as a phone reaches it.
+// Site is an HTTP client for the province's phone site.
 type Site struct {
 	Client *http.Client
 	URL    string // https://name
@@ -32,7 +32,7 @@ func (s Site) Join(ctx context.Context, p *Phone) error {
 	return err
 }
 
-// Post brings a letter of the phone to its station's mailbox.
+// Post uploads a message from the phone to its station's mailbox.
 func (s Site) Post(ctx context.Context, p *Phone, sealed []byte) error {
 	h, err := phonemsg.ParseHead(sealed)
 	if err == nil {
@@ -42,7 +42,7 @@ func (s Site) Post(ctx context.Context, p *Phone, sealed []byte) error {
 	return err
 }
 
-// Fetch reads what waits for the phone, and returns how many letters that were.
+// Fetch downloads and applies the phone's new messages, and returns their number.
 func (s Site) Fetch(ctx context.Context, p *Phone) (n int, err error) {
 	list, err := s.letters(ctx, p.Invitation.Token.Box, p.Access, p.Got)
 	for _, l := range list {
@@ -54,7 +54,7 @@ func (s Site) Fetch(ctx context.Context, p *Phone) (n int, err error) {
 	return n, err
 }
 
-// Typed fetches the invitation for a code.
+// FetchInvitation downloads and decrypts the invitation for a pairing code.
 func (s Site) Typed(ctx context.Context, code string) (phonemsg.Invitation, error) {
 	c, err := phonemsg.ParseCode(code)
 	if err != nil {
@@ -62,7 +62,7 @@ func (s Site) Typed(ctx context.Context, code string) (phonemsg.Invitation, erro
 	}
 	list, err := s.letters(ctx, c.Box, c.Access, 0)
 	if err != nil || len(list) == 0 {
-		return phonemsg.Invitation{}, fmt.Errorf("no invitation waits for this code: %w", err)
+		return phonemsg.Invitation{}, fmt.Errorf("no invitation found for this code: %w", err)
 	}
 	return c.Open(list[0])
 }

@@ -1,9 +1,8 @@
-// Package review goes through the book house by house: for the change of the A0
-// book every five years, which gives the households new numbers, and for the review
-// of a year, which does not. A review may take months and be left at any time.
+// Package review tracks a household-by-household check of the register. There are two kinds:
+// the five-yearly renewal of the A0 book, which renumbers the households, and the yearly
+// review, which does not. A review may last months and can be interrupted at any time.
 //
-// It is an operation of the register, and what it finds are entries of its series.
-// Of a household that is as the book has it, the series has a HouseholdChanged that
-// changes nothing. So what was gone through is as durable as the book itself, and
-// every copy has it.
+// A review is an operation in the register, and its results are entries of that operation. A
+// correct household is recorded as a HouseholdChanged entry that changes nothing. Progress is
+// therefore as durable as the register and is included in every backup.
 package review

@@ -9,19 +9,18 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// ErrNumbers is returned when the new numbers of an area do not fit together.
-var ErrNumbers = errors.New("every household needs a number of its own")
+// ErrNumbers is returned when the new household numbers of an area are incomplete or not unique.
+var ErrNumbers = errors.New("every household needs a unique number")
 
-// Place is a household with its number.
+// Assignment pairs a household with its new number.
 type Place struct {
 	Household population.ID
 	Number    population.HouseholdNumber
 }
 
-// Propose numbers the households of an area anew, in the order in which they are
-// given, from 1 on. Those in fixed have the numbers that they have there, and the
-// others go around them. Households of one number stay together: 100 and 100.1
-// become 97 and 97.1.
+// Propose numbers homes sequentially from 1, in the given order. Households in fixed get the
+// numbers given there, which the others skip. Households that share a number stay together: 100
+// and 100.1 become 97 and 97.1.
 func Propose(homes []*population.Household, fixed map[population.ID]population.HouseholdNumber) []Place {
 	taken := make(map[population.HouseholdNumber]bool)
 	for _, n := range fixed {
@@ -29,7 +28,7 @@ func Propose(homes []*population.Household, fixed map[population.ID]population.H
 	}
 	out := make([]Place, len(homes))
 	var n population.HouseholdNumber
-	var group uint32 // the number that those of n have now
+	var group uint32 // the current number of the households that get n
 	for i, h := range homes {
 		if at, ok := fixed[h.ID]; ok {
 			out[i] = Place{h.ID, at}
@@ -49,9 +48,9 @@ func Propose(homes []*population.Household, fixed map[population.ID]population.H
 
 func at(n uint32) population.HouseholdNumber { return population.HouseholdNumber{Number: n} }
 
-// Renumber gives the households of an area their new numbers; wanted names them
-// all. Cut off in between, some have new numbers and some old ones, each one of its
-// own: it is to be done again.
+// Renumber assigns new numbers to the households of an area. wanted must list all of homes. If
+// Renumber is interrupted, old and new numbers are mixed but still unique, and it must be
+// called again.
 func (r *Review) Renumber(ctx context.Context, to *registrar.Registrar, actor uint32, homes []*population.Household, wanted []Place, today population.Date) error {
 	steps, err := inTurn(homes, wanted)
 	if err != nil {
@@ -75,8 +74,8 @@ func (r *Review) Renumber(ctx context.Context, to *registrar.Registrar, actor ui
 	return nil
 }
 
-// inTurn orders the changes so that each number is free when it is given. Where
-// households change numbers in a ring, one of them waits under a number of nobody.
+// orderChanges orders the changes so that each number is free when it is assigned. It breaks a
+// cycle by giving one household a temporary number.
 func inTurn(homes []*population.Household, wanted []Place) ([]Place, error) {
 	now := make(map[population.ID]population.HouseholdNumber)
 	holds := make(map[population.HouseholdNumber]population.ID)
@@ -104,7 +103,7 @@ func inTurn(homes []*population.Household, wanted []Place) ([]Place, error) {
 		steps = append(steps, Place{id, n})
 		return left
 	}
-	settle := func(p Place) { // and all who wait for what is left behind
+	settle := func(p Place) { // also assigns each number that this frees
 		for p.Household != 0 && now[p.Household] != p.Number && holds[p.Number] == 0 {
 			free := give(p.Household, p.Number)
 			p = Place{wants[free], free}
@@ -113,7 +112,7 @@ func inTurn(homes []*population.Household, wanted []Place) ([]Place, error) {
 	for _, p := range wanted {
 		settle(p)
 	}
-	for _, p := range wanted { // what is left are rings
+	for _, p := range wanted { // only cycles remain
 		if now[p.Household] != p.Number {
 			free := give(p.Household, at(last+1))
 			settle(Place{wants[free], free})

@@ -8,11 +8,11 @@ import (
 	"tramxa/appliance/register"
 )
 
-// OldNumber is the number that a household had before the last change of book; none
-// when it was not in that book, or kept its number.
+// OldNumber returns a household's number before the last renewal of the book. It returns zero
+// if the household is newer or kept its number.
 func OldNumber(v *register.View, household population.ID) population.HouseholdNumber {
 	var now, old population.HouseholdNumber
-	var last uint64 // change of book
+	var last uint64 // operation of the last renewal
 	for _, l := range v.Live(population.Ref{Type: population.TypeHousehold, ID: household}) {
 		switch e := l.Entry.(type) {
 		case population.HouseholdOpened:
@@ -39,15 +39,15 @@ func OldNumber(v *register.View, household population.ID) population.HouseholdNu
 	return old
 }
 
-// OldNumbers finds households by the numbers they had before changes of book. It
-// reads each record of those once. Its methods may be called from any goroutine.
+// OldNumbers is an index of households by the numbers that they had before a renewal. It
+// updates itself incrementally and is safe for concurrent use.
 type OldNumbers struct {
 	mu    sync.Mutex
 	read  uint64 // the newest record read
 	homes map[population.HouseholdNumber][]population.ID
 }
 
-// Find lists the open households of an area (0: of all) that had the number.
+// Find returns the open households whose old number is n. If area is 0, it searches all areas.
 func (o *OldNumbers) Find(v *register.View, area population.ID, n population.HouseholdNumber) ([]population.ID, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -10,21 +10,20 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// What the operations of reviews are called in the register.
+// Operation names of the two kinds of review.
 const (
 	renewal = "renewal"
 	yearly  = "review"
 )
 
-// Review is one way through the book.
+// Review describes one yearly review or five-yearly renewal.
 type Review struct {
 	ID     uint64 // of the operation
-	Years  string // that it is for: "2026–2030", or "2026"
+	Years  string // the years covered: "2026–2030" or "2026"
 	Renews bool   // the households get new numbers
 }
 
-// Under returns the review that is under way, the newest if there are several; nil:
-// none is.
+// Current returns the most recent review that is still in progress, or nil.
 func Under(v *register.View) *Review {
 	for _, o := range slices.Backward(v.Operations()) {
 		if r := of(o); r != nil && !o.Ended && !v.Undone(o.ID) {
@@ -34,7 +33,7 @@ func Under(v *register.View) *Review {
 	return nil
 }
 
-// of reads an operation; nil: it is no review.
+// of returns the review for an operation, or nil if it is not a review.
 func of(o *population.Operation) *Review {
 	if o == nil || o.What != renewal && o.What != yearly {
 		return nil
@@ -42,7 +41,7 @@ func of(o *population.Operation) *Review {
 	return &Review{ID: o.ID, Years: o.Source, Renews: o.What == renewal}
 }
 
-// Begin begins a review; its ID is not asked for.
+// Begin starts the review v. v.ID is ignored.
 func Begin(ctx context.Context, r *registrar.Registrar, actor uint32, v Review) error {
 	e := population.OperationBegun{What: yearly, Source: v.Years}
 	if v.Renews {
@@ -52,12 +51,12 @@ func Begin(ctx context.Context, r *registrar.Registrar, actor uint32, v Review) 
 	return err
 }
 
-// End ends a review. What was found stays.
+// End finishes the review. Its entries remain in effect.
 func (r *Review) End(ctx context.Context, to *registrar.Registrar, actor uint32, households int) error {
 	return to.End(ctx, actor, population.OperationEnded{Operation: r.ID, Taken: uint32(households)})
 }
 
-// Right says that a household is as the book has it, or has been put right.
+// Confirm records that a household was checked and is now correct in the register.
 func (r *Review) Right(ctx context.Context, to *registrar.Registrar, actor uint32, household population.ID, today population.Date) (registrar.Answer, error) {
 	return to.Record(ctx, actor, r.command(population.HouseholdChanged{Household: household, Date: today}))
 }
@@ -66,14 +65,14 @@ func (r *Review) command(es ...population.Entry) registrar.Command {
 	return registrar.Command{Entries: es, Op: journal.Seq(r.ID), ConfirmAll: renewal}
 }
 
-// SaysRight reports whether an entry is what Right writes.
+// IsConfirmation reports whether e is an entry written by Confirm.
 func SaysRight(e population.Entry) bool {
 	h, ok := e.(population.HouseholdChanged)
 	return ok && h.Area == 0 && h.Number.IsZero() && h.Type == 0 && h.Address == "" && !h.Closed
 }
 
-// Wrote reports whether an entry is a review's: it puts the book in order, and
-// nothing happened to anybody.
+// IsReviewEntry reports whether l is a household change made by a review, and thus bookkeeping
+// rather than an event.
 func Wrote(v *register.View, l population.Located) bool {
 	if _, ok := l.Entry.(population.HouseholdChanged); !ok {
 		return false
@@ -82,13 +81,13 @@ func Wrote(v *register.View, l population.Located) bool {
 	return ok && m.Envelope.Op != 0 && of(v.Operation(uint64(m.Envelope.Op))) != nil
 }
 
-// Seen are the households that a review has gone through.
+// Seen is the set of households that a review has checked.
 type Seen struct {
 	review *Review
 	homes  map[population.ID]bool
 }
 
-// Seen reads them from the series.
+// Seen returns the households that r has checked so far.
 func (r *Review) Seen(v *register.View) (Seen, error) {
 	s := Seen{r, make(map[population.ID]bool)}
 	err := v.Series(r.ID, func(seq uint64) bool {
@@ -99,7 +98,7 @@ func (r *Review) Seen(v *register.View) (Seen, error) {
 		switch e := e.(type) {
 		case population.HouseholdChanged:
 			s.homes[e.Household] = true
-		case population.HouseholdVerified: // what says it from level 2 on
+		case population.HouseholdVerified: // the equivalent entry from data level 2 on
 			if e.Found != population.NobodyMet {
 				s.homes[e.Household] = true
 			}
@@ -112,8 +111,8 @@ func (r *Review) Seen(v *register.View) (Seen, error) {
 	return s, err
 }
 
-// Has reports whether the review has gone through a household. One that came into
-// the book since the review began was looked at then.
+// Has reports whether h has been checked. A household registered after the review began counts
+// as checked.
 func (s Seen) Has(h *population.Household) bool {
 	return s.homes[h.ID] || len(h.Moves) > 0 && h.Moves[0].FromSeq > s.review.ID
 }

@@ -80,7 +80,7 @@ func (b *book) homes() (list []*population.Household) {
 	return list
 }
 
-// under is the review under way, with what it has seen.
+// under returns the current review and the households that it has checked.
 func (b *book) under() (r *review.Review, seen review.Seen) {
 	b.t.Helper()
 	b.view(func(v *register.View) {
@@ -109,8 +109,8 @@ func (b *book) begin(r review.Review) *review.Review {
 
 func at(n uint32) population.HouseholdNumber { return population.HouseholdNumber{Number: n} }
 
-// TestHouseByHouse: a household is gone through when somebody said so, when it came
-// into the book meanwhile, and not any more when that was taken back.
+// TestSeen checks that a household counts as checked once it is confirmed or newly registered,
+// and no longer after an annulment.
 func TestHouseByHouse(t *testing.T) {
 	b := newBook(t)
 	first, second := b.open(at(1)), b.open(at(2))
@@ -145,8 +145,8 @@ func TestHouseByHouse(t *testing.T) {
 	}
 }
 
-// TestVerifiedHouseholdsAreSeen: what says it from level 2 on is read beside what said it
-// before, and a household where nobody was met is still to be visited.
+// TestVerifiedHouseholdsAreSeen checks that both kinds of confirmation count, except when no
+// member was met.
 func TestVerifiedHouseholdsAreSeen(t *testing.T) {
 	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	b := newBook(t)
@@ -173,8 +173,8 @@ func TestVerifiedHouseholdsAreSeen(t *testing.T) {
 	}
 }
 
-// TestNewNumbers: whatever the new order, every household gets its number though
-// all of them are taken, and is found by the old one.
+// TestNewNumbers checks that any permutation of numbers can be applied and that households are
+// found by their old numbers.
 func TestNewNumbers(t *testing.T) {
 	b := newBook(t)
 	old := make(map[population.ID]population.HouseholdNumber)
@@ -221,7 +221,7 @@ func TestNewNumbers(t *testing.T) {
 	}
 }
 
-// TestNumbersThatDoNotFit are refused before anything is written.
+// TestRenumberRejectsInvalidNumbers also checks that nothing is written.
 func TestNumbersThatDoNotFit(t *testing.T) {
 	b := newBook(t)
 	one, two := b.open(at(1)), b.open(at(2))

@@ -21,15 +21,14 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// The file is text, version 1, frozen:
+// The file format, version 1, is text and must not change:
 //
 //	tramxa slip 1 <salt, 32 bytes>
-//	<nonce, 12 bytes, and a change sealed with AES-256-GCM>
+//	<nonce, 12 bytes, and a change encrypted with AES-256-GCM>
 //	…
 //
-// All in base64 without padding. The key comes from the station's data key, the salt
-// and the file's name; the number of the line is sealed with it, so that lines stay in
-// their order.
+// Binary values are in unpadded base64. The key is derived from the station's data key, the
+// salt and the file name. The line number is authenticated data, so lines cannot be reordered.
 const (
 	magic    = "tramxa slip "
 	version  = 1
@@ -44,7 +43,7 @@ var text = base64.RawStdEncoding.Strict()
 // ErrDamaged is wrapped by errors about a file that cannot be read.
 var ErrDamaged = hint.New("the slip's file is damaged", "'tramxa doctor --heal --from BACKUP' repairs it")
 
-// crypt seals the lines of one file.
+// crypt encrypts and decrypts the lines of one file.
 type crypt struct{ aead cipher.AEAD }
 
 func newCrypt(station []byte, name string, salt []byte) (crypt, error) {
@@ -52,7 +51,7 @@ func newCrypt(station []byte, name string, salt []byte) (crypt, error) {
 	return crypt{aead}, err
 }
 
-// begin makes the first line of a new file.
+// begin returns the cipher and header line of a new file.
 func begin(station []byte, name string) (crypt, []byte, error) {
 	salt := make([]byte, saltSize)
 	if _, err := rand.Read(salt); err != nil {
@@ -64,7 +63,7 @@ func begin(station []byte, name string) (crypt, []byte, error) {
 
 func place(n int) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
 
-// seal makes the n-th line (from 1) of the file.
+// seal encrypts l as line n of the file, counting from 1.
 func (c crypt) seal(n int, l line) ([]byte, error) {
 	b, err := json.Marshal(l)
 	if err != nil {
@@ -108,8 +107,7 @@ func parseLine(b []byte) (l line, err error) {
 	return l, l.check()
 }
 
-// read reads a file whole. good is how many of its bytes hold: less than all of them
-// when the last line was torn.
+// read decodes a whole file. good is the length of its valid prefix, which excludes a torn last line.
 func read(station []byte, name string, k Key, b []byte) (s Slip, c crypt, good int, err error) {
 	s.Key = k
 	c, good, torn, err := scan(station, name, b, func(l line, _ []byte) { s = s.with(l) })
@@ -117,19 +115,19 @@ func read(station []byte, name string, k Key, b []byte) (s Slip, c crypt, good i
 	return s, c, good, err
 }
 
-// scan calls fn for each change in a file, decoded and in clear.
+// scan calls fn with each change in a file, decoded and as plaintext.
 func scan(station []byte, name string, b []byte, fn func(l line, plain []byte)) (c crypt, good int, torn bool, err error) {
 	head, rest, whole := bytes.Cut(b, []byte("\n"))
 	words := strings.Fields(string(head[:min(len(head), 200)]))
 	if !whole || len(words) != 4 || words[0]+" "+words[1]+" " != magic {
-		return c, 0, false, fmt.Errorf("%w: %s: its first line", ErrDamaged, name)
+		return c, 0, false, fmt.Errorf("%w: %s: invalid header", ErrDamaged, name)
 	}
 	if v, err := strconv.Atoi(words[2]); err == nil && v > version {
 		return c, 0, false, fmt.Errorf("%w: slip %s, version %d", journal.ErrNewer, name, v)
 	}
 	salt, err := text.DecodeString(words[3])
 	if err != nil || len(salt) != saltSize || words[2] != strconv.Itoa(version) {
-		return c, 0, false, fmt.Errorf("%w: %s: its first line", ErrDamaged, name)
+		return c, 0, false, fmt.Errorf("%w: %s: invalid header", ErrDamaged, name)
 	}
 	if c, err = newCrypt(station, name, salt); err != nil {
 		return c, 0, false, err
@@ -156,9 +154,9 @@ func scan(station []byte, name string, b []byte, fn func(l line, plain []byte)) 
 	return c, good, false, nil
 }
 
-// torn reports whether raw, the unreadable last line of a file, is what a power cut
-// leaves: a line without its end, or with unwritten sectors in it. A complete line with
-// one wrong byte was saved and damaged later.
+// torn reports whether raw, the unreadable last line of a file, results from a power cut: it
+// lacks its newline or contains unwritten sectors. A complete line with one wrong byte was
+// saved and damaged later.
 func (c crypt) torn(n int, raw []byte, whole bool) bool {
 	if !whole {
 		last := raw[len(raw)-1]

@@ -9,22 +9,22 @@ import (
 	"strings"
 )
 
-// The content of a slip is its changes in clear, one JSON object per line. A save only
-// appends to it, and it does not depend on the salt and nonces of a file.
+// The content of a slip is its changes as plaintext, one JSON object per line. It is
+// append-only and independent of the file's salt and nonces.
 
-// lostLine takes the place of a change that no copy has. Releases that do not know it read
-// it as the removal of a row that does not exist.
+// lostLine is the placeholder for a change that could not be recovered. Older releases read it
+// as the removal of a nonexistent row.
 var lostLine = []byte(`{"gone":"` + lostRef + `","by":0,"at":"0001-01-01T00:00:00Z"}`)
 
-// Decode returns the content of the slip file with the given name and bytes. It leaves
-// out a last line that a power cut tore.
+// Decode decrypts the slip file with the given name and returns its content, one JSON change
+// per line. It omits a torn last line.
 func Decode(key []byte, name string, file []byte) ([]byte, error) {
 	var content []byte
 	_, _, _, err := scan(key, name, file, func(_ line, plain []byte) { content = append(append(content, plain...), '\n') })
 	return content, err
 }
 
-// Encode returns the bytes of a slip file with the given name and content.
+// Encode encrypts content, as returned by Decode, into a slip file with the given name.
 func Encode(key []byte, name string, content []byte) ([]byte, error) {
 	c, file, err := begin(key, name)
 	if err != nil {
@@ -72,16 +72,16 @@ func salvageLines(key []byte, name string, file []byte) (lines [][]byte) {
 		return nil
 	}
 	body := file[headSize:]
-	salt, _ := text.DecodeString(string(file[headSize-1-text.EncodedLen(saltSize) : headSize-1])) // no line opens under a wrong salt
+	salt, _ := text.DecodeString(string(file[headSize-1-text.EncodedLen(saltSize) : headSize-1])) // with a wrong salt, no line decrypts
 	c, err := newCrypt(key, name, salt)
 	if err != nil {
 		return nil
 	}
 	const (
-		minLine = 80   // bytes of the shortest sealed line
-		maxGap  = 1000 // lines in a row that are searched for the next readable one
+		minLine = 80   // bytes in the shortest encrypted line
+		maxGap  = 1000 // consecutive lost lines to search past
 	)
-	end := 0 // of the last line that opened
+	end := 0 // of the last decrypted line
 	for at := 0; at < len(body); {
 		n := slices.IndexFunc(body[at:], notBase64)
 		if n < 0 {

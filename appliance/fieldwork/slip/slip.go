@@ -10,13 +10,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Key says which slip it is.
+// Key identifies a slip by area and month.
 type Key struct {
 	Area  population.ID
 	Month population.Period
 }
 
-// Operation is the name in the register of the operation that approves a slip.
+// Operation is the name of the register operation that approves a slip.
 const Operation = "slip"
 
 // Source returns the source of the operation that approves the slip: "P0", month and area.
@@ -29,60 +29,60 @@ func ParseSource(source string) (k Key, ok bool) {
 	return k, ok
 }
 
-// Row is one line of a table as it was typed.
+// Row is one row of a slip's table, with its values as typed.
 type Row struct {
-	// Ref is the writer's own name for the row: sent twice, it is one row.
+	// Ref is a client-chosen identifier, which makes saving a row idempotent.
 	Ref    string              `json:"ref"`
-	Table  int                 `json:"table"` // as the paper numbers them, from 1
+	Table  int                 `json:"table"` // table number on the paper form, from 1
 	Values map[string][]string `json:"values"`
 
-	No   int       `json:"-"` // of the slip, from 1; a row keeps it
-	Seen int       `json:"-"` // Slip.Lines when it was last changed; for Put, as the writer saw it
-	By   uint32    `json:"-"` // who typed it last
+	No   int       `json:"-"` // stable row number within the slip, from 1
+	Seen int       `json:"-"` // row version: Slip.Lines at its last change; see Store.Put
+	By   uint32    `json:"-"` // the user who last changed it
 	At   time.Time `json:"-"`
 }
 
-// State is how far a slip has come.
+// State is the stage of a slip in the approval workflow.
 type State string
 
-// The states. A slip that nobody has handed in is a draft.
+// The states of a slip. A slip is a Draft until it is submitted.
 const (
 	Draft     State = "draft"
 	HandedIn  State = "handed_in"
 	Returned  State = "returned"
-	Approving State = "approving" // being written into the book; broken off, it is taken up again
+	Approving State = "approving" // being written to the register; resumed if interrupted
 	Approved  State = "approved"
-	Undone    State = "undone" // was approved and taken back out of the book
+	Undone    State = "undone" // approved and then reverted
 )
 
-// Step is what somebody did with the slip as a whole.
+// Step is a change of a slip's state.
 type Step struct {
 	State State    `json:"state"`
 	Note  string   `json:"note,omitempty"`
-	Op    uint64   `json:"operation,omitempty"` // that writes it into the book
-	Taken []string `json:"taken,omitempty"`     // rows that are in the book now, by Ref
+	Op    uint64   `json:"operation,omitempty"` // the operation that writes the slip to the register
+	Taken []string `json:"taken,omitempty"`     // refs of the rows that this step recorded in the register
 
 	By uint32    `json:"-"`
 	At time.Time `json:"-"`
 }
 
-// Slip is a slip as it stands. What it holds is not to be changed.
+// Slip is a snapshot of a slip. Callers must not modify its slices and maps.
 type Slip struct {
 	Key
-	Rows  []Row           // in the order in which they were begun
-	Paper map[int]int     // what the paper says a table has; none: not said
+	Rows  []Row           // in order of creation
+	Paper map[int]int     // row count per table, if stated on the paper form
 	Steps []Step          // the newest last
-	Taken map[string]bool // rows in the book, by Ref
-	Lines int             // rises with each change
-	Torn  bool            // a power cut tore a line that nobody was told was saved
-	Lost  int             // changes that were damaged and that no copy had
+	Taken map[string]bool // rows recorded in the register, by Ref
+	Lines int             // number of changes so far
+	Torn  bool            // the file ends with a torn, unacknowledged line
+	Lost  int             // number of damaged changes that could not be recovered
 
 	Removed map[string]int // the line that last removed a row, by Ref
 
-	begun int // rows so far, those removed too
+	begun int // rows created so far, including removed ones
 }
 
-// State is the slip's now.
+// State returns the slip's current state.
 func (s Slip) State() State {
 	if len(s.Steps) == 0 {
 		return Draft
@@ -90,7 +90,8 @@ func (s Slip) State() State {
 	return s.Steps[len(s.Steps)-1].State
 }
 
-// Op is the operation that writes the slip into the book, 0 none yet.
+// Op returns the operation that writes the slip to the register, or 0 if there is none or it
+// was undone.
 func (s Slip) Op() uint64 {
 	for _, st := range slices.Backward(s.Steps) {
 		if st.State == Undone {
@@ -103,7 +104,7 @@ func (s Slip) Op() uint64 {
 	return 0
 }
 
-// Count is how many rows a table has here.
+// Count returns the number of rows in a table.
 func (s Slip) Count(table int) (n int) {
 	for _, r := range s.Rows {
 		if r.Table == table {
@@ -113,7 +114,7 @@ func (s Slip) Count(table int) (n int) {
 	return n
 }
 
-// Row returns the row of that name.
+// Row returns the row with the given ref and reports whether it exists.
 func (s Slip) Row(ref string) (Row, bool) {
 	i := s.find(ref)
 	if i < 0 {
@@ -126,7 +127,8 @@ func (s Slip) find(ref string) int {
 	return slices.IndexFunc(s.Rows, func(r Row) bool { return r.Ref == ref })
 }
 
-// line is one change as the file has it; one of its parts is there. Version 1, frozen.
+// line is one change in a slip file. Exactly one of Row, Gone, Paper and Step is set. The
+// format, version 1, must not change.
 type line struct {
 	Row   *Row      `json:"row,omitempty"`
 	Gone  string    `json:"gone,omitempty"` // a row removed, by Ref
@@ -141,10 +143,10 @@ const lostRef = "this change was damaged and no copy has it"
 
 type total struct {
 	Table int `json:"table"`
-	Count int `json:"count"` // -1: not said any more
+	Count int `json:"count"` // -1 clears the total
 }
 
-// Limits of what is taken.
+// Limits on a slip's content.
 const (
 	maxRef    = 40
 	maxTable  = 99
@@ -157,9 +159,9 @@ const (
 
 var states = []State{Draft, HandedIn, Returned, Approving, Approved, Undone}
 
-var errLine = errors.New("not a change of a slip")
+var errLine = errors.New("invalid slip change")
 
-// check refuses what is no change: the same for what is written and what is read.
+// check validates a change. It applies to both writing and reading.
 func (l line) check() error {
 	parts := 0
 	if l.Row != nil {
@@ -194,7 +196,7 @@ func (l line) check() error {
 	return nil
 }
 
-// with is the slip after a change. What others hold of the slip stays as it is.
+// with returns the slip with l applied. It does not modify s.
 func (s Slip) with(l line) Slip {
 	s.Lines++
 	switch {

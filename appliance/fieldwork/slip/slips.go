@@ -18,29 +18,29 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Dir is the folder of the slips in a station's directory.
+// Dir is the subdirectory of a station's directory that holds the slip files.
 const Dir = "slips"
 
 const ext = ".txp"
 
-// Errors a caller decides on.
+// Errors that callers can test for.
 var (
-	ErrChanged = errors.New("somebody else has changed this row meanwhile")
-	ErrClosed  = errors.New("the slip is approved, or about to be")
-	ErrTaken   = errors.New("the row is in the book already")
-	ErrFull    = errors.New("the slip has no room for more")
-	ErrBad     = errors.New("not what a slip can hold")
-	ErrState   = errors.New("the slip is not as far, or further")
+	ErrChanged = errors.New("another user has changed this row")
+	ErrClosed  = errors.New("the slip is approved or being approved")
+	ErrTaken   = errors.New("the row is already in the register")
+	ErrFull    = errors.New("the slip is full")
+	ErrBad     = errors.New("invalid slip data")
+	ErrState   = errors.New("the slip's state does not allow this action")
 )
 
-// Options of the slips of a station. Dir and Key are required.
+// Options configures a Store. Dir and Key are required.
 type Options struct {
-	Dir string // of the station
+	Dir string // the station's directory
 	Key []byte // the station's data key
 	FS  vfs.FS
 	Now func() time.Time
 
-	Ledger Ledger // nil: a deleted or truncated file goes unnoticed
+	Ledger Ledger // if nil, deleted or truncated files are not detected
 }
 
 // Ledger records which slips exist and how many changes each has. Names are relative to
@@ -63,8 +63,8 @@ func (noLedger) Names(string) []string                     { return nil }
 func (noLedger) Update(_ string, write func() error) error { return write() }
 func (noLedger) Suspect(string)                            {}
 
-// Slips are the slips of a station. Methods may be called from any goroutine; what
-// they return is durable.
+// Store holds the slips of a station. It is safe for concurrent use, and changes are durable
+// when a method returns.
 type Slips struct {
 	o   Options
 	dir string
@@ -73,18 +73,18 @@ type Slips struct {
 	files map[Key]*file
 }
 
-// file is one slip's. Its lock is held while a change is written.
+// file is the cached state of one slip file. mu is held while a change is written.
 type file struct {
 	mu    sync.Mutex
 	slip  Slip
 	crypt crypt
-	good  int    // bytes that hold; 0: there is no file yet
-	sum   uint32 // their CRC-32
-	dirty bool   // a write failed, so what stands behind them was answered to nobody
-	whole bool   // they are durable, and nothing stands behind them
+	good  int    // length of the valid prefix; 0 if there is no file yet
+	sum   uint32 // CRC-32 of the prefix
+	dirty bool   // a write failed, so bytes after the prefix are unacknowledged
+	whole bool   // the prefix is synced and nothing follows it
 }
 
-// Open makes the folder where needed.
+// Open returns the slip store of a station, creating its directory if needed.
 func Open(o Options) (*Slips, error) {
 	if o.FS == nil {
 		o.FS = vfs.OS
@@ -131,7 +131,7 @@ func (s *Slips) List() ([]Key, error) {
 	return out, nil
 }
 
-// Get returns a slip; one that nobody has begun is an empty draft. The error wraps
+// Get returns the slip k, or an empty draft if it does not exist yet. The error wraps
 // ErrDamaged if the file is unreadable, truncated or missing.
 func (s *Slips) Get(k Key) (Slip, error) {
 	f, err := s.file(k)
@@ -142,10 +142,10 @@ func (s *Slips) Get(k Key) (Slip, error) {
 	return f.slip, nil
 }
 
-// file returns a slip's, locked and read.
+// file loads the slip k and returns it locked.
 func (s *Slips) file(k Key) (*file, error) {
 	if k.Area == 0 || k.Month == 0 || !k.Month.Valid() {
-		return nil, fmt.Errorf("%w: a slip is of an area and a month", ErrBad)
+		return nil, fmt.Errorf("%w: a slip needs an area and a month", ErrBad)
 	}
 	s.mu.Lock()
 	f := s.files[k]
@@ -194,8 +194,7 @@ func (s *Slips) load(f *file) error {
 	return nil
 }
 
-// change adds a line to a slip. make sees it as it is, and nobody changes it meanwhile;
-// a nil line changes nothing.
+// change locks the slip and appends the line that make returns. A nil line changes nothing.
 func (s *Slips) change(k Key, by uint32, make func(Slip) (*line, error)) (Slip, error) {
 	f, err := s.file(k)
 	if err != nil {
@@ -242,7 +241,7 @@ func (s *Slips) update(f *file, write func() error) error {
 	})
 }
 
-// append writes a line behind the bytes that hold, and syncs it.
+// append writes a line after the valid prefix and syncs it.
 func (s *Slips) append(f *file, l line) error {
 	if f.good == 0 {
 		c, head, err := begin(s.o.Key, f.slip.name())
@@ -261,7 +260,7 @@ func (s *Slips) append(f *file, l line) error {
 	if f.good+len(b) > maxFile {
 		return ErrFull
 	}
-	f.whole, f.dirty = false, true // until it is known
+	f.whole, f.dirty = false, true // until the write succeeds
 	if err := s.write(s.path(f), b, f.good); err != nil {
 		return err
 	}
@@ -269,7 +268,7 @@ func (s *Slips) append(f *file, l line) error {
 	return nil
 }
 
-// write puts bytes at the end of a file.
+// write writes b at offset at and syncs the file.
 func (s *Slips) write(name string, b []byte, at int) error {
 	out, err := s.o.FS.OpenFile(name, os.O_WRONLY, 0o600)
 	if err != nil {
@@ -281,15 +280,15 @@ func (s *Slips) write(name string, b []byte, at int) error {
 	return errors.Join(err, out.Close())
 }
 
-// settle makes the file anew of the bytes that hold. What stood behind them was torn,
-// or its write failed; and of what was only read nobody knows whether it was synced.
+// rewrite atomically replaces the file with its valid prefix. This drops a torn or failed
+// write, and syncs data that was read from disk and may never have been synced.
 func (s *Slips) settle(f *file) error {
 	b, err := vfs.ReadFile(s.o.FS, s.path(f), maxFile+maxLine)
 	if err != nil {
 		return err
 	}
 	if len(b) < f.good {
-		return fmt.Errorf("%w: %s is shorter than it was", ErrDamaged, f.slip.name())
+		return fmt.Errorf("%w: %s was truncated", ErrDamaged, f.slip.name())
 	}
 	if err := vfs.WriteFileAtomic(s.o.FS, s.path(f), b[:f.good], 0o600); err != nil {
 		return err
@@ -300,7 +299,7 @@ func (s *Slips) settle(f *file) error {
 
 func (s *Slips) path(f *file) string { return filepath.Join(s.dir, f.slip.name()) }
 
-// open refuses changes of a slip that is approved, or about to be.
+// checkEditable returns ErrClosed if the slip is approved or being approved.
 func (s Slip) open() error {
 	if st := s.State(); st == Approved || st == Approving {
 		return ErrClosed
@@ -308,9 +307,9 @@ func (s Slip) open() error {
 	return nil
 }
 
-// Put adds a row, or puts another in the place of the one with its Ref. r.Seen is what
-// the writer last saw of it, 0 for a new one: when somebody else has changed it since,
-// it is ErrChanged and stays. The same row sent twice is one.
+// Put adds r or replaces the row with the same Ref. r.Seen must be the version that the caller
+// last read, or 0 for a new row; otherwise Put returns ErrChanged. Putting an identical row
+// again has no effect.
 func (s *Slips) Put(k Key, by uint32, r Row) (Slip, error) {
 	return s.change(k, by, func(now Slip) (*line, error) {
 		old, there := now.Row(r.Ref)
@@ -329,8 +328,8 @@ func (s *Slips) Put(k Key, by uint32, r Row) (Slip, error) {
 	})
 }
 
-// Remove takes a row out that the writer saw as it is; one that is not there is no
-// error.
+// Remove deletes the row ref. It returns ErrChanged if the row's version is not seen. A missing
+// row is not an error.
 func (s *Slips) Remove(k Key, by uint32, ref string, seen int) (Slip, error) {
 	return s.change(k, by, func(now Slip) (*line, error) {
 		switch old, there := now.Row(ref); {
@@ -345,7 +344,7 @@ func (s *Slips) Remove(k Key, by uint32, ref string, seen int) (Slip, error) {
 	})
 }
 
-// Total keeps what the paper says a table has; -1: it says nothing.
+// SetTotal stores the row count that the paper form states for a table. A count of -1 clears it.
 func (s *Slips) Total(k Key, by uint32, table, count int) (Slip, error) {
 	return s.change(k, by, func(now Slip) (*line, error) {
 		if was, said := now.Paper[table]; said && was == count || !said && count == -1 {
@@ -355,14 +354,14 @@ func (s *Slips) Total(k Key, by uint32, table, count int) (Slip, error) {
 	})
 }
 
-// from are the states in which a step can be taken.
+// from lists the states from which SetState can reach each state.
 var from = map[State][]State{
 	HandedIn: {Draft, Returned},
 	Returned: {HandedIn, Undone},
 }
 
-// Step hands a slip in, or returns it with a note. One that is there already is no
-// error.
+// SetState submits a slip or returns it with a note. It does nothing if the slip is already in
+// that state.
 func (s *Slips) Step(k Key, by uint32, to State, note string) (Slip, error) {
 	return s.change(k, by, func(now Slip) (*line, error) {
 		if now.State() == to {
@@ -375,18 +374,17 @@ func (s *Slips) Step(k Key, by uint32, to State, note string) (Slip, error) {
 	})
 }
 
-// Approve writes a slip that was handed in into the book, and nobody changes it
-// meanwhile. begin opens the operation, or returns the slip's that was broken off;
-// write writes the rows that are not taken yet and returns those that now are. When all
-// are, the slip is approved; otherwise it stays handed in. Broken off at any moment, it
-// is to be done again; asked twice, it is done once.
+// Approve writes a submitted slip to the register while holding the slip's lock. begin must
+// start the operation or return the slip's existing one. write must record the remaining rows
+// and return their refs. If all rows are then recorded, the slip becomes Approved; otherwise it
+// stays HandedIn. Approve is idempotent and can be retried after an interruption.
 func (s *Slips) Approve(k Key, by uint32, begin func(Slip) (op uint64, err error), write func(now Slip, op uint64) (taken []string, err error)) (Slip, error) {
 	f, err := s.file(k)
 	if err != nil {
 		return Slip{}, err
 	}
 	defer f.mu.Unlock()
-	if f.slip.State() == Approved { // asked twice
+	if f.slip.State() == Approved { // already done
 		return f.slip, nil
 	}
 	if !slices.Contains([]State{HandedIn, Undone, Approving}, f.slip.State()) {
@@ -418,12 +416,12 @@ func (s *Slips) Approve(k Key, by uint32, begin func(Slip) (op uint64, err error
 	return f.slip, err
 }
 
-// Undo says that a slip was taken back out of the book, as far as it is in it; undo does
-// that. Asked twice, it is done once.
+// Undo calls undo to revert the slip's operation in the register, and marks the slip Undone. It
+// is idempotent.
 func (s *Slips) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error) {
 	return s.change(k, by, func(now Slip) (*line, error) {
 		switch {
-		case now.State() == Undone: // asked twice
+		case now.State() == Undone: // already done
 			return nil, nil
 		case now.Op() != 0 && now.State() != Approving:
 			return &line{Step: &Step{State: Undone}}, undo(now.Op())
@@ -432,8 +430,8 @@ func (s *Slips) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error)
 	})
 }
 
-// Reopen says that an operation is not in the book any more. A slip that it wrote, whole or
-// in part, stands as taken back; any other stays as it is.
+// Reopen marks the slip Undone if op, an operation that is no longer in the register, wrote any
+// of it. Otherwise it does nothing.
 func (s *Slips) Reopen(k Key, by uint32, op uint64) error {
 	_, err := s.change(k, by, func(now Slip) (*line, error) {
 		if op == 0 || now.Op() != op {

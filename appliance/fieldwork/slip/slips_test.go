@@ -48,7 +48,7 @@ func get(t testing.TB, s *slip.Slips) slip.Slip {
 	return got
 }
 
-// story is a slip in which everything happened that can.
+// story applies every kind of change to a slip.
 func story(t testing.TB, s *slip.Slips) {
 	t.Helper()
 	must := func(got slip.Slip, err error) slip.Slip {
@@ -106,7 +106,7 @@ func TestASlipIsReadAsItWasWritten(t *testing.T) {
 	}
 }
 
-// TestGolden: files of the field have this form.
+// TestGolden pins the file format that deployed stations use.
 func TestGolden(t *testing.T) {
 	dir := t.TempDir()
 	name := "2026-12_" + one.Area.String() + ".txp"
@@ -141,8 +141,7 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// TestPowerCutsKeepWhatWasAnswered cuts the power at every call that changes the disk,
-// or lets it fail, in turn, while rows are typed.
+// TestAcknowledgedRowsSurvivePowerCut injects a power cut or an I/O error at each disk write in turn.
 func TestPowerCutsKeepWhatWasAnswered(t *testing.T) {
 	torn := 0
 	for seed := range uint64(20) {

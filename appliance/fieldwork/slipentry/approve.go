@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Desk is where slips are judged and written into the book.
+// Approver validates slips, writes them to the register and reverts them.
 type Desk struct {
 	View      func(context.Context, func(*register.View) error) error
 	Registrar *registrar.Registrar
@@ -23,8 +23,8 @@ type Desk struct {
 	Today     func() population.Date
 }
 
-// Judge reads the rows of a slip that are not in the book yet, and writes nothing: see the
-// functions ReadAll and Judge.
+// Validate parses and checks the rows of a slip that are not yet in the register, without
+// writing. See Book.ParseAll and the function Validate.
 func (d Desk) Judge(ctx context.Context, actor uint32, now slip.Slip, was Found) (rows map[int]Judged, is Found, err error) {
 	err = d.View(ctx, func(v *register.View) error {
 		rows, is = Book{V: v, Today: d.Today(), Rows: now.Rows}.ReadAll(now)
@@ -40,18 +40,18 @@ func (d Desk) Judge(ctx context.Context, actor uint32, now slip.Slip, was Found)
 	return rows, is, nil
 }
 
-// Operation is what the series of a slip is called in the register.
+// Operation is the name of the register operation that approves a slip.
 const Operation = slip.Operation
 
 // NoReason is stored for a soft finding that the officer gave no reason for. Pages translate it.
 const NoReason = "slip"
 
-// ErrInBook: the slip went into the book before the station was restored from a copy that
-// knows it as not approved. Approved again, it would all stand there twice.
-var ErrInBook = errors.New("the slip is in the book already")
+// ErrAlreadyRecorded means that the register has the slip's entries although the slip, restored
+// from an older backup, is not marked as approved. Approving it again would duplicate them.
+var ErrInBook = errors.New("the slip is already in the register")
 
-// InBook is the series that wrote a slip into the book without the slip knowing it; 0
-// there is none.
+// UntrackedOp returns an operation that wrote the slip to the register but that the slip's own
+// state does not reflect, or 0.
 func InBook(v *register.View, now slip.Slip) uint64 {
 	for _, o := range slices.Backward(v.Operations()) {
 		under := o.ID == now.Op() && (!o.Ended || now.State() == slip.Approved || now.State() == slip.Approving)
@@ -71,10 +71,10 @@ func InBook(v *register.View, now slip.Slip) uint64 {
 	return 0
 }
 
-// Approve writes a slip that was handed in into the book, as one series. reason answers
-// the soft findings that the slip's page shows. A finding that appears only after an earlier
-// row is written gets NoReason. Rows that the rules refuse stay in the slip, which then is not
-// approved yet. After an error it is to be called again, and goes on where it was.
+// Approve writes a submitted slip to the register as one operation. reason confirms the soft
+// findings that the slip's page shows; a finding that appears only after an earlier row is
+// written gets NoReason. Rows that the rules reject stay in the slip, which then remains
+// unapproved. After an error, calling Approve again resumes the work.
 func (d Desk) Approve(ctx context.Context, actor uint32, k slip.Key, reason string) (slip.Slip, error) {
 	begin := func(now slip.Slip) (uint64, error) {
 		var there uint64
@@ -125,7 +125,7 @@ func (d Desk) Approve(ctx context.Context, actor uint32, k slip.Key, reason stri
 	return d.Slips.Approve(k, actor, begin, write)
 }
 
-// write records one row; false: it is refused.
+// write records one row and reports whether it was accepted.
 func (d Desk) write(ctx context.Context, actor uint32, now slip.Slip, r slip.Row, op journal.Seq, confirm []population.Confirmation) (ok bool, err error) {
 	cmd := registrar.Command{Key: registrar.SeriesKey(op, uint64(r.No)), Op: op, Confirm: confirm, ConfirmAll: NoReason}
 	err = d.View(ctx, func(v *register.View) error {
@@ -145,7 +145,7 @@ func (d Desk) write(ctx context.Context, actor uint32, now slip.Slip, r slip.Row
 	return a.Status == registrar.StatusRecorded, err
 }
 
-// Written returns the live entries that a taken row wrote.
+// Written returns the live entries that an approved row wrote.
 func Written(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry) {
 	key := registrar.SeriesKey(journal.Seq(now.Op()), uint64(r.No))
 	seqs, _ := v.Repeat(key.Device, key.Seq)
@@ -157,10 +157,10 @@ func Written(v *register.View, now slip.Slip, r slip.Row) (entries []population.
 	return entries
 }
 
-// ErrRelied: what was written since relies on the slip, or its month is closed.
-var ErrRelied = errors.New("the slip cannot be taken back out of the book")
+// ErrCannotUndo means that later entries depend on the slip or that its month is closed.
+var ErrRelied = errors.New("the slip's approval cannot be undone")
 
-// Undo takes a slip back out of the book, whole or as far as it went in.
+// Undo reverts all entries that a fully or partly approved slip wrote.
 func (d Desk) Undo(ctx context.Context, actor uint32, k slip.Key) (slip.Slip, error) {
 	now, err := d.Slips.Get(k)
 	if err != nil {
@@ -174,7 +174,7 @@ func (d Desk) Undo(ctx context.Context, actor uint32, k slip.Key) (slip.Slip, er
 	return d.Slips.Undo(k, actor, func(op uint64) error { return d.takeBack(ctx, actor, op) })
 }
 
-// takeBack undoes a series, unless that was done before a power cut.
+// undoOp reverts an operation, unless that was already done before a power cut.
 func (d Desk) takeBack(ctx context.Context, actor uint32, op uint64) error {
 	var undone, ended bool
 	err := d.View(ctx, func(v *register.View) error {

@@ -1,7 +1,8 @@
-// Package slipentry is the collaborator's slip (phiếu thu tin, P0/CTV) between the paper and
-// the book: the tables with their columns, how a row as it was typed is read into the
-// entries that the form of that table makes, and how an approved slip is written.
+// Package slipentry converts the rows of a collaborator's slip (phiếu thu tin, P0/CTV) into
+// register entries. It defines the slip's tables and columns, parses and validates rows with
+// the forms of package forms, and records approved slips. Package slip stores the rows as
+// typed.
 //
-// Pages and phones share it; built for a browser it has no Desk, which writes. It refuses
-// to know how a slip looks; package slip keeps what was typed, package forms reads it.
+// The station's pages and the phone app share this package. The browser build omits [Approver],
+// the only part that writes to the register.
 package slipentry

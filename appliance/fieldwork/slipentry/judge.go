@@ -13,11 +13,12 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// order in which the tables are written: who comes and is born first, for other rows may
-// be about them; who dies and leaves last. Methods stopped and begun go by their days.
+// order is the order in which tables are recorded. Arrivals and births come first, because
+// other rows may refer to those persons; deaths and departures come last. Tables 7 and 8
+// (contraception) are interleaved by date.
 var order = map[int]int{4: 1, 1: 2, 12: 3, 6: 4, 2: 5, 8: 6, 7: 6, 9: 7, 10: 8, 11: 9, 3: 10, 5: 11}
 
-// inOrder orders two rows; of a household that is new, the head opens it.
+// inOrder compares two rows by recording order. The head of a new household comes before its members.
 func inOrder(a, b slip.Row) int {
 	later := func(r slip.Row) int {
 		if slices.Equal(r.Values["member.relation"], []string{forms.Code(population.RelHead)}) {
@@ -26,32 +27,32 @@ func inOrder(a, b slip.Row) int {
 		return 1
 	}
 	day := func(r slip.Row) string {
-		d, _ := population.ParseViDate(strings.Join(r.Values["date"], "")) // none: it is refused
+		d, _ := population.ParseViDate(strings.Join(r.Values["date"], "")) // an invalid date is rejected later
 		return d.String()
 	}
 	return cmp.Or(order[a.Table]-order[b.Table], later(a)-later(b), cmp.Compare(day(a), day(b)), b.Table-a.Table)
 }
 
-// Judged is a row with what the rules find in it.
+// CheckedRow is a parsed row with the findings of the rules.
 type Judged struct {
 	*Reading
 	Findings  []rules.Finding
-	Unchecked error // why the rules were not asked
+	Unchecked error // why the rules could not be evaluated
 }
 
-// Found are findings as they were in one state of the book, so that a slip shown again
-// asks only about what is new.
+// FindingCache holds a slip's findings for one state of the register, so that only changed rows
+// are checked again.
 type Found struct {
 	head uint64
 	rows map[string][]rules.Finding
 }
 
-// Check says what the rules find in the entries of one command. With several, a finding's
-// field begins "entries[i].".
+// Check evaluates the rules on the entries of one command. If there are several entries, a
+// finding's field starts with "entries[i].".
 type Check func([]population.Entry) ([]rules.Finding, error)
 
-// ReadAll reads the rows of a slip that are not in the book yet. The answer goes by
-// slip.Row.Seen, which no two rows share.
+// ParseAll parses the rows of a slip that are not yet in the register. It returns them keyed by
+// slip.Row.Seen, which is unique, and an empty cache for Validate.
 func (b Book) ReadAll(now slip.Slip) (map[int]Judged, Found) {
 	out := make(map[int]Judged)
 	for _, r := range now.Rows {
@@ -62,15 +63,15 @@ func (b Book) ReadAll(now slip.Slip) (map[int]Judged, Found) {
 	return out, Found{head: b.V.Newest(), rows: make(map[string][]rules.Finding)}
 }
 
-// Judge has the rules look at rows that ReadAll read, of which is comes too. What is said
-// of somebody's health is judged beside what the same slip says of her before. was may be
-// the Found of an earlier call.
+// Validate adds the rules' findings to rows and stores them in the cache is. Both rows and is
+// come from ParseAll; was may be the cache of an earlier call. A health row is checked together
+// with the slip's earlier health rows for the same person.
 func Judge(now slip.Slip, rows map[int]Judged, is, was Found, check Check) {
 	type said struct {
 		rows    string
 		entries []population.Entry
 	}
-	before := make(map[population.ID]said) // of a person's health
+	before := make(map[population.ID]said) // earlier health rows, by person
 	for _, r := range slices.SortedStableFunc(slices.Values(now.Rows), inOrder) {
 		j, open := rows[r.Seen]
 		if !open || len(j.Entries) == 0 {
@@ -97,8 +98,7 @@ func Judge(now slip.Slip, rows map[int]Judged, is, was Found, check Check) {
 	}
 }
 
-// checkRow says what the rules find in the entries of a row once those before it are in
-// the book.
+// checkRow returns the findings for a row's entries, assuming that the entries in before are recorded.
 func checkRow(check Check, before, row []population.Entry) (out []rules.Finding, err error) {
 	list, err := check(slices.Concat(before, row))
 	if err != nil || len(before) == 0 {

@@ -47,9 +47,9 @@ func (o *office) approve(month population.Period, rows ...string) {
 	}
 }
 
-// TestEveryReportRowCanBeFedFromSlips fills an empty book from slips alone and wants
-// every row of every layout above zero, except the figures that the office types. The
-// phone and the printed slip have the same columns (phonesite's TestForms).
+// TestEveryReportRowCanBeFedFromSlips fills an empty register from slips alone and checks that
+// every row of every layout is nonzero, except the figures that the office types. The phone and
+// the printed slip have the same columns (phonesite's TestForms).
 func TestEveryReportRowCanBeFedFromSlips(t *testing.T) {
 	o := emptyOffice(t)
 	o.must(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})

@@ -28,7 +28,7 @@ func (b Book) arrivals(home string) (rows []slip.Row) {
 	return rows
 }
 
-// born are the names of the children whom the slip itself says to be born in a household.
+// born returns the names of the children whose births the slip reports in household h.
 func (b Book) born(h *population.Household) (names []string) {
 	for _, r := range b.Rows {
 		if t, _ := ByNo(r.Table); h != nil && t.Form == "sinh" && slices.Equal(r.Values[ColHome], []string{h.ID.String()}) {
@@ -38,8 +38,7 @@ func (b Book) born(h *population.Household) (names []string) {
 	return names
 }
 
-// meant is whom a row about somebody's health is written for when another of the family
-// was named: the wife, the newborn.
+// meant returns the actual subject of a health row that names a relative: the wife or the newborn.
 func (b Book) meant(t Table, home, id population.ID) string {
 	form := forms.BySlug()[t.Form]
 	sub, err := forms.LoadSubject(b.V, form, url.Values{"nguoi": {id.String()}}, b.Today)
@@ -54,7 +53,7 @@ func (b Book) meant(t Table, home, id population.ID) string {
 	return sub.Person.ID.String()
 }
 
-// isCalled reports whether all that was typed is in a name.
+// matchesName reports whether name contains all words of typed.
 func isCalled(name, typed string) bool {
 	has, words := strings.Fields(population.Key2(name)), strings.Fields(population.Key2(typed))
 	return len(words) > 0 && !slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(has, w) })

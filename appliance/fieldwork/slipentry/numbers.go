@@ -27,12 +27,13 @@ func (b Book) lines(home population.ID) []population.ID {
 	return b.V.Members(home)
 }
 
-// colKeyed marks a row whose line numbers are those of the printed sheet. Earlier
-// releases counted the current members instead, in saved rows and on phones. Settle drops
-// the mark once every number in the row has become an id.
+// colKeyed marks a row whose line numbers are those of the printed sheet. Earlier releases
+// counted the current members instead, in saved rows and on phones. Resolve drops the mark once
+// every number in the row has become an ID.
 const colKeyed = "lines"
 
-// Keyed marks a row that the officer has just typed; it modifies r.Values.
+// Keyed marks a newly typed row as using the line numbers of the printed household sheet. It
+// modifies r.Values.
 func Keyed(r slip.Row) slip.Row {
 	r.Values[colKeyed] = []string{yes}
 	return r
@@ -133,7 +134,8 @@ func (b Book) home(k slip.Key, raw string) population.ID {
 	return 0
 }
 
-// Renumbered reports whether a household number on the slip needs the officer's choice.
+// Renumbered reports whether a household number on the slip has changed hands since the slip's
+// month, so that the officer must choose the household.
 func (b Book) Renumbered(k slip.Key, number string) bool {
 	list, sure := b.homes(k, b.inArea(k, strings.TrimSpace(number)))
 	return len(list) > 0 && !sure

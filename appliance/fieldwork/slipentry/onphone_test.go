@@ -13,9 +13,8 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// onPhone wants a slip judged on a phone, beside the collaborator's part of the book, as
-// the station judges it, but for doubles in other areas, of whom it knows nothing. Returned
-// is how many rows had something said of them.
+// onPhone checks that a phone validates a slip as the station does, except for duplicates in
+// other areas. It returns the number of rows with messages.
 func (q *quarter) onPhone(now slip.Slip) (told int) {
 	q.t.Helper()
 	here, _, err := q.desk.Judge(q.t.Context(), 1, now, slipentry.Found{})

@@ -57,7 +57,7 @@ func newOffice(t *testing.T) *office {
 	return o
 }
 
-// emptyOffice is a station in which nothing is written.
+// emptyOffice returns a station with an empty register.
 func emptyOffice(t *testing.T) *office {
 	t.Helper()
 	root := t.TempDir()
@@ -87,7 +87,7 @@ func (o *office) must(actor uint32, es ...population.Entry) []population.ID {
 	return a.IDs
 }
 
-// row writes a row as "column=value|column=value".
+// row builds a row from "column=value|column=value".
 func row(ref string, table int, typed string) slip.Row {
 	r := slip.Row{Ref: ref, Table: table, Values: map[string][]string{}}
 	for _, part := range strings.Split(typed, "|") {
@@ -109,7 +109,7 @@ func (o *office) read(r slip.Row) (got *slipentry.Reading) {
 	return got
 }
 
-// said is a reading in short: the entries as JSON, or the faults.
+// said parses a row and returns its entries as JSON, or its faults.
 func said(o *office, r slip.Row) string {
 	got := o.read(r)
 	var out []string
@@ -131,7 +131,7 @@ func TestRowsAreReadAsTheFormsReadThem(t *testing.T) {
 	for _, c := range []struct {
 		table int
 		typed string
-		want  []string // parts of what is said
+		want  []string // substrings of the result
 	}{
 		{1, "ho=12|nguoi=2|child.name=Nguyễn Văn Dũng|child.sex=male|child.born=5|child.ethnicity=1|place=1|order=2",
 			[]string{`"birth"`, `"born":"2026-12-05"`, `"mother":"12-4-`, `"father":"12-3-`, `"order":2`, `"relation":3`}},
@@ -254,7 +254,7 @@ func TestAnApprovedSlipIsOneSeries(t *testing.T) {
 	}
 }
 
-// all are the entries of the book that count in a month and were not annulled.
+// all formats the live entries that count in a month.
 func (o *office) all() (out string) {
 	o.t.Helper()
 	err := o.station.View(context.Background(), func(v *register.View) error {
@@ -271,8 +271,8 @@ func (o *office) all() (out string) {
 	return out
 }
 
-// TestAllElevenTablesAreOneSeries: rows lean on each other over the tables, and one act
-// takes them all back.
+// TestApproveAllTables checks that rows can depend on rows of other tables and that one Undo
+// reverts them all.
 func TestAllElevenTablesAreOneSeries(t *testing.T) {
 	o := newOffice(t)
 	before := o.all()
@@ -310,8 +310,8 @@ func TestAllElevenTablesAreOneSeries(t *testing.T) {
 	}
 }
 
-// TestARestoredSlipIsNotWrittenTwice: a copy from before the approval knows the slip as
-// handed in, and the province gave the book back.
+// TestRestoredSlipIsNotWrittenTwice covers a slip restored from before its approval, with the
+// register restored from the province.
 func TestARestoredSlipIsNotWrittenTwice(t *testing.T) {
 	o := newOffice(t)
 	approve := func() (slip.Slip, error) {
@@ -343,7 +343,7 @@ func TestARestoredSlipIsNotWrittenTwice(t *testing.T) {
 	}
 }
 
-// TestHalfApprovedIsTakenBack: also what went into the book of a slip with a wrong row.
+// TestUndoPartlyApprovedSlip reverts a slip of which one row was rejected.
 func TestHalfApprovedIsTakenBack(t *testing.T) {
 	o := newOffice(t)
 	before := o.all()
@@ -359,8 +359,8 @@ func TestHalfApprovedIsTakenBack(t *testing.T) {
 	}
 }
 
-// TestWhoIsMeant: a pregnancy is the wife's, a newborn's screening the child's, whoever
-// was named, and the row says so.
+// TestHealthRowSubject checks that a pregnancy is assigned to the wife and a newborn screening
+// to the child, whichever relative the row names.
 func TestWhoIsMeant(t *testing.T) {
 	o := newOffice(t)
 	o.view(func(v *register.View) {
@@ -381,8 +381,8 @@ func TestWhoIsMeant(t *testing.T) {
 	})
 }
 
-// TestRowsAreJudgedBesideEachOther: what another row says first is no doubt, and what the
-// rules said is not asked again while the book stands.
+// TestValidateConsidersEarlierRows also checks that findings are cached while the register is
+// unchanged.
 func TestRowsAreJudgedBesideEachOther(t *testing.T) {
 	o := newOffice(t)
 	o.put(
@@ -420,7 +420,7 @@ func TestRowsAreJudgedBesideEachOther(t *testing.T) {
 	}
 }
 
-// TestApprovingIsTakenUpAgain stops it after each row in turn.
+// TestApproveResumes interrupts Approve after each row in turn.
 func TestApprovingIsTakenUpAgain(t *testing.T) {
 	o := newOffice(t)
 	for n := range 5 {

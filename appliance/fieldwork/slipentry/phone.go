@@ -13,51 +13,52 @@ import (
 	"tramxa/appliance/fieldwork/slip"
 )
 
-// A row that came from a phone has what the station must know of it in columns that no
-// paper has. So it lies in the slip's file like every row, and older programs pass it by.
+// The station stores its metadata about a row from a phone in extra columns. The row is thus
+// saved like any other, and older versions ignore the metadata.
 const (
-	ColMark = "phone"      // number of its last change, and the sum of what came
-	ColBack = "phone.back" // why it was returned
-	// RemovedByHer stands in ColBack for a row that she removed after the office had
-	// changed it.
+	ColMark = "phone"      // the phone's change number and a hash of the values received
+	ColBack = "phone.back" // why the row was returned to the collaborator
+	// RemovedOnPhone is the value of ColReturnReason for a row that the collaborator deleted
+	// after the office had edited it.
 	RemovedByHer = "-"
 
-	colNewer = "phone.newer:" // and a column: what the phone says now, where the office has changed the row
+	colNewer = "phone.newer:" // prefix for the phone's newer values of a row that the office has edited
 )
 
-// PhoneRef names a row of a collaborator's phone in the slip. Whichever phone she has, it
-// is the same row.
+// PhoneRef returns the slip's Ref for a row from a collaborator's phone. It depends on the user
+// and not on the phone, so it survives a change of phone.
 func PhoneRef(user uint32, ref string) string {
 	return strconv.FormatUint(uint64(user), 10) + "." + ref
 }
 
-// FromPhone returns whose phone a row is from, and its name there.
+// FromPhone returns the user and the phone's own ref for a row, and reports whether the row
+// came from a phone.
 func FromPhone(r slip.Row) (user uint32, ref string, ok bool) {
 	who, ref, ok := strings.Cut(r.Ref, ".")
 	n, err := strconv.ParseUint(who, 10, 32)
 	return uint32(n), ref, ok && err == nil
 }
 
-// Mark makes a row one that came from a phone as it is; n numbers its last change there.
+// MarkFromPhone returns r marked as received unchanged from a phone, with change number n.
 func Mark(r slip.Row, n uint64) slip.Row {
 	r.Values = Paper(r)
 	r.Values[ColMark] = []string{strconv.FormatUint(n, 10), sum(r)}
 	return r
 }
 
-// Change is the number of a row's last change on the phone, 0 not known.
+// ChangeNumber returns the number of the row's last change on the phone, or 0 if it is unknown.
 func Change(r slip.Row) uint64 {
 	if len(r.Values[ColMark]) == 0 {
 		return 0
 	}
-	n, _ := strconv.ParseUint(r.Values[ColMark][0], 10, 64) // not ours: not known
+	n, _ := strconv.ParseUint(r.Values[ColMark][0], 10, 64) // 0 if malformed
 	return n
 }
 
-// Touched reports whether the office has changed a row since it came from the phone.
+// EditedAtStation reports whether the office has changed a row since it came from the phone.
 func Touched(r slip.Row) bool { return len(r.Values[ColMark]) != 2 || r.Values[ColMark][1] != sum(r) }
 
-// Paper is what a row says, without what the station knows of it.
+// UserValues returns a copy of the row's values without the station's phone metadata.
 func Paper(r slip.Row) map[string][]string {
 	out := maps.Clone(r.Values)
 	if out == nil {
@@ -79,11 +80,11 @@ func sum(r slip.Row) string {
 	return hex.EncodeToString(h[:6])
 }
 
-// Same reports whether two rows say the same.
+// Same reports whether two rows have the same table and user values.
 func Same(a, b slip.Row) bool { return sum(a) == sum(b) }
 
-// Kept is a row as the office corrects it: it stays the phone's, and is not returned any
-// more.
+// KeepPhoneMark returns now, the office's correction of old, with old's phone mark. The row
+// stays linked to the phone and is no longer marked as returned.
 func Kept(old, now slip.Row) slip.Row {
 	if mark, ok := old.Values[ColMark]; ok {
 		now.Values = maps.Clone(now.Values)
@@ -92,10 +93,11 @@ func Kept(old, now slip.Row) slip.Row {
 	return now
 }
 
-// Back is why a row was returned to the collaborator, "" it was not.
+// ReturnReason returns why a row was returned to the collaborator, or "" if it was not.
 func Back(r slip.Row) string { return strings.Join(r.Values[ColBack], " ") }
 
-// Return returns a row to the collaborator with a reason; "" takes that back.
+// Return marks a row as returned to the collaborator for the reason why. An empty reason clears
+// the mark.
 func Return(r slip.Row, why string) slip.Row {
 	r.Values = maps.Clone(r.Values)
 	if delete(r.Values, ColBack); why != "" {
@@ -104,7 +106,8 @@ func Return(r slip.Row, why string) slip.Row {
 	return r
 }
 
-// Offer keeps beside a row that the office has changed what the phone says now.
+// AddConflict stores newer, the phone's version with change number n, in a row that the office
+// has edited.
 func Offer(r, newer slip.Row, n uint64) slip.Row {
 	mark := []string{strconv.FormatUint(n, 10)}
 	if old := r.Values[ColMark]; len(old) == 2 {
@@ -118,8 +121,7 @@ func Offer(r, newer slip.Row, n uint64) slip.Row {
 	return r
 }
 
-// Offered is what the phone says of a row that the office has changed; false: nothing
-// that is still to be decided.
+// Conflict returns the phone's version stored by AddConflict and reports whether there is one.
 func Offered(r slip.Row) (slip.Row, bool) {
 	newer := slip.Row{Ref: r.Ref, Table: r.Table, Values: make(map[string][]string)}
 	for name, list := range r.Values {
@@ -130,7 +132,8 @@ func Offered(r slip.Row) (slip.Row, bool) {
 	return newer, len(newer.Values) > 0
 }
 
-// Decide ends an offer: the row is what the phone says, or stays.
+// ResolveConflict returns the phone's version of the row if phone is true, and the office's
+// version otherwise.
 func Decide(r slip.Row, phone bool) slip.Row {
 	newer, ok := Offered(r)
 	switch {
@@ -143,14 +146,14 @@ func Decide(r slip.Row, phone bool) slip.Row {
 	return Kept(r, slip.Row{Ref: r.Ref, Table: r.Table, Values: Paper(r), Seen: r.Seen})
 }
 
-// held reports whether a row stays out of the book for now: it was returned, or what the
-// phone says of it waits for a decision.
+// held reports whether a row must not be recorded yet, because it was returned or has an
+// unresolved conflict.
 func held(r slip.Row) bool {
 	_, offered := Offered(r)
 	return offered || Back(r) != ""
 }
 
-// Waiting counts the rows that are not in the book and stay out of it for now.
+// Waiting returns the number of unrecorded rows that were returned or have an unresolved conflict.
 func Waiting(now slip.Slip) (n int) {
 	for _, r := range now.Rows {
 		if !now.Taken[r.Ref] && held(r) {

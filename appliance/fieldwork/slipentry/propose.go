@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// OnSheet names a member as the sheet of the household has him, and as Settle reads
-// it: "2 · Trần Thị Bình · 1984".
+// OnSheet formats a member with the line number on the household's sheet, as in "2 · Trần Thị
+// Bình · 1984". Resolve accepts this form.
 func (b Book) OnSheet(home, id population.ID) string { return b.onLine(b.lines(home), id) }
 
 // Members returns OnSheet for each current member of a household, by line.
@@ -42,7 +42,7 @@ func (b Book) onLine(lines []population.ID, id population.ID) string {
 	return id.String()
 }
 
-// Shown is a row as it is read: people by their names, "*" for a whole household.
+// Display returns a row's values for display, with persons given by name and "*" for a whole household.
 func (b Book) Shown(r slip.Row) map[string]string {
 	out := b.Typed(r)
 	t, _ := ByNo(r.Table)
@@ -63,11 +63,11 @@ func (b Book) Shown(r slip.Row) map[string]string {
 	return out
 }
 
-// Typed is a row as somebody would type it, to be corrected.
+// Editable returns a row's values as a user would type them, for editing.
 func (b Book) Typed(r slip.Row) map[string]string {
 	out := make(map[string]string)
 	t, _ := ByNo(r.Table)
-	home, _ := population.ParseID(strings.Join(r.Values[ColHome], "")) // none: as typed
+	home, _ := population.ParseID(strings.Join(r.Values[ColHome], "")) // if it is not an ID, it stays as typed
 	for _, c := range t.Columns {
 		raw := strings.Join(r.Values[c.Name], " ")
 		id, err := population.ParseID(raw)
@@ -96,9 +96,9 @@ func (b Book) Typed(r slip.Row) map[string]string {
 	return out
 }
 
-// Corrected returns the typed correction of a saved row. The household stays the same if
-// its number was left as Typed showed it, whoever has that number in the area now, and
-// the answer about a spouse stays with the name.
+// Corrected returns typed, an edit of the saved row old. If the household number is as Editable
+// showed it, the row keeps its household even if the number has since been reassigned. An
+// unchanged spouse name keeps the officer's answer about it.
 func (b Book) Corrected(old, typed slip.Row) slip.Row {
 	typed.Values = maps.Clone(typed.Values)
 	shown := b.Typed(old)
@@ -115,8 +115,8 @@ func (b Book) Corrected(old, typed slip.Row) slip.Row {
 	return typed
 }
 
-// Propose is what the book proposes for the other columns once a row has its
-// household: whom such a row is about, the mother, which child it is.
+// Propose returns a row's household and default values for its other columns, such as the
+// person, the mother and the birth order.
 func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, out map[string]string) {
 	out = make(map[string]string)
 	t, ok := ByNo(typed.Table)
@@ -147,7 +147,7 @@ func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, o
 			value = values["child.mother"]
 		case c.Name == colWho && len(b.V.Members(home.ID)) == 1:
 			value, _, _ = strings.Cut(b.OnSheet(home.ID, b.V.Members(home.ID)[0]), " ")
-		case c.Kind == Day: // the paper has it
+		case c.Kind == Day: // must be copied from the paper form
 			value = ""
 		}
 		if id, err := population.ParseID(value); err == nil {
@@ -160,8 +160,8 @@ func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, o
 	return home, out
 }
 
-// likely is the only one of a household whom a row of this table can be about: in the
-// book, or by name when the same slip says that she is born.
+// likely returns the only member of a household to whom a row of this table can apply: by ID,
+// or by name if the birth is on the same slip.
 func (r *row) likely(home *population.Household) (who population.ID, name string) {
 	members, form := r.V.Members(home.ID), r.out.form
 	if r.out.table.Health() {

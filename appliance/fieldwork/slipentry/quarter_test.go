@@ -28,11 +28,10 @@ import (
 
 var october = report.Months{From: population.MonthPeriod(2026, 10), To: population.MonthPeriod(2026, 10)}
 
-// TestAQuarterOfSlips is the work of a station from the first slip of October to the
-// signed report of the year. Every area hands in all eleven tables each month, some
-// slips go back and are mended, months are closed and signed; October is corrected
-// afterwards. What the forms say is what the test counted while it typed, and the province
-// counts the same. TRAMXA_LONG makes it 27,000 persons.
+// TestQuarterOfSlips simulates a station from October's first slip to the signed yearly report.
+// Every area submits all eleven tables each month, some slips are returned and corrected,
+// months are closed and signed, and October is amended afterwards. The reports at the station
+// and the province must match the test's own tally. TRAMXA_LONG uses 27,000 persons.
 func TestAQuarterOfSlips(t *testing.T) {
 	persons := 1500
 	if os.Getenv("TRAMXA_LONG") != "" {
@@ -66,7 +65,7 @@ func TestAQuarterOfSlips(t *testing.T) {
 	q.atTheProvince()
 }
 
-// quarter is a station with what was typed and signed there.
+// quarter is a station with the test's tally and the signed reports.
 type quarter struct {
 	*office
 	typed  tally
@@ -74,7 +73,7 @@ type quarter struct {
 	signed map[report.Months]*report.Report
 }
 
-// settle writes the book of a commune as it was before October.
+// settle records the commune's population as of the end of September.
 func (q *quarter) settle(c *synthetic.Commune) {
 	q.t.Helper()
 	actor := uint32(0)
@@ -101,7 +100,7 @@ func (q *quarter) settle(c *synthetic.Commune) {
 	}
 }
 
-// record writes entries of which the rules may have doubts.
+// record writes entries and confirms their soft findings.
 func (q *quarter) record(es ...population.Entry) {
 	q.t.Helper()
 	a, err := q.station.Registrar().Record(q.t.Context(), 1, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
@@ -117,8 +116,8 @@ func (o *office) view(fn func(v *register.View)) {
 	}
 }
 
-// slips types those of a month, one for each area, and brings them into the book. Every
-// tenth has a day that does not exist. late types more in the first one.
+// slips types and approves one slip per area for a month. Every tenth slip has an invalid date.
+// late adds rows to the first slip.
 func (q *quarter) slips(month population.Period, late func(y *typing)) {
 	q.t.Helper()
 	tables, began, rows := make(map[int]bool), time.Now(), 0
@@ -179,7 +178,7 @@ func (q *quarter) step(k slip.Key, to slip.State, note string) {
 	}
 }
 
-// mend returns a slip to the collaborator, who puts the last row right.
+// correct returns a slip to the collaborator, who fixes its last row.
 func (q *quarter) mend(now slip.Slip) (slip.Slip, error) {
 	q.t.Helper()
 	wrong := now.Rows[len(now.Rows)-1]
@@ -204,7 +203,7 @@ func (q *quarter) explain(now slip.Slip) {
 	q.t.Log(err)
 }
 
-// sign compares a report with what was typed and signs it; a month is closed with its own.
+// sign compares a report with the tally and signs it. A monthly report also closes its month.
 func (q *quarter) sign(m report.Months, issue uint8) {
 	q.t.Helper()
 	var entries []population.Entry
@@ -229,8 +228,8 @@ func (q *quarter) sign(m report.Months, issue uint8) {
 	q.signed[m] = r
 }
 
-// compare holds the lines of a form against what was typed, and its start against the
-// report of the month before.
+// compare checks a report against the tally, and its opening figures against the previous
+// month's report.
 func (q *quarter) compare(r *report.Report, m report.Months) {
 	q.t.Helper()
 	if err := r.Check(); err != nil {
@@ -275,7 +274,7 @@ func (q *quarter) read(m report.Months) (r *report.Report) {
 	return r
 }
 
-// stay wants every signed report as it was signed.
+// checkSigned checks that no signed report has changed.
 func (q *quarter) stay() {
 	q.t.Helper()
 	for m, signed := range q.signed {
@@ -285,7 +284,7 @@ func (q *quarter) stay() {
 	}
 }
 
-// correctOctober takes back a death, for he lives, and makes a girl a boy.
+// correctOctober annuls a death and corrects the sex of a newborn.
 func (q *quarter) correctOctober() (back, boy population.ID) {
 	q.t.Helper()
 	var death uint64
@@ -314,8 +313,8 @@ func (q *quarter) correctOctober() (back, boy population.ID) {
 	return back, e.Child.ID
 }
 
-// tellsOfOctober wants the corrections in their own lines of the next month, with the
-// persons, and beside the signed report all that it did not know.
+// checkCorrections checks that the next month's report lists the corrections with their
+// persons, and that the signed report shows the later changes.
 func (q *quarter) tellsOfOctober(next report.Months, back, boy population.ID) {
 	q.t.Helper()
 	q.stay()
@@ -342,8 +341,8 @@ func (q *quarter) tellsOfOctober(next report.Months, back, boy population.ID) {
 	})
 }
 
-// atTheProvince sends the station's records to a hub, which has to have the same reports,
-// byte for byte.
+// checkProvince sends the station's records to a hub and checks that it computes byte-identical
+// reports.
 func (q *quarter) atTheProvince() {
 	q.t.Helper()
 	w := replicationtest.New(q.t, replicationtest.Options{Tune: func(o *hub.Options) { o.RolloutEvery = 20 * time.Millisecond }})

@@ -13,41 +13,41 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Fault is what cannot be read of a row.
+// Fault is a problem that prevents a row from being converted to entries.
 type Fault struct {
-	Column string // "" the row as a whole
-	Key    string // of the locale files
-	Label  string // key of the field, where no column of the table is it
-	Waits  bool   // no fault of hers: another row of the slip goes into the book first
+	Column string // "" for the whole row
+	Key    string // locale key of the message
+	Label  string // locale key of the form field, if it has no column
+	Waits  bool   // not an error: another row must be recorded first
 
-	// A fault with choices is a question. The row stays out of the book until Answer
-	// stores one of them in the column Asks.
+	// A fault with Choices is a question. The row is not recorded until Book.Answer stores one
+	// of them in the column Asks.
 	Asks    string
 	Choices []population.ID
 }
 
-// Reading is a row as the book would have it.
+// ParsedRow is the result of converting a row to entries.
 type Reading struct {
 	Household *population.Household
 	Person    *population.Person
-	Entries   []population.Entry // none: there are faults
+	Entries   []population.Entry // empty if there are faults
 	Faults    []Fault
-	Spouse    *population.Person // whom a spouse's name was taken to mean
-	Recorded  bool               // the book has the event already: the row is taken without entries
+	Spouse    *population.Person // the person matched to a spouse's name
+	Recorded  bool               // the register already has the event, so the row needs no entries
 
 	table Table
 	form  *forms.Form
 	rd    *forms.Reading
 }
 
-// row is one being read.
+// row holds the state of parsing one row.
 type row struct {
 	Book
 	key    slip.Key
 	typed  map[string][]string
 	values url.Values // for the form
 	out    *Reading
-	stale  bool // see settler
+	stale  bool // see resolver
 }
 
 func (r *row) get(name string) string { return strings.TrimSpace(strings.Join(r.typed[name], " ")) }
@@ -93,8 +93,8 @@ func (b Book) Answer(k slip.Key, r slip.Row, column, value string) slip.Row {
 	return b.Settle(k, r)
 }
 
-// Read reads a row into the entries that its form makes. What the paper has no column
-// for is what the form proposes.
+// Parse converts a row into entries, using its table's form. Fields that the slip has no column
+// for get the form's defaults.
 func (b Book) Read(k slip.Key, typed slip.Row) *Reading {
 	out := &Reading{}
 	t, ok := ByNo(typed.Table)
@@ -113,7 +113,7 @@ func (b Book) Read(k slip.Key, typed slip.Row) *Reading {
 	return out
 }
 
-// about finds the household and whom the row is about.
+// about resolves the row's household and person.
 func (r *row) about() {
 	out := r.out
 	if id, err := population.ParseID(r.get(ColHome)); err == nil {
@@ -159,13 +159,13 @@ func (r *row) about() {
 	case raw == "":
 		r.fail(ColPerson, "fault.must")
 	case out.table.Form == "sinh" && !numbered:
-		r.values.Set("mother_name", raw) // she is not in the book
+		r.values.Set("mother_name", raw) // the mother is not in the register
 	default:
 		r.missing(ColPerson)
 	}
 }
 
-// opens lets the head of a household that is new arrive with it.
+// opens switches to the form for a new household, whose head arrives in this row.
 func (r *row) opens(number string) {
 	r.out.form = forms.BySlug()["ho-den"]
 	r.values.Set("diaban", r.key.Area.String())
@@ -175,7 +175,7 @@ func (r *row) opens(number string) {
 	r.values.Set("members[0].residence", forms.Code(population.ResPresent))
 }
 
-// read fills the form and has it read.
+// read fills in the form and parses it.
 func (r *row) read() {
 	out := r.out
 	switch out.table.Form {
@@ -220,8 +220,8 @@ func (r *row) read() {
 	}
 }
 
-// put gives a column to the form: also an empty one, for what the paper does not say is
-// not guessed.
+// put copies a column to the form. An empty column clears the form's default, so that missing
+// data is not guessed.
 func (r *row) put(c Column, sub *forms.Subject) {
 	value := r.get(c.Name)
 	switch c.Name {
@@ -250,7 +250,7 @@ func (r *row) put(c Column, sub *forms.Subject) {
 		return
 	case colHead:
 		if value == "" {
-			value = r.values.Get(colHead) // whom the form proposes
+			value = r.values.Get(colHead) // the form's default
 		}
 		for _, p := range sub.Members {
 			r.values.Add("hc.relations.of", p.ID.String())
@@ -289,7 +289,7 @@ func (r *row) mother(value string) {
 	}
 }
 
-// input is what the form calls a column.
+// input returns the name of the form's input for a column.
 func (r *row) input(column string) string {
 	if of, ok := strings.CutPrefix(column, "member."); ok && r.out.form.Slug == "ho-den" {
 		return "members[0]." + of
@@ -297,7 +297,7 @@ func (r *row) input(column string) string {
 	return column
 }
 
-// leaving names who leaves.
+// leaving passes the departing persons to the form.
 func (r *row) leaving(value string, sub *forms.Subject) {
 	r.values.Del(colWho)
 	for _, p := range sub.Members {
@@ -316,7 +316,7 @@ func (r *row) leaving(value string, sub *forms.Subject) {
 	}
 }
 
-// change chooses the form for what table 6 says.
+// change selects the form for the kind of change in table 6.
 func (r *row) change() {
 	switch what := r.get(colWhat); what {
 	case "":
@@ -326,7 +326,7 @@ func (r *row) change() {
 	}
 }
 
-// changed gives the new value to the form.
+// changed passes the new value of table 6 to the form.
 func (r *row) changed(sub *forms.Subject) {
 	what, value := r.get(colWhat), r.get(colValue)
 	switch what {
@@ -359,7 +359,7 @@ func (r *row) changed(sub *forms.Subject) {
 	r.values.Set("to."+what, value)
 }
 
-// codeOf reads a code, or the word for it; "" when it is neither.
+// codeOf parses a code or its label. It returns "" if raw is neither.
 func codeOf(list codelist.List, raw string) string {
 	if n, err := strconv.ParseUint(raw, 10, 8); err == nil {
 		if _, ok := codelist.Lookup(list, population.Code(n)); ok {
@@ -373,16 +373,15 @@ func codeOf(list codelist.List, raw string) string {
 	return ""
 }
 
-// Table is that of the row.
+// Table returns the row's table.
 func (o *Reading) Table() Table { return o.table }
 
-// ColumnOf is the column beside which to show what a rule says of a field; "" the row
-// as a whole.
+// ColumnOf returns the column next to which a finding about field is shown, or "" for the whole row.
 func (o *Reading) ColumnOf(field string) string {
 	return o.fault(o.rd.InputOf(field, len(o.Entries)), "").Column
 }
 
-// fault places what is said of an input of the form.
+// fault converts an error in a form input to a Fault in the matching column.
 func (o *Reading) fault(input, key string) Fault {
 	name := input
 	if column, ok := strings.CutPrefix(name, "members[0]."); ok {

@@ -10,23 +10,23 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Book is the book that a slip is read beside: at the station, or on a phone.
+// Book is the context in which a slip's rows are parsed: the register or a phone's offline
+// book, the date, and the slip's other rows.
 type Book struct {
 	V     forms.Book
 	Today population.Date
-	Rows  []slip.Row // of the slip: who is born or arrives in it is in no book yet
+	Rows  []slip.Row // the slip's rows; their newborns and arrivals are not in V yet
 }
 
-// Settle turns what was typed shortly into what it means now: hộ số and the numbers on
-// the sheet into ids, for both may change before the slip is approved, and days into
-// dates. What it cannot find stays as it was typed, to be found later: a newborn of the
-// same slip is in no book yet. Settling twice is settling once.
+// Resolve returns r with household and line numbers replaced by IDs, since the numbers may
+// change before approval, and with partial dates completed. A value that cannot be resolved
+// yet, such as a newborn of the same slip, stays as typed. Resolve is idempotent.
 func (b Book) Settle(k slip.Key, r slip.Row) slip.Row {
 	s := settler{Book: b, keyed: len(r.Values[colKeyed]) > 0}
 	return s.settle(k, r)
 }
 
-// A settler resolves the numbers of one row.
+// A resolver resolves the numbers of one row.
 type settler struct {
 	Book
 	keyed bool // the row is Keyed
@@ -88,8 +88,7 @@ func (s *settler) settle(k slip.Key, r slip.Row) slip.Row {
 	return r
 }
 
-// inArea takes the area's own number off a hộ số written as the pages write it: "3-12"
-// on a slip of area 3 is 12.
+// inArea strips the slip's own area from a household number: "3-12" on a slip of area 3 becomes "12".
 func (b Book) inArea(k slip.Key, raw string) string {
 	area, number, both := strings.Cut(raw, "-")
 	if a := b.V.Area(k.Area); both && a != nil && area == strconv.Itoa(int(a.Number)) {
@@ -100,8 +99,8 @@ func (b Book) inArea(k slip.Key, raw string) string {
 	return raw
 }
 
-// person finds somebody by id, by the number on the household's sheet, by personal
-// number, or by a name that only one of the household has.
+// person resolves an ID, a line number on the household's sheet, a personal number, or a name
+// that is unique in the household.
 func (s *settler) person(home population.ID, raw string) population.ID {
 	b := s.Book
 	if id, err := population.ParseID(raw); err == nil {
@@ -135,11 +134,11 @@ func (s *settler) person(home population.ID, raw string) population.ID {
 	return found
 }
 
-// All is how a slip says that everybody of a household leaves.
+// All is the column value that selects all members of a household.
 const All = "*"
 
-// several reads "1 3", "1,3", names divided by commas, or "cả hộ", into ids with spaces
-// between; as typed when one of them is not found.
+// several resolves "1 3", "1,3" or comma-separated names to space-separated IDs, and "cả hộ" to
+// All. It returns raw if any person is not found.
 func (s *settler) several(home population.ID, raw string) string {
 	switch population.Key2(raw) {
 	case "ca ho", "ca", "ca nha", "tat ca", "all":

@@ -10,11 +10,11 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ColSpouse is not on the paper. It holds the officer's answer about a spouse typed by
-// name: a person's id, or Outside.
+// ColSpouse is a hidden column that holds the officer's answer about a spouse typed by name: a
+// person's ID, or Outside.
 const ColSpouse = "spouse"
 
-// Outside is the answer that the spouse is not in this book.
+// Outside is the value of ColSpouse for a spouse who is not in the register.
 const Outside = "-"
 
 // spouses returns the persons that a spouse given by id, by personal number, or by
@@ -44,9 +44,9 @@ func (s *settler) spouses(k slip.Key, raw string) (list []population.ID, sure bo
 	return list, sure
 }
 
-// marry gives the spouse of table 6 to the marriage form.
+// marry passes the spouse of table 6 to the marriage form.
 func (r *row) marry(value string, sub *forms.Subject) {
-	r.values.Set(forms.OutsideField, yes) // the row asks by itself
+	r.values.Set(forms.OutsideField, yes) // spouse asks about namesakes itself
 	p := r.spouse(value, sub)
 	if p == nil {
 		r.values.Set("other_name", value)
@@ -67,8 +67,8 @@ func (r *row) marry(value string, sub *forms.Subject) {
 	}
 }
 
-// spouse returns the person in the book whom the row names as the spouse. It returns nil
-// for somebody outside the book, and after recording a fault or a question.
+// spouse returns the registered person whom the row names as the spouse. It returns nil for an
+// unregistered person, and after recording a fault or a question.
 func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
 	answer := r.get(ColSpouse)
 	if id, err := population.ParseID(answer); err == nil && r.V.Person(id) != nil {

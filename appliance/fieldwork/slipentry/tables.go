@@ -10,18 +10,18 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Names of columns that no form has.
+// Names of the columns that are not plain form fields.
 const (
-	ColHome   = "ho"    // hộ số, later the household's id
-	ColPerson = "nguoi" // whom the row is about: the number on the sheet, a name, later the id
-	// ColReturns is no column of the paper: who of those that left is it who arrives.
+	ColHome   = "ho"    // household number; an ID after Resolve
+	ColPerson = "nguoi" // the row's person by line number or name; an ID after Resolve
+	// ColReturns is a hidden column with the ID of a former resident who returns.
 	ColReturns = "member.id"
 
-	colWho   = "persons" // several of them, or all
-	colHead  = "hc.head" // who follows the head
-	colWhat  = "what"    // what has changed
-	colValue = "value"   // and is now
-	colEvent = "outcome" // pregnant, or how it ended
+	colWho   = "persons" // several persons, or All
+	colHead  = "hc.head" // the new head of household
+	colWhat  = "what"    // table 6: the kind of change
+	colValue = "value"   // table 6: the new value
+	colEvent = "outcome" // a new pregnancy, or how one ended
 	colDue   = "due"
 	colTests = "results" // one column for all diseases, and one for each
 
@@ -41,47 +41,46 @@ const (
 // yesNo are the answers of a yes/no column. An empty cell means no.
 var yesNo = []forms.Word{{Value: yes, Label: "p0.yes"}, {Value: no, Label: "p0.no"}}
 
-// Kind says how a column is typed.
+// Kind is the input type of a column.
 type Kind string
 
-// The kinds.
+// The kinds of columns.
 const (
 	Text    Kind = "text"
 	Number  Kind = "number" // digits
-	Day     Kind = "date"   // 5 is the fifth of the slip's month
+	Day     Kind = "date"   // a date; 5 means the fifth of the slip's month
 	Choice  Kind = "choice"
 	Home    Kind = "home"
-	Person  Kind = "person"  // a member of the household, by his number on the sheet
-	Persons Kind = "persons" // several, or all
+	Person  Kind = "person"  // a household member, by line number
+	Persons Kind = "persons" // several members, or All
 )
 
-// Column is one column of a table. Its name is the path of the form's field.
+// Column is one column of a table. Its Name is the path of the form's field.
 type Column struct {
 	Name  string
 	Kind  Kind
-	Label string          // key of the locale files
-	List  codelist.List   // Choice: of a code list
-	Words []forms.Word    // of these; with a list, they come first
-	Of    population.Code // the disease that was tested for, of codelist.Disease
+	Label string          // locale key
+	List  codelist.List   // code list of a Choice
+	Words []forms.Word    // further options of a Choice, shown before List
+	Of    population.Code // the disease tested for, from codelist.Disease
 	Must  bool
 }
 
-// Table is one table of the slip. The rows of the paper's table 4 whose household is not
-// in the book yet open it.
+// Table is one table of the slip. A row of table 4 (arrivals) may also create a new household.
 type Table struct {
 	No      int
-	Label   string // key
-	Form    string // slug of the form that reads it
+	Label   string // locale key
+	Form    string // slug of the form that parses its rows
 	Columns []Column
 }
 
-// Level is that of the entries which the table writes.
+// Level returns the data level that the table's entries require.
 func (t Table) Level() int { return forms.BySlug()[t.Form].Kind.Level() }
 
-// Health reports whether the table is about somebody's health.
+// Health reports whether the table holds health data.
 func (t Table) Health() bool { return forms.BySlug()[t.Form].Kind.Group() == population.Health }
 
-// Tables are the tables that can be typed, in the order of the paper.
+// Tables returns the tables of the slip in the order of the paper form.
 var Tables = sync.OnceValue(func() []Table {
 	return []Table{
 		table(1, "sinh", ColHome, "child.name", "child.sex", "child.born", "child.ethnicity", ColPerson, "place", "order"),
@@ -100,7 +99,7 @@ var Tables = sync.OnceValue(func() []Table {
 	}
 })
 
-// ByNo returns the table of that number.
+// TableByNumber returns the table with the given number and reports whether it exists.
 func ByNo(no int) (Table, bool) {
 	i := slices.IndexFunc(Tables(), func(t Table) bool { return t.No == no })
 	if i < 0 {
@@ -109,7 +108,7 @@ func ByNo(no int) (Table, bool) {
 	return Tables()[i], true
 }
 
-// own are the columns that are not fields of a form as they are.
+// own defines the columns that are not derived from a form field.
 var own = map[string]Column{
 	ColHome:   {Kind: Home, Label: "f.household_number", Must: true},
 	ColPerson: {Kind: Person, Label: "f.name", Must: true},
@@ -174,7 +173,7 @@ func column(fd forms.Field) Column {
 	return c
 }
 
-// Column returns the column of that name.
+// Column returns the column with the given name and reports whether it exists.
 func (t Table) Column(name string) (Column, bool) {
 	i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
 	if i < 0 {
@@ -183,7 +182,7 @@ func (t Table) Column(name string) (Column, bool) {
 	return t.Columns[i], true
 }
 
-// Forms that table 6 leads to: that of the columns of a person, and others.
+// Slugs of the forms that table 6 can select.
 const (
 	information = "doi-thong-tin"
 	marriage    = "ket-hon"
@@ -191,15 +190,14 @@ const (
 	newHead     = "doi-chu-ho"
 )
 
-// NewValue is how the new value is typed once table 6 says what has changed. It has no
-// kind where nothing is typed: who a divorce is from, and who the new head is, the book
-// knows.
+// NewValue returns the column for the new value in table 6, given the kind of change. It
+// returns the zero Column for a divorce or a new head, which need no value.
 func NewValue(what string) Column {
 	c := Column{Name: colValue, Label: "p0.value", Must: true}
 	switch what {
 	case divorce, newHead:
 		return Column{}
-	case marriage: // by name, by personal number, or 15/2: hộ số and number on that sheet
+	case marriage: // a name, a personal number, or household and line number as in 15/2
 		c.Kind = Text
 		return c
 	}
@@ -213,14 +211,14 @@ func NewValue(what string) Column {
 	return c
 }
 
-// Forms of tables that are read in a way of their own.
+// Slugs of the forms whose tables need special parsing.
 const (
 	newborns    = "sang-loc-so-sinh"
 	pregnant    = "mang-thai"
 	notPregnant = "het-thai"
 )
 
-// changes are what table 6 can say, the most frequent first.
+// changes returns the kinds of change in table 6, most frequent first.
 func changes() []forms.Word {
 	return []forms.Word{{Value: marriage, Label: "form.marriage"}, {Value: divorce, Label: "form.divorce"}, {Value: newHead, Label: "form.head"},
 		{Value: "name", Label: "f.name"}, {Value: "born", Label: "f.born"}, {Value: "number", Label: "f.number"}, {Value: "insurance", Label: "f.insurance"},

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// line is what some lines of the forms count, and how the paper numbers them.
+// line identifies a figure that the report forms count.
 type line int
 
 const (
@@ -47,7 +47,7 @@ const (
 	collaborators
 )
 
-// printed has the number of each line in 01-DSX, 02-DSX and 03-DSX; "" there is none.
+// printed maps each line to its number in 01-DSX, 02-DSX and 03-DSX, or "".
 var printed = map[line][3]string{
 	births: {"1", "4", "5"}, boys: {"1.1", "4.1", "5.1"}, girls: {"1.2", "4.2", "5.2"}, secondChildren: {"1.3", "4.3", "5.3"},
 	deaths: {"", "5", "6"}, arrivals: {"", "9", "10"}, departures: {"", "10", "11"}, pregnancies: {"", "11", "12"},
@@ -60,11 +60,11 @@ var printed = map[line][3]string{
 	usingAny: {"", "18", "19"}, usingCoil: {"", "18.1", "19.1"}, usingNone: {"", "19", "20"},
 }
 
-// unknown are the lines of 03-DSX that ask for what this test does not keep: how many
-// children a woman has, how long she is married, who has an insurance.
+// unknown are the lines of 03-DSX that the tally does not track: children per woman, length of
+// marriage and insurance.
 var unknown = []string{"3.3", "20.1", "20.2", "20.3", "26"}
 
-// tally is what the test knows of a commune because it typed it, month by month.
+// tally holds the test's own monthly counts of the events that it typed.
 type tally map[population.Period]map[line]int
 
 func (y tally) count(per population.Period, n int, lines ...line) {
@@ -76,8 +76,7 @@ func (y tally) count(per population.Period, n int, lines ...line) {
 	}
 }
 
-// people adds persons to all lines that they are in at the end of 2026, or takes them off
-// where n is -1.
+// people adds n (1 or -1) to each line that counts the persons at the end of 2026.
 func (y tally) people(per population.Period, n int, list ...population.Facts) {
 	for _, p := range list {
 		age, woman := 2026-int(p.Born.Year), p.Sex == population.Female
@@ -98,8 +97,8 @@ func (y tally) people(per population.Period, n int, list ...population.Facts) {
 	}
 }
 
-// form is what the lines of a form should say, by their numbers; a line that is not in it
-// should say 0. Of what there is at the end, all changes until then are added up.
+// form returns the expected values of a report by line number; other lines must be 0. Closing
+// figures are the sum of all earlier changes.
 func (y tally) form(m report.Months) map[string]int {
 	want := make(map[string]int)
 	form := slices.Index([]string{report.Form01DSX, report.Form02DSX, report.Form03DSX}, m.Form())

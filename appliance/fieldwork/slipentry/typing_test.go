@@ -9,8 +9,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// typing finds whom the rows of one slip can be about. No household is in two stories, of
-// this month or another.
+// typing selects the subjects of one slip's rows. It never uses a household twice.
 type typing struct {
 	v     *register.View
 	key   slip.Key
@@ -27,8 +26,8 @@ func (y *typing) people(n int, list ...population.Facts) { y.typed.people(y.key.
 
 func (y *typing) count(n int, lines ...line) { y.typed.count(y.key.Month, n, lines...) }
 
-// who takes a household that has somebody who fits, and returns its number, hers on the
-// sheet and everybody in it.
+// who selects a household with a member who fits, and returns its number, that member's line
+// number and all members.
 func (y *typing) who(fits func(p *population.Person, members []*population.Person) bool) (home string, no int, members []*population.Person) {
 	for _, h := range y.v.HouseholdsOf(y.key.Area) {
 		if y.told[h.ID] {
@@ -46,19 +45,19 @@ func (y *typing) who(fits func(p *population.Person, members []*population.Perso
 	return "", 0, nil
 }
 
-// wife is a married woman of 22 to 40 whose youngest is no baby.
+// wife matches a married woman aged 22 to 40 who has no infant.
 func wife(p *population.Person, members []*population.Person) bool {
 	baby := slices.ContainsFunc(members, func(c *population.Person) bool { return c.Born.Year >= 2024 })
 	return !baby && p.Sex == population.Female && p.Marital == population.Married && p.Born.Year >= 1986 && p.Born.Year <= 2004 &&
 		(p.Relation == population.RelSpouse || p.Relation == population.RelHead)
 }
 
-// old is somebody whose death changes nothing for others.
+// old matches a person whose death affects no other member.
 func old(p *population.Person, _ []*population.Person) bool {
 	return p.Born.Year < 1966 && p.Relation != population.RelHead && p.Marital != population.Married
 }
 
-// born types a birth; day may be one of an earlier month.
+// born types a birth. day may be in an earlier month.
 func (y *typing) born(name, day string) {
 	if home, no, _ := y.who(wife); no > 0 {
 		y.add(1, "ho=%s|nguoi=%d|child.name=%s|child.sex=female|child.born=%s|order=2", home, no, name, day)
@@ -76,7 +75,7 @@ func (y *typing) died(day string) {
 	}
 }
 
-// all types what happened in a month, in all tables.
+// all types a month's events in all tables.
 func (y *typing) all() {
 	y.born("Bé Mới", "5")
 	y.died("30")

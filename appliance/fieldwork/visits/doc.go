@@ -1,5 +1,4 @@
-// Package visits is what a collaborator has to ask on her next round: what the book waits
-// for and what it lacks, house by house in the order of the bảng kê.
-//
-// Paper, pages and phones share it. It refuses to know how it looks, and who may see it.
+// Package visits lists the questions that a collaborator should ask on her next round of home
+// visits: expected events and missing data, in household order. The printed list, the station's
+// pages and the phone app share it. The caller renders the list and checks permissions.
 package visits

@@ -11,34 +11,34 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Topic is what is to be asked.
+// Topic is the kind of a Question.
 type Topic string
 
-// The topics.
+// The topics of questions.
 const (
-	Unnamed   Topic = "unnamed"   // a child written "Trai" or "Gái"
-	Expected  Topic = "expected"  // she is pregnant, as far as the book knows
-	Overdue   Topic = "overdue"   // her pregnancy is over, and the book does not say how it ended
-	Renew     Topic = "renew"     // her method has to be renewed
-	Missing   Topic = "missing"   // columns that the reports count by
-	Mother    Topic = "mother"    // whose child this is
-	Husband   Topic = "husband"   // whose wife this is
+	Unnamed   Topic = "unnamed"   // a child is still registered as "Trai" or "Gái" (boy, girl)
+	Expected  Topic = "expected"  // a pregnancy is in progress
+	Overdue   Topic = "overdue"   // a pregnancy is past its term, with no recorded outcome
+	Renew     Topic = "renew"     // a contraceptive method is due for renewal
+	Missing   Topic = "missing"   // fields that the reports need are empty
+	Mother    Topic = "mother"    // a child's mother is uncertain
+	Husband   Topic = "husband"   // a woman's husband is uncertain
 	Unchecked Topic = "unchecked" // an older person, not examined this year
 )
 
-// Ask is one question.
+// Question is one thing to ask about a person during a home visit.
 type Ask struct {
 	Topic     Topic
 	Household *population.Household
 	Person    *population.Person
-	Date      population.Date // Expected: due, zero not told; Overdue: noticed; Renew: in use since
+	Date      population.Date // Expected: due date, if known; Overdue: date noticed; Renew: start of use
 	Method    population.Code
 	Names     []string // Mother, Husband: the candidates
-	Columns   []string // Missing: keys of the locale files
+	Columns   []string // Missing: locale keys of the fields
 }
 
-// Round reads what there is to ask in an area in a month. health also asks what only
-// those may know who work with it.
+// Questions returns the questions for an area in a month. It includes those based on health
+// data only if health is true.
 func Round(v *register.View, area population.ID, month population.Period, health bool) ([]Ask, error) {
 	r := round{v: v, month: month, limits: rules.PackOn(population.Date{Year: uint16(month.Year()), Month: uint8(month.Month()), Day: 1}).Limits.Health}
 	for _, h := range v.HouseholdsOf(area) {
@@ -72,7 +72,7 @@ func (r *round) add(a Ask) {
 	r.asks = append(r.asks, a)
 }
 
-// book asks for what the book lacks of somebody.
+// book adds questions about the person's missing data.
 func (r *round) book() {
 	p := r.about.Person
 	if key := population.Key2(p.Name); key == "trai" || key == "gai" {
@@ -86,7 +86,7 @@ func (r *round) book() {
 		lacks = append(lacks, "f.born")
 	}
 	if age := r.month.Year() - int(p.Born.Year); p.Marital == 0 && p.Born.Year != 0 && p.Sex == population.Female && age >= r.limits.MethodMin && age <= r.limits.MethodMax {
-		lacks = append(lacks, "f.marital") // women with a husband are counted
+		lacks = append(lacks, "f.marital") // reports count married women
 	}
 	if lacks != nil {
 		r.add(Ask{Topic: Missing, Columns: lacks})
@@ -142,8 +142,9 @@ func (r *round) examined(id population.ID) bool {
 	return false
 }
 
-// runsOut reports whether a method has to be renewed in the month: one that lasts less
-// than a year each time it does, the others from the end of their time on.
+// runsOut reports whether a method is due for renewal in the month. A method that lasts less
+// than a year is due at every multiple of its duration; any other is due in every month after
+// it expires.
 func (r *round) runsOut(m timeline.Spell) bool {
 	lasts, from := r.limits.Lasts[strconv.Itoa(int(m.Method))], population.PeriodOf(m.From)
 	if from == 0 && m.From.Year != 0 && lasts >= 12 {

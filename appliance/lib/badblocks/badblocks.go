@@ -1,13 +1,11 @@
-// Package badblocks tells when badger has met a block of a table that it cannot
-// read.
+// Package badblocks counts the corrupt table blocks that badger encounters.
 //
-// Badger does not tell: Get says that the row is absent, an iterator ends, a
-// compaction leaves the rows out. But before it drops the error it puts it into
-// words, and the errors in question are variables. This package puts errors in their
-// place that count how often they are put into words. That holds for tables in
-// options.Snappy or options.None; errors of zstd are no variables. About one flipped
-// bit in 400 hits the few bytes by which badger finds a block's checksum and is met
-// without a word, so a full pass (package rowsum) has the last one.
+// Badger does not report them: Get returns "not found", an iterator ends early, and a
+// compaction drops the rows. But badger formats the error before discarding it, and the errors
+// in question are package variables. This package replaces them with errors that count calls to
+// Error. That works for tables that use options.Snappy or options.None, but not for zstd, whose
+// errors are not variables. About one bit flip in 400 hits the bytes that locate a block's
+// checksum and goes uncounted, so only a full scan (package rowsum) is conclusive.
 package badblocks
 
 import (
@@ -19,11 +17,11 @@ import (
 
 var met atomic.Uint64
 
-// Met is how many blocks that cannot be read any database of this process has met so
-// far. When it has grown while something was read, that may not be all there is.
+// Count returns the number of corrupt blocks that all databases of this process have
+// encountered. If the count grows during a read, the result of that read may be incomplete.
 func Met() uint64 { return met.Load() }
 
-// counted is an error that counts its readers.
+// countingError increments count on each call to Error.
 type counted struct{ error }
 
 func (c counted) Error() string {

@@ -28,7 +28,7 @@ func open(t *testing.T, dir string, c options.CompressionType) *badger.DB {
 
 func key(i int) []byte { return binary.BigEndian.AppendUint64(nil, uint64(i)) }
 
-// made returns a directory with rows in one table, and the table.
+// newTable creates a database with one table and returns the paths of both.
 func made(t *testing.T, c options.CompressionType) (dir, table string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -49,7 +49,6 @@ func made(t *testing.T, c options.CompressionType) (dir, table string) {
 	return dir, tables[0]
 }
 
-// TestABadBlockIsNoticedWhenItIsMet: badger says nothing, and the count has grown.
 func TestABadBlockIsNoticedWhenItIsMet(t *testing.T) {
 	for name, c := range map[string]options.CompressionType{"plain": options.None, "snappy": options.Snappy} {
 		t.Run(name, func(t *testing.T) {

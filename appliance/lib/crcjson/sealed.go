@@ -16,7 +16,7 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Encode gives the file that holds v.
+// Encode returns v as indented JSON followed by a checksum line.
 func Encode(v any) ([]byte, error) {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
@@ -25,26 +25,26 @@ func Encode(v any) ([]byte, error) {
 	return Sum(append(b, '\n')), nil
 }
 
-// Sum gives the file whose body is b, which ends with a line's end: for who has an
-// encoding of its own.
+// AppendChecksum appends the checksum line to b, which must end in a newline. It is for callers
+// that encode the body themselves.
 func Sum(b []byte) []byte {
 	return fmt.Appendf(b, sumLine, crc32.Checksum(b, castagnoli))
 }
 
-// Body is what stands before the checksum, which fits.
+// Body verifies the checksum line of b and returns the bytes before it.
 func Body(b []byte) ([]byte, error) {
 	if len(b) < sumLen {
 		return nil, fmt.Errorf("%d bytes", len(b))
 	}
 	body, sum := b[:len(b)-sumLen], b[len(b)-sumLen:]
 	if !bytes.Equal(sum, fmt.Appendf(nil, sumLine, crc32.Checksum(body, castagnoli))) {
-		return nil, errors.New("checksum does not fit")
+		return nil, errors.New("checksum mismatch")
 	}
 	return body, nil
 }
 
-// Decode reads what Encode wrote into v, strictly: no unknown fields, nothing
-// after the object but its checksum.
+// Decode verifies the checksum of b and unmarshals the JSON into v. It rejects unknown fields
+// and trailing data.
 func Decode(b []byte, v any) error {
 	body, err := Body(b)
 	if err != nil {
@@ -56,7 +56,7 @@ func Decode(b []byte, v any) error {
 		return err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("more than one value")
+		return errors.New("more than one JSON value")
 	}
 	return nil
 }

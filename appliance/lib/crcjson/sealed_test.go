@@ -14,7 +14,7 @@ type thing struct {
 	Names   []string `json:"names,omitempty"`
 }
 
-// frozen is the form, byte for byte: files of the field have it.
+// frozen is the exact format of the files on deployed stations.
 const frozen = `{
   "version": 1,
   "names": [
@@ -38,7 +38,6 @@ func TestForm(t *testing.T) {
 	}
 }
 
-// TestEveryBitCounts: no flipped bit and no cut passes.
 func TestEveryBitCounts(t *testing.T) {
 	var got thing
 	for i := range len(frozen) {
@@ -55,7 +54,6 @@ func TestEveryBitCounts(t *testing.T) {
 	}
 }
 
-// TestStrict: what the sum fits is still to be one object that is known.
 func TestStrict(t *testing.T) {
 	for name, body := range map[string]string{
 		"unknown field": `{"version":1,"colour":"red"}`, "two values": `{"version":1} {}`, "another kind": `{"version":"1"}`, "nothing": "", "no JSON": "x",

@@ -8,7 +8,7 @@ import (
 	"github.com/minio/sio"
 )
 
-// Decrypt returns the content of the drawer file with the given name and bytes, or an
+// Decrypt returns the plaintext of the encrypted file with the given name and bytes, or an
 // error that wraps ErrDamaged.
 func Decrypt(key []byte, name string, file []byte) ([]byte, error) {
 	if len(file) <= saltSize { // Put never stores empty content
@@ -25,7 +25,7 @@ func Decrypt(key []byte, name string, file []byte) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// Encrypt returns the bytes of a drawer file with the given name and content.
+// Encrypt returns the bytes of an encrypted file with the given name and content.
 func Encrypt(key []byte, name string, content []byte) ([]byte, error) {
 	if len(content) == 0 {
 		return nil, ErrEmpty

@@ -1,7 +1,7 @@
-// Package cryptfile keeps files beside the book, encrypted, each with a key of its own
-// that is made from the station's. What was kept is there after a power cut. Lists that
-// people hand in lie in one that is swept (Run): for a day at most, and nothing else of
-// the station needs it. Signed papers lie in one that is not.
+// Package cryptfile stores encrypted files in a directory. Each file has its own key, derived
+// from the station's key, and writes are atomic and durable. Uploaded lists are stored in a
+// directory that [Dir.Run] clears of files older than a day; signed documents are stored in one
+// that is never cleared.
 package cryptfile
 
 import (
@@ -22,21 +22,21 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Day is how long a file is kept where the drawer is swept.
+// MaxAge is the age at which [Dir.Sweep] removes a file.
 const Day = 24 * time.Hour
 
 const saltSize = 32
 
-// Errors of a drawer.
+// Errors returned by the methods of Dir.
 var (
-	ErrNone     = errors.New("nothing of that name is in the drawer")
-	ErrTooLarge = errors.New("too large for the drawer")
-	ErrEmpty    = errors.New("there is nothing to be kept")
-	ErrDamaged  = errors.New("what is in the drawer cannot be read")
+	ErrNone     = errors.New("encrypted file not found")
+	ErrTooLarge = errors.New("file is too large to store")
+	ErrEmpty    = errors.New("file to store is empty")
+	ErrDamaged  = errors.New("encrypted file is damaged")
 )
 
-// Drawer is a folder of encrypted files. Names are the caller's own, never a
-// user's. Methods may be called from any goroutine, of one name one at a time.
+// Dir is a directory of encrypted files. File names must come from the program, never from user
+// input. Methods may be called concurrently, but not for the same name.
 type Drawer struct {
 	dir string
 	key []byte
@@ -45,20 +45,20 @@ type Drawer struct {
 	ledger Ledger
 }
 
-// A Ledger records the saves and removals of files whose loss must be noticed. Names are
-// relative to the parent of the drawer's folder. An inventory.Inventory is a Ledger.
+// A Ledger records the saves and removals of files whose loss must be detected. Names are
+// relative to the parent of the Dir. An inventory.Inventory is a Ledger.
 type Ledger interface {
 	Update(name string, write func() error) error
 	Remove(name string) error
 }
 
-// Track makes Put and Remove go through l. It must be called before the drawer is used.
+// Track makes Put and Remove go through l. It must be called before d is used.
 func (d *Drawer) Track(l Ledger) { d.ledger = l }
 
 func (d *Drawer) ledgerName(name string) string { return filepath.Base(d.dir) + "/" + name }
 
-// Open makes the folder where needed. key is a secret of the station; now tells
-// the time, nil: time.Now.
+// Open returns the Dir at dir, creating the directory if needed. File keys are derived from
+// key, a secret of the station. If now is nil, time.Now is used.
 func Open(dir string, key []byte, now func() time.Time) (*Drawer, error) {
 	if now == nil {
 		now = time.Now
@@ -66,14 +66,14 @@ func Open(dir string, key []byte, now func() time.Time) (*Drawer, error) {
 	return &Drawer{dir: dir, key: key, now: now}, os.MkdirAll(dir, 0o700)
 }
 
-// config is how the file name with that salt is encrypted.
+// config returns the encryption settings for the file with the given name and salt.
 func (d *Drawer) config(name string, salt []byte) (sio.Config, error) {
 	key, err := hkdf.Key(sha256.New, d.key, salt, "tramxa drawer v1 "+name, 32)
 	return sio.Config{MinVersion: sio.Version20, Key: key}, err
 }
 
-// Put keeps what r has, at most limit bytes, in the place of what had the name. It
-// is durable when nil is returned; otherwise what was there stays.
+// Put stores the content of r, at most limit bytes, under name, replacing any existing file. On
+// success the file is durable; on error the old file is unchanged.
 func (d *Drawer) Put(name string, r io.Reader, limit int64) error {
 	if d.ledger == nil {
 		return d.put(name, r, limit)
@@ -109,8 +109,8 @@ func (d *Drawer) put(name string, r io.Reader, limit int64) error {
 	})
 }
 
-// Get opens a file for reading; ErrNone, ErrDamaged. Damage further on is an error
-// of Read.
+// Get opens a file for reading. It returns ErrNotFound or ErrDamaged on failure; damage after
+// the header is reported by Read.
 func (d *Drawer) Get(name string) (io.ReadCloser, error) {
 	f, err := os.Open(filepath.Join(d.dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -139,18 +139,18 @@ type opened struct {
 	io.Closer
 }
 
-// Names lists what is in the drawer, in the order of the names.
+// Names returns the names of the stored files, sorted.
 func (d *Drawer) Names() (names []string, err error) {
 	list, err := os.ReadDir(d.dir)
 	for _, e := range list {
-		if filepath.Ext(e.Name()) != vfs.TempSuffix { // else a power cut left it half written
+		if filepath.Ext(e.Name()) != vfs.TempSuffix { // skip partial files left by a power failure
 			names = append(names, e.Name())
 		}
 	}
 	return names, err
 }
 
-// Remove takes a file out; one that is not there is no error.
+// Remove deletes a file. A missing file is not an error.
 func (d *Drawer) Remove(name string) error {
 	if d.ledger != nil {
 		return d.ledger.Remove(d.ledgerName(name))
@@ -161,8 +161,8 @@ func (d *Drawer) Remove(name string) error {
 	return nil
 }
 
-// Run empties the drawer of what has been left for a day, now and every hour until
-// ctx ends. It tells failed of errors, and tries again.
+// Run calls Sweep immediately and then every hour until ctx is canceled. It passes errors to
+// failed and continues.
 func (d *Drawer) Run(ctx context.Context, failed func(error)) {
 	tick := time.NewTicker(time.Hour)
 	defer tick.Stop()
@@ -178,7 +178,7 @@ func (d *Drawer) Run(ctx context.Context, failed func(error)) {
 	}
 }
 
-// Sweep removes what is older than a day, what a power cut left half written too.
+// Sweep removes the files older than MaxAge, including partial files left by a power failure.
 func (d *Drawer) Sweep() error {
 	list, err := os.ReadDir(d.dir)
 	if err != nil {
@@ -189,7 +189,7 @@ func (d *Drawer) Sweep() error {
 		if err != nil {
 			continue
 		}
-		// A clock that was put back must not keep a file for years.
+		// Also remove files dated in the future, in case the clock was set back.
 		if age := d.now().Sub(info.ModTime()); age > Day || age < -Day {
 			if err := d.Remove(e.Name()); err != nil {
 				return err

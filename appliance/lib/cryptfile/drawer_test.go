@@ -25,8 +25,8 @@ func get(d *cryptfile.Drawer, name string) (string, error) {
 	return string(b), err
 }
 
-// TestKeptAndUnreadable: what is put in comes out again, no name stands on the
-// disk, and a flipped bit, a cut end or another's name is an error.
+// TestRoundTripAndTamperDetection checks that no plaintext reaches the disk and that a flipped
+// bit, truncation or renaming causes an error.
 func TestKeptAndUnreadable(t *testing.T) {
 	dir := t.TempDir()
 	d, err := cryptfile.Open(dir, key, nil)

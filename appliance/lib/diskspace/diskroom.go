@@ -1,8 +1,8 @@
-// Package diskspace keeps a disk from being filled to its last byte.
+// Package diskspace stops writes before the disk is completely full.
 //
-// Badger writes through a mapping of sparse files: on a full disk the system kills the
-// process, and it cannot come up again while the disk is full. So writing stops early
-// (the reserve), and a ballast file keeps the room that the next start needs.
+// Badger writes to memory-mapped sparse files. On a full disk the operating system kills the
+// process, which then cannot restart. So writes stop when free space falls below a reserve, and
+// a ballast file holds the space that the next start needs.
 package diskspace
 
 import (
@@ -21,12 +21,12 @@ const (
 	ballastName     = "ballast"
 )
 
-// ErrFull means that the disk has less room than the reserve: nothing was written,
-// reading goes on, and writing goes on by itself when there is room.
+// ErrFull means that free disk space is below the reserve. Nothing was written. Reads still
+// work, and writes succeed again once space is freed.
 var ErrFull = errors.New("disk is nearly full")
 
-// Reserve is the room that stays free of the disk of dir: max(512 MiB, min(5 % of the
-// disk, 2 GiB)).
+// Reserve returns the number of bytes to leave free on the disk that holds dir: max(512 MiB,
+// min(5% of the disk, 2 GiB)).
 func Reserve(dir string) uint64 {
 	total, err := diskSize(dir)
 	if err != nil {
@@ -35,22 +35,22 @@ func Reserve(dir string) uint64 {
 	return max(smallestReserve, min(total/20, largestReserve))
 }
 
-// Guard watches over the disk of a directory.
+// Guard checks the free space of the disk that holds Dir and manages its ballast file.
 type Guard struct {
 	FS      vfs.FS
 	Dir     string
 	Reserve uint64
-	Ballast int64 // bytes; 0 none
+	Ballast int64 // size of the ballast file in bytes; 0 for none
 }
 
-// Check returns ErrFull when the disk is under the reserve.
+// Check returns ErrFull if free space is below the reserve.
 func (g *Guard) Check() error { return g.Need(g.Reserve) }
 
-// Need returns ErrFull when less than so many bytes are free.
+// Need returns ErrFull if fewer than the given number of bytes are free.
 func (g *Guard) Need(bytes uint64) error {
 	free, err := g.FS.Free(g.Dir)
 	if err != nil {
-		return fmt.Errorf("ask for free space: %w", err)
+		return fmt.Errorf("get free disk space: %w", err)
 	}
 	if free < bytes {
 		return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are kept in reserve", ErrFull, free>>20, bytes>>20), "remove files that are not tramxa's")
@@ -58,8 +58,8 @@ func (g *Guard) Need(bytes uint64) error {
 	return nil
 }
 
-// Load makes the ballast, really allocated, when there is room for it beside the
-// reserve. Having none is not an error: the reserve is the first guard.
+// CreateBallast allocates the ballast file if it fits in addition to the reserve. Lack of space
+// for it is not an error, because the reserve is the primary protection.
 func (g *Guard) Load() error {
 	name := filepath.Join(g.Dir, ballastName)
 	if size, err := g.FS.Stat(name); g.Ballast == 0 || err == nil && size == g.Ballast {
@@ -85,7 +85,7 @@ func (g *Guard) Load() error {
 	return nil
 }
 
-// Drop gives the ballast up.
+// RemoveBallast deletes the ballast file, if there is one.
 func (g *Guard) Drop() error {
 	err := g.FS.Remove(filepath.Join(g.Dir, ballastName))
 	if errors.Is(err, os.ErrNotExist) {

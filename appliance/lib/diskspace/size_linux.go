@@ -2,7 +2,7 @@ package diskspace
 
 import "golang.org/x/sys/unix"
 
-// diskSize returns the bytes of the file system dir is on.
+// diskSize returns the size in bytes of the file system that holds dir.
 func diskSize(dir string) (uint64, error) {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {

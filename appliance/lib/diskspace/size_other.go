@@ -2,5 +2,5 @@
 
 package diskspace
 
-// diskSize is not asked here: 0 makes the reserve its smallest.
+// diskSize returns 0 on this platform, which selects the minimum reserve.
 func diskSize(string) (uint64, error) { return 0, nil }

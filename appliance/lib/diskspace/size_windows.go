@@ -2,7 +2,7 @@ package diskspace
 
 import "golang.org/x/sys/windows"
 
-// diskSize returns the bytes of the file system dir is on.
+// diskSize returns the size in bytes of the file system that holds dir.
 func diskSize(dir string) (uint64, error) {
 	p, err := windows.UTF16PtrFromString(dir)
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package leaktest looks for words that should stand in no file: tests use it to see
-// that a station's disk says nothing of persons. It looks at bytes as they are and at
-// what only packing hides: zstd, gzip and snappy from any place of a file on.
+// Package leaktest searches files for plaintext, so that tests can check that a station's disk
+// holds no unencrypted personal data. It searches the raw bytes and any zstd, gzip or snappy
+// data that starts at any offset.
 package leaktest
 
 import (
@@ -16,14 +16,16 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// What is unpacked from one place: more is cut off, less is chance.
+// Bounds on the data decompressed from one offset. Longer output is truncated; shorter output
+// is ignored as a false match.
 const (
 	mostUnpacked  = 4 << 20
 	leastUnpacked = 64
 )
 
-// In returns the files below dir in which words stand, each as file: word; packed ones
-// only until the first is found. A file that goes away meanwhile is passed over.
+// Find returns a "file: word" string for each word that occurs in a file under dir. It searches
+// compressed data only until the first match, and skips files that are deleted during the
+// search.
 func In(dir string, words ...string) (found []string, err error) {
 	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(64<<20))
 	if err != nil {
@@ -48,28 +50,28 @@ func In(dir string, words ...string) (found []string, err error) {
 			}
 		}
 		if err == nil && len(found) == 0 {
-			found = l.packed(name, bytes.TrimRight(b, "\x00")) // databases keep room behind what they wrote
+			found = l.packed(name, bytes.TrimRight(b, "\x00")) // databases preallocate their files with zeros
 		}
 		return err
 	})
 	return found, err
 }
 
-// look is one search.
+// scanner holds the state of one search.
 type look struct {
 	words []string
 	z     *zstd.Decoder
 	plain []byte
 }
 
-// packed returns the words of the first packed piece of b that has any.
+// searchCompressed returns the matches in the first compressed stream of b that has any.
 func (l *look) packed(name string, b []byte) (found []string) {
 	for at := range b {
 		var plain []byte
 		switch rest := b[at:]; {
 		case bytes.HasPrefix(rest, []byte{0x28, 0xb5, 0x2f, 0xfd}):
 			if l.z.Reset(bytes.NewReader(rest)) == nil {
-				plain, _ = io.ReadAll(io.LimitReader(l.z, mostUnpacked)) // what comes before an error counts too
+				plain, _ = io.ReadAll(io.LimitReader(l.z, mostUnpacked)) // search the output even after an error
 			}
 		case bytes.HasPrefix(rest, []byte{0x1f, 0x8b, 8}):
 			if r, err := gzip.NewReader(bytes.NewReader(rest)); err == nil {
@@ -94,11 +96,11 @@ func (l *look) packed(name string, b []byte) (found []string) {
 	return nil
 }
 
-// unsnap appends to out a snappy block unpacked as far as it makes sense. Its end need
-// not be known, as it must for a real decoder.
+// decodeSnappyPrefix decodes a snappy block up to its first invalid element and appends the
+// result to out. Unlike a real decoder, it does not need the block's length.
 func unsnap(out, b []byte) []byte {
 	size, n := binary.Uvarint(b)
-	if n <= 0 || size < leastUnpacked || size > mostUnpacked || len(b) == n || b[n]&3 != 0 { // it begins with a literal
+	if n <= 0 || size < leastUnpacked || size > mostUnpacked || len(b) == n || b[n]&3 != 0 { // a block starts with a literal
 		return out
 	}
 	for b = b[n:]; len(b) > 0 && uint64(len(out)) < size; {
@@ -129,7 +131,7 @@ func unsnap(out, b []byte) []byte {
 		if offset == 0 || offset > len(out) {
 			return out
 		}
-		for range length { // it may overlap itself
+		for range length { // source and destination may overlap
 			out = append(out, out[len(out)-offset])
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/lib/leaktest"
 )
 
-// TestPackedWordsAreFound: the word is one that packing breaks up, behind other bytes.
+// TestFindSearchesCompressedData uses a word that compression splits, in a stream at a nonzero offset.
 func TestPackedWordsAreFound(t *testing.T) {
 	const word = "Rơ Châm Hường"
 	text := []byte("Rơ Châm Lan, Nguyễn Thị Hường, " + word + strings.Repeat(", Rơ Châm Lan", 9))

@@ -1,12 +1,12 @@
-// Package rowsum proves that who reads all rows of a database got all of them.
+// Package rowsum provides an incremental checksum over all rows of a database, so that a full
+// scan can detect missing or changed rows.
 //
-// Badger takes a block that it cannot read for the end of its table: an iteration
-// ends early without an error, a row looks absent, and a compaction writes a shorter
-// table whose checksums are fine. A Sum is kept beside the rows, in a row of its own,
-// moved by every change in the transaction of that change. Whoever reads all rows
-// makes the Sum anew and compares with ==.
+// Badger treats a corrupt block as the end of its table: an iteration ends early without an
+// error, a row appears absent, and a compaction writes a shorter table with valid checksums. So
+// the database stores a Sum in an extra row and updates it in every write transaction. A full
+// scan recomputes the Sum and compares the two with ==.
 //
-// It finds accidents. It is no seal: who can write rows can write the Sum.
+// The checksum detects accidental damage, not tampering.
 package rowsum
 
 import (
@@ -16,20 +16,20 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Sum is the number of a set of rows and a hash of them in any order. The zero
-// value is that of no rows.
+// Sum is the count and the order-independent hash of a set of rows. The zero value describes
+// the empty set.
 type Sum struct {
 	Rows uint64
-	Hash uint64 // of each row, added up
+	Hash uint64 // sum of the hashes of the rows
 }
 
-// Add counts a row in.
+// Add adds a row to the sum.
 func (s *Sum) Add(key, val []byte) {
 	s.Rows++
 	s.Hash += hash(key, val)
 }
 
-// Remove takes out a row that was counted in with the same value.
+// Remove subtracts a row that was added with the same key and value.
 func (s *Sum) Remove(key, val []byte) {
 	s.Rows--
 	s.Hash -= hash(key, val)
@@ -37,26 +37,26 @@ func (s *Sum) Remove(key, val []byte) {
 
 func hash(key, val []byte) uint64 {
 	var d xxhash.Digest
-	d.ResetWithSeed(uint64(len(key))) // else a byte could go from the key to the value unseen
-	_, _ = d.Write(key)               // a hash takes everything
+	d.ResetWithSeed(uint64(len(key))) // makes the hash depend on where the key ends
+	_, _ = d.Write(key)               // never fails
 	_, _ = d.Write(val)
 	return d.Sum64()
 }
 
 const rowSize = 24
 
-// ErrRow says that what should be the row of a Sum is none.
-var ErrRow = errors.New("the row with the sum of all rows is damaged")
+// ErrRow means that a stored Sum cannot be decoded.
+var ErrRow = errors.New("stored row checksum is damaged")
 
-// Row is the Sum as the value of its own row, which it does not count. at says for
-// which state of the rows it holds: a record's sequence, an index of the log.
+// Row encodes s for storage in its own row, which the sum does not cover. at identifies the
+// database state that s describes: a journal sequence number or a raft log index.
 func (s Sum) Row(at uint64) []byte {
 	b := binary.BigEndian.AppendUint64(make([]byte, 0, rowSize), at)
 	b = binary.BigEndian.AppendUint64(b, s.Rows)
 	return binary.BigEndian.AppendUint64(b, s.Hash)
 }
 
-// Parse reads what Row made. The error is ErrRow.
+// Parse decodes the output of [Sum.Row]. It returns ErrRow if row is malformed.
 func Parse(row []byte) (s Sum, at uint64, err error) {
 	if len(row) != rowSize {
 		return Sum{}, 0, ErrRow

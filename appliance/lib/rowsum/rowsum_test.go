@@ -13,7 +13,6 @@ func row(i int) (key, val []byte) {
 	return fmt.Appendf(nil, "key %d", i), fmt.Appendf(nil, "value %d", i%7)
 }
 
-// TestSumDoesNotDependOnTheWay: what counts is which rows there are, not how they came.
 func TestSumDoesNotDependOnTheWay(t *testing.T) {
 	const n = 1000
 	var want, got rowsum.Sum
@@ -31,7 +30,6 @@ func TestSumDoesNotDependOnTheWay(t *testing.T) {
 	}
 }
 
-// TestSumTellsRowsApart: a row missing, changed, twice, or cut elsewhere between key and value.
 func TestSumTellsRowsApart(t *testing.T) {
 	var want rowsum.Sum
 	want.Add([]byte("ab"), []byte("c"))

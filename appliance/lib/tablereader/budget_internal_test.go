@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestBudget: parts that say too little of their size end where all parts
-// together have reached the limit.
+// TestBudget checks that the decompression limit applies to all parts together, whatever sizes
+// they declare.
 func TestBudget(t *testing.T) {
 	w := &workbook{left: 100}
 	for i, want := range []int{60, 40} {

@@ -25,9 +25,9 @@ const (
 	BinaryExcel   Reason = "binary_excel"
 	OpenDoc       Reason = "open_document"
 	Document      Reason = "document" // a text document, PDF or picture
-	Packed        Reason = "packed"   // an archive
+	Packed        Reason = "packed"
 	Damaged       Reason = "damaged"
-	Letters       Reason = "letters" // unknown encoding
+	Letters       Reason = "letters"
 	NoTable       Reason = "no_table"
 )
 
@@ -49,7 +49,7 @@ var wordsJSON []byte
 var words = sync.OnceValue(func() map[Reason]i18n.Text {
 	m := make(map[Reason]i18n.Text)
 	if err := json.Unmarshal(wordsJSON, &m); err != nil {
-		panic("table: internal error: words.json: " + err.Error())
+		panic("tablereader: internal error: words.json: " + err.Error())
 	}
 	return m
 })

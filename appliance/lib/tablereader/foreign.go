@@ -2,8 +2,8 @@ package tablereader
 
 import "bytes"
 
-// foreign identifies an unsupported format by its first bytes. It returns "" if
-// b may be a table.
+// unsupportedFormat identifies an unsupported format by its first bytes. It returns "" if b may
+// be a table.
 func foreign(b []byte) Reason {
 	for _, f := range []struct {
 		begins string

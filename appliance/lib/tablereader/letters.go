@@ -10,10 +10,10 @@ import (
 	"tramxa/appliance/lib/textenc"
 )
 
-// sample is how much of a file tells its letters.
+// sampleSize is the number of bytes examined to detect a file's encoding.
 const sample = 256 << 10
 
-// letters turns the bytes of a text file into UTF-8 and names what they were.
+// decodeText converts a text file to UTF-8 and returns the name of its original encoding.
 func letters(b []byte) (text []byte, name string, err error) {
 	if wide(b) {
 		return textenc.UTF8(b), "utf-16", nil
@@ -38,8 +38,8 @@ func letters(b []byte) (text []byte, name string, err error) {
 	return from(b), name, nil
 }
 
-// wide reports UTF-16: by its mark, or because a quarter of the bytes is zero. A
-// single zero byte is dirt in a cell.
+// wide reports whether b is UTF-16: it has a byte-order mark, or more than a quarter of its
+// bytes are zero. Stray zero bytes occur in other encodings too.
 func wide(b []byte) bool {
 	if bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) {
 		return true
@@ -48,7 +48,7 @@ func wide(b []byte) bool {
 	return bytes.Count(b, []byte{0}) > len(b)/4
 }
 
-// mostlyUTF8 forgives single damaged letters: their cells say so later.
+// mostlyUTF8 reports whether b is UTF-8 apart from a few invalid bytes.
 func mostlyUTF8(b []byte) bool {
 	if utf8.Valid(b) {
 		return true
@@ -70,7 +70,7 @@ func mostlyUTF8(b []byte) bool {
 	return good > 10*bad
 }
 
-// from1258 reads the Vietnamese code page, which keeps tones apart.
+// from1258 decodes windows-1258, which stores tone marks as separate characters.
 func from1258(b []byte) []byte {
 	out, _ := charmap.Windows1258.NewDecoder().Bytes(b) // unknown bytes become U+FFFD
 	return norm.NFC.Bytes(out)
@@ -80,7 +80,7 @@ func fromTCVN3(b []byte) []byte { return []byte(FromTCVN3(latin(b))) }
 
 func fromVNI(b []byte) []byte { return []byte(FromVNI(latin(b))) }
 
-// latin gives every byte the letter of its number.
+// latin decodes b as Latin-1.
 func latin(b []byte) string {
 	out, _ := charmap.ISO8859_1.NewDecoder().Bytes(b)
 	return string(out)

@@ -7,11 +7,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Fonts of before Unicode keep Vietnamese letters in the places of other ones,
-// so that a text shows right only in its font. What reaches us is the other
-// letters: "NguyÔn" (TCVN3) or "Nguyeãn" (VNI) for Nguyễn.
+// Legacy Vietnamese fonts draw Vietnamese letters at Latin-1 code points, so text is legible
+// only in its own font. Nguyễn is stored as "NguyÔn" (TCVN3) or "Nguyeãn" (VNI).
 
-// tcvn3 is TCVN 5712:1993, VN3, from 0xA1; 0 where it has no letter.
+// tcvn3 maps the bytes from 0xA1 up to the letters of TCVN 5712:1993 (VN3). Unassigned bytes map to 0.
 var tcvn3 = [...]rune{
 	'Ă', 'Â', 'Ê', 'Ô', 'Ơ', 'Ư', 'Đ', 'ă', 'â', 'ê', 'ô', 'ơ', 'ư', 'đ', 0,
 	0, 0, 0, 0, 0, 'à', 'ả', 'ã', 'á', 'ạ', 0, 'ằ', 'ẳ', 'ẵ', 'ắ', 0,
@@ -21,8 +20,7 @@ var tcvn3 = [...]rune{
 	0, 'ủ', 'ũ', 'ú', 'ụ', 'ừ', 'ử', 'ữ', 'ứ', 'ự', 'ỳ', 'ỷ', 'ỹ', 'ý', 'ỵ',
 }
 
-// FromTCVN3 turns a text typed in a TCVN3 (ABC) font into Unicode. Letters that
-// the font does not have stay.
+// FromTCVN3 converts text typed in a TCVN3 (ABC) font to Unicode. Other characters are unchanged.
 func FromTCVN3(s string) string {
 	return strings.Map(func(r rune) rune {
 		if i := int(r) - 0xA1; i >= 0 && i < len(tcvn3) && tcvn3[i] != 0 {
@@ -32,8 +30,8 @@ func FromTCVN3(s string) string {
 	}, s)
 }
 
-// vniMarks are the letters that a VNI font shows as marks over the letter
-// before, as combining marks; those of the second list only over an a.
+// vniMarks and vniBreves map the characters that a VNI font draws as accents on the preceding
+// letter to combining marks. vniBreves applies only after an a.
 var (
 	vniMarks = map[rune]string{
 		'ø': "\u0300", 'ù': "\u0301", 'û': "\u0309", 'õ': "\u0303", 'ï': "\u0323",
@@ -45,7 +43,7 @@ var (
 	vniLetters = map[rune]rune{'ô': 'ơ', 'ö': 'ư', 'ñ': 'đ', 'æ': 'ỉ', 'ó': 'ĩ', 'ò': 'ị', 'î': 'ỵ'}
 )
 
-// FromVNI turns a text typed in a VNI font into Unicode.
+// FromVNI converts text typed in a VNI font to Unicode.
 func FromVNI(s string) string {
 	var b strings.Builder
 	var base rune // the vowel that may get a mark

@@ -35,7 +35,7 @@ func sepLine(text []byte) (rest []byte, sep byte, ok bool) {
 	return rest, line[4], true
 }
 
-// cutLine cuts the first line off; it ends with \n, \r\n or \r.
+// cutLine splits text after its first line, which ends with \n, \r\n or \r.
 func cutLine(text []byte) (line, rest []byte) {
 	i := bytes.IndexAny(text, "\r\n")
 	switch {
@@ -47,7 +47,8 @@ func cutLine(text []byte) (line, rest []byte) {
 	return text[:i], text[i+1:]
 }
 
-// separator is the sign that the first lines have most often in the same number.
+// separator guesses the delimiter: the candidate that occurs most often with the same count in
+// each of the first lines.
 func separator(text []byte) byte {
 	const lines = 60
 	best, score := byte(','), 0
@@ -67,7 +68,7 @@ func separator(text []byte) byte {
 	return best
 }
 
-// outside counts the separators of a line that stand outside quotes.
+// countUnquoted counts the occurrences of sep outside quotes.
 func outside(line []byte, sep byte) int {
 	n, quoted := 0, false
 	for _, c := range line {
@@ -81,7 +82,7 @@ func outside(line []byte, sep byte) int {
 	return n
 }
 
-// reader cuts a text into rows of cells.
+// reader splits delimited text into rows of cells.
 type reader struct {
 	text []byte
 	sep  byte
@@ -101,7 +102,7 @@ func (r *reader) row(s *sheetBuilder) {
 	}
 }
 
-// cell reads one cell and what ends it; ended is true at the end of a line.
+// cell reads one cell and its terminator. ended is true at the end of a line.
 func (r *reader) cell() (text string, ended bool) {
 	if text, n := r.quoted(); n > 0 {
 		r.line += lineEnds(r.text[:n])
@@ -117,7 +118,7 @@ func (r *reader) cell() (text string, ended bool) {
 	return plainText(string(raw)), r.end()
 }
 
-// end eats a separator or the end of a line.
+// end consumes a separator or a line ending.
 func (r *reader) end() (line bool) {
 	switch {
 	case len(r.text) == 0:
@@ -131,11 +132,10 @@ func (r *reader) end() (line bool) {
 	return true
 }
 
-// quoted reads a cell in quotes; n is 0 when it is not one. A quote opens a cell
-// only when another closes it, with nothing but spaces up to the separator: so
-// “"Nhà Rông" cũ” is a text with quotes in it, and a quote that is never closed
-// swallows nobody. For the same reason no line in the cell may look like a row
-// of the table.
+// quoted reads a quoted cell and returns its length, or 0 if the cell is not quoted. The
+// closing quote must be followed only by spaces up to the separator, so “"Nhà Rông" cũ” is
+// plain text. No line of the cell may look like a table row, so an unclosed quote cannot
+// swallow later rows.
 func (r *reader) quoted() (text string, n int) {
 	i := 0
 	for i < len(r.text) && r.text[i] == ' ' {
@@ -173,8 +173,8 @@ func (r *reader) quoted() (text string, n int) {
 	return "", 0
 }
 
-// looksLikeRow reports that the line after a line end has, before any quote, more
-// than half the separators of a row.
+// looksLikeRow reports whether the next line has, before any quote, more than half as many
+// separators as the widest row.
 func (r *reader) looksLikeRow(rest []byte) bool {
 	_, rest = cutLine(rest)
 	line, _ := cutLine(rest)
@@ -195,8 +195,8 @@ func lineEnds(b []byte) int {
 	return n
 }
 
-// plainText returns the text of a field. It unwraps ="0123", which programs write
-// so that Excel keeps leading zeros, and undoes sheet.Guard.
+// plainText returns the text of a field. It unwraps ="0123", which programs write so that Excel
+// keeps leading zeros, and undoes tablewriter.Guard.
 func plainText(field string) string {
 	field = tidy(field)
 	if formula, ok := strings.CutPrefix(field, "="); ok {

@@ -116,8 +116,7 @@ func isoDate(s string) string {
 	return strings.TrimSuffix(strings.Replace(s, "T", " ", 1), " 00:00:00")
 }
 
-// dateFormat reports that a format code shows a date: it has a d, m or y outside
-// quotes and brackets.
+// isDateFormat reports whether a format code has a d, m or y outside quotes and brackets.
 func dateFormat(code string) bool {
 	quoted, bracket := false, false
 	for i := 0; i < len(code); i++ {
@@ -141,8 +140,8 @@ func dateFormat(code string) bool {
 	return false
 }
 
-// SerialDate writes the day a spreadsheet counts as n, from 1900 or, in old
-// files of a Mac, 1904. ok is false for what is no day from 1900 to 9999.
+// SerialDate formats the spreadsheet date serial number n, which counts days from 1900 or, in
+// old Mac files, from 1904. ok is false outside the years 1900 to 9999.
 func SerialDate(n float64, from1904 bool) (text string, ok bool) {
 	if from1904 {
 		n += 1462
@@ -151,7 +150,7 @@ func SerialDate(n float64, from1904 bool) (text string, ok bool) {
 		return "", false
 	}
 	if n < 60 {
-		n++ // the count has a 29 February 1900
+		n++ // Excel counts a nonexistent 29 February 1900
 	}
 	day := math.Floor(n)
 	t := time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC).AddDate(0, 0, int(day)).Add(time.Duration(math.Round((n-day)*86400)) * time.Second)

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A Vietnamese syllable has a first part, a vowel and an end out of short
-// lists, and one tone. Which letters a text is in can be told by how many of
-// its words are such syllables.
+// A Vietnamese syllable consists of an initial consonant, a vowel and a final consonant from
+// these lists, and at most one tone. Counting valid syllables identifies the encoding of a
+// text.
 var (
 	firsts = strings.Fields("ngh ch gh gi kh ng nh ph qu th tr b c d đ g h k l m n p r s t v x")
 	ends   = strings.Fields("ch ng nh c m n p t")
@@ -18,7 +18,7 @@ var (
 		ua uâ uây uê ui uô uôi uơ uy uya uyê uyu ưa ưi ươ ươi ươu ưu yê yêu oao oeo`)
 )
 
-// syllable reports whether a word of lower case letters may be Vietnamese.
+// isSyllable reports whether a lower-case word is a possible Vietnamese syllable.
 func syllable(word string) bool {
 	tones := 0
 	word = norm.NFC.String(strings.Map(func(r rune) rune {
@@ -51,8 +51,8 @@ func ended(s string) bool {
 	return false
 }
 
-// Vietnamese says how well a text reads as Vietnamese: words with marks that
-// are syllables, less those that are not.
+// VietnameseScore returns the number of non-ASCII words in s that are valid Vietnamese
+// syllables, minus the number that are not.
 func Vietnamese(s string) int {
 	n := 0
 	for _, w := range strings.FieldsFunc(strings.ToLower(s), func(r rune) bool {

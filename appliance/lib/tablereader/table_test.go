@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/lib/tablereader"
 )
 
-// show writes a table as lines: the number, then the cells.
+// show formats a table with one line per row: the line number, then the cells.
 func show(t *testing.T, file []byte) string {
 	t.Helper()
 	got, err := tablereader.Read(bytes.NewReader(file))
@@ -42,7 +42,7 @@ const list = "Thôn;Họ và tên;Ghi chú\nLàng Kép;Nguyễn Thị Hường;c
 
 const listed = "1|Thôn|Họ và tên|Ghi chú\n2|Làng Kép|Nguyễn Thị Hường|cũ\n3|Làng Kép|Đỗ Văn Ước\n"
 
-// in1258 writes the tones apart, as Windows does.
+// in1258 encodes s as windows-1258 with separate tone marks, as Windows does.
 func in1258(t *testing.T, s string) []byte {
 	t.Helper()
 	var b bytes.Buffer
@@ -214,7 +214,7 @@ func TestFilesThatAreNoTable(t *testing.T) {
 	}
 }
 
-// TestZipBomb: a small file that says it unpacks to gigabytes is not unpacked.
+// TestZipBomb checks that a small file that declares gigabytes of content is not decompressed.
 func TestZipBomb(t *testing.T) {
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)

@@ -51,7 +51,7 @@ type workbook struct {
 	strings sharedStrings
 }
 
-// foreign identifies zip archives that are not XLSX workbooks.
+// unsupportedFormat identifies zip archives that are not XLSX workbooks.
 func (w *workbook) foreign() Reason {
 	has := func(name string) bool { return w.parts[name] != nil }
 	switch {

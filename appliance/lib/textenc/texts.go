@@ -1,5 +1,5 @@
-// Package textenc reads text files as people save them. Notepad and Excel write
-// UTF-8 with a byte-order mark, or UTF-16; the program wants plain UTF-8.
+// Package textenc converts text files saved by Notepad or Excel, which use UTF-16 or UTF-8 with
+// a byte-order mark, to plain UTF-8.
 package textenc
 
 import (
@@ -11,23 +11,21 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// UTF8 returns a text as UTF-8 without a byte-order mark. It may be UTF-8 or
-// UTF-16, with a mark or without. What is neither comes back unchanged: other
-// encodings, and files that are no text, are the caller's to find out. Half a
-// character of UTF-16 becomes U+FFFD.
+// UTF8 converts b, which may be UTF-8 or UTF-16 with or without a byte-order mark, to UTF-8
+// without one. Other encodings and binary data are returned unchanged. An incomplete UTF-16
+// character becomes U+FFFD.
 func UTF8(b []byte) []byte {
 	if utf8Plain(b) {
 		return b
 	}
 	out, _, err := transform.Bytes(decoder(b), b)
 	if err != nil {
-		return b // no decoder of these fails
+		return b // these decoders never fail
 	}
 	return out
 }
 
-// Reader does to a stream what UTF8 does to a whole text. It holds nothing back:
-// a line can be read as soon as it was written.
+// Reader is the streaming form of [UTF8]. It returns each line as soon as r delivers it.
 func Reader(r io.Reader) io.Reader { return &reader{in: bufio.NewReader(r)} }
 
 type reader struct {
@@ -37,7 +35,7 @@ type reader struct {
 
 func (r *reader) Read(p []byte) (int, error) {
 	if r.out == nil {
-		_, _ = r.in.Peek(3) // a shorter text ends here; an error comes again below
+		_, _ = r.in.Peek(3) // the Read below returns any error again
 		first, _ := r.in.Peek(r.in.Buffered())
 		if r.out = r.in; !utf8Plain(first) {
 			r.out = transform.NewReader(r.in, decoder(first))
@@ -46,14 +44,14 @@ func (r *reader) Read(p []byte) (int, error) {
 	return r.out.Read(p)
 }
 
-// utf8Plain says that there is nothing to decode.
+// utf8Plain reports whether the text needs no decoding.
 func utf8Plain(first []byte) bool {
 	return !bytes.HasPrefix(first, []byte("\xEF\xBB\xBF")) && !bytes.HasPrefix(first, []byte("\xFF\xFE")) &&
 		!bytes.HasPrefix(first, []byte("\xFE\xFF")) && bytes.IndexByte(first, 0) < 0
 }
 
-// decoder chooses by the mark, else by where the zero bytes stand: a text has
-// none but those of UTF-16, nearly all on one side of their characters.
+// decoder selects a decoder by the byte-order mark or, without one, by whether the zero bytes
+// are mostly at even or at odd offsets.
 func decoder(first []byte) transform.Transformer {
 	var zeros [2]int
 	for i, c := range first {

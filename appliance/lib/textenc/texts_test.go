@@ -55,7 +55,7 @@ func TestWhatIsNoUnicodeStaysAsItIs(t *testing.T) {
 	}
 }
 
-// A command written to a pipe is answered before the next one comes.
+// A command written to a pipe must be readable before the next one is written.
 func TestALineIsReadWhenItIsWritten(t *testing.T) {
 	for _, mark := range []string{"", "\uFEFF"} {
 		in, out := io.Pipe()

@@ -2,9 +2,9 @@ package tuple
 
 import "fmt"
 
-// Reader reads a tuple. Errors stick: after the first, every read yields the
-// zero value and Err tells the first cause. Reading past the end of the
-// outermost sequence yields zero values without an error.
+// Reader decodes a tuple. After the first error, every read returns the zero value and Err
+// returns that error. Reading past the end of the outermost sequence returns zero values
+// without an error.
 type Reader struct {
 	b    []byte
 	pos  int
@@ -12,20 +12,19 @@ type Reader struct {
 	open []reading // lists being read, innermost last
 }
 
-// reading is a list being read.
+// openList is the state of a list being read.
 type reading struct {
 	left   int
 	record bool // reading past its end yields zero values
 	zero   bool // the value read last was zero
 }
 
-// NewReader checks the whole of b and returns a Reader of it. b is not copied;
-// strings read from it are.
+// NewReader validates b and returns a Reader for it. It does not copy b.
 func NewReader(b []byte) *Reader {
 	return &Reader{b: b, err: Check(b)}
 }
 
-// Err returns the first error met.
+// Err returns the first error encountered.
 func (r *Reader) Err() error { return r.err }
 
 // Fail records an error found by the caller, unless one is recorded already.
@@ -35,8 +34,8 @@ func (r *Reader) Fail(err error) {
 	}
 }
 
-// Peek returns the type and number of the value that the next read yields,
-// without reading it; (Uint, 0) past the end and after an error.
+// Peek returns the type and number of the next value without consuming it. It returns (Uint, 0)
+// past the end and after an error.
 func (r *Reader) Peek() (Type, uint64) {
 	if r.err != nil || r.ended() {
 		return Uint, 0
@@ -160,8 +159,7 @@ func (r *Reader) listHead(max int) int {
 	return int(n)
 }
 
-// End closes the list or record opened last; values left in it, and a zero at
-// the end of a record, are errors.
+// End closes the innermost list or record. Unread values, or a trailing zero in a record, are an error.
 func (r *Reader) End() {
 	k := len(r.open) - 1
 	if k < 0 {
@@ -178,7 +176,7 @@ func (r *Reader) End() {
 	}
 }
 
-// Close ends the reading: values left over are an error. It returns Err.
+// Close records an error if unread values remain, and returns Err.
 func (r *Reader) Close() error {
 	if r.err == nil && r.pos != len(r.b) {
 		r.want("end of tuple")

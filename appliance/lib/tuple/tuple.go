@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// Limits of the grammar. A decoder refuses what exceeds them.
+// Limits of the encoding. Decoders reject input that exceeds them.
 const (
 	MaxDepth = 6       // nesting of lists, the tuple itself not counted
 	MaxList  = 1 << 12 // values in one list
@@ -24,8 +24,7 @@ const (
 	List
 )
 
-// ErrMalformed is wrapped by every error about bytes that are not a canonical
-// tuple.
+// ErrMalformed is wrapped by all errors about input that is not a canonical tuple.
 var ErrMalformed = errors.New("malformed tuple")
 
 // Head reads the head at pos. It returns the type, the number and the position
@@ -36,7 +35,7 @@ func Head(b []byte, pos int) (Type, uint64, int, error) {
 	}
 	v, n := binary.Uvarint(b[pos:])
 	if n <= 0 || n > 9 || (n > 1 && b[pos+n-1] == 0) {
-		return 0, 0, pos, fmt.Errorf("%w: head at byte %d is not a shortest number", ErrMalformed, pos)
+		return 0, 0, pos, fmt.Errorf("%w: head at byte %d is not a minimal varint", ErrMalformed, pos)
 	}
 	t, k := Type(v&3), v>>2
 	if k > MaxInt {
@@ -44,9 +43,9 @@ func Head(b []byte, pos int) (Type, uint64, int, error) {
 	}
 	switch {
 	case t == Bytes && (k == 0 || k > uint64(len(b)-pos-n)):
-		return 0, 0, pos, fmt.Errorf("%w: byte string at byte %d is empty or cut", ErrMalformed, pos)
+		return 0, 0, pos, fmt.Errorf("%w: byte string at byte %d is empty or truncated", ErrMalformed, pos)
 	case t == List && (k == 0 || k > MaxList || k > uint64(len(b)-pos-n)):
-		return 0, 0, pos, fmt.Errorf("%w: list at byte %d is empty, too long or cut", ErrMalformed, pos)
+		return 0, 0, pos, fmt.Errorf("%w: list at byte %d is empty, too long or truncated", ErrMalformed, pos)
 	}
 	return t, k, pos + n, nil
 }
@@ -73,7 +72,7 @@ func skip(b []byte, pos, depth int) (int, error) {
 	return pos, nil
 }
 
-// Check reports whether b is a canonical tuple.
+// Check returns an error unless b is a canonical tuple.
 func Check(b []byte) error {
 	zeroTail := false
 	for pos := 0; pos < len(b); {

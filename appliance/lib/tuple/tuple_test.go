@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestBytesOfValues fixes the bytes of every type of value, for ever.
+// TestEncodingIsStable pins the encoding of every type of value.
 func TestBytesOfValues(t *testing.T) {
 	tests := []struct {
 		name  string
@@ -54,7 +54,6 @@ func TestBytesOfValues(t *testing.T) {
 	}
 }
 
-// TestOtherSpellingsAreRefused: one value has one encoding.
 func TestOtherSpellingsAreRefused(t *testing.T) {
 	deep := strings.Repeat("07", MaxDepth+1) + "04"
 	for name, text := range map[string]string{
@@ -86,7 +85,6 @@ func TestOtherSpellingsAreRefused(t *testing.T) {
 	}
 }
 
-// TestReaderRefusesWhatItIsNotAskedFor: types, bounds, and values left over.
 func TestReaderRefusesWhatItIsNotAskedFor(t *testing.T) {
 	tests := []struct {
 		name  string
@@ -125,7 +123,6 @@ func TestReaderRefusesWhatItIsNotAskedFor(t *testing.T) {
 	}
 }
 
-// TestReadingPastTheEndYieldsZeros: fields cut at the end are absent.
 func TestReadingPastTheEndYieldsZeros(t *testing.T) {
 	r := NewReader([]byte{7, 4}) // a record of the number 1
 	r.Begin(9)
@@ -145,7 +142,6 @@ func TestReadingPastTheEndYieldsZeros(t *testing.T) {
 	}
 }
 
-// TestWriterPanicsOnMisuse: what cannot be written is found where it is written.
 func TestWriterPanicsOnMisuse(t *testing.T) {
 	for name, write := range map[string]func(*Writer){
 		"number too large": func(w *Writer) { w.Uint(MaxInt + 1) },
@@ -171,7 +167,6 @@ func TestWriterPanicsOnMisuse(t *testing.T) {
 	}
 }
 
-// TestWriterGoesOn: Tuple gives a copy, and the Writer may be used further.
 func TestWriterGoesOn(t *testing.T) {
 	var w Writer
 	w.Uint(1)
@@ -232,7 +227,7 @@ func randomValue(rnd *rand.Rand, w *Writer, depth int) {
 	}
 }
 
-// rewrite writes a tuple anew from what Walk says of it.
+// rewrite re-encodes a tuple from the values that Walk reports.
 func rewrite(t *testing.T, b []byte) []byte {
 	var w Writer
 	index := -1
@@ -261,7 +256,7 @@ func rewrite(t *testing.T, b []byte) []byte {
 	return w.Tuple()
 }
 
-// TestWalkStops: the visitor's error ends the walk and comes back.
+// TestWalkStops checks that Walk stops at the visitor's error and returns it.
 func TestWalkStops(t *testing.T) {
 	stop := errors.New("enough")
 	seen := 0
@@ -281,8 +276,8 @@ func TestWalkStops(t *testing.T) {
 	}
 }
 
-// FuzzCheck: what Check accepts is walked without error and written back byte
-// for byte; what it refuses, a Reader refuses too.
+// FuzzCheck checks that input accepted by Check re-encodes identically, and that Reader rejects
+// the same input as Check.
 func FuzzCheck(f *testing.F) {
 	for _, s := range []string{"", "04", "0b0400", "070b070800", "0a6162", "018101", "fcffffffffffffff3f", "03", "0400"} {
 		b, err := hex.DecodeString(s)

@@ -2,9 +2,9 @@ package tuple
 
 import "encoding/binary"
 
-// Writer builds a tuple. The zero value is ready. It is not for concurrent use.
-// Writing what the grammar cannot hold (a number above MaxInt, lists nested too
-// deep or too long, an unfinished list) is a programming error and panics.
+// Writer builds a tuple. The zero value is ready to use. It is not safe for concurrent use. It
+// panics on a number above MaxInt, on lists that are too deep or too long, and on an unfinished
+// list.
 type Writer struct {
 	b    []byte
 	root frame
@@ -16,8 +16,8 @@ type frame struct {
 	start int // where its values begin
 	want  int // values announced by List; -1 for a record
 	n     int // values so far
-	kept  int // values up to the last one that is not zero …
-	keep  int // … and where that one ends
+	kept  int // number of values up to the last nonzero one
+	keep  int // offset of the end of that value
 }
 
 func (w *Writer) top() *frame {
@@ -82,8 +82,8 @@ func (w *Writer) Bool(v bool) {
 	w.Uint(0)
 }
 
-// Bytes appends a byte string; an empty one is written as the integer 0, so
-// that "absent" has one encoding and can be cut at the end.
+// Bytes appends a byte string. An empty one is encoded as the integer 0, so that an absent
+// value has one encoding and is omitted at the end of a tuple.
 func (w *Writer) Bytes(b []byte) {
 	if len(b) == 0 {
 		w.Uint(0)
@@ -105,8 +105,7 @@ func (w *Writer) String(s string) {
 	w.done(false)
 }
 
-// List announces a list; the next n values appended are its values. An empty
-// list is written as the integer 0.
+// List starts a list of the next n values. An empty list is encoded as the integer 0.
 func (w *Writer) List(n int) {
 	if n == 0 {
 		w.Uint(0)
@@ -116,8 +115,7 @@ func (w *Writer) List(n int) {
 	w.push(n)
 }
 
-// Begin opens a record: the values up to the matching End are a list whose
-// trailing zero values are cut.
+// Begin opens a record: a list of the values up to the matching End, without trailing zero values.
 func (w *Writer) Begin() { w.push(-1) }
 
 // End closes the record opened last.
@@ -138,14 +136,14 @@ func (w *Writer) End() {
 	}
 	var h [binary.MaxVarintLen64]byte
 	n := binary.PutUvarint(h[:], uint64(f.kept)<<2|uint64(List))
-	w.b = append(w.b[:f.keep], h[:n]...) // makes room; the bytes are moved below
+	w.b = append(w.b[:f.keep], h[:n]...) // grow the buffer; the bytes are moved below
 	copy(w.b[f.start+n:], w.b[f.start:f.keep])
 	copy(w.b[f.start:], h[:n])
 	w.done(false)
 }
 
-// Tuple returns a copy of the tuple written so far, trailing zero values cut.
-// The Writer may go on being used.
+// Tuple returns a copy of the tuple written so far, without trailing zero values. The Writer
+// remains usable.
 func (w *Writer) Tuple() []byte {
 	if len(w.open) > 0 {
 		panic("tuple: internal error: list not complete")

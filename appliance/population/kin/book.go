@@ -13,14 +13,14 @@ type Book interface {
 	Live(population.Ref) []population.Located
 }
 
-// A Dated is a link or doubt with the day on which the household showed it.
+// A DatedLink is a Link with the day on which it was inferred from the household.
 type Dated struct {
 	Link
 	Day population.Date
 }
 
-// OfHousehold returns the links and doubts that arise in a household, oldest first. It
-// leaves out those that an entry has settled.
+// OfHousehold returns the links inferred from a household, including doubts, oldest first. It
+// omits links that an entry states or rules out.
 func OfHousehold(b Book, household population.ID) []Dated {
 	h := readHousehold(b, household)
 	var found []Dated
@@ -161,7 +161,7 @@ func stateOn(now *population.Person, history []population.Located, day populatio
 	return then
 }
 
-// settled reports whether an entry has answered what a link found on a day infers.
+// settled reports whether an entry states or rules out a link that was inferred on the given day.
 func (h *household) settled(l Link, day population.Date) bool {
 	for _, p := range h.persons {
 		if l.Field == population.FieldMother && p.ID == l.Person {
@@ -189,8 +189,8 @@ func statesMother(l population.Located) bool {
 	return false
 }
 
-// Mother returns the inferred mother of a person whose mother is not stated, or the
-// doubt about her. The result is the zero Link if there is neither.
+// Mother returns the inferred mother of p, or a Link with Candidates if she is uncertain. It
+// returns the zero Link if the mother is stated or there is no candidate.
 func Mother(b Book, p *population.Person) (found Link) {
 	if p.Mother != 0 {
 		return Link{}
@@ -208,8 +208,8 @@ func Mother(b Book, p *population.Person) (found Link) {
 	return found
 }
 
-// Children returns the persons whose mother a woman is inferred to be, and those for whom
-// she is one of the candidates.
+// Children returns the inferred children of a woman, and the persons for whom she is one of the
+// candidate mothers.
 func Children(b Book, woman *population.Person) (inferred, doubtful []population.ID) {
 	for _, id := range householdsOf(woman) {
 		for _, d := range OfHousehold(b, id) {

@@ -1,15 +1,14 @@
-// Package kin infers who is whose mother, husband or wife where the book does not say.
+// Package kin infers mothers and spouses that the register does not state.
 //
-// Lists and slips give each person's relation to the head of the household, not to the
-// other members. Infer reads the remaining links from relation, age, marital status,
-// family name and line order. The links are derived when the book is read and are never
-// stored, so they also hold for books that an earlier release imported, and a link that
-// an entry states always wins. An entry that sets the mother or spouse to nobody stops
-// the inference for that person.
+// Lists and slips give each person's relation to the head of the household, not to the other
+// members. [Infer] derives the remaining links from relation, age, marital status, family name
+// and line order. The links are computed on read and never stored, so they also apply to
+// registers that an earlier release imported. A link stated in an entry always wins, and an
+// entry that sets the mother or spouse to none disables the inference for that person.
 //
-// A household is examined as it stood on each day on which someone entered it. Later
-// moves, deaths and changes of head therefore leave the links as they were.
+// A household is examined as it was on each day on which a person joined it. Later moves,
+// deaths and changes of head therefore do not change the links.
 //
-// Where several answers are plausible the result is a doubt with its candidates, and no
-// link.
+// If no candidate is likely enough, the result is a doubt: a [Link] that lists Candidates and
+// has no Other.
 package kin

@@ -6,12 +6,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A Link says who a person's mother or spouse is, or who it may be.
+// A Link identifies a person's inferred mother or spouse. If the inference is uncertain, the
+// Link is a doubt and lists the candidates.
 type Link struct {
 	Person population.ID
 	Field  population.Field // FieldMother or FieldSpouse
 	Other  population.ID    // 0 for a doubt
-	// Candidates lists the possible answers of a doubt, the likeliest first.
+	// Candidates lists the possible persons if Other is 0, likeliest first.
 	Candidates []population.ID
 }
 
@@ -24,8 +25,9 @@ const (
 	maxMembers = 40
 )
 
-// Infer returns the links and doubts that the members of one household leave unstated.
-// Members are in the order of their lines. A couple yields one link for each partner.
+// Infer returns the mothers and spouses that can be inferred among the members of one
+// household, including doubts. members must be in line order. A couple yields one link for each
+// partner.
 func Infer(members []population.Member) []Link {
 	if len(members) < 2 || len(members) > maxMembers {
 		return nil

@@ -7,15 +7,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// marriage is the stretch of a person's entries between two changes of marital status.
+// marriage is the interval between two changes of a person's marital status.
 type marriage struct {
 	from, until int // days; until is exclusive
 	stated      bool
 	spouse      population.ID // if stated; 0 if the spouse is not in the book
 }
 
-// marriageAt returns the stretch that contains the last entry for which past is true.
-// An entry that names the spouse holds for the whole stretch, also if it comes later.
+// marriageAt returns the interval that contains the last entry for which past is true. An entry
+// that names the spouse applies to the whole interval, even if it comes later.
 func marriageAt(history []population.Located, past func(population.Located) bool) marriage {
 	m := marriage{from: math.MinInt32, until: math.MaxInt32}
 	var status population.Code
@@ -47,14 +47,14 @@ func marriageAt(history []population.Located, past func(population.Located) bool
 	return m
 }
 
-// marriageOf returns the stretch that p, a present or past state of a person, is in.
+// marriageOf returns the interval that contains p, a present or past state of a person.
 func marriageOf(b Book, p *population.Person) marriage {
 	return marriageAt(entriesOf(b, p.ID), func(l population.Located) bool { return l.Seq <= p.Last })
 }
 
-// Spouse returns the husband or wife of a married person whose spouse p does not name,
-// or the doubt about it. p may be a past state. The result is the zero Link if there is
-// neither.
+// Spouse returns the inferred spouse of a married person whose Spouse field is 0, or a Link
+// with Candidates if the spouse is uncertain. p may be a past state. It returns the zero Link
+// if there is no candidate.
 func Spouse(b Book, p *population.Person) (found Link) {
 	if p.Spouse != 0 || p.Marital != population.Married && p.Marital != 0 {
 		return Link{}
@@ -88,7 +88,7 @@ func singleBefore(b Book, p *population.Person, m marriage) bool {
 	return population.FoldPerson(p.ID, before).Marital != population.Married
 }
 
-// An End says how and when a marriage ended.
+// An End describes how and when a marriage ended.
 type End struct {
 	Status population.Code // Widowed or Divorced
 	Spouse population.ID
@@ -138,8 +138,7 @@ func Ended(b Book, p *population.Person) (End, bool) {
 	return End{}, false
 }
 
-// marriedTo reports whether a person was married to other just before one of the person's
-// entries, or to nobody whom the book knows.
+// marriedTo reports whether, just before entry, p was married to other or had no recorded spouse.
 func marriedTo(b Book, p *population.Person, entry population.Located, other population.ID) bool {
 	history := entriesOf(b, p.ID)
 	n := slices.IndexFunc(history, func(l population.Located) bool { return l.Seq == entry.Seq })

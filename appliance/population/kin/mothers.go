@@ -2,7 +2,7 @@ package kin
 
 import "tramxa/appliance/population"
 
-// mothers finds the mother of each member who has none stated.
+// mothers infers the mother of each member whose mother is not stated.
 func (f *family) mothers() (links []Link) {
 	for i, m := range f.members {
 		if m.Mother != 0 {
@@ -25,8 +25,8 @@ func (f *family) mothers() (links []Link) {
 	return links
 }
 
-// absentMother returns the weight of the answer that member i's mother lives elsewhere,
-// on the scale of motherWeight.
+// absentMother returns the weight of the hypothesis that member i's mother lives elsewhere, on
+// the scale of motherWeight.
 func (f *family) absentMother(i int) float64 {
 	switch f.members[i].Relation {
 	case population.RelChild:
@@ -40,7 +40,7 @@ func (f *family) absentMother(i int) float64 {
 	return 0.01
 }
 
-// motherWeight returns the weight of the answer that woman j is member i's mother.
+// motherWeight returns the weight of the hypothesis that woman j is member i's mother.
 func (f *family) motherWeight(i, j int) float64 {
 	child, woman := f.members[i], f.members[j]
 	age := fertility(yearsOlder(woman, child))

@@ -6,10 +6,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A Question is something about a person's kin that only people can settle.
+// A Question is an uncertain link, or an unrecorded end of a marriage, that the officer must resolve.
 type Question struct {
-	Link     // a doubt; Field is FieldMarital if the question is about End
-	End  End // of a marriage that the book still shows
+	Link     // the uncertain link; Field is FieldMarital if End is set
+	End  End // the end of a marriage that the register still shows
 }
 
 // lastFertileAge is the age above which a woman's children count in no report.
@@ -48,8 +48,8 @@ func Questions(b Book, household population.ID, members []*population.Person, to
 	return open
 }
 
-// Candidates lists the persons who can be p's mother or spouse, among everyone who has
-// lived in one of p's households.
+// Candidates returns the persons who can be p's mother or spouse, among all who have lived in
+// one of p's households.
 func Candidates(b Book, p *population.Person, field population.Field) (ids []population.ID) {
 	m := population.Member{ID: p.ID, Facts: p.Facts}
 	for _, household := range householdsOf(p) {
@@ -64,8 +64,8 @@ func Candidates(b Book, p *population.Person, field population.Field) (ids []pop
 }
 
 // Answer returns the entries that record other as p's mother or spouse; other is 0 if that
-// person is not in the book. For FieldMarital it returns the entry that records the end of
-// p's marriage. The result is empty if the book already says so.
+// person is not in the register. For FieldMarital it returns the entry that records the end of
+// p's marriage. It returns no entries if the register already has the value.
 func Answer(b Book, p *population.Person, field population.Field, other population.ID, today population.Date) (entries []population.Entry) {
 	set := func(id population.ID, to population.Facts, day population.Date) {
 		entries = append(entries, population.InformationChanged{Person: id, Changed: []population.Field{field}, To: to, Date: day})

@@ -7,25 +7,25 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A Relative is a person as a column of a list names them.
+// A Relative is a person as identified by the columns of an imported list.
 type Relative struct {
 	Name   string
 	Born   population.Date
 	Number string
 }
 
-// Told is what a row of a list says about a person's kin.
+// Stated holds the relatives that a row of an imported list gives for a person.
 type Told struct {
 	Mother, Father, Spouse Relative
 	Parent                 Relative // from a column for either parent
 	Relation               string   // to the head, as written
 }
 
-// State sets the mother, father and spouse of the members of one household from what their
-// rows say; told[i] belongs to members[i]. Every member needs an id.
+// ApplyStated sets the mother, father and spouse of the members of one household from their
+// rows; stated[i] belongs to members[i]. Every member must have an id.
 //
-// It returns the entries that must follow the household's entry to stop an inference which
-// a row contradicts, such as a child whose named mother lives elsewhere.
+// It returns entries that disable any inference that a row contradicts, for example for a child
+// whose named mother lives elsewhere. They must follow the household's entry.
 func State(members []population.Member, told []Told, day population.Date) (stops []population.InformationChanged) {
 	type slot struct {
 		person population.ID
@@ -145,7 +145,7 @@ func abbreviates(a, b string) bool {
 	return true
 }
 
-// Directory is a Book that also finds persons.
+// Directory is a Book that can also look up households and search for persons.
 type Directory interface {
 	Book
 	Household(population.ID) *population.Household
@@ -153,8 +153,8 @@ type Directory interface {
 	Similar(key2 string) []population.ID
 }
 
-// FindMother looks in the whole book for the mother that a row names, and returns 0 unless
-// she is certain. Names repeat within a commune, so a name alone is accepted only in the
+// FindMother searches the whole register for the mother that a row names, and returns 0 unless
+// the match is certain. Names repeat within a commune, so a name alone is accepted only in the
 // child's own area.
 func FindMother(d Directory, child *population.Person, t Told) population.ID {
 	return find(d, child, population.FieldMother, t.Mother, func(mother *population.Person) bool {
@@ -167,7 +167,7 @@ func FindMother(d Directory, child *population.Person, t Told) population.ID {
 	})
 }
 
-// FindSpouse is FindMother for the husband or wife that a row names.
+// FindSpouse is like [FindMother] for the husband or wife that a row names.
 func FindSpouse(d Directory, p *population.Person, t Told) population.ID {
 	id := find(d, p, population.FieldSpouse, t.Spouse, func(*population.Person) bool { return false })
 	if other := d.Person(id); other == nil || other.Spouse != 0 && other.Spouse != p.ID {

@@ -6,9 +6,9 @@ import (
 	"tramxa/appliance/population"
 )
 
-// term starts an area's time under one collaborator.
+// term is the start of one collaborator's assignment to an area.
 type term struct {
-	who     uint32 // 0: nobody
+	who     uint32 // 0 if unassigned
 	undated bool   // from an entry about a user; its day is the day it was recorded
 	stamp
 }
@@ -20,21 +20,21 @@ func (a *area) holder() uint32 {
 	return a.terms[len(a.terms)-1].who
 }
 
-// assignee returns the collaborator of a term. One whom no entry describes has only her number.
+// assignee returns the collaborator of a term. If no entry defines her, only Number is set.
 func (m *Map) assignee(t term, on population.Date) Collaborator {
 	c := m.Collaborator(t.who, on)
 	c.Number = t.who
 	return c
 }
 
-// assign inserts a dated term. It replaces the undated terms after it: their day says only
-// when they were typed.
+// assign inserts a dated term. It replaces the undated terms after it, whose day is only the
+// day they were entered.
 func (a *area) assign(who uint32, at stamp) {
 	a.terms = slices.DeleteFunc(a.terms, func(t term) bool { return t.undated && t.day > at.day })
 	a.terms = slices.Insert(a.terms, indexOn(a.terms, at.day)+1, term{who: who, stamp: at})
 }
 
-// claim appends an undated term, which takes effect whatever the clock said.
+// claim appends an undated term, which takes effect even if the clock was wrong.
 func (a *area) claim(who uint32, at stamp) {
 	if n := len(a.terms); n > 0 {
 		at.day = max(at.day, a.terms[n-1].day)
@@ -110,9 +110,9 @@ func (m *Map) AreasOf(n uint32) []population.ID {
 	return ids
 }
 
-// Assignment says who had an area from a day on.
+// Assignment is the collaborator of an area from a given day on.
 type Assignment struct {
-	Collaborator Collaborator // Number is 0 for nobody
+	Collaborator Collaborator // Number is 0 if unassigned
 	From         population.Date
 	Seq          uint64
 }

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Collaborator is a collaborator (cộng tác viên) on one day.
+// Collaborator is the state of a collaborator (cộng tác viên) on a given day.
 type Collaborator struct {
 	Number       uint32
 	Name         string
@@ -103,14 +103,14 @@ func (m *Map) Collaborator(n uint32, on population.Date) Collaborator {
 	}
 	c := Collaborator{Number: n, Name: p.name, User: p.user, Joined: p.joined}
 	day := lastDay(on)
-	for _, d := range p.duties[max(indexOn(p.duties, day), 0):] { // an answer given later fills a gap
+	for _, d := range p.duties[max(indexOn(p.duties, day), 0):] { // a later entry fills in an unknown value
 		c.HealthWorker, c.FamilyWorker = cmp.Or(c.HealthWorker, d.health), cmp.Or(c.FamilyWorker, d.family)
 	}
 	c.Left = len(p.duties) == 0 && stateOn(p.accounts, day).disabled
 	return c
 }
 
-// Collaborators lists everybody who can be given an area or has one, by number.
+// Collaborators returns everyone who has an area or can be assigned one, sorted by number.
 func (m *Map) Collaborators() []Collaborator {
 	var list []Collaborator
 	for _, n := range slices.Sorted(maps.Keys(m.people)) {

@@ -1,26 +1,26 @@
-// Package territory is the dated model of a commune's hamlets, areas and collaborators.
-// [Fold] builds a [Map] from a book's entries; register.View.Territory caches it. Reports,
-// pages, access checks and phones all ask the Map, so they cannot disagree.
+// Package territory models the history of a commune's hamlets, areas and collaborators. [Fold]
+// builds a [Map] from a register's entries, and register.View.Territory caches it. Reports,
+// pages, access checks and phones all use the Map, so they cannot disagree.
 //
 // # Hamlets
 //
-// Entries name hamlets by text, and the fold gives them identity: a hamlet's [HamletID] is
-// the sequence number of the first entry that put an area in it. In date order:
+// Entries refer to hamlets by name, and Fold assigns their identity: a hamlet's [HamletID] is
+// the sequence number of the first entry that put an area in it. Entries apply in date order:
 //
-//   - All open areas of a hamlet get a new name: the hamlet is renamed. With AreaDefined,
-//     which names one area at a time, they must all get it within one month.
-//   - Some of them get a new name: a new hamlet is split off.
-//   - Areas get the name of another hamlet: they move there. A hamlet that loses its last
-//     open area is merged into the one that received it.
+//   - If all open areas of a hamlet get a new name, the hamlet is renamed. With AreaDefined,
+//     which changes one area at a time, they must all get the name within one month.
+//   - If only some get a new name, a new hamlet is split off.
+//   - If areas get the name of another hamlet, they move there. A hamlet that loses its last
+//     open area is merged into the hamlet that received it.
 //
-// An entry that only repeats a name does not undo a change that was recorded after it
-// with an earlier date. Before its first entry an area is where that entry put it.
+// An entry that only repeats a name does not undo a change that was recorded later with an
+// earlier date. For days before its first entry, an area belongs to the hamlet in that entry.
 //
 // # Collaborators
 //
-// An area has at most one collaborator on any day. AreasAssigned sets her. So do the
-// entries of data level 1, where they change something: the collaborator of an AreaDefined
-// from its date, and the areas of a user from the day the entry was recorded.
+// An area has at most one collaborator on any day, set by AreasAssigned. Entries of data level
+// 1 also set the collaborator if they change it: AreaDefined from its date, and a user's list
+// of areas from the day the entry was recorded.
 //
 // The package reads no clock. A zero day means "after all entries".
 package territory

@@ -6,8 +6,9 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Figures are all figures and targets typed for a month, in the order of recording. Unlike
-// population.Month it keeps those with equal hamlet names, which may mean different hamlets.
+// Figures holds all figures and targets entered for a month, in the order recorded. Unlike
+// population.Month, it retains those with equal hamlet names, which may refer to different
+// hamlets.
 type Figures struct {
 	Period population.Period
 	Given  []population.GivenFigure
@@ -36,10 +37,10 @@ func (month Figures) Commune(what population.Code, target bool) (n uint64, ok bo
 	return 0, false
 }
 
-// Figure returns a figure or target of a month for a hamlet as it was on a day. It
-// includes what was typed under the hamlet's other names, and for the hamlets merged into
-// it, unless the figure was typed again after the merger. A hamlet that was merged
-// away by that day has none.
+// Figure returns a month's figure or target for a hamlet as it was on a day. It includes values
+// entered under the hamlet's other names, and those of hamlets merged into it unless the figure
+// was entered again after the merger. ok is false if there is no value or the hamlet had been
+// merged into another by that day.
 func (m *Map) Figure(month Figures, what population.Code, target bool, h *Hamlet, on population.Date) (n uint64, ok bool) {
 	if h == nil || h.into != nil && h.ended.day <= lastDay(on) {
 		return 0, false
@@ -97,7 +98,7 @@ func (m *Map) figuresOf(month Figures, what population.Code, target bool) (own m
 	return own, unknown
 }
 
-// meant returns the hamlet that a figure's name meant when it was typed.
+// hamletOf returns the hamlet that a figure's name referred to when it was entered.
 func (m *Map) meant(f population.GivenFigure, p population.Period) *Hamlet {
 	known := func(n naming) bool { return n.name == f.Hamlet && n.seq < f.Seq }
 	if slices.ContainsFunc(m.hamlets, func(h *Hamlet) bool { return slices.ContainsFunc(h.names, known) }) {

@@ -68,9 +68,9 @@ func (m *Map) AreasIn(h *Hamlet, on population.Date) []population.ID {
 	return ids
 }
 
-// Find returns the hamlet that a name means on a day: the one that had the name then,
-// else the one that had it last before, else the first to get it later. Case and spacing
-// matter only if two hamlets differ in nothing else. It returns nil for an unknown name.
+// Find returns the hamlet that had the given name on a day. If there is none, it returns the
+// last hamlet to have had the name before, or else the first to get it later. Case and spacing
+// matter only if two names differ in nothing else. It returns nil for an unknown name.
 func (m *Map) Find(name string, on population.Date) *Hamlet {
 	if h := m.find(lastDay(on), func(n naming) bool { return n.name == name }); h != nil {
 		return h
@@ -135,7 +135,7 @@ func (m *Map) Predecessors(h *Hamlet) []*Hamlet {
 	return list
 }
 
-// ChangeKind says what happened to a hamlet.
+// ChangeKind is the type of a [Change].
 type ChangeKind string
 
 // The kinds of change.
@@ -193,8 +193,8 @@ func (h *Hamlet) nameAt(at stamp) string {
 	return h.names[i].name
 }
 
-// Code returns a text that tells h from all other hamlets of the book: its last name, with
-// its id if it was merged away and another hamlet has that name too.
+// Code returns a key for h that is unique in the register: its last name, followed by its id if
+// h was merged into another hamlet and the name is not unique.
 func (m *Map) Code(h *Hamlet) string {
 	name := h.Name(Now)
 	if h.into != nil && slices.ContainsFunc(m.hamlets, func(o *Hamlet) bool { return o != h && o.Name(Now) == name }) {

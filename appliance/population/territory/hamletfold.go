@@ -111,8 +111,8 @@ func (m *Map) renamePending(a *area, p placement) bool {
 		a.hamlets[len(a.hamlets)-1].compare(n.stamp) < 0 && a.defs[p.def-1].compare(n.stamp) < 0
 }
 
-// named returns the existing hamlet that a placement means, or nil. An entry may use a
-// name that a later-recorded entry has since ended with an earlier date.
+// named returns the existing hamlet that a placement refers to, or nil. An entry may use a name
+// that a later-recorded entry has since ended with an earlier date.
 func (m *Map) named(p placement) *Hamlet {
 	for _, h := range m.hamlets {
 		if h.into == nil && h.Name(Now) == p.name {

@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Count is a number of collaborators, and how many more could belong to it.
+// Count is a number of collaborators. N are known to meet a condition, and Unknown more may meet it.
 type Count struct{ N, Unknown int }
 
 func (c *Count) add(t population.Tri) {
@@ -18,20 +18,20 @@ func (c *Count) add(t population.Tri) {
 	}
 }
 
-// Staff is what the assignments say about a span of days.
+// Staff holds the collaborator counts for a date range, computed from the assignments.
 type Staff struct {
 	Known    bool // some area had an assignment by the end of the span
-	Complete bool // every open area had one, if only to nobody
+	Complete bool // every open area had an assignment, possibly an empty one
 	Listed   bool // the office keeps a list of collaborators, so an area without one is vacant
 
 	Collaborators  int // with an open area at the end
 	New            Count
 	HealthWorkers  Count
 	FamilyWorkers  Count
-	HamletsWithout int // no open area of theirs has a collaborator
+	HamletsWithout int // hamlets in which no open area has a collaborator
 }
 
-// Staff counts the collaborators of the areas that in accepts.
+// Staff counts the collaborators of the areas for which in returns true.
 func (m *Map) Staff(from, to population.Date, in func(population.ID) bool) Staff {
 	s := Staff{Complete: true}
 	day := lastDay(to)

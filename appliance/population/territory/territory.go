@@ -136,7 +136,7 @@ func (m *Map) foldAreas() {
 	})
 }
 
-// Area is an area on one day.
+// Area is the state of an area on a given day.
 type Area struct {
 	ID           population.ID
 	Number       uint32

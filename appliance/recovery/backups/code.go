@@ -19,14 +19,13 @@ const (
 	groupSize  = 5 // the last character of a group checks the four before it
 )
 
-// ErrBadCode is wrapped by every error about a recovery code as it was typed. It
-// is a *CodeError.
+// ErrBadCode is wrapped by every *CodeError.
 var ErrBadCode = errors.New("recovery code is not right")
 
-// CodeError says where a typed code is wrong, and never what was typed.
+// A CodeError reports where a typed recovery code is wrong. It never includes the input.
 type CodeError struct {
-	Group int    // 1 to 5; 0: not one group alone
-	What  string // in words, English
+	Group int    // 1 to 5; 0 if the error is not in a single group
+	What  string // description in English
 }
 
 func (e *CodeError) Error() string { return e.Unwrap().Error() }
@@ -39,23 +38,22 @@ func (e *CodeError) Unwrap() error {
 	return hint.Wrap(fmt.Errorf("%w: group %d: %s", ErrBadCode, e.Group, e.What), "compare that group with the recovery sheet")
 }
 
-// RecoveryCode opens the keys of a station that lost its machine: 100 random bits
-// in five groups of five characters, each group with a check character of its
-// own. It belongs on paper. Its String does not show it, so that it gets into no
-// log; Reveal does.
+// A RecoveryCode decrypts a station's keys after its machine is lost. It has 100 random bits in
+// five groups of five characters, each ending in a check character, and is kept only on paper.
+// String hides the code so that it is never logged; Reveal returns it.
 type RecoveryCode struct{ text string } // 25 characters, checked
 
-// NewRecoveryCode makes a code from rand (crypto/rand.Reader but in tests).
+// NewRecoveryCode generates a code from rand, which should be crypto/rand.Reader.
 func NewRecoveryCode(rand io.Reader) (RecoveryCode, error) {
 	raw := make([]byte, codeGroups*(groupSize-1))
 	if _, err := io.ReadFull(rand, raw); err != nil {
-		return RecoveryCode{}, fmt.Errorf("make a recovery code: %w", err)
+		return RecoveryCode{}, fmt.Errorf("generate a recovery code: %w", err)
 	}
 	var b strings.Builder
 	for g := range codeGroups {
 		var vals [groupSize - 1]byte
 		for i := range vals {
-			vals[i] = raw[g*len(vals)+i] & 31 // 32 characters: each as likely
+			vals[i] = raw[g*len(vals)+i] & 31 // 32 characters, so the choice is uniform
 			b.WriteByte(codeAlphabet[vals[i]])
 		}
 		b.WriteByte(codeAlphabet[checkValue(g, vals)])
@@ -63,8 +61,8 @@ func NewRecoveryCode(rand io.Reader) (RecoveryCode, error) {
 	return RecoveryCode{b.String()}, nil
 }
 
-// checkValue is the check of a group: any one wrong character changes it, and any
-// two that are swapped, and a group in another's place.
+// checkValue returns a group's check value. It detects one wrong character, two swapped
+// characters, and a group in the wrong position.
 func checkValue(group int, vals [groupSize - 1]byte) byte {
 	sum := pow32(group)
 	for i, v := range vals {
@@ -73,8 +71,8 @@ func checkValue(group int, vals [groupSize - 1]byte) byte {
 	return sum
 }
 
-// ParseRecoveryCode reads a code as people type it: small letters, spaces, dashes
-// and dots do not matter. The error is a *CodeError.
+// ParseRecoveryCode parses a typed code, ignoring case, spaces and separators such as dashes.
+// Any error is a *CodeError.
 func ParseRecoveryCode(s string) (RecoveryCode, error) {
 	if len(s) > 1024 {
 		return RecoveryCode{}, &CodeError{What: "far too long"}
@@ -86,7 +84,7 @@ func ParseRecoveryCode(s string) (RecoveryCode, error) {
 		}
 		r = unicode.ToUpper(r)
 		if r > unicode.MaxASCII || strings.IndexByte(codeAlphabet, byte(r)) < 0 {
-			e := &CodeError{Group: len(text)/groupSize + 1, What: "it has a character no code has (there is no 0, O, 1 and I)"}
+			e := &CodeError{Group: len(text)/groupSize + 1, What: "invalid character (a code never contains 0, O, 1 or I)"}
 			if e.Group > codeGroups {
 				e.Group = 0
 			}
@@ -106,8 +104,7 @@ func ParseRecoveryCode(s string) (RecoveryCode, error) {
 	return c, nil
 }
 
-// GroupRight says whether five characters can be group n (0 to 4) of a code by
-// their check character.
+// ValidGroup reports whether group has the right check character for group n (0 to 4) of a code.
 func GroupRight(n int, group string) bool {
 	if n < 0 || n >= codeGroups || len(group) != groupSize {
 		return false
@@ -123,7 +120,7 @@ func GroupRight(n int, group string) bool {
 	return checkValue(n, [groupSize - 1]byte(vals[:groupSize-1])) == vals[groupSize-1]
 }
 
-// Groups are the five groups, for a sheet.
+// Groups returns the code's five groups, for printing.
 func (c RecoveryCode) Groups() [codeGroups]string {
 	var g [codeGroups]string
 	for i := range g {
@@ -134,17 +131,17 @@ func (c RecoveryCode) Groups() [codeGroups]string {
 	return g
 }
 
-// Reveal is the code in groups with dashes between: for the sheet and nothing else.
+// Reveal returns the code with dashes between the groups. Use it only for the recovery sheet.
 func (c RecoveryCode) Reveal() string {
 	g := c.Groups()
 	return strings.Join(g[:], "-")
 }
 
-// String does not show the code.
+// String returns a placeholder that hides the code.
 func (RecoveryCode) String() string { return "recovery code (secret)" }
 
-// GoString is String.
+// GoString hides the code, like String.
 func (c RecoveryCode) GoString() string { return c.String() }
 
-// LogValue is String.
+// LogValue hides the code, like String.
 func (c RecoveryCode) LogValue() slog.Value { return slog.StringValue(c.String()) }

@@ -2,6 +2,6 @@
 
 package backups
 
-// forget does nothing here: what was just written may be read back from memory.
-// The weekly proof of an older copy makes up for it.
+// dropCache does nothing on this system, so new data may be read back from memory. The weekly
+// verification of an older backup compensates.
 func forget(uintptr) {}

@@ -19,7 +19,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Names in a station's folder of a place; see FORMAT.md.
+// Names in a station's backup folder; see FORMAT.md.
 const (
 	copiesName = "copies"
 	poolName   = "pool"
@@ -27,43 +27,42 @@ const (
 	badExt     = ".bad"
 )
 
-// StickFolder is the folder by which a stick says that it is for backups.
+// USBFolder is the name of the folder that marks a USB drive as a backup target.
 const StickFolder = "tramxa-backup"
 
 const copyVersion = 1
 
-// maxCopy bounds the file of a copy in bytes.
+// maxBackupFile is the maximum size of a backupFile in bytes.
 const maxCopy = store.MaxManifest
 
-// FolderName is the folder of a station in a place: by its number, and by its
-// key, because a practice commune may have the number of a real one.
+// FolderName returns the name of a station's folder in a target. It includes a hash of the key,
+// because a practice station may have the same number as a real one.
 func FolderName(station journal.Station, key ed25519.PublicKey) string {
 	sum := sha256.Sum256(key)
 	return fmt.Sprintf("station-%d-%x", station, sum[:4])
 }
 
-// copyFile is the file of a copy, version 1, frozen.
+// backupFile is the JSON file that describes one backup, version 1, frozen.
 type copyFile struct {
 	Version  int            `json:"version"`
-	Number   int            `json:"number"` // 1, 2, 3 … in this place
+	Number   int            `json:"number"` // 1, 2, 3 … within this target
 	Fold     uint32         `json:"fold"`
 	Rows     int            `json:"rows"`
 	State    string         `json:"state"` // hash of the register at the manifest's sequence, hex
 	Manifest store.Manifest `json:"manifest"`
 }
 
-// Copy is one backup of a station: one of the nightly copies in a place, or a
-// folder that 'tramxa backup' made (Number 0).
+// A Backup is one backup of a station: a nightly backup in a target, or a standalone folder
+// made by 'tramxa backup' (Number 0).
 type Copy struct {
-	Folder   string // the station's folder in its place, or the backup itself
+	Folder   string // the station's folder in the target, or the standalone folder
 	Number   int
 	Manifest store.Manifest
-	State    store.State // zero: not stated
+	State    store.State // zero if not recorded
 	fs       vfs.FS
 }
 
-// Made is when the copy was made by the station's clock; zero when that cannot be
-// read.
+// Made returns the time of the backup by the station's clock, or the zero time if it cannot be parsed.
 func (c Copy) Made() time.Time {
 	t, err := time.Parse(time.RFC3339, c.Manifest.Made)
 	if err != nil {
@@ -72,7 +71,7 @@ func (c Copy) Made() time.Time {
 	return t
 }
 
-// Size is the sum of its files in bytes; copies share most of them.
+// Size returns the total size of the backup's files in bytes. Backups in one target share most files.
 func (c Copy) Size() (sum int64) {
 	for _, f := range c.Manifest.Files {
 		sum += f.Size
@@ -80,8 +79,7 @@ func (c Copy) Size() (sum int64) {
 	return sum
 }
 
-// FS is a read-only file system, and the folder in it, in which the copy is a
-// backup as package store knows it.
+// FS returns a file system and a directory in it from which package store can read the backup.
 func (c Copy) FS() (vfs.FS, string) {
 	if c.Number == 0 {
 		return cold{c.fs}, c.Folder
@@ -89,7 +87,8 @@ func (c Copy) FS() (vfs.FS, string) {
 	return newCopyFS(c), c.Folder
 }
 
-// Info are the particulars that lie with the copy; fs.ErrNotExist, ErrBadInfo.
+// Info returns the station information stored with the backup. The error may wrap
+// fs.ErrNotExist or ErrBadInfo.
 func (c Copy) Info() (Info, error) {
 	b, err := vfs.ReadFile(c.fs, filepath.Join(c.Folder, InfoName), maxInfo)
 	if err != nil {
@@ -98,8 +97,8 @@ func (c Copy) Info() (Info, error) {
 	return ParseInfo(b)
 }
 
-// Sealed is the file with the sealed keys that lies with the copy;
-// fs.ErrNotExist, ErrBadSealed.
+// EncryptedKeys returns the contents of the keys.sealed file stored with the backup. The error
+// may wrap fs.ErrNotExist or ErrBadKeysFile.
 func (c Copy) Sealed() ([]byte, error) {
 	b, err := vfs.ReadFile(c.fs, filepath.Join(c.Folder, SealedName), SealedSize)
 	if err != nil {
@@ -113,12 +112,12 @@ func (c Copy) marshal() ([]byte, error) {
 	b, err := store.Seal(copyFile{Version: copyVersion, Number: c.Number, Fold: c.State.Fold, Rows: c.State.Rows,
 		State: hex.EncodeToString(c.State.Hash[:]), Manifest: c.Manifest})
 	if len(b) > maxCopy {
-		return nil, fmt.Errorf("%w: a copy of %d files", vfs.ErrTooLarge, len(c.Manifest.Files))
+		return nil, fmt.Errorf("%w: a backup of %d files", vfs.ErrTooLarge, len(c.Manifest.Files))
 	}
 	return b, err
 }
 
-// parseCopy decodes the file of a copy; store.ErrBadBackup, journal.ErrNewer.
+// parseBackup decodes a backupFile. The error wraps store.ErrBadBackup or journal.ErrNewer.
 func parseCopy(b []byte) (Copy, error) {
 	bad := func(err error) (Copy, error) { return Copy{}, fmt.Errorf("%w: %w", store.ErrBadBackup, err) }
 	if len(b) > maxCopy {
@@ -135,19 +134,19 @@ func parseCopy(b []byte) (Copy, error) {
 	}
 	hash, err := hex.DecodeString(f.State)
 	if err != nil || len(hash) != len(journal.Hash{}) || f.Version != copyVersion || f.Number < 1 || f.Rows < 0 {
-		return bad(errors.New("a field is out of its range"))
+		return bad(errors.New("a field is out of range"))
 	}
 	return Copy{Number: f.Number, Manifest: f.Manifest, State: store.State{Fold: f.Fold, Rows: f.Rows, Hash: journal.Hash(hash)}}, f.Manifest.Check()
 }
 
-// newerCopy says, with journal.ErrNewer, that a whole file of a copy, or the
-// manifest in it, is of a later version. Such a copy is not damaged: it needs its
-// files of the pool.
+// checkVersion returns an error that wraps journal.ErrNewer if b is an intact backupFile, or
+// holds a manifest, of a later version. Such a backup is not damaged, and its pool files must
+// be retained.
 func newerCopy(b []byte) error {
 	if err := store.NewerSealed(b, copyVersion); err != nil {
 		return err
 	}
-	var loose map[string]json.RawMessage // of a later manifest nobody here knows the fields
+	var loose map[string]json.RawMessage // the fields of a later manifest are unknown
 	if store.Unseal(b, &loose) != nil {
 		return nil
 	}
@@ -162,11 +161,10 @@ func copyNumber(name string) (int, bool) {
 	return int(n), ok && err == nil && copyName(int(n)) == name && n > 0
 }
 
-// Copies lists the copies in a station's folder, oldest first, and the names of
-// those whose file does not hold together. When a newer program made one, the
-// error wraps journal.ErrNewer and the list has the others: nobody here knows
-// which files that one needs, so nothing may be written or removed there. fsys
-// nil: the real one.
+// List returns the backups in a station's folder, oldest first, and the names of corrupt backup
+// files. If a newer version made a backup, List returns the others and an error that wraps
+// journal.ErrNewer. The folder must then not be modified, because the pool files that backup
+// needs are unknown. A nil fsys means vfs.OS.
 func Copies(fsys vfs.FS, folder string) (list []Copy, bad []string, err error) {
 	if fsys == nil {
 		fsys = vfs.OS
@@ -204,7 +202,7 @@ func Copies(fsys vfs.FS, folder string) (list []Copy, bad []string, err error) {
 	return list, bad, newer
 }
 
-// OpenFolder reads a backup that is a folder of its own; store.ErrBadBackup.
+// OpenFolder reads the manifest of a standalone backup folder. The error may wrap store.ErrBadBackup.
 func OpenFolder(fsys vfs.FS, dir string) (Copy, error) {
 	if fsys == nil {
 		fsys = vfs.OS
@@ -213,9 +211,9 @@ func OpenFolder(fsys vfs.FS, dir string) (Copy, error) {
 	return Copy{Folder: dir, Manifest: m, fs: fsys}, err
 }
 
-// Look finds the backups in a folder: it may be a place (tramxa-backup, or
-// backups below the base), a station's folder in one, or a backup. Nothing there
-// is no error. Beside an error there may be copies, see Copies.
+// Find returns the backups in dir, which may be a target, a station's folder in a target, or a
+// standalone backup. Finding none is not an error. Like List, it may return backups together
+// with an error.
 func Look(fsys vfs.FS, dir string) ([]Copy, error) {
 	if fsys == nil {
 		fsys = vfs.OS

@@ -15,11 +15,11 @@ import (
 	"tramxa/appliance/store"
 )
 
-// errReadOnly is what every change of a copy answers.
-var errReadOnly = errors.New("a backup is only read")
+// errReadOnly is returned for any attempt to modify a backup.
+var errReadOnly = errors.New("backup is read-only")
 
-// copyFS shows a copy as the folder that package store knows: the names of its
-// manifest, whose bytes lie in the pool. It cannot write.
+// backupFS presents a pooled backup as a read-only folder in the layout of package store, by
+// mapping the manifest's names to pool files.
 type copyFS struct {
 	fs       vfs.FS
 	folder   string
@@ -30,7 +30,7 @@ type copyFS struct {
 
 func newCopyFS(c Copy) vfs.FS {
 	f := copyFS{fs: c.fs, folder: filepath.Clean(c.Folder), files: map[string]string{}, dirs: map[string][]string{}}
-	f.manifest, _ = c.Manifest.Marshal() // reading an empty one fails
+	f.manifest, _ = c.Manifest.Marshal() // on error it is empty, and fails to parse
 	f.add(store.ManifestName)
 	for _, file := range c.Manifest.Files {
 		f.files[file.Name] = poolPath(c.Folder, journal.Hash(file.SHA256))
@@ -43,7 +43,7 @@ func newCopyFS(c Copy) vfs.FS {
 	return f
 }
 
-// add enters a name into its folder, and that into its own.
+// add adds name and its ancestors to their directories' listings.
 func (f copyFS) add(name string) {
 	for name != "." {
 		dir, base := path.Dir(name), path.Base(name)
@@ -56,7 +56,7 @@ func (f copyFS) add(name string) {
 	}
 }
 
-// rel is a path as the manifest names it.
+// rel converts a path to the form used in the manifest.
 func (f copyFS) rel(name string) (string, error) {
 	rel, err := filepath.Rel(f.folder, name)
 	if err != nil || !filepath.IsLocal(rel) {
@@ -115,9 +115,8 @@ func (f copyFS) MkdirAll(string, fs.FileMode) error  { return errReadOnly }
 func (f copyFS) SyncDir(string) error                { return errReadOnly }
 func (f copyFS) Free(string) (bytes uint64, e error) { return 0, errReadOnly }
 
-// cold is a file system whose files are read from the medium and not from the
-// system's cache, as far as the system lets: what was just written to a stick is
-// otherwise read back from memory.
+// uncachedFS bypasses the page cache where the system allows. Otherwise data just written to a
+// USB drive would be read back from memory.
 type cold struct{ vfs.FS }
 
 func (c cold) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {

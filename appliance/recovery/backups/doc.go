@@ -1,15 +1,13 @@
-// Package backups keeps a station's copies: each night one, to every place there
-// is (a folder of this disk, a second disk, a stick left in), proven by restoring
-// it. It owns what lies in such a place: the pool of files, the copies, the
-// station's particulars, and the station's keys sealed with the recovery code.
+// Package backups makes a station's nightly backups and verifies them by restoring them. It
+// writes to every available target: a folder on the station's disk, a second disk, or a USB
+// drive. In each target a station has its own folder, named after its number and key, which
+// holds the backups, their shared pool of files, the station's Info, and its keys encrypted
+// with the recovery code. FORMAT.md specifies the files.
 //
-// A copy is as encrypted as the station is. With keys.sealed and the code from
-// the recovery sheet it opens anywhere; without the code it is worth nothing to
-// who finds the stick. The code itself is kept on no machine.
+// A backup is encrypted like the station. With keys.sealed and the code on the recovery sheet
+// it can be restored anywhere; without the code it is unreadable. No machine stores the code.
 //
-// It refuses to remove an older copy before a newer one is proven, to write into
-// a place without room, and to take two stations for one: each has a folder named
-// by its number and its key. It does not look for places and knows no clock but
-// the one it is given. It leaves alone a folder in which a newer program made
-// copies. FORMAT.md describes the bytes.
+// The package never removes an older backup before a newer one is verified, never writes to a
+// target that lacks space, and never modifies a folder that holds backups of a newer version.
+// The caller supplies the targets and the clock.
 package backups

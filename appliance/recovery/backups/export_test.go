@@ -16,7 +16,7 @@ func SealCheaply(k store.Keys, c RecoveryCode, rand io.Reader) ([]byte, error) {
 // Surplus is Policy.surplus.
 func (p Policy) Surplus(list []Copy) []Copy { return p.surplus(list) }
 
-// ParseCopy is parseCopy; Marshal is marshal.
+// ParseCopy is parseBackup; Marshal is marshal.
 var ParseCopy = parseCopy
 
 func (c Copy) Marshal() ([]byte, error) { return c.marshal() }
@@ -24,7 +24,7 @@ func (c Copy) Marshal() ([]byte, error) { return c.marshal() }
 // ParseStatus is parseStatus.
 var ParseStatus = parseStatus
 
-// Due is schedule.due of a process that last tried at the tick given.
+// Due calls schedule.due for a process whose last attempt was at tried.
 func Due(tried time.Time, good bool, tick, now time.Time, trusted bool, st Status) bool {
 	s := schedule{tried: tried, good: good}
 	return s.due(tick, now, trusted, st)

@@ -18,8 +18,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// pulled is a file system from which a stick is pulled: after so many calls that
-// change something below its folder, nothing there answers any more.
+// pulled simulates unplugging a USB drive: after a number of writes, all calls below its folder fail.
 type pulled struct {
 	vfs.FS
 	stick string
@@ -113,7 +112,7 @@ func (f pulledFile) Read(b []byte) (int, error) {
 	return f.File.Read(b)
 }
 
-// folder is the station's folder in a place.
+// folder returns the station's folder in a target.
 func (w *world) folder(place string) string {
 	g := w.s.Genesis()
 	return filepath.Join(place, backups.FolderName(g.Origin.Station, g.Key))
@@ -128,7 +127,7 @@ func (w *world) copies(t *testing.T, place string) []backups.Copy {
 	return list
 }
 
-// whole fails the test unless every copy in a place reads back whole.
+// whole fails the test unless every backup in a target verifies.
 func (w *world) whole(t *testing.T, place string) {
 	t.Helper()
 	for _, c := range w.copies(t, place) {
@@ -188,7 +187,7 @@ func TestAStickPulledAtAnyMomentKeepsItsEarlierCopies(t *testing.T) {
 	w.whole(t, w.stick)
 }
 
-// narrow is a file system with so much room below a folder.
+// narrow is a file system with limited free space below a folder.
 type narrow struct {
 	vfs.FS
 	dir  string
@@ -242,7 +241,7 @@ func flip(t *testing.T, name string) {
 	}
 }
 
-// pool lists the files of a place's pool.
+// pool lists the files in a target's pool.
 func (w *world) pool(t *testing.T, place string) []string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(w.folder(place), "pool", "*", "*"))

@@ -221,7 +221,7 @@ func FuzzParseFiles(f *testing.F) {
 	})
 }
 
-// withSum ends b as the small files end.
+// withSum appends a checksum trailer to b.
 func withSum(b []byte) []byte {
 	out := bytes.Clone(b)
 	sum := crc32.Checksum(out, crc32.MakeTable(crc32.Castagnoli))

@@ -19,10 +19,9 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// The places that earlier versions of the program wrote: journal, checkpoints,
-// copies, particulars, sealed keys. They are frozen for ever, and so is what the
-// book in them is: the file states has a line "fold hash" for each version of the
-// fold there has been. A program with a new fold adds its line.
+// frozen lists backup targets written by earlier versions. They must never change. The file
+// "states" has a line "level hash" with the expected register for each data level; a version
+// that adds a level adds its line.
 var frozen = []struct {
 	dir  string
 	seq  journal.Seq
@@ -66,8 +65,7 @@ func TestPlacesOfEarlierVersionsAreRestored(t *testing.T) {
 	}
 }
 
-// keyOf writes the keys that lie with a copy, opened with the frozen code, to a
-// file.
+// keyOf decrypts a backup's keys with the frozen code and writes them to a file.
 func keyOf(t *testing.T, c backups.Copy, work string) (file string) {
 	t.Helper()
 	b, err := c.Sealed()
@@ -85,7 +83,7 @@ func keyOf(t *testing.T, c backups.Copy, work string) (file string) {
 	return file
 }
 
-// frozenState is the line of a level beside a frozen place.
+// frozenState returns the expected state of a frozen target at a level.
 func frozenState(t *testing.T, dir string, level uint32) string {
 	t.Helper()
 	b, err := os.ReadFile(dir + ".states")
@@ -108,8 +106,7 @@ func freezePlace(t *testing.T, to string) {
 	w.freeze(t, to)
 }
 
-// freezeCommune freezes a commune of 200 invented persons and its months, with every kind
-// of entry.
+// freezeCommune freezes a synthetic commune of 200 persons, with every kind of entry.
 func freezeCommune(t *testing.T, to string) {
 	t.Helper()
 	w := newWorldIn(t, tempDir(t), 8<<10, nil)
@@ -141,7 +138,7 @@ func freezeCommune(t *testing.T, to string) {
 	w.freeze(t, to)
 }
 
-// rarer writes the kinds that a commune's months do not have.
+// rarer writes the kinds of entry that the synthetic commune lacks.
 func (w *world) rarer(t *testing.T) {
 	t.Helper()
 	day, period := population.Date{Year: 2031, Month: 2, Day: 3}, population.MonthPeriod(2031, 2)
@@ -185,7 +182,7 @@ func (w *world) rarer(t *testing.T) {
 	w.enter(t, population.PeriodClosed{Period: period})
 }
 
-// nextID is the next free one.
+// nextID returns the next unused id.
 func (w *world) nextID(t *testing.T) (next population.ID) {
 	t.Helper()
 	stop := errors.New("nothing is written")
@@ -239,8 +236,7 @@ func (w *world) kindsMissing(t *testing.T) (missing string) {
 	return missing
 }
 
-// freeze makes a copy on the stick and puts it, and what its book is, into
-// testdata.
+// freeze makes a backup and stores it, with its expected state, in testdata.
 func (w *world) freeze(t *testing.T, to string) {
 	t.Helper()
 	sealed, err := backups.SealKeys(w.s.Keys(), fixedCode(t), rand32{})

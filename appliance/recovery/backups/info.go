@@ -8,19 +8,19 @@ import (
 	"tramxa/appliance/store"
 )
 
-// InfoName is the file with a station's particulars in a place of backups.
+// InfoName is the name of the file that holds a station's Info in its backup folder.
 const InfoName = "station.json"
 
 const infoVersion = 1
 
-// maxInfo bounds such a file in bytes.
+// maxInfo is the maximum size of that file in bytes.
 const maxInfo = 64 << 10
 
-// ErrBadInfo is wrapped by every error about the content of such a file.
-var ErrBadInfo = errors.New("the station's particulars are damaged or not of this program")
+// ErrBadInfo is wrapped by errors about the contents of the InfoName file.
+var ErrBadInfo = errors.New("station information file is damaged or has an unknown format")
 
-// Info is what a restore needs beside the book and the keys, so that nobody has
-// to type it: version 1. It holds no secret.
+// Info holds the settings that a restore needs in addition to the data and keys, so that the
+// user need not retype them. It contains no secrets. Version 1.
 type Info struct {
 	Version  int      `json:"version"`
 	Station  uint32   `json:"station"`
@@ -30,11 +30,11 @@ type Info struct {
 	Hub      []string `json:"hub,omitempty"`     // host:port
 	HubPin   string   `json:"hub_pin,omitempty"` // public key of the hub
 	Metered  bool     `json:"metered,omitempty"`
-	Program  string   `json:"program,omitempty"` // version that wrote it; evidence only
-	Genesis  []byte   `json:"genesis,omitempty"` // of the epoch, signed: with the keys, the hub's records make the station again
+	Program  string   `json:"program,omitempty"` // version that wrote the file; informational only
+	Genesis  []byte   `json:"genesis,omitempty"` // signed; with the keys, it allows rebuilding the station from the hub's records
 }
 
-// Marshal encodes the particulars with a checksum.
+// Marshal encodes i as JSON with a checksum.
 func (i Info) Marshal() ([]byte, error) {
 	i.Version = infoVersion
 	if err := i.check(); err != nil {
@@ -43,7 +43,7 @@ func (i Info) Marshal() ([]byte, error) {
 	return store.Seal(i)
 }
 
-// ParseInfo decodes what Marshal wrote; ErrBadInfo, journal.ErrNewer.
+// ParseInfo decodes the output of Info.Marshal. The error wraps ErrBadInfo or journal.ErrNewer.
 func ParseInfo(b []byte) (Info, error) {
 	if len(b) > maxInfo {
 		return Info{}, fmt.Errorf("%w: %d bytes", ErrBadInfo, len(b))
@@ -63,7 +63,7 @@ func (i Info) check() error {
 	case i.Version != infoVersion:
 		return fmt.Errorf("%w: version %d", ErrBadInfo, i.Version)
 	case i.Station == 0 || len(i.Unit) != 5:
-		return fmt.Errorf("%w: station or unit", ErrBadInfo)
+		return fmt.Errorf("%w: invalid station or unit", ErrBadInfo)
 	case len(i.Name) > 200 || len(i.Hub) > 16 || len(i.HubPin) > 200 || len(i.Program) > 200 || len(i.Language) > 16:
 		return fmt.Errorf("%w: a field is too long", ErrBadInfo)
 	}

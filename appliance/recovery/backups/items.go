@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// file returns the bytes of a small file of the copy, or nil if it cannot be read.
+// file returns the contents of a small file in the backup, or nil if it cannot be read.
 func (c Copy) file(name string) []byte {
 	i, ok := slices.BinarySearchFunc(c.Manifest.Files, name, func(f store.ManifestFile, name string) int { return strings.Compare(f.Name, name) })
 	if !ok {
@@ -32,7 +32,7 @@ func (c Copy) file(name string) []byte {
 	return b
 }
 
-// filesIn returns the readable files of that name in the copies, in their order.
+// filesIn returns the readable files with the given name in the backups, in list order.
 func filesIn(list []Copy, name string) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for _, c := range list {
@@ -43,8 +43,8 @@ func filesIn(list []Copy, name string) iter.Seq[[]byte] {
 	}
 }
 
-// withoutLastGood removes from surplus the newest copy that has a good file of each item that
-// is damaged at the station. all lists the copies of the place, oldest first.
+// withoutLastGood removes from surplus, for each item that is damaged at the station, the
+// newest backup in which that item is intact. all lists the target's backups, oldest first.
 func withoutLastGood(surplus, all []Copy, inv *inventory.Inventory) []Copy {
 	ledgers := make(map[int][]byte)
 	for _, c := range all {
@@ -64,15 +64,15 @@ func withoutLastGood(surplus, all []Copy, inv *inventory.Inventory) []Copy {
 	return surplus
 }
 
-// A Repair is what RepairItems did to one item.
+// A Repair reports the outcome of RepairItems for one item.
 type Repair struct {
 	Name    string            `json:"name"`
 	Outcome inventory.Outcome `json:"outcome"`
 }
 
-// RepairItems restores the damaged and missing items of a station from its copies among list.
-// It returns what it changed; the inventory lists the problems that remain. It never replaces
-// an item that is whole.
+// RepairItems restores a station's damaged and missing inventory items from its backups in
+// list, and returns the changes. The inventory lists the remaining problems. An intact item is
+// never replaced.
 func RepairItems(ctx context.Context, s *store.Store, list []Copy) ([]Repair, error) {
 	problems, err := s.CheckItems(ctx)
 	if err != nil {
@@ -80,7 +80,7 @@ func RepairItems(ctx context.Context, s *store.Store, list []Copy) ([]Repair, er
 	}
 	origin, inv := s.Origin(), s.Inventory()
 	list = slices.DeleteFunc(slices.Clone(list), func(c Copy) bool { return c.Manifest.Station != origin.Station || c.Manifest.Epoch != origin.Epoch })
-	slices.SortStableFunc(list, func(a, b Copy) int { // newest first; the clock decides last
+	slices.SortStableFunc(list, func(a, b Copy) int { // newest first; timestamps only break ties
 		return cmp.Or(cmp.Compare(b.Manifest.Seq, a.Manifest.Seq), cmp.Compare(b.Manifest.Access, a.Manifest.Access), b.Made().Compare(a.Made()), b.Number-a.Number)
 	})
 	names, err := unnoticed(inv, list)
@@ -104,9 +104,9 @@ func RepairItems(ctx context.Context, s *store.Store, list []Copy) ([]Repair, er
 	return done, nil
 }
 
-// unnoticed returns the items that a copy has and the station lacks, or has less of. They may
-// have been lost before the station had a ledger. Phones are left out, because an unused
-// invitation is deleted on purpose.
+// unnoticed returns the items that a backup has but that are missing or shorter at the station.
+// They may have been lost before the station had a ledger. Phones are excluded, because unused
+// invitations are deleted on purpose.
 func unnoticed(inv *inventory.Inventory, list []Copy) (names []string, err error) {
 	wanted := func(k *inventory.Kind) bool {
 		return k.Managed() && k.Backup && k.Class == inventory.Durable && k.ID != inventory.Phone

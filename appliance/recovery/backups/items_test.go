@@ -32,8 +32,8 @@ func (w *world) saveRow(t *testing.T, area population.ID, ref string) string {
 	return k.Path()
 }
 
-// TestDamagedItemKeepsItsGoodCopy damages a slip whose only good copy is on the stick, which
-// keeps a single copy and gets it from a place that has never seen the slip whole.
+// TestDamagedItemKeepsItsGoodCopy damages a slip that is intact only on the USB drive, which
+// retains one backup and receives it from a target that never had the intact slip.
 func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
 	w := newWorld(t, func(_ *world, o *backups.Options) { o.Keep = backups.Policy{Days: 1} })
 	w.record(t, 1)

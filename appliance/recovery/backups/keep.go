@@ -6,15 +6,16 @@ import (
 	"tramxa/appliance/clock"
 )
 
-// Policy says how many copies stay: the newest of each of so many days, weeks and
-// months that have any. It counts periods that have copies and not time that
-// passed, so a wrong clock or a PC that was off removes nothing.
+// A Policy specifies backup retention: the newest backup is retained for each of the last Days
+// days, Weeks weeks and Months months that have one. It counts periods with backups, not
+// elapsed time, so a wrong clock or a long shutdown removes nothing.
 type Policy struct{ Days, Weeks, Months int }
 
-// DefaultPolicy keeps a week, a month and a year.
+// DefaultPolicy retains 7 daily, 4 weekly and 12 monthly backups.
 var DefaultPolicy = Policy{Days: 7, Weeks: 4, Months: 12}
 
-// surplus returns which of the copies, oldest first, may go. The newest never may.
+// surplus returns the backups in list, which is sorted oldest first, that may be removed. It
+// never includes the newest.
 func (p Policy) surplus(list []Copy) []Copy {
 	keep := map[int]bool{}
 	periods := []struct {

@@ -243,7 +243,7 @@ func TestWithoutAPlaceThereIsASentence(t *testing.T) {
 }
 
 func TestWhenACopyIsDue(t *testing.T) {
-	night := day1 // 03:00 in the country
+	night := day1 // 03:00 in Vietnam
 	noon := day1.Add(9 * time.Hour)
 	fresh := func(at time.Time) backups.Status {
 		return backups.Status{Places: []backups.PlaceStatus{{Proven: backups.Restored, Made: at}}}

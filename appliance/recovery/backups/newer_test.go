@@ -16,8 +16,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// newerCopy puts a copy of a newer program beside the others in a place, with a
-// file of the pool that only it needs.
+// newerCopy adds a backup of a newer version to a target, with a pool file that only it references.
 func newerCopy(t *testing.T, folder string, number string) {
 	t.Helper()
 	b, err := store.Seal(map[string]any{"version": 2, "number": 9, "pieces": []string{"ffee"}})
@@ -32,7 +31,7 @@ func newerCopy(t *testing.T, folder string, number string) {
 	}
 }
 
-// listing is every file below dir and when it was written.
+// listing returns every file below dir with its modification time.
 func listing(t *testing.T, dir string) string {
 	t.Helper()
 	var b strings.Builder
@@ -48,8 +47,8 @@ func listing(t *testing.T, dir string) string {
 	return b.String()
 }
 
-// TestAPlaceOfANewerProgramIsLeftAlone: nobody here knows which files its copies
-// need, so nothing is written there, and nothing is cleared away.
+// TestTargetOfNewerVersionIsNotModified checks that nothing is written or pruned where a
+// backup's pool files are unknown.
 func TestAPlaceOfANewerProgramIsLeftAlone(t *testing.T) {
 	w := newWorld(t, nil)
 	w.record(t, 20)
@@ -77,7 +76,7 @@ func TestAPlaceOfANewerProgramIsLeftAlone(t *testing.T) {
 	}
 }
 
-// TestALaterManifestInACopyIsNotDamage: its files stay in the pool.
+// TestNewerManifestIsNotDamage checks that such a backup's files stay in the pool.
 func TestALaterManifestInACopyIsNotDamage(t *testing.T) {
 	w := newWorld(t, nil)
 	w.record(t, 20)
@@ -128,9 +127,9 @@ func TestLaterParticularsAndKeysAreNamed(t *testing.T) {
 	}
 }
 
-// TestARestoreIsComparedWithWhatIsStated: of files that all fit their hashes and yet
-// give another register than stated, as a fault of the program would make them, the
-// journal is the truth: the station is put in place, and told that it differs.
+// TestRestoreIsComparedWithRecordedState restores intact files that yield a different register
+// than recorded, as a bug could cause. The station is restored from its journal, and the
+// difference is reported.
 func TestARestoreIsComparedWithWhatIsStated(t *testing.T) {
 	w := newWorld(t, nil)
 	w.record(t, 20)
@@ -172,9 +171,8 @@ func TestARestoreIsComparedWithWhatIsStated(t *testing.T) {
 	}
 }
 
-// TestACopyDependsOnNoSystem: what lies in a copy names files with slashes and in
-// small letters, and no path of the PC that made it; a name with another separator
-// is refused.
+// TestBackupIsPortable checks that file names are lower case, relative and slash-separated, and
+// that other separators are rejected.
 func TestACopyDependsOnNoSystem(t *testing.T) {
 	w := newWorld(t, nil)
 	w.record(t, 20)

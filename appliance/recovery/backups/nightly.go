@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Station is what is copied: a *store.Store.
+// Station is the source of a backup. *store.Store implements it.
 type Station interface {
 	BackupTo(ctx context.Context, to store.Sink) (store.Manifest, store.State, error)
 	BackupSize() (int64, error)
@@ -23,33 +23,33 @@ type Station interface {
 	Inventory() *inventory.Inventory
 }
 
-// Target is a folder that copies go to. It must be there: a stick is one only with
-// the folder StickFolder on it.
+// A Target is an existing folder to which backups are written. A USB drive is a target only if
+// it has the folder USBFolder.
 type Target struct {
 	Dir   string
 	Kind  Kind
-	Label string // what people call it
+	Label string // name shown to users
 }
 
-// Options of New. Station, KeyFile, Targets and Home are required.
+// Options configure New. Station, KeyFile, Targets and Home are required.
 type Options struct {
 	Station Station
-	KeyFile string          // copies are proven with it
-	Sealed  string          // file with the sealed keys, copied along; "" or not there yet: none
-	Info    func() Info     // copied along, number, unit and genesis filled in; nil: none
-	Targets func() []Target // places there are now, the preferred first; sticks come last whatever their place
-	Home    string          // keeps status.json and, while it runs, the folder of the proof; place.Backups()
+	KeyFile string          // the station's key file, for verification
+	Sealed  string          // the encrypted keys file, copied to each target if it exists
+	Info    func() Info     // copied to each target, with Station, Unit and Genesis filled in; may be nil
+	Targets func() []Target // the available targets in order of preference; USB drives are always used last
+	Home    string          // directory for status.json and the temporary test restore
 
 	Keep    Policy                   // zero: DefaultPolicy
-	Reserve uint64                   // bytes that stay free on places of kind Local; 0: 1 GiB
-	Now     func() (time.Time, bool) // wall clock, and whether it is to be trusted; nil: time.Now, true
-	Settle  time.Duration            // after the start of Run nothing heavy is done for so long; 0: 10 minutes
-	FS      vfs.FS                   // of the places; nil: vfs.OS
-	Running func(bool)               // told when a run begins and when it ends, one after the other; nil: nobody
+	Reserve uint64                   // bytes to leave free on Local targets; 0: 1 GiB
+	Now     func() (time.Time, bool) // the time and whether it is trusted; nil: time.Now, trusted
+	Settle  time.Duration            // how long Run waits before its first backup; 0: 10 minutes
+	FS      vfs.FS                   // of the targets; nil: vfs.OS
+	Running func(bool)               // called with true when a run starts and false when it ends; may be nil
 	Log     *slog.Logger
 }
 
-// StatusName is the file in Options.Home.
+// StatusName is the name of the status file in Options.Home.
 const StatusName = "status.json"
 
 const (
@@ -58,7 +58,7 @@ const (
 	settle        = 10 * time.Minute
 )
 
-// Nightly keeps a station's copies. Its methods may be called from any goroutine.
+// Nightly schedules, verifies and prunes a station's backups. It is safe for concurrent use.
 type Nightly struct {
 	o Options
 
@@ -69,10 +69,10 @@ type Nightly struct {
 	running bool
 }
 
-// New reads the state that the last process left.
+// New returns a Nightly with the status that the previous process saved.
 func New(o Options) (*Nightly, error) {
 	if o.Station == nil || o.KeyFile == "" || o.Targets == nil || o.Home == "" {
-		return nil, errors.New("backups need a station, its key file, places and a folder of their own")
+		return nil, errors.New("backups need a station, a key file, targets and a home directory")
 	}
 	if o.Keep == (Policy{}) {
 		o.Keep = DefaultPolicy
@@ -99,7 +99,7 @@ func New(o Options) (*Nightly, error) {
 	return &Nightly{o: o, status: st}, err
 }
 
-// Status is what is known of the copies, without looking at the media.
+// Status returns the last known state of the backups, without accessing the targets.
 func (n *Nightly) Status() Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -118,7 +118,7 @@ func (n *Nightly) setRunning(b bool) {
 	}
 }
 
-// save keeps the state of places that were looked at; the others stay as known.
+// save stores the status of the targets just visited. Other targets retain their last known status.
 func (n *Nightly) save(now time.Time, looked []PlaceStatus) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -134,7 +134,7 @@ func (n *Nightly) save(now time.Time, looked []PlaceStatus) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.o.Home, StatusName), b, 0o600)
 }
 
-// mostPlaces bounds how many places are remembered.
+// maxTargets is the maximum number of targets in the status.
 const mostPlaces = 16
 
 func merge(old, looked []PlaceStatus) []PlaceStatus {

@@ -16,7 +16,7 @@ import (
 
 var day1 = time.Date(2026, 3, 2, 20, 0, 0, 0, time.UTC) // three in the morning of the third
 
-// world is a station with places for its copies.
+// fixture is a station with backup targets.
 type world struct {
 	root, stick string
 	o           store.Options
@@ -65,7 +65,7 @@ func newWorldIn(t *testing.T, root string, segment int64, tune func(*world, *bac
 	return w
 }
 
-// tempDir is in memory where the system has that: nobody relies on its sync.
+// tempDir returns a temporary directory, in memory if possible.
 func tempDir(t *testing.T) string {
 	dir, err := os.MkdirTemp("/dev/shm", "tramxa-test-")
 	if err != nil {

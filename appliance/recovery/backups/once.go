@@ -19,10 +19,10 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Once makes a copy now: from the station to the first place that takes it, from
-// there to the others; proves it, and only then lets older ones go. The error
-// names every place that has no good copy of this run; Status has the details.
-// Items that are damaged at the station are no error; the places are then Incomplete.
+// RunOnce makes a backup now. It backs up to the first target that succeeds and copies from
+// there to the others. In each target it verifies the new backup before it prunes older ones.
+// The error names each target that failed; Status has the details. Items that are damaged at
+// the station are not an error, but mark the targets Incomplete.
 func (n *Nightly) Once(ctx context.Context) (Status, error) {
 	n.turn.Lock()
 	defer n.turn.Unlock()
@@ -31,7 +31,7 @@ func (n *Nightly) Once(ctx context.Context) (Status, error) {
 	now, _ := n.o.Now()
 	targets := quickFirst(n.o.Targets())
 	if len(targets) == 0 {
-		return n.Status(), hint.New("there is no place for backups", "plug in a stick with a folder "+StickFolder)
+		return n.Status(), hint.New("no backup target is available", "plug in a USB drive with a folder "+StickFolder)
 	}
 	r := run{n: n, now: now}
 	for _, t := range targets {
@@ -44,8 +44,8 @@ func (n *Nightly) Once(ctx context.Context) (Status, error) {
 	return n.Status(), err
 }
 
-// quickFirst puts sticks last: while the newest records are copied nobody can
-// write, and a stick may be slow.
+// usbLast sorts USB drives last: they may be slow, and writes are blocked while the newest
+// records are copied.
 func quickFirst(list []Target) []Target {
 	list = slices.Clone(list)
 	slices.SortStableFunc(list, func(a, b Target) int {
@@ -61,16 +61,16 @@ func b2i(b bool) int {
 	return 0
 }
 
-// run is one night.
+// run is the state of one backup run.
 type run struct {
 	n      *Nightly
 	now    time.Time
-	first  *Copy // the copy of this run, where it was made
+	first  *Copy // this run's first backup, the source for other targets
 	looked []PlaceStatus
 	errs   []error
 }
 
-// visit brings one place up to date.
+// visit backs up to one target.
 func (r *run) visit(ctx context.Context, t Target) {
 	st := r.n.known(t)
 	p, err := r.n.open(t)
@@ -78,16 +78,16 @@ func (r *run) visit(ctx context.Context, t Target) {
 		err = r.copyAndProve(ctx, p, &st)
 	}
 	if err != nil && ctx.Err() != nil {
-		return // stopped; the place is as it was
+		return // canceled; the target is unchanged
 	}
 	st.Problem, st.Error = Fine, ""
 	if err != nil {
 		st.Problem, st.Error = problemOf(err, t), err.Error()
 		r.errs = append(r.errs, fmt.Errorf("%s: %w", t.Dir, err))
-		r.n.o.Log.Error("backups: no good copy", "place", t.Dir, "kind", string(t.Kind), "cause", err)
+		r.n.o.Log.Error("backups: backup failed", "place", t.Dir, "kind", string(t.Kind), "cause", err)
 	} else if bad := r.n.o.Station.Inventory().Problems().InBackups(); len(bad) > 0 {
 		st.Problem, st.Error = Incomplete, bad.Error()
-		r.n.o.Log.Error("backups: the station has items that cannot be copied", "place", t.Dir, "items", st.Error)
+		r.n.o.Log.Error("backups: the station has damaged items that cannot be backed up", "place", t.Dir, "items", st.Error)
 	}
 	if p != nil {
 		st.count(p)
@@ -95,11 +95,11 @@ func (r *run) visit(ctx context.Context, t Target) {
 	r.looked = append(r.looked, st)
 }
 
-// copyAndProve is the order that matters: copy, prove, then let older ones go.
+// backUpAndVerify makes a backup, verifies it, and only then prunes older ones.
 func (r *run) copyAndProve(ctx context.Context, p *place, st *PlaceStatus) error {
 	c, err := r.take(ctx, p)
 	if err != nil {
-		_ = p.collect() // what was begun is no copy; its room is wanted. The first error is the one to tell
+		_ = p.collect() // free the partial backup's space; report the first error
 		return err
 	}
 	st.Sequence, st.Made, st.Proven = uint64(c.Manifest.Seq), c.Made(), Not
@@ -110,7 +110,7 @@ func (r *run) copyAndProve(ctx context.Context, p *place, st *PlaceStatus) error
 	if st.Proven == Not || err != nil && !errors.Is(err, ErrNoRoom) {
 		return err
 	}
-	r.n.o.Log.Info("backups: a copy is proven", "place", p.folder, "number", c.Number, "sequence", uint64(c.Manifest.Seq),
+	r.n.o.Log.Info("backups: backup verified", "place", p.folder, "number", c.Number, "sequence", uint64(c.Manifest.Seq),
 		"proof", string(st.Proven), "written", p.written, "took", time.Since(began).Round(time.Millisecond))
 	if r.first == nil {
 		r.first = &c
@@ -125,7 +125,7 @@ func (r *run) copyAndProve(ctx context.Context, p *place, st *PlaceStatus) error
 	return errors.Join(err, r.proveOlder(ctx, p, st))
 }
 
-// take makes the copy: from the station, or from where this run has it already.
+// backUp makes the backup, from the station or from this run's first backup.
 func (r *run) take(ctx context.Context, p *place) (Copy, error) {
 	if r.first != nil {
 		return r.n.carry(ctx, *r.first, p)
@@ -141,8 +141,7 @@ func (r *run) take(ctx context.Context, p *place) (Copy, error) {
 	return r.n.enter(p, m, state)
 }
 
-// roomForNew looks beforehand whether what the station has and the place has not
-// will fit.
+// checkSpaceForNew checks in advance that the data added since the target's last backup will fit.
 func (n *Nightly) roomForNew(p *place) error {
 	size, err := n.o.Station.BackupSize()
 	if err != nil {
@@ -155,11 +154,11 @@ func (n *Nightly) roomForNew(p *place) error {
 	if len(list) > 0 {
 		size -= list[len(list)-1].Size()
 	}
-	const beside = 8 << 20 // a new checkpoint, segments written to since
+	const beside = 8 << 20 // for a new checkpoint and recently written segments
 	return p.room(uint64(max(size, 0)) + beside)
 }
 
-// carry brings a copy to another place.
+// copyTo copies a backup to another target.
 func (n *Nightly) carry(ctx context.Context, c Copy, p *place) (Copy, error) {
 	var need int64
 	for _, f := range c.Manifest.Files {
@@ -188,7 +187,7 @@ func (n *Nightly) carry(ctx context.Context, c Copy, p *place) (Copy, error) {
 	return n.enter(p, c.Manifest, c.State)
 }
 
-// enter writes what lies beside the copies, then the copy itself, last.
+// commit writes the station information and keys, and then, last, the backup's own file.
 func (n *Nightly) enter(p *place, m store.Manifest, state store.State) (Copy, error) {
 	if n.o.Info != nil {
 		info, g := n.o.Info(), n.o.Station.Genesis()
@@ -220,25 +219,25 @@ func (n *Nightly) copySealed(p *place, m store.Manifest) error {
 		info, err = ReadSealed(b)
 	}
 	if err == nil && (info.Station != m.Station || info.Epoch != m.Epoch) {
-		err = fmt.Errorf("%w: they are station %d's", ErrBadSealed, info.Station)
+		err = fmt.Errorf("%w: the keys belong to station %d", ErrBadSealed, info.Station)
 	}
-	if err != nil { // a copy without sealed keys is still a copy
-		n.o.Log.Error("backups: the sealed keys are not copied", "cause", err)
+	if err != nil { // the backup is still useful without them
+		n.o.Log.Error("backups: cannot copy the encrypted keys", "cause", err)
 		return nil
 	}
 	return p.replace(SealedName, b)
 }
 
-// prove proves a new copy: the first of a run by restoring it, the others, which
-// have the same files, by reading them back from their medium. What is damaged in
-// the pool is copied once more; then c is the copy that has it.
+// verify verifies a new backup: the run's first by restoring it, the others, which have the
+// same files, by reading them back. If pool files are damaged, it backs up once more and
+// updates c.
 func (r *run) prove(ctx context.Context, p *place, c *Copy) (Proven, error) {
 	how, err := r.proveOnce(ctx, *c)
 	if !errors.Is(err, store.ErrBadBackup) {
 		return how, err
 	}
 	bad := p.damaged(*c)
-	r.n.o.Log.Warn("backups: files of the pool are damaged and are copied again", "place", p.folder, "files", len(bad), "cause", err)
+	r.n.o.Log.Warn("backups: damaged pool files are copied again", "place", p.folder, "files", len(bad), "cause", err)
 	if len(bad) == 0 {
 		return Not, err
 	}
@@ -277,7 +276,7 @@ func (n *Nightly) proofOptions() ProofOptions {
 	return ProofOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log}
 }
 
-// readBack reads a copy whole.
+// readBack reads and verifies all files of a backup.
 func (n *Nightly) readBack(ctx context.Context, c Copy) error {
 	keys, err := store.ReadKeys(vfs.OS, n.o.KeyFile)
 	if err != nil {
@@ -288,10 +287,10 @@ func (n *Nightly) readBack(ctx context.Context, c Copy) error {
 	return err
 }
 
-// olderEvery is how often the oldest copy of a place is proven by restoring.
+// olderEvery is how often a target's oldest backup is verified by restoring it.
 const olderEvery = 7 * 24 * time.Hour
 
-// proveOlder restores the oldest copy of a place once a week.
+// verifyOldest restores a target's oldest backup once a week.
 func (r *run) proveOlder(ctx context.Context, p *place, st *PlaceStatus) error {
 	if since := r.now.Sub(st.Oldest); since >= 0 && since < olderEvery {
 		return nil
@@ -301,14 +300,14 @@ func (r *run) proveOlder(ctx context.Context, p *place, st *PlaceStatus) error {
 		return err
 	}
 	if _, err := Prove(ctx, list[0], r.n.proofOptions()); err != nil {
-		return fmt.Errorf("the oldest copy, number %d: %w", list[0].Number, err)
+		return fmt.Errorf("oldest backup, number %d: %w", list[0].Number, err)
 	}
 	st.Oldest = r.now.UTC().Truncate(time.Second)
 	return nil
 }
 
-// open opens the station's folder in a place. One in which a newer program made
-// copies is left as it is.
+// open opens the station's folder in a target. It rejects a folder that holds backups of a
+// newer version.
 func (n *Nightly) open(t Target) (*place, error) {
 	g := n.o.Station.Genesis()
 	p := &place{fs: n.o.FS, folder: filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)), reserve: mediumReserve}
@@ -316,12 +315,12 @@ func (n *Nightly) open(t Target) (*place, error) {
 		p.reserve = n.o.Reserve
 	}
 	if _, _, err := Copies(p.fs, p.folder); errors.Is(err, journal.ErrNewer) {
-		return p, hint.Wrap(err, "rename the folder, then a new one is begun, or install the newer version")
+		return p, hint.Wrap(err, "rename the folder to start a new one, or install the newer version")
 	}
 	return p, p.fs.MkdirAll(p.folder, 0o700)
 }
 
-// known is what the last run left about a place.
+// lastStatus returns a target's status from the previous run.
 func (n *Nightly) known(t Target) PlaceStatus {
 	for _, p := range n.Status().Places {
 		if p.Dir == t.Dir {
@@ -332,10 +331,10 @@ func (n *Nightly) known(t Target) PlaceStatus {
 	return PlaceStatus{Dir: t.Dir, Kind: t.Kind, Label: t.Label, There: true, Proven: Not}
 }
 
-// count looks what a place holds.
+// count updates st with the target's current contents.
 func (st *PlaceStatus) count(p *place) {
 	if _, err := p.fs.ReadDir(p.folder); err != nil {
-		return // the place is gone; what was known stays
+		return // the target is gone; retain the last known values
 	}
 	list, _, err := Copies(p.fs, p.folder)
 	if err != nil {
@@ -346,7 +345,7 @@ func (st *PlaceStatus) count(p *place) {
 	st.HasKeys = err == nil
 }
 
-// problemOf finds the word for an error.
+// problemOf classifies an error.
 func problemOf(err error, t Target) Problem {
 	switch {
 	case errors.Is(err, ErrNoRoom) && !errors.Is(err, syscall.ENOSPC):

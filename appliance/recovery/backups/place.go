@@ -19,19 +19,19 @@ import (
 	"tramxa/appliance/store"
 )
 
-// ErrNoRoom means that a place has less room than a copy needs. Nothing that was
-// there has changed.
-var ErrNoRoom = errors.New("no room for the backup")
+// ErrNoSpace means that a target has too little free space for a backup. Existing backups are
+// unchanged.
+var ErrNoRoom = errors.New("not enough disk space for the backup")
 
-// place is the folder of a station in a place of backups. It is a store.Sink: each
-// file goes into the pool under its hash, unless it is there.
+// repository is a station's folder in a target. It implements store.Sink by storing each file
+// in the pool under its hash, without duplicates.
 type place struct {
 	fs      vfs.FS
 	folder  string
-	reserve uint64 // bytes that stay free
+	reserve uint64 // bytes to leave free
 	written int64  // bytes put into the pool since it was opened
 
-	earlier []Copy // newest first; read by the first call of Earlier
+	earlier []Copy // newest first; loaded by the first call of Previous
 }
 
 func poolPath(folder string, sum journal.Hash) string {
@@ -39,7 +39,7 @@ func poolPath(folder string, sum journal.Hash) string {
 	return filepath.Join(folder, poolName, name[:2], name)
 }
 
-// Keep is store.Sink.
+// Put implements store.Sink.
 func (p *place) Keep(name string, open func() (io.ReadCloser, error)) (store.ManifestFile, error) {
 	got, err := sumOf(open)
 	if err != nil {
@@ -48,7 +48,7 @@ func (p *place) Keep(name string, open func() (io.ReadCloser, error)) (store.Man
 	got.Name = name
 	to := poolPath(p.folder, journal.Hash(got.SHA256))
 	if size, err := p.fs.Stat(to); err == nil && size == got.Size {
-		return got, nil // whether it is whole, the proof shows
+		return got, nil // verification checks its contents later
 	}
 	if err := p.room(uint64(got.Size)); err != nil {
 		return got, err
@@ -61,24 +61,24 @@ func (p *place) Keep(name string, open func() (io.ReadCloser, error)) (store.Man
 	return got, p.put(to, in, got)
 }
 
-// Earlier is store.Sink.
+// Previous implements store.Sink.
 func (p *place) Earlier(name string) iter.Seq[[]byte] {
 	if p.earlier == nil {
-		p.earlier, _, _ = Copies(p.fs, p.folder) // an error is reported when the copy is entered
+		p.earlier, _, _ = Copies(p.fs, p.folder) // commit reports any error
 		slices.Reverse(p.earlier)
 	}
 	return filesIn(p.earlier, name)
 }
 
-// room wants so many bytes beside the reserve.
+// checkSpace returns ErrNoSpace unless need bytes are free in addition to the reserve.
 func (p *place) room(need uint64) error {
 	free, err := p.fs.Free(p.folder)
 	if err != nil {
-		return fmt.Errorf("ask for free space: %w", err)
+		return fmt.Errorf("get free disk space: %w", err)
 	}
 	if free < need+p.reserve {
-		return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are needed and %d MiB stay free",
-			ErrNoRoom, free>>20, need>>20+1, p.reserve>>20), "use a larger stick or disk, or remove files from this one")
+		return hint.Wrap(fmt.Errorf("%w: %d MiB free, need %d MiB plus a reserve of %d MiB",
+			ErrNoRoom, free>>20, need>>20+1, p.reserve>>20), "use a larger USB drive or disk, or remove files from this one")
 	}
 	return nil
 }
@@ -102,7 +102,7 @@ func (p *place) put(to string, in io.Reader, want store.ManifestFile) error {
 	})
 }
 
-// sumOf reads all that open gives.
+// sumOf returns the size and SHA-256 of the data that open provides.
 func sumOf(open func() (io.ReadCloser, error)) (store.ManifestFile, error) {
 	in, err := open()
 	if err != nil {
@@ -116,7 +116,7 @@ func sumOf(open func() (io.ReadCloser, error)) (store.ManifestFile, error) {
 	return f, err
 }
 
-// replace puts a small file beside the copies unless it is the same already.
+// replace writes a small file in the station's folder unless it is unchanged.
 func (p *place) replace(name string, b []byte) error {
 	at := filepath.Join(p.folder, name)
 	if old, err := vfs.ReadFile(p.fs, at, maxInfo); err == nil && string(old) == string(b) {
@@ -125,7 +125,7 @@ func (p *place) replace(name string, b []byte) error {
 	return vfs.WriteFileAtomic(p.fs, at, b, 0o600)
 }
 
-// enter makes what the pool holds a copy, with the next number.
+// commit records a backup of pooled files under the next number.
 func (p *place) enter(m store.Manifest, state store.State) (Copy, error) {
 	list, bad, err := Copies(p.fs, p.folder)
 	if err != nil {
@@ -150,8 +150,7 @@ func (p *place) enter(m store.Manifest, state store.State) (Copy, error) {
 	return c, vfs.WriteFileAtomic(p.fs, filepath.Join(p.folder, copiesName, copyName(c.Number)), b, 0o600)
 }
 
-// damaged lists the files of a copy that are not in the pool as the manifest
-// states them. A file that cannot be read counts too.
+// damaged returns the backup's files that are unreadable in the pool or do not match the manifest.
 func (p *place) damaged(c Copy) (bad []store.ManifestFile) {
 	for _, f := range c.Manifest.Files {
 		at := poolPath(p.folder, journal.Hash(f.SHA256))
@@ -163,7 +162,7 @@ func (p *place) damaged(c Copy) (bad []store.ManifestFile) {
 	return bad
 }
 
-// discard takes damaged files out of the pool, so that they are copied again.
+// discard moves damaged files out of the pool, so that they are copied again.
 func (p *place) discard(bad []store.ManifestFile) error {
 	for _, f := range bad {
 		at := poolPath(p.folder, journal.Hash(f.SHA256))
@@ -177,8 +176,7 @@ func (p *place) discard(bad []store.ManifestFile) error {
 	return nil
 }
 
-// forget removes copies, and then what of the pool no copy needs any more. A copy
-// whose file is damaged is put aside first: nobody can say what it needs.
+// prune removes the given backups and then calls collect.
 func (p *place) forget(gone []Copy) error {
 	for _, c := range gone {
 		if err := p.fs.Remove(filepath.Join(p.folder, copiesName, copyName(c.Number))); err != nil {
@@ -193,7 +191,8 @@ func (p *place) forget(gone []Copy) error {
 	return p.collect()
 }
 
-// collect removes the files of the pool that no copy needs.
+// collect removes the pool files that no backup references. It first sets corrupt backup files
+// aside, since their references are unknown.
 func (p *place) collect() error {
 	list, bad, err := Copies(p.fs, p.folder)
 	if err != nil {
@@ -212,7 +211,7 @@ func (p *place) collect() error {
 		}
 	}
 	return p.eachPooled(func(dir, name string) error {
-		if needed[strings.ToLower(name)] { // some systems show short names on FAT in capitals
+		if needed[strings.ToLower(name)] { // some systems show short FAT names in upper case
 			return nil
 		}
 		return p.fs.Remove(filepath.Join(dir, name))
@@ -243,9 +242,9 @@ func (p *place) eachPooled(fn func(dir, name string) error) error {
 	return err
 }
 
-// size is what the pool takes in bytes.
+// size returns the pool's size in bytes.
 func (p *place) size() (sum int64) {
-	_ = p.eachPooled(func(dir, name string) error { // what cannot be read is not counted
+	_ = p.eachPooled(func(dir, name string) error { // unreadable files are not counted
 		n, err := p.fs.Stat(filepath.Join(dir, name))
 		sum += n
 		return err

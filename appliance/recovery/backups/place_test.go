@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestAPlaceBearsOldSticks holds the names to what FAT32 and exFAT allow, and the
-// folders to few files.
+// TestTargetWorksOnFAT checks that names are valid on FAT32 and exFAT, and that folders stay small.
 func TestAPlaceBearsOldSticks(t *testing.T) {
 	w := newWorld(t, nil)
 	w.record(t, 100)

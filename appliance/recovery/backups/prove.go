@@ -14,30 +14,30 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// ErrDiffers means that a copy restores to another register than the station had.
-var ErrDiffers = errors.New("the restored register is not what the station had")
+// ErrDiffers means that a restored register differs from the one that was backed up.
+var ErrDiffers = errors.New("restored register differs from the station's")
 
-// ProofOptions of Prove. KeyFile and Work are required.
+// VerifyOptions configure VerifyByRestore. KeyFile and Work are required.
 type ProofOptions struct {
 	KeyFile  string
-	Work     string // a folder in which "proof" is made and removed again
+	Work     string // parent of the temporary folder "proof"
 	Log      *slog.Logger
 	Progress func(store.Progress)
 }
 
-// Proof is what Prove found.
+// A VerifyResult is the result of VerifyByRestore.
 type Proof struct {
 	Seq      journal.Seq
-	State    store.State // of the register folded anew from the copy's journal
-	Compared bool        // with what the station stated when the copy was made
-	// Items are what a station restored from the copy would lack. The copy is whole only
-	// if there are none.
+	State    store.State // of the register rebuilt from the backup's journal
+	Compared bool        // State was compared with the state recorded in the backup
+	// Items lists the items that a station restored from the backup would lack. The backup is
+	// complete only if it is empty.
 	Items inventory.Problems
 }
 
-// Prove restores a copy into a temporary folder as a person would, opens it, then
-// throws checkpoint and register away and folds the journal anew. Both must give
-// the same register, and the one the station had. Nothing of the copy is changed.
+// VerifyByRestore restores a backup into a temporary folder and opens it. It then deletes the
+// checkpoints and view and rebuilds the register from the journal. Both registers must equal
+// the one that was backed up. The backup is not modified.
 func Prove(ctx context.Context, c Copy, o ProofOptions) (p Proof, err error) {
 	if o.Progress == nil {
 		o.Progress = func(store.Progress) {}
@@ -70,41 +70,41 @@ func Prove(ctx context.Context, c Copy, o ProofOptions) (p Proof, err error) {
 	}
 	switch {
 	case p.Seq != m.Seq:
-		return p, fmt.Errorf("%w: it stands at %d, the manifest says %d", ErrDiffers, p.Seq, m.Seq)
+		return p, fmt.Errorf("%w: it ends at record %d, the manifest at %d", ErrDiffers, p.Seq, m.Seq)
 	case p.State != restored:
-		return p, fmt.Errorf("%w: its checkpoint is not the fold of its journal", ErrDiffers)
+		return p, fmt.Errorf("%w: its checkpoint does not match its journal", ErrDiffers)
 	}
 	p.Compared, err = c.Agrees(p.State)
 	return p, err
 }
 
-// Agrees compares a restored register with the one that the station stated when
-// the copy was made; ErrDiffers. false: there is nothing to compare it with, for
-// another version folded it, or none is stated.
+// Matches compares a restored register with the state recorded in the backup, and returns
+// ErrDiffers if they differ. It returns false and no error if no state was recorded or the data
+// levels differ.
 func (c Copy) Agrees(restored store.State) (bool, error) {
 	if c.State.Fold != restored.Fold {
 		return false, nil
 	}
 	if c.State != restored {
-		return false, fmt.Errorf("%w: %d rows, %x; stated are %d rows, %x", ErrDiffers, restored.Rows, restored.Hash[:8], c.State.Rows, c.State.Hash[:8])
+		return false, fmt.Errorf("%w: %d rows, %x; the backup recorded %d rows, %x", ErrDiffers, restored.Rows, restored.Hash[:8], c.State.Rows, c.State.Hash[:8])
 	}
 	return true, nil
 }
 
-// roomFor wants what a restored copy of so many bytes and its register take.
+// checkRestoreSpace checks that dir has space to restore a backup of the given size and build its view.
 func roomFor(dir string, size int64) error {
 	const factor, beside = 6, 128 << 20
 	free, err := vfs.OS.Free(dir)
 	if err != nil {
-		return fmt.Errorf("ask for free space: %w", err)
+		return fmt.Errorf("get free disk space: %w", err)
 	}
 	if need := uint64(size)*factor + beside; free < need {
-		return fmt.Errorf("%w: to prove it by restoring, %d MiB are needed and %d MiB are free", ErrNoRoom, need>>20, free>>20)
+		return fmt.Errorf("%w: a test restore needs %d MiB and %d MiB are free", ErrNoRoom, need>>20, free>>20)
 	}
 	return nil
 }
 
-// stateOf opens a station, takes the state of its register and closes it. If items is not
+// stateOf opens a station, returns the state of its register and closes it. If items is not
 // nil, it also checks the inventory.
 func stateOf(ctx context.Context, o store.Options, items *inventory.Problems) (journal.Seq, store.State, error) {
 	s, err := store.Open(ctx, o)

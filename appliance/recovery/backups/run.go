@@ -11,14 +11,15 @@ import (
 
 const (
 	lookEvery  = 5 * time.Minute
-	everyDay   = 20 * time.Hour // a copy older than that is due
-	retryAfter = 3 * time.Hour  // of a run that made no good copy
-	nightFrom  = 3              // o'clock; the station proves itself at two
+	everyDay   = 20 * time.Hour // a new backup is due at this age
+	retryAfter = 3 * time.Hour  // after a failed run
+	nightFrom  = 3              // hour of the day; the station verifies itself at 02:00
 	nightTo    = 5
 )
 
-// Run makes a copy each night, or by day when the PC is off at night, and brings
-// the newest copy to a stick that is plugged in later. It returns ctx's error.
+// Run makes a backup each night, or during the day if the PC is off at night, and copies the
+// newest backup to USB drives that are plugged in later. It runs until ctx is done and returns
+// ctx's error.
 func (n *Nightly) Run(ctx context.Context) error {
 	if !sleep(ctx, n.o.Settle) {
 		return ctx.Err()
@@ -29,11 +30,11 @@ func (n *Nightly) Run(ctx context.Context) error {
 		tick := time.Now()
 		if s.due(tick, now, trusted, n.Status()) {
 			s.tried = tick
-			st, _ := n.Once(ctx) // it logs, and the status says, what went wrong where
+			st, _ := n.Once(ctx) // errors are logged and recorded in the status
 			s.good = st.provenLast()
 			s.seen = dirsOf(n.o.Targets())
 		} else if err := n.follow(ctx, &s); err != nil && ctx.Err() == nil {
-			n.o.Log.Error("backups: a medium that was plugged in got no copy", "cause", err)
+			n.o.Log.Error("backups: cannot copy the backup to a newly connected drive", "cause", err)
 		}
 		if !sleep(ctx, lookEvery) {
 			return ctx.Err()
@@ -52,15 +53,15 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// schedule remembers what this process did, by the monotonic clock.
+// schedule records this process's backup attempts, by the monotonic clock.
 type schedule struct {
 	tried time.Time // zero: not yet
 	good  bool
-	seen  map[string]bool // places at the last look
+	seen  map[string]bool // targets present at the last check
 }
 
-// due says whether a copy is to be made now. What this process knows itself counts
-// more than any date.
+// due reports whether to make a backup now. This process's own attempts take precedence over
+// stored timestamps.
 func (s *schedule) due(tick, now time.Time, trusted bool, st Status) bool {
 	night := now.In(clock.Country).Hour() >= nightFrom && now.In(clock.Country).Hour() < nightTo
 	if !s.tried.IsZero() {
@@ -86,7 +87,8 @@ func dirsOf(list []Target) map[string]bool {
 	return m
 }
 
-// follow brings the newest proven copy to places that were not there before.
+// copyToNewTargets copies the newest verified backup to targets that have appeared since the
+// last check.
 func (n *Nightly) follow(ctx context.Context, s *schedule) error {
 	targets := n.o.Targets()
 	before := s.seen
@@ -105,8 +107,8 @@ func (n *Nightly) follow(ctx context.Context, s *schedule) error {
 	return n.Carry(ctx, fresh)
 }
 
-// Carry brings the newest proven copy to places, without making a new one: for a
-// stick that was just plugged in. Places that have it already are left alone.
+// CopyNewest copies the newest verified backup to targets, such as a USB drive that was just
+// plugged in, without making a new backup. It skips targets that already have it.
 func (n *Nightly) Carry(ctx context.Context, targets []Target) error {
 	n.turn.Lock()
 	defer n.turn.Unlock()
@@ -127,7 +129,7 @@ func (n *Nightly) Carry(ctx context.Context, targets []Target) error {
 	if len(r.looked) == 0 {
 		return ctx.Err()
 	}
-	for _, p := range n.Status().Places { // the others are where they were
+	for _, p := range n.Status().Places { // retain the other targets' status
 		if p.There && !dirsOf(targets)[p.Dir] {
 			r.looked = append(r.looked, p)
 		}
@@ -135,7 +137,7 @@ func (n *Nightly) Carry(ctx context.Context, targets []Target) error {
 	return errors.Join(append(r.errs, ctx.Err(), n.save(now, r.looked))...)
 }
 
-// newest is the newest copy of the best place that is there.
+// newest returns the newest backup in the target that Status.Best selects.
 func (n *Nightly) newest() (*Copy, error) {
 	best, ok := n.Status().Best()
 	if !ok {
@@ -149,7 +151,7 @@ func (n *Nightly) newest() (*Copy, error) {
 	return &list[len(list)-1], nil
 }
 
-// has says whether a place has the copy, by what it states.
+// has reports whether the target's newest backup has c's timestamp.
 func (n *Nightly) has(t Target, c Copy) bool {
 	g := n.o.Station.Genesis()
 	list, _, err := Copies(n.o.FS, filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)))

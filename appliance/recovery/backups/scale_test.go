@@ -19,8 +19,8 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// TestANightOfACommune runs two nightly backups of a station with 1,500 persons (30,000 with
-// TRAMXA_LONG=1). Both must verify within the station's 256 MB of resident memory.
+// TestNightlyBackupAtScale runs two nightly backups of a station with 1,500 persons (30,000
+// with TRAMXA_LONG=1). Both must verify within the station's 256 MB of resident memory.
 func TestANightOfACommune(t *testing.T) {
 	persons := 1_500
 	if os.Getenv("TRAMXA_LONG") == "1" {
@@ -65,7 +65,7 @@ func memoryMB(t *testing.T, field string) int {
 	return kb >> 10
 }
 
-// commune records an invented commune, 16 entries a command.
+// commune records a synthetic commune, 16 entries per command.
 func (w *world) commune(t *testing.T, persons int) {
 	t.Helper()
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 12})

@@ -13,11 +13,11 @@ import (
 	"tramxa/appliance/store"
 )
 
-// SealedName is the name of the file with the station's keys sealed under the
-// recovery code: in the station's directory, and in every place of backups.
+// KeysFileName is the name of the file that holds the station's keys, encrypted with the
+// recovery code. It is stored in the station's directory and in every backup target.
 const SealedName = "keys.sealed"
 
-// SealedSize is the size of such a file in bytes, always.
+// KeysFileSize is the fixed size of the encrypted keys file in bytes.
 const SealedSize = sealedHeader + sealedPlain + 16 + 4
 
 // Layout of keys.sealed, version 1, frozen; numbers are big-endian. See FORMAT.md.
@@ -30,14 +30,14 @@ const (
 	sealedPlain   = 4 + 3*32
 )
 
-// Errors of OpenKeys.
+// Errors returned by OpenKeys.
 var (
-	ErrBadSealed = errors.New("file with the sealed keys is damaged or not of this program")
+	ErrBadSealed = errors.New("encrypted keys file is damaged or has an unknown format")
 	ErrWrongCode = errors.New("recovery code does not open these keys; hint: it is the sheet of another station, or an older one")
 )
 
-// SealedInfo is what keys.sealed says without the code; only after OpenKeys is it
-// certain.
+// KeysInfo is the unencrypted part of the encrypted keys file. It is authenticated only once
+// OpenKeys succeeds.
 type SealedInfo struct {
 	Station journal.Station
 	Epoch   journal.Epoch
@@ -61,7 +61,7 @@ func (h sealedHead) append(b []byte) []byte {
 	return append(b, h.wrap.Nonce[:]...)
 }
 
-// parseSealed reads a whole file's frame: size, checksum, header.
+// parseSealed checks the size and checksum of an encrypted keys file and decodes its header.
 func parseSealed(b []byte) (sealedHead, error) {
 	bad := func(what string) (sealedHead, error) { return sealedHead{}, fmt.Errorf("%w: %s", ErrBadSealed, what) }
 	if len(b) != SealedSize {
@@ -69,16 +69,16 @@ func parseSealed(b []byte) (sealedHead, error) {
 	}
 	body, sum := b[:SealedSize-4], binary.BigEndian.Uint32(b[SealedSize-4:])
 	if crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)) != sum {
-		return bad("checksum does not fit")
+		return bad("checksum mismatch")
 	}
 	if string(b[:4]) == sealedMagic && b[4] > sealedVersion {
 		return sealedHead{}, fmt.Errorf("%w: %w: version %d", ErrBadSealed, journal.ErrNewer, b[4])
 	}
 	if string(b[:4]) != sealedMagic || b[4] != sealedVersion {
-		return bad("another format or version")
+		return bad("unknown format or version")
 	}
 	if b[5] != kdfArgon2id || b[6] != cipherAESGCM || b[7] != 0 || b[24] != 1 || b[25]|b[26]|b[27] != 0 {
-		return bad("another way of sealing")
+		return bad("unsupported encryption parameters")
 	}
 	h := sealedHead{
 		SealedInfo: SealedInfo{Station: journal.Station(binary.BigEndian.Uint32(b[8:])), Epoch: journal.Epoch(binary.BigEndian.Uint32(b[12:]))},
@@ -86,30 +86,31 @@ func parseSealed(b []byte) (sealedHead, error) {
 			Cost: aesgcm.Cost{Time: binary.BigEndian.Uint32(b[16:]), Memory: binary.BigEndian.Uint32(b[20:])}},
 	}
 	if h.Station == 0 || h.Epoch == 0 || !h.wrap.Valid() {
-		return bad("a number is out of its range")
+		return bad("a number is out of range")
 	}
 	return h, nil
 }
 
-// ReadSealed says whose keys a sealed file holds; ErrBadSealed.
+// ParseKeysInfo returns the station and epoch of an encrypted keys file. The error wraps
+// ErrBadKeysFile.
 func ReadSealed(b []byte) (SealedInfo, error) {
 	h, err := parseSealed(b)
 	return h.SealedInfo, err
 }
 
-// SealKeys seals a station's keys under the code. rand is crypto/rand.Reader but
-// in tests. It takes some tenths of a second and 64 MiB.
+// SealKeys encrypts a station's keys with the recovery code. rand should be crypto/rand.Reader.
+// Key derivation takes a few tenths of a second and 64 MiB.
 func SealKeys(k store.Keys, code RecoveryCode, rand io.Reader) ([]byte, error) {
 	return sealKeys(k, code, rand, aesgcm.DefaultCost)
 }
 
 func sealKeys(k store.Keys, code RecoveryCode, rand io.Reader, cost aesgcm.Cost) ([]byte, error) {
 	if code.text == "" || k.Station == 0 || k.Epoch == 0 || len(k.Signer) != ed25519.PrivateKeySize {
-		return nil, errors.New("seal keys: a code and whole keys are needed")
+		return nil, errors.New("encrypt keys: recovery code or keys are incomplete")
 	}
 	wrap, err := aesgcm.NewKeyWrap(cost, rand)
 	if err != nil {
-		return nil, fmt.Errorf("seal keys: %w", err)
+		return nil, fmt.Errorf("encrypt keys: %w", err)
 	}
 	plain := binary.BigEndian.AppendUint32(make([]byte, 0, sealedPlain), k.Data.ID)
 	plain = append(plain, k.Data.Bytes[:]...)
@@ -118,13 +119,13 @@ func sealKeys(k store.Keys, code RecoveryCode, rand io.Reader, cost aesgcm.Cost)
 	b := sealedHead{SealedInfo{k.Station, k.Epoch}, wrap}.append(nil)
 	box, err := wrap.Seal(code.text, plain, b)
 	if err != nil {
-		return nil, fmt.Errorf("seal keys: %w", err)
+		return nil, fmt.Errorf("encrypt keys: %w", err)
 	}
 	b = append(b, box...)
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli))), nil
 }
 
-// OpenKeys opens what SealKeys sealed; ErrBadSealed, ErrWrongCode.
+// OpenKeys decrypts the output of SealKeys. The error wraps ErrBadKeysFile or ErrWrongCode.
 func OpenKeys(b []byte, code RecoveryCode) (store.Keys, error) {
 	h, err := parseSealed(b)
 	if err != nil {

@@ -16,45 +16,44 @@ const statusVersion = 1
 // maxStatus bounds the status file in bytes.
 const maxStatus = 256 << 10
 
-// Kind of a place.
+// Kind is the type of storage that holds a backup target.
 type Kind string
 
-// The kinds.
+// The kinds of target.
 const (
-	Local Kind = "local" // on the disk the station lies on: helps against mistakes, not against the disk's death
+	Local Kind = "local" // the station's own disk: protects against mistakes, not disk failure
 	Disk  Kind = "disk"  // another disk of this PC
-	Stick Kind = "stick" // a medium that can be taken away
+	Stick Kind = "stick" // a removable drive
 )
 
-// Problem says in one word why a place has no good copy of this night; the pages
-// have a sentence for each.
+// A Problem is the reason why a target's last backup failed. The web pages have a message for each.
 type Problem string
 
-// The problems.
+// The reasons why a backup fails.
 const (
 	Fine     Problem = ""
 	NoRoom   Problem = "no_room"
-	Damaged  Problem = "damaged"   // a copy, or the medium
+	Damaged  Problem = "damaged"   // a backup or the drive is damaged
 	ReadOnly Problem = "read_only" // write-protected
-	Gone     Problem = "gone"      // taken away while it was written
-	Failed   Problem = "failed"    // anything else; Error says what
-	Unproven Problem = "unproven"  // copied, but there was no room to prove it by restoring
-	// Incomplete means that the journal is copied and proven, but the station itself has
+	Gone     Problem = "gone"      // removed during the backup
+	Failed   Problem = "failed"    // any other failure; see TargetStatus.Error
+	Unproven Problem = "unproven"  // copied, but too little space for a test restore
+	// Incomplete means that the journal is backed up and verified, but the station itself has
 	// damaged or missing items.
 	Incomplete Problem = "incomplete"
 )
 
-// Proven says how far the newest copy of a place is proven.
+// Verification is how thoroughly a target's newest backup was verified.
 type Proven string
 
-// The proofs, the strongest last.
+// The levels of verification, weakest first.
 const (
 	Not      Proven = "no"
-	Read     Proven = "read"     // read back whole from the medium: files, chains, checkpoint
-	Restored Proven = "restored" // restored, opened and folded anew: the same register
+	Read     Proven = "read"     // files, hash chains and checkpoint were read back from the drive
+	Restored Proven = "restored" // a test restore and rebuild gave the same register
 )
 
-// Status of the copies: version 1 of status.json.
+// Status is the state of a station's backups, as stored in status.json, version 1.
 type Status struct {
 	Version int           `json:"version"`
 	Station uint32        `json:"station"`
@@ -63,26 +62,26 @@ type Status struct {
 	Places  []PlaceStatus `json:"places"`
 }
 
-// PlaceStatus is one place of copies.
+// TargetStatus is the state of one backup target.
 type PlaceStatus struct {
 	Dir      string    `json:"dir"`
 	Label    string    `json:"label,omitempty"`
 	Kind     Kind      `json:"kind"`
-	There    bool      `json:"there"` // at the last run
+	There    bool      `json:"there"` // present at the last run
 	Copies   int       `json:"copies"`
-	Bytes    int64     `json:"bytes"` // all copies together
+	Bytes    int64     `json:"bytes"` // size of all backups
 	Sequence uint64    `json:"sequence"`
-	Made     time.Time `json:"made,omitzero"` // newest copy, by the station's clock
+	Made     time.Time `json:"made,omitzero"` // time of the newest backup, by the station's clock
 	Proven   Proven    `json:"proven"`
 	ProvenAt time.Time `json:"proven_at,omitzero"`
-	Oldest   time.Time `json:"oldest_proven_at,omitzero"` // when an older copy was proven by restoring
+	Oldest   time.Time `json:"oldest_proven_at,omitzero"` // when the oldest backup was last verified by restoring it
 	Problem  Problem   `json:"problem,omitempty"`
 	Error    string    `json:"error,omitempty"`
-	HasKeys  bool      `json:"has_keys"` // keys.sealed lies with it: a recovery code opens it
+	HasKeys  bool      `json:"has_keys"` // keys.sealed is present, so a recovery code can restore the backup
 }
 
-// Age is how old the newest copy is; ok is false when there is none, or the clock
-// stands before it.
+// Age returns the age of the target's newest backup. ok is false if there is none or its time
+// is after now.
 func (p PlaceStatus) Age(now time.Time) (age time.Duration, ok bool) {
 	if p.Made.IsZero() || now.Before(p.Made) {
 		return 0, false
@@ -90,8 +89,8 @@ func (p PlaceStatus) Age(now time.Time) (age time.Duration, ok bool) {
 	return now.Sub(p.Made), true
 }
 
-// Best is the place whose proven copy has the most records; dates only break ties,
-// because the clock may have been wrong. ok is false when nothing is proven.
+// Best returns the target whose verified backup has the most records. Timestamps only break
+// ties, because the clock may have been wrong. ok is false if no backup is verified.
 func (s Status) Best() (best PlaceStatus, ok bool) {
 	for _, p := range s.Places {
 		if p.Proven != Not && p.Proven != "" && (!ok || cmp.Or(cmp.Compare(p.Sequence, best.Sequence), p.Made.Compare(best.Made)) > 0) {
@@ -101,7 +100,7 @@ func (s Status) Best() (best PlaceStatus, ok bool) {
 	return best, ok
 }
 
-// provenLast says whether the last run proved a copy anywhere.
+// lastRunVerified reports whether the last run verified a backup in any target.
 func (s Status) provenLast() bool {
 	for _, p := range s.Places {
 		if p.Proven != Not && !p.ProvenAt.IsZero() && p.ProvenAt.Equal(s.Tried) {
@@ -111,7 +110,7 @@ func (s Status) provenLast() bool {
 	return false
 }
 
-// Elsewhere says whether some proven copy lies on another medium than the station.
+// Elsewhere reports whether a verified backup exists on a drive other than the station's.
 func (s Status) Elsewhere() bool {
 	for _, p := range s.Places {
 		if p.Kind != Local && p.Proven != Not && p.Proven != "" {
@@ -121,8 +120,8 @@ func (s Status) Elsewhere() bool {
 	return false
 }
 
-// ReadStatus reads a status file; none yet is the zero Status. A damaged one too:
-// the next run writes it again.
+// ReadStatus reads a status file. If the file is missing or damaged, it returns the zero
+// Status; the next run rewrites the file.
 func ReadStatus(fsys vfs.FS, name string) (Status, error) {
 	if fsys == nil {
 		fsys = vfs.OS
@@ -132,7 +131,7 @@ func ReadStatus(fsys vfs.FS, name string) (Status, error) {
 		return Status{}, nil
 	}
 	if err != nil && !errors.Is(err, vfs.ErrTooLarge) {
-		return Status{}, fmt.Errorf("read the state of the backups: %w", err)
+		return Status{}, fmt.Errorf("read backup status: %w", err)
 	}
 	s, err := parseStatus(b)
 	if err != nil {

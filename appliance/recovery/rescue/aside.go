@@ -11,10 +11,9 @@ import (
 	"tramxa/appliance/store"
 )
 
-// What is in the way, and what was taken off a disk and cannot be put in place, is
-// renamed, never deleted.
+// Files in the way, and data copied off a disk that cannot be installed, are renamed and never deleted.
 
-// occupied says whether a directory has anything in it.
+// occupied reports whether dir exists and is not empty.
 func occupied(dir string) (bool, error) {
 	names, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -23,7 +22,7 @@ func occupied(dir string) (bool, error) {
 	return len(names) > 0, err
 }
 
-// setAside renames what is in the way; a key file only when it is another's.
+// setAside renames an existing data directory, and the key file if it holds other keys.
 func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 	full, err := occupied(t.Dir)
 	if err != nil {
@@ -33,7 +32,7 @@ func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 	if full {
 		names = append(names, t.Dir)
 	} else if err := os.Remove(t.Dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err // an empty one is in the way of the renaming
+		return nil, err // an empty directory would block the rename
 	}
 	if t.foreignKey(keys) {
 		names = append(names, t.KeyFile)
@@ -49,9 +48,8 @@ func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 	return aside, nil
 }
 
-// refused ends an attempt that another like it would end no better, with err. What
-// was copied off a disk is kept under a name of its own, where Find finds it: the
-// disk may not give it again.
+// abort ends an attempt that a retry would not fix, and returns err. Data copied off a disk is
+// retained under a name that Find can find, because the disk may not be readable again.
 func (t Target) refused(f Found, temp string, err error) error {
 	if f.What != Station {
 		return errors.Join(err, os.RemoveAll(temp))
@@ -64,10 +62,10 @@ func (t Target) refused(f Found, temp string, err error) error {
 		return errors.Join(err, rerr)
 	}
 	t.Log.say(sayKept, kept)
-	return fmt.Errorf("%w; what was copied is kept in %s", err, kept)
+	return fmt.Errorf("%w; the copied data is kept in %s", err, kept)
 }
 
-// freeName is the name, or it with something added, that nothing has.
+// freeName returns name, extended if necessary so that no such file exists.
 func freeName(name string) string {
 	for _, err := os.Lstat(name); err == nil; _, err = os.Lstat(name) {
 		name += "x"

@@ -13,31 +13,31 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Checked is what Check found.
+// A CheckResult is the result of Check.
 type Checked struct {
-	Whole  bool // every byte verified
+	Whole  bool // every byte is intact
 	NoKey  bool // no key file: the content cannot be read
 	Lanes  []Lane
 	Damage []*journal.Damage // of both lanes
 	Items  inventory.Problems
-	Err    error // why something could not be examined
+	Err    error // the error that prevented part of the check
 }
 
-// Lane is one journal.
+// A Lane summarizes one checked journal.
 type Lane struct {
 	Lane    journal.Lane
 	Records uint64
 	Head    journal.Seq
 }
 
-// CheckOptions of Check.
+// CheckOptions configure Check.
 type CheckOptions struct {
-	KeyFile  string // "": Found's own
+	KeyFile  string // "": Found.KeyFile
 	Progress func(store.Progress)
 	Log      *Log
 }
 
-// Check verifies a station's journals and inventory, or a backup, byte by byte, without writing.
+// Check verifies every byte of a station's journals and inventory, or of a backup, without writing.
 func Check(ctx context.Context, f Found, o CheckOptions) Checked {
 	if o.KeyFile == "" {
 		o.KeyFile = f.KeyFile
@@ -65,7 +65,7 @@ func Check(ctx context.Context, f Found, o CheckOptions) Checked {
 }
 
 func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
-	if f.What == Backup && f.Backup.Folder == "" { // copies of a newer program, or what is left of some
+	if f.What == Backup && f.Backup.Folder == "" { // only backups of a newer version, or unreadable ones
 		return Checked{Err: f.Err}
 	}
 	if err := f.Unread(); err != nil {
@@ -109,10 +109,10 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
 	return c
 }
 
-// errReadOnly answers every change.
-var errReadOnly = errors.New("what is rescued is only read")
+// errReadOnly is returned for every write to a readOnly file system.
+var errReadOnly = errors.New("the rescue source is read-only")
 
-// readOnly is a file system that changes nothing.
+// readOnly is a file system that rejects writes.
 type readOnly struct{ vfs.FS }
 
 func (r readOnly) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {

@@ -1,12 +1,12 @@
-// Package rescue finds stations and their copies on whatever disks there are and
-// brings them back: it verifies without writing, takes a station off a dying disk,
-// makes registers again, moves a station to this PC, restores a copy.
+// Package rescue finds stations and backups on the attached disks and recovers them. It can
+// verify a station read-only, copy it off a failing disk, rebuild its register, move it to this
+// PC, or restore a backup.
 //
-// It reads what it rescues and never writes into it. Where it puts a station it
-// deletes nothing: what was there is set aside by renaming, and a station is whole
-// before it gets its name. What it did stands in a Log, Vietnamese and English.
+// Checking, copying, moving and restoring never write to the source and delete nothing at the
+// destination: existing files are set aside by renaming, and a station gets its final name only
+// when it is complete. Each step is recorded in a Log, in Vietnamese and English.
 //
-// It refuses to join histories, to guess at lost records and to go on with a
-// station that does not verify. It knows no hub: records of the hub come in as a
+// The package never merges diverged histories, guesses lost records, or installs a station that
+// fails verification. It does not contact the hub; the hub's records are supplied as a
 // store.Source.
 package rescue

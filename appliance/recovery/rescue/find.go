@@ -17,34 +17,34 @@ import (
 	"tramxa/appliance/store"
 )
 
-// What of Found.
+// Kind distinguishes a station from a backup in a Found.
 type What string
 
-// The things that are found.
+// The kinds of Found.
 const (
 	Station What = "station" // a station's data directory
-	Backup  What = "backup"  // a copy of one
+	Backup  What = "backup"  // a backup of a station
 )
 
-// Found is a station or a copy of one.
+// Found describes a station or a backup that Find has located.
 type Found struct {
 	What    What
-	Path    string // data directory; of a backup its folder
+	Path    string // the data directory or backup folder
 	Genesis journal.Genesis
-	KeyFile string       // a key file that fits, found on the same search; "": none
-	Sealed  string       // a file with sealed keys of this station; "": none
-	Changed time.Time    // newest file of the journal, by the clock of that machine
-	Bytes   int64        // of the journals, or of the copy
-	Backup  backups.Copy // of a backup
-	Problem string       // why it cannot be used as it is; "": nothing seen yet
-	// Err is why it must not be taken unasked. It wraps journal.ErrNewer when a newer
-	// program made it, and of a copy that can be read when newer ones of such a program
-	// lie beside it: then it is older than what the station had. Who takes that one
-	// knowingly clears it.
+	KeyFile string       // a matching key file from the same search; "" if none
+	Sealed  string       // this station's encrypted keys file; "" if none
+	Changed time.Time    // time of the last journal write or of the backup, by that machine's clock
+	Bytes   int64        // size of the journals or the backup
+	Backup  backups.Copy // set for a backup
+	Problem string       // why it cannot be used as it is; "" if no problem is known
+	// Err is the reason not to use the station or backup without asking the user. It wraps
+	// journal.ErrNewer if a newer version wrote it, or if it is a readable backup that is
+	// superseded by backups of a newer version. A caller that chooses such a backup
+	// deliberately clears Err.
 	Err error
 }
 
-// Newer is Err when it is because of a newer program; else nil.
+// Newer returns f.Err if it wraps journal.ErrNewer, and nil otherwise.
 func (f Found) Newer() error {
 	if errors.Is(f.Err, journal.ErrNewer) {
 		return f.Err
@@ -52,8 +52,8 @@ func (f Found) Newer() error {
 	return nil
 }
 
-// Unread is Newer when not even whose it is can be read: then no key is known to
-// fit, and none is missing.
+// Unreadable returns the result of Newer if even the genesis cannot be read. No key can be
+// matched then, so a missing key is not the problem to report.
 func (f Found) Unread() error {
 	if len(f.Genesis.Key) > 0 {
 		return nil
@@ -61,22 +61,22 @@ func (f Found) Unread() error {
 	return f.Newer()
 }
 
-// Label names it for a person.
+// Label returns the station number and unit code for display.
 func (f Found) Label() string {
 	return "station " + strconv.FormatUint(uint64(f.Genesis.Origin.Station), 10) + ", unit " + f.Genesis.Unit
 }
 
-// FindOptions of Find. Roots is required.
+// FindOptions configure Find. Roots is required.
 type FindOptions struct {
 	Roots    []string         // mounted volumes, or folders
-	Depth    int              // folders below a root; 0: 5
-	Most     int              // folders looked into in all; 0: 100,000
-	Progress func(dir string) // told now and then; nil: nobody
+	Depth    int              // maximum depth below a root; 0: 5
+	Most     int              // maximum number of folders to visit; 0: 100,000
+	Progress func(dir string) // called periodically; may be nil
 }
 
-// Find looks for stations, copies and keys below the roots, without writing. What
-// cannot be read is passed over. Symbolic links are not followed. Stations come
-// first, the newest changed first; then backups, the newest first.
+// Find searches the roots for stations, backups and keys, without writing. It skips unreadable
+// folders and does not follow symbolic links. The result lists stations and then backups, each
+// newest first.
 func Find(ctx context.Context, o FindOptions) ([]Found, error) {
 	w := walk{o: o}
 	if w.o.Depth == 0 {
@@ -91,7 +91,7 @@ func Find(ctx context.Context, o FindOptions) ([]Found, error) {
 	for _, root := range o.Roots {
 		w.next = append(w.next, folder{filepath.Clean(root), w.o.Depth})
 	}
-	for len(w.next) > 0 && w.looked < w.o.Most && ctx.Err() == nil { // the shallow ones of all roots first
+	for len(w.next) > 0 && w.looked < w.o.Most && ctx.Err() == nil { // breadth first across all roots
 		f := w.next[0]
 		w.next = w.next[1:]
 		w.dir(f.name, f.depth)
@@ -111,18 +111,18 @@ func Find(ctx context.Context, o FindOptions) ([]Found, error) {
 	return w.found, nil
 }
 
-// folder is one to be looked into.
+// folder is a directory waiting to be searched.
 type folder struct {
 	name  string
-	depth int // that may still be gone below it
+	depth int // remaining depth
 }
 
-// walk is one search.
+// walk is the state of one search.
 type walk struct {
 	next    []folder
 	o       FindOptions
 	looked  int
-	seen    []fs.FileInfo // of what was found: a bind mount shows it twice
+	seen    []fs.FileInfo // directories already found; a bind mount shows one twice
 	found   []Found
 	keys    []keyAt
 	sealeds []sealedAt
@@ -138,7 +138,7 @@ type sealedAt struct {
 	info backups.SealedInfo
 }
 
-// passed are folders that hold no station and much else.
+// skippedFolders are large folders that never hold a station.
 var passed = map[string]bool{"proc": true, "sys": true, "dev": true, "windows": true, "winsxs": true, "$recycle.bin": true,
 	"system volume information": true, "appdata": true, "program files": true, "program files (x86)": true, "usr": true, "node_modules": true, ".git": true, "lost+found": true, "snap": true}
 
@@ -146,7 +146,7 @@ func (w *walk) dir(dir string, depth int) {
 	if w.looked++; w.looked%500 == 1 {
 		w.o.Progress(dir)
 	}
-	entries, _ := os.ReadDir(dir) // what could be read of it
+	entries, _ := os.ReadDir(dir) // use the entries that could be read
 	names := map[string]bool{}
 	for _, e := range entries {
 		names[e.Name()] = true
@@ -164,7 +164,7 @@ func (w *walk) dir(dir string, depth int) {
 	}
 }
 
-// file notes keys.
+// file records the named file if it holds keys.
 func (w *walk) file(dir, base string) {
 	name := filepath.Join(dir, base)
 	switch {
@@ -181,8 +181,8 @@ func (w *walk) file(dir, base string) {
 	}
 }
 
-// take says whether dir is a station or holds copies, and notes it. Nothing is
-// looked for inside.
+// collect reports whether dir is a station or holds backups and, if so, records it. The search
+// does not descend into such a directory.
 func (w *walk) take(dir string, names map[string]bool) bool {
 	isCopies := names["copies"] && names["pool"]
 	isBackup := names[store.ManifestName] && names["journal"]
@@ -218,7 +218,7 @@ func (w *walk) take(dir string, names map[string]bool) bool {
 	return ok
 }
 
-// FoundCopy is a copy whose place is known.
+// FromBackup returns the Found for a backup whose location is already known.
 func FoundCopy(c backups.Copy) Found {
 	f := Found{What: Backup, Path: c.Folder, Backup: c, Changed: c.Made(), Bytes: c.Size()}
 	src, dir := c.FS()
@@ -231,8 +231,8 @@ func FoundCopy(c backups.Copy) Found {
 	return f
 }
 
-// stationAt looks whether dir is a station's: a journal of some epoch with a
-// genesis, be it a newer program's, or at least with segments.
+// stationAt reports whether dir is a station's directory: it has a journal with a genesis, even
+// of a newer version, or at least with segments.
 func stationAt(dir string) (f Found, ok bool) {
 	epochs, _ := filepath.Glob(filepath.Join(dir, "journal", "e*"))
 	var newest journal.Epoch
@@ -264,7 +264,7 @@ func stationAt(dir string) (f Found, ok bool) {
 	return f, true
 }
 
-// match gives what was found its keys.
+// match sets f's key files to the closest matching ones.
 func (w *walk) match(f *Found) {
 	closeness := func(name string) int { return commonLen(name, f.Path) }
 	best := -1

@@ -10,11 +10,11 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Log is what a rescue did, in Vietnamese and English, to be printed and kept. Its
-// zero value is ready. It holds paths, numbers and times, and nothing of a person.
+// A Log records the steps of a rescue in Vietnamese and English, for printing. It contains
+// paths, numbers and times, but no personal data. The zero value is ready to use.
 type Log struct {
 	Now  func() time.Time // nil: time.Now
-	Show func(i18n.Text)  // told each line as it comes; nil: nobody
+	Show func(i18n.Text)  // called with each new line; may be nil
 
 	mu    sync.Mutex
 	lines []line
@@ -25,10 +25,10 @@ type line struct {
 	text i18n.Text
 }
 
-// say adds a line of the table in text.go.
+// addf formats and adds one of the messages in text.go.
 func (l *Log) say(t i18n.Text, args ...any) { l.Add(i18n.Sprintf(t.Vi, t.En, args...)) }
 
-// Add adds a line.
+// Add adds a line to the log. It does nothing if l is nil.
 func (l *Log) Add(t i18n.Text) {
 	if l == nil {
 		return
@@ -45,7 +45,7 @@ func (l *Log) Add(t i18n.Text) {
 	}
 }
 
-// Text is the whole log, Vietnamese first.
+// Text returns the whole log, first in Vietnamese and then in English.
 func (l *Log) Text() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -60,7 +60,7 @@ func (l *Log) Text() string {
 	return b.String()
 }
 
-// WriteTo writes Text.
+// WriteTo writes the result of Text to w.
 func (l *Log) WriteTo(w io.Writer) (int64, error) {
 	n, err := io.WriteString(w, l.Text())
 	return int64(n), err

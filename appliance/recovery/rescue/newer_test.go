@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// newerCopy puts a copy that a newer program made into the folder of a place.
+// newerCopy adds a backup of a newer version to a station's backup folder.
 func newerCopy(t *testing.T, folder, number string) {
 	t.Helper()
 	b, err := store.Seal(map[string]any{"version": 2, "number": 2})
@@ -26,7 +26,8 @@ func newerCopy(t *testing.T, folder, number string) {
 	}
 }
 
-// TestACopyBesideNewerOnesIsNotTakenUnasked: it is older than what the station had.
+// TestSupersededBackupNeedsConfirmation checks that a backup older than those of a newer
+// version is not restored by default.
 func TestACopyBesideNewerOnesIsNotTakenUnasked(t *testing.T) {
 	d := newDisk(t, 20)
 	d.backup(t)
@@ -70,8 +71,8 @@ func TestACopyBesideNewerOnesIsNotTakenUnasked(t *testing.T) {
 	}
 }
 
-// TestWhatWasCopiedOffADiskIsKept: a station of a newer program cannot be put in
-// place, but its disk may not give it a second time.
+// TestCopiedDataIsKeptOnFailure checks that the copy of a station that cannot be installed is
+// retained, since its disk may not be readable again.
 func TestWhatWasCopiedOffADiskIsKept(t *testing.T) {
 	d := newDisk(t, 20)
 	s, err := store.Open(ctx, d.o)
@@ -114,7 +115,7 @@ func TestWhatWasCopiedOffADiskIsKept(t *testing.T) {
 	}
 }
 
-// contents is sums by the names below dir.
+// contents is like sums, with names relative to dir.
 func contents(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -124,9 +125,8 @@ func contents(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// TestAGenesisOfANewerProgramIsNamed: of such a station nothing can be read, not
-// even which keys are its own; that none is found for it is not what is wrong. It
-// is found before its first record too.
+// TestNewerGenesisIsReported checks that such a station is found, even without records, and is
+// reported as newer rather than as lacking a key.
 func TestAGenesisOfANewerProgramIsNamed(t *testing.T) {
 	for _, households := range []int{20, 0} {
 		d := &disk{volume: tempDir(t)}

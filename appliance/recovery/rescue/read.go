@@ -15,24 +15,22 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Range is a part of a file that the disk does not give back. In the copy there
-// are zeros instead.
+// A Range is an unreadable part of a file. The copy has zeros in its place.
 type Range struct {
 	File   string `json:"file"` // relative to the station's directory, with slashes
 	Offset int64  `json:"offset"`
 	Length int64  `json:"length"` // -1: the whole file, of unknown size
 }
 
-// Big blocks go first, so that what is good is safe before the disk is troubled
-// with what is bad.
+// Large blocks are read first, so that the readable data is safe before retries stress the disk.
 const (
 	bigBlock   = 256 << 10
 	smallBlock = 4 << 10
 	tries      = 3
 )
 
-// station files lists what is worth taking below dir, relative, sorted. omit names
-// more that is left. What cannot be listed is noted.
+// stationFiles returns the sorted relative names of the files below dir, except scratch files
+// and those in omit. bad lists the entries that cannot be read.
 func stationFiles(dir string, omit []string) (list []string, bad []Range) {
 	_ = filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
 		rel, rerr := filepath.Rel(dir, name)
@@ -61,10 +59,10 @@ func stationFiles(dir string, omit []string) (list []string, bad []Range) {
 	return list, bad
 }
 
-// copier copies files off a disk that may be dying.
+// copier copies files off a disk that may be failing.
 type copier struct {
 	ctx      context.Context
-	fs       vfs.FS // of both sides
+	fs       vfs.FS // of source and destination
 	from, to string
 	progress func(done, total int64)
 
@@ -73,8 +71,8 @@ type copier struct {
 	bad         []Range
 }
 
-// run copies the files, then asks once more, in small pieces, for what the disk
-// did not give at the first time. The error is of the target, or ctx's.
+// run copies the files and then retries the unreadable ranges in small blocks. It fails only if
+// a write fails or ctx is done.
 func (c *copier) run(list []string) error {
 	for _, name := range list {
 		if n, err := c.fs.Stat(c.src(name)); err == nil {
@@ -100,7 +98,7 @@ func (c *copier) run(list []string) error {
 func (c *copier) src(name string) string { return filepath.Join(c.from, filepath.FromSlash(name)) }
 func (c *copier) dst(name string) string { return filepath.Join(c.to, filepath.FromSlash(name)) }
 
-// file copies one file in big blocks and returns what it could not read.
+// file copies one file in large blocks and returns the ranges that it could not read.
 func (c *copier) file(name string) (holes []Range, err error) {
 	in, err := c.fs.OpenFile(c.src(name), os.O_RDONLY, 0)
 	if err != nil {
@@ -142,7 +140,7 @@ func (c *copier) file(name string) (holes []Range, err error) {
 	return holes, errors.Join(err, out.Close())
 }
 
-// read fills p from off; it tries a few times.
+// read reports whether it could fill p from off within the given number of attempts.
 func read(f vfs.File, p []byte, off int64, times int) bool {
 	for range times {
 		n, err := f.ReadAt(p, off)
@@ -183,7 +181,7 @@ func (c *copier) refill(r Range) (err error) {
 	return errors.Join(err, out.Close())
 }
 
-// note adds a bad range, joined to the one before when they touch.
+// note adds a bad range, merging it with the previous one if they are adjacent.
 func (c *copier) note(r Range) {
 	if n := len(c.bad); n > 0 && c.bad[n-1].File == r.File && c.bad[n-1].Offset+c.bad[n-1].Length == r.Offset {
 		c.bad[n-1].Length += r.Length
@@ -192,7 +190,7 @@ func (c *copier) note(r Range) {
 	c.bad = append(c.bad, r)
 }
 
-// room wants so many bytes free where dir is or will be, and some beside.
+// checkSpace checks that the disk of dir, which need not exist, has need bytes free plus a margin.
 func room(fsys vfs.FS, dir string, need int64) error {
 	for up := dir; ; up = filepath.Dir(up) {
 		free, err := fsys.Free(up)
@@ -200,11 +198,11 @@ func room(fsys vfs.FS, dir string, need int64) error {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("ask for free space: %w", err)
+			return fmt.Errorf("get free disk space: %w", err)
 		}
 		const beside = 64 << 20
 		if free < uint64(need)+beside {
-			return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are needed", ErrNoRoom, free>>20, (need+beside)>>20), "use a larger stick or disk")
+			return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are needed", ErrNoRoom, free>>20, (need+beside)>>20), "use a larger USB drive or disk")
 		}
 		return nil
 	}

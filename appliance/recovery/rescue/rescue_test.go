@@ -26,7 +26,7 @@ var ctx = context.Background()
 
 var day = time.Date(2026, 3, 2, 20, 0, 0, 0, time.UTC)
 
-// tempDir is in memory where the system has that.
+// tempDir returns a temporary directory, in memory if possible.
 func tempDir(t *testing.T) string {
 	dir, err := os.MkdirTemp("/dev/shm", "tramxa-test-")
 	if err != nil {
@@ -36,8 +36,7 @@ func tempDir(t *testing.T) string {
 	return dir
 }
 
-// disk makes a volume with an installed station on it that has so many households,
-// and a stick with a copy of it.
+// disk is a volume with an installed station, and a USB drive for its backup.
 type disk struct {
 	volume, stick string
 	o             store.Options
@@ -115,7 +114,7 @@ func household(tx *store.Tx, n uint64) error {
 			Name: fmt.Sprintf("Puih Thưn %d", n), Sex: population.Male, Born: population.Date{Year: 1980, Month: 5}, Ethnicity: 10, Residence: population.ResPresent}}}})
 }
 
-// backup puts a copy on the stick, with sealed keys.
+// backup writes a backup with encrypted keys to the USB drive.
 func (d *disk) backup(t *testing.T) backups.RecoveryCode {
 	t.Helper()
 	code, err := backups.NewRecoveryCode(strings.NewReader("tramxa recovery code"))
@@ -161,8 +160,8 @@ func find(t *testing.T, roots ...string) []rescue.Found {
 	return list
 }
 
-// target is an empty place on another PC, whose clock stands: what is set aside twice
-// is so in one second, and its names sort by their order.
+// target returns an empty destination with a frozen clock, so that files set aside twice get
+// the same timestamp.
 func target(t *testing.T) (rescue.Target, *rescue.Log) {
 	root := tempDir(t)
 	log := &rescue.Log{}
@@ -170,7 +169,7 @@ func target(t *testing.T) (rescue.Target, *rescue.Log) {
 		Now: func() time.Time { return day }}, log
 }
 
-// sums is what every file below a folder holds, to see that nothing changed.
+// sums returns the hash of every file below dir.
 func sums(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -255,8 +254,7 @@ func TestDamageIsNamedAndAMissingKeySaid(t *testing.T) {
 	}
 }
 
-// scratched is a disk that does not give back some bytes: those in ranges never,
-// others at the third try.
+// scratched is a disk with bad sectors: some always fail, others succeed at the third attempt.
 type scratched struct {
 	vfs.FS
 	name   string
@@ -375,7 +373,7 @@ func TestAMovedStationIsTheStation(t *testing.T) {
 	if !reflect.DeepEqual(sums(t, d.volume), before) {
 		t.Error("the old place was changed")
 	}
-	for _, want := range []string{"chuyển trạm 7", "tỉnh sẽ nhận ra", "moving station 7", "the province recognises"} {
+	for _, want := range []string{"chuyển trạm 7", "tỉnh sẽ nhận ra", "moving station 7", "the province will detect"} {
 		if !strings.Contains(log.Text(), want) {
 			t.Errorf("the log does not say %q:\n%s", want, log.Text())
 		}

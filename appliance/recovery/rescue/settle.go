@@ -16,22 +16,21 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// ErrOccupied means that there is a station, or its keys, where one is to be put.
-// With SetAside it is renamed.
+// ErrOccupied means that the destination already holds a station or another station's keys, and
+// Target.SetAside is not set.
 var ErrOccupied = errors.New("there is a station here already")
 
-// Target says where a station is put on this PC. Dir and KeyFile are required.
+// A Target specifies where and how to install a station on this PC. Dir and KeyFile are required.
 type Target struct {
 	Dir      string
 	KeyFile  string
-	SetAside bool           // rename what is there, with a date; nothing is deleted
-	Omit     []string       // names in a station's directory that are this PC's own and not taken along
-	Sources  []store.Source // for records a damaged journal lacks
-	// AcceptEnd lets a journal end where its damaged end and all sources end; see
-	// store.HealOptions.
+	SetAside bool           // rename existing files with a timestamp; nothing is deleted
+	Omit     []string       // machine-specific names in the station's directory that are not copied
+	Sources  []store.Source // supply the records that a damaged journal lacks
+	// AcceptEnd accepts a damaged journal end; see store.RepairOptions.
 	AcceptEnd bool
-	// Finish furnishes the directory before it gets its name (configuration,
-	// number of the installation); nil: nothing.
+	// Finish, if not nil, adds files such as the configuration and installation id to the
+	// directory before it gets its final name.
 	Finish   func(dir string) error
 	Reserve  uint64 // see store.Options
 	Now      func() time.Time
@@ -39,26 +38,27 @@ type Target struct {
 	Log      *Log
 }
 
-// Settled is a station put in place.
+// A Result describes a station that Move, Restore or FromHub has installed.
 type Settled struct {
 	Dir     string
 	Seq     journal.Seq
 	State   store.State
-	Agrees  bool               // State is what the backup states that the station had
-	Differs error              // backups.ErrDiffers: State, folded from the whole journal, is not what the backup states
-	Aside   []string           // what was there, renamed
-	Bad     []Range            // what the old disk did not give back
-	Healed  []store.HealedLane // journals made anew from Sources
-	Taken   uint64             // records taken from the hub
-	Items   inventory.Problems // that the station lacks
+	Agrees  bool               // State matches the state recorded in the backup
+	Differs error              // wraps backups.ErrDiffers if State, rebuilt from the whole journal, does not match
+	Aside   []string           // new names of the files that were set aside
+	Bad     []Range            // unreadable ranges of the old disk
+	Healed  []store.HealedLane // journals rebuilt from Sources
+	Taken   uint64             // records fetched from the hub
+	Items   inventory.Problems // damaged or missing items
 }
 
-// Move brings a station to this PC: it copies the directory, which it only reads,
-// heals what is damaged from t.Sources, opens it once and puts it in place. keys
-// must be the station's. Number, epoch and accounts stay; the installation is a
-// new one, so the hub recognises another copy of the station. A station that a newer
-// program wrote is journal.ErrNewer; what was copied by then is kept beside t.Dir, and
-// the error names it.
+// Move installs a station from another disk on this PC. It copies the directory without
+// modifying it, repairs damage from t.Sources, opens the copy once and renames it into place.
+// keys must be the station's. The station number, epoch and accounts are retained, but the hub
+// sees a new copy of the station.
+//
+// If a newer version wrote the station, Move returns journal.ErrNewer. The data copied so far
+// is kept next to t.Dir, and the error names the folder.
 func Move(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, error) {
 	t = t.defaults()
 	if store.InUse(f.Path) {
@@ -77,22 +77,22 @@ func Move(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, err
 		for _, r := range c.bad {
 			t.Log.say(sayUnread, r.File, r.Offset, r.Offset+r.Length)
 		}
-		if err := store.BeginCopy(vfs.OS, dir); err != nil { // the one copied from may go on
+		if err := store.BeginCopy(vfs.OS, dir); err != nil { // the original may continue to run
 			return err
 		}
 		return t.heal(ctx, dir, keys, s)
 	})
 }
 
-// StageCopy is the stage of progress in which files are copied: bytes.
+// StageCopy is the progress stage in which files are copied. Its unit is bytes.
 const StageCopy = "copy"
 
-// Restore makes the station of a backup on this PC. keys must be the station's. A
-// register other than the one the backup states is folded again from the journal,
-// which is the truth; if it still differs the station is put in place with
-// Settled.Differs. Records that this program does not understand, and a copy beside
-// newer ones that it cannot read (Found.Err), are journal.ErrNewer; then nothing is
-// put in place.
+// Restore installs a station from a backup on this PC. keys must be the station's. If the
+// register differs from the state recorded in the backup, it is rebuilt from the journal; if it
+// still differs, the station is installed and Result.Differs is set.
+//
+// Restore installs nothing and returns journal.ErrNewer if the backup has records of a newer
+// version or is superseded by backups of one (see Found.Err).
 func Restore(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, error) {
 	t = t.defaults()
 	if err := f.Newer(); err != nil {
@@ -105,15 +105,15 @@ func Restore(ctx context.Context, f Found, keys store.Keys, t Target) (Settled, 
 		if err != nil {
 			return err
 		}
-		if b, err := f.Backup.Sealed(); err == nil { // so that the next copies carry it too
+		if b, err := f.Backup.Sealed(); err == nil { // so that later backups include it
 			return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
 		}
 		return nil
 	})
 }
 
-// FromHub makes a station on this PC from what the hub has of it and nothing else.
-// The genesis comes from its particulars or its registration.
+// FromHub installs a station on this PC using only the hub's records. The genesis g comes from
+// the station's backups.Info or its registration.
 func FromHub(ctx context.Context, g journal.Genesis, keys store.Keys, hub store.Source, t Target) (Settled, error) {
 	t = t.defaults()
 	t.Log.say(sayFromHub, g.Origin.Station, t.Dir)
@@ -134,7 +134,7 @@ func FromHub(ctx context.Context, g journal.Genesis, keys store.Keys, hub store.
 	})
 }
 
-// defaults fills in what may be left out.
+// defaults fills in the optional fields.
 func (t Target) defaults() Target {
 	if t.Now == nil {
 		t.Now = time.Now
@@ -145,14 +145,15 @@ func (t Target) defaults() Target {
 	return t
 }
 
-// options of the station while it is made.
+// options returns the store options for the station under construction.
 func (t Target) options(dir string) store.Options {
 	return store.Options{Dir: dir, KeyFile: t.KeyFile + unfinished, Reserve: t.Reserve, Ballast: -1, Progress: t.Progress}
 }
 
-// settle is the order for all: look, fill beside, open once, and only then set
-// aside what is in the way and put the new one in place. Cut at any point it is
-// done again; what was there is there, or beside under its other name.
+// install implements Move, Restore and FromHub. It checks the destination, fills a temporary
+// directory and opens it once. Only then does it set existing files aside and rename the
+// directory into place. It is safe to interrupt and rerun: existing files survive under their
+// old or new name.
 func (t Target) settle(ctx context.Context, f Found, keys store.Keys, fill func(dir string, s *Settled) error) (s Settled, err error) {
 	g := f.Genesis
 	defer func() {
@@ -164,10 +165,10 @@ func (t Target) settle(ctx context.Context, f Found, keys store.Keys, fill func(
 		return s, err
 	}
 	if len(g.Key) == 0 {
-		return s, hint.Wrap(fmt.Errorf("%w: its genesis cannot be read: %s", store.ErrBadBackup, f.Problem), "take another copy")
+		return s, hint.Wrap(fmt.Errorf("%w: its genesis cannot be read: %s", store.ErrBadBackup, f.Problem), "choose another backup")
 	}
 	if !g.Key.Equal(keys.Signer.Public()) {
-		return s, fmt.Errorf("%w: they are of another station than this", journal.ErrWrongKey)
+		return s, fmt.Errorf("%w: the keys belong to another station", journal.ErrWrongKey)
 	}
 	if err := t.look(keys); err != nil {
 		return s, err
@@ -176,7 +177,7 @@ func (t Target) settle(ctx context.Context, f Found, keys store.Keys, fill func(
 		return s, err
 	}
 	temp, tempKey := t.Dir+unfinished, t.KeyFile+unfinished
-	if err := errors.Join(os.RemoveAll(temp), os.RemoveAll(tempKey)); err != nil { // of an attempt that was cut; worth nothing
+	if err := errors.Join(os.RemoveAll(temp), os.RemoveAll(tempKey)); err != nil { // left by an interrupted attempt
 		return s, err
 	}
 	if err := store.PutKeys(vfs.OS, tempKey, keys); err != nil {
@@ -221,9 +222,9 @@ func (t Target) settle(ctx context.Context, f Found, keys store.Keys, fill func(
 	return s, vfs.OS.SyncDir(filepath.Dir(t.Dir))
 }
 
-// compare holds the register against what the backup states. The journal has been
-// verified and is the truth: of another register a new one is folded from it, and
-// if that differs too, what the backup states is what is wrong, and is only told.
+// compare checks the register against the state recorded in the backup. On a mismatch it
+// rebuilds the register from the verified journal. If that differs too, the recorded state is
+// wrong, which is only reported.
 func (t Target) compare(ctx context.Context, f Found, dir string, s *Settled) (err error) {
 	if s.Agrees, err = f.Backup.Agrees(s.State); err == nil {
 		return nil
@@ -238,7 +239,7 @@ func (t Target) compare(ctx context.Context, f Found, dir string, s *Settled) (e
 	return nil
 }
 
-// look refuses before anything is changed.
+// checkDestination checks, before anything is changed, that the station can be installed.
 func (t Target) look(keys store.Keys) error {
 	full, err := occupied(t.Dir)
 	if err != nil {
@@ -259,8 +260,7 @@ func (t Target) look(keys store.Keys) error {
 	return nil
 }
 
-// foreignKey says whether the key file's place is taken by other keys, or by
-// something that is none.
+// foreignKey reports whether t.KeyFile exists and holds anything but keys.
 func (t Target) foreignKey(keys store.Keys) bool {
 	old, err := store.ReadKeys(vfs.OS, t.KeyFile)
 	if errors.Is(err, store.ErrNoKeys) {
@@ -269,8 +269,8 @@ func (t Target) foreignKey(keys store.Keys) bool {
 	return err != nil || !old.Signer.Equal(keys.Signer)
 }
 
-// heal makes damaged journals anew from the sources, in the copy. Without damage
-// it does nothing; damage that no source can mend is an error.
+// repair rebuilds the copy's damaged journals, if any, from the sources. It fails if no source
+// has the lost records.
 func (t Target) heal(ctx context.Context, dir string, keys store.Keys, s *Settled) (err error) {
 	if err := mendGenesis(dir, keys.Epoch); err != nil {
 		return err
@@ -282,8 +282,7 @@ func (t Target) heal(ctx context.Context, dir string, keys store.Keys, s *Settle
 	return err
 }
 
-// mendGenesis gives a lane whose genesis was lost the other lane's: they are the
-// same file.
+// repairGenesis restores a lane's lost genesis from the other lane, whose file is identical.
 func mendGenesis(dir string, epoch journal.Epoch) error {
 	g, err := store.Genesis(vfs.OS, dir, epoch)
 	if err != nil {
@@ -304,8 +303,8 @@ func mendGenesis(dir string, epoch journal.Epoch) error {
 	return nil
 }
 
-// openOnce opens a station, so that what is left has a register, and takes its state and
-// the problems of its inventory.
+// openOnce opens and closes a station to build its view, and records its state and inventory
+// problems in s.
 func openOnce(ctx context.Context, o store.Options, s *Settled) error {
 	st, err := store.Open(ctx, o)
 	if err != nil {
@@ -317,13 +316,13 @@ func openOnce(ctx context.Context, o store.Options, s *Settled) error {
 	return errors.Join(err, st.Close())
 }
 
-// RepairItems restores the damaged items of a station that is not running from the backups
-// among found. The error lists the items that are still not whole.
+// RepairItems restores the damaged items of a stopped station from the backups in found. The
+// error lists the items that remain damaged or missing.
 func RepairItems(ctx context.Context, f Found, keyFile string, found []Found, log *Log) error {
 	var list []backups.Copy
 	for _, b := range found {
 		if b.What == Backup && b.Genesis.Key.Equal(f.Genesis.Key) {
-			copies, _ := backups.Look(nil, b.Backup.Folder) // what cannot be read is no source
+			copies, _ := backups.Look(nil, b.Backup.Folder) // skip unreadable backups
 			list = append(list, copies...)
 		}
 	}
@@ -342,8 +341,8 @@ func RepairItems(ctx context.Context, f Found, keyFile string, found []Found, lo
 	return errors.Join(err, st.Close(), left.Err())
 }
 
-// Rebuild makes the register of a station that is not running again from its
-// journal. What a newer program wrote into that is journal.ErrNewer.
+// Rebuild rebuilds the register of a stopped station from its journal. It returns
+// journal.ErrNewer if the journal has records of a newer version.
 func Rebuild(ctx context.Context, f Found, keyFile string, progress func(store.Progress), log *Log) (store.State, error) {
 	if err := f.Unread(); err != nil {
 		return store.State{}, err

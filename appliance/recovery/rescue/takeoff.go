@@ -12,26 +12,26 @@ import (
 	"tramxa/appliance/store"
 )
 
-// ErrNoRoom means that the target has too little room. Nothing was changed.
-var ErrNoRoom = errors.New("not enough room")
+// ErrNoSpace means that the destination has too little free space. Nothing was changed.
+var ErrNoRoom = errors.New("not enough disk space")
 
-// unfinished ends the name of a folder that is being filled.
+// unfinished is the name suffix of a folder that is being filled.
 const unfinished = ".unfinished"
 
-// TakeOffOptions of TakeOff.
+// ExtractOptions configure Extract.
 type TakeOffOptions struct {
-	To       string // folder that gets a new one inside
-	WithKey  bool   // copy the key file along: who has the stick then has the book
+	To       string // parent of the new folder
+	WithKey  bool   // copy the key file too, so that the drive alone gives access to the data
 	FS       vfs.FS // nil: vfs.OS
 	Now      func() time.Time
-	Progress func(done, total int64) // bytes; nil: nobody
+	Progress func(done, total int64) // in bytes; may be nil
 	Log      *Log
 }
 
-// Taken is what TakeOff made: version 1 of takeoff.json in it.
+// An Extraction describes the copy that Extract made. It is stored there as takeoff.json, version 1.
 type Taken struct {
 	Version int     `json:"version"`
-	Folder  string  `json:"folder"` // holds station/, takeoff.json, perhaps keys/
+	Folder  string  `json:"folder"` // holds station/, takeoff.json and optionally keys/
 	Station uint32  `json:"station"`
 	From    string  `json:"from"`
 	Files   int     `json:"files"`
@@ -39,10 +39,9 @@ type Taken struct {
 	Bad     []Range `json:"unreadable,omitempty"`
 }
 
-// TakeOff copies a station from a disk, which it only reads, to a folder of its
-// own. What the disk does not give back is asked for again in small pieces, at the
-// end; what is missing still is zeros in the copy and named. The copy is found by
-// Find and can be moved and healed.
+// Extract copies a station off a possibly failing disk, which it does not modify, into a new
+// folder. Unreadable ranges are retried in small blocks at the end; those that still fail are
+// zero-filled and listed. Find can locate the copy, and Move can repair and install it.
 func TakeOff(ctx context.Context, f Found, o TakeOffOptions) (t Taken, err error) {
 	if o.FS == nil {
 		o.FS = vfs.OS
@@ -56,12 +55,12 @@ func TakeOff(ctx context.Context, f Found, o TakeOffOptions) (t Taken, err error
 		}
 	}()
 	if f.What != Station {
-		return t, errors.New("only a station is taken off a disk; a backup is copied as it is")
+		return t, errors.New("only a station can be extracted from a disk; copy a backup as it is")
 	}
 	t = Taken{Version: 1, Station: uint32(f.Genesis.Origin.Station), From: f.Path}
 	t.Folder = filepath.Join(o.To, fmt.Sprintf("tramxa-station-%d-%s", t.Station, o.Now().UTC().Format("20060102T150405")))
 	if _, err := o.FS.ReadDir(t.Folder); !errors.Is(err, fs.ErrNotExist) {
-		return t, fmt.Errorf("%s is there already: %w", t.Folder, fs.ErrExist)
+		return t, fmt.Errorf("%s already exists: %w", t.Folder, fs.ErrExist)
 	}
 	o.Log.say(sayTakeOff, f.Path, t.Folder)
 	if err := room(o.FS, o.To, f.Bytes); err != nil {

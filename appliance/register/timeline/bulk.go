@@ -10,9 +10,10 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Inferring a woman's children or husband reads her whole household. A report asks for thousands of women, but few of them
-// have a young child or a marriage that ended. So after bulkAfter questions a Reader finds those few in one pass each.
-// The indexes only skip work: the answers are the same with and without them.
+// bulkAfter is the number of lookups after which a Reader builds an index instead. Inferring a
+// woman's children or husband reads her whole household, and a report does so for thousands of
+// women, few of whom have a young child or an ended marriage. The indexes find those few in one
+// pass and do not change any result.
 const bulkAfter = 50
 
 // YoungChildren returns the children of a woman and her duplicates who may have been born in a pregnancy that the book records.

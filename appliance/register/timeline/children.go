@@ -23,7 +23,7 @@ func (n *Count) add(sex population.Sex, delta int) {
 	}
 }
 
-// family is what the book knows of a woman's children by the end of a period.
+// family describes a woman's children as recorded by the end of a period.
 type family struct {
 	Count
 	children []child // those in the book, dead ones included
@@ -141,7 +141,8 @@ func (f *family) byBirthOrder(b Book) (born int) {
 	return born
 }
 
-// Living counts a woman's living children by everything that b knows. Reader.Children also knows when a woman is surely childless.
+// Living counts a woman's living children from all entries in b. Unlike Reader.Children, it
+// cannot establish that a woman is childless.
 func Living(b Book, mother population.ID) Count { return familyOf(b, Records(b, mother), Always).Count }
 
 // ReportedBirths returns the number of a woman's live births, apart from one child, if she reported a number of children or

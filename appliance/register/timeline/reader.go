@@ -13,7 +13,7 @@ import (
 // A Reader reads the timelines of couples. It caches what it reads, so the register must not change while it is in use.
 type Reader struct {
 	v    *register.View
-	last history // callers ask several questions about one person
+	last history // cached for repeated calls about one person
 	men  *men    // nil until needed
 	err  error
 	read struct {
@@ -101,7 +101,7 @@ func (r *Reader) Timeline(p *population.Person) Timeline {
 	return Of(r.v, p.ID)
 }
 
-// On returns the status of a person at the end of a day, by everything that the book knows.
+// On returns the status of a person at the end of a day, using all entries.
 func (r *Reader) On(p *population.Person, day population.Date) Status {
 	// Only a husband's method depends on her state on that day.
 	if p.Sex != population.Male && len(r.index().byID) > 0 {
@@ -163,9 +163,10 @@ func (r *Reader) status(p *population.Person, per population.Period, day populat
 	return Status{Method: s}
 }
 
-// Children counts a woman's living children at the end of a period: the number she last reported, plus births and minus deaths since,
-// and at least the children linked to her. A woman of whom the book says nothing is known to be childless only if the book
-// has followed her since before her first marriage. p is her state in that period.
+// Children counts a woman's living children at the end of a period: the number she last
+// reported, plus later births and minus later deaths, and at least the children linked to her.
+// Without such data she is known to be childless only if she was registered before her first
+// marriage. p is her state in that period.
 func (r *Reader) Children(p *population.Person, per population.Period) Count {
 	records := recordsIn(r.v, p.ID, per)
 	b := &inferOnce{View: r.v}

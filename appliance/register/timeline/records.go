@@ -121,7 +121,7 @@ func (f filtered) Live(ref population.Ref) []population.Located {
 
 // A child is one of a woman's children, however many records it has.
 type child struct {
-	*population.Person                 // the record that stays
+	*population.Person                 // the canonical record
 	first              population.Stay // the earliest stay of any record
 	birth              population.Stay // the stay that began with the birth; zero if the child was not born into this book
 }

@@ -12,8 +12,9 @@ import (
 // sameWedding is how many days apart two records of one marriage or divorce may be dated: one may have the wedding and the other the certificate.
 const sameWedding = 365
 
-// Repeated reports whether the entry l about the person id repeats one that counts earlier and that was written for a duplicate
-// of that person or of the spouse. It knows births, deaths, arrivals, departures, marriages, divorces, checks and ends of pregnancies.
+// Repeated reports whether the entry l about the person id repeats an earlier one that was
+// written for a duplicate of that person or of the spouse. It handles births, deaths, arrivals,
+// departures, marriages, divorces, health checks and ends of pregnancies.
 func Repeated(b *register.View, l population.Located, id population.ID) bool {
 	mine := population.About(l.Entry)
 	if !slices.ContainsFunc(mine, func(o population.ID) bool { return b.MergedInto(o) != 0 || len(b.Duplicates(o)) > 0 }) {

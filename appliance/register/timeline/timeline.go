@@ -16,7 +16,7 @@ const (
 
 	HowNew      population.Code = 1
 	HowReplaced population.Code = 2
-	HowInUse    population.Code = 3 // in use before the book knew of it
+	HowInUse    population.Code = 3 // already in use when it was recorded
 
 	BornElsewhere population.Code = 4 // a birth whose child is not in the book
 )
@@ -33,9 +33,9 @@ const (
 // End says how a spell or a pregnancy ended.
 type End uint8
 
-// The ends.
+// The values of End.
 const (
-	Open        End = iota // nothing in the book ends it
+	Open        End = iota // no entry ends it
 	Stopped                // an entry records the stop of the method, or the end of the pregnancy
 	Switched               // another method began
 	Replaced               // the same method began again
@@ -71,7 +71,7 @@ type Pregnancy struct {
 	from, to int // days; to is exclusive
 }
 
-// LapsedBy reports whether g has no end in the book and is over on a day all the same.
+// LapsedBy reports whether g has no recorded end but has lapsed by the given day.
 func (g Pregnancy) LapsedBy(day population.Date) bool { return g.End == Open && day.Days() >= g.to }
 
 // A Timeline holds a person's methods and pregnancies, oldest first.
@@ -115,7 +115,7 @@ func (t Timeline) PregnancyOn(day population.Date) *Pregnancy {
 	return nil
 }
 
-// Unstopped returns the method that nothing in the book ends, or nil.
+// Unstopped returns the spell that has no recorded end, or nil.
 func (t Timeline) Unstopped() *Spell {
 	for i := range t.Spells {
 		if t.Spells[i].End == Open {
@@ -125,7 +125,8 @@ func (t Timeline) Unstopped() *Spell {
 	return nil
 }
 
-// Unended returns the last pregnancy if nothing in the book ends it, even if it has lapsed. Otherwise it returns nil.
+// Unended returns the last pregnancy if it has no recorded end, even if it has lapsed.
+// Otherwise it returns nil.
 func (t Timeline) Unended() *Pregnancy {
 	if g := t.last(); g != nil && g.End == Open {
 		return g

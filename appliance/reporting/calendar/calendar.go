@@ -8,28 +8,28 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Calendar is what the province has set about deadlines. The zero value has no rules
-// and no holidays.
+// Calendar holds a province's deadline rules and holidays. The zero value has none.
 type Calendar struct {
 	Rules    []Rule            `json:"rules"`    // oldest first
 	Holidays []population.Date `json:"holidays"` // days off
 	Workdays []population.Date `json:"workdays"` // Saturdays and Sundays that make up for a day off
 }
 
-// Rule says that, from a month on, reports are due so many working days after their month.
+// Rule sets the deadline for the reports of month From and later: Days working days after the
+// end of the month.
 type Rule struct {
 	From population.Period `json:"from"`
 	Days int               `json:"days"`
 }
 
-// Bounds of a Calendar.
+// Limits on a Calendar.
 const (
 	MaxDays  = 60
 	MaxDates = 1000
 )
 
 // ErrInvalid is returned by Check.
-var ErrInvalid = errors.New("a deadline has a first month and 1 to 60 working days; a calendar has at most 1,000 days, none both holiday and working day")
+var ErrInvalid = errors.New("invalid calendar: a deadline needs a first month and 1 to 60 working days; at most 1,000 dates are allowed, and none may be both a holiday and a working day")
 
 // Set adds a rule and removes those that start in the same month or later.
 func (c *Calendar) Set(r Rule) {
@@ -46,7 +46,7 @@ func (c Calendar) Sorted() Calendar {
 	return Calendar{append([]Rule{}, c.Rules...), sorted(c.Holidays), sorted(c.Workdays)}
 }
 
-// Check returns ErrInvalid if c is out of bounds or contradicts itself.
+// Check returns ErrInvalid if c exceeds the limits or is inconsistent.
 func (c Calendar) Check() error {
 	if len(c.Rules)+len(c.Holidays)+len(c.Workdays) > MaxDates ||
 		slices.ContainsFunc(c.Rules, func(r Rule) bool { return r.From == 0 || r.Days < 1 || r.Days > MaxDays }) ||

@@ -1,3 +1,4 @@
-// Package calendar computes due days from the province's deadline rules and holidays.
-// The hub keeps the calendar and sends it to the stations, so that both name the same day.
+// Package calendar computes the due dates of reports from the province's deadline rules and
+// holidays. The hub stores the calendar and sends it to the stations, so that both compute the
+// same dates.
 package calendar

@@ -15,30 +15,30 @@ import (
 	"tramxa/appliance/register"
 )
 
-// ErrFormat says that a file is none that this program can read.
-var ErrFormat = errors.New("this is not a circular that the program can read")
+// ErrFormat indicates that a file is not a circular that this release can parse.
+var ErrFormat = errors.New("invalid or unsupported circular")
 
-// version is that of the JSON.
+// version is the version of the JSON format.
 const version = 1
 
-// Limits of what a file may carry, beside that of the entry that holds it.
+// Limits on the contents of a circular, in addition to MaxFile.
 const (
 	maxName  = 64
 	maxItems = 1000
 	maxText  = 200
 )
 
-// Circular is what changes, and from when.
+// Circular is a set of dated changes to layouts, code lists and report delivery.
 type Circular struct {
 	Version int                      `json:"version"`
-	Name    string                   `json:"name"`              // as people call it: Thông tư 05/2027/TT-BYT
-	Layouts []json.RawMessage        `json:"layouts,omitempty"` // forms, as package report reads them
+	Name    string                   `json:"name"`              // official name, such as Thông tư 05/2027/TT-BYT
+	Layouts []json.RawMessage        `json:"layouts,omitempty"` // parsed by package report
 	Codes   map[codelist.List][]Code `json:"codes,omitempty"`
-	Reports *Reports                 `json:"reports,omitempty"` // to whom they go, and until when
+	Reports *Reports                 `json:"reports,omitempty"` // recipients and deadline
 }
 
-// Code is an item of a code list. It takes the place of the one with the same code and
-// first day; with a last day it ends a code.
+// Code is an item of a code list. It replaces the item with the same code and From date.
+// Setting To expires the code.
 type Code struct {
 	Code    population.Code `json:"code"`
 	Vi      string          `json:"vi"`
@@ -48,7 +48,7 @@ type Code struct {
 	To      population.Date `json:"to,omitzero"`
 }
 
-// Parse reads the JSON of a circular. Errors wrap ErrFormat and say what is wrong.
+// Parse parses and validates the JSON of a circular. Errors wrap ErrFormat.
 func Parse(data []byte) (Circular, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
@@ -57,10 +57,10 @@ func Parse(data []byte) (Circular, error) {
 		return Circular{}, fmt.Errorf("%w: %w", ErrFormat, err)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return Circular{}, fmt.Errorf("%w: something follows its end", ErrFormat)
+		return Circular{}, fmt.Errorf("%w: trailing data", ErrFormat)
 	}
 	if c.Version != version {
-		return Circular{}, fmt.Errorf("%w: it is of version %d, the program reads %d", ErrFormat, c.Version, version)
+		return Circular{}, fmt.Errorf("%w: format version is %d, want %d", ErrFormat, c.Version, version)
 	}
 	if c.Name == "" || len(c.Name) > maxName {
 		return Circular{}, fmt.Errorf("%w: a name of up to %d bytes is needed", ErrFormat, maxName)
@@ -86,18 +86,18 @@ func Parse(data []byte) (Circular, error) {
 
 func checkCodes(items []Code) error {
 	if len(items) == 0 || len(items) > maxItems {
-		return fmt.Errorf("1 to %d codes are possible", maxItems)
+		return fmt.Errorf("want 1 to %d codes", maxItems)
 	}
 	seen := make(map[[2]any]bool)
 	for _, it := range items {
 		key := [2]any{it.Code, it.From}
 		switch {
 		case it.Code == 0 || seen[key]:
-			return fmt.Errorf("code %d is 0 or stands twice", it.Code)
+			return fmt.Errorf("code %d is 0 or a duplicate", it.Code)
 		case !isText(it.Vi) || !isText(it.En) || slices.ContainsFunc(it.Aliases, func(a string) bool { return !isText(a) }):
 			return fmt.Errorf("code %d needs a name in Vietnamese and English, of up to %d bytes", it.Code, maxText)
 		case !it.From.IsZero() && !it.From.Exact() || !it.To.IsZero() && !it.To.Exact():
-			return fmt.Errorf("code %d: from and to are days, such as 2027-03-01", it.Code)
+			return fmt.Errorf("code %d: from and to must be full dates, such as 2027-03-01", it.Code)
 		}
 		seen[key] = true
 	}
@@ -108,8 +108,8 @@ func isText(s string) bool {
 	return s != "" && len(s) <= maxText && s == strings.TrimSpace(s) && !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' })
 }
 
-// Adopted reads the circulars that a station adopted, in that order. Those that cannot be
-// read are left out; err says which, and the rest holds without them.
+// Adopted returns the circulars that a station adopted, in order of adoption. It skips those
+// that cannot be parsed and names them in err; list is valid even if err is not nil.
 func Adopted(v *register.View) (list []Circular, err error) {
 	for _, l := range v.Layouts() {
 		e, ok := l.Entry.(population.LayoutAdopted)
@@ -130,8 +130,8 @@ func Adopted(v *register.View) (list []Circular, err error) {
 	return list, err
 }
 
-// Learn makes the program know the codes of the station's circulars. Those that it cannot
-// read are left out, and err says which.
+// LoadCodes adds the codes of the station's circulars to the global code lists. It skips
+// circulars that cannot be parsed and names them in the error.
 func Learn(v *register.View) error {
 	list, err := Adopted(v)
 	changes := make(map[codelist.List][]codelist.Item)

@@ -18,7 +18,7 @@ var golden = flag.Bool("golden", false, "write testdata/v1.tramxa-tt anew")
 
 const goldenFile = "testdata/v1" + circular.Extension
 
-// key is that of no hub.
+// key returns a fixed test key.
 func key() ed25519.PrivateKey { return ed25519.NewKeyFromSeed(bytes.Repeat([]byte{7}, 32)) }
 
 func public() ed25519.PublicKey { return key().Public().(ed25519.PublicKey) }
@@ -30,7 +30,7 @@ const sample = `{"version":1,"name":"Thông tư thử","layouts":[{"form":"01-DS
 "reports":{"from":"2027-03","parent":"UBND {unit}","receivers":["Chi cục Dân số tỉnh"],"due_days":10}}
 `
 
-// TestVersionOneStaysReadable: what a province signed once can be adopted for ever.
+// A file signed in format version 1 must always remain readable.
 func TestVersionOneStaysReadable(t *testing.T) {
 	signed, err := circular.Sign([]byte(sample), sign)
 	if err != nil {
@@ -59,7 +59,7 @@ func TestVersionOneStaysReadable(t *testing.T) {
 	}
 }
 
-// TestEveryByteIsSigned: no bit of a signed file can be changed, left out or added.
+// Open must reject a signed file with any byte changed, removed or added.
 func TestEveryByteIsSigned(t *testing.T) {
 	file, err := circular.Sign([]byte(sample), sign)
 	if err != nil {
@@ -110,7 +110,7 @@ func TestWhatIsNoCircular(t *testing.T) {
 	}
 }
 
-// FuzzOpen: whatever is handed in is answered, and what is taken is signed.
+// FuzzOpen checks that Open never panics and accepts only the signed file.
 func FuzzOpen(f *testing.F) {
 	file, err := circular.Sign([]byte(sample), sign)
 	if err != nil {
@@ -126,7 +126,7 @@ func FuzzOpen(f *testing.F) {
 	})
 }
 
-// TestDue counts working days: the report of March 2027, which ends on a Wednesday.
+// TestDue counts working days after March 2027, which ends on a Wednesday.
 func TestDue(t *testing.T) {
 	march, err := population.ParsePeriod("2027-03")
 	if err != nil {

@@ -1,10 +1,11 @@
-// Package circular reads what a new circular changes in forms and lists: dated data
-// that the province writes and signs, and that a station adopts by an entry, so that no
-// program needs to be replaced. Station and hub read the same entry and count alike.
+// Package circular parses, signs and verifies circulars: files of dated report layouts, code
+// lists and deadlines. The province signs a circular and a station adopts it with a journal
+// entry, so a new regulation needs no new release. The station and the hub read the same entry
+// and compute the same reports.
 //
-// It owns two formats, JSON of a circular and the signed file around it, both of version
-// 1. What the rows of a form count belongs to package report.
+// The package defines version 1 of two formats: the JSON of a circular and the signed file that
+// wraps it. Package report defines what the rows of a layout count.
 //
-// A file is refused whole when one word of it is not understood. An adopted one that a
-// later program or this one cannot read any more is passed over and said, never guessed.
+// A file with any unknown field is rejected. An adopted circular that can no longer be parsed
+// is skipped and reported as an error.
 package circular

@@ -1,10 +1,11 @@
-// Package forecast projects the persons of a place by cohort components: each age survives
-// into the next, women bear children, people come and leave. The rules are those of Preston,
-// Heuveline and Guillot, Demography (2001), boxes 6.1 and 6.2, in steps of one year.
+// Package forecast projects the population of a commune or province with the cohort-component
+// method, from rates of survival, fertility and migration by age. It follows Preston, Heuveline
+// and Guillot, Demography (2001), boxes 6.1 and 6.2, in steps of one year.
 //
-// The rates are the register's own of the last five years. Where events are few they are shrunk:
-// a commune's toward the province's, the province's toward the nation's.
+// The rates are estimated from the last five years of the register. Rates based on few events
+// are shrunk toward a prior: the province's rates for a commune, and the national rates for a
+// province.
 //
-// It refuses to foresee a change: rates stay as they were, and a new factory or a review of the
-// book is not in them. Low and high are variants, not an interval.
+// The rates are held constant, so a forecast cannot anticipate a new factory or a review of the
+// register. The low and high values are scenarios, not a confidence interval.
 package forecast

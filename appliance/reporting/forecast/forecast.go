@@ -8,37 +8,38 @@ import (
 )
 
 const (
-	// Years is how far a forecast goes.
+	// Years is the length of a forecast.
 	Years = 10
-	// Variation is by how much births and net migration of the low and high variants differ.
+	// Variation is the fraction by which the low and high scenarios change births and net migration.
 	Variation = 0.15
 	// ScreeningPrice is the most that the state pays for a prenatal screening, in đồng (NĐ 168/2026).
 	ScreeningPrice = 900_000
 )
 
-// Year is a place at the end of a month, with what it needs.
+// Year is the population of a place at the end of one year of a forecast, with figures for
+// planning services.
 type Year struct {
 	End        population.Period `json:"end"`
 	Persons    int               `json:"persons"`
 	Low        int               `json:"low"`
 	High       int               `json:"high"`
-	Births     int               `json:"births"`         // of the twelve months
-	FirstGrade int               `json:"first_grade"`    // children of six
-	Screening  int64             `json:"screening_dong"` // if each birth was screened
-	Elderly    int               `json:"aged_60"`        // and over
-	Oldest     int               `json:"aged_80"`        // and over
+	Births     int               `json:"births"`         // in the twelve months up to End
+	FirstGrade int               `json:"first_grade"`    // children aged six
+	Screening  int64             `json:"screening_dong"` // cost of screening every birth
+	Elderly    int               `json:"aged_60"`        // aged 60 and over
+	Oldest     int               `json:"aged_80"`        // aged 80 and over
 	Ages       [2]ByAge          `json:"-"`              // men, women
 }
 
-// Forecast is the years ahead of a place. The first of them is counted, not projected.
+// Forecast is the projection for a place. The first of its Years is the counted starting population.
 type Forecast struct {
 	Years  []Year `json:"years"`
-	Months int    `json:"months"` // of the register that gave the rates
+	Months int    `json:"months"` // months of data behind the rates
 	Rates  Rates  `json:"-"`
 }
 
-// Start returns the month from which a place is projected: the last December, so that school
-// years fit, unless books were begun since.
+// Start returns the month from which to project a place. That is the last December, to align
+// with school years, or the last full month if registers were opened since.
 func Start(p indicator.Place) population.Period {
 	last := p.LastFull()
 	december := last - population.Period(last.Month()%12)
@@ -48,8 +49,8 @@ func Start(p indicator.Place) population.Period {
 	return december
 }
 
-// Of projects a place of a region from the end of a month, by what was known then. It has no
-// years when nobody of known age and sex was in the book.
+// Project projects a place in a region from the end of month start, using only data up to that
+// month. The result has no Years if the register had no person of known age and sex.
 func Of(r *indicator.Region, p indicator.Place, start population.Period) Forecast {
 	f := Forecast{Rates: Estimate(r.Place, start, National())}
 	if p.Code != r.Code {
@@ -69,7 +70,7 @@ func Of(r *indicator.Region, p indicator.Place, start population.Period) Forecas
 	return f
 }
 
-// known spreads the persons of unknown age or sex over the others.
+// distributeUnknown distributes persons of unknown age or sex proportionally over the others.
 func known(s *indicator.Stock) (ages [2]ByAge, ok bool) {
 	n := s.Of(population.Male, 0, indicator.OldestAge) + s.Of(population.Female, 0, indicator.OldestAge)
 	scale := float64(s.Total()) / float64(max(n, 1))
@@ -110,16 +111,16 @@ func (y *Year) aged(from, to int) int {
 	return int(math.Round(sum(y.Ages[men][from:to+1]) + sum(y.Ages[women][from:to+1])))
 }
 
-// Trial is a forecast made some years ago, beside what came and beside the naive one, by which
-// everything stays as it was.
+// Trial is the result of a backtest. It compares a forecast made from older data, and the naive
+// forecast of no change, with the counted population.
 type Trial struct {
 	Forecast Year `json:"forecast"`
 	Naive    Year `json:"naive"`
 	Counted  Year `json:"counted"`
 }
 
-// HoldBack forecasts the end of a month without the years before it: five, or as many as leave
-// a year to learn from. ok is false when a book is too young for that.
+// Backtest forecasts month end from the data of five years earlier, or fewer years if needed to
+// leave one year of data. ok is false if the register is too new.
 func HoldBack(r *indicator.Region, p indicator.Place, end population.Period) (t Trial, ok bool) {
 	years := min(5, (int(end)-int(p.First)+1)/12-1)
 	if years < 1 || p.Sum(end+1-population.Period(12*years), end).BooksBegun() {

@@ -7,10 +7,10 @@ import (
 	"tramxa/appliance/reporting/indicator"
 )
 
-// ByAge has a value for each single age.
+// ByAge holds a value for each year of age.
 type ByAge [indicator.OldestAge + 1]float64
 
-// Indexes of what is kept by sex.
+// Indexes of arrays by sex.
 const (
 	men = iota
 	women
@@ -18,15 +18,16 @@ const (
 
 var sexes = [2]population.Sex{men: population.Male, women: population.Female}
 
-// Rates are events for each person and year.
+// Rates holds demographic rates in events per person-year.
 type Rates struct {
 	Fertility                 ByAge
-	Death, Arrival, Departure [2]ByAge // of men, of women
-	Boys                      float64  // their share of the births
+	Death, Arrival, Departure [2]ByAge // men, women
+	Boys                      float64  // share of boys among births
 }
 
-// National returns the rates that stand where a register says nothing. Mortality and fertility are
-// Viet Nam's for 2020–25 in the UN's World Population Prospects 2022; as many come as leave.
+// National returns the rates used when a register has no data. Mortality and fertility are
+// those of Viet Nam for 2020–25 in the UN's World Population Prospects 2022. Net migration is
+// zero.
 func National() Rates {
 	death := [2][22]float64{ // at 0, 1, 5, 10 … 100
 		men:   {.01798, .00131, .00120, .00088, .00164, .00237, .00248, .00270, .00301, .00376, .00489, .00765, .01045, .01676, .02670, .04267, .07085, .11705, .18969, .28803, .44075, .57612},
@@ -45,12 +46,13 @@ func National() Rates {
 }
 
 const (
-	// priorEvents is the weight of the prior: a place with so many events is believed by half.
-	// It stands for places that differ by a fifth.
+	// priorEvents is the weight of the prior: with this many events, a place's own rate has
+	// half the weight. It assumes that places differ by about 20%.
 	priorEvents = 25
-	// priorBirths is the same for the share of boys, which differs by one in a hundred.
+	// priorBirths is the weight of the prior for the share of boys, which differs by about one
+	// percentage point.
 	priorBirths = 2500
-	// RateYears is how many years before the start give the rates.
+	// RateYears is the number of years before the start from which rates are estimated.
 	RateYears = 5
 )
 
@@ -73,8 +75,9 @@ func Estimate(p indicator.Place, until population.Period, prior Rates) Rates {
 	return r
 }
 
-// shrink scales a prior by seen over expected events, each with priorEvents added: the mean
-// of a Poisson rate under a gamma prior. All events give the level, those of a group its part.
+// shrink scales a prior by the ratio of observed to expected events, each with priorEvents
+// added. That is the mean of a Poisson rate under a gamma prior. The total of events sets the
+// level, and the events of each age group set its share.
 func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []float64) (rates ByAge) {
 	var expected, factor [indicator.Groups]float64
 	for age, rate := range prior {
@@ -96,7 +99,7 @@ func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []
 	return rates
 }
 
-// lifeTable returns the years that a newborn lives at each age.
+// lifeTable returns the years that a newborn is expected to live at each age.
 func lifeTable(death ByAge) []float64 {
 	lived, alive := make([]float64, len(death)), 1.0
 	for age, rate := range death {
@@ -109,15 +112,15 @@ func lifeTable(death ByAge) []float64 {
 	return lived
 }
 
-// Children is the total fertility rate.
+// Children returns the total fertility rate, in children per woman.
 func (r Rates) Children() float64 { return sum(r.Fertility[:]) }
 
-// Life is the expectation of life at birth.
+// Life returns the life expectancy at birth, in years.
 func (r Rates) Life() (ofMen, ofWomen float64) {
 	return sum(lifeTable(r.Death[men])), sum(lifeTable(r.Death[women]))
 }
 
-// varied has more births and net migration by a share, or less.
+// varied returns r with births and net migration changed by the given fraction.
 func (r Rates) varied(by float64) Rates {
 	for age := range r.Fertility {
 		r.Fertility[age] *= 1 + by

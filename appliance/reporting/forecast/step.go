@@ -1,7 +1,7 @@
 package forecast
 
-// cohorts are the persons of one sex by age groups of equal width, with what happens to them
-// in as many years. The last group is open.
+// cohorts holds the persons of one sex in age groups of equal width, with their survival and
+// migration over a step of that many years. The last group is open-ended.
 type cohorts struct {
 	width     float64
 	persons   []float64
@@ -9,10 +9,10 @@ type cohorts struct {
 	migration []float64 // net; half of it comes at the start, half at the end
 }
 
-// exposed are those of a group who can die or give birth.
+// exposed returns the population of group i that is at risk of dying or giving birth.
 func (c cohorts) exposed(i int) float64 { return c.persons[i] + c.migration[i]/2 }
 
-// survivors returns the groups one step later. The first is left to newborns.
+// survivors returns the groups one step later. The first group is left 0 for newborns.
 func (c cohorts) survivors() []float64 {
 	open := len(c.persons) - 1
 	next := make([]float64, open+1)
@@ -23,7 +23,7 @@ func (c cohorts) survivors() []float64 {
 	return next
 }
 
-// births returns the children of these women by group, at yearly rates.
+// births returns the births to each age group of women, given yearly fertility rates.
 func (c cohorts) births(survivors, fertility []float64) []float64 {
 	births := make([]float64, len(fertility))
 	for i, f := range fertility {
@@ -37,7 +37,7 @@ func (c cohorts) newborns(born float64) float64 {
 	return max(0, born*c.lived[0]/c.width+c.migration[0]/2)
 }
 
-// step takes women and men one step on. boys is their share of the births.
+// step advances both sexes by one step. boys is the share of boys among births.
 func step(women, men cohorts, fertility []float64, boys float64) (nextWomen, nextMen, births []float64) {
 	nextWomen, nextMen = women.survivors(), men.survivors()
 	births = women.births(nextWomen, fertility)

@@ -7,14 +7,14 @@ import (
 	"github.com/paulmach/orb"
 )
 
-// Invent returns a GeoJSON file of a province that does not exist, for the demo and for tests:
-// a honeycomb with a cell for each code, bent so that borders wind.
+// SyntheticMap returns the GeoJSON of a fictional province for the demo and tests: a distorted
+// hexagonal grid with one cell for each code.
 func Invent(codes []string) []byte {
 	const steps = 12 // points on a side
 	columns := int(math.Ceil(math.Sqrt(float64(len(codes)))))
 	var features []any
 	for i, code := range codes {
-		// Corners lie on whole numbers, so that neighbours get the very same points.
+		// Corners have integer coordinates, so that neighbors share exactly the same points.
 		x, y := 2*(i%columns)+i/columns%2, -3*(i/columns)
 		corners := [][2]int{{x, y + 2}, {x - 1, y + 1}, {x - 1, y - 1}, {x, y - 2}, {x + 1, y - 1}, {x + 1, y + 1}, {x, y + 2}}
 		var ring orb.Ring
@@ -27,7 +27,7 @@ func Invent(codes []string) []byte {
 		features = append(features, map[string]any{"type": "Feature", "properties": map[string]string{"code": code},
 			"geometry": map[string]any{"type": "Polygon", "coordinates": []orb.Ring{append(ring, ring[0])}}})
 	}
-	file, _ := json.Marshal(map[string]any{"type": "FeatureCollection", "features": features}) // plain values
+	file, _ := json.Marshal(map[string]any{"type": "FeatureCollection", "features": features}) // cannot fail for these types
 	return file
 }
 

@@ -1,8 +1,8 @@
-// Package geo reads the outlines of communes from GeoJSON or TopoJSON, finds who borders
-// whom, and thins them until a province fits one document of the hub.
+// Package geo reads the boundaries of communes from GeoJSON or TopoJSON, finds neighboring
+// communes, and simplifies the boundaries until a province fits in one document of the hub.
 //
-// It refuses to ship a map or to fetch one: the province imports its own. The outlines are for
-// showing figures, never for deciding where a border runs.
+// No map is shipped or downloaded: each province imports its own. The boundaries are for
+// displaying figures, never for deciding where a border runs.
 package geo
 
 import (
@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	// perDegree is the grid of kept points: about 11 m.
+	// perDegree is the resolution of stored points: about 11 m.
 	perDegree = 10_000
-	// maxPoints bounds the kept points of a province. A page shows no more.
+	// maxPoints is the number of points that a province is simplified to, which is enough for a page.
 	maxPoints = 12_000
-	// maxRings bounds the islands and holes kept of one commune.
+	// maxRings is the maximum number of islands and holes stored per commune.
 	maxRings = 60
 )
 
@@ -32,7 +32,8 @@ type Shape struct {
 	Neighbours []string `json:"neighbours,omitempty"`
 }
 
-// Ring is longitude and latitude by turns, in 1/10,000 degree, each from the point before.
+// Ring is a closed boundary, stored as alternating longitude and latitude in 1/10,000 degree.
+// Each point is an offset from the previous one.
 type Ring []int32
 
 // Points returns the ring in degrees.
@@ -59,7 +60,7 @@ func ringOf(points orb.Ring) (r Ring) {
 	return r
 }
 
-// shapesOf makes shapes of the rings of each commune, by code.
+// shapesOf simplifies the rings of each commune and returns the shapes, sorted by code.
 func shapesOf(rings map[string][]orb.Ring) []Shape {
 	near := neighbours(rings)
 	for code, list := range rings {
@@ -80,7 +81,7 @@ func shapesOf(rings map[string][]orb.Ring) []Shape {
 	return shapes
 }
 
-// thin drops the points that matter less than a distance, and returns how many are left.
+// simplifyRings drops detail smaller than tolerance and returns the number of points left.
 func thin(rings map[string][]orb.Ring, tolerance float64) (points int) {
 	for _, list := range rings {
 		for i, r := range list {

@@ -9,11 +9,11 @@ import (
 	"github.com/paulmach/orb"
 )
 
-// angle is degrees, with minutes and seconds where they are given.
+// angle matches degrees with optional minutes and seconds.
 var angle = regexp.MustCompile(`(-?\d+(?:[.,]\d+)?)(?:°\s*(\d+)['′]\s*(\d+(?:[.,]\d+)?))?`)
 
-// ParsePoint reads a place in Viet Nam as a phone's map gives it: 13.9718, 108.0151, also with
-// decimal commas, in the other order, or as 13°58'18.5"N 108°00'54.4"E.
+// ParsePoint parses coordinates in Viet Nam as a phone's map app shows them: 13.9718, 108.0151.
+// It also accepts decimal commas, the reverse order, and 13°58'18.5"N 108°00'54.4"E.
 func ParsePoint(text string) (p orb.Point, ok bool) {
 	found := angle.FindAllStringSubmatch(text, 3)
 	if len(found) != 2 {

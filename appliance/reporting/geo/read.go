@@ -19,14 +19,14 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// MaxFile bounds a file in bytes, maxRead the points joined from its arcs, maxObjects its objects.
+// Limits on a map file: its size in bytes, the points joined from its arcs, and its JSON objects.
 const (
 	MaxFile    = 32 << 20
 	maxRead    = 2_000_000
 	maxObjects = 100_000
 )
 
-// Why a file is refused.
+// Errors returned by Read.
 var (
 	ErrFormat  = errors.New("not GeoJSON or TopoJSON with outlines: save the map as GeoJSON")
 	ErrLarge   = errors.New("the map is too large: save this province alone, or simplify it")
@@ -36,7 +36,7 @@ var (
 
 var vietnam = orb.Bound{Min: orb.Point{100, 5}, Max: orb.Point{120, 25}}
 
-// object is what both formats have at each depth.
+// object is a GeoJSON or TopoJSON object at any depth.
 type object struct {
 	Type        string
 	ID          any
@@ -50,8 +50,9 @@ type object struct {
 	Transform   *struct{ Scale, Translate [2]float64 }
 }
 
-// Read returns the shapes of the communes with the given codes, in order of code. The column
-// that holds most of these codes names the outlines, whatever it is called. Other outlines are left out.
+// Read returns the shapes of the communes with the given codes, sorted by code. It identifies
+// communes by the property that holds the most of these codes, whatever its name, and ignores
+// all other features.
 func Read(from io.Reader, codes []string) ([]Shape, error) {
 	b, err := io.ReadAll(io.LimitReader(transform.NewReader(from, unicode.BOMOverride(transform.Nop)), MaxFile+1))
 	if err != nil {
@@ -109,8 +110,8 @@ func (o *object) features() (list []*object) {
 	return list
 }
 
-// code returns what a column holds as five digits; the column "" is the id. Spreadsheets
-// drop the zeros in front.
+// code returns a property as a five-digit code, restoring the leading zeros that spreadsheets
+// drop. The column "" is the feature id.
 func (o *object) code(column string) string {
 	value := o.Properties[column]
 	if column == "" {
@@ -132,7 +133,7 @@ func codeColumn(features []*object, codes []string) (best string) {
 			}
 		}
 	}
-	// In a map of the nation, row numbers hit all the low codes of Hà Nội too.
+	// In a national map, row numbers also match all the low codes of Hà Nội.
 	for _, column := range slices.Sorted(maps.Keys(found)) {
 		if found[column] > found[best] || found[column] == found[best] && rowNumber(best) {
 			best = column
@@ -145,7 +146,7 @@ func rowNumber(column string) bool {
 	return slices.Contains([]string{"", "id", "fid", "gid", "objectid", "stt"}, strings.ToLower(column))
 }
 
-// reader makes rings of polygons, and counts their points.
+// reader converts polygons to rings and counts their points.
 type reader struct {
 	arcs   [][]orb.Point // of TopoJSON, in degrees
 	points int
@@ -196,7 +197,7 @@ func (r *reader) rings(f *object) (rings []orb.Ring, err error) {
 	return slices.DeleteFunc(rings, func(r orb.Ring) bool { return len(r) < 4 }), err
 }
 
-// joined makes rings of arcs. A number below 0 stands for an arc that runs backward.
+// joined builds rings from TopoJSON arcs. A negative index means a reversed arc.
 func (r *reader) joined(f *object) (rings []orb.Ring, err error) {
 	lists, err := ringsIn[[]int](f.Type, f.Arcs)
 	for _, numbers := range lists {

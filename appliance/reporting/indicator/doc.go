@@ -1,13 +1,14 @@
-// Package indicator turns the monthly sums of a place into the figures of population
-// statistics: rates, shares and ratios, each with its counts and its interval.
+// Package indicator computes population statistics from the monthly totals of a place: rates,
+// shares and ratios, each with its counts and confidence interval.
 //
-// A Series is counted once from a book (report.Series). Series add up, so a province is the sum
-// of its communes and no figure reads a person again. An event belongs to the month in which it
-// counts, as in the forms. Figures follow the book as it is now; a signed report does not change.
+// A [Series] is counted once from a register by report.Series. Series can be added, so a
+// province is the sum of its communes and no indicator reads individual persons. As in the
+// report forms, an event belongs to the month in which it is counted. Unlike signed reports,
+// indicators reflect later corrections to the register.
 //
-// A rate is events over person-years. The person-years of a month are the mean of the persons at
-// its two ends, times its days over the days of its year. So a quarter's rate is a yearly one.
-// A book that begins inside a period counts from the middle of its first month.
+// A rate is events per person-year, so it is annualized for any period. A month's person-years
+// are the mean of its starting and ending population, times its share of the days of the year.
+// A register that opens within a period therefore counts from the middle of its first month.
 //
-// The package refuses to know a person, a page or a clock.
+// The package handles no personal data and reads no clock.
 package indicator

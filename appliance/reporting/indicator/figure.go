@@ -8,16 +8,16 @@ import (
 
 // Figure is the value of an indicator for a place and a period.
 type Figure struct {
-	Known bool    `json:"known"` // false: nobody is in the book, or the denominator is 0
+	Known bool    `json:"known"` // false if the register is empty or the denominator is 0
 	Value float64 `json:"value"`
 	Count int     `json:"count"`           // the numerator
 	Of    float64 `json:"of,omitempty"`    // the denominator; 0 for a plain count
-	Low   float64 `json:"low,omitempty"`   // chance alone gives values from Low to High in 95 of 100 periods;
-	High  float64 `json:"high,omitempty"`  // both are 0 for what is not left to chance
-	Small bool    `json:"small,omitempty"` // it rests on too few cases to be compared
+	Low   float64 `json:"low,omitempty"`   // lower bound of the 95% confidence interval
+	High  float64 `json:"high,omitempty"`  // upper bound; both bounds are 0 for an exact count
+	Small bool    `json:"small,omitempty"` // based on too few cases to be compared
 }
 
-// Wide reports whether the interval is worth showing beside the value.
+// Wide reports whether the confidence interval is wide enough to be worth displaying.
 func (f Figure) Wide() bool {
 	return f.High > f.Low && (f.Small || f.High-f.Low > math.Abs(f.Value)/20)
 }
@@ -31,7 +31,7 @@ const (
 
 func count(n int) Figure { return Figure{Known: true, Value: float64(n), Count: n} }
 
-// quotient is a figure of a full count, which has no interval.
+// quotient returns a ratio of exact counts, which has no confidence interval.
 func quotient(n int, of, scale float64) Figure {
 	if of <= 0 {
 		return Figure{Count: n}
@@ -39,7 +39,7 @@ func quotient(n int, of, scale float64) Figure {
 	return Figure{Known: true, Value: float64(n) / of * scale, Count: n, Of: of, Small: of < fewCases}
 }
 
-// rate has the interval of a Poisson count, by Byar's approximation.
+// rate returns a rate with the confidence interval of a Poisson count, by Byar's approximation.
 func rate(n int, of, scale float64) Figure {
 	f := quotient(n, of, scale)
 	if !f.Known {
@@ -53,7 +53,7 @@ func rate(n int, of, scale float64) Figure {
 	return f
 }
 
-// balance is the difference of two rates for each thousand.
+// balance returns the difference of two rates per thousand.
 func balance(more, fewer int, years float64) Figure {
 	f := quotient(more-fewer, years, 1000)
 	if f.Known {
@@ -63,14 +63,15 @@ func balance(more, fewer int, years float64) Figure {
 	return f
 }
 
-// wilson is Wilson's interval of a proportion.
+// wilson returns the Wilson score interval of a proportion.
 func wilson(n, of int) (low, high float64) {
 	x, all := float64(n), float64(of)
 	half := z * math.Sqrt(x*(all-x)/all+z*z/4)
 	return max(0, (x+z*z/2-half)/(all+z*z)), min(1, (x+z*z/2+half)/(all+z*z))
 }
 
-// share is in per cent. Checks may outnumber the births of their months; then it is a rate.
+// share returns a percentage. If n exceeds of, as when checks outnumber the births of the same
+// months, it is treated as a rate.
 func share(n, of int) Figure {
 	if n > of {
 		return rate(n, float64(of), 100)
@@ -83,7 +84,7 @@ func share(n, of int) Figure {
 	return f
 }
 
-// odds are so many of one kind for each hundred of the other.
+// odds returns n per hundred others.
 func odds(n, others int) Figure {
 	f := quotient(n, float64(others), 100)
 	if f.Known {
@@ -93,11 +94,12 @@ func odds(n, others int) Figure {
 	return f
 }
 
-// The groups of mothers from 15 to 49.
+// The first and last age groups of mothers, 15 to 49.
 const firstMothers, lastMothers = 3, 9
 
-// BirthsByGroup spreads all births over the groups of 15 to 49 as those are spread whose
-// mothers are known to be that old. It is all 0 when there is no such birth.
+// BirthsByGroup distributes all births over the age groups from 15 to 49, in proportion to the
+// births whose mother is known to be in each group. It returns zeros if there are no such
+// births.
 func (s *Sum) BirthsByGroup() (births [Groups]float64) {
 	known := total(s.Mothers[firstMothers : lastMothers+1])
 	for g := firstMothers; g <= lastMothers && known > 0; g++ {
@@ -106,7 +108,8 @@ func (s *Sum) BirthsByGroup() (births [Groups]float64) {
 	return births
 }
 
-// fertility is the total fertility rate. Its interval is as wide as that of the births.
+// fertility returns the total fertility rate. Its relative confidence interval is that of the
+// number of births.
 func fertility(s *Sum) Figure {
 	f := rate(int(s.Events[Births]), s.YearsOf(population.Female, 15, 49), 35)
 	children := 0.0
@@ -125,8 +128,8 @@ func fertility(s *Sum) Figure {
 	return f
 }
 
-// Rank returns the place of a figure among others, the highest first, and how many have a
-// value, itself included. Equal values share a place.
+// Rank returns the rank of f among others, highest first, and the number of known figures
+// including f. Equal values share a rank.
 func Rank(f Figure, others []Figure) (place, of int) {
 	if !f.Known {
 		return 0, 0

@@ -7,20 +7,20 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Indicator is one kind of figure. Its Code never changes: programs ask by it.
+// Indicator defines one statistic. Its Code never changes, because API clients query by it.
 type Indicator struct {
 	Code     string    `json:"code"`
 	Name     i18n.Text `json:"name"`
 	Unit     i18n.Text `json:"unit"`
 	Formula  i18n.Text `json:"formula"`
 	Decimals int       `json:"decimals"`
-	Health   bool      `json:"health,omitempty"`    // it counts contraception or checks
-	Goal     float64   `json:"goal_2030,omitempty"` // the nation's: NQ 262/2025/QH15, QĐ 1999/QĐ-TTg
+	Health   bool      `json:"health,omitempty"`    // counts contraception or health checks
+	Goal     float64   `json:"goal_2030,omitempty"` // national target: NQ 262/2025/QH15, QĐ 1999/QĐ-TTg
 
 	of func(*Sum) Figure
 }
 
-// Of returns the figure of some sums.
+// Of computes the indicator from the totals in s.
 func (i Indicator) Of(s *Sum) Figure {
 	if s.End.Total() == 0 && s.PersonYears(0, UnknownAge) == 0 {
 		return Figure{}
@@ -28,7 +28,7 @@ func (i Indicator) Of(s *Sum) Figure {
 	return i.of(s)
 }
 
-// Named returns the indicator with a code.
+// ByCode returns the indicator with the given code.
 func Named(code string) (Indicator, bool) {
 	at := slices.IndexFunc(All, func(i Indicator) bool { return i.Code == code })
 	return All[max(at, 0)], at >= 0
@@ -66,7 +66,7 @@ func yearly(vi, en string) i18n.Text {
 	return i18n.Text{Vi: vi + " ÷ dân số trung bình × 1.000, quy ra một năm", En: en + " ÷ mean population × 1,000, for a year"}
 }
 
-// All are the indicators, in the order in which pages show them. Nobody may change them.
+// All lists the indicators in display order. Callers must not modify it.
 var All = []Indicator{
 	{Code: "population", Name: i18n.Text{Vi: "Dân số", En: "Population"}, Unit: persons,
 		Formula: i18n.Text{Vi: "Số người có trong sổ vào cuối kỳ", En: "Persons in the book at the end"},

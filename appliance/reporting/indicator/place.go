@@ -2,7 +2,7 @@ package indicator
 
 import "tramxa/appliance/population"
 
-// Place is a province, a commune or a hamlet with its sums up to a day.
+// Place is a province, commune or hamlet with its monthly totals up to Today.
 type Place struct {
 	Code, Name string
 	Today      population.Date
@@ -15,7 +15,7 @@ type Region struct {
 	Parts []Place
 }
 
-// Find returns the part with a code, or the whole for "".
+// Find returns the part with the given code, or the region itself for "".
 func (r *Region) Find(code string) (Place, bool) {
 	for _, p := range r.Parts {
 		if p.Code == code && code != "" {
@@ -25,18 +25,18 @@ func (r *Region) Find(code string) (Place, bool) {
 	return r.Place, code == ""
 }
 
-// LastFull returns the newest month that is over, or the running one for a book begun in it.
+// LastFull returns the last completed month, or the current month if the register opened in it.
 func (p Place) LastFull() population.Period { return max(population.PeriodOf(p.Today).Prev(), p.First) }
 
-// Sum is what a place counts for some months.
+// Sum holds the totals of a place over a range of months.
 type Sum struct {
 	Flows
 	End    Stock
-	Months int                        // that have begun
+	Months int                        // number of months that have started
 	Years  [3][UnknownAge + 1]float64 // person-years by population.Sex and age
 }
 
-// Sum adds up the months from one to another. It ends today at the latest.
+// Sum adds up the months from through to, ignoring those after Today.
 func (p Place) Sum(from, to population.Period) *Sum {
 	s := new(Sum)
 	if to = min(to, population.PeriodOf(p.Today)); from > to || len(p.Months) == 0 {
@@ -61,7 +61,7 @@ func (p Place) partOfYear(per population.Period) float64 {
 	return float64(days) / float64((january+12).First().Days()-january.First().Days())
 }
 
-// YearsOf returns the person-years of one sex from one age to another.
+// YearsOf returns the person-years of one sex for the ages from through to.
 func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
 	for _, y := range s.Years[sex][from : to+1] {
 		years += y
@@ -69,10 +69,11 @@ func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
 	return years
 }
 
-// PersonYears returns those of everybody from one age to another.
+// PersonYears returns the person-years of all sexes for the ages from through to.
 func (s *Sum) PersonYears(from, to int) float64 {
 	return s.YearsOf(population.Male, from, to) + s.YearsOf(population.Female, from, to) + s.YearsOf(population.SexUnknown, from, to)
 }
 
-// BooksBegun reports whether more than one in fifty were first written down in these months.
+// HasInitialRegistration reports whether more than 2% of the population entered by first
+// registration in these months, as happens when a register is opened.
 func (s *Sum) BooksBegun() bool { return int(s.Events[Registered])*50 > s.End.Total() }

@@ -2,7 +2,7 @@ package indicator
 
 import "tramxa/appliance/population"
 
-// Ages are completed years. Groups have five of them.
+// Ages are completed years. Age groups span five years.
 const (
 	OldestAge  = 100 // and over
 	UnknownAge = OldestAge + 1
@@ -12,7 +12,7 @@ const (
 // GroupOf returns the group of a known age.
 func GroupOf(age int) int { return min(age/5, Groups-1) }
 
-// Event is something that is counted in the month in which it happens.
+// Event is a type of event that is counted by month.
 type Event int
 
 // The events. A person counts once in a calendar year for each of the four checks.
@@ -25,7 +25,7 @@ const (
 	Deaths
 	Arrivals   // from another commune
 	Departures // to another commune
-	Registered // written down when the book was begun
+	Registered // first registration
 	Married    // persons
 	MarriedUnderAge
 	Divorced         // persons
@@ -38,7 +38,7 @@ const (
 	events
 )
 
-// Checks are the events for which a commune has yearly targets.
+// Checks lists the events for which a commune has yearly targets.
 var Checks = [...]Event{PrenatalChecked, NewbornChecked, PremaritalChecked, ElderlyChecked}
 
 // Methods is the number of methods of contraception, with 0 for none. 1 to 7 are modern.
@@ -47,7 +47,7 @@ const Methods = 9
 // ByGroup counts by population.Sex and age group. Unknown ages are left out.
 type ByGroup [3][Groups]int32
 
-// Flows are what happened in some months.
+// Flows counts the events of one or more months.
 type Flows struct {
 	Events           [events]int32
 	Died, Came, Left ByGroup            // by age at the end of the month
@@ -55,14 +55,14 @@ type Flows struct {
 	WithTarget       [len(Checks)]int32 // checks of the places that have a target
 }
 
-// Stock is who is there at the end of a month.
+// Stock is the population count at the end of a month.
 type Stock struct {
 	Persons [3][UnknownAge + 1]int32 // by population.Sex and age
-	Couples [Methods]int32           // married women of 15 to 49, by what they or their husbands use
+	Couples [Methods]int32           // married women aged 15 to 49, by the method that they or their husbands use
 	Targets [len(Checks)]int32       // of the year
 }
 
-// Month is the sums of one month.
+// Month holds the events and the final population count of one month.
 type Month struct {
 	Flows
 	Stock
@@ -81,7 +81,7 @@ func total(list []int32) (n int) {
 	return n
 }
 
-// Add adds other flows.
+// Add adds o to f.
 func (f *Flows) Add(o *Flows) {
 	add(f.Events[:], o.Events[:])
 	add(f.Mothers[:], o.Mothers[:])
@@ -93,7 +93,7 @@ func (f *Flows) Add(o *Flows) {
 	}
 }
 
-// Add adds another stock.
+// Add adds o to s.
 func (s *Stock) Add(o *Stock) {
 	add(s.Targets[:], o.Targets[:])
 	add(s.Couples[:], o.Couples[:])
@@ -102,10 +102,10 @@ func (s *Stock) Add(o *Stock) {
 	}
 }
 
-// Of counts the persons of one sex from one age to another.
+// Of returns the number of persons of one sex with ages from through to.
 func (s *Stock) Of(sex population.Sex, from, to int) int { return total(s.Persons[sex][from : to+1]) }
 
-// Aged counts the persons from one age to another.
+// Aged returns the number of persons with ages from through to.
 func (s *Stock) Aged(from, to int) int {
 	return s.Of(population.Male, from, to) + s.Of(population.Female, from, to) + s.Of(population.SexUnknown, from, to)
 }
@@ -113,7 +113,7 @@ func (s *Stock) Aged(from, to int) int {
 // Total counts all persons.
 func (s *Stock) Total() int { return s.Aged(0, UnknownAge) }
 
-// Series is the months of a place, one after the other. Copies share their months.
+// Series holds the totals of a place for consecutive months. Copies share the Months slice.
 type Series struct {
 	First  population.Period
 	Months []Month
@@ -121,7 +121,8 @@ type Series struct {
 
 var nothing Month
 
-// At returns a month; an empty one outside the series. It must not be changed.
+// At returns the totals of month p, or an empty Month if p is outside the series. The caller
+// must not modify the result.
 func (s Series) At(p population.Period) *Month {
 	if p < s.First || p >= s.end() {
 		return &nothing
@@ -131,7 +132,7 @@ func (s Series) At(p population.Period) *Month {
 
 func (s Series) end() population.Period { return s.First + population.Period(len(s.Months)) }
 
-// Clip returns the months from one to another.
+// Clip returns the part of s with the months from through to.
 func (s Series) Clip(from, to population.Period) Series {
 	from, end := max(from, s.First), min(to+1, s.end())
 	if from >= end {
@@ -140,7 +141,7 @@ func (s Series) Clip(from, to population.Period) Series {
 	return Series{from, s.Months[from-s.First : end-s.First]}
 }
 
-// Join adds series up.
+// Join returns the sum of the series, month by month.
 func Join(list ...Series) Series {
 	if len(list) == 1 {
 		return list[0]

@@ -12,9 +12,9 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// TestEveryLineCountedAnotherWay: each line of the three forms, month by month, quarter by
-// quarter and for the year, is what a plain count of the entries gives that knows neither
-// the register nor the formulas (paper, linesOfThePaper).
+// TestFormsMatchOracle compares every row of the three forms, for each month, quarter and the
+// year, with an independent count of the entries that uses neither the register nor the
+// formulas (paper, oracleRows).
 func TestEveryLineCountedAnotherWay(t *testing.T) {
 	seeds, communes := 3, []synthetic.Options{}
 	if os.Getenv("TRAMXA_LONG") == "1" {
@@ -49,15 +49,15 @@ func TestEveryLineCountedAnotherWay(t *testing.T) {
 // formLine names a line of a form.
 type formLine struct{ form, code string }
 
-// counts are the lines of a form for some months.
+// counts holds the rows of a form for a range of months.
 type counts struct {
 	form   string
 	months report.Months
 	lines  map[string]int
 }
 
-// countedByHand returns what is written in the book of a commune up to January 2027, and
-// the lines of every form of 2026 as they were counted when its months ended.
+// countedByHand returns a commune's entries up to January 2027, and the expected rows of every
+// form of 2026 as of the end of its months.
 func countedByHand(c *synthetic.Commune) (all []population.Entry, want []counts) {
 	p := newPaper()
 	write := func(list ...population.Entry) {
@@ -87,8 +87,7 @@ func countedByHand(c *synthetic.Commune) (all []population.Entry, want []counts)
 	return all, want
 }
 
-// compareLines compares the reports with the count by hand, and notes which lines had a
-// number.
+// compareLines compares the reports with the expected rows, and records which rows were non-zero.
 func compareLines(t *testing.T, v *register.View, want []counts, some map[formLine]bool) {
 	t.Helper()
 	for _, w := range want {
@@ -109,8 +108,8 @@ func compareLines(t *testing.T, v *register.View, want []counts, some map[formLi
 	}
 }
 
-// typedByTheOffice is what the office types for a month: all that no slip has. Posters and staff
-// are told in March and September alone, and are carried over.
+// manualFigures returns the figures that the office enters for a month. Posters and staff are
+// entered only in March and September, and carry over.
 func typedByTheOffice(c *synthetic.Commune, per population.Period) (list []population.Entry) {
 	give := func(e population.FiguresGiven, codes ...population.Code) {
 		e.Period = per

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// entriesOf is the whole book of a commune through a number of months.
+// entriesOf returns all entries of a commune for a number of months.
 func entriesOf(c *synthetic.Commune, months int) (entries []population.Entry, from population.Period) {
 	for _, e := range c.Areas {
 		entries = append(entries, e)
@@ -47,10 +47,9 @@ func scopes(v *register.View) []report.Scope {
 	return list
 }
 
-// TestBalance: for any synthetic commune, period and scope the balance holds, by sex and by
-// age too, start and end are what a straight count of the persons gives, and the rows are
-// what a straight count of the entries gives. TRAMXA_LONG=1 takes 200 communes, and one of
-// 27,000 persons.
+// TestBalance checks, for synthetic communes and all periods and scopes, that the balance holds
+// by sex and age, that start and end match a direct count of persons, and that the rows match a
+// direct count of entries. TRAMXA_LONG=1 uses 200 communes and one of 27,000 persons.
 func TestBalance(t *testing.T) {
 	flavours := []synthetic.Flavour{synthetic.GiaLai, synthetic.ThaiBinh, synthetic.DongNai}
 	communes := len(flavours)
@@ -92,7 +91,7 @@ func balances(t *testing.T, o synthetic.Options, months int) {
 	})
 }
 
-// The balance holds also where nothing written makes sense.
+// The balance must hold even for contradictory entries.
 func TestBalanceHoldsOverNonsense(t *testing.T) {
 	for seed := range uint64(12) {
 		b := newBook(t, 7)
@@ -139,8 +138,7 @@ func summary(r *report.Report) (s string) {
 	return s
 }
 
-// checkStock counts start and end once more: persons with a stay over the end
-// of the month, by where their household was.
+// checkStock recounts start and end from the persons' stays and the areas of their households.
 func checkStock(t *testing.T, v *register.View, r *report.Report) {
 	t.Helper()
 	houses := make(map[population.ID]*population.Household)
@@ -225,7 +223,7 @@ func checkStock(t *testing.T, v *register.View, r *report.Report) {
 	}
 }
 
-// checkRows counts the rows once more from the entries as written.
+// checkRows recounts the rows from the entries.
 func checkRows(t *testing.T, v *register.View, r *report.Report, entries []population.Entry) {
 	t.Helper()
 	want := make(map[string]int)
@@ -303,8 +301,7 @@ func checkRows(t *testing.T, v *register.View, r *report.Report, entries []popul
 	}
 }
 
-// checkParts proves that what the areas report is what the commune reports:
-// nobody is counted in two areas or in none.
+// checkParts checks that the areas add up to the commune, so that every person is in exactly one area.
 func checkParts(t *testing.T, v *register.View, first population.Period) {
 	t.Helper()
 	o := report.Options{From: first + 1, To: first + 8}
@@ -323,7 +320,7 @@ func checkParts(t *testing.T, v *register.View, first population.Period) {
 	}
 }
 
-// Every number opens to as many persons as it says.
+// People must return as many persons as each number counts.
 func TestEveryNumberOpens(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 600, Mint: mint, Errors: synthetic.Published()})
 	entries, first := entriesOf(c, 4)

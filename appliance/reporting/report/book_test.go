@@ -13,7 +13,7 @@ import (
 
 const mint = population.Mint(3)
 
-// book is a register in memory with entries applied.
+// book is an in-memory register.
 type book struct {
 	t  testing.TB
 	db *badger.DB
@@ -99,9 +99,8 @@ func member(serial uint32, relation population.Code, name string, sex population
 	return m
 }
 
-// muddle makes entries without any sense over a handful of entities and
-// months, with periods that run backwards and areas that change meanwhile: the
-// balance has to hold whatever was written.
+// randomEntries returns contradictory entries for a few entities and months, with decreasing
+// periods and changing areas.
 func muddle(seed uint64, n int) []population.Entry {
 	rnd := rand.New(rand.NewPCG(seed, 5))
 	person := func() population.ID { return id(1 + rnd.Uint32N(10)) }

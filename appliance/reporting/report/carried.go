@@ -7,11 +7,11 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Carried holds the totals that the commune reported before its book opened, by months and by
-// the formula of the row.
+// CarriedTotals holds the totals that the commune reported before its register opened, by
+// months and by row formula.
 type Carried map[Months]map[string]int
 
-// CarriedOf reads the carried totals of a book.
+// ReadCarriedTotals returns the carried totals of a register.
 func CarriedOf(v *register.View) Carried {
 	all := make(Carried)
 	for _, l := range v.Live(population.Ref{Type: population.TypeOpening, ID: population.OpeningTotals}) {
@@ -26,8 +26,8 @@ func CarriedOf(v *register.View) Carried {
 	return all
 }
 
-// Unrecorded returns the months of m that the book does not cover from their first day, and
-// whether there are any. A book that opens in mid-month lacks the days before.
+// UnrecordedMonths returns the months of m that the register does not fully cover, and reports
+// whether there are any. If the register opened in mid-month, that month is included.
 func Unrecorded(o register.Opening, m Months) (Months, bool) {
 	if o.Period == 0 {
 		return Months{}, false
@@ -36,8 +36,8 @@ func Unrecorded(o register.Opening, m Months) (Months, bool) {
 	return m, m.From <= m.To
 }
 
-// ReportedBefore reports whether months ended by the opening day, so that the commune reported
-// them without the book.
+// ReportedBeforeOpening reports whether m ended on or before the opening day, so that the
+// commune reported it without the register.
 func ReportedBefore(o register.Opening, m Months) bool {
 	return o.Period != 0 && m.To.Last().Days() <= o.Date.Days()
 }
@@ -57,8 +57,8 @@ func (c Carried) sum(o register.Opening, m Months, formula string) (n int, some,
 	return n, some, all
 }
 
-// state returns a row that counts at the end of a month, as it was reported for that month or
-// for the quarter that ends with it.
+// state returns the carried value of a Stock row for month p, preferring that of a quarter that
+// ends with p.
 func (c Carried) state(p population.Period, formula string) (n int, ok bool) {
 	if q := QuarterOf(p); q.To == p {
 		if n, ok = c[q][formula]; ok {
@@ -69,19 +69,19 @@ func (c Carried) state(p population.Period, formula string) (n int, ok bool) {
 	return n, ok
 }
 
-// Measure says what a row measures.
+// Measure is the type of quantity that a row holds.
 type Measure uint8
 
 // The measures.
 const (
-	Flow   Measure = iota // events in the months
-	Stock                 // the state at the end of the months
-	Figure                // what the office types
+	Flow   Measure = iota // a count of events in the months
+	Stock                 // a population count at the end of the months
+	Figure                // a figure that the office enters manually
 )
 
-// Measure returns what the row measures.
+// Measure returns the type of quantity that r holds.
 func (r LayoutRow) Measure() Measure {
-	list, _ := Layout{Rows: []LayoutRow{r}}.formulas() // ParseLayout knows them
+	list, _ := Layout{Rows: []LayoutRow{r}}.formulas() // validated by ParseLayout
 	what, plain := termByName(r.Formula)
 	switch {
 	case plain && (what == termStart || what == termEnd || what == termHouseholds || what == termFamilies):
@@ -94,8 +94,9 @@ func (r LayoutRow) Measure() Measure {
 	return Flow
 }
 
-// carryIn marks what the book lacks of the months of r, and adds the carried totals. They are
-// the whole commune's: other scopes stay incomplete, and only the main piece gets their values.
+// carryIn marks the rows that lack data from before the opening date, and adds the carried
+// totals. The totals cover the whole commune, so narrower scopes stay incomplete and only the
+// main Subset receives them.
 func (r *Report) carryIn(v *register.View, l Layout, p Piece) {
 	o := v.Opening()
 	lacking, ok := Unrecorded(o, Months{r.From, r.To})
@@ -128,8 +129,8 @@ func (r *Report) carryIn(v *register.View, l Layout, p Piece) {
 	}
 }
 
-// CarriesAll reports whether carried totals stand in for every unrecorded month in every row
-// of events.
+// CarriesAll reports whether m has unrecorded months and carried totals cover all of them in
+// every Flow row.
 func CarriesAll(v *register.View, l Layout, m Months) bool {
 	o := v.Opening()
 	lacking, ok := Unrecorded(o, m)
@@ -140,6 +141,5 @@ func CarriesAll(v *register.View, l Layout, m Months) bool {
 	})
 }
 
-// LayoutOf returns the layout in force of the form for a month, a quarter or a year. An error
-// wraps ErrLayout.
+// LayoutOf returns the layout in force for a month, quarter or year. An error wraps ErrLayout.
 func LayoutOf(v *register.View, m Months) (Layout, error) { return layoutFor(v, m.Form(), m.To) }

@@ -5,13 +5,12 @@ import (
 	"fmt"
 )
 
-// ErrBalance says that a report does not add up: somebody changed it, or the
-// program that made it is wrong.
+// ErrBalance indicates that the numbers of a report are inconsistent, because of tampering or a bug.
 var ErrBalance = errors.New("the balance does not hold")
 
-// Check proves the balance from the numbers in the report alone: in all, by sex
-// and by age, and that the ages add up to the lines. A receiver of reports
-// checks them with it.
+// Check verifies, using only the numbers in r, that the population balance holds in total, by
+// sex and by age, and that the age groups add up to the balance lines. An error wraps
+// ErrBalance.
 func (r *Report) Check() error {
 	if !r.complete() {
 		return fmt.Errorf("%w: lines are missing", ErrBalance)
@@ -49,8 +48,7 @@ func (r *Report) Check() error {
 	return nil
 }
 
-// complete reports whether the lines of the balance are there in their order, of those
-// that may be left out any.
+// hasAllLines reports whether r has all age groups, and all required balance lines in order.
 func (r *Report) complete() bool {
 	i := 0
 	for what := range balanceTerms {

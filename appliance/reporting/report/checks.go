@@ -9,15 +9,16 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// checkElderly is the periodic check of an older person, of the list health_check. Each one is
-// an event of its own, while the entries of a screening are steps of one event.
+// checkElderly is the health_check code of an older person's periodic check. Each such entry is
+// a separate event, whereas the entries of a screening are steps of one event.
 const checkElderly = 4
 
-// screeningDays bounds the time between two steps of one screening.
+// screeningDays is the maximum number of days between two steps of one screening.
 const screeningDays = 310
 
-// fulfils reports whether a check is the entry with which its screening first meets the
-// conditions. The answer does not depend on the months asked for, so months add up to the year.
+// completesScreening reports whether l is the check with which its screening first meets conds.
+// It returns true for entries of other kinds. The result does not depend on the report's
+// months, so months add up to the year.
 func (t *tally) fulfils(v *register.View, l population.Located, conds []cond) bool {
 	e, ok := l.Entry.(population.HealthChecked)
 	if !ok {
@@ -58,8 +59,7 @@ func testedAll(tested map[population.Code]bool, c cond) bool {
 	return true
 }
 
-// sameScreening lists the checks that belong with e, in the order in which they count: of the
-// same person, kind and pregnancy.
+// sameScreening returns the checks of the same person, type and pregnancy as e, in counting order.
 func (t *tally) sameScreening(v *register.View, seq uint64, e population.HealthChecked) (list []population.Located) {
 	live := t.timelines.Entries(timeline.Canonical(v, e.Person))
 	for _, o := range live {
@@ -75,8 +75,8 @@ func (t *tally) sameScreening(v *register.View, seq uint64, e population.HealthC
 	return list
 }
 
-// endedBetween reports whether a pregnancy of hers ended between two checks, as the book
-// knew when the later of them counted. live are the entries about her health.
+// endedBetween reports whether a pregnancy ended between two checks, as known in the month in
+// which the later check counts. live holds the woman's health entries.
 func (t *tally) endedBetween(v *register.View, live []population.Located, a, b population.HealthChecked) bool {
 	from, to, known := min(a.Date.Days(), b.Date.Days()), max(a.Date.Days(), b.Date.Days()), max(a.Period, b.Period)
 	between := func(end population.Date, per population.Period) bool {

@@ -7,13 +7,13 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Counted tells how reports count the stays and events of a book, for callers that export them.
+// Counter gives exports the months in which reports count stays and events.
 type Counted struct {
 	lives   *lifeReader
 	opening register.Opening
 }
 
-// NewCounted reads what it needs of the book.
+// NewCounter returns a Counter that reads from v.
 func NewCounted(v *register.View) (*Counted, error) {
 	lives, err := newLifeReader(v, nil, 0)
 	return &Counted{lives, v.Opening()}, err
@@ -23,7 +23,7 @@ func NewCounted(v *register.View) (*Counted, error) {
 func (c *Counted) Stays(p *population.Person) (list []population.Stay) {
 	life := c.lives.life(nil, p)
 	for _, s := range life {
-		if s.from == s.to && s.cause != population.CauseMoved { // a change that reports do not see
+		if s.from == s.to && s.cause != population.CauseMoved { // no effect on reports
 			continue
 		}
 		var date population.Date
@@ -44,8 +44,8 @@ func (c *Counted) Stays(p *population.Person) (list []population.Stay) {
 	return list
 }
 
-// Month returns the month in whose report an entry counts for one of its persons, or 0 if it
-// counts in none: the person was a visitor, or married or divorced before the book opened.
+// Month returns the month whose report counts entry l for person id. It returns 0 if no report
+// does, for example for a visitor, or for a marriage or divorce before the register opened.
 func (c *Counted) Month(l population.Located, id population.ID) population.Period {
 	p := c.lives.v.Person(id)
 	if p == nil {

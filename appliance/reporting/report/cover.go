@@ -8,27 +8,27 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Cover says of what place a report is and how complete. A commune is complete when all
-// its stations have closed the months: no event can be added to them.
+// Cover describes the place that a report covers and how complete its data is. A commune is
+// complete when all its stations have closed the months, so that no event can be added.
 type Cover struct {
 	Place    string          `json:"place"`
-	Borders  population.Date `json:"borders,omitzero"` // the day whose borders the communes have
+	Borders  population.Date `json:"borders,omitzero"` // the date of the commune boundaries used
 	Communes int             `json:"communes"`
 	Complete int             `json:"complete"`
-	Missing  []Commune       `json:"missing"` // what they have sent so far is in the figures
+	Missing  []Commune       `json:"missing"` // incomplete communes; their data so far is included
 
 	// ChangedSinceSigned is set for a part of a commune whose figures may no longer add up to
 	// the signed report; see SinceSigned.
 	ChangedSinceSigned bool `json:"changed_since_signed,omitempty"`
 }
 
-// Commune names one: "23764", "Xã Ia Grai".
+// Commune identifies a commune, such as "23764", "Xã Ia Grai".
 type Commune struct {
 	Code string `json:"code"`
 	Name string `json:"name"`
 }
 
-// CoverOf is the cover of a report of one book; place is what the station is called.
+// CoverOf returns the Cover for a report of one register. place is the station's name.
 func CoverOf(v *register.View, r *Report, place string) *Cover {
 	c := &Cover{Place: place, Communes: 1, Complete: 1, Missing: []Commune{}}
 	if a := v.Area(r.Scope.Area); a != nil {
@@ -45,7 +45,7 @@ func CoverOf(v *register.View, r *Report, place string) *Cover {
 	return c
 }
 
-// Names lists the missing communes; "" when there are none.
+// Names returns the names of the incomplete communes, separated by commas.
 func (c Cover) Names() string {
 	names := make([]string, len(c.Missing))
 	for i, m := range c.Missing {
@@ -54,10 +54,11 @@ func (c Cover) Names() string {
 	return strings.Join(names, ", ")
 }
 
-// Note is a sentence about a report that its files carry.
+// Note is a bilingual footnote in the exported files of a report.
 type Note struct{ Key, Vi, En string }
 
-// Notes name form, period, place and completeness if the report has a Cover, and end with its Caveats.
+// Notes returns the report's footnotes: its form, period, place and completeness if it has a
+// Cover, followed by its Caveats.
 func (r *Report) Notes() []Note {
 	c := r.Cover
 	if c == nil {

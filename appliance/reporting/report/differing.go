@@ -8,16 +8,18 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Differing is a person whom a signed report counted otherwise than the book does now, or
-// of whom an entry that counts in its months was changed since.
+// ChangedPerson describes a person who is now counted differently than in a signed report, or
+// who has an entry in the report's months that changed after signing.
 type Differing struct {
-	Was, Now *population.Person // when it was signed, and today; nil: not in the book
-	Then     []Line             // the lines of the balance that had the person, without counts
-	Today    []Line             // those that have him now
-	Entries  []register.Past    // what counts in the months and came or changed since
+	Was, Now *population.Person // at signing and today; nil if not in the register
+	Then     []Line             // balance lines that counted the person at signing, without counts
+	Today    []Line             // balance lines that count the person now
+	Entries  []register.Past    // entries of the months that were added or changed after signing
 }
 
-// WhoDiffers lists such persons by id. Entries about health name nobody: health is their number.
+// ChangedPersons returns the persons whose records changed in a way that affects the signed
+// report k, sorted by id. Health entries are sensitive, so they are not attributed to persons;
+// health is their number.
 func WhoDiffers(v *register.View, k *population.KeptReport) (list []Differing, health int, err error) {
 	touched, health, err := touchedSince(v, k)
 	if err != nil {
@@ -66,8 +68,8 @@ func (d Differing) matters() bool {
 	return len(d.Then) > 0 && (len(d.Entries) > 0 || d.Was.Sex != d.Now.Sex || d.Was.Born != d.Now.Born)
 }
 
-// touchedSince finds everybody of whom something was written since a report was signed, each
-// with those entries about him that count in its months.
+// touchedSince returns the persons changed since k was signed, each with the changed entries
+// that count in k's months.
 func touchedSince(v *register.View, k *population.KeptReport) (touched map[population.ID][]uint64, health int, err error) {
 	touched = make(map[population.ID][]uint64)
 	seen := make(map[uint64]bool)
@@ -95,7 +97,7 @@ func touchedSince(v *register.View, k *population.KeptReport) (touched map[popul
 	return touched, health, err
 }
 
-// linesWith lists the lines of the balance in which a life counts.
+// balanceLinesOf returns the balance lines that count a person's history in span s.
 func linesWith(life []step, s span) (list []Line) {
 	add := func(what term, counts bool) {
 		if a := what.about(); counts {
@@ -112,7 +114,7 @@ func linesWith(life []step, s span) (list []Line) {
 	return list
 }
 
-// Recount counts the months of a signed report as the book has them now, by the same layout.
+// Recount recomputes a signed report from the current register, with the same layout.
 func Recount(v *register.View, signed *Report) (*Report, error) {
 	layout, err := layoutNamed(v, signed.Layout)
 	if err != nil {

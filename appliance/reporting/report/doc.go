@@ -1,37 +1,38 @@
-// Package report counts the book of a station for a span of months: the rows
-// of a form, the balance
+// Package report computes a station's statistical reports for a range of months. A [Report]
+// holds the rows of a form, the final population by sex, age and hamlet, and the population
+// balance by sex and age:
 //
 //	end = start + births − deaths + arrivals − departures + registered
-//	      + corrections (missed, double, out of scope) ± moves inside
+//	      + corrections (missed, duplicate, out of scope) ± internal moves
 //
-// by sex and by age, and the stock at the end by sex, age and hamlet. A report
-// is a pure function of a register view and its options: station and hub run
-// the same code, so they agree or one of them is wrong. Every number opens to
-// the persons behind it (People).
+// [Compute] is a pure function of a register view and [Options], so the station and the hub get
+// the same result. [People] lists the persons behind any number. The package writes nothing,
+// reads no clock and checks no rules.
 //
-// It owns what the numbers mean and the layouts of forms, which are dated data
-// (layouts/*.json). A row of a layout names a number of this package, or puts together
-// what it counts (formula.go), so that a form of a later circular is data alone. A
-// layout that counts entries of a level that is not folded yet is not offered. It
-// refuses to guess: what the signed forms do not settle is marked provisional, and
-// nobody is counted as under age whose age is not certain. It writes nothing, reads no clock and checks no rule.
+// Forms are defined by dated layouts (layouts/*.json). Each row has a built-in term or a
+// formula (formula.go), so a new form needs no new code. A layout is unavailable if it needs a
+// data level that this release cannot fold. Rows that the official forms leave ambiguous are
+// marked provisional, and a person counts as under age only if the age is certain.
 //
-// # What is counted
+// # Counting
 //
-// docs/cach-tinh.md defines every row. A person is in the stock at the end of a month
-// when a stay as a usual resident began to count in that month or before and has not
-// ended (residents.go). An entry counts in the month stored with it, but never before
-// the month of its date. So a late event changes the first month still open, not a
-// report that was sent. An amendment or annulment of what counted in a closed month
-// does change that month, but not its signed report (signed.go): the next report starts
-// with what was signed, and has a line for what was corrected since (past.go). Where a
-// person is counted follows the areas of the household; hamlet and collaborator of an area
-// are those at the end of the report's months (package territory). Sex is that of today.
+// docs/cach-tinh.md defines every row. A person is in the population at the end of a month if a
+// stay as a usual resident counts from that month or earlier and has not ended (residents.go).
+// An entry counts in the month stored with it, but never before the month of its date. A late
+// event therefore changes the first open month, not a report that was already sent.
 //
-// # What is not known
+// Amending or annulling an entry of a closed month changes that month, but not its signed
+// report (signed.go). The next report starts from the signed population and has a line for the
+// corrections (corrections.go).
 //
-// Unknown is not zero. Before the book's opening date rows are Blank or Incomplete, unless
-// the commune's earlier totals were carried in (carried.go). A figure that the office
-// did not type is Blank. A row counts the persons it cannot classify apart from its value,
-// with the facts that the book lacks (gap.go). Signed reports keep these marks.
+// A person is counted in the area of the household. An area has the hamlet and collaborator
+// that it had at the end of the report's months (package territory). Sex is always the current
+// value.
+//
+// # Missing data
+//
+// Unknown is not zero. Rows for months before the register's opening date are Blank or
+// Incomplete, unless the commune's earlier totals were carried in (carried.go). A manual figure
+// that the office did not enter is Blank. Each row separately counts the persons it cannot
+// classify, and names the missing facts (gap.go). Signed reports preserve these marks.
 package report

@@ -10,14 +10,15 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// The ages of marriage of Luật Hôn nhân và Gia đình 2014, Điều 8.
+// The minimum ages for marriage (Luật Hôn nhân và Gia đình 2014, Điều 8).
 const (
 	marriageAgeMale   = 20
 	marriageAgeFemale = 18
 )
 
-// events visits the entries of the kinds that are events of the months. An entry counts no
-// earlier than its date, and one dated before the book opened only describes the opening state.
+// forEachEvent calls fn for each entry of the given kinds that counts in m. An entry counts no
+// earlier than its date. Entries dated before the register opened are skipped, because they
+// only describe the opening state.
 func events(v *register.View, m Months, fn func(population.Located) bool, kinds ...population.Kind) error {
 	o := v.Opening()
 	for per := m.From; per <= m.To; per++ {
@@ -36,8 +37,8 @@ func events(v *register.View, m Months, fn func(population.Located) bool, kinds 
 	return v.Err()
 }
 
-// entriesOf counts what the entries of the span say: each registered person where he
-// is counted, each couple where its first counted partner is.
+// countEntries counts the rows that are based on the entries of the span. Each person counts in
+// his or her own area, and a couple in that of its first counted partner.
 func (t *tally) entriesOf(v *register.View, e extent, s span, lives *lifeReader) error {
 	kinds := []population.Kind{population.KindMarriage}
 	for _, f := range t.formulas {
@@ -79,18 +80,21 @@ func (t *tally) entriesOf(v *register.View, e extent, s span, lives *lifeReader)
 	return cmp.Or(events(v, Months{s.from, s.to}, count, slices.DeleteFunc(kinds, derived)...), t.timelines.Err())
 }
 
-// derived reports whether the events of a kind come from the timelines and not from the entries as written.
+// isDerived reports whether events of kind k come from package timeline instead of directly
+// from entries.
 func derived(k population.Kind) bool {
 	return k == population.KindContraceptionStarted || k == population.KindContraceptionStopped || k == population.KindPregnancyNoticed
 }
 
-// repeated reports whether an event of a person was already counted for a duplicate. Checks are left to fulfils.
+// repeated reports whether a person's event was already counted for a duplicate record.
+// completesScreening handles health checks.
 func repeated(v *register.View, l population.Located, id population.ID) bool {
 	k := l.Entry.Kind()
 	return !derived(k) && k != population.KindHealthChecked && timeline.Repeated(v, l, id)
 }
 
-// about returns a person whom an entry is about, by the record that stays, and where the entry counts for that person.
+// subjectOf returns the canonical record of person id, and the location at which entry l counts
+// for that person.
 func (r *lifeReader) about(l population.Located, id population.ID) (*population.Person, where) {
 	p := r.v.Person(id)
 	if p == nil {
@@ -103,7 +107,7 @@ func (r *lifeReader) about(l population.Located, id population.ID) (*population.
 	return p, at
 }
 
-// marriage counts one partner of a marriage. The couple counts with the first.
+// marriage counts one partner of a marriage. The couple is counted with the first partner.
 func (t *tally) marriage(m population.Marriage, s span, p *population.Person, first bool) {
 	group := ageGroup(p.Born, s.endDay)
 	t.count(termMarried, p, group)
@@ -132,7 +136,7 @@ func underMarriageAge(p *population.Person, day population.Date) (bool, gap) {
 	return answer == population.Yes, 0
 }
 
-// under reports whether a person born on a date is under an age on a day.
+// under reports whether a person born on born is younger than age on day.
 func under(age int, born, day population.Date) population.Tri {
 	switch least, most := born.AgeOn(day); {
 	case born.IsZero() || day.IsZero():

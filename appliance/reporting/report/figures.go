@@ -8,15 +8,15 @@ import (
 	"tramxa/appliance/register"
 )
 
-// carried is for how many months a state is carried over.
+// maxCarryMonths is the number of months for which a state figure remains valid.
 const carried = 24
 
-// office reads what the office gave for a place: the commune, or a hamlet.
+// figureReader reads the figures that the office entered manually for the commune or a hamlet.
 type office struct {
 	v      *register.View
 	whole  bool
-	hamlet *territory.Hamlet // nil if the book has none of that name
-	on     population.Date   // the day as of which the hamlet is meant
+	hamlet *territory.Hamlet // nil if no hamlet has the name
+	on     population.Date   // the day on which the hamlet is looked up
 	months map[population.Period]territory.Figures
 }
 
@@ -24,12 +24,13 @@ func officeOf(v *register.View, sc Scope, end population.Period) *office {
 	return &office{v, sc.Hamlet == "", sc.hamlet(v.Territory(), end.Last()), end.Last(), make(map[population.Period]territory.Figures)}
 }
 
-// FiguresOf returns the figures and targets that were typed for a month. A year's targets are December's.
+// FiguresOf returns the figures and targets entered for a month. A year's targets are stored
+// with December.
 func FiguresOf(v *register.View, p population.Period) territory.Figures {
 	return territory.FoldFigures(p, v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
 }
 
-// Target returns a year's target for a hamlet as it was on a day; for nil, the commune's.
+// Target returns a year's target for hamlet h as it was on a day, or the commune's target if h is nil.
 func Target(v *register.View, year territory.Figures, what population.Code, h *territory.Hamlet, on population.Date) (n uint64, ok bool) {
 	if h == nil {
 		return year.Commune(what, true)
@@ -37,8 +38,8 @@ func Target(v *register.View, year territory.Figures, what population.Code, h *t
 	return v.Territory().Figure(year, what, true, h, on)
 }
 
-// given is the figure of a month. That of the commune is what was given for it, else the
-// sum of its hamlets.
+// figure returns the figure of a month. If the commune has none of its own, it returns the sum
+// of its hamlets.
 func (o *office) given(p population.Period, what population.Code) (n int, ok bool) {
 	m, read := o.months[p]
 	if !read {
@@ -56,7 +57,7 @@ func (o *office) given(p population.Period, what population.Code) (n int, ok boo
 	return int(sum), ok
 }
 
-// sum adds up the figures of the months from one to another; ok: there is one.
+// sum adds up the figures of the months from through to. ok reports whether any month has one.
 func (o *office) sum(from, to population.Period, what population.Code) (n int, ok bool) {
 	for p := from; p <= to; p++ {
 		one, given := o.given(p, what)
@@ -65,7 +66,8 @@ func (o *office) sum(from, to population.Period, what population.Code) (n int, o
 	return n, ok
 }
 
-// last is the state as it was given last, and for which month; 0: for none.
+// last returns the latest value of a state figure up to month to, and its month. at is 0 if
+// there is none.
 func (o *office) last(to population.Period, what population.Code) (n int, at population.Period) {
 	for p := to; p > 0 && to-p < carried; p-- {
 		if n, ok := o.given(p, what); ok {
@@ -75,12 +77,12 @@ func (o *office) last(to population.Period, what population.Code) (n int, at pop
 	return 0, 0
 }
 
-// given says how much of a row's figures the office typed.
+// figureStatus records whether some of a row's figures were entered and whether any are missing.
 type given struct{ some, lacking bool }
 
-// figures adds up what the office gave for the months of the span, for the commune or a
-// hamlet; a state is the last one given. Other scopes have none. Pieces other than the main
-// one only note what was given.
+// figures adds the manual figures of the span to the tally: the sum over the months, or the
+// last value of a state. Only the commune and hamlets have figures. If main is false, it
+// records only their status.
 func (t *tally) figures(v *register.View, sc Scope, s span, main bool) {
 	o := officeOf(v, sc, s.to)
 	for _, f := range t.formulas {
@@ -117,7 +119,7 @@ func (o *office) lacksQuarter(s span, what population.Code) bool {
 		if _, ok := o.sum(max(q.From, s.from), min(q.To, s.to), what); ok {
 			continue
 		}
-		l, _ := layoutFor(o.v, Form02DSX, q.To) // without a form nothing is due
+		l, _ := layoutFor(o.v, Form02DSX, q.To) // without a layout, no figure is required
 		due, _ := l.formulas()
 		if slices.ContainsFunc(due, func(f formula) bool { return f.source == ofFigures && f.figure == what }) {
 			return true
@@ -126,24 +128,24 @@ func (o *office) lacksQuarter(s span, what population.Code) bool {
 	return false
 }
 
-// CountsCommunes reports whether the figure says if the commune took part: 1 or 0.
+// CountsCommunes reports whether the figure's unit is the commune, so that its value is 1 (took
+// part) or 0.
 func (w Wanted) CountsCommunes() bool { return Row{UnitVi: w.Line.UnitVi}.countsCommunes() }
 
-// Wanted is a number that a form wants of the office, because no entry about households
-// and persons tells it.
+// ManualFigure is a number on a form that the office must enter, because it cannot be computed
+// from the register.
 type Wanted struct {
-	What  population.Code // of codelist.Figure
-	State bool            // as it is at the end, carried over; else what happened in the months
-	Line  LayoutRow       // of the form that has it
+	What  population.Code // code in codelist.Figure
+	State bool            // a state at the end of the months, which carries over; otherwise a count of events
+	Line  LayoutRow       // the form's row
 	Value int
-	Given bool // for these months, or by the assignments; what is only carried over has a Value, and was not
-	Known bool // it has a Value
-	Rest  int  // what was given for the months before the last, where it is no State
+	Given bool // entered for these months or computed from assignments, not just carried over
+	Known bool // Value is set
+	Rest  int  // sum of the months before the last, unless State is set
 }
 
-// WantedOf lists what the form for some months wants of the office, in the order of its
-// lines, with what was given for the commune. Without such a form the error wraps
-// ErrLayout.
+// ManualFigures returns the manual figures of the form for m in row order, with the commune's
+// values. If there is no such form, the error wraps ErrLayout.
 func WantedOf(v *register.View, m Months) ([]Wanted, error) {
 	l, err := layoutFor(v, m.Form(), m.To)
 	if err != nil {
@@ -158,7 +160,7 @@ func WantedOf(v *register.View, m Months) ([]Wanted, error) {
 		}
 		line := l.Rows[f.what-termsDefined]
 		if i := slices.IndexFunc(list, func(w Wanted) bool { return w.What == f.figure }); i >= 0 {
-			list[i].Line = line // the first was a sum
+			list[i].Line = line // the earlier row was a sum
 			continue
 		}
 		w := Wanted{What: f.figure, State: f.last, Line: line}

@@ -8,23 +8,24 @@ import (
 	"tramxa/appliance/population"
 )
 
-// What a row counts is a term of its own ("births"), or what its layout puts together,
-// so that a new form needs no new program:
+// A row counts either a built-in term, such as "births", or a formula, so that a new form needs
+// no new code:
 //
-//	persons(contraception_started, method 1, how 1 2)   whom entries of a kind are about
-//	stock(women, age 15-49, married, using 1)           who is counted at the end
-//	figure(9 last)                                      what the office gave for the months
+//	persons(contraception_started, method 1, how 1 2)   subjects of the entries of a kind
+//	stock(women, age 15-49, married, using 1)           population at the end of the months
+//	figure(9 last)                                      figure entered by the office
 //
-// Several of them are added up with +. Behind a comma stand conditions, of which all must
-// hold: a field of the entry with the codes that it may have, or one of personWords.
+// Formulas can be added with +. Conditions are separated by commas and must all hold. A
+// condition is a field of the entry with its allowed codes, or a key of personConditions or
+// entryConditions.
 
-// formula is one count of a row.
+// formula is one parsed summand of a row.
 type formula struct {
-	what   term // where the row is counted
+	what   term // the term that receives the count
 	source source
-	kind   population.Kind // of persons
+	kind   population.Kind // for persons()
 	figure population.Code
-	last   bool // of figure: a state, which is carried over
+	last   bool // for figure(): a state, which carries over
 	conds  []cond
 }
 
@@ -36,19 +37,19 @@ const (
 	ofFigures
 )
 
-// cond is a condition: a word and the numbers that fit it.
+// cond is a condition of a formula: a keyword and the values that satisfy it.
 type cond struct {
 	word    string
 	numbers []numbers
 }
 
-// numbers are those from one to another.
+// intRange is an inclusive range of integers.
 type numbers struct{ from, to int }
 
 // unbounded is the end of an open range such as "60-".
 const unbounded = 1 << 16
 
-// level is that of the entries which a formula counts.
+// level returns the data level of the entries that f counts.
 func (f formula) level() int {
 	if f.source == ofFigures || slices.ContainsFunc(f.conds, func(c cond) bool { return c.word == "using" || c.word == "using_none" || c.word == "pregnant" }) {
 		return 2
@@ -60,27 +61,26 @@ func (c cond) fits(n int) bool {
 	return slices.ContainsFunc(c.numbers, func(r numbers) bool { return r.from <= n && n <= r.to })
 }
 
-// personWords are the conditions on a person, and whether numbers go with them.
+// personConditions maps each condition on a person to whether it takes numbers.
 var personWords = map[string]bool{
 	"women": false, "men": false, "age": true, "married": false, "insured": false,
-	"unmarried":      false, // never was married: chưa có chồng, not who lost one
-	"children":       true,  // living children, as the book knows them or as was told
-	"one_sex":        false, // all of them boys, or girls
+	"unmarried":      false, // never married (chưa có chồng); excludes widowed and divorced persons
+	"children":       true,  // living children, registered or reported
+	"one_sex":        false, // all children are of the same sex
 	"married_months": true,
 	"using":          true, // the couple uses one of the methods
 	"using_none":     false,
 	"pregnant":       false,
 }
 
-// entryWords are the conditions on an entry beside its codes.
+// entryConditions is like personConditions for conditions on an entry, other than its codes.
 var entryWords = map[string]bool{
 	"once":      false, // a person counts once in the span
-	"tested":    true,  // with this entry the person is tested for all of the diseases
-	"follow_up": false, // to be managed in the community
+	"tested":    true,  // this entry completes the tests for all listed diseases
+	"follow_up": false, // needs follow-up in the community
 }
 
-// formulas returns what the rows of a layout put together; ok is false when a row says
-// something that this program cannot count.
+// formulas returns the parsed formulas of all rows. ok is false if a row has an invalid formula.
 func (l Layout) formulas() (list []formula, ok bool) {
 	for i, r := range l.Rows {
 		if _, plain := termByName(r.Formula); plain || r.Heading {
@@ -137,7 +137,8 @@ func parseFormula(text string) (f formula, ok bool) {
 	return f, true
 }
 
-// wordsOf are the conditions that an entry of a kind can meet.
+// conditionsOf returns the conditions that are valid for entries of kind k, and whether each
+// takes numbers.
 func wordsOf(k population.Kind) map[string]bool {
 	known := make(map[string]bool)
 	for w, numbers := range personWords {
@@ -157,7 +158,7 @@ func wordsOf(k population.Kind) map[string]bool {
 	return known
 }
 
-// parseCond reads a word and its numbers: 3, 15-49, 60-.
+// parseCond parses a keyword and its numbers or ranges: 3, 15-49, 60-.
 func parseCond(fields []string, known map[string]bool) (c cond, ok bool) {
 	if len(fields) == 0 {
 		return c, false

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// gap is a set of facts that the book lacks to decide whether a person belongs in a row.
-// Signed reports store the bits: never renumber them.
+// gap is a bit set of the missing facts that prevent classifying a person for a row. Signed
+// reports store the bits, so they must never be renumbered.
 type gap uint16
 
 const (
@@ -22,7 +22,7 @@ const (
 	gapHealth
 )
 
-// gapNames has the name in JSON and the wording of each gap, by bit.
+// gapNames holds the JSON name and the labels of each gap, by bit.
 var gapNames = [...]struct{ key, vi, en string }{
 	{"sex", "giới tính", "sex"},
 	{"born", "ngày sinh", "date of birth"},

@@ -11,16 +11,16 @@ import (
 	"tramxa/appliance/reporting/indicator"
 )
 
-// HamletSeries is Series for the whole book and for its hamlets, each with its own targets.
-// Each month counts in the hamlet that an area belonged to at its end, so a hamlet that was
-// merged away keeps its past. The keys are those of territory.Map.Code.
+// HamletSeries is like [Series] but returns the whole register and each hamlet, with their own
+// targets. Each month of an area counts in the hamlet that the area belonged to at the end of
+// that month, so a merged hamlet keeps its history. The keys are those of territory.Map.Code.
 func HamletSeries(v *register.View, last population.Period) (whole indicator.Series, hamlets map[string]indicator.Series, err error) {
 	c := &counter{v: v, last: last, hamlets: true}
 	if err := c.count(); err != nil {
 		return whole, nil, err
 	}
 	whole = indicator.Join(slices.Collect(maps.Values(c.parts))...)
-	whole.Months = slices.Clone(whole.Months) // they may be those of the only part
+	whole.Months = slices.Clone(whole.Months) // may alias the months of the only part
 	c.targets(whole, nil)
 
 	m := v.Territory()

@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// YearBefore returns the report of the same months of the year before, by the layout of r, so that its
-// rows stand beside those of r. It is nil when no row has data for those months.
+// PreviousYear returns the report for the same months one year earlier. It uses the layout of
+// r, so that the rows can be compared. It returns nil if no row has data.
 func YearBefore(v *register.View, r *Report) (*Report, error) {
 	o := Options{From: r.From - 12, To: r.To - 12, Scope: r.Scope}
 	if err := o.check(); err != nil {

@@ -21,40 +21,39 @@ import (
 //go:embed layouts/*.json
 var layouts embed.FS
 
-// ErrLayout says that no layout of a form is in force, or that one makes no
-// sense.
+// ErrLayout indicates that a layout is invalid, or that a form has no layout in force.
 var ErrLayout = errors.New("report layout")
 
-// Forms that the program asks for by name.
+// Names of the built-in forms.
 const (
 	Form01DSX = "01-DSX"   // the commune's monthly report
-	Form02DSX = "02-DSX"   // its quarterly report
-	Form03DSX = "03-DSX"   // its yearly report
-	Overview  = "overview" // what happened in a month, on no paper
-	Targets   = "targets"  // what was reached of what is set each year, on no paper
+	Form02DSX = "02-DSX"   // the commune's quarterly report
+	Form03DSX = "03-DSX"   // the commune's yearly report
+	Overview  = "overview" // a month's events; not an official form
+	Targets   = "targets"  // progress toward yearly targets; not an official form
 )
 
-// Forms are the forms of the commune.
+// Forms returns the names of the commune's official forms.
 func Forms() []string { return []string{Form01DSX, Form02DSX, Form03DSX} }
 
-// IsForm reports whether name is one of Forms, or has the shape of the id of one of their
-// layouts, such as "01-DSX/2022-03".
+// IsForm reports whether name is one of Forms, optionally followed by a layout suffix, as in
+// "01-DSX/2022-03".
 func IsForm(name string) bool {
 	form, _, _ := strings.Cut(name, "/")
 	return slices.Contains(Forms(), form)
 }
 
-// Layout is a form as dated data: in force from From on, until Until (0: open).
+// Layout is one version of a form, in force from From through Until.
 type Layout struct {
 	Form        string            `json:"form"`
 	ID          string            `json:"id"`
 	From        population.Period `json:"from"`
-	Until       population.Period `json:"until,omitempty"` // the last month
+	Until       population.Period `json:"until,omitempty"` // 0 if there is no end
 	Source      string            `json:"source"`
 	TitleVi     string            `json:"title_vi"`
 	TitleEn     string            `json:"title_en"`
 	Provisional bool              `json:"provisional"`
-	Level       uint8             `json:"level,omitempty"` // of the entries that it counts; 0: 1
+	Level       uint8             `json:"level,omitempty"` // data level of the entries counted; 0 means 1
 	Rows        []LayoutRow       `json:"rows"`
 }
 
@@ -65,12 +64,12 @@ type LayoutRow struct {
 	En          string `json:"en"`
 	UnitVi      string `json:"unit_vi"`
 	UnitEn      string `json:"unit_en"`
-	Formula     string `json:"formula"` // what is counted: the name of a term, or see formula
+	Formula     string `json:"formula"` // a term name or a formula; see formula.go
 	Heading     bool   `json:"heading,omitempty"`
 	Provisional bool   `json:"provisional"`
 }
 
-// Layouts returns the layouts built in. They are read once: nobody may change them.
+// Layouts returns the built-in layouts. The caller must not modify them.
 func Layouts() ([]Layout, error) { return builtIn() }
 
 var builtIn = sync.OnceValues(func() ([]Layout, error) {
@@ -93,8 +92,8 @@ var builtIn = sync.OnceValues(func() ([]Layout, error) {
 	return list, nil
 })
 
-// ParseLayout reads a layout strictly: unknown fields, a formula this program
-// cannot count or a code used twice are errors that wrap ErrLayout.
+// ParseLayout parses the JSON of a layout. Unknown fields, invalid formulas and duplicate row
+// codes are errors that wrap ErrLayout.
 func ParseLayout(data []byte) (Layout, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
@@ -102,21 +101,21 @@ func ParseLayout(data []byte) (Layout, error) {
 	if err := d.Decode(&l); err != nil {
 		return Layout{}, fmt.Errorf("%w: %w", ErrLayout, err)
 	}
-	if _, err := d.Token(); err != io.EOF { // More takes a bracket too many for an end
+	if _, err := d.Token(); err != io.EOF { // Decoder.More would accept an extra closing bracket
 		return Layout{}, fmt.Errorf("%w: data after the layout", ErrLayout)
 	}
 	if l.Form == "" || l.ID == "" || l.From == 0 || len(l.Rows) == 0 {
-		return Layout{}, fmt.Errorf("%w: form, id, from and rows are needed", ErrLayout)
+		return Layout{}, fmt.Errorf("%w: form, id, from and rows are required", ErrLayout)
 	}
 	seen := make(map[string]bool)
 	for i, r := range l.Rows {
 		list, ok := Layout{Rows: l.Rows[i : i+1]}.formulas()
 		if !ok {
-			return Layout{}, fmt.Errorf("%w %s, row %s: no formula %q", ErrLayout, l.ID, r.Code, r.Formula)
+			return Layout{}, fmt.Errorf("%w %s, row %s: there is no formula %q", ErrLayout, l.ID, r.Code, r.Formula)
 		}
 		for _, f := range list {
 			if f.level() > max(1, int(l.Level)) {
-				return Layout{}, fmt.Errorf("%w %s, row %s: it counts entries of level %d, and the layout does not say so", ErrLayout, l.ID, r.Code, f.level())
+				return Layout{}, fmt.Errorf("%w %s, row %s: formula needs data level %d, which the layout does not declare", ErrLayout, l.ID, r.Code, f.level())
 			}
 		}
 		if r.Heading && r.Formula == "" && r.Code == "" {
@@ -130,8 +129,8 @@ func ParseLayout(data []byte) (Layout, error) {
 	return l, nil
 }
 
-// Known returns the layouts of the circulars that the station adopted behind those built
-// in. A circular that this program cannot read is left out of the list, and err says so.
+// AllLayouts returns the built-in layouts, followed by those of the circulars that the station
+// adopted. It skips circulars that cannot be parsed and names them in the error.
 func Known(v *register.View) ([]Layout, error) {
 	list, err := builtIn()
 	if err != nil {
@@ -150,7 +149,7 @@ func Known(v *register.View) ([]Layout, error) {
 	return list, unread
 }
 
-// LayoutsOf reads the forms of a circular. Errors wrap ErrLayout.
+// LayoutsOf parses the layouts of a circular. Errors wrap ErrLayout.
 func LayoutsOf(c circular.Circular) ([]Layout, error) {
 	list := make([]Layout, len(c.Layouts))
 	for i, data := range c.Layouts {
@@ -162,9 +161,9 @@ func LayoutsOf(c circular.Circular) ([]Layout, error) {
 	return list, nil
 }
 
-// layoutFor returns the layout of a form in force at the end of a span: the one that
-// began last, of those the one adopted last. One that counts entries which this program
-// does not fold is none. While a circular cannot be read no form of the paper is certain.
+// layoutFor returns the layout of a form that is in force in month at; see InForce. If an
+// adopted circular cannot be parsed, it fails for every form but Overview, because the circular
+// might replace the layout.
 func layoutFor(v *register.View, form string, at population.Period) (Layout, error) {
 	if form == "" {
 		form = Form01DSX
@@ -176,9 +175,9 @@ func layoutFor(v *register.View, form string, at population.Period) (Layout, err
 	return InForce(list, form, at)
 }
 
-// InForce returns the layout of a form for a month: the one that began last, and of those the
-// last in the list. If form is the id of a layout, InForce returns that layout for any month.
-// An error wraps ErrLayout.
+// InForce returns the layout of a form for a month: the one with the latest From, and among
+// those the last in list. If form is the id of a layout, InForce returns that layout for any
+// month. It ignores layouts of an unsupported data level. An error wraps ErrLayout.
 func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 	var best Layout
 	for _, l := range list {
@@ -193,7 +192,7 @@ func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 		return best, nil
 	}
 	if !strings.Contains(form, "/") {
-		return Layout{}, fmt.Errorf("%w: form %q has none in force in %s", ErrLayout, form, at)
+		return Layout{}, fmt.Errorf("%w: form %q has no layout in force in %s", ErrLayout, form, at)
 	}
 	var ids []string
 	for _, l := range list {
@@ -209,12 +208,12 @@ func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 	return Layout{}, hint.Wrap(fmt.Errorf("%w: there is no layout %q", ErrLayout, form), fmt.Sprintf("choose one of %s", strings.Join(slices.Compact(ids), ", ")))
 }
 
-// layoutNamed returns the layout with an id, in force or not.
+// layoutNamed returns the layout with the given id, whether or not it is in force.
 func layoutNamed(v *register.View, id string) (Layout, error) {
 	list, err := Known(v)
 	i := slices.IndexFunc(list, func(l Layout) bool { return l.ID == id })
 	if i < 0 {
-		return Layout{}, errors.Join(fmt.Errorf("%w: %s is not known here", ErrLayout, id), err)
+		return Layout{}, errors.Join(fmt.Errorf("%w: unknown layout %s", ErrLayout, id), err)
 	}
 	return list[i], nil
 }

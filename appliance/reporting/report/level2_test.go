@@ -25,7 +25,8 @@ func rowsOf(t *testing.T, v *register.View, o report.Options) map[string]int {
 	return rows
 }
 
-// TestFormsOfLevel2HaveTheLinesOfThePaper, and are none before the level is folded.
+// The forms of data level 2 have the official number of rows, and are unavailable until that
+// level is folded.
 func TestFormsOfLevel2HaveTheLinesOfThePaper(t *testing.T) {
 	b := newBook(t, 7)
 	lines := map[string]int{"01-DSX": 16, "02-DSX": 62, "03-DSX": 92}
@@ -50,7 +51,8 @@ func TestFormsOfLevel2HaveTheLinesOfThePaper(t *testing.T) {
 	}
 }
 
-// TestFamilyPlanningByHand: four couples, an old man and a child through a quarter.
+// TestFamilyPlanningByHand checks hand-computed rows for four couples, an old man and a child
+// over a quarter.
 func TestFamilyPlanningByHand(t *testing.T) {
 	b := newBook(t, 7)
 	jan, feb, mar := month("2026-01"), month("2026-02"), month("2026-03")
@@ -122,7 +124,7 @@ func TestFamilyPlanningByHand(t *testing.T) {
 	expect("03-DSX", jan, feb, map[string]int{"20": 1, "20.1": 0, "20.3": 1}) // who is about to have her first
 }
 
-// healthOf makes entries of level 2 about the people of a commune in a month.
+// healthOf returns random level 2 entries for a commune's persons in a month.
 func healthOf(rnd *rand.Rand, c *synthetic.Commune, per population.Period) (list []population.Entry) {
 	on := func() population.Date { return per.First().AddDays(rnd.IntN(28)) }
 	for l := range c.People() {
@@ -156,9 +158,8 @@ func healthOf(rnd *rand.Rand, c *synthetic.Commune, per population.Period) (list
 	return list
 }
 
-// TestAMonthStaysWhatItWas: what is written for later months changes no row of a month,
-// stock or flow, whatever is asked of persons; rows open to the persons they count; and
-// the flows are what a straight count of the entries gives.
+// Entries of later months must not change any row of a month. The test also checks the rows
+// against People and a direct count of the entries.
 func TestAMonthStaysWhatItWas(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 500, Mint: mint})
 	b := newBook(t, 7)
@@ -227,7 +228,7 @@ func countMethods(p *paper, per population.Period) map[string]int {
 	return rows
 }
 
-// checkOpens proves that a row that counts persons opens to as many.
+// checkPeople checks that People returns as many persons as each row counts.
 func checkOpens(t *testing.T, v *register.View, o report.Options) {
 	t.Helper()
 	r := compute(t, v, o)
@@ -242,7 +243,7 @@ func checkOpens(t *testing.T, v *register.View, o report.Options) {
 	}
 }
 
-// TestFormulas: what a layout may put together, and what no program would count.
+// TestFormulas checks which formulas ParseLayout accepts.
 func TestFormulas(t *testing.T) {
 	for formula, good := range map[string]bool{
 		"births": true, "persons(divorce)": true, "persons(death, place 2)": true, "persons(arrival, reason 1 3-4, women)": true,
@@ -267,8 +268,7 @@ func TestFormulas(t *testing.T) {
 	}
 }
 
-// BenchmarkForms: a quarter's report of a commune, with what the collaborators wrote about
-// health.
+// BenchmarkForms computes a commune's reports for a quarter with health entries.
 func BenchmarkForms(b *testing.B) {
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 27_000, Mint: mint})
 	entries, first := entriesOf(c, 3)

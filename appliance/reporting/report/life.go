@@ -2,33 +2,32 @@ package report
 
 import "tramxa/appliance/population"
 
-// where is a place a person is counted at. The area 0 is that of a household
-// without one.
+// location is where a person is counted, if at all. area is 0 for a household without an area.
 type where struct {
 	present bool
 	area    population.ID
 }
 
-// step is a change of where a person is counted. The steps of a person are in
-// order of their periods.
+// transition is a change of a person's location. A person's history is a slice of transitions
+// sorted by period.
 type step struct {
 	per      population.Period
 	seq      uint64
-	cause    population.Cause // of the stay's beginning or end; CauseMoved between areas
+	cause    population.Cause // why the stay began or ended; CauseMoved between areas
 	from, to where
 	visitor  population.Code // the residence code while the person is a visitor; see withoutVisits
-	inBook   bool            // the visitor is in the book after the step
+	inBook   bool            // the visitor is still registered after the transition
 }
 
-// home is what a report needs of a household.
+// householdInfo holds the fields of a household that reports need.
 type home struct {
-	area   population.ID         // when it has only ever had one
-	moves  []population.AreaStay // else; their periods never run backwards
+	area   population.ID         // used if the household never changed area
+	moves  []population.AreaStay // used otherwise; periods never decrease
 	family bool
 	head   population.ID
 }
 
-// place is a position in the order of counting: by period, then by sequence.
+// position is a point in counting order: by period, then by sequence number.
 type place struct {
 	per population.Period
 	seq uint64
@@ -44,8 +43,7 @@ func newHome(h *population.Household) home {
 	return x
 }
 
-// moveAt returns the index of the household's last move not after at; of the
-// first one for what was before it.
+// moveAt returns the index of the household's last move at or before at, or 0 if there is none.
 func (h home) moveAt(at place) int {
 	for i := len(h.moves) - 1; i > 0; i-- {
 		if m := h.moves[i]; !at.before(place{m.FromPer, m.FromSeq}) {
@@ -55,9 +53,8 @@ func (h home) moveAt(at place) int {
 	return 0
 }
 
-// steps writes the life of a person as changes of where he is counted, into
-// buf. A move inside the commune is one step from area to area; so is a
-// household's change of area while he belongs to it.
+// transitionsOf returns the history of p, reusing buf. A move within the commune is a single
+// transition between areas, as is a change of area of the person's household.
 func steps(buf []step, p *population.Person, homes map[population.ID]home) []step {
 	buf = buf[:0]
 	for i, s := range p.Stays {
@@ -68,7 +65,7 @@ func steps(buf []step, p *population.Person, homes map[population.ID]home) []ste
 			at.area, later = h.moves[first].Area, h.moves[first+1:]
 		}
 		if i > 0 && joins(p.Stays[i-1], s) {
-			// the step that ended the stay before leads here
+			// merge with the transition that ended the previous stay
 			last := &buf[len(buf)-1]
 			last.to = at
 		} else {
@@ -89,12 +86,12 @@ func steps(buf []step, p *population.Person, homes map[population.ID]home) []ste
 	return buf
 }
 
-// joins reports whether b begins where a ended by one and the same move.
+// sameMove reports whether a single move ended stay a and began stay b.
 func joins(a, b population.Stay) bool {
 	return a.Out == population.CauseMoved && b.In == population.CauseMoved && a.ToPer == b.FromPer
 }
 
-// endOf returns where the person is counted at the end of a period.
+// locationAtEnd returns the person's location at the end of a period.
 func endOf(life []step, per population.Period) where {
 	var at where
 	for _, s := range life {
@@ -106,9 +103,9 @@ func endOf(life []step, per population.Period) where {
 	return at
 }
 
-// locate returns where an event of the person belongs that was counted at a
-// place in the order: where he was counted then, else where he was counted
-// last before, else where he is counted first. A visitor's event belongs nowhere.
+// locate returns the location in which a person's event at the given position counts. That is
+// the person's location at that time, or else the last one before, or else the first. A
+// visitor's event counts nowhere.
 func locate(life []step, at place) where {
 	var last where
 	visiting := false

@@ -5,13 +5,13 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Turnover is the births, deaths, arrivals and departures of a month, in this order.
+// Turnover holds the births, deaths, arrivals and departures of a month, in that order.
 type Turnover [4]int
 
-// TurnoverTerm names a number of a Turnover as the balance does.
+// TurnoverTerm returns the name of the balance term for index i of a Turnover.
 func TurnoverTerm(i int) string { return (termBirths + term(i)).about().name }
 
-// Turnovers counts all months of a book in one pass.
+// Turnovers returns the Turnover of every month of a register, counted in one pass.
 func Turnovers(v *register.View) (map[population.Period]Turnover, error) {
 	all := make(map[population.Period]Turnover)
 	lives, err := newLifeReader(v, nil, 0)
@@ -33,7 +33,8 @@ func Turnovers(v *register.View) (map[population.Period]Turnover, error) {
 	return all, err
 }
 
-// crossing is the term of a step into the book or out of it; ok is false for a move inside.
+// crossing returns the balance term of a transition into or out of the population. ok is false
+// for an internal move.
 func (s step) crossing() (what term, ok bool) {
 	if s.to.present {
 		return termIn(s.cause), !s.from.present

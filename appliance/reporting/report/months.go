@@ -8,10 +8,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Months are the months of a report, both ends counted. The zero Months is none.
+// Months is an inclusive range of months. The zero value means none.
 type Months struct{ From, To population.Period }
 
-// ParseMonths reads what Months.String writes: 2026-03, 2026-Q1, 2026, or a span such as
+// ParseMonths parses the format of [Months.String]: 2026-03, 2026-Q1, 2026, or a range such as
 // 2026-01..2026-05. An error wraps ErrOptions.
 func ParseMonths(s string) (Months, error) {
 	first, last, isSpan := strings.Cut(s, "..")
@@ -26,13 +26,13 @@ func ParseMonths(s string) (Months, error) {
 	year, quarter, isQuarter := strings.Cut(s, "-Q")
 	y, err := strconv.ParseUint(year, 10, 16)
 	if err != nil || len(year) != 4 || y < population.MinYear || y > population.MaxYear {
-		return Months{}, fmt.Errorf("%w: %q is no month, quarter or year", ErrOptions, s)
+		return Months{}, fmt.Errorf("%w: %q is not a month, quarter or year", ErrOptions, s)
 	}
 	if !isQuarter {
 		return Months{population.MonthPeriod(int(y), 1), population.MonthPeriod(int(y), 12)}, nil
 	}
 	if len(quarter) != 1 || quarter < "1" || quarter > "4" {
-		return Months{}, fmt.Errorf("%w: a year has the quarters Q1 to Q4", ErrOptions)
+		return Months{}, fmt.Errorf("%w: quarter must be Q1 to Q4", ErrOptions)
 	}
 	return QuarterOf(population.MonthPeriod(int(y), int(quarter[0]-'0')*3)), nil
 }
@@ -48,8 +48,8 @@ func YearOf(p population.Period) Months {
 	return Months{population.MonthPeriod(p.Year(), 1), population.MonthPeriod(p.Year(), 12)}
 }
 
-// String writes a month as 2026-03, a quarter as 2026-Q1, a year as 2026, and any other
-// span as 2026-01..2026-05.
+// String formats a month as 2026-03, a quarter as 2026-Q1, a year as 2026, and any other range
+// as 2026-01..2026-05.
 func (m Months) String() string {
 	switch m {
 	case Months{m.From, m.From}:
@@ -62,8 +62,8 @@ func (m Months) String() string {
 	return m.From.String() + ".." + m.To.String()
 }
 
-// Form returns the form of the commune that is for such months: 01-DSX for one, 02-DSX
-// for a quarter, 03-DSX for a year; "" for other spans.
+// Form returns the name of the commune's form for m: 01-DSX for a month, 02-DSX for a quarter,
+// 03-DSX for a year, and "" for other ranges.
 func (m Months) Form() string {
 	switch m {
 	case Months{m.From, m.From}:
@@ -76,7 +76,7 @@ func (m Months) Form() string {
 	return ""
 }
 
-// Step returns the months that lie n times as many after m, before it when n is below 0.
+// Step returns m moved by n times its length. A negative n moves it back.
 func (m Months) Step(n int) Months {
 	by := n * (int(m.To-m.From) + 1)
 	return Months{population.Period(int(m.From) + by), population.Period(int(m.To) + by)}

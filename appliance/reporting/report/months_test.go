@@ -32,8 +32,8 @@ func TestMonthsOfAReport(t *testing.T) {
 	}
 }
 
-// TestTheYearBeforeStandsBeside: by the rows of today, also where another layout was in
-// force; not where the book did not reach.
+// PreviousYear uses the current layout even if another was in force then, and returns nil for
+// months before the register opened.
 func TestTheYearBeforeStandsBeside(t *testing.T) {
 	b := newBook(t, 7)
 	old := month("2025-01")
@@ -61,8 +61,7 @@ func TestTheYearBeforeStandsBeside(t *testing.T) {
 	})
 }
 
-// TestWorkbookHasTheLines: a line of the paper is a row, its number is one that a
-// spreadsheet adds up.
+// Each row of the form is a spreadsheet row with a numeric cell.
 func TestWorkbookHasTheLines(t *testing.T) {
 	b := newBook(t, 7)
 	small(b)

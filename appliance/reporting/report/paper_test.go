@@ -5,9 +5,8 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// paper is the book as a collaborator keeps it with a pencil: entries are written one
-// after the other, in the order in which they count, and lines are counted from what
-// stands there at the end of a month.
+// paper is the test oracle: a simple model of a collaborator's paper book. Entries are applied
+// in counting order, and rows are counted from its state at the end of a month.
 type paper struct {
 	people   map[population.ID]*someone
 	families map[population.ID]bool               // households by kind
@@ -21,7 +20,7 @@ type paper struct {
 	lastDay  population.Date              // of those months
 }
 
-// someone is a line of mục I.
+// paperPerson is a person's row in section I of the A0 book.
 type someone struct {
 	population.Facts
 	relation population.Code // when written in
@@ -35,7 +34,7 @@ type someone struct {
 	single   bool // the book has had her since before her first marriage
 }
 
-// tests are those of one pregnancy, or of one newborn.
+// tests holds the screening tests of one pregnancy or newborn.
 type tests struct {
 	of       population.ID
 	what     population.Code
@@ -94,7 +93,7 @@ func (p *paper) write(e population.Entry) {
 	}
 }
 
-// note writes what leaves everybody where he is.
+// note applies an entry that moves no person.
 func (p *paper) note(e population.Entry) {
 	switch e := e.(type) {
 	case population.Marriage:
@@ -157,7 +156,7 @@ func (p *paper) move(into population.ID, who []population.Placed) {
 	}
 }
 
-// bore notes a birth in the mother's line.
+// bore records a birth in the mother's row.
 func (p *paper) bore(e population.Birth) {
 	mother := p.people[e.Child.Mother]
 	if mother == nil {
@@ -188,7 +187,7 @@ func (p *paper) test(e population.HealthChecked) {
 	t.followUp = t.followUp || e.FollowUp
 }
 
-// told writes a figure of the office; those of hamlets add up to that of the commune.
+// told records a manual figure. The figures of hamlets add up to the commune's.
 func (p *paper) told(e population.FiguresGiven) {
 	if e.Target {
 		return
@@ -201,7 +200,7 @@ func (p *paper) told(e population.FiguresGiven) {
 	}
 }
 
-// count counts the lines of the form for some months, whose last has just ended.
+// count counts the rows of the form for m, which has just ended.
 func (p *paper) count(m report.Months) map[string]int {
 	p.asked, p.lastDay = m, m.To.Last()
 	lines := make(map[string]int)
@@ -211,7 +210,7 @@ func (p *paper) count(m report.Months) map[string]int {
 	return lines
 }
 
-// age returns the completed years on a day; of a birthday not known, the first possible.
+// age returns the completed years on a day. A partial date of birth counts as its first day.
 func age(born, on population.Date) int {
 	years := int(on.Year) - int(born.Year)
 	if born.Month > on.Month || born.Month == on.Month && born.Day > on.Day {

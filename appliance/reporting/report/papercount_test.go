@@ -6,10 +6,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// asks is a question about somebody who stands in the book.
+// predicate is a condition on a registered person.
 type asks = func(*paper, population.ID, *someone) bool
 
-// persons counts who is in the book at the end and of whom all is true.
+// persons counts the persons present at the end who satisfy all predicates.
 func persons(all ...asks) counter {
 	return func(p *paper) (n int) {
 		for id, s := range p.people {
@@ -34,26 +34,27 @@ func aged(from, to int) asks {
 	}
 }
 
-// wife is a woman of childbearing age with a husband. A couple is counted by her. The
-// forms do not say whether who lives apart (ly thân) has one; here she has not.
+// wife reports whether a person is a married woman of childbearing age, who represents her
+// couple. The forms are ambiguous about separated women (ly thân); they are excluded.
 func wife(p *paper, id population.ID, s *someone) bool {
 	return s.Marital == population.Married && aged(15, 49)(p, id, s)
 }
 
-// neverMarried is chưa có chồng: not yet. A widow had one.
+// neverMarried implements "chưa có chồng", which excludes widows.
 func neverMarried(_ *paper, _ population.ID, s *someone) bool {
 	return s.Marital == population.NeverMarried
 }
 
 func insured(_ *paper, _ population.ID, s *someone) bool { return s.Insurance != "" }
 
-// living are the children of a woman, wherever they live.
+// living returns a woman's living children, wherever they live.
 func living(p *paper, id population.ID) []*someone {
 	return slices.DeleteFunc(slices.Clone(p.children[id]), func(c *someone) bool { return c.dead || c.double })
 }
 
-// number returns how many children a woman has: those in the book, or the number she gave or that the order of a birth
-// implies, with births and deaths since. Of a woman who came married and has no child in the book it is not known.
+// number returns a woman's number of children: those registered, or the number that she
+// reported or a birth order implies, adjusted for later births and deaths. It is unknown for a
+// woman who arrived married and has no registered child.
 func number(p *paper, id population.ID, s *someone) (n int, known bool) {
 	n = len(living(p, id))
 	return max(n, s.told), s.toldAny || s.single || len(p.children[id]) > 0
@@ -71,8 +72,7 @@ func ofOneSex(p *paper, id population.ID, s *someone) bool {
 	return len(kids) >= s.told && !slices.ContainsFunc(kids, func(c *someone) bool { return c.Sex != kids[0].Sex })
 }
 
-// marriedOverAYear is true of who was married on this day a year ago, as far as the book
-// knows.
+// marriedOverAYear reports whether a person is known to have been married a year ago.
 func marriedOverAYear(p *paper, _ population.ID, s *someone) bool {
 	before := p.lastDay
 	before.Year--
@@ -146,7 +146,7 @@ func married(fits func(population.Marriage, *someone) bool) counter {
 func anybody(population.Marriage, *someone) bool   { return true }
 func toKin(e population.Marriage, _ *someone) bool { return e.Kin }
 
-// tooYoung is tảo hôn: a man under 20, a woman under 18.
+// tooYoung reports an under-age marriage (tảo hôn): a man under 20 or a woman under 18.
 func tooYoung(e population.Marriage, s *someone) bool {
 	return age(s.Born, e.Date) < map[population.Sex]int{population.Male: 20, population.Female: 18}[s.Sex]
 }
@@ -171,8 +171,8 @@ func divorced(p *paper) (n int) {
 	return n
 }
 
-// foundPregnant: a woman counts in the months in which it became known, once. The forms
-// leave open whether who was pregnant before counts again.
+// foundPregnant counts each woman once, in the months in which her pregnancy became known. The
+// forms are ambiguous about women who were already pregnant.
 func foundPregnant(p *paper) int {
 	who := make(map[population.ID]bool)
 	for _, e := range during[population.PregnancyNoticed](p) {
@@ -181,7 +181,7 @@ func foundPregnant(p *paper) int {
 	return len(who)
 }
 
-// examined counts persons, once however often they came.
+// examined counts each examined person once.
 func examined(what population.Code, followUp bool) counter {
 	return func(p *paper) int {
 		who := make(map[population.ID]bool)
@@ -194,9 +194,9 @@ func examined(what population.Code, followUp bool) counter {
 	}
 }
 
-// tested counts who was tested for the last of the diseases in the months, in one
-// pregnancy or as a newborn. The forms leave open whether the row of 3 diseases has those
-// tested for all; here it has.
+// tested counts the persons who completed the tests for the diseases in the months, within one
+// pregnancy or as a newborn. The forms are ambiguous about whether the row for 3 diseases
+// includes those tested for all; here it does.
 func tested(what population.Code, followUp bool, diseases ...population.Code) counter {
 	return func(p *paper) int {
 		who := make(map[population.ID]bool)
@@ -214,7 +214,7 @@ func tested(what population.Code, followUp bool, diseases ...population.Code) co
 	}
 }
 
-// told adds up what the office typed for the months.
+// told adds up the manual figures of the months.
 func told(figures ...population.Code) counter {
 	return func(p *paper) (n int) {
 		for per := p.asked.From; per <= p.asked.To; per++ {
@@ -231,7 +231,7 @@ func tookPart(what population.Code) counter {
 	return func(p *paper) int { return min(told(what)(p), 1) }
 }
 
-// toldLast is a state as the office typed it last.
+// toldLast returns the latest value of a manual state figure.
 func toldLast(what population.Code) counter {
 	return func(p *paper) int {
 		for per := p.asked.To; per > 0; per-- {

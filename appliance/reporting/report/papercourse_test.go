@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// course is one woman's line of mục II, worked out by hand from her entries and births.
+// course is a woman's row in section II of the A0 book, derived from her entries and births.
 type course struct {
 	method        population.Code
 	pregnantUntil int // the last day on which she can still be pregnant
@@ -73,7 +73,7 @@ func (p *paper) courseOf(id population.ID, per population.Period) course {
 	return c
 }
 
-// inCourses returns by how much a number grew, over all women, in the months asked for.
+// inCourses returns the increase of a number over the report's months, summed over all women.
 func inCourses(number func(course) int) counter {
 	return func(p *paper) (n int) {
 		for id := range p.notes {
@@ -83,8 +83,8 @@ func inCourses(number func(course) int) counter {
 	}
 }
 
-// begun counts each time that a method was begun, so that the months add up to the
-// quarter: 1 new, 2 in the place of the old one. What was in use before is not new.
+// begun counts every start of a method, so that months add up to the quarter. how is 1 for a
+// new user and 2 for a change of method. A method already in use is not new.
 func begun(method population.Code, how ...population.Code) counter {
 	return inCourses(func(c course) (n int) {
 		for _, h := range how {

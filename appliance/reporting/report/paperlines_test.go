@@ -1,9 +1,9 @@
 package report_test
 
-// counter is how a line is counted.
+// counter computes the value of one row.
 type counter = func(*paper) int
 
-// linesOfThePaper says what the lines of the forms mean, by the words printed on them.
+// oracleRows defines each row of the forms from its printed label.
 var linesOfThePaper = map[string]map[string]counter{
 	"01-DSX": {
 		"1":   births(anyBirth),

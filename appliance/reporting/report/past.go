@@ -5,19 +5,18 @@ import (
 	"tramxa/appliance/register"
 )
 
-// A signed report stays as it is. What is corrected later about its months would part
-// the end of one report from the start of the next. So the next one starts with what was
-// signed, and the difference stands in lines of its own, with the persons.
+// A signed report never changes, so later corrections to its months would make its final
+// population differ from the start of the next report. The next report therefore starts from
+// the signed population and shows the difference in separate correction lines.
 
-// counted is how somebody was counted at the end of some months.
+// personState holds the facts by which a person is counted at the end of a month.
 type counted struct {
 	present bool
 	sex     population.Sex
 	born    population.Date
 }
 
-// SignedReport returns the latest issue of a form for some months; nil when it was not
-// signed.
+// SignedReport returns the latest signed issue of a form for m, or nil if there is none.
 func SignedReport(v *register.View, form string, m Months) *population.KeptReport {
 	var last *population.KeptReport
 	for _, k := range v.Month(m.To).Reports {
@@ -28,9 +27,8 @@ func SignedReport(v *register.View, form string, m Months) *population.KeptRepor
 	return last
 }
 
-// signedBefore finds who was counted otherwise when the report of the months before was
-// signed than the book has it now. If that report is legacy, persons whom nothing changed
-// may differ too.
+// signedBefore returns the persons changed since the previous report was signed, each with the
+// state that the report counted. If that report is legacy, unchanged persons may differ too.
 func signedBefore(v *register.View, s span) (was map[population.ID]counted, legacy bool, err error) {
 	m := Months{s.from, s.to}.Step(-1)
 	k := SignedReport(v, m.Form(), m)
@@ -58,8 +56,8 @@ func signedBefore(v *register.View, s span) (was map[population.ID]counted, lega
 	return was, isLegacy(k), err
 }
 
-// lifeAsSigned returns the steps of a person as a signed report counted them. p is the person
-// as known then; nil is nobody.
+// historyAsSigned returns a person's history as the signed report k counted it. p is the
+// person's state at signing, or nil.
 func lifeAsSigned(v *register.View, k *population.KeptReport, p *population.Person) []step {
 	switch {
 	case p == nil:
@@ -70,7 +68,7 @@ func lifeAsSigned(v *register.View, k *population.KeptReport, p *population.Pers
 	return (&lifeReader{v: v, known: k.AsOf}).life(nil, p)
 }
 
-// countedAt is how a person counts at the end of a month; nil is nobody.
+// stateAt returns a person's state at the end of a month. p may be nil.
 func countedAt(p *population.Person, life []step, per population.Period) counted {
 	if p == nil {
 		return counted{}
@@ -78,8 +76,8 @@ func countedAt(p *population.Person, life []step, per population.Period) counted
 	return counted{endOf(life, per).present, p.Sex, p.Born}
 }
 
-// atStart counts who is there at the start of the span, as it was signed; what the book
-// has now is a correction.
+// atStart counts a person in the starting population as it was signed. Any difference from now
+// is counted as a correction.
 func (t *tally) atStart(id population.ID, now counted, s span) {
 	was, changed := t.signed[id]
 	delete(t.signed, id)
@@ -108,7 +106,7 @@ func (t *tally) atStart(id population.ID, now counted, s span) {
 	}
 }
 
-// sameStart reports whether two ways of counting somebody make no difference in numbers.
+// sameStart reports whether a and b contribute equally to the starting population.
 func sameStart(a, b counted, s span) bool {
 	return a.present == b.present && (!a.present || sexIndex(a.sex) == sexIndex(b.sex) && ageGroup(a.born, s.startDay) == ageGroup(b.born, s.startDay))
 }

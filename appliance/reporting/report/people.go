@@ -9,15 +9,15 @@ import (
 	"tramxa/appliance/register"
 )
 
-// UnclassifiedPrefix precedes a row's code to ask People for its unclassified persons.
+// UnclassifiedPrefix is put before a row code to make People return the row's unclassified persons.
 const UnclassifiedPrefix = "unclassified."
 
-// People lists the persons behind one number of a report, by id: a row by its
-// code ("1.4"), a line of the balance by its term ("balance.deaths"). A person
-// counted twice (two marriages in the span) is listed twice. Of a couple it is
-// the person by whom it is counted, of a household its head. Nobody stands behind what
-// the office gave for a month. After UnclassifiedPrefix a row's code lists the persons
-// whom the row could not classify.
+// People returns the persons counted in one number of a report, sorted by id. code is a row
+// code ("1.4"), a balance term ("balance.deaths"), or UnclassifiedPrefix and a row code for the
+// persons that the row could not classify.
+//
+// A person counted twice, such as for two marriages, is listed twice. A couple is represented
+// by the counted partner and a household by its head. Manual figures have no persons.
 func People(v *register.View, o Options, code string) ([]population.ID, error) {
 	if err := o.check(); err != nil {
 		return nil, err
@@ -29,7 +29,7 @@ func People(v *register.View, o Options, code string) ([]population.ID, error) {
 	code, unclassified := strings.CutPrefix(code, UnclassifiedPrefix)
 	want, ok := termOf(layout, code)
 	if !ok {
-		return nil, fmt.Errorf("%w: no number %q in %s", ErrOptions, code, layout.ID)
+		return nil, fmt.Errorf("%w: no row or balance term %q in %s", ErrOptions, code, layout.ID)
 	}
 	var ids []population.ID
 	t := newTally(layout)

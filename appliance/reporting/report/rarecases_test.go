@@ -2,8 +2,8 @@ package report_test
 
 import "tramxa/appliance/population"
 
-// rareCases is a household of whom what a commune of 2,000 persons seldom sees is written,
-// by the month in which it counts. It is a collective household, so no kinship is inferred in it.
+// rareCases returns entries, by month, for cases that a commune of 2,000 persons seldom has.
+// They use a collective household, so no kinship is inferred.
 func rareCases(area population.ID) map[population.Period][]population.Entry {
 	const (
 		home = 900_000 + iota

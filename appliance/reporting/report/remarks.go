@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Cell returns the value as a file for spreadsheets has it: "" for a heading or a blank row.
+// Cell returns the value for a spreadsheet cell, or "" for a heading or a blank row.
 func (r Row) Cell() string {
 	if r.Heading || r.Blank {
 		return ""
@@ -14,7 +14,7 @@ func (r Row) Cell() string {
 	return strconv.Itoa(r.Value)
 }
 
-// Printed is Cell with the separators of the paper form.
+// Printed is like [Row.Cell] but uses thousands separators, as on the printed form.
 func (r Row) Printed() string {
 	if r.Heading || r.Blank {
 		return ""
@@ -22,10 +22,11 @@ func (r Row) Printed() string {
 	return Number(r.Value)
 }
 
-// Lacking says which facts the book lacks about the unclassified persons, in "vi" or "en".
+// MissingFacts describes the facts that are missing for the unclassified persons, in language
+// "vi" or "en".
 func (r Row) Lacking(lang string) string { return parseGap(r.Lacks).text(lang) }
 
-// Remark returns the row's text for the column Ghi chú.
+// Remark returns the row's text for the remarks column (Ghi chú).
 func (r Row) Remark() string {
 	var parts []string
 	if r.Incomplete {
@@ -40,7 +41,7 @@ func (r Row) Remark() string {
 	return strings.Join(parts, "; ")
 }
 
-// Caveats explains what the report lacks, and the remarks of its rows.
+// Caveats returns the notes that explain the report's missing data and row remarks.
 func (r *Report) Caveats() []Note {
 	var notes []Note
 	var lacks gap

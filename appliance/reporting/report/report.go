@@ -11,17 +11,17 @@ import (
 	"tramxa/appliance/register"
 )
 
-// ErrOptions says that options make no sense.
+// ErrOptions indicates invalid report options.
 var ErrOptions = errors.New("report options")
 
-// maxMonths bounds the span of one report.
+// maxMonths is the maximum number of months in one report.
 const maxMonths = 120
 
-// Options say what to count.
+// Options selects the months, scope and layout of a report.
 type Options struct {
-	From, To population.Period // months, both counted; To 0: From alone
-	Scope    Scope             // zero: the commune
-	Layout   string            // a form, or the id of a layout whether in force or not; "": 01-DSX
+	From, To population.Period // inclusive; a zero To means From
+	Scope    Scope             // zero for the whole commune
+	Layout   string            // a form name, or the id of any layout; default 01-DSX
 }
 
 func (o *Options) check() error {
@@ -29,7 +29,7 @@ func (o *Options) check() error {
 		o.To = o.From
 	}
 	if o.From == 0 || o.To < o.From || o.To-o.From >= maxMonths || !o.From.Valid() || !o.To.Valid() {
-		return fmt.Errorf("%w: a span of 1 to %d months is needed", ErrOptions, maxMonths)
+		return fmt.Errorf("%w: the range must be 1 to %d months", ErrOptions, maxMonths)
 	}
 	return nil
 }
@@ -56,21 +56,22 @@ type Row struct {
 	UnitEn      string `json:"unit_en"`
 	Formula     string `json:"formula"`
 	Value       int    `json:"value"`
-	Heading     bool   `json:"heading,omitempty"` // a line of the form without a number
+	Heading     bool   `json:"heading,omitempty"` // a heading, which has no value
 	Provisional bool   `json:"provisional,omitempty"`
 
 	Blank        bool   `json:"blank,omitempty"`        // there is no data: Value is 0 and prints blank
-	Incomplete   bool   `json:"incomplete,omitempty"`   // Value lacks part of the period, or of the communes
-	Carried      int    `json:"carried,omitempty"`      // of Value, what was reported before the book opened
+	Incomplete   bool   `json:"incomplete,omitempty"`   // data is missing for part of the period or some communes
+	Carried      int    `json:"carried,omitempty"`      // the part of Value that was reported before the register opened
 	Unclassified int    `json:"unclassified,omitempty"` // persons who may or may not belong in the row
-	Lacks        string `json:"lacks,omitempty"`        // what is unknown about them: "sex,born"; see gapNames
+	Lacks        string `json:"lacks,omitempty"`        // their missing facts, such as "sex,born"; see gapNames
 }
 
-// countsCommunes reports whether the row's unit is the commune. A commune counts once in it.
+// countsCommunes reports whether the row's unit is the commune. Each commune counts at most
+// once in such a row.
 func (r Row) countsCommunes() bool { return r.UnitVi == "xã" }
 
-// Line is one line of the balance. Sign tells how it counts: 0 at the start and
-// at the end.
+// Line is one line of the population balance. Sign is +1 for an increase, −1 for a decrease,
+// and 0 for the start and end.
 type Line struct {
 	Term string `json:"term"`
 	Vi   string `json:"vi"`
@@ -79,9 +80,9 @@ type Line struct {
 	Count
 }
 
-// Age is the balance of one age group: Start + In − Out + Ageing = End. In and
-// Out are all terms of the balance with that sign, by the age at the end of the
-// span; Ageing is who entered the group less who left it by growing older.
+// Age is the population balance of one age group: Start + In − Out + Ageing = End. In and Out
+// sum the increases and decreases, by age at the end of the months. Ageing is the net change
+// from persons growing into and out of the group.
 type Age struct {
 	From   int   `json:"from"` // completed years; −1 unknown
 	To     int   `json:"to"`   // −1 open or unknown
@@ -92,7 +93,7 @@ type Age struct {
 	End    Count `json:"end"`
 }
 
-// Label names the group: "0-4", "80+", "?".
+// Label returns the name of the age group: "0-4", "80+", or "?" for unknown ages.
 func (a Age) Label() string {
 	switch {
 	case a.From < 0:
@@ -103,7 +104,7 @@ func (a Age) Label() string {
 	return fmt.Sprintf("%d-%d", a.From, a.To)
 }
 
-// Hamlet is the stock of a hamlet at the end.
+// Hamlet is the population of a hamlet at the end of the report's months.
 type Hamlet struct {
 	ID         territory.HamletID `json:"id,omitempty"`
 	Name       string             `json:"name"` // "" for households without an area
@@ -112,33 +113,33 @@ type Hamlet struct {
 	Count
 }
 
-// Report is what was counted.
+// Report is the result of counting a register for a range of months.
 type Report struct {
 	Form        string            `json:"form"`
 	Layout      string            `json:"layout"`
 	TitleVi     string            `json:"title_vi"`
 	TitleEn     string            `json:"title_en"`
 	Provisional bool              `json:"provisional"`
-	Station     journal.Station   `json:"station"` // 0: a roll-up
+	Station     journal.Station   `json:"station"` // 0 in a roll-up
 	Unit        string            `json:"unit"`    // commune code, five digits; "" unknown or several
 	From        population.Period `json:"from"`
 	To          population.Period `json:"to"`
 	Scope       Scope             `json:"scope"`
-	AsOf        journal.Seq       `json:"as_of"`             // newest record counted; 0: a roll-up
+	AsOf        journal.Seq       `json:"as_of"`             // newest record counted; 0 in a roll-up
 	Opened      population.Date   `json:"opened,omitzero"`   // the opening date, if the months begin before it
-	NoData      bool              `json:"no_data,omitempty"` // the months end before it: only carried and typed rows have values
+	NoData      bool              `json:"no_data,omitempty"` // the months end before the opening: only carried and manual rows have values
 	Rows        []Row             `json:"rows"`
 	Balance     []Line            `json:"balance"`
 	Ages        []Age             `json:"ages"`
-	Households  int               `json:"households"` // with somebody counted, at the end
-	Families    int               `json:"families"`   // hộ gia đình among them
+	Households  int               `json:"households"` // with at least one resident at the end
+	Families    int               `json:"families"`   // family households (hộ gia đình) among them
 	Hamlets     []Hamlet          `json:"hamlets,omitempty"`
-	Parts       []Part            `json:"parts,omitempty"`  // of a roll-up
-	Signed      *Signature        `json:"signed,omitempty"` // nil: it was counted now
-	Cover       *Cover            `json:"cover,omitempty"`  // nil: nobody has said where it is of and how complete
+	Parts       []Part            `json:"parts,omitempty"`  // the stations of a roll-up
+	Signed      *Signature        `json:"signed,omitempty"` // nil unless read from a signed report
+	Cover       *Cover            `json:"cover,omitempty"`  // nil unless the caller sets it; see CoverOf
 }
 
-// Line returns a line of the balance by its term; one that is left out is 0.
+// Line returns the count of the balance line with the given term, or zero if the line is omitted.
 func (r *Report) Line(term string) Count {
 	for _, l := range r.Balance {
 		if l.Term == term {
@@ -148,7 +149,8 @@ func (r *Report) Line(term string) Count {
 	return Count{}
 }
 
-// Compute counts. The same register state and options give the same report.
+// Compute counts the register and returns the report that o selects. The same register state
+// and options always give the same report. Unlike [Read], it never returns a signed report.
 func Compute(v *register.View, o Options) (*Report, error) {
 	if err := o.check(); err != nil {
 		return nil, err
@@ -160,12 +162,12 @@ func Compute(v *register.View, o Options) (*Report, error) {
 	return count(v, o, layout)
 }
 
-// count is Compute by a given layout.
+// computeWithLayout is like Compute but uses the given layout.
 func count(v *register.View, o Options, layout Layout) (*Report, error) {
 	return CountPiece(v, o, layout, Piece{})
 }
 
-// CountPiece counts some households of a book by a given layout; see Piece.
+// ComputeSubset is like [Compute] but uses the given layout and counts only the households in p.
 func CountPiece(v *register.View, o Options, layout Layout, p Piece) (*Report, error) {
 	if err := o.check(); err != nil {
 		return nil, err
@@ -190,8 +192,7 @@ func CountPiece(v *register.View, o Options, layout Layout, p Piece) (*Report, e
 	return r, v.Err()
 }
 
-// unitOf returns the code of the commune, "" when the areas name none or
-// several.
+// unitOf returns the commune code of the open areas, or "" if they have none or several.
 func unitOf(areas []*population.Area) string {
 	var unit uint32
 	for _, a := range areas {
@@ -279,7 +280,7 @@ func ages(t *tally) []Age {
 	return list
 }
 
-// hamlets groups the stock by hamlet, in the order of the area numbers.
+// hamlets groups the final population by hamlet, in order of area number.
 func hamlets(areas []territory.Area, t *tally) []Hamlet {
 	var list []Hamlet
 	at := make(map[territory.HamletID]int)
@@ -304,7 +305,7 @@ func hamlets(areas []territory.Area, t *tally) []Hamlet {
 			put(a.Hamlet.ID, a.HamletName, c, 1)
 		}
 	}
-	var lost []population.ID // areas without a state, that of no area among them
+	var lost []population.ID // undefined areas, including area 0
 	for id := range t.areas {
 		if !known[id] {
 			lost = append(lost, id)

@@ -8,13 +8,13 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// lifeReader reads lives as reports count them: usual residents only, and nothing before it
-// happened. A life is exact from the end of the month before since.
+// historyReader reads persons' histories as reports count them: only as usual residents, and
+// with no event before its date. A history is exact from the end of the month before since.
 type lifeReader struct {
 	v       *register.View
 	homes   map[population.ID]home
 	since   population.Period
-	changed map[population.ID]bool // whose residence changed in or after since; nil: read every history
+	changed map[population.ID]bool // persons whose residence changed in or after since; nil reads every person's entries
 	known   uint64                 // the newest record to read; 0: all
 }
 
@@ -28,7 +28,8 @@ func newLifeReader(v *register.View, homes map[population.ID]home, since populat
 	}, population.KindInformationChanged)
 }
 
-// life returns the steps of p, in buf if it can. It corrects the periods and causes of p.Stays.
+// history returns the transitions of p, reusing buf if possible. It modifies the periods and
+// causes of p.Stays.
 func (r *lifeReader) life(buf []step, p *population.Person) []step {
 	notBeforeDates(p)
 	r.dropRepeats(p)
@@ -43,8 +44,9 @@ func (r *lifeReader) life(buf []step, p *population.Person) []step {
 	return buf
 }
 
-// dropRepeats changes the cause of a birth, arrival, death or departure that was also written for a duplicate of p.
-// The record still enters and leaves the balance, as registered and as a duplicate.
+// dropRepeats changes the cause of a birth, arrival, death or departure that was also recorded
+// for a duplicate of p. The record still enters the balance, as registered, and leaves it, as a
+// duplicate.
 func (r *lifeReader) dropRepeats(p *population.Person) {
 	if r.v.MergedInto(p.ID) == 0 && len(r.v.Duplicates(p.ID)) == 0 {
 		return
@@ -71,8 +73,8 @@ func (r *lifeReader) dropRepeats(p *population.Person) {
 	}
 }
 
-// notBeforeDates moves the ends of stays that count before the month of their date, or of the
-// person's birth, to that month.
+// clampPeriods raises the periods of p's stays so that none is before the month of its date or
+// of the person's birth.
 func notBeforeDates(p *population.Person) {
 	var least population.Period
 	for i := range p.Stays {
@@ -94,8 +96,9 @@ type residence struct {
 	visitor population.Code // the code if it is a visitor's, else 0
 }
 
-// residences lists the changes in a person's live entries. A change from ResTemporary to
-// ResLongTerm or ResVisitor only says how long the stay is, so it holds from the start of the stay.
+// residences returns the changes of residence in a person's live entries. A change from
+// ResTemporary to ResLongTerm or ResVisitor only clarifies the length of the stay, so it
+// applies from the start of the stay.
 func residences(id population.ID, live []population.Located) []residence {
 	var list []residence
 	var code population.Code
@@ -122,11 +125,12 @@ func residences(id population.ID, live []population.Located) []residence {
 	return list
 }
 
-// withoutVisits returns life without the time in which the person was a visitor. A visitor who
-// becomes a usual resident enters as missed, and the reverse leaves as out of scope.
+// withoutVisits returns history without the time in which the person was a visitor. A visitor
+// who becomes a usual resident enters the balance as missed, and a resident who becomes a
+// visitor leaves it as out of scope.
 func withoutVisits(life []step, changes []residence) []step {
 	out := make([]step, 0, len(life)+len(changes))
-	var at where // in the book, visitor or not
+	var at where // location in the register, even for a visitor
 	var visitor population.Code
 	counted := func() where {
 		if visitor != 0 {
@@ -160,8 +164,8 @@ func withoutVisits(life []step, changes []residence) []step {
 	return out
 }
 
-// undecided reports whether the person is in the book at the end of a period as a temporary
-// resident whose length of stay is not known.
+// stayLengthUnknown reports whether, at the end of a period, the person is a temporary resident
+// whose length of stay is unknown.
 func undecided(life []step, per population.Period) bool {
 	for _, s := range slices.Backward(life) {
 		if s.per <= per {

@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ErrRollUp says that reports cannot be added up.
+// ErrRollUp indicates that reports cannot be added together.
 var ErrRollUp = errors.New("reports cannot be added up")
 
 // Part is one station in a roll-up.
@@ -22,13 +22,12 @@ type Part struct {
 	End        Count           `json:"end"`
 }
 
-// RollUp adds up the reports of several stations for the same months by the
-// same layout, each of a whole station or of its Piece in one unit.
-// Moves between communes stay arrivals
-// and departures. The parts stand in order of the station numbers.
+// RollUp adds up reports of several stations that have the same months and layout. Each must
+// cover a whole station or its [Subset] in one commune. Moves between communes remain arrivals
+// and departures. The Parts are sorted by station number.
 func RollUp(list []*Report) (*Report, error) {
 	if len(list) == 0 {
-		return nil, fmt.Errorf("%w: none given", ErrRollUp)
+		return nil, fmt.Errorf("%w: no reports", ErrRollUp)
 	}
 	list = slices.Clone(list)
 	slices.SortStableFunc(list, func(a, b *Report) int { return int(int64(a.Station) - int64(b.Station)) })
@@ -52,8 +51,8 @@ func RollUp(list []*Report) (*Report, error) {
 	return &sum, nil
 }
 
-// rollUpRow adds up row i of the reports. A commune may have several stations: it has data if
-// one of them has, and it counts once in a row of communes.
+// rollUpRow adds up row i of the reports. A commune with several stations has data if any of
+// them has, and counts once in a row of communes.
 func rollUpRow(list []*Report, i int) Row {
 	type commune struct {
 		unit    string
@@ -93,7 +92,7 @@ func (r Row) plus(o Row) Row {
 
 func whole(r *Report) error {
 	if !r.Scope.Whole() || len(r.Parts) > 0 || !r.complete() {
-		return fmt.Errorf("%w: station %d is not whole", ErrRollUp, r.Station)
+		return fmt.Errorf("%w: the report of station %d is partial or already a roll-up", ErrRollUp, r.Station)
 	}
 	return nil
 }
@@ -103,10 +102,10 @@ func (sum *Report) add(r, before *Report) error {
 		return err
 	}
 	if r.Layout != sum.Layout || r.From != sum.From || r.To != sum.To || len(r.Rows) != len(sum.Rows) {
-		return fmt.Errorf("%w: station %d reports other months or by another layout", ErrRollUp, r.Station)
+		return fmt.Errorf("%w: station %d has different months or a different layout", ErrRollUp, r.Station)
 	}
 	if r.Station == before.Station && r.Unit == before.Unit {
-		return fmt.Errorf("%w: station %d stands twice", ErrRollUp, r.Station)
+		return fmt.Errorf("%w: duplicate report of station %d", ErrRollUp, r.Station)
 	}
 	if r.Unit != sum.Unit {
 		sum.Unit = ""
@@ -116,7 +115,7 @@ func (sum *Report) add(r, before *Report) error {
 	}
 	for _, l := range r.Balance {
 		i := slices.IndexFunc(sum.Balance, func(s Line) bool { return s.Term == l.Term })
-		if i < 0 { // corrections, which the others have none of
+		if i < 0 { // a correction line that the earlier reports lack
 			i = len(sum.Balance) - 1
 			if l.Sign > 0 && sum.Balance[i-1].Term == termCorrectedOut.about().name {
 				i--

@@ -46,7 +46,7 @@ func (f formula) id() string {
 	return strings.Join(append([]string{source}, slices.Compact(conds)...), ".")
 }
 
-// id returns the word of c and its numbers as sorted, merged ranges: "how 2 1" is "how_1-2".
+// id returns the keyword of c and its numbers as sorted, merged ranges: "how 2 1" is "how_1-2".
 func (c cond) id() string {
 	var merged []numbers
 	for _, n := range slices.SortedFunc(slices.Values(c.numbers), func(a, b numbers) int { return cmp.Compare(a.from, b.from) }) {

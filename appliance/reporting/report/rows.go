@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// findLater finds of whom something counts after the span, where rows ask about persons
-// at its end: their state of today is not that of then.
+// findLater records the persons who have entries after the span. Stock formulas need their
+// state at the end of the span instead of their current state.
 func (t *tally) findLater(v *register.View, s span) error {
 	if !slices.ContainsFunc(t.formulas, func(f formula) bool { return f.source == ofStock }) {
 		return nil
@@ -29,8 +29,7 @@ func (t *tally) findLater(v *register.View, s span) error {
 	})
 }
 
-// stockRows counts a person who is there at the end of the span in the rows that ask for
-// such.
+// stockRows evaluates the stock formulas for a person who is present at the end of the span.
 func (t *tally) stockRows(v *register.View, brief *population.Person, s span, group uint8) {
 	var then *subject
 	for _, f := range t.formulas {
@@ -43,7 +42,7 @@ func (t *tally) stockRows(v *register.View, brief *population.Person, s span, gr
 				p = v.PersonIn(brief.ID, s.to)
 			}
 			if p == nil {
-				return // the error sticks in v
+				return // v records the error
 			}
 			then = &subject{r: t.timelines, p: p, per: s.to}
 		}
@@ -55,8 +54,8 @@ func (t *tally) stockRows(v *register.View, brief *population.Person, s span, gr
 	}
 }
 
-// plainly reports whether a person may meet the conditions on sex and age, which can be
-// decided without reading more.
+// mayMatchSexAndAge reports whether p may meet the conditions on sex and age, which need no
+// further reads.
 func plainly(p *population.Person, conds []cond, per population.Period) bool {
 	for _, c := range conds {
 		switch c.word {
@@ -69,7 +68,7 @@ func plainly(p *population.Person, conds []cond, per population.Period) bool {
 	return true
 }
 
-// saysCodes reports whether the codes of an entry are those of the conditions on them.
+// matchesCodes reports whether an entry's codes satisfy the conditions on them.
 func saysCodes(codes []population.Coded, conds []cond) bool {
 	for _, c := range conds {
 		for _, has := range codes {
@@ -91,8 +90,8 @@ func tooYoung(e population.Entry, p *population.Person) bool {
 	return ok && c.What == checkElderly && p.Born.Year != 0 && c.Date.Year != 0 && int(c.Date.Year)-int(p.Born.Year) < elderlyAge
 }
 
-// meets reports whether a person whom an entry is about is counted in a row, or why that is
-// not known.
+// meets reports whether formula f counts p as a subject of entry l. If that cannot be decided,
+// it returns false and the missing facts.
 func (t *tally) meets(v *register.View, f formula, l population.Located, p *population.Person) (bool, gap) {
 	if !t.fulfils(v, l, f.conds) || tooYoung(l.Entry, p) {
 		return false, 0
@@ -109,8 +108,9 @@ func (t *tally) meets(v *register.View, f formula, l population.Located, p *popu
 	return !was, 0
 }
 
-// sectionII says which opening states of mục II the book lacks. A book that never took in who
-// used a method or was pregnant when it opened cannot tell "none" from "not recorded".
+// healthGaps records which parts of section II of the A0 book (contraception and pregnancies)
+// were not entered when the register opened. Without them, "none" cannot be distinguished from
+// "not recorded".
 type sectionII struct{ noMethods, noPregnancies bool }
 
 func readSectionII(v *register.View, end population.Period) (sectionII, error) {
@@ -128,8 +128,8 @@ func readSectionII(v *register.View, end population.Period) (sectionII, error) {
 	return s, err
 }
 
-// hides reports whether the lack leaves open if a person meets the conditions: nothing of hers
-// is recorded, and she is not ruled out otherwise.
+// affects reports whether the gaps make it unknown whether a person meets conds: she has no
+// health records, and no other condition excludes her.
 func (s sectionII) hides(v *register.View, who *subject, conds []cond) bool {
 	lacks := func(c cond) bool {
 		return s.noMethods && (c.word == "using" || c.word == "using_none") || s.noPregnancies && c.word == "pregnant"

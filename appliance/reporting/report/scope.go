@@ -8,15 +8,16 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Scope narrows a report. The zero Scope is the whole commune; otherwise one of
-// the fields is set, and moves inside the commune count where they cross it. A hamlet or
-// collaborator stands for the areas that it had at the end of the report's months.
+// Scope restricts a report to one area, hamlet or collaborator; at most one of those fields is
+// set. The zero Scope is the whole commune. Moves within the commune are counted if they cross
+// the scope's boundary. A hamlet or collaborator selects the areas that it had at the end of
+// the report's months.
 type Scope struct {
 	Area         population.ID `json:"area,omitempty"`
 	Hamlet       string        `json:"hamlet,omitempty"`       // any of its names; see territory.Map.Find
-	Collaborator uint32        `json:"collaborator,omitempty"` // her number or user number
+	Collaborator uint32        `json:"collaborator,omitempty"` // collaborator number or user number
 
-	// A report's Scope has these too, and the name that the hamlet had then.
+	// Resolve sets these fields, and sets Hamlet to the hamlet's name at that time.
 	HamletID         territory.HamletID `json:"hamlet_id,omitempty"`
 	CollaboratorName string             `json:"collaborator_name,omitempty"`
 }
@@ -24,7 +25,7 @@ type Scope struct {
 // Whole reports whether s is the whole commune.
 func (s Scope) Whole() bool { return s == Scope{} }
 
-// extent is a scope with its areas looked up.
+// areaFilter is a Scope or Subset resolved to a set of areas.
 type extent struct {
 	whole bool
 	piece Piece
@@ -38,18 +39,19 @@ func (e extent) holds(w where) bool {
 	return w.present && (e.whole || e.areas[w.area])
 }
 
-// Piece is the part of a book that lies in one commune, where a border runs through the
-// book. It takes the place of the Scope. The zero Piece is all of it. Pieces add up to the book as
-// it counts now; who moves between them stays a move inside, as it was written.
+// Subset selects the households of a register that belong to one commune, for a register that
+// spans a commune border. It replaces the Scope. The zero Subset selects all households.
+// Subsets add up to the current count of the whole register; a move between them remains an
+// internal move.
 type Piece struct {
 	Holds func(household population.ID) bool
-	Main  bool // it also has what belongs to no household: the figures of the office
+	Main  bool // the subset also gets the manual figures and carried totals
 }
 
-// apart stands for the area of the households that are set apart from the main piece.
+// splitArea is the pseudo-area of the households outside the main subset.
 const apart = ^population.ID(0)
 
-// divide sets households apart: those of p, or all others when p is the main piece.
+// reassign moves households to splitArea: those in p, or all others if p is the main subset.
 func (p Piece) divide(homes map[population.ID]home) {
 	if p.Holds == nil {
 		return
@@ -62,7 +64,7 @@ func (p Piece) divide(homes map[population.ID]home) {
 	}
 }
 
-// newExtent looks up the areas of a scope at the end of a month.
+// newAreaFilter resolves a scope to its areas at the end of a month.
 func newExtent(v *register.View, s Scope, end population.Period) extent {
 	e := extent{whole: s.Whole(), areas: make(map[population.ID]bool)}
 	for _, a := range s.Areas(v, end.Last()) {
@@ -84,7 +86,7 @@ func (s Scope) hamlet(m *territory.Map, on population.Date) *territory.Hamlet {
 	return m.Find(s.Hamlet, on)
 }
 
-// Areas lists the areas within the scope on a day, closed ones too, by number.
+// Areas returns the areas in the scope on a day, including closed ones, sorted by number.
 func (s Scope) Areas(v *register.View, on population.Date) []territory.Area {
 	m := v.Territory()
 	h, who := s.hamlet(m, on), cmp.Or(m.Collaborator(s.Collaborator, on).Number, s.Collaborator)
@@ -94,7 +96,7 @@ func (s Scope) Areas(v *register.View, on population.Date) []territory.Area {
 	})
 }
 
-// Named returns the scope with the id and names that the book had on a day.
+// Resolve returns s with the hamlet's id and name and the collaborator's name as they were on a day.
 func (s Scope) Named(v *register.View, on population.Date) Scope {
 	m := v.Territory()
 	if h := s.hamlet(m, on); h != nil {
@@ -104,7 +106,7 @@ func (s Scope) Named(v *register.View, on population.Date) Scope {
 	return s
 }
 
-// readHomes reads of every household what reports need.
+// readHouseholds returns the householdInfo of every household.
 func readHomes(v *register.View) (map[population.ID]home, error) {
 	homes := make(map[population.ID]home)
 	err := v.Households(func(h *population.Household) bool {

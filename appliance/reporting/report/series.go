@@ -9,28 +9,28 @@ import (
 	"tramxa/appliance/reporting/indicator"
 )
 
-// seriesYears is how many years before the running one a series has at most.
+// seriesYears is the maximum number of years in a series before the current one.
 const seriesYears = 20
 
-// Division says to which parts the households of a book count. With the zero Division all is the part "".
+// Partition assigns each household of a register to a named part. The zero Partition puts all
+// households in the part "".
 type Division struct {
 	Household func(population.ID) string
-	Main      string // the part of those whose household is unknown
+	Main      string // the part for persons whose household is unknown
 }
 
-// Series counts all months of a book up to the last one in a single pass, for each of its
-// parts. It begins with the first month in which somebody is in the book.
-// The sums agree with what Compute counts for each month.
+// Series counts the monthly totals of each part of a register in a single pass, from the first
+// month with any person through last. The totals agree with those of [Compute] for each month.
 func Series(v *register.View, last population.Period, d Division) (map[string]indicator.Series, error) {
 	c := &counter{v: v, last: last, d: d}
 	if err := c.count(); err != nil {
 		return nil, err
 	}
-	c.targets(c.parts[""], nil) // those of a divided book fit none of its parts
+	c.targets(c.parts[""], nil) // the commune's targets apply only to an unpartitioned register
 	return c.parts, v.Err()
 }
 
-// counter is the pass that counts a series.
+// seriesCounter holds the state for counting a series.
 type counter struct {
 	v           *register.View
 	d           Division
@@ -38,11 +38,11 @@ type counter struct {
 	first, last population.Period
 	homes       map[population.ID]home
 	lives       *lifeReader
-	names       map[population.ID]string // of the part, by area
+	names       map[population.ID]string // part name by area
 	parts       map[string]indicator.Series
 	timelines   *timeline.Reader
-	changes     map[population.ID][]population.Period // when a person's marriage may have changed
-	outside     indicator.Month                       // takes what counts outside the series
+	changes     map[population.ID][]population.Period // months in which a person's marital status may have changed
+	outside     indicator.Month                       // discards counts outside the series
 }
 
 func (c *counter) count() error {
@@ -68,7 +68,8 @@ func (c *counter) findFirst() error {
 	return err
 }
 
-// divide names the part of each area. Where households decide, each is an area of its own.
+// divide assigns each area to a part. With a Partition by household, each household is treated
+// as its own area.
 func (c *counter) divide() (err error) {
 	c.homes, err = readHomes(c.v)
 	switch {
@@ -96,7 +97,7 @@ func (c *counter) part(name string) indicator.Series {
 	return s
 }
 
-// month returns the sums of a month for the part in which a person is counted.
+// month returns the totals of month per for the part that contains location at.
 func (c *counter) month(at where, per population.Period) *indicator.Month {
 	if !at.present || per < c.first || per > c.last {
 		return &c.outside
@@ -108,8 +109,9 @@ func (c *counter) month(at where, per population.Period) *indicator.Month {
 	return &c.part(name).Months[per-c.first]
 }
 
-// persons counts stocks and the events of the balance. A stock is first noted as its change
-// from the month before, which costs a person one step a year and not twelve.
+// persons counts the population and the events of the balance. The population is first recorded
+// as monthly differences and then summed, which takes one update per person per year instead of
+// twelve.
 func (c *counter) persons() error {
 	var life []step
 	err := c.v.Persons(func(p *population.Person) bool {
@@ -142,7 +144,7 @@ func ageOn(born, day population.Date) int {
 	return min(age, indicator.OldestAge)
 }
 
-// nextBirthday returns the next month after per at whose end the age may be another.
+// nextBirthday returns the first month after per in which the age may change.
 func nextBirthday(born population.Date, per population.Period) population.Period {
 	if born.Month == 2 && born.Day == 29 {
 		return per + 1
@@ -150,7 +152,7 @@ func nextBirthday(born population.Date, per population.Period) population.Period
 	return per + population.Period((max(int(born.Month), 1)-per.Month()+11)%12+1)
 }
 
-// stay counts a person in the stock from a month up to, but not in, end.
+// stay counts a person in the population for the months [from, end).
 func (c *counter) stay(p *population.Person, at where, from, end population.Period) {
 	for from < end {
 		age, next := ageOn(p.Born, from.Last()), min(nextBirthday(p.Born, from), end)
@@ -166,7 +168,7 @@ func (c *counter) stay(p *population.Person, at where, from, end population.Peri
 // couple counts a woman among the couples in the months in which she is married.
 func (c *counter) couple(p *population.Person, at where, from, end population.Period) {
 	changes, then := c.changes[p.ID], p
-	var married bool // the state then is that of a wife up to end
+	var married bool // she remains married until end
 	for per := from; per < end; per++ {
 		changed := len(changes) > 0 && (per == from && per < changes[len(changes)-1] || slices.Contains(changes, per))
 		if changed {

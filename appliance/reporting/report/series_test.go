@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// byFormula says the sums of some months in the words of the forms.
+// byFormula returns the totals in s, keyed by the formulas of the forms.
 func byFormula(s *indicator.Sum) map[string]int {
 	n := map[string]int{"end": s.End.Total(), "stock(women, age 15-49)": s.End.Of(population.Female, 15, 49), "stock(women, age 15-49, married, using_none)": int(s.End.Couples[0])}
 	for method := 1; method < indicator.Methods; method++ {

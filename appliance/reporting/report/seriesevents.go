@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 )
 
-// flow counts a step into the book or out of it.
+// flow counts a transition into or out of the population.
 func (c *counter) flow(p *population.Person, s step) {
 	m := c.month(cmp.Or(s.to, s.from), s.per)
 	byAge := func(e indicator.Event, groups *indicator.ByGroup) {
@@ -54,7 +54,7 @@ func (c *counter) birth(m *indicator.Month, child *population.Person, seq uint64
 	}
 }
 
-// seriesFormulas are the events that are counted as the forms' rows count them.
+// seriesFormulas defines the events that are counted with the same formulas as rows of the forms.
 var seriesFormulas = map[indicator.Event]string{
 	indicator.Married:           "persons(marriage)",
 	indicator.Divorced:          "persons(divorce)",
@@ -66,7 +66,8 @@ var seriesFormulas = map[indicator.Event]string{
 	indicator.ElderlyChecked:    "persons(health_checked, what 4, once)",
 }
 
-// entries counts marriages and checks, and notes whose marriage changed when.
+// entries counts marriages, divorces and health checks, and records when marital status may
+// have changed.
 func (c *counter) entries() error {
 	t := &tally{timelines: c.timelines, once: make(map[term]map[population.ID]bool)}
 	for event, text := range seriesFormulas {
@@ -125,10 +126,12 @@ func (c *counter) entry(t *tally, l population.Located) {
 	}
 }
 
-// firstCheckTarget is the figure of the target for indicator.Checks[0]; the others follow.
+// firstCheckTarget is the figure code of the target for indicator.Checks[0]; the others follow
+// consecutively.
 const firstCheckTarget = 108
 
-// targets notes each year's targets for checks, and what counts toward them. h is nil for the commune.
+// targets sets each year's targets for health checks, and the checks that count toward them. h
+// is nil for the commune.
 func (c *counter) targets(s indicator.Series, h *territory.Hamlet) {
 	for year := YearOf(c.first); year.From <= c.last && len(s.Months) > 0; year = year.Step(1) {
 		set, part := FiguresOf(c.v, year.To), s.Clip(year.From, year.To)

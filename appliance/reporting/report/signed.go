@@ -12,18 +12,18 @@ import (
 	"tramxa/appliance/register"
 )
 
-// The rows of a signed report (population.SignedRow) are those of its layout by their
-// codes, with one value each or, if a row has remarks, five: value, flags, carried,
-// unclassified and gaps. After them comes what makes the report whole again:
+// A signed report stores each row of its layout as a population.SignedRow with the row's code.
+// A row has one value, or five if it has remarks: value, flags, carried, unclassified and gaps.
+// Extra rows store the rest of the Report:
 //
-//	b:TERM  a line of the balance: total, male, female, unknown
-//	a:N     age group N: the same four of start, in, out, ageing, end
-//	homes   households, and the families among them
-//	opened  year, month and day of Report.Opened, if it is set
+//	b:TERM    a balance line: total, male, female, unknown
+//	a:N       age group N: those four for each of start, in, out, ageing, end
+//	homes     households, and the families among them
+//	opened    year, month and day of Report.Opened, if it is set
 //	counting  countingVersion; reports without this row are legacy
 
-// countingVersion names the rules of counting. Version 1 counted visitors, and entries in the
-// month stored with them whatever their date.
+// countingVersion is the version of the counting rules. Version 1 counted visitors, and counted
+// entries in their stored month regardless of their date.
 const countingVersion = 2
 
 // The flags of a signed row.
@@ -32,7 +32,7 @@ const (
 	flagIncomplete
 )
 
-// isLegacy reports whether a report was counted by version 1.
+// isLegacy reports whether k was counted with version 1 of the rules.
 func isLegacy(k *population.KeptReport) bool {
 	return !slices.ContainsFunc(k.Rows, func(r population.SignedRow) bool { return r.Code == countingRow })
 }
@@ -45,26 +45,26 @@ const (
 	homesRow    = "homes"
 )
 
-// ErrSigned says that a signed report cannot be shown: another program wrote its rows.
-var ErrSigned = errors.New("the rows of the signed report make no sense")
+// ErrSigned indicates that the stored rows of a signed report are inconsistent.
+var ErrSigned = errors.New("signed report has invalid rows")
 
-// Signature is what makes a report a signed one.
+// Signature records the issue number, date and signers of a signed report.
 type Signature struct {
 	Issue   int             `json:"issue"`
-	Record  uint64          `json:"record"` // where the entry stands in the journal
+	Record  uint64          `json:"record"` // sequence number of the ReportSigned entry
 	Date    population.Date `json:"date"`
 	Signers []Signer        `json:"signers"`
-	Legacy  bool            `json:"-"` // an earlier release signed it; its paper must print as it did then
+	Legacy  bool            `json:"-"` // signed by an earlier release; must print as it did then
 }
 
-// Signer is one of those who signed.
+// Signer is a person who signed a report.
 type Signer struct {
-	As   population.Code `json:"as"` // code list signer
+	As   population.Code `json:"as"` // role, from codelist.Signer
 	Name string          `json:"name"`
 }
 
-// Sign returns the entry that keeps a report of the whole commune as it was counted.
-// Issue, date and signers are still to be said.
+// Sign returns the entry that stores r, a report of the whole commune. The caller sets Issue,
+// Date and Signers.
 func Sign(r *Report) population.ReportSigned {
 	e := population.ReportSigned{Form: r.Form, Layout: r.Layout, From: r.From, To: r.To, AsOf: uint64(r.AsOf)}
 	add := func(code string, values ...int64) {
@@ -113,8 +113,9 @@ func (c Count) values() []int64 {
 	return []int64{int64(c.Total), int64(c.Male), int64(c.Female), int64(c.Unknown)}
 }
 
-// Read returns the signed report for o, or counts one if there is none. Only the whole commune
-// has signed reports. If o names a layout, a report signed in another layout is not used.
+// Read returns the signed report for o, or calls [Compute] if there is none. Only the whole
+// commune has signed reports. If o names a layout, a report signed with another layout is not
+// used.
 func Read(v *register.View, o Options) (*Report, error) {
 	if err := o.check(); err != nil {
 		return nil, err
@@ -129,7 +130,7 @@ func Read(v *register.View, o Options) (*Report, error) {
 	return Compute(v, o)
 }
 
-// AsSigned makes a report of the entry that keeps it; the hamlets are not in it. An error
+// FromSigned rebuilds a Report from its ReportSigned entry. The result has no Hamlets. An error
 // wraps ErrSigned or ErrLayout.
 func AsSigned(v *register.View, k *population.KeptReport) (*Report, error) {
 	layout, err := layoutNamed(v, k.Layout)
@@ -183,9 +184,9 @@ func countOf(n []int64) Count {
 	return Count{int(n[0]), int(n[1]), int(n[2]), int(n[3])}
 }
 
-// Changes are the entries about the months of a signed report that came or changed after
-// it was signed, in the order in which they did: what was amended, taken back or brought
-// back, and what happened then and was written down too late.
+// ChangesSinceSigning returns the sequence numbers of the entries that affect k's months and
+// were amended, annulled, restored or entered late after k was signed. They are in order of
+// change.
 func Changes(v *register.View, k *population.KeptReport) (seqs []uint64, err error) {
 	err = v.ChangesSince(k.AsOf, func(c register.Change) bool {
 		for _, seq := range c.Of {
@@ -210,14 +211,14 @@ func concerns(v *register.View, seq uint64, c register.Change, k *population.Kep
 	return e.Counted() <= k.To
 }
 
-// Difference tells a line of the form of which the book counts another number now.
+// Difference is a row of a signed report whose current value is different.
 type Difference struct {
 	Code string
 	Now  int
 }
 
 // Outdated reports whether a new issue would differ from a signed report in a row or in the
-// population at its end.
+// final population.
 func Outdated(signed, now *Report) bool {
 	return len(Differences(signed, now)) > 0 || signed.Line("end") != now.Line("end") ||
 		len(signed.Rows) == len(now.Rows) && !slices.EqualFunc(signed.Rows, now.Rows, func(a, b Row) bool {
@@ -225,7 +226,8 @@ func Outdated(signed, now *Report) bool {
 		})
 }
 
-// Differences compares a signed report with what the book counts now.
+// Differences returns the rows whose values differ between a signed report and its recount. It
+// returns nil if the layouts differ.
 func Differences(signed, now *Report) (list []Difference) {
 	if len(signed.Rows) != len(now.Rows) || signed.Layout != now.Layout {
 		return nil

@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// sign signs what the book counts for some months.
+// sign computes and signs a report.
 func (b *book) sign(o report.Options, issue uint8) *report.Report {
 	b.t.Helper()
 	var r *report.Report
@@ -43,15 +43,15 @@ func (b *book) read(o report.Options) (r *report.Report) {
 	return r
 }
 
-// lasting is what of a report a signature keeps.
+// lasting returns the parts of r that signing preserves.
 func lasting(r *report.Report) report.Report {
 	c := *r
 	c.Signed, c.Hamlets = nil, nil
 	return c
 }
 
-// TestASignedMonthStays: a late birth counts in the open month, a death that is taken
-// back changes nothing of what was signed, and stands in the next month as a correction.
+// A late birth counts in the open month. An annulled death leaves the signed report unchanged
+// and appears as a correction in the next month.
 func TestASignedMonthStays(t *testing.T) {
 	b := newBook(t, 7)
 	small(b)
@@ -107,8 +107,8 @@ func (b *book) find(k population.Kind) (seq uint64) {
 	return seq
 }
 
-// TestMonthsAreAChain: whatever is amended and taken back later, each month starts with
-// what the month before was signed with, by sex and age, and the balance holds.
+// Despite later amendments and annulments, each month starts from the signed end of the
+// previous month, by sex and age, and the balance holds.
 func TestMonthsAreAChain(t *testing.T) {
 	corrected := 0
 	for seed := range int64(6) {
@@ -140,8 +140,8 @@ func TestMonthsAreAChain(t *testing.T) {
 	}
 }
 
-// correct takes back and amends some of what was written, whenever it counted: people come
-// and go in months that were signed, and turn out older or of the other sex.
+// correct randomly annuls and amends entries, including those of signed months, to change who
+// is present and their age and sex.
 func (b *book) correct(rnd *rand.Rand) {
 	var wrong []population.Entry
 	b.view(func(v *register.View) {

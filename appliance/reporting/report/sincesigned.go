@@ -7,9 +7,9 @@ import (
 	"tramxa/appliance/register"
 )
 
-// SinceSigned reports whether a signed report ends in the months m, and whether the book has
-// changed since in a way that can alter its figures. Only the whole commune is signed, so a
-// hamlet's, area's or collaborator's report always counts the current book.
+// SinceSigned reports whether a signed report ends within m, and whether the register has since
+// changed in a way that can alter its figures. Only the whole commune is signed, so the report
+// of a hamlet, area or collaborator always reflects the current register.
 func SinceSigned(v *register.View, m Months) (signed, changed bool) {
 	for p := m.From; p <= m.To; p++ {
 		for _, issue := range v.Month(p).Reports {
@@ -18,7 +18,7 @@ func SinceSigned(v *register.View, m Months) (signed, changed bool) {
 				continue
 			}
 			signed = true
-			// A recount reads the whole book, so a year does not recount each of its months.
+			// A recount reads the whole register, so do not recount each month of a year.
 			if corrected(v, k) || (isLegacy(k) || m == Months{k.From, k.To}) && recountDiffers(v, k) {
 				return true, true
 			}
@@ -34,8 +34,8 @@ func corrected(v *register.View, k *population.KeptReport) bool {
 	return err != nil || slices.ContainsFunc(seqs, func(seq uint64) bool { return v.Written(seq).Counted() <= k.To })
 }
 
-// recountDiffers reports whether the current book gives other rows or another balance than k.
-// An error counts as a difference.
+// recountDiffers reports whether the current register gives different rows or a different
+// balance than k. An error counts as a difference.
 func recountDiffers(v *register.View, k *population.KeptReport) bool {
 	signed, err := AsSigned(v, k)
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"tramxa/appliance/population/territory"
 )
 
-// The figures about collaborators, as codelist.Figure numbers them.
+// The codelist.Figure codes of the figures about collaborators.
 const (
 	figureCollaborators  population.Code = 14
 	figureNew            population.Code = 15
@@ -14,10 +14,10 @@ const (
 	figureHamletsWithout population.Code = 18
 )
 
-// assigned returns a figure about collaborators as the assignments give it; complete is
-// false if it leaves out collaborators of whom the book cannot tell. ok is false if the
-// figure is of another kind, the assignments say nothing, or a typed figure takes precedence:
-// one typed for these months, or an older one while the assignments have gaps.
+// assigned computes a figure about collaborators from the area assignments. complete is false
+// if some collaborators could not be classified. ok is false for other figures, if there are no
+// assignments, or if a manual figure takes precedence: one entered for these months, or an
+// older one while the assignments are incomplete.
 func (o *office) assigned(from, to population.Period, f formula) (n int, complete, ok bool) {
 	if f.figure < figureCollaborators || f.figure > figureHamletsWithout {
 		return 0, false, false
@@ -30,7 +30,7 @@ func (o *office) assigned(from, to population.Period, f formula) (n int, complet
 	if !staff.Known || c.Unknown > 0 && c.Unknown == staff.Collaborators {
 		return 0, false, false
 	}
-	// An older book names only the collaborators who have a login.
+	// An older register lists only the collaborators who have a login.
 	complete = c.Unknown == 0 && (staff.Complete || staff.Listed)
 	if f.last {
 		if _, at := o.last(to, f.figure); at != 0 && (at >= max(from, QuarterOf(to).From) || !complete) {

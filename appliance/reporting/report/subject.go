@@ -7,7 +7,8 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// subject evaluates the conditions of rows for one person at the end of a period. It caches what it reads, because many rows ask the same.
+// subject evaluates row conditions for one person at the end of a period. It caches its reads,
+// because many rows share conditions.
 type subject struct {
 	r   *timeline.Reader // may be nil for conditions on sex and age
 	p   *population.Person
@@ -16,7 +17,7 @@ type subject struct {
 	marital  *population.Code
 	status   *timeline.Status
 	children *timeline.Count
-	recorded *bool // the book has a method or a pregnancy of the person
+	recorded *bool // the person has a recorded method or pregnancy
 }
 
 // cached returns the value in *slot, after filling it with read if it is nil.
@@ -28,7 +29,8 @@ func cached[T any](s *subject, slot **T, read func(*population.Person, populatio
 	return **slot
 }
 
-// all reports whether the person meets all conditions on persons. If the book lacks the facts to decide, it returns false and those facts.
+// all reports whether the person meets all the personConditions in conds. If that cannot be
+// decided, it returns false and the missing facts.
 func (s *subject) all(conds []cond) (yes bool, why gap) {
 	for _, c := range conds {
 		if _, ok := personWords[c.word]; !ok {
@@ -99,7 +101,7 @@ func (s *subject) method() *timeline.Spell { return cached(s, &s.status, s.r.In)
 func (s *subject) hasMarital(want population.Code) (bool, gap) {
 	status := cached(s, &s.marital, s.r.Marital)
 	if status == 0 {
-		// Lists leave the column blank for children.
+		// Imported lists leave the column blank for children.
 		if under(marriageAgeFemale, s.p.Born, s.per.Last()) != population.Yes {
 			return false, gapMarital
 		}
@@ -108,8 +110,8 @@ func (s *subject) hasMarital(want population.Code) (bool, gap) {
 	return status == want, 0
 }
 
-// covers decides c for a number between least and most. A negative most means no upper bound.
-// If some of those numbers fit and others do not, it returns why.
+// covers evaluates c for an unknown number between least and most. A negative most means no
+// upper bound. If only some of those numbers satisfy c, it returns false and why.
 func (c cond) covers(least, most int, why gap) (bool, gap) {
 	if most < 0 {
 		most = math.MaxUint16

@@ -6,13 +6,15 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 )
 
-// Column is a report by the same layout that stands beside another; nil leaves its cells empty.
+// Column is an extra spreadsheet column with the values of another report of the same layout. A
+// nil Report leaves the cells empty.
 type Column struct {
 	Head   string
 	Report *Report
 }
 
-// WriteXLSX writes the lines of the form as a workbook, with the columns of the paper, and its Notes below.
+// WriteXLSX writes the rows as a workbook, with the columns of the printed form, any extra
+// columns, and the Notes below.
 func (r *Report) WriteXLSX(w io.Writer, beside ...Column) error {
 	out, err := tablewriter.New("xlsx", w, r.Form+" "+Months{r.From, r.To}.String())
 	if err != nil {

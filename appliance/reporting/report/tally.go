@@ -6,15 +6,15 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// ageGroups are 0–4, 5–9 … 80 and over, and last the unknown ages.
+// The age groups are 0–4, 5–9 … 80 and over, followed by unknown ages.
 const (
 	ageGroups  = 18
 	ageOpen    = 16 // 80 and over
 	ageUnknown = 17
 )
 
-// ageGroup returns the group of somebody born on a date, on a day. A date known
-// in part stands for its first day; who is not born by then is unknown.
+// ageGroup returns the age group on day of a person born on born. A partial date counts as its
+// first day. It returns ageUnknown if the person was not yet born.
 func ageGroup(born, day population.Date) uint8 {
 	if born.Year == 0 {
 		return ageUnknown
@@ -29,33 +29,33 @@ func ageGroup(born, day population.Date) uint8 {
 	return uint8(age / 5)
 }
 
-// cells counts by sex (population.Sex) and age group.
+// cells holds counts by population.Sex and age group.
 type cells [3][ageGroups]int
 
-// tally is what a pass over the register counts.
+// tally accumulates the counts for one report.
 type tally struct {
 	terms         []cells
 	formulas      []formula
-	values        map[term]int                    // of what is not counted by persons
-	later         map[population.ID]bool          // of whom something counts after the span; nil: not asked for
-	once          map[term]map[population.ID]bool // who was counted in rows that count a person once
-	signed        map[population.ID]counted       // who was counted otherwise in the signed report before; see atStart
+	values        map[term]int                    // values that are not counts of persons
+	later         map[population.ID]bool          // persons with entries after the span; nil if not needed
+	once          map[term]map[population.ID]bool // persons already counted in rows with the "once" condition
+	signed        map[population.ID]counted       // states in the previous signed report that may differ now; see atStart
 	legacy        bool                            // that report was signed before countingVersion 2
-	unsure        map[term]unsure                 // who could not be classified
-	given         map[term]*given                 // how much of the office's figures was typed
+	unsure        map[term]unsure                 // persons who could not be classified
+	given         map[term]*given                 // which manual figures were entered
 	health        sectionII
 	timelines     *timeline.Reader
-	ageing        cells // who changed the age group between start and end
+	ageing        cells // net change of each age group by aging
 	homes         map[population.ID]bool
 	families      int
 	areas         map[population.ID]*areaCount
-	persons       func(term, population.ID)       // told of everybody counted; nil: nobody is
-	unsurePersons func(term, population.ID)       // told of everybody not classified; may be nil
-	doors         map[population.ID]population.ID // who stands for each household, when persons is told
+	persons       func(term, population.ID)       // called for each person counted; may be nil
+	unsurePersons func(term, population.ID)       // called for each unclassified person; may be nil
+	doors         map[population.ID]population.ID // the person who represents each household, if onCounted is set
 }
 
 func newTally(l Layout) *tally {
-	list, _ := l.formulas() // ParseLayout knows them
+	list, _ := l.formulas() // validated by ParseLayout
 	list = append(list, formula{what: termDivorced, source: ofEntries, kind: population.KindDivorce})
 	return &tally{
 		terms: make([]cells, int(termsDefined)+len(l.Rows)), formulas: list,
@@ -64,10 +64,10 @@ func newTally(l Layout) *tally {
 	}
 }
 
-// number is what was counted for a row.
+// value returns the total of a term.
 func (t *tally) number(what term) int { return t.terms[what].sum().Total + t.values[what] }
 
-// areaCount is the stock of one area at the end.
+// areaCount is the final population of one area.
 type areaCount struct {
 	sexes      [3]int
 	households int
@@ -80,13 +80,13 @@ func (t *tally) count(what term, p *population.Person, group uint8) {
 	}
 }
 
-// unsure counts the persons who may belong in a row.
+// unclassifiedCount counts the persons who may or may not belong in a row.
 type unsure struct {
 	persons int
 	why     gap
 }
 
-// classify counts p in a row if yes is set, and as unclassified if why is.
+// classify counts p in a row if yes is true, and as unclassified if why is not zero.
 func (t *tally) classify(what term, p *population.Person, group uint8, yes bool, why gap) {
 	if yes {
 		t.count(what, p, group)
@@ -107,11 +107,11 @@ func sexIndex(s population.Sex) int {
 	return int(s)
 }
 
-// span is the months of a report.
+// span is the range of months of a report.
 type span struct {
 	from, to population.Period
 	startDay population.Date // the day before the span
-	endDay   population.Date // its last day
+	endDay   population.Date // the last day of the span
 }
 
 func newSpan(from, to population.Period) span {
@@ -120,8 +120,8 @@ func newSpan(from, to population.Period) span {
 
 func (s span) holds(p population.Period) bool { return s.from <= p && p <= s.to }
 
-// pass counts the register. It visits every person once, and then the entries of
-// the span that rows are counted from.
+// scanRegister fills t. It visits every person once, and then the entries of the span that the
+// rows need.
 func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
 	homes, err := readHomes(v)
 	if err == nil {
@@ -157,7 +157,7 @@ func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
 	if err != nil {
 		return err
 	}
-	for id := range t.signed { // who has no place in the book any more
+	for id := range t.signed { // persons no longer in the register
 		t.atStart(id, counted{}, s)
 	}
 	t.values[termHouseholds], t.values[termFamilies] = len(t.homes), t.families
@@ -171,7 +171,7 @@ func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
 	return t.entriesOf(v, e, s, lives)
 }
 
-// person counts the stock, the flows and the ageing of one person.
+// person counts one person in the population, its movements and its aging.
 func (t *tally) person(v *register.View, e extent, s span, p *population.Person, life []step, homes map[population.ID]home) error {
 	endGroup := ageGroup(p.Born, s.endDay)
 	t.atStart(p.ID, counted{e.holds(endOf(life, s.from.Prev())), p.Sex, p.Born}, s)
@@ -204,7 +204,7 @@ func (t *tally) person(v *register.View, e extent, s span, p *population.Person,
 	return nil
 }
 
-// birth counts the rows about one birth.
+// birth counts one birth in the rows by sex, birth order and mother's age.
 func (t *tally) birth(v *register.View, child *population.Person, seq uint64, group uint8) error {
 	switch child.Sex {
 	case population.Male:
@@ -248,7 +248,7 @@ func motherBorn(v *register.View, id population.ID) population.Date {
 	return population.Date{}
 }
 
-// stock counts a person in the stock of his area and household.
+// stock counts a person in the final population of an area and household.
 func (t *tally) stock(p *population.Person, at where, s span, homes map[population.ID]home) {
 	a := t.areas[at.area]
 	if a == nil {

@@ -2,11 +2,11 @@ package report
 
 import "tramxa/appliance/population"
 
-// term is one thing counted. Those after termsDefined are rows of a layout.
+// term identifies a quantity that is counted. Values from termsDefined up are the formula rows
+// of a layout.
 type term int
 
-// The terms of the balance come first, in its order; those below are rows of
-// forms only.
+// The terms of the balance come first, in order. Those after termEnd appear only in rows of forms.
 const (
 	termStart term = iota
 	termBirths
@@ -33,21 +33,21 @@ const (
 	termMarriedKin
 	termCouplesCounselled
 	termDivorced
-	termHouseholds // counted by themselves, not by persons
+	termHouseholds // counts households, not persons
 	termFamilies
 
 	termsDefined
 )
 
-// balanceTerms is the number of terms of the balance. Corrections of what was signed are
-// left out of it where there are none.
+// balanceTerms is the number of terms of the balance. A report omits the two correction lines
+// if they are zero.
 const balanceTerms = termEnd + 1
 
-// about says what a term is called and how it counts in the balance.
+// termInfo holds the name and labels of a term, and its sign in the balance.
 type about struct {
 	name   string
 	vi, en string
-	sign   int // of the balance: +1, −1; 0 for start, end and rows of forms
+	sign   int // +1 or −1; 0 for start, end and terms outside the balance
 }
 
 func (t term) about() about {
@@ -90,8 +90,8 @@ func termByName(name string) (term, bool) {
 	return 0, false
 }
 
-// termIn is the term of a step into the scope, by its cause; from another area
-// of the commune it is always a move.
+// termIn returns the balance term for entering the scope with cause c. Entering from another
+// area of the commune is always a move.
 func termIn(c population.Cause) term {
 	switch c {
 	case population.CauseBirth:
@@ -106,8 +106,8 @@ func termIn(c population.Cause) term {
 	return termRegistered
 }
 
-// termOutOf is the term of a step out of the scope. A same-person link takes off
-// a double.
+// termOutOf returns the balance term for leaving the scope with cause c. A same-person link
+// counts as removing a duplicate.
 func termOutOf(c population.Cause) term {
 	switch c {
 	case population.CauseDeath:
@@ -122,8 +122,7 @@ func termOutOf(c population.Cause) term {
 	return termOut
 }
 
-// termOf returns what row i counts: a term of its own, or one for what the layout puts
-// together (formulas).
+// termOf returns the term of row i: a built-in term, or the term that receives the row's formulas.
 func (l Layout) termOf(i int) term {
 	if what, ok := termByName(l.Rows[i].Formula); ok {
 		return what

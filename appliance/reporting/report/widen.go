@@ -2,10 +2,10 @@ package report
 
 import "slices"
 
-// Widen makes a report of some months a part of the sum over more, where one book took the
-// place of another. A book that ends early hands its stock over, and one that begins late
-// takes its stock in, both in the line of those registered. In their sum that line has the
-// difference between the books. r was counted by l.
+// ExtendTo extends r to the months m, so that it can be rolled up when one register replaced
+// another during m. A register that starts late gains its starting population in the
+// "registered" line, and one that ends early loses its final population there. In the roll-up,
+// that line holds the difference between the registers. l must be the layout of r.
 func (r *Report) Widen(l Layout, m Months) {
 	registered := &r.Balance[termRegistered].Count
 	if r.From > m.From {
@@ -23,7 +23,7 @@ func (r *Report) Widen(l Layout, m Months) {
 		}
 		r.Households, r.Families = 0, 0
 	}
-	formulas, _ := l.formulas() // ParseLayout knows them
+	formulas, _ := l.formulas() // validated by ParseLayout
 	for i := range r.Rows {
 		what := l.termOf(i)
 		state := what == termHouseholds || what == termFamilies ||

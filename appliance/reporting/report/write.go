@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// WriteJSON writes the report as one JSON value with a line feed after it.
+// WriteJSON writes the report as indented JSON followed by a newline.
 func (r *Report) WriteJSON(w io.Writer) error {
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
@@ -18,9 +18,8 @@ func (r *Report) WriteJSON(w io.Writer) error {
 	return e.Encode(r)
 }
 
-// WriteCSV writes the report for spreadsheets: UTF-8 with a byte order mark,
-// commas, one number or line of numbers a row, the first column telling the
-// block.
+// WriteCSV writes the report as UTF-8 CSV with a byte order mark, for spreadsheets. The first
+// column names the block, such as "row" or "balance", that each record belongs to.
 func (r *Report) WriteCSV(w io.Writer) error {
 	if _, err := io.WriteString(w, "\ufeff"); err != nil {
 		return err
@@ -77,7 +76,7 @@ func (r *Report) WriteCSV(w io.Writer) error {
 	return c.Error()
 }
 
-// plainCell keeps a spreadsheet from taking a typed name for a formula.
+// escapeFormula prevents a spreadsheet from evaluating user input as a formula.
 func plainCell(s string) string {
 	if s != "" && strings.ContainsRune("=+-@\t\r", rune(s[0])) {
 		return "'" + s
@@ -85,8 +84,8 @@ func plainCell(s string) string {
 	return s
 }
 
-// WriteText writes the report for people: aligned columns, Vietnamese first,
-// English beside it. What is provisional has a star.
+// WriteText writes the report as aligned text in Vietnamese and English. Provisional rows are
+// marked with an asterisk.
 func (r *Report) WriteText(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  %s\n%s\n", r.Form, r.TitleVi, r.TitleEn)
@@ -131,7 +130,7 @@ func (r *Report) WriteText(w io.Writer) error {
 	return err
 }
 
-// textBalance writes the balance, the ages and the parts.
+// writeBalance writes the balance, the age groups, and the hamlets or stations.
 func (r *Report) textBalance(b *strings.Builder) {
 	b.WriteString("\n")
 	rows := [][]string{{"", "Cân đối dân số", "Tổng", "Nam", "Nữ", "Balance"}}
@@ -166,7 +165,7 @@ func (s Scope) text() string {
 	return ""
 }
 
-// text says who signed; nothing for a report that was counted now.
+// text describes the signature. It returns "" if s is nil.
 func (s *Signature) text() string {
 	if s == nil {
 		return ""
@@ -178,7 +177,7 @@ func (s *Signature) text() string {
 	return fmt.Sprintf("\nĐã ký, lần %d, ngày %s: %s / signed, issue %d", s.Issue, s.Date.Vi(), strings.Join(names, ", "), s.Issue)
 }
 
-// textParts writes the stock by hamlet or, of a roll-up, by station.
+// writeParts writes the final population by hamlet or, for a roll-up, by station.
 func (r *Report) textParts(b *strings.Builder) {
 	if len(r.Hamlets) > 0 {
 		b.WriteString("\n")
@@ -198,7 +197,7 @@ func (r *Report) textParts(b *strings.Builder) {
 	}
 }
 
-// Number writes a number as Vietnamese forms do: 1.042.
+// FormatNumber formats n with Vietnamese thousands separators: 1.042.
 func Number(n int) string {
 	s := strconv.Itoa(n)
 	digits := strings.TrimPrefix(s, "-")
@@ -211,7 +210,7 @@ func Number(n int) string {
 	return digits
 }
 
-// table writes rows in columns; the columns named stand to the right.
+// writeTable writes rows in aligned columns. The columns listed in right are right-aligned.
 func table(b *strings.Builder, rows [][]string, right ...int) {
 	width := make([]int, len(rows[0]))
 	for _, row := range rows {

@@ -55,7 +55,7 @@ func small(b *book) {
 	)
 }
 
-// The report of a month worked out by hand, in its three forms.
+// TestReportOfAMonthByHand checks a hand-computed month in three forms.
 func TestReportOfAMonthByHand(t *testing.T) {
 	b := newBook(t, 7)
 	small(b)
@@ -132,7 +132,7 @@ func TestReportOfAMonthByHand(t *testing.T) {
 	}
 }
 
-// The reports of stations add up, and only what belongs together is added.
+// RollUp adds the reports of stations and rejects incompatible ones.
 func TestRollUpAddsStations(t *testing.T) {
 	var list []*report.Report
 	for _, st := range []journal.Station{9, 7, 8} {
@@ -200,7 +200,6 @@ func TestOptionsAreChecked(t *testing.T) {
 	})
 }
 
-// Nothing stands behind a layout, not even a bracket too many.
 func TestLayoutEndsWhereItEnds(t *testing.T) {
 	const layout = `{"form":"x","id":"y","from":"2026-01","rows":[{"code":"1","formula":"births"}]}`
 	if _, err := report.ParseLayout([]byte(layout + "\n")); err != nil {
@@ -213,7 +212,7 @@ func TestLayoutEndsWhereItEnds(t *testing.T) {
 	}
 }
 
-// A layout is read strictly, and every one built in is sound.
+// FuzzParseLayout also checks that all built-in layouts are valid.
 func FuzzParseLayout(f *testing.F) {
 	names, err := filepath.Glob("layouts/*.json")
 	if err != nil || len(names) == 0 {

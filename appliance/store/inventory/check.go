@@ -8,17 +8,17 @@ import (
 	"strings"
 )
 
-// A Fault says what is wrong with an item.
+// A Fault is the way in which an item is broken.
 type Fault string
 
-// The faults.
+// The kinds of Fault.
 const (
 	Damaged    Fault = "damaged"    // the file cannot be read, or is shorter than it was
 	Missing    Fault = "missing"    // the file is gone
 	Incomplete Fault = "incomplete" // the file can be read, but lacks something that was saved
 )
 
-// A Problem is a durable item that is not whole.
+// A Problem describes a durable item that is damaged, missing or incomplete.
 type Problem struct {
 	Name  string `json:"name"`
 	Kind  string `json:"kind"`
@@ -52,7 +52,7 @@ func (list Problems) Err() error {
 	return list
 }
 
-// InBackups returns the problems with kinds that backups hold.
+// InBackups returns the problems that concern kinds of item included in backups.
 func (list Problems) InBackups() Problems {
 	return slices.DeleteFunc(slices.Clone(list), func(p Problem) bool { return !KindOf(p.Name).Backup })
 }
@@ -81,7 +81,7 @@ func (inv *Inventory) Check(ctx context.Context) (Problems, error) {
 	return inv.Problems(), nil
 }
 
-// Suspect verifies one item, so that Problems is up to date about it.
+// Recheck verifies one item and updates its entry in Problems.
 func (inv *Inventory) Suspect(name string) { _, _ = inv.Read(name) }
 
 // Problems returns the problems found so far, sorted by name. It reads nothing.

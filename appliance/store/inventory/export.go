@@ -7,11 +7,11 @@ import (
 )
 
 // Export calls put with the name and bytes of each file that belongs in a backup. It verifies
-// each, so that Problems is up to date afterwards.
+// each, so that Problems is up to date afterward.
 //
-// Export never passes a damaged file on. It repairs the backup's copy of such an item from
-// earlier(name), its files in earlier backups, newest first. What remains lost goes into the
-// backup's ledger, so that neither the backup nor a station restored from it counts as whole.
+// Export never exports a damaged file. It substitutes data from earlier(name), the item's files
+// in earlier backups, newest first. Any remaining loss is recorded in the backup's ledger, so
+// that neither the backup nor a station restored from it appears complete.
 func (inv *Inventory) Export(ctx context.Context, earlier func(name string) iter.Seq[[]byte], put func(name string, file []byte) error) error {
 	defer inv.scan()()
 	names, err := inv.names()

@@ -27,7 +27,7 @@ var (
 	slipFile   = &format{slip.Decode, slip.Encode}
 	drawerFile = &format{cryptfile.Decrypt, cryptfile.Encrypt}
 
-	// A hashedDrawerFile is named after the SHA-256 of its content.
+	// A hashedEncryptedFile is named after the SHA-256 of its content.
 	hashedDrawerFile = &format{
 		decode: func(key []byte, name string, file []byte) ([]byte, error) {
 			content, err := cryptfile.Decrypt(key, name, file)
@@ -55,7 +55,7 @@ var (
 
 var errChecksum = errors.New("checksum mismatch")
 
-// plain returns the format of a file that is its own content.
+// plain returns the format of an unencrypted file.
 func plain(verify func([]byte) error) *format {
 	same := func(_ []byte, _ string, b []byte) ([]byte, error) { return b, verify(b) }
 	return &format{same, same}

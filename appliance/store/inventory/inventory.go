@@ -25,8 +25,8 @@ var (
 )
 
 // An Inventory gives access to the managed items in a station's directory. It is safe for
-// concurrent use. A directory must have at most one Inventory that writes; an open
-// store.Store has it.
+// concurrent use. A directory must have at most one Inventory that writes; for an open station,
+// use store.Store.Inventory.
 type Inventory struct {
 	fs  vfs.FS
 	dir string
@@ -197,7 +197,7 @@ func (inv *Inventory) load(k *Kind, name string) (file, content []byte, err erro
 			e.digest = digestOf(content)
 		}
 	}
-	if k.Class == Durable && len(content) > 0 { // a slip without changes holds nothing
+	if k.Class == Durable && len(content) > 0 { // a slip without changes has nothing to lose
 		inv.record(name, e)
 	}
 	inv.setProblem(k, name, Incomplete, e.state == incomplete)
@@ -222,14 +222,14 @@ func (inv *Inventory) Update(name string, write func() error) error {
 		return err
 	}
 	if e := inv.ledger()[name]; e.state == incomplete && !k.AppendOnly && k.merge == nil {
-		inv.record(name, entry{state: saved}) // a person has saved it anew
+		inv.record(name, entry{state: saved}) // a user has saved it again
 	}
 	_, _, _ = inv.load(k, name) // a failure is listed as a problem
 	inv.announce()
 	return nil
 }
 
-// beforeOverwrite keeps the loss of an item visible when the program replaces it unasked.
+// beforeOverwrite keeps the loss of an item visible when the program overwrites it automatically.
 func (inv *Inventory) beforeOverwrite(k *Kind, name string) error {
 	file, _, err := inv.load(k, name)
 	if _, bad := inv.problems[name]; err == nil || !bad {
@@ -288,8 +288,8 @@ func (inv *Inventory) removeFile(name string) error {
 	return inv.fs.SyncDir(filepath.Dir(inv.path(name)))
 }
 
-// Expect records that the named items were saved, as the journal or the hub says. From then
-// on their absence is a problem, unless a person has accepted it.
+// Expect records that the named items were saved, according to the journal or the hub. From
+// then on their absence is a problem, unless a user has accepted the loss.
 func (inv *Inventory) Expect(names ...string) {
 	defer inv.scan()()
 	inv.mu.Lock()

@@ -11,12 +11,11 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// A Class says what it costs to lose a kind of item.
+// A Class distinguishes the items that must not be lost from those that can be recreated.
 type Class string
 
 const (
-	// Durable items hold what somebody saved. The station is not whole while one is
-	// damaged or missing.
+	// Durable items hold data that a user saved. A damaged or missing one is a Problem.
 	Durable Class = "durable"
 	// Derived items are rebuilt, fetched again or no longer needed.
 	Derived Class = "derived"
@@ -32,10 +31,10 @@ type Kind struct {
 
 	Backup     bool // Inventory.Export copies it into every backup
 	Replicated bool // the hub keeps an encrypted copy
-	Large      bool // replication waits for an unmetered line or a courier
+	Large      bool // replication waits for an unmetered connection or a courier
 	AppendOnly bool // a save only appends to the content
 	Immutable  bool // the content never changes
-	Scratch    bool // a station that moves to another disk leaves it behind
+	Scratch    bool // not copied when the station moves to another disk
 
 	// Remedy says how to replace a durable item that no backup holds.
 	Remedy string
@@ -43,7 +42,7 @@ type Kind struct {
 	// format is nil for the files that package store verifies, and for derived files that
 	// are not copied. An Inventory ignores such kinds.
 	format *format
-	// merge is set for files that the program overwrites unasked even when it could not
+	// merge is set for files that the program overwrites automatically even if it could not
 	// read them. It combines the current content with that of an earlier copy.
 	merge func(current, earlier []byte) ([]byte, error)
 }
@@ -76,8 +75,8 @@ const damagedDir = "damaged"
 var Kinds = []*Kind{
 	{ID: "temporary", Class: Derived, Scratch: true, Patterns: []string{"verify-*/", "disktest/", "journal/e*/lane?.healing/", "journal/e*/*.branching/", "ballast", "lock", "control.json"}},
 
-	// Package store verifies, copies and repairs these. The journal reaches the hub as records,
-	// the access log as encrypted files.
+	// Package store verifies, backs up and repairs these. The journal reaches the hub as
+	// records, the access log as encrypted files.
 	{ID: "journal", Class: Durable, Patterns: []string{"journal/e*/lane0/", "journal/e*/lane0.healed/"}},
 	{ID: "access-log", Class: Durable, Patterns: []string{"journal/e*/lane1/", "journal/e*/lane1.healed/"}},
 	{ID: "journal-branch", Class: Durable, Patterns: []string{"journal/e*/lane?.branch-*/"}},
@@ -86,7 +85,7 @@ var Kinds = []*Kind{
 	{ID: "checkpoint", Class: Derived, Patterns: []string{"checkpoints/"}},
 	{ID: "position", Class: Derived, Patterns: []string{"clean.json", "clock.json", "cursor.json", "level.json", "mint.json", "branches.json"}},
 
-	// What users save beside the journal.
+	// Data that users save outside the journal.
 	{ID: Slip, Class: Durable, Patterns: []string{slip.Dir + "/*_*.txp"}, format: slipFile, Backup: true, Replicated: true, AppendOnly: true},
 	{ID: CoverLetter, Class: Durable, Patterns: []string{PapersDir + "/" + LetterPrefix + "*"}, format: drawerFile, Backup: true, Replicated: true},
 	{ID: HamletPoints, Class: Durable, Patterns: []string{PapersDir + "/" + PointsName}, format: drawerFile, Backup: true, Replicated: true},
@@ -96,8 +95,7 @@ var Kinds = []*Kind{
 	{ID: "notices", Class: Durable, Patterns: []string{notice.Name}, format: checksummedFile, merge: notice.Merge, Backup: true, Replicated: true},
 	{ID: "import-mappings", Class: Durable, Patterns: []string{ImportsName}, format: jsonFile, merge: mergeObjects, Backup: true, Replicated: true},
 
-	// What belongs to this installation. Passwords are in no copy, and a restore writes the
-	// others anew.
+	// Files of this installation. Passwords are never backed up, and a restore recreates the others.
 	{ID: "accounts", Class: Durable, Patterns: []string{"accounts.json"}, format: jsonFile,
 		Remedy: "remove the file and set each password with 'tramxa station user reset'"},
 	{ID: "sealed-keys", Class: Durable, Patterns: []string{"keys.sealed"}, format: sealedKeysFile,
@@ -120,7 +118,8 @@ var Kinds = []*Kind{
 	{ID: "set-aside", Class: Derived, Patterns: []string{damagedDir + "/", "journal/e*/lane?.bad-*/"}},
 }
 
-// ItemOf returns the name of the item, if any, from which an operation of the register was written.
+// ItemOf returns the name of the item, such as a slip, that is the source of an operation in
+// the register. ok is false if there is none.
 func ItemOf(operation, source string) (name string, ok bool) {
 	if k, ok := slip.ParseSource(source); ok && operation == slip.Operation {
 		return k.Path(), true

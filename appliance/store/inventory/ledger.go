@@ -34,10 +34,10 @@ type state string
 const (
 	saved      state = "saved"
 	incomplete state = "incomplete" // the file is readable but lacks something that was saved
-	abandoned  state = "abandoned"  // the file is gone, and a person has accepted that
+	abandoned  state = "abandoned"  // the file is gone, and a user has accepted the loss
 )
 
-// An entry is what the ledger knows about an item.
+// An entry is the ledger's record of an item.
 type entry struct {
 	lines  int    // of an append-only item
 	digest string // of the content of an item that is rewritten; "" if unknown
@@ -135,7 +135,7 @@ func (inv *Inventory) scan() (done func()) {
 	}
 }
 
-// Flagged reports whether a backup's ledger says that the backup lacks some or all of an item.
+// Flagged reports whether a backup's ledger marks an item as wholly or partly missing from that backup.
 func Flagged(ledger []byte, name string) bool {
 	entries, _ := parseLedger(ledger)
 	_, ok := entries[name]

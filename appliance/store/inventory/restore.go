@@ -12,18 +12,18 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// An Outcome says what Restore did.
+// An Outcome is the result of restoring an item.
 type Outcome string
 
-// The outcomes.
+// The outcomes of Restore.
 const (
-	Unchanged Outcome = "unchanged" // the item was whole, or no copy added anything
+	Unchanged Outcome = "unchanged" // the item was intact, or no copy added anything
 	Restored  Outcome = "restored"  // the item has everything that is known to have been saved
 	Partial   Outcome = "partial"   // the item can be read, but its latest changes may be lost
 )
 
 // Restore repairs a damaged, missing or incomplete item from the content of a copy. It never
-// rolls back: a whole item stays as it is, except that a slip gains the changes that only the
+// rolls back: an intact item is unchanged, except that a slip gains the changes that only the
 // copy has. The damaged file is set aside. After Partial the item remains a problem until a
 // better copy is restored or Accept is called.
 func (inv *Inventory) Restore(name string, content []byte) (Outcome, error) {
@@ -71,8 +71,8 @@ func (inv *Inventory) restore(name string, copies iter.Seq[[]byte]) (out Outcome
 	return out, err
 }
 
-// repair returns the best content that an item's file and its copies give, whether that is
-// all that was saved, and whether there is anything to store. inv.mu must be held.
+// repair returns the best content available from an item's file and its copies, whether that
+// content is complete, and whether there is anything to store. inv.mu must be held.
 func (inv *Inventory) repair(k *Kind, name string, file, current []byte, readable bool, copies iter.Seq[[]byte]) (content []byte, whole, found bool) {
 	e := inv.ledger()[name]
 	sound := readable && e.state != incomplete
@@ -122,9 +122,9 @@ func (inv *Inventory) Replace(name string, content []byte) error {
 	})
 }
 
-// Accept records that a person gives up what is lost of an item, which then is no longer a
-// problem. A slip keeps its readable changes; any other damaged file is set aside. An item
-// that is whole stays as it is.
+// Accept records that a user accepts the loss of an item's data, so that it is no longer a
+// problem. A slip retains its readable changes; any other damaged file is set aside. An intact
+// item is unchanged.
 func (inv *Inventory) Accept(name string) error {
 	return inv.rewrite(name, func(k *Kind) error {
 		file, content, bad := inv.load(k, name)
@@ -186,8 +186,8 @@ func (inv *Inventory) encode(k *Kind, name string, content []byte) ([]byte, erro
 	return file, nil
 }
 
-// store writes an item and its entry. The ledger says "incomplete" before such a file is
-// written, and "saved" only after a whole one is.
+// store writes an item and its entry. The ledger is set to "incomplete" before an incomplete
+// file is written, and to "saved" only after a complete one is.
 func (inv *Inventory) store(k *Kind, name string, content []byte, whole bool) error {
 	file, err := inv.encode(k, name, content)
 	if err != nil {
@@ -211,7 +211,7 @@ func (inv *Inventory) store(k *Kind, name string, content []byte, whole bool) er
 	return err
 }
 
-// Verify reports whether file is a readable copy of the named item's file.
+// Verify returns an error unless file is a valid file for the named item.
 func (inv *Inventory) Verify(name string, file []byte) error {
 	k, err := managedKind(name)
 	if err == nil {

@@ -7,14 +7,14 @@ import (
 	"slices"
 )
 
-// Crash cuts the power, now or where CutAt did, and brings the disk back in a
-// state that rng picks from those possible. All open files are dead, all faults
-// but the quota are gone.
+// Crash simulates a power failure, either now or at the call chosen by CutAt, and uses rng to
+// pick one of the possible disk states. It invalidates all open files and clears all faults
+// except the quota.
 func (f *FS) Crash(rng *rand.Rand) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	keep := []float64{0, 0.5, 1}[rng.IntN(3)]
-	inOrder := rng.IntN(2) == 0 // a file system that logs its names loses only the latest
+	inOrder := rng.IntN(2) == 0 // a journaling file system loses only the latest changes
 	for _, c := range f.pending {
 		if rng.Float64() < keep {
 			f.settle(c)
@@ -35,8 +35,7 @@ func (f *FS) Crash(rng *rand.Rand) {
 	f.fault = faults{calls: f.fault.calls}
 }
 
-// Clone returns a copy whose disk holds everything written here, as if synced,
-// with no open files and no faults.
+// Clone returns a copy of f in which all writes are synced, with no open files and no faults.
 func (f *FS) Clone() *FS {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -49,8 +48,8 @@ func (f *FS) Clone() *FS {
 	return c
 }
 
-// Flip changes one random bit of one random file under dir, on the disk and for
-// readers, and says where. name is empty when there is no byte to flip.
+// Flip inverts a random bit of a random file under dir, on disk and in the page cache, and
+// returns its location. name is empty if there is no non-empty file.
 func (f *FS) Flip(rng *rand.Rand, dir string) (name string, offset int64) {
 	f.mu.Lock()
 	var names []string
@@ -67,7 +66,7 @@ func (f *FS) Flip(rng *rand.Rand, dir string) (name string, offset int64) {
 	name = names[rng.IntN(len(names))]
 	size, _ := f.Stat(name)
 	offset = rng.Int64N(size)
-	_ = f.FlipBit(name, offset, rng.IntN(8)) // the file is there
+	_ = f.FlipBit(name, offset, rng.IntN(8)) // the file exists
 	return name, offset
 }
 

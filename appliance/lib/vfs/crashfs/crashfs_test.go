@@ -29,7 +29,7 @@ func create(t testing.TB, disk *crashfs.FS, name string) vfs.File {
 	return f
 }
 
-// outcomes runs the same story under many crashes and counts what was left.
+// outcomes runs one scenario with many crash seeds and counts the resulting states.
 func outcomes(t *testing.T, story func(*crashfs.FS), left func(*crashfs.FS) string) map[string]int {
 	t.Helper()
 	got := map[string]int{}
@@ -266,8 +266,8 @@ func TestCloneIsApart(t *testing.T) {
 	}
 }
 
-// TestRenamedDirectoryIsThereOnce: whole under the old name or whole under the
-// new one, until the directory above is synced.
+// TestDirectoryRenameIsAtomic checks that after a crash the complete directory exists under
+// exactly one of its names.
 func TestRenamedDirectoryIsThereOnce(t *testing.T) {
 	for _, synced := range []bool{false, true} {
 		got := outcomes(t, func(disk *crashfs.FS) {

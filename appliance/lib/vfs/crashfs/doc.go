@@ -1,23 +1,20 @@
-// Package crashfs is a file system in memory whose power can be cut. It
-// implements vfs.FS, for tests of what must survive.
+// Package crashfs implements an in-memory vfs.FS that simulates power failures and disk faults,
+// for durability tests.
 //
-// It owns the fault model. After Crash:
+// After [FS.Crash]:
 //
-//   - what was synced is there;
-//   - of what was not, any sectors (512 bytes) or blocks (4 KiB) may be there, in
-//     any combination, each as it was after any of the writes to it;
-//   - the size of a file may be that after any unsynced write, truncation or
-//     allocation;
-//   - a creation, rename or removal in a directory not synced since may have
-//     happened or not; a rename is one step, of a directory too;
-//   - open files are dead (ErrDead).
+//   - synced data is intact;
+//   - any subset of the unsynced sectors (512 bytes) or blocks (4 KiB) survives, each as it was
+//     after any one of the writes to it;
+//   - a file may have the size it had after any unsynced write, truncation or allocation;
+//   - a creation, rename or removal in an unsynced directory may be lost, but renames of files
+//     and directories are atomic;
+//   - calls on files opened earlier return ErrStale.
 //
-// Calls can be made to fail: a write then is short, a sync leaves some blocks
-// written, the rest lost, and all of them clean, as kernels do; a quota makes the
-// disk full; a bit can be flipped. All of it follows from seeds, nothing from
-// time.
+// Tests can also inject faults. A failed write is short. A failed sync writes some blocks,
+// loses the others and marks all of them clean, as kernels do. A quota simulates a full disk,
+// and bits can be flipped. The results depend only on the seeds.
 //
-// What it refuses: permissions, links, O_APPEND, and directories that can be
-// lost; MkdirAll is durable at once. Memory holds only pages that are not zero,
-// so preallocation costs nothing.
+// Permissions, links and O_APPEND are not supported, and MkdirAll is durable immediately. Only
+// written pages use memory, so preallocation is free.
 package crashfs

@@ -7,7 +7,7 @@ type Op uint8
 
 // The counted calls.
 const (
-	OpCreate Op = iota // OpenFile of a name that is not there
+	OpCreate Op = iota // OpenFile of a new file
 	OpWrite
 	OpSync
 	OpTruncate
@@ -17,10 +17,10 @@ const (
 	OpSyncDir
 )
 
-// faults is what is to go wrong. The file system's lock guards it.
+// faults holds the scheduled faults. FS.mu guards it.
 type faults struct {
 	calls int // counted so far
-	cutAt int // the call at which the power goes; 0 none
+	cutAt int // number of the call at which the power fails; 0 for none
 	off   bool
 
 	failIn int // matching calls until one fails; 0 none
@@ -28,8 +28,8 @@ type faults struct {
 	err    error
 }
 
-// hit counts a call. err says that it fails; skip that it has no effect at all.
-// Where the power goes during a call, its effect is left to the crash.
+// hit counts a call and returns the error that it must fail with, if any. skip means that the
+// call has no effect. If the power fails during a call, Crash decides its effect.
 func (f *faults) hit(op Op) (skip bool, err error) {
 	if f.off {
 		return true, ErrPower
@@ -47,31 +47,31 @@ func (f *faults) hit(op Op) (skip bool, err error) {
 	return false, nil
 }
 
-// FailAt makes the n-th call from now (1 is the next), counting only the given
-// kinds or all, return err, once. n 0 takes it back.
+// FailAt makes the n-th call from now (1 is the next) return err, once. If ops are given, only
+// those calls count. An n of 0 cancels the fault.
 func (f *FS) FailAt(n int, err error, ops ...Op) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.fault.failIn, f.fault.err, f.fault.failOf = n, err, ops
 }
 
-// CutAt lets the power go during the n-th counted call from now. That call and
-// all later ones return ErrPower until Crash.
+// CutAt schedules a power failure during the n-th counted call from now. That call and all
+// later ones return ErrPower until Crash is called.
 func (f *FS) CutAt(n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.fault.cutAt = f.fault.calls + n
 }
 
-// Calls is the number of counted calls so far.
+// Calls returns the number of counted calls so far.
 func (f *FS) Calls() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.fault.calls
 }
 
-// shortened is how much of a failing write of n bytes gets through: all of it
-// when the power goes, where the crash decides, otherwise a part by chance.
+// shortened returns how many bytes of a failing n-byte write are written: all on a power
+// failure, where Crash decides what survives, and otherwise a random number.
 func (f *FS) shortened(n int) int {
 	if f.fault.off {
 		return n

@@ -111,7 +111,7 @@ func (h *file) Sync() error {
 	}
 	if _, err := h.fs.fault.hit(OpSync); err != nil {
 		if !h.fs.fault.off {
-			h.node.settle(h.fs.rng) // data keeps what the disk has lost
+			h.node.settle(h.fs.rng) // the page cache retains blocks that the disk lost
 		}
 		return pathError("sync", h.name, err)
 	}
@@ -168,7 +168,7 @@ func (h *file) Allocate(off, n int64) error {
 	return nil
 }
 
-// Close keeps what is unsynced pending, as a real close does.
+// Close closes the file without syncing it.
 func (h *file) Close() error {
 	h.fs.mu.Lock()
 	defer h.fs.mu.Unlock()

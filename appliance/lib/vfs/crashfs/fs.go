@@ -16,15 +16,15 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Errors of calls that meet a fault.
+// Errors returned after a simulated power failure.
 var (
 	ErrPower = errors.New("crashfs: the power is off")
-	ErrDead  = errors.New("crashfs: file was open when the power went")
+	ErrDead  = errors.New("crashfs: file was opened before the crash")
 )
 
-// Options of a file system. The zero value is an empty disk without limit.
+// Options configures an FS. The zero value gives an empty disk of unlimited size.
 type Options struct {
-	Seed  uint64 // of what happens in failing calls; Crash brings its own
+	Seed  uint64 // determines the effects of failing calls; Crash has its own source
 	Quota int64  // bytes; 0 no limit
 }
 
@@ -33,12 +33,12 @@ type FS struct {
 	mu      sync.Mutex
 	rng     *rand.Rand
 	quota   int64
-	life    int // counts crashes; files of an earlier life are dead
+	life    int // number of crashes; files opened in an earlier generation are stale
 	names   map[string]*inode
-	onDisk  map[string]*inode // names as after a crash that loses every pending one
+	onDisk  map[string]*inode // names, without the pending changes
 	pending []dirChange
 	dirs    map[string]bool
-	dirDisk map[string]bool // dirs as after a crash that loses every pending rename of one
+	dirDisk map[string]bool // dirs, without the pending renames
 	fault   faults
 }
 
@@ -69,7 +69,7 @@ func pathError(op, name string, err error) error {
 	return &fs.PathError{Op: op, Path: name, Err: err}
 }
 
-// OpenFile is vfs.FS.
+// OpenFile implements vfs.FS.
 func (f *FS) OpenFile(name string, flag int, _ fs.FileMode) (vfs.File, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -102,7 +102,7 @@ func (f *FS) OpenFile(name string, flag int, _ fs.FileMode) (vfs.File, error) {
 	return h, nil
 }
 
-// ReadDir is vfs.FS.
+// ReadDir implements vfs.FS.
 func (f *FS) ReadDir(dir string) ([]string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -128,8 +128,8 @@ func (f *FS) ReadDir(dir string) ([]string, error) {
 	return names, nil
 }
 
-// Rename is vfs.FS. A directory may be renamed only to a name that is not
-// there, and when every name below it is synced.
+// Rename implements vfs.FS. A directory can be renamed only if the new name does not exist and
+// all entries below it are synced.
 func (f *FS) Rename(oldname, newname string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -160,7 +160,7 @@ func (f *FS) renameDir(oldname, newname string) error {
 	}
 	for _, c := range f.pending {
 		if under(c.from, oldname) || under(c.to, oldname) {
-			return pathError("rename", oldname, errors.New("crashfs: names below are not synced"))
+			return pathError("rename", oldname, errors.New("crashfs: directory has unsynced entries"))
 		}
 	}
 	skip, err := f.fault.hit(OpRename)
@@ -185,7 +185,7 @@ func move[T any](names map[string]T, from, to string) {
 	}
 }
 
-// Remove is vfs.FS, for files and empty directories.
+// Remove implements vfs.FS for files and empty directories.
 func (f *FS) Remove(name string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -223,7 +223,7 @@ func (f *FS) removeDir(dir string) error {
 	return nil
 }
 
-// MkdirAll is vfs.FS; the directories are durable at once.
+// MkdirAll implements vfs.FS. The directories are durable immediately.
 func (f *FS) MkdirAll(dir string, _ fs.FileMode) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -239,7 +239,7 @@ func (f *FS) MkdirAll(dir string, _ fs.FileMode) error {
 	return nil
 }
 
-// Stat is vfs.FS; a directory has size 0.
+// Stat implements vfs.FS. A directory has size 0.
 func (f *FS) Stat(name string) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -257,7 +257,7 @@ func (f *FS) Stat(name string) (int64, error) {
 	return node.data.size, nil
 }
 
-// SyncDir is vfs.FS.
+// SyncDir implements vfs.FS.
 func (f *FS) SyncDir(dir string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -299,7 +299,7 @@ func (c dirChange) apply(names map[string]*inode) {
 	}
 }
 
-// Free is vfs.FS; without a quota it is a tebibyte.
+// Free implements vfs.FS. Without a quota it returns 1 TiB.
 func (f *FS) Free(string) (uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -317,7 +317,7 @@ func (f *FS) free() int64 {
 	return max(0, f.quota-used)
 }
 
-// SetQuota makes the disk n bytes large, by the sum of file sizes; 0 is no limit.
+// SetQuota limits the total size of all files to n bytes. 0 means no limit.
 func (f *FS) SetQuota(n int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -331,7 +331,7 @@ func (f *FS) Files() []string {
 	return slices.Sorted(maps.Keys(f.names))
 }
 
-// under says whether name lies in dir or below.
+// under reports whether name is in dir or one of its subdirectories.
 func under(name, dir string) bool {
 	return dir == "/" || dir == "." || strings.HasPrefix(name, dir+"/")
 }

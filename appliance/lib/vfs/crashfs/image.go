@@ -7,7 +7,7 @@ const (
 
 type page [pageLen]byte
 
-// image is the content of a file; a page that is not there is zero.
+// image is the content of a file. Missing pages read as zeros.
 type image struct {
 	size  int64
 	pages map[int64]*page
@@ -51,7 +51,7 @@ func (m *image) put(p []byte, off int64) {
 	}
 }
 
-// resize sets the size; what is cut off is gone.
+// resize sets the size and discards any data beyond it.
 func (m *image) resize(size int64) {
 	m.size = size
 	for n, p := range m.pages {

@@ -2,11 +2,11 @@ package crashfs
 
 import "math/rand/v2"
 
-// inode is a file apart from its names.
+// inode holds the content of a file.
 type inode struct {
-	data    *image   // what readers see: the page cache
-	durable *image   // what is on the disk
-	pending []change // what is in data and not yet in durable
+	data    *image   // the page cache, which reads use
+	durable *image   // the content on disk
+	pending []change // changes in data that are not yet in durable
 }
 
 func newInode() *inode {
@@ -25,7 +25,7 @@ func (n *inode) sync() {
 	n.pending = nil
 }
 
-// settle lets chance decide which pending blocks and which size reach the disk.
+// settle writes a random subset of the pending blocks to disk and picks one of the pending sizes.
 func (n *inode) settle(rng *rand.Rand) {
 	if len(n.pending) == 0 {
 		return
@@ -56,7 +56,7 @@ func (n *inode) settle(rng *rand.Rand) {
 	n.pending = nil
 }
 
-// crash is settle, after which readers see what is on the disk.
+// crash calls settle and discards the page cache.
 func (n *inode) crash(rng *rand.Rand) {
 	n.settle(rng)
 	n.data = n.durable.clone()

@@ -17,35 +17,35 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// Why a circular that is signed and understood is still not taken.
+// Errors for a well-formed circular that cannot be adopted.
 var (
-	ErrNoProvince = errors.New("this station does not know the server of its province, so nothing can be proven to be signed by it")
+	ErrNoProvince = errors.New("cannot verify the signature: this station is not enrolled with its province's server")
 	ErrClosed     = errors.New("a form of this circular begins in a month that is closed here; the province must sign one that begins later")
 	ErrAgain      = errors.New("this circular is in force here already")
-	ErrNewer      = hint.New("this circular counts what this version of the program does not know yet", "update tramxa first")
+	ErrNewer      = hint.New("this circular counts data that this version does not support", "update tramxa first")
 )
 
-// Change is what a circular would change at a station.
+// Change describes the effect of adopting a circular at a station.
 type Change struct {
 	Name  string `json:"name"`
 	Forms []Form `json:"forms,omitempty"`
 	Codes []Code `json:"codes,omitempty"`
-	// Reports is how they go out from then on; nil: as before.
+	// Reports holds the new recipients and deadline, or nil if they are unchanged.
 	Reports *circular.Reports `json:"reports,omitempty"`
 	entry   population.LayoutAdopted
 }
 
-// Form is a form that changes.
+// Form describes a form that the circular changes.
 type Form struct {
 	Form    string            `json:"form"`
 	Layout  string            `json:"layout"`
 	From    population.Period `json:"from"`
-	Lines   int               `json:"lines"` // on the paper, headings too
+	Lines   int               `json:"lines"` // number of rows, including headings
 	Added   []string          `json:"added,omitempty"`
 	Dropped []string          `json:"dropped,omitempty"`
 }
 
-// Code is a code that is new, is called differently or ends.
+// Code describes a code that is added, renamed or expired.
 type Code struct {
 	List    codelist.List   `json:"list"`
 	Code    population.Code `json:"code"`
@@ -53,12 +53,12 @@ type Code struct {
 	En      string          `json:"en"`
 	From    population.Date `json:"from,omitzero"`
 	To      population.Date `json:"to,omitzero"`
-	Records int             `json:"records,omitempty"` // persons who have the code that ends
+	Records int             `json:"records,omitempty"` // number of persons who have the expiring code
 }
 
-// Look reads a signed file and compares it with what is in force. today is the day on
-// which it would be adopted. Errors wrap those of package circular, report.ErrLayout,
-// ErrClosed, ErrAgain or ErrNewer.
+// Preview verifies a signed circular and compares it with the layouts and codes in force. today
+// is the day of adoption. The error wraps an error of package circular, report.ErrLayout,
+// ErrClosed, ErrAlreadyAdopted or ErrUnsupported.
 func Look(v *register.View, file []byte, hub ed25519.PublicKey, today population.Date) (*Change, error) {
 	c, err := circular.Open(file, hub)
 	if err != nil {
@@ -71,7 +71,7 @@ func Look(v *register.View, file []byte, hub ed25519.PublicKey, today population
 	}
 	ch := &Change{Name: c.Name, Reports: c.Reports, entry: population.LayoutAdopted{Name: c.Name, Date: today, File: file}}
 	if c.Reports != nil && v.PeriodClosed(c.Reports.From) {
-		return nil, ErrClosed // the papers of signed reports would be others
+		return nil, ErrClosed // signed reports would print differently
 	}
 	if err := ch.forms(v, c); err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func Look(v *register.View, file []byte, hub ed25519.PublicKey, today population
 	return ch, ch.codes(v, c)
 }
 
-// Entry is what puts the circular in force.
+// Entry returns the entry that puts the circular into force.
 func (c *Change) Entry() population.Entry { return c.entry }
 
 func (c *Change) forms(v *register.View, of circular.Circular) error {
@@ -99,7 +99,7 @@ func (c *Change) forms(v *register.View, of circular.Circular) error {
 			return ErrClosed
 		}
 		if slices.ContainsFunc(known, func(k report.Layout) bool { return k.ID == l.ID }) {
-			return fmt.Errorf("%w: there is a form %s already; the new one needs an id of its own", report.ErrLayout, l.ID)
+			return fmt.Errorf("%w: layout id %s already exists; the new layout needs its own id", report.ErrLayout, l.ID)
 		}
 		was := current(known, l)
 		f := Form{Form: l.Form, Layout: l.ID, From: l.From, Lines: len(l.Rows)}
@@ -109,7 +109,7 @@ func (c *Change) forms(v *register.View, of circular.Circular) error {
 	return nil
 }
 
-// current is the layout that l takes the place of; one without rows when it is new.
+// current returns the layout that l replaces, or the zero Layout if the form is new.
 func current(known []report.Layout, l report.Layout) (was report.Layout) {
 	for _, k := range known {
 		if k.Form == l.Form && k.From <= l.From && k.From >= was.From {
@@ -119,7 +119,7 @@ func current(known []report.Layout, l report.Layout) (was report.Layout) {
 	return was
 }
 
-// missing names the rows of a that count what no row of b counts.
+// missing returns the names of the rows of a whose formula is not in b.
 func missing(a, b []report.LayoutRow) (names []string) {
 	for _, r := range a {
 		if !r.Heading && !slices.ContainsFunc(b, func(o report.LayoutRow) bool { return o.Formula == r.Formula }) {
@@ -156,7 +156,7 @@ type key struct {
 	code population.Code
 }
 
-// count adds to codes how many persons of the book have them now.
+// count adds to codes the number of active persons who have each code.
 func count(v *register.View, codes map[key]int) error {
 	add := func(l codelist.List, code population.Code) {
 		if _, ends := codes[key{l, code}]; ends {

@@ -1,7 +1,6 @@
-// Package adopt puts a circular that the province signed in force at a station, and says
-// before that what would change: the lines of forms, the codes, and whose record has a
-// code that ends.
+// Package adopt validates a signed circular at a station and previews its effect: the changed
+// rows of forms, the changed codes, and the number of persons who have a code that expires. It
+// returns the entry that puts the circular into force.
 //
-// It refuses a file that changes what a signed report says, and one that this program
-// cannot count whole.
+// It rejects a circular that would affect a closed month, or that this release cannot fully compute.
 package adopt
