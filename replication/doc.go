@@ -1,9 +1,14 @@
-// Package replication holds no code: it is the place of the protocol between a
-// station and its hub, told in DESIGN.md. The packages below own its parts:
-// identity (who is who), batch (the bytes that travel), link (a connected
-// session), spoke (the station's end), fsm and hub (the province's end),
-// replicationtest (all of them against faults).
+// Package replication has no code. Its subpackages replicate a station's journal to the hub, as
+// described in DESIGN.md:
 //
-// Nothing here opens what a record says, except the state machine, which folds
-// it with the same register package as the station.
+//   - identity: keys, certificates and TLS configuration
+//   - batch: the encoding of records
+//   - link and courier: transport over the network and in files
+//   - spoke: the station's client
+//   - fsm, hub and docstore: the raft cluster and its state
+//   - province: the province's use of the replicated registers
+//   - replicationtest: a test cluster with fault injection
+//
+// Packages batch, link, courier and spoke treat entries as opaque. Package fsm folds them with
+// the same register package as the station, and hub and province read the resulting registers.
 package replication

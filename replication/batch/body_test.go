@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// body makes an invented body of one of four shapes; the last is no tuple.
+// body returns a synthetic body of one of four shapes; the last is not a tuple.
 func body(rng *rand.Rand, kind, i int) []byte {
 	var w tuple.Writer
 	switch kind {

@@ -1,14 +1,13 @@
 package batch
 
-// coder is a binary arithmetic coder, the same for both directions: with enc it
-// writes each bit given to it, without it returns the bits that were written.
-// The interval [lo, hi] narrows with every bit by its probability; leading bytes
-// that both ends share are settled and leave.
+// coder is a binary arithmetic coder. If enc is set it encodes bits; otherwise it decodes them.
+// Each bit narrows the interval [lo, hi] by its probability, and leading bytes that lo and hi
+// share are shifted out.
 type coder struct {
 	enc    bool
 	lo, hi uint32
 	code   uint32 // decoding: the bytes read ahead
-	b      []byte // encoding: what is settled; decoding: the input
+	b      []byte // encoding: the output so far; decoding: the input
 	pos    int    // decoding: bytes read, those past the end counting as zero
 }
 
@@ -30,8 +29,7 @@ func (c *coder) next() (v byte) {
 	return v
 }
 
-// bit codes one bit; p is the probability that it is 1, of 65536, never 0 or
-// 65536.
+// bit codes one bit. p/65536 is the probability that it is 1, and p must be neither 0 nor 65536.
 func (c *coder) bit(bit int, p uint32) int {
 	mid := c.lo + uint32(uint64(c.hi-c.lo)*uint64(p)>>16)
 	if !c.enc {
@@ -56,8 +54,8 @@ func (c *coder) bit(bit int, p uint32) int {
 	return bit
 }
 
-// tail returns the fewest bytes that lead into the interval when zeros follow;
-// both directions know it at the end.
+// tail returns the shortest byte string that, padded with zeros, lies in the final interval.
+// Encoder and decoder compute the same tail.
 func (c *coder) tail() []byte {
 	if c.lo == 0 {
 		return nil
@@ -76,8 +74,7 @@ func be(v uint32) []byte { return []byte{byte(v >> 24), byte(v >> 16), byte(v >>
 // finish ends the encoding and returns all bytes.
 func (c *coder) finish() []byte { return append(c.b, c.tail()...) }
 
-// whole reports, after decoding, whether the input ends exactly where the
-// encoder would have ended it.
+// atEnd reports, after decoding, whether the input ends exactly where the encoder would have ended it.
 func (c *coder) whole() bool {
 	settled := c.pos - 4
 	tail := c.tail()

@@ -11,9 +11,9 @@ import (
 
 const cribVersion = 1
 
-// Crib returns the records in a form that is about three times as large as the batch and
-// costs next to nothing to read: u8 version ‖ the rows as one block of Snappy. Who has
-// unpacked a batch spares others the work with it. It is nil for a cheap packing.
+// DecodedCache returns the records in a form that is about three times as large as the batch
+// but much faster to decode: u8 version ‖ the rows as one Snappy block. It lets other nodes
+// skip decoding. It returns nil if the batch's own packing is fast to decode.
 func (b *Batch) Crib() []byte {
 	if b.Packing != Modelled {
 		return nil
@@ -21,8 +21,9 @@ func (b *Batch) Crib() []byte {
 	return append([]byte{cribVersion}, snappy.Encode(nil, packRows(b.Records, b.Raw))...)
 }
 
-// DecodeCrib gives the batch b with the records of a crib. ok is false unless those are
-// the very records whose chain b states. It does not say that b itself can be unpacked.
+// DecodeFromCache is like Decode, but takes the records from the result of DecodedCache. ok is
+// false unless they match the chain hashes in b. It does not check that b itself can be
+// decoded.
 func DecodeCrib(b, crib []byte, secret journal.Secret) (_ *Batch, ok bool) {
 	if len(crib) == 0 || crib[0] != cribVersion {
 		return nil, false

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// FuzzCrib: a crib gives the batch's own records or nothing, whatever is in it. So its bytes
-// may change from one program to the next.
+// FuzzDecodedCache checks that any cache yields either the batch's own records or nothing, so
+// its format may change between versions.
 func FuzzCrib(f *testing.F) {
 	src := source(records(41, 10, 1))
 	raw := mustEncode(f, src)

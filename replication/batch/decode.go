@@ -7,15 +7,15 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Batch is an unpacked batch. Nothing in it is verified until Verify says so.
+// Batch is a decoded batch. Call Verify before trusting its contents.
 type Batch struct {
 	Header
 	Records   []journal.Record // heads and bodies share one buffer of their own
-	Signature []byte           // Ed25519 over what the chain states
+	Signature []byte           // Ed25519 signature of the origin, sequence range and chain hashes
 }
 
-// Decode unpacks b. It refuses whatever is out of bounds before it allocates,
-// and every byte that does not belong. b is not kept.
+// Decode decodes b without verifying it. It checks the size limits before it allocates, and
+// rejects trailing or noncanonical bytes. It does not retain b.
 func Decode(b []byte) (*Batch, error) {
 	h, packed, err := split(b)
 	if err != nil {
@@ -29,8 +29,8 @@ func Decode(b []byte) (*Batch, error) {
 	return &Batch{Header: h, Records: recs, Signature: sig}, nil
 }
 
-// Inspect reads the header of b and checks the signature without unpacking: the
-// cheap refusal before the work. It says nothing about the records.
+// Inspect returns the header of b and verifies its signature, without decoding or checking the
+// records. It is much cheaper than Decode.
 func Inspect(b []byte, pub ed25519.PublicKey) (Header, error) {
 	h, _, err := split(b)
 	if err != nil {
@@ -39,8 +39,7 @@ func Inspect(b []byte, pub ed25519.PublicKey) (Header, error) {
 	return h, (&Batch{Header: h, Signature: b[len(b)-ed25519.SignatureSize:]}).VerifySignature(pub)
 }
 
-// VerifySignature checks that the holder of pub signed what the header states.
-// It says nothing about the records.
+// VerifySignature checks that the header is signed by pub. It does not check the records.
 func (b *Batch) VerifySignature(pub ed25519.PublicKey) error {
 	if len(pub) != ed25519.PublicKeySize || !ed25519.Verify(pub, b.statement(), b.Signature) {
 		return ErrSignature
@@ -48,8 +47,7 @@ func (b *Batch) VerifySignature(pub ed25519.PublicKey) error {
 	return nil
 }
 
-// VerifyChain checks that the records lead from PreHash to PostHash under the
-// secret of the epoch.
+// VerifyChain checks that the records hash from PreHash to PostHash, given the epoch's secret.
 func (b *Batch) VerifyChain(secret journal.Secret) error {
 	chain := journal.Chain{Secret: secret, Lane: b.Origin.Lane, Seq: b.First - 1, Hash: b.PreHash}
 	for _, r := range b.Records {

@@ -1,14 +1,12 @@
-// Package batch owns the batch: consecutive records of one lane of one origin,
-// packed for carrying. The same bytes go over the link, onto a stick, into the
-// raft log and into the hub's archive.
+// Package batch encodes and decodes batches: compressed, signed runs of consecutive records
+// from one lane of a station's journal. The same bytes are sent over a link, written to courier
+// files, and stored in the raft log and the hub's archive.
 //
-// A batch is bounded (MaxPacked, MaxRaw, MaxRecords), chained (it states the
-// hash it applies to and the hash it results in) and signed by the origin over
-// what the chain states, never over the packing. Unpacking gives the journal's
-// heads and bodies back byte for byte, so the chain verifies.
+// A batch is bounded in size (MaxPacked, MaxRaw, MaxRecords) and contains the chain hashes
+// before and after its records. The station signs those hashes and the sequence range, but not
+// the compressed bytes. Decoding returns the journal's records byte for byte, so the hash chain
+// can be verified.
 //
-// The package refuses to know what a body means: it sees numbers, byte strings
-// and lists (package tuple) and puts equal positions of many bodies side by
-// side. It decides nothing about acceptance: epochs, watermarks, gaps and forks
-// are the hub's state machine's business. Format by byte: replication/DESIGN.md.
+// The package does not interpret entries; it compresses them as tuples of numbers, strings and
+// lists. Package fsm decides whether to accept a batch. The format is in replication/DESIGN.md.
 package batch

@@ -8,18 +8,17 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Source is what a batch is made from.
+// Source is the input for encoding a batch.
 type Source struct {
 	Origin  journal.Origin
 	Secret  journal.Secret   // of the epoch, for the salts of the chain
-	PreHash journal.Hash     // the chain before the first record
+	PreHash journal.Hash     // the chain hash before the first record
 	Records []journal.Record // consecutive
 }
 
-// Encode packs all records of src into one batch, signed by signer. It tries
-// the packings of this version against each other and takes the smallest; the
-// result is a function of its arguments alone. ErrTooLarge: too much for one
-// batch (see Cut).
+// Encode encodes all records of src as one batch, signed by signer. It picks the smallest
+// packing, and its output is deterministic. It returns ErrTooLarge if the records do not fit in
+// one batch; see Cut.
 func Encode(src Source, signer ed25519.PrivateKey) ([]byte, error) {
 	h, err := head(src)
 	if err != nil {
@@ -52,8 +51,8 @@ func assemble(h Header, packed, signature []byte) []byte {
 	return append(b, signature...)
 }
 
-// Cut encodes as many leading records of src as l allows and returns how many
-// they are. It fails only on records that no batch may carry.
+// Cut encodes as many leading records of src as fit within l, and returns the batch and their
+// number. It fails only if the first record fits in no batch or src is invalid.
 func Cut(src Source, signer ed25519.PrivateKey, l Limits) (b []byte, taken int, err error) {
 	l = l.orDefault()
 	all := src.Records
@@ -69,10 +68,10 @@ func Cut(src Source, signer ed25519.PrivateKey, l Limits) (b []byte, taken int, 
 	}
 }
 
-// head checks the records and states them.
+// buildHeader validates the records and returns their header.
 func head(src Source) (Header, error) {
 	if len(src.Records) == 0 {
-		return Header{}, errors.New("a batch without records")
+		return Header{}, errors.New("batch has no records")
 	}
 	if len(src.Records) > MaxRecords {
 		return Header{}, fmt.Errorf("%w: %d records", ErrTooLarge, len(src.Records))
@@ -80,12 +79,12 @@ func head(src Source) (Header, error) {
 	first := src.Records[0].Seq
 	h := Header{Origin: src.Origin, First: first, Last: first + journal.Seq(len(src.Records)) - 1, PreHash: src.PreHash}
 	if first == 0 {
-		return Header{}, errors.New("a record without a sequence")
+		return Header{}, errors.New("record has no sequence number")
 	}
 	chain := journal.Chain{Secret: src.Secret, Lane: src.Origin.Lane, Seq: first - 1, Hash: src.PreHash}
 	for i, r := range src.Records {
 		if r.Seq != first+journal.Seq(i) {
-			return Header{}, fmt.Errorf("record %d where %d should follow", r.Seq, first+journal.Seq(i))
+			return Header{}, fmt.Errorf("got record %d, want %d", r.Seq, first+journal.Seq(i))
 		}
 		if len(r.Head) == 0 || len(r.Head) > journal.MaxHead || len(r.Body) > journal.MaxBody {
 			return Header{}, fmt.Errorf("%w: record %d", journal.ErrTooLarge, r.Seq)

@@ -38,8 +38,8 @@ func packings(recs []journal.Record, raw int) map[string]func(*Header) []byte {
 	}
 }
 
-// TestOldBatchesStillOpen opens every batch this program ever wrote: they lie on
-// sticks and in the archives of hubs for ever.
+// TestOldBatchesStillOpen decodes a batch of every released format. Archives and courier files
+// keep them forever.
 func TestOldBatchesStillOpen(t *testing.T) {
 	src := source(records(41, 25, 11))
 	h, err := head(src)
@@ -85,7 +85,7 @@ func TestOldBatchesStillOpen(t *testing.T) {
 	}
 }
 
-// TestDictionariesAreFrozen: a batch names its dictionary by number.
+// TestDictionariesAreFrozen checks that no dictionary changes, since batches refer to them by number.
 func TestDictionariesAreFrozen(t *testing.T) {
 	golden := filepath.Join("testdata", "dictionaries.sha256")
 	got := fmt.Sprintf("1 %x\n", sha256.Sum256(dictionary1))
@@ -131,8 +131,8 @@ func TestEveryPackingGivesTheSameRecords(t *testing.T) {
 	}
 }
 
-// TestOddRecordsSurvive: heads of a newer version, bodies that are no tuples, the
-// largest numbers and nestings.
+// TestUnusualRecordsRoundTrip covers newer envelopes, bodies that are not tuples, and the
+// largest numbers and nesting.
 func TestOddRecordsSurvive(t *testing.T) {
 	big := journal.Envelope{Class: 3, At: -1 << 62, Kind: 65535, Version: 255, Actor: 1<<32 - 1, Device: 1<<32 - 1,
 		DeviceSeq: 1<<64 - 1, Op: 1<<63 - 1, Base: 1<<63 - 1, Offset: -1 << 31}
@@ -168,8 +168,8 @@ func TestOddRecordsSurvive(t *testing.T) {
 	}
 }
 
-// TestWhatPacksTooWellIsCutSmaller: a decoder refuses to swell a few bytes to a
-// megabyte, so an encoder must not ask it to.
+// TestEncoderRespectsCompressionRatio checks that Cut produces no batch that Decode rejects for
+// its compression ratio.
 func TestWhatPacksTooWellIsCutSmaller(t *testing.T) {
 	env := journal.Envelope{Kind: 1, Version: 1}
 	var recs []journal.Record

@@ -20,7 +20,7 @@ const (
 	minHeader = len(magic) + 1 + 9 + 64
 )
 
-// Header is what a batch states before its records.
+// Header describes the records of a batch and how they are packed.
 type Header struct {
 	Origin     journal.Origin
 	First      journal.Seq
@@ -35,8 +35,8 @@ type Header struct {
 // Count returns the number of records.
 func (h Header) Count() int { return int(h.Last - h.First + 1) }
 
-// statement is what the signature covers: what the chain states and nothing of
-// the packing, so that a tier may repack and the signature still verifies.
+// statement returns the bytes that the signature covers. They exclude the packing, so a batch
+// can be repacked without invalidating its signature.
 func (h Header) statement() []byte {
 	b := append(make([]byte, 0, 128), "tramxa batch statement v1\x00"...)
 	b = binary.BigEndian.AppendUint32(b, uint32(h.Origin.Station))
@@ -63,22 +63,22 @@ func (h Header) append(b []byte) []byte {
 	return append(b, h.PostHash[:]...)
 }
 
-// Peek reads the header of a batch and checks its bounds and checksum. It
-// neither unpacks nor verifies anything.
+// Peek returns the header of a batch after checking its size limits and checksum. It does not
+// decode the records or verify the signature.
 func Peek(b []byte) (Header, error) {
 	h, _, err := split(b)
 	return h, err
 }
 
-// ID names these bytes (not the records in them): the first 16 bytes of their
-// SHA-256. Both ends of a link use it to go on with a batch cut off half way.
+// ID returns the first 16 bytes of the SHA-256 of an encoded batch. Links use it to resume an
+// interrupted transfer.
 func ID(b []byte) [16]byte {
 	sum := sha256.Sum256(b)
 	return [16]byte(sum[:16])
 }
 
-// checksum is CRC32C, big-endian. It is there for the parts of a batch that
-// neither signature nor chain cover: how it is packed.
+// checksum returns the big-endian CRC32C of b. It protects the packing, which neither the
+// signature nor the chain covers.
 func checksum(b []byte) []byte {
 	return binary.BigEndian.AppendUint32(nil, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
 }
@@ -92,7 +92,7 @@ func split(b []byte) (Header, []byte, error) {
 		return Header{}, nil, fmt.Errorf("%w: no batch header", ErrMalformed)
 	}
 	if v := b[len(magic)]; v != version {
-		return Header{}, nil, fmt.Errorf("%w: version %d, this program knows %d", ErrNewer, v, version)
+		return Header{}, nil, fmt.Errorf("%w: version %d, this version of tramxa supports %d", ErrNewer, v, version)
 	}
 	body := b[:len(b)-tailSize]
 	if !bytes.Equal(checksum(body), b[len(body):len(body)+crcSize]) {

@@ -6,26 +6,25 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Bounds of one batch. A decoder checks them before it allocates.
+// Size limits of a batch. A decoder checks them before it allocates.
 const (
 	MaxPacked  = 256 << 10 // bytes of the whole batch
 	MaxRaw     = 1 << 20   // bytes of all heads and bodies, unpacked
 	MaxRecords = 2000
-	maxRatio   = 64 // raw bytes a packed byte may stand for, beyond ratioFree
+	maxRatio   = 64 // largest compression ratio for a batch of more than ratioFree raw bytes
 	ratioFree  = 64 << 10
 )
 
-// Errors callers decide on.
+// Errors that callers test for.
 var (
-	ErrMalformed = errors.New("malformed batch")                // bytes that no version of this package writes
-	ErrNewer     = errors.New("batch format is newer")          // understood only by a newer program
-	ErrTooLarge  = errors.New("batch exceeds its bounds")       // cut it smaller
-	ErrChain     = errors.New("batch breaks the chain")         // records do not lead from pre-hash to post-hash
-	ErrSignature = errors.New("batch signature does not match") // not signed by this key for what it states
+	ErrMalformed = errors.New("malformed batch")                // the encoding is invalid
+	ErrNewer     = errors.New("batch format is newer")          // needs a newer version of tramxa
+	ErrTooLarge  = errors.New("batch exceeds its bounds")       // use fewer records
+	ErrChain     = errors.New("batch breaks the chain")         // the records do not hash from PreHash to PostHash
+	ErrSignature = errors.New("batch signature does not match") // the header is not signed by the given key
 )
 
-// Limits bound what Cut puts in one batch. The zero value means the bounds of
-// the format.
+// Limits bound the batches that Cut produces. A zero field means the format's limit.
 type Limits struct {
 	Packed  int // bytes of the batch
 	Raw     int // bytes of heads and bodies
@@ -43,8 +42,8 @@ func within(n, bound int) int {
 	return n
 }
 
-// Fits returns how many leading records of recs keep l.Raw and l.Records; at
-// least one when there is one.
+// Fits returns how many leading records of recs are within l.Raw and l.Records. It returns at
+// least 1 unless recs is empty.
 func (l Limits) Fits(recs []journal.Record) int {
 	l = l.orDefault()
 	raw := 0
@@ -57,6 +56,5 @@ func (l Limits) Fits(recs []journal.Record) int {
 	return len(recs)
 }
 
-// swollen reports whether raw bytes from so few packed ones are more than a
-// decoder will work for.
+// exceedsRatio reports whether the compression ratio is higher than a decoder accepts.
 func swollen(raw, packed int) bool { return raw > ratioFree && raw > maxRatio*packed }

@@ -7,25 +7,24 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// model codes values: numbers and byte strings, each in the column of its place.
-// One traversal serves both directions: the value goes in when encoding and comes
-// out when decoding.
+// model codes numbers and byte strings, each in the column for its position in a record. Its
+// methods serve both directions: they take a value when encoding and return it when decoding.
 type model struct {
 	*predictor
 	cols  []column
 	last  uint32 // hash of the value coded last in this record
 	last2 uint32 // and of the one before
 	word  uint32 // hash of the byte string coded last
-	bad   bool   // decoding: the input is no encoding
+	bad   bool   // decoding: the input is invalid
 }
 
 func newModel(c *coder) *model {
 	return &model{predictor: newPredictor(c), cols: make([]column, columns)}
 }
 
-// clone returns a copy that goes on with the coder c. A model that is copied never
-// changes, so the race detector need not look at 5 MB for each batch; it leaves
-// assigned arrays alone here, and not copied slices.
+// clone returns a copy of m that uses the coder c. The source model is never modified, so the
+// race detector need not check 5 MB for each batch. It skips array assignments here, but not
+// copy.
 //
 //go:norace
 func (m *model) clone(c *coder) *model {
@@ -43,17 +42,17 @@ func (m *model) clone(c *coder) *model {
 	return &n
 }
 
-// columns is how many places are told apart; a batch of this format has some
-// hundreds. Fixed, so that no input can make a decoder remember without end.
+// columns is the size of the column table; real batches use a few hundred. It is fixed to bound
+// a decoder's memory.
 const columns = 1 << 13
 
-// column is what is remembered of one place: equal positions of equal kinds.
+// column holds the history of one tuple position in one kind of entry.
 type column struct {
 	value     int64  // last number
-	said      uint32 // hash of what was coded for it
-	said2     uint32 // and of the time before
-	cost      int32  // lately, of the numbers themselves, in bits/16
-	costDelta int32  // and of their distances
+	said      uint32 // hash of the last coded value
+	said2     uint32 // hash of the value before that
+	cost      int32  // recent average size of the numbers, in 1/16 bit
+	costDelta int32  // the same for their deltas
 	seen      uint32
 }
 
@@ -65,17 +64,16 @@ const (
 	typeList
 )
 
-// Sets of weights by kind of bit.
+// Mixer weight sets, by kind of bit.
 const (
 	setHead  = 0  // 8: type and size, by bit
 	setTop   = 8  // 12: the bits below the first, by bit
-	setLow   = 20 // 1: those taken to be noise
+	setLow   = 20 // 1: low bits, treated as noise
 	setByte  = 24 // 8, by bit
-	setDelta = 32 // the same again for distances
+	setDelta = 32 // offset of the same sets for deltas
 )
 
-// plainBits is how many leading bits of a number are coded under their contexts;
-// the rest is taken to be noise.
+// plainBits is how many leading bits of a number are modeled in context. The rest are treated as noise.
 const plainBits = 12
 
 func (m *model) column(key uint32) *column { return &m.cols[mix32(key)%columns] }
@@ -91,8 +89,8 @@ func (m *model) contexts(key uint32, c *column) [inputs]uint32 {
 	}
 }
 
-// delta says whether the distance to the last number is lately cheaper than the
-// number. Both ends know the same of the past.
+// delta reports whether deltas have recently been cheaper than absolute values. Encoder and
+// decoder have the same history, so they agree.
 func (c *column) delta() bool { return c.seen >= 2 && c.costDelta+24 < c.cost }
 
 func (c *column) learn(v int64) {
@@ -224,7 +222,7 @@ func (m *model) number(kind int, n uint64, set uint32, ctx *[inputs]uint32) (int
 	return kind, v
 }
 
-// bytes codes the content of a byte string whose length both ends know.
+// bytes codes the content of a byte string whose length is already coded.
 func (m *model) bytes(key uint32, b []byte) {
 	prefix := join(0, uint32(len(b)))
 	var b1, b2 uint32
@@ -243,8 +241,7 @@ func (m *model) bytes(key uint32, b []byte) {
 	m.word, m.last = prefix, prefix
 }
 
-// raw codes bytes of which nothing is known, their length included; max bounds
-// it when decoding.
+// raw codes an unstructured byte string with its length. max bounds the length when decoding.
 func (m *model) raw(key uint32, b []byte, max int) []byte {
 	ctx := m.contexts(key, m.column(key))
 	_, n := m.number(typeBytes, uint64(len(b)), 0, &ctx)
@@ -258,7 +255,7 @@ func (m *model) raw(key uint32, b []byte, max int) []byte {
 	return out
 }
 
-// envelopeKey is the place of the n-th field of an envelope.
+// envelopeKey returns the column key of the n-th field of an envelope.
 func envelopeKey(n uint32) uint32 { return join(0xe, n) }
 
 // envelope codes the fields of a head.

@@ -9,25 +9,25 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Forms of a record: what of it is not of the known grammar and goes as it is.
+// Flags for the parts of a record that cannot be parsed and are coded as raw bytes.
 const (
 	headAsIs = 1 << iota
 	bodyAsIs
 )
 
-// maxPlaces is how many values of a list have a place of their own.
+// maxPlaces is how many elements of a list get their own column.
 const maxPlaces = 60
 
-// transcoder takes records through a model, out of or into bytes.
+// transcoder encodes or decodes records with a model.
 type transcoder struct {
 	*model
 	in  []byte // encoding: the body
 	pos int
 	out []byte // decoding: the body so far
-	max int    // decoding: bytes it may have
+	max int    // decoding: size limit of the body
 }
 
-// packModelled packs recs under a model that has learnt a dictionary.
+// packModelled packs recs with a model trained on a dictionary.
 func packModelled(recs []journal.Record, dictionary uint32) ([]byte, error) {
 	m, err := primed(dictionary, newEncoder())
 	if err != nil {
@@ -57,12 +57,12 @@ func unpackModelled(packed []byte, h Header) ([]journal.Record, error) {
 		}
 	}
 	if left != 0 || !t.c.whole() {
-		return nil, fmt.Errorf("%w: modelled records", ErrMalformed)
+		return nil, fmt.Errorf("%w: invalid modelled packing", ErrMalformed)
 	}
 	return recs, nil
 }
 
-// record codes one record; decoding, only r.Seq is looked at.
+// record codes one record. When decoding, it reads only r.Seq.
 func (t *transcoder) record(r journal.Record) journal.Record {
 	form := 0
 	var e journal.Envelope
@@ -119,8 +119,8 @@ func values(b []byte) (n int) {
 	return n
 }
 
-// item codes one value and what is in it. Values of a list have the place of
-// their index; lists in a list share one place, as the members of a household do.
+// item codes one value and its contents. Each list element has the column for its index, but
+// lists within a list, such as the members of a household, share their columns.
 func (t *transcoder) item(list uint32, i uint64, depth int) {
 	key := join(list, uint32(min(i, maxPlaces))+1)
 	var kind tuple.Type

@@ -7,23 +7,22 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Packing says how the records of a batch are packed. The numbers are part of
-// the format. Numbers from 64 are reserved for packings that carry the hash of
-// a withheld body in place of it (and the salts of the bodies that remain).
+// Packing is the compression method of a batch. The numbers are part of the format. Numbers
+// from 64 are reserved for packings that replace withheld bodies with their hashes and include
+// the salts of the others.
 type Packing uint16
 
 // The packings of version 1.
 const (
 	Rows     Packing = 0 // records one after the other
 	RowsZstd Packing = 1 // the same, in a zstd frame
-	Modelled Packing = 2 // values by place, arithmetic coding under a model of each place
+	Modelled Packing = 2 // arithmetic coding with an adaptive model for each tuple position
 
 	packingsKnown = 3
 )
 
-// pack packs recs the smallest way and says in h which it was; at a tie the
-// lower packing is taken. What is mostly of no known grammar is not worth the
-// model's time, and what the model packs well not a second try.
+// pack returns the smallest packing of recs and records it in h. It skips the model if most
+// bytes are not tuples, and skips zstd if the model compresses well.
 func pack(recs []journal.Record, h *Header) ([]byte, error) {
 	rows := packRows(recs, h.Raw)
 	best := rows
@@ -44,7 +43,7 @@ func pack(recs []journal.Record, h *Header) ([]byte, error) {
 	return best, nil
 }
 
-// opaque counts the bytes of bodies that are no tuples.
+// opaque counts the bytes of bodies that are not tuples.
 func opaque(recs []journal.Record) (n int) {
 	for _, r := range recs {
 		if tuple.Check(r.Body) != nil {

@@ -1,32 +1,31 @@
 package batch
 
-// The predictor guesses each bit from what stood in several contexts before and
-// mixes the guesses, giving more weight to those that have been right. All of it
-// is integer arithmetic: two machines must agree on every bit. Everything here is
-// part of the packing Modelled and frozen with it.
+// The predictor estimates each bit from its history in several contexts and mixes the estimates
+// with adaptive weights. It uses only integer arithmetic, so that all machines agree on every
+// bit. This code is part of the Modelled format and must not change.
 
 const (
-	inputs     = 5       // contexts asked for one bit
-	mixerSets  = 128     // sets of weights, chosen by what kind of bit it is
+	inputs     = 5       // contexts used for one bit
+	mixerSets  = 128     // sets of weights, selected by the kind of bit
 	weightUnit = 1 << 16 // a weight of 1
 	tableSize  = 1 << 18 // slots for each input
-	countLimit = 120     // after so many bits a slot's guess moves at its slowest
+	countLimit = 120     // number of observations after which a slot adapts at its slowest rate
 )
 
-// slot is the experience of one context: a probability as a signed distance from
-// a half, of 65536, and how many bits it rests on. The zero slot knows nothing.
+// slot holds the statistics of one context: the probability minus one half, in units of
+// 1/65536, and the number of observations. The zero slot predicts one half.
 type slot struct {
 	p int16
 	n uint16
 }
 
-// predictor holds the slots of one batch, 5 MB. Two contexts may meet in one
-// slot, which costs size, never correctness.
+// predictor holds the 5 MB of slots for one batch. Hash collisions between contexts reduce
+// compression but not correctness.
 type predictor struct {
 	c       *coder
 	tables  [inputs][]slot
 	weights [mixerSets][inputs]int32
-	line    [inputs]uint32 // where the slots of the group of bits under way begin
+	line    [inputs]uint32 // index of the slots for the current group of bits
 	stretch [4096]int16
 	rate    [countLimit + 1]int32
 }
@@ -52,8 +51,7 @@ func newPredictor(c *coder) *predictor {
 var logistic = [33]int32{1, 2, 3, 6, 10, 16, 27, 45, 73, 120, 194, 310, 488, 747, 1101, 1546, 2047,
 	2549, 2994, 3348, 3607, 3785, 3901, 3975, 4022, 4050, 4068, 4079, 4085, 4089, 4092, 4093, 4094}
 
-// squash is 4096/(1+e^(−x/256)) for x in −2047…2047, straight between the values
-// of logistic.
+// squash approximates 4096/(1+e^(−x/256)) for x in −2047…2047 by linear interpolation of logistic.
 func squash(x int32) int32 {
 	x = min(max(x, -2047), 2047)
 	w := x & 127
@@ -74,8 +72,8 @@ func fillStretch(t *[4096]int16) {
 	}
 }
 
-// begin chooses the slots for a group of at most four bits under the contexts
-// ctx: sixteen neighbours in each table, which lie in one line of the cache.
+// begin selects the slots for a group of at most four bits in the contexts ctx: sixteen
+// adjacent slots in each table, which share a cache line.
 func (p *predictor) begin(ctx *[inputs]uint32, more uint32) {
 	for i, c := range ctx {
 		p.line[i] = mix32(c+more) & (tableSize - 1) &^ 15
@@ -111,7 +109,7 @@ func (p *predictor) bit(bit int, set, node uint32) int {
 	return bit
 }
 
-// mix32 spreads a context over the table.
+// mix32 hashes a context.
 func mix32(h uint32) uint32 {
 	h ^= h >> 16
 	h *= 0x7feb352d
@@ -120,5 +118,5 @@ func mix32(h uint32) uint32 {
 	return h ^ h>>16
 }
 
-// join makes one context of two numbers.
+// join combines two numbers into one context.
 func join(h, v uint32) uint32 { return (h+v+1)*0x9e3779b1 ^ h>>13 }

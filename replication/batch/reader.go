@@ -2,8 +2,7 @@ package batch
 
 import "encoding/binary"
 
-// reader reads from b; after the first fault bad stays true and every read
-// gives zero.
+// reader reads from b. After the first error, bad stays true and every read returns zero.
 type reader struct {
 	b   []byte
 	pos int
@@ -35,5 +34,5 @@ func (r *reader) take(n int) []byte {
 	return b
 }
 
-// done reports whether everything was read without a fault.
+// done reports whether all input was read without error.
 func (r *reader) done() bool { return !r.bad && r.pos == len(r.b) }

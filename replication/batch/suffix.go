@@ -11,7 +11,7 @@ import (
 // only a batch that starts right after its watermark, and it cannot sign. With the station's
 // signatures for the suffixes, it can cut off the records that it already has.
 
-// Hashes returns the chain before the first record and after each record.
+// Hashes returns the chain hash before the first record and after each record.
 func (b *Batch) Hashes(secret journal.Secret) []journal.Hash {
 	chain := journal.Chain{Secret: secret, Lane: b.Origin.Lane, Seq: b.First - 1, Hash: b.PreHash}
 	hashes := append(make([]journal.Hash, 0, len(b.Records)+1), b.PreHash)

@@ -12,10 +12,8 @@ var zstdMagic = [4]byte{0x28, 0xb5, 0x2f, 0xfd}
 // maxWindow bounds the window and so the memory of a decoder.
 const maxWindow = 2 * MaxRaw
 
-// compress returns b in one zstd frame without its magic.
-//
-// The encoder is made anew each time: it holds megabytes of tables that an idle
-// station should not keep.
+// compress returns b in one zstd frame without its magic number. It creates an encoder for each
+// call, because an idle station should not retain its megabytes of tables.
 func compress(b []byte) []byte {
 	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBetterCompression), zstd.WithEncoderCRC(false),
 		zstd.WithSingleSegment(true), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(MaxRaw))
@@ -48,8 +46,8 @@ func expand(b []byte, max int) ([]byte, error) {
 	return out, nil
 }
 
-// frameEnd walks the blocks that start at pos and returns where the last one
-// ends, or -1. The decoder itself would go on with a frame behind the first.
+// frameEnd walks the blocks that start at pos and returns where the last one ends, or -1. The
+// zstd decoder alone would accept a second frame.
 func frameEnd(b []byte, pos int) int {
 	for pos+3 <= len(b) {
 		head := int(b[pos]) | int(b[pos+1])<<8 | int(b[pos+2])<<16

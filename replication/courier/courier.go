@@ -12,40 +12,40 @@ import (
 	"tramxa/appliance/lib/aesgcm"
 )
 
-// The file, version 1, frozen. Numbers are big-endian.
+// A courier file, version 1, has this format, which must not change. Numbers are big-endian.
 //
-//	"TXK" ‖ u8 1 ‖ u8 way ‖ u32 station ‖ u32 epoch ‖ 16 salt     the head, in the clear
-//	u32 length ‖ piece, sealed with AES-256-GCM                    again and again
+//	"TXK" ‖ u8 1 ‖ u8 direction ‖ u32 station ‖ u32 epoch ‖ 16 salt     unencrypted header
+//	u32 length ‖ chunk, encrypted with AES-256-GCM                       repeated
 //
-// A piece is its kind and its bytes. The last one has no bytes and the kind 0. The key is
-// HKDF-SHA256 of the epoch's secret, the salt, and "tramxa courier v1" ‖ way; the nonce is
-// the number of the piece, the head is sealed with it. So pieces can be neither left out,
-// exchanged nor taken from another file.
+// A chunk is its kind followed by its bytes. The last chunk has kind 0 and no bytes. The key is
+// HKDF-SHA256 of the epoch's secret, the salt, and "tramxa courier v1" ‖ direction. The nonce
+// is the chunk's index, and the header is the additional data. So chunks cannot be dropped,
+// reordered or copied from another file.
 const (
 	magic    = "TXK"
 	version  = 1
 	saltSize = 16
 	headSize = len(magic) + 2 + 4 + 4 + saltSize
 
-	// MaxPiece bounds the bytes of a piece: a batch, or a letter.
+	// MaxChunk is the size limit of a chunk, which can hold the largest batch.
 	MaxPiece = 256 << 10
-	// MaxFile bounds a file: the first sync of the largest ward, many times over.
+	// MaxFile is the size limit of a file, many times the first sync of the largest ward.
 	MaxFile = 64 << 20
 
-	// Extension is how the names of the files end.
+	// Extension is the file name extension of courier files.
 	Extension = ".tramxa-thu"
 )
 
-// Way says who wrote a file.
+// Direction is whether a file goes to the hub or to a station.
 type Way uint8
 
-// The ways.
+// The directions.
 const (
 	ToHub     Way = 1
 	ToStation Way = 2
 )
 
-// Kind says what a piece is.
+// Kind is the type of a chunk's content.
 type Kind uint8
 
 // The kinds; 0 ends a file.
@@ -53,7 +53,7 @@ const (
 	Hello   Kind = 1 // link.Hello
 	Batch   Kind = 2 // package batch
 	Welcome Kind = 3 // link.Welcome
-	Again   Kind = 4 // no bytes: the hub wants the records after its marks once more
+	Again   Kind = 4 // empty: the hub requests the records after its watermarks again
 
 	Suffixes Kind = 5 // batch.SignSuffixes of the batch before it
 
@@ -63,32 +63,32 @@ const (
 	Calendar Kind = 9 // link.PackCalendar
 )
 
-// Errors of Read and Open.
+// Errors returned by Read, ReadHeader and ReadNotice.
 var (
-	// ErrNotCourier: not a file of a courier.
-	ErrNotCourier = errors.New("this is not a file that a station or the province wrote for carrying")
-	// ErrNewer: a later program wrote it.
+	// ErrNotCourier means that the file is not a courier file.
+	ErrNotCourier = errors.New("this is not a file that a station or the province exported for a courier")
+	// ErrNewer means that a newer version of tramxa wrote the file.
 	ErrNewer = errors.New("a newer version of tramxa wrote this file")
-	// ErrCut: the end is missing.
+	// ErrTruncated means that the end of the file is missing.
 	ErrCut = errors.New("a part of the file is missing: copy it again")
-	// ErrAltered: it is not as it was written, or for another station.
+	// ErrAltered means that the file fails authentication: it was modified, or is for another station.
 	ErrAltered = errors.New("the file was changed on the way, or belongs to another station")
 )
 
-// Head is what a file tells without a key.
+// Header is the unencrypted header of a courier file.
 type Head struct {
 	Way     Way
 	Station journal.Station
 	Epoch   journal.Epoch
 }
 
-// Writer writes a file. Close ends it; without, it counts as cut.
+// Writer writes a courier file. Without Close, the file is read as truncated.
 type Writer struct {
 	to io.Writer
 	c  *aesgcm.ChunkCipher
 }
 
-// New begins a file.
+// NewWriter writes the header to to and returns a Writer for the chunks.
 func New(to io.Writer, h Head, secret journal.Secret) (*Writer, error) {
 	head := append([]byte(magic), version, byte(h.Way))
 	head = binary.BigEndian.AppendUint32(head, uint32(h.Station))
@@ -111,20 +111,20 @@ func newCipher(head []byte, secret journal.Secret) (*aesgcm.ChunkCipher, error) 
 	return &aesgcm.ChunkCipher{AEAD: aead, Data: head, CounterOffset: 4}, err
 }
 
-// Put adds a piece.
+// Put encrypts and writes a chunk.
 func (w *Writer) Put(k Kind, b []byte) error {
 	if len(b) > MaxPiece {
-		return fmt.Errorf("courier: a piece of %d bytes, at most %d", len(b), MaxPiece)
+		return fmt.Errorf("courier: chunk of %d bytes exceeds the limit of %d", len(b), MaxPiece)
 	}
 	piece := w.c.Seal(nil, append([]byte{byte(k)}, b...), false)
 	_, err := w.to.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(piece))), piece...))
 	return err
 }
 
-// Close writes the end.
+// Close writes the final chunk.
 func (w *Writer) Close() error { return w.Put(0, nil) }
 
-// ReadHead reads whose file it is.
+// ReadHeader parses the header of a file without authenticating it.
 func ReadHead(file []byte) (Head, error) {
 	if !bytes.HasPrefix(file, []byte(magic)) {
 		return Head{}, ErrNotCourier
@@ -143,13 +143,13 @@ func ReadHead(file []byte) (Head, error) {
 	return h, nil
 }
 
-// Piece is one of a file.
+// Chunk is a decrypted part of a courier file.
 type Piece struct {
 	Kind  Kind
 	Bytes []byte
 }
 
-// Read opens a whole file: all of its pieces, or an error and none.
+// Read decrypts and authenticates a file. It returns either all chunks or an error.
 func Read(file []byte, secret journal.Secret) ([]Piece, error) {
 	if _, err := ReadHead(file); err != nil {
 		return nil, err

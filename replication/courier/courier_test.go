@@ -33,8 +33,8 @@ func file(t testing.TB) ([]byte, []Piece) {
 	return b.Bytes(), pieces
 }
 
-// TestWhatACourierCanDo: lose the end, change a bit, mix two files, bring it to somebody
-// else: nothing of that is ever taken for what was written.
+// TestReadRejectsDamagedFiles covers truncation, flipped bits, mixed files and another
+// station's secret.
 func TestWhatACourierCanDo(t *testing.T) {
 	f, want := file(t)
 	got, err := Read(f, secret)
@@ -75,7 +75,7 @@ func TestWhatACourierCanDo(t *testing.T) {
 	}
 }
 
-// TestOldFilesAreRead: a stick may lie in a drawer for a year.
+// TestOldFilesAreRead checks that version 1 stays readable, since a file may be imported a year later.
 func TestOldFilesAreRead(t *testing.T) {
 	text, err := os.ReadFile("testdata/v1.hex")
 	if err != nil {

@@ -1,8 +1,8 @@
-// Package courier is the file that carries between a station and its hub what their line
-// would: on a stick, a phone, by any messenger. The station writes its hello and its
-// batches, the hub its welcome; both files are sealed with the secret of the station's
-// epoch, which nobody else has.
+// Package courier reads and writes courier files, which replace the network link between a
+// station and the hub. They travel by USB drive, phone or messaging app. A station's file holds
+// its hello and batches, and the hub's holds its welcome. Both are encrypted with the secret of
+// the station's epoch, which only those two have.
 //
-// It refuses to know what the pieces mean: a file that comes twice, late or not at all is
-// a matter for those who take it.
+// The package does not interpret the chunks of a file. Packages hub and spoke handle duplicate,
+// late and lost files.
 package courier

@@ -9,12 +9,12 @@ import (
 	"tramxa/replication/identity"
 )
 
-// A hub that does not know a station has no secret to encrypt an answer with. It answers with
-// a notice, which a node signs. Version 1, frozen; numbers are big-endian:
+// A hub that does not know a station has no secret to encrypt a response with. It responds with
+// a notice, signed by a node. The format, version 1, must not change; numbers are big-endian:
 //
 //	"TXKU" ‖ u8 1 ‖ u32 station ‖ u32 epoch ‖ u64 hub time ‖ identity.Node.Sign of all before
 //
-// Programs without notices report the file as written by a newer version.
+// Versions without notices report the file as written by a newer version.
 const (
 	noticeMagic   = magic + "U"
 	noticeVersion = 1
@@ -41,8 +41,8 @@ func (n Notice) Marshal(node *identity.Node) ([]byte, error) {
 	return append(b, signature...), err
 }
 
-// ReadNotice decodes a notice and verifies that a node of pin's hub signed it. A station
-// without a pin passes nil and takes the notice unverified.
+// ReadNotice decodes a notice and verifies that a node of pin's hub signed it. If pin is nil,
+// the notice is not verified.
 func ReadNotice(file []byte, pin *identity.Pin) (Notice, error) {
 	switch {
 	case !IsNotice(file):

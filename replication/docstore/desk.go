@@ -1,11 +1,11 @@
-// Package docstore keeps what the province decides itself in the hub's replicated state, as JSON
-// documents on named shelves. They are in every snapshot and copy of the hub. Any node reads
-// them, also without a leader, and any node may write them.
+// Package docstore stores the province's own data in the hub's replicated state, as JSON
+// documents in named collections. Documents are part of every snapshot and backup. Any node can
+// read them, even without a leader, and any node can write them.
 //
-// The state machine only compares versions, so a new kind of document needs no new fold
-// version. A shelf's name states its format: fields may be added, another meaning gets another
-// name. The disk never gives back the room of a document above 4 KiB, so what changes often
-// stays below that. The desk refuses to hold a station's records.
+// The state machine only compares versions, so a new collection needs no new fold version. A
+// collection's name identifies its format: fields may be added, but an incompatible change
+// needs a new name. The disk space of documents above 4 KiB is never reclaimed, so frequently
+// changed documents must be smaller. Stations' records are not stored here.
 package docstore
 
 import (
@@ -20,26 +20,26 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Hub is a node of the hub; *hub.Hub is one.
+// Hub is a hub node that can read the state and execute commands. *hub.Hub implements it.
 type Hub interface {
 	View(func(*fsm.View) error) error
 	Order(context.Context, fsm.Command) error
 }
 
-// ErrStale means that somebody else changed a document first.
-var ErrStale = errors.New("somebody else changed it meanwhile")
+// ErrStale means that a document has changed since it was read.
+var ErrStale = errors.New("document was changed concurrently")
 
-// Shelf names the documents of one type. The name has no slash.
+// Collection is the name of a set of documents of type T. It must not contain a slash.
 type Shelf[T any] string
 
-// Doc is a document. Its Version is 0 when the shelf has none under that key.
+// Doc is a document with its key and version. Version is 0 if the document does not exist.
 type Doc[T any] struct {
 	Key     string
 	Version uint64
 	Value   T
 }
 
-// Found reports whether the document is there.
+// Found reports whether the document exists.
 func (d Doc[T]) Found() bool { return d.Version != 0 }
 
 func (s Shelf[T]) name(key string) string { return string(s) + "/" + key }
@@ -50,12 +50,12 @@ func (s Shelf[T]) decode(key string, d fsm.Document) (Doc[T], error) {
 		return doc, nil
 	}
 	if err := json.Unmarshal(d.Body, &doc.Value); err != nil {
-		return doc, fmt.Errorf("document on shelf %s: %w", s, err)
+		return doc, fmt.Errorf("document in collection %s: %w", s, err)
 	}
 	return doc, nil
 }
 
-// Get reads one document in a view.
+// Get reads a document from a view. A missing document is not an error; see Doc.Found.
 func (s Shelf[T]) Get(v *fsm.View, key string) (Doc[T], error) {
 	if len(s.name(key)) > fsm.MaxDocumentName {
 		return Doc[T]{Key: key}, nil
@@ -67,7 +67,7 @@ func (s Shelf[T]) Get(v *fsm.View, key string) (Doc[T], error) {
 	return s.decode(key, d)
 }
 
-// Read reads one document as a node has it now.
+// Read is like Get on the node's current state.
 func (s Shelf[T]) Read(h Hub, key string) (d Doc[T], err error) {
 	err = h.View(func(v *fsm.View) error {
 		d, err = s.Get(v, key)
@@ -76,10 +76,10 @@ func (s Shelf[T]) Read(h Hub, key string) (d Doc[T], err error) {
 	return d, err
 }
 
-// Range picks documents by their keys. The zero Range is the whole shelf.
+// Range selects documents by key. The zero Range selects the whole collection.
 type Range struct {
 	Prefix   string
-	From     string // the first key, which begins with Prefix; "": the very first
+	From     string // the key to start at, which must begin with Prefix; "": no bound
 	Backward bool
 	Limit    int // 0: all
 }
@@ -99,39 +99,40 @@ func (s Shelf[T]) List(v *fsm.View, r Range) (list []Doc[T], err error) {
 	return list, errors.Join(err, wrong)
 }
 
-// Edit is a change of one document that Write makes.
+// Edit is a change to one document, to be passed to Write.
 type Edit struct {
 	edit fsm.Edit
 	err  error
 }
 
-// Put writes a document if it still has the Version with which it was read.
+// Put returns an Edit that writes d if the stored document still has d.Version.
 func (s Shelf[T]) Put(d Doc[T]) Edit {
 	body, err := json.Marshal(d.Value)
 	return Edit{fsm.Edit{Name: s.name(d.Key), Was: d.Version, Body: body}, err}
 }
 
-// Set writes a document whatever was there.
+// Set returns an Edit that writes a document unconditionally.
 func (s Shelf[T]) Set(key string, value T) Edit {
 	e := s.Put(Doc[T]{Key: key, Value: value})
 	e.edit.Blind = true
 	return e
 }
 
-// Remove takes a document away if it still has the Version with which it was read.
+// Remove returns an Edit that deletes d if the stored document still has d.Version.
 func (s Shelf[T]) Remove(d Doc[T]) Edit {
 	return Edit{edit: fsm.Edit{Name: s.name(d.Key), Was: d.Version}}
 }
 
-// Write makes all edits or none: at most fsm.MaxEdits, with fsm.MaxDocument bytes together.
-// It returns when a majority of the nodes has them, or ErrStale. If an answer is lost, the edits
-// are sent again: removals alone are then stale though done, and a lone Set may be made twice.
+// Write applies all edits atomically. There may be at most fsm.MaxEdits, with fsm.MaxDocument
+// bytes in total. It returns nil when they are committed, or ErrStale if a version does not
+// match. If a response is lost, the edits are retried: a write of only removals may then return
+// ErrStale although it succeeded, and a single Set may be applied twice.
 func Write(ctx context.Context, h Hub, edits ...Edit) error {
 	if len(edits) == 0 {
 		return nil
 	}
 	if len(edits) > fsm.MaxEdits {
-		return fmt.Errorf("%d edits of the desk at once, at most %d", len(edits), fsm.MaxEdits)
+		return fmt.Errorf("%d document edits in one write, at most %d", len(edits), fsm.MaxEdits)
 	}
 	c := fsm.EditDesk{Version: 1 + rand.Uint64N(tuple.MaxInt)}
 	for _, e := range edits {
@@ -143,11 +144,11 @@ func Write(ctx context.Context, h Hub, edits ...Edit) error {
 	return h.Order(ctx, c)
 }
 
-// changeTries is how often Change decides anew.
+// maxAttempts bounds the calls of decide in Change.
 const changeTries = 50
 
-// Change lets decide read the state and writes the edits that it returns. If somebody else
-// was first, decide is called again.
+// Change calls decide with the current state and writes the edits that it returns. If a
+// concurrent write makes them stale, it calls decide again.
 func Change(ctx context.Context, h Hub, decide func(*fsm.View) ([]Edit, error)) error {
 	for try := 1; ; try++ {
 		var edits []Edit

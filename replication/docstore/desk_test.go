@@ -18,7 +18,7 @@ const (
 	guests docstore.Shelf[map[string]bool] = "words"
 )
 
-// surely repeats what a busy machine left undecided.
+// retryUnknown retries do while its outcome is unknown.
 func surely(do func() error) error {
 	for {
 		if err := do(); !errors.Is(err, hub.ErrUnknownOutcome) {

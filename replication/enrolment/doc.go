@@ -1,19 +1,19 @@
-// Package enrolment is the way to a hub for a PC that cannot show a station's key: one that was
-// invited, and one that has nothing but the recovery sheet. Stations also leave their sealed
-// keys by it.
+// Package enrolment implements the hub's enrollment endpoint and its client. It serves PCs that
+// have no station key: a new station with an invitation, or a station that is being recovered
+// with only its recovery sheet. Stations also use it to store their encrypted keys at the hub.
 //
-// The gate lies on the port of the links, under the TLS protocol name "tramxa-gate/1".
-// A visit is four messages, each be16 length and JSON:
+// The endpoint shares the link port and uses the ALPN protocol "tramxa-gate/1". A request
+// consists of four messages, each a be16 length and JSON:
 //
-//	Knock     the PC says what it wants, and for which station
-//	Greeting  the hub names its authority and proves that it knows the shared secret
-//	Request   the PC proves the same, and gives what it has brought
-//	Answer    the hub tells the station's particulars
+//	Hello     the client names the operation and the station
+//	greeting  the hub sends its pin and proves that it knows the shared secret
+//	request   the client proves the same and sends its payload
+//	response  the hub sends the StationInfo
 //
-// The secret is the stretched code of the invitation, or the secret of the station's epoch,
-// which lies inside the sealed keys. A proof is HMAC-SHA256(secret, side ‖ 0 ‖ pin ‖ TLS
-// exporter), so it is worth nothing on another connection. The PC sends nothing secret
-// before the hub's proof has been checked. Fields that a program does not know are passed over.
+// The shared secret is derived from the invitation code, or is the secret of the station's
+// epoch, which the encrypted keys contain. A proof is HMAC-SHA256(secret, side ‖ 0 ‖ pin ‖ TLS
+// exporter), so it cannot be replayed on another connection. The client sends no secret before
+// it has verified the hub's proof. Unknown JSON fields are ignored.
 //
-// The package decides nothing about a station: a Keeper does.
+// An Authorizer decides which requests are allowed.
 package enrolment

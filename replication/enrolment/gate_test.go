@@ -30,7 +30,7 @@ func TestCodesAsPeopleTypeThem(t *testing.T) {
 	}
 }
 
-// TestFormatGolden holds what programs of other versions rely on. The key is that of
+// TestFormatGolden checks the formats that other versions rely on. The key was computed with
 // Python's hashlib.pbkdf2_hmac.
 func TestFormatGolden(t *testing.T) {
 	key, err := Invitation{Station: 7, secret: "K3QD9XMAT2WF"}.Key(identity.Pin{})

@@ -18,22 +18,23 @@ import (
 const (
 	alphabet   = "0123456789ABCDEFGHJKMNPQRSTVWXYZ" // Crockford's base 32
 	secretSize = 12                                 // characters: 60 bits
-	// Anybody may ask for the hub's proof and guess at home. Stretching adds 17 bits to that.
+	// Any client can get the hub's proof and guess the code offline. These iterations add 17
+	// bits of work.
 	stretch  = 1 << 17
 	maxHubs  = 9
 	maxTyped = 2048
 )
 
-// Invitation lets one PC become a station. As text it is CODE@HOST:PORT,…#PIN; people
-// who type it leave the pin out.
+// Invitation allows one PC to become a station. Its text form is CODE@HOST:PORT,…#PIN; the pin
+// may be omitted when it is typed.
 type Invitation struct {
 	Station journal.Station
 	Hub     []string
-	Pin     string // "": learned from the hub, under its proof
+	Pin     string // "": learned from the hub and authenticated by its proof
 	secret  string
 }
 
-// NewInvitation draws the secret.
+// NewInvitation returns an invitation with a random secret.
 func NewInvitation(station journal.Station, hub []string, pin identity.Pin) Invitation {
 	b := make([]byte, secretSize)
 	_, _ = rand.Read(b) // it never fails
@@ -43,12 +44,13 @@ func NewInvitation(station journal.Station, hub []string, pin identity.Pin) Invi
 	return Invitation{Station: station, Hub: hub, Pin: pin.String(), secret: string(b)}
 }
 
-// Code is what is read aloud: the station's number and three groups of four characters.
+// Code returns the short form for reading aloud: the station's number and three groups of four
+// characters.
 func (i Invitation) Code() string {
 	return fmt.Sprintf("%d-%s-%s-%s", i.Station, i.secret[:4], i.secret[4:8], i.secret[8:])
 }
 
-// Text is the whole invitation, as its QR code has it.
+// Text returns the full invitation, as encoded in its QR code.
 func (i Invitation) Text() string {
 	text := i.Code()
 	if len(i.Hub) > 0 {
@@ -60,13 +62,13 @@ func (i Invitation) Text() string {
 	return text
 }
 
-// Key is the secret that both ends prove. The hub keeps it in place of the code.
+// Key derives the shared secret from the code. The hub stores it instead of the code.
 func (i Invitation) Key(pin identity.Pin) ([]byte, error) {
 	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %d %s", i.Station, pin), stretch, 32)
 }
 
-// ParseInvitation reads a Code or a Text as people type it: case, spaces and dashes do not
-// count, O is 0, I and L are 1. The error is ErrCode or ErrAddress.
+// ParseInvitation parses a typed Code or Text. It ignores case, spaces and dashes, and reads O
+// as 0, and I and L as 1. The error is ErrCode or ErrAddress.
 func ParseInvitation(text string) (i Invitation, err error) {
 	if len(text) > maxTyped {
 		return i, ErrCode
@@ -104,7 +106,8 @@ func asMeant(r rune) rune {
 
 var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$`)
 
-// ParseAddresses reads none or more HOST:PORT with commas or spaces between; ErrAddress.
+// ParseAddresses parses a possibly empty list of HOST:PORT, separated by commas or spaces. The
+// error is ErrAddress.
 func ParseAddresses(text string) ([]string, error) {
 	list := strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ';' || unicode.IsSpace(r) })
 	if len(list) > maxHubs {

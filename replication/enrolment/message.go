@@ -19,12 +19,12 @@ const (
 	visitTime  = time.Minute
 )
 
-// Refusal says why a visit came to nothing. Its words are part of the format.
+// Error is the reason that an enrollment request failed. The values are part of the wire format.
 type Refusal string
 
 func (r Refusal) Error() string { return "gate: " + string(r) }
 
-// What a hub says.
+// Errors sent by the hub.
 const (
 	ErrNotInvited Refusal = "not_invited" // no invitation has this number, or it was withdrawn
 	ErrUsed       Refusal = "used"        // by another PC
@@ -33,39 +33,39 @@ const (
 	ErrOther      Refusal = "other"     // the invitation is for another station or commune
 	ErrUnknown    Refusal = "unknown"   // no such station
 	ErrClosed     Refusal = "closed"    // the station is fenced
-	ErrWait       Refusal = "wait"      // another PC is the station until an operator says otherwise
+	ErrWait       Refusal = "wait"      // another PC is bound to the station until an operator replaces it
 	ErrNoKeys     Refusal = "no_keys"
-	ErrBusy       Refusal = "busy" // this node cannot decide now
-	ErrOld        Refusal = "old"  // the hub's program does not know the errand
+	ErrBusy       Refusal = "busy" // the node cannot handle the request now
+	ErrOld        Refusal = "old"  // the hub's version does not support the operation
 )
 
-// What a PC finds by itself.
+// Errors detected by the client.
 const (
-	ErrCode    Refusal = "code"    // the text is no invitation
-	ErrAddress Refusal = "address" // the hub's address is missing or is none
+	ErrCode    Refusal = "code"    // the text is not an invitation
+	ErrAddress Refusal = "address" // the hub's address is missing or invalid
 	ErrProof   Refusal = "proof"   // the two ends do not share the secret
 	ErrNobody  Refusal = "nobody"  // no node was reached
 )
 
-// Errand is what a PC comes for.
+// Op is the operation of an enrollment request.
 type Errand string
 
-// The errands.
+// The operations.
 const (
-	Look    Errand = "look"    // what does the invitation say? It stays unused.
-	Join    Errand = "join"    // brings a registration and uses the invitation
-	Deposit Errand = "deposit" // brings the sealed keys
-	Return  Errand = "return"  // takes the sealed keys
+	Look    Errand = "look"    // returns an invitation's details without using it
+	Join    Errand = "join"    // uses an invitation to register a station
+	Deposit Errand = "deposit" // uploads the station's encrypted keys
+	Return  Errand = "return"  // downloads the station's encrypted keys
 )
 
-// Knock opens a visit. Nothing in it is proven yet.
+// Hello is the client's first message. It is not authenticated.
 type Knock struct {
 	Errand  Errand          `json:"errand"`
 	Station journal.Station `json:"station"`
-	Install []byte          `json:"install,omitempty"` // SHA-256 of the number of the installation
+	Install []byte          `json:"install,omitempty"` // SHA-256 of the installation ID
 }
 
-// From reports whether the knock names this installation.
+// From reports whether k names the given installation.
 func (k Knock) From(install [16]byte) bool { return hmac.Equal(k.Install, installMark(install[:])) }
 
 func installMark(install []byte) []byte {
@@ -73,7 +73,7 @@ func installMark(install []byte) []byte {
 	return sum[:]
 }
 
-// Particulars are what a PC needs to be a station, beside its keys.
+// StationInfo is the configuration that a PC needs, besides its keys, to run as a station.
 type Particulars struct {
 	Station journal.Station `json:"station"`
 	Mint    uint32          `json:"mint"`
@@ -82,15 +82,15 @@ type Particulars struct {
 	Name    string          `json:"name,omitempty"`
 	Hub     []string        `json:"hub"`
 	Pin     string          `json:"pin"`
-	Genesis []byte          `json:"genesis,omitempty"` // for Return
+	Genesis []byte          `json:"genesis,omitempty"` // for OpRecover
 }
 
-// message is any of the three after the knock.
+// message is any of the three messages after the Hello.
 type message struct {
 	Refused     Refusal     `json:"refused,omitempty"`
 	Pin         string      `json:"pin,omitempty"`
 	Proof       []byte      `json:"proof,omitempty"`
-	Load        []byte      `json:"load,omitempty"` // a registration, or sealed keys
+	Load        []byte      `json:"load,omitempty"` // a registration, or encrypted keys
 	Particulars Particulars `json:"particulars,omitzero"`
 }
 
@@ -100,7 +100,7 @@ func write(w io.Writer, v any) error {
 		return err
 	}
 	if len(b) > maxMessage {
-		return fmt.Errorf("gate: a message of %d bytes", len(b))
+		return fmt.Errorf("enrollment message of %d bytes is too large", len(b))
 	}
 	_, err = w.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(b))), b...))
 	return err
@@ -112,7 +112,7 @@ func read(r io.Reader, v any) error {
 		return err
 	}
 	if size > maxMessage {
-		return fmt.Errorf("gate: a message of %d bytes", size)
+		return fmt.Errorf("enrollment message of %d bytes is too large", size)
 	}
 	b := make([]byte, size)
 	if _, err := io.ReadFull(r, b); err != nil {
@@ -121,7 +121,7 @@ func read(r io.Reader, v any) error {
 	return json.Unmarshal(b, v)
 }
 
-// proofs are what the two ends of this connection show each other.
+// proofs returns the hub's and the client's proofs of the secret for this connection.
 func proofs(c *tls.Conn, secret []byte, pin identity.Pin) (hub, station []byte, err error) {
 	state := c.ConnectionState()
 	bound, err := state.ExportKeyingMaterial("EXPORTER-tramxa-gate", nil, 32)

@@ -9,18 +9,19 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Keeper decides about a knock. A Refusal is told to the PC, any other error as ErrBusy.
+// Authorizer decides whether to allow a request. An Error is sent to the client as is, and any
+// other error as ErrBusy.
 type Keeper func(ctx context.Context, k Knock) (Admission, error)
 
-// Admission is how a visit goes on.
+// Admission tells Serve how to continue an allowed request.
 type Admission struct {
-	Secret []byte // that the PC must prove
-	Sealed []byte // keys that it gets before, to find the secret in them
-	// Do is called once the PC has proved the secret.
+	Secret []byte // the shared secret that the client must prove
+	Sealed []byte // sent before the client's proof, so that it can extract the secret
+	// Do performs the operation after the client has proved the secret.
 	Do func(load []byte) (Particulars, error)
 }
 
-// Serve answers one visit and closes the connection. The error is for the log.
+// Serve handles one request and closes the connection. The error is for logging.
 func Serve(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Keeper) error {
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, visitTime)
@@ -34,7 +35,7 @@ func Serve(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Keeper) erro
 	if !errors.As(err, &why) {
 		why = ErrBusy
 	}
-	_ = write(c, message{Refused: why}) // the first error is the one to tell
+	_ = write(c, message{Refused: why}) // err is the more useful error
 	return err
 }
 

@@ -14,10 +14,10 @@ import (
 	"tramxa/replication/link"
 )
 
-// Look asks what the invitation is for, and leaves it unused.
+// Lookup returns the details of the invitation's station without using the invitation.
 func (i Invitation) Look(ctx context.Context) (Particulars, error) { return i.visit(ctx, Look, nil) }
 
-// Join uses the invitation for a station. The same station may do so again.
+// Join uses the invitation to register a station. The same station may repeat the call.
 func (i Invitation) Join(ctx context.Context, r identity.Registration) (Particulars, error) {
 	b, err := r.Marshal()
 	if err != nil {
@@ -31,7 +31,7 @@ func (i Invitation) visit(ctx context.Context, e Errand, load []byte) (Particula
 	return pc.visit(ctx, e, load, func(pin identity.Pin, _ []byte) ([]byte, error) { return i.Key(pin) })
 }
 
-// PC is one that is a station, or wants to be it again.
+// Client makes enrollment requests for an existing station.
 type PC struct {
 	Hub     []string
 	Pin     string // "": not known
@@ -40,14 +40,14 @@ type PC struct {
 	NetDial func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
 }
 
-// Deposit leaves the station's sealed keys at the hub, in place of those before.
+// StoreKeys uploads the station's encrypted keys, replacing any earlier ones.
 func (pc PC) Deposit(ctx context.Context, secret journal.Secret, sealed []byte) error {
 	_, err := pc.visit(ctx, Deposit, sealed, func(identity.Pin, []byte) ([]byte, error) { return secret[:], nil })
 	return err
 }
 
-// Return fetches the sealed keys. open finds the secret of the epoch in them; its error is
-// joined to ErrProof.
+// Recover downloads the station's encrypted keys and passes them to open, which must return the
+// epoch's secret. An error from open is wrapped in ErrProof.
 func (pc PC) Return(ctx context.Context, open func(sealed []byte) (journal.Secret, error)) (Particulars, error) {
 	return pc.visit(ctx, Return, nil, func(_ identity.Pin, sealed []byte) ([]byte, error) {
 		secret, err := open(sealed)
@@ -55,11 +55,12 @@ func (pc PC) Return(ctx context.Context, open func(sealed []byte) (journal.Secre
 	})
 }
 
-// secretOf finds the shared secret by what the hub's greeting has.
+// secretFunc derives the shared secret from the hub's greeting.
 type secretOf func(pin identity.Pin, sealed []byte) ([]byte, error)
 
-// visit tries node after node: one that is behind may refuse what another allows. The error
-// is the most telling Refusal. The address that served comes first in the particulars.
+// request tries each node in turn, because a lagging node may refuse what another allows. It
+// returns the most informative Error. The address that succeeded comes first in
+// StationInfo.Hub.
 func (pc PC) visit(ctx context.Context, e Errand, load []byte, secret secretOf) (Particulars, error) {
 	var failed error = ErrAddress
 	for _, addr := range pc.Hub {
@@ -107,7 +108,7 @@ func (pc PC) visitNode(ctx context.Context, addr string, e Errand, load []byte, 
 	return answer.Particulars, err
 }
 
-// believe checks a greeting and returns the PC's own proof.
+// verifyHub verifies the hub's greeting and returns the client's own proof.
 func (pc PC) believe(c *tls.Conn, greeting message, secret secretOf) ([]byte, error) {
 	pin, err := identity.ParsePin(greeting.Pin)
 	if err != nil || pc.Pin != "" && pc.Pin != greeting.Pin || !pin.Vouches(c.ConnectionState()) {

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// The commands that are no batch. Each reads rows, decides, and sets rows; a
-// contradiction is a verdict with its reason, repeating one is Done.
+// Administrative commands. A command that conflicts with the state is Refused with a reason. A
+// repeated command is Done.
 
 func refuse(format string, args ...any) (Verdict, error) {
 	return Verdict{Outcome: Refused, Reason: fmt.Sprintf(format, args...)}, nil
@@ -16,8 +16,8 @@ func refuse(format string, args ...any) (Verdict, error) {
 
 func done(err error) (Verdict, error) { return Verdict{Outcome: Done}, err }
 
-// register makes an epoch known. A first epoch, or a next one of a station that
-// has sent nothing yet, begins with empty watermarks at the genesis' base.
+// register registers a station's first epoch, or a later one if the station has sent nothing
+// yet. The watermarks start at the base hashes of the genesis.
 func (w *work) register(c RegisterStation) (Verdict, error) {
 	g, err := journal.ParseGenesis(c.Genesis)
 	if err != nil {
@@ -61,8 +61,8 @@ func (w *work) register(c RegisterStation) (Verdict, error) {
 	))
 }
 
-// current reads the station and epoch a command names; the verdict says what is
-// wrong when they are not the present ones.
+// currentEpoch reads a station and an epoch. The result is Done if the epoch is the station's
+// current one.
 func (w *work) current(s journal.Station, e journal.Epoch) (StationRow, EpochRow, Verdict, error) {
 	st, ok, err := w.Station(s)
 	if err != nil {
@@ -75,7 +75,7 @@ func (w *work) current(s journal.Station, e journal.Epoch) (StationRow, EpochRow
 	case !ok || !known:
 		return st, ep, Verdict{Outcome: Unregistered, Reason: "station or epoch is not registered"}, nil
 	case e != st.Epoch:
-		return st, ep, Verdict{Outcome: Fenced, Reason: "this epoch of the station is over"}, nil
+		return st, ep, Verdict{Outcome: Fenced, Reason: "this epoch of the station has ended"}, nil
 	}
 	return st, ep, Verdict{Outcome: Done}, nil
 }
@@ -89,8 +89,8 @@ func (w *work) fence(c FenceStation) (Verdict, error) {
 	return v, errors.Join(w.set(stationKey(c.Station), st.encode()), w.set(epochKey(c.Station, c.Epoch), ep.encode()))
 }
 
-// contact binds the epoch to the first installation that speaks for it: another
-// one is a copy of the disk and gets Fenced.
+// contact records a contact and binds the epoch to the first installation that makes one. Any
+// other installation is a clone and gets Fenced.
 func (w *work) contact(c Contact) (Verdict, error) {
 	st, _, v, err := w.current(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
@@ -101,7 +101,7 @@ func (w *work) contact(c Contact) (Verdict, error) {
 	case st.Fenced:
 		return Verdict{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
 	case c.Install != none && st.Install != none && c.Install != st.Install:
-		return Verdict{Outcome: Fenced, Reason: "another installation speaks for this epoch"}, nil
+		return Verdict{Outcome: Fenced, Reason: "another installation is bound to this epoch"}, nil
 	case c.Install != none:
 		st.Install = c.Install
 	}
@@ -111,8 +111,8 @@ func (w *work) contact(c Contact) (Verdict, error) {
 	return v, w.set(stationKey(c.Station), st.encode())
 }
 
-// noteContact advances a station's last contact. From fold version 5 on it also replaces
-// a time more than a day later, which a leader's wrong clock has left.
+// noteContact advances a station's last contact. From fold version 5 it also replaces a time
+// more than a day in the future, which was written by a leader with a wrong clock.
 func (w *work) noteContact(st *StationRow, at int64) error {
 	if at >= st.Contact-day {
 		st.Contact = max(st.Contact, at)
@@ -125,7 +125,7 @@ func (w *work) noteContact(st *StationRow, at int64) error {
 	return err
 }
 
-// release lets another installation take the place of the one that spoke first.
+// unbind lets the next installation that makes contact replace the bound one.
 func (w *work) release(c ReleaseInstall) (Verdict, error) {
 	st, _, v, err := w.current(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
@@ -161,8 +161,8 @@ func (w *work) found(c Found) (Verdict, error) {
 	return done(w.set(stateKey(tableMeta), m.encode()))
 }
 
-// stateHash keeps what the leader found and compares it with what this node
-// found, now or when its own reckoning is done.
+// stateHash stores the leader's hash. It is compared with this node's as soon as that has been
+// computed.
 func (w *work) stateHash(c StateHash) (Verdict, error) {
 	w.f.marks.stated(c.Index, c.Hash)
 	return done(w.set(hashKey(c.Index), c.Hash[:]))

@@ -11,18 +11,18 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Applied names the newest command the state contains.
+// Applied identifies the last command that the state contains.
 type Applied struct {
 	Index, Term uint64
 	at          uint64 // badger timestamp of the transaction that completed it
 
-	rows rowsum.Sum // of all replicated rows after it; what a full pass must meet
+	rows rowsum.Sum // sum of all replicated rows after it, which a full scan must match
 }
 
-// A transaction that completes command index commits at a timestamp of at least
-// index<<partBits; parts of a command too large for one transaction, and their
-// repetition after a crash, use the ones above. Readers read at the timestamp
-// in the applied row, so they never see part of a command.
+// partBits is the shift from a raft index to a badger timestamp. The transaction that completes
+// a command commits at index<<partBits or later. The timestamps up to the next index are for
+// the parts of a command that needs several transactions, and for their retries after a crash.
+// Readers use the timestamp in the applied row, so they never see a partial command.
 const partBits = 12
 
 func (a Applied) encode() []byte {
@@ -39,13 +39,12 @@ func decodeApplied(b []byte) (Applied, error) {
 	return a, r.Close()
 }
 
-// progress is kept while a command is applied in several transactions.
+// progress is the stored position of a command that is applied in several transactions.
 type progress struct {
 	Index       uint64
-	Quarantined uint64 // by the parts done
+	Quarantined uint64 // records quarantined by the completed parts
 
-	// Of a raised fold version: the station whose register was folded again last, and how
-	// far that is.
+	// For RaiseFold: the station whose register is being refolded, and the phase reached.
 	Station journal.Station
 	Phase   phase
 }
@@ -65,12 +64,11 @@ func decodeProgress(b []byte) (progress, error) {
 	return p, r.Close()
 }
 
-// The ledger proves that no transaction has vanished from the middle: badger
-// drops, silently, what follows a flipped bit in a write-ahead file, and a newer
-// file may survive an older one. Every transaction writes its number, its
-// timestamp and that of the one before into a ring of slots, so a hole shows as
-// a slot with an old number. The ring is longer than a write-ahead file can have
-// transactions of ordinary size.
+// ledgerSlots is the size of the ledger, a ring buffer that detects lost transactions. Badger
+// silently drops everything after a flipped bit in a write-ahead file, while a newer file may
+// survive. So each transaction writes its number, its timestamp and the previous timestamp to
+// the ledger, in which a lost transaction leaves an old number. The ledger has more slots than
+// a write-ahead file has transactions of ordinary size.
 const ledgerSlots = 1 << 16
 
 type ledgerEntry struct{ number, at, before uint64 }
@@ -89,8 +87,8 @@ func decodeLedger(b []byte) (ledgerEntry, error) {
 
 func (l ledgerEntry) key() []byte { return ledgerKey(uint16(l.number % ledgerSlots)) }
 
-// readLedger returns the newest entry after checking that all before it in the
-// ring are there; the zero entry for an empty database.
+// readLedger returns the newest entry after checking that the ring has all earlier ones. It
+// returns the zero entry for an empty database.
 func readLedger(txn *badger.Txn) (ledgerEntry, error) {
 	slots := map[uint64]ledgerEntry{}
 	var newest ledgerEntry

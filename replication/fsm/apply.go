@@ -13,17 +13,15 @@ import (
 	"tramxa/replication/batch"
 )
 
-// groupBytes bounds the commands put in one transaction: enough to share its
-// sync among small batches, little enough that it hardly ever has to be divided.
+// groupBytes bounds the commands in one transaction. It is large enough for small batches to
+// share an fsync, and small enough that a group rarely has to be split.
 const groupBytes = 512 << 10
 
-// Apply takes one entry of the raft log. Its response is a Verdict, or an error
-// wrapping ErrStopped.
+// Apply applies one raft log entry. It returns a Result, or an error wrapping ErrStopped.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch takes committed entries in order. Responses are as for Apply; of an
-// entry contained already, or of one that is no command, the response is nil.
-// Once stopped it changes nothing more, whatever raft hands over.
+// ApplyBatch applies committed entries in order. The responses are as for Apply, but nil for an
+// entry that the state already contains. A stopped FSM applies nothing.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	out := make([]any, len(logs))
 	for i := 0; i < len(logs); {
@@ -39,7 +37,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 		n := groupOf(logs[i:])
 		done, err := f.applyGroup(logs[i:i+n], out[i:i+n])
 		if err != nil {
-			clear(out[i : i+n]) // nothing of the group is in the state
+			clear(out[i : i+n]) // none of the group was committed
 			for k := range n {
 				out[i+k] = f.stop(err)
 			}
@@ -50,8 +48,8 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return out
 }
 
-// groupOf returns how many leading entries share a transaction. A mark ends its
-// group, so that the state is hashed at the same command on every node.
+// groupLen returns how many leading entries share a transaction. MarkState ends its group, so
+// that every node hashes the state at the same command.
 func groupOf(logs []*raft.Log) int {
 	bytes := 0
 	for i, l := range logs {
@@ -65,10 +63,10 @@ func groupOf(logs []*raft.Log) int {
 	return len(logs)
 }
 
-// weight is the bytes of a command. A batch weighs by its records, however well they are
-// packed: a group holds some 2,000 persons, which is a quarter of a transaction.
+// weight estimates the size of a command's writes. A batch counts by its uncompressed records,
+// so a group holds about 2,000 persons, a quarter of a transaction.
 func weight(l *raft.Log) int {
-	c, _ := DecodeCommand(l.Data) // what is wrong is found when it is applied
+	c, _ := DecodeCommand(l.Data) // a decoding error is reported when the entry is applied
 	if take, ok := c.(TakeBatch); ok {
 		if h, err := batch.Peek(take.Batch); err == nil {
 			return max(len(l.Data), 4*h.Raw)
@@ -97,7 +95,7 @@ func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
 		before.Index = l.Index
 		w.alone = i == 0
 		v, err := w.entry(l)
-		if errors.Is(err, errPart) { // what is folded is kept
+		if errors.Is(err, errPart) { // commit the records folded so far
 			if err = w.commit(); err == nil {
 				return f.divide(logs, out, 0)
 			}
@@ -122,8 +120,8 @@ func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
 	return len(logs), nil
 }
 
-// divide applies the entries before the one at fit again without it, or, when it
-// was the first, that one in several transactions.
+// split handles a group that does not fit in one transaction. It applies only the first fit
+// entries or, if fit is 0, the first entry in several transactions.
 func (f *FSM) divide(logs []*raft.Log, out []any, fit int) (int, error) {
 	clear(out)
 	if fit > 0 {
@@ -137,8 +135,8 @@ func (f *FSM) divide(logs []*raft.Log, out []any, fit int) (int, error) {
 	return 1, nil
 }
 
-// accountFor checks that every index between two entries handed over belongs to
-// an entry that raft keeps to itself. A real gap must never be applied over.
+// checkGap checks that every index between before and next is a raft-internal entry. Applying
+// past a missed command would corrupt the state.
 func (f *FSM) accountFor(before, next uint64) error {
 	if f.o.LogType == nil {
 		return nil
@@ -155,9 +153,9 @@ func (f *FSM) accountFor(before, next uint64) error {
 	return nil
 }
 
-// applyInParts applies one batch in as many transactions as it needs. Only the
-// last moves the watermark and the applied index; after a crash the register
-// itself tells which records are in.
+// applyInParts applies one command in as many transactions as it needs. Only the last one
+// advances the watermark and the applied index. After a crash, the register's own position
+// shows which records were folded.
 func (f *FSM) applyInParts(l *raft.Log) (Verdict, error) {
 	for {
 		v, finished, err := f.applyPart(l)
@@ -187,7 +185,7 @@ func (f *FSM) applyPart(l *raft.Log) (v Verdict, finished bool, err error) {
 	return v, true, nil
 }
 
-// after runs what follows a commit outside the state.
+// afterCommit starts hashing the state if the last entry was a MarkState.
 func (f *FSM) after(last *raft.Log) {
 	if isMark(last) {
 		f.startMark(last.Index)
@@ -195,9 +193,9 @@ func (f *FSM) after(last *raft.Log) {
 }
 
 var (
-	// errPart ends a transaction before all records of a batch are in.
-	errPart = errors.New("part of a batch")
-	// errFull says that an entry does not fit beside those before it.
+	// errPart means that the transaction holds part of a command and must be committed before the rest.
+	errPart = errors.New("command is partly applied")
+	// errFull means that an entry does not fit in the transaction with the earlier ones.
 	errFull = errors.New("transaction is full")
 )
 
@@ -263,8 +261,8 @@ func (w *work) entry(l *raft.Log) (Verdict, error) {
 	return Verdict{}, fmt.Errorf("%w: %T", ErrNewer, c)
 }
 
-// take decides about a batch and, when it is accepted, archives it, folds it and
-// moves the watermark.
+// submitBatch validates a batch. If it is accepted, submitBatch archives it, folds it and
+// advances the watermark.
 func (w *work) take(c TakeBatch) (Verdict, error) {
 	o, err := w.judge(c.Batch, c.Crib)
 	if err != nil || o.verdict.Outcome != Accepted {
@@ -299,8 +297,8 @@ func (w *work) take(c TakeBatch) (Verdict, error) {
 	)
 }
 
-// fold puts the records of an accepted batch in the register and returns how
-// many of the batch were quarantined, earlier parts included.
+// fold applies the records of an accepted batch to the register and returns how many were
+// quarantined, including those of earlier parts.
 func (w *work) fold(tx *register.Tx, o offer) (uint64, error) {
 	p, err := w.progress()
 	if err != nil {
@@ -331,8 +329,8 @@ func (w *work) fold(tx *register.Tx, o offer) (uint64, error) {
 	return p.Quarantined, tx.Flush()
 }
 
-// full reports whether the register's rows take half of what a transaction
-// holds; the other half is for one more record and the rows beside.
+// full reports whether the register's rows fill half of the transaction. The other half is for
+// one more record and this package's rows.
 func (w *work) full(tx *register.Tx) bool {
 	rows, bytes := tx.Size()
 	return int64(rows) > w.f.partRows() || int64(bytes) > w.f.db.MaxBatchSize()/2

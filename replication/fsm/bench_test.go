@@ -12,8 +12,8 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// BenchmarkApplyBatch takes full batches of invented records: decide, archive,
-// fold, one synced transaction or more a batch.
+// BenchmarkApplyBatch validates, archives and folds synthetic batches, with at least one synced
+// transaction each.
 func BenchmarkApplyBatch(b *testing.B) {
 	for _, n := range []int{10, 500} {
 		b.Run(map[int]string{10: "10records", 500: "500records"}[n], func(b *testing.B) {
@@ -43,9 +43,9 @@ func BenchmarkApplyBatch(b *testing.B) {
 	}
 }
 
-// BenchmarkSumOfAnApply tells what the sum of all rows costs: each batch is also folded
-// twice in memory before it is applied, once with the sum and once without. sum/apply is
-// the difference against the whole of applying it, sum/fold against the fold alone.
+// BenchmarkRowSumOverhead measures the cost of the row sum by also folding each batch in memory
+// with and without it. sum/apply is the difference relative to applying the batch, and sum/fold
+// relative to folding it.
 func BenchmarkSumOfAnApply(b *testing.B) {
 	const records = 100
 	m := open(b, b.TempDir())
@@ -87,8 +87,8 @@ func BenchmarkSumOfAnApply(b *testing.B) {
 	b.ReportMetric(sum/took[1].Seconds(), "sum/fold")
 }
 
-// BenchmarkRaise folds a commune of 27,000 persons again, because one birth waited for
-// the version. Nothing else is applied meanwhile.
+// BenchmarkRaise refolds a commune of 27,000 persons in which one birth is pending. Applying is
+// blocked meanwhile.
 func BenchmarkRaise(b *testing.B) {
 	defer register.Pretend(2, laterAt(2))()
 	s := replicationtest.NewStation(7, 1)

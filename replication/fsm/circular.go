@@ -8,23 +8,23 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Circulars are files that the province signed with new forms and code lists. Stations
-// fetch them and decide themselves; here they are bytes with a name.
+// Circulars are signed files with new forms and code lists. The hub stores them as opaque named
+// files, which stations download and verify.
 
 const (
-	// MaxCirculars bounds how many the hub keeps.
+	// MaxCirculars is the number of circulars that the hub can store.
 	MaxCirculars = 100
-	// MaxCircular bounds the bytes of one.
+	// MaxCircular is the size limit of a circular in bytes.
 	MaxCircular = 60_000
 )
 
-// PublishCircular keeps a circular for the stations. One that is there already changes
-// nothing. Programs before the fold version 2 do not know this command: who proposes it
-// looks at that first.
+// PublishCircular stores a circular for stations to download. A duplicate changes nothing. The
+// proposer must check that the fold version is at least 2, because older nodes do not know this
+// command.
 type PublishCircular struct {
 	At   int64
 	By   string // the operator
-	Name string // as people call it
+	Name string // display name
 	File []byte
 }
 
@@ -41,8 +41,7 @@ func readCircular(r *tuple.Reader) PublishCircular {
 	return PublishCircular{At: readSecond(r), By: r.String(maxLogin), Name: r.String(maxName), File: clone(r.Bytes(MaxCircular))}
 }
 
-// CircularRow is a circular as the hub keeps it, for ever. Index is the raft index by
-// which it came: later ones are newer.
+// CircularRow is a stored circular, which is never deleted. Index is the raft index of its command.
 type CircularRow struct {
 	Index uint64
 	PublishCircular
@@ -52,7 +51,7 @@ func circularKey(index uint64) []byte { return be64(stateKey(tableCircular), ind
 
 func (w *work) circular(c PublishCircular) (Verdict, error) {
 	n := 0
-	errThere := errors.New("it is there")
+	errThere := errors.New("circular already stored")
 	err := w.Circulars(func(r CircularRow) error {
 		if n++; string(r.File) == string(c.File) {
 			return errThere
@@ -65,16 +64,16 @@ func (w *work) circular(c PublishCircular) (Verdict, error) {
 	case err != nil:
 		return Verdict{}, err
 	case n >= MaxCirculars:
-		return refuse("the hub keeps %d circulars, no more", MaxCirculars)
+		return refuse("the hub stores at most %d circulars", MaxCirculars)
 	case len(c.File) == 0 || c.Name == "":
-		return refuse("a circular has a name and a file")
+		return refuse("a circular needs a name and a file")
 	}
 	var row tuple.Writer
 	c.body(&row)
 	return done(w.set(circularKey(w.index), row.Tuple()))
 }
 
-// NewestCircular returns the Index of the newest circular; 0: there is none.
+// NewestCircular returns the Index of the newest circular, or 0 if there is none.
 func (v *View) NewestCircular() (index uint64, err error) {
 	prefix := stateKey(tableCircular)
 	err = v.each(prefix, false, func(key, _ []byte) error {

@@ -8,7 +8,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// TestCirculars: each is kept once, in the order in which they came, in snapshots too.
+// TestCirculars checks that each circular is stored once, in order, and survives a snapshot.
 func TestCirculars(t *testing.T) {
 	m := open(t, t.TempDir())
 	file := func(n int) fsm.PublishCircular {
@@ -21,7 +21,7 @@ func TestCirculars(t *testing.T) {
 	for n := 2; n < fsm.MaxCirculars; n++ {
 		m.is(file(n), fsm.Done, "")
 	}
-	m.is(file(fsm.MaxCirculars), fsm.Refused, "no more")
+	m.is(file(fsm.MaxCirculars), fsm.Refused, "at most")
 	other := open(t, t.TempDir())
 	if err := other.restore(m.snapshot()); err != nil {
 		t.Fatal(err)

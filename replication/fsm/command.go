@@ -12,17 +12,16 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Encoded command, version 1, frozen:
+// An encoded command, version 1, is:
 //
 //	version u8 (1) · kind u8 · body · CRC32C big-endian over all bytes before it
 //
-// The body is a canonical tuple (package tuple), except that of a batch:
-// uvarint At, then the batch's own bytes. The checksum is there because the raft
-// log does not check what it reads on every path: a command that does not pass
-// it was damaged on this node, and this node must stop.
+// The body is a canonical tuple (package tuple), except for SubmitBatch: uvarint At, then the
+// batch. The format must not change. The checksum is needed because the raft log does not
+// verify every read. A command that fails it was damaged on this node, which must then stop.
 const (
 	commandVersion = 1
-	// MaxCommand bounds an encoded command in bytes: one batch and a little.
+	// MaxCommand is the size limit of an encoded command: one batch plus overhead.
 	MaxCommand = MaxBatch + 64
 	// MaxBatch bounds the packed bytes of a batch.
 	MaxBatch = 256 << 10
@@ -35,14 +34,14 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// ErrCommand is wrapped by every error about bytes that are not a command.
+// ErrCommand is wrapped by every error about a malformed command.
 var ErrCommand = errors.New("malformed command")
 
-// ErrNewer means a command of a later version of the program: this node must be
-// updated before it can go on.
-var ErrNewer = errors.New("command of a newer program")
+// ErrNewer means that a command or snapshot was written by a newer version of tramxa. This node
+// must be updated.
+var ErrNewer = errors.New("command from a newer version of tramxa")
 
-// commandKind says what a command does; the numbers are part of the format.
+// commandKind identifies a command's type. The numbers are part of the format.
 type commandKind uint8
 
 const (
@@ -72,31 +71,31 @@ const (
 	lastKind = kindFiles
 )
 
-// Command is one of the types below, as it stands in the raft log. At is the
-// leader's wall time in seconds since 1970: evidence for people, never order.
+// Command is an entry of the raft log. A command's At field is the leader's time in Unix
+// seconds; it never determines the order of commands.
 type Command interface {
 	kind() commandKind
 	body(w *tuple.Writer)
 }
 
-// TakeBatch offers a batch, as it came over the link or from a stick.
+// SubmitBatch submits a batch, as received over a link or in a courier file.
 type TakeBatch struct {
 	At    int64
 	Batch []byte
-	// Crib is what Judge gave for the batch, or nil. It is no part of the command: it goes
-	// beside it as the Extensions of the raft entry, which older programs pass over.
+	// Cache is the decoded batch from View.Validate, or nil. It is not encoded with the command
+	// but sent in the raft entry's Extensions, which older nodes ignore.
 	Crib []byte
 }
 
-// RegisterStation makes a station and its first or next epoch known.
+// RegisterStation registers a station and its first or next epoch.
 type RegisterStation struct {
 	At      int64
-	Name    string // of the station, for the board; may be empty
+	Name    string // display name; may be empty
 	Secret  journal.Secret
-	Genesis []byte // encoded journal.Genesis; names station, epoch, mint, unit and key
+	Genesis []byte // encoded journal.Genesis with station, epoch, mint, unit and key
 }
 
-// FenceStation takes nothing more from an epoch of a station.
+// FenceStation makes the hub reject all further batches from an epoch of a station.
 type FenceStation struct {
 	At      int64
 	Station journal.Station
@@ -113,35 +112,35 @@ type AddUnits struct {
 // RaiseFold raises the fold version of the cluster by one, to To.
 type RaiseFold struct{ To uint32 }
 
-// MarkState asks every node for the hash of its state at this command.
+// MarkState makes every node compute the hash of its state at this command.
 type MarkState struct{ At int64 }
 
-// StateHash states what the leader found for the mark at Index; a node that
-// found something else has parted from the others and says so.
+// StateHash announces the leader's hash for the MarkState at Index. A node with a different
+// hash reports it in FSM.Diverged.
 type StateHash struct {
 	Index uint64
 	Hash  journal.Hash
 }
 
-// Contact says that a station was heard of, and binds its epoch to the
-// installation that spoke first.
+// Contact records that a station contacted the hub, and binds its epoch to the first
+// installation that does so.
 type Contact struct {
 	At      int64
 	Station journal.Station
 	Epoch   journal.Epoch
-	Install [16]byte // zero: not stated
+	Install [16]byte // zero: unknown
 }
 
-// Found gives the hub's state its incarnation, a random number by which stations
-// notice that the hub was replaced. Only the first one takes effect.
+// InitCluster sets the hub's incarnation, a random ID by which stations detect that the hub was
+// replaced. Only the first InitCluster takes effect.
 type Found struct {
 	At          int64
 	Incarnation [8]byte
 }
 
-// ReleaseInstall unbinds a station's epoch from the installation that speaks for
-// it: the next one that does is bound. For a station whose disk was replaced; the
-// one before is fenced from then on.
+// UnbindInstall unbinds a station's epoch from its installation, for example after a disk was
+// replaced. The next installation to make contact is bound, and the previous one is fenced from
+// then on.
 type ReleaseInstall struct {
 	At      int64
 	Station journal.Station
@@ -211,7 +210,7 @@ func (c Found) body(w *tuple.Writer) {
 	w.Bytes(c.Incarnation[:])
 }
 
-// EncodeCommand returns the bytes that go into the raft log.
+// EncodeCommand encodes c for the raft log.
 func EncodeCommand(c Command) ([]byte, error) {
 	b := []byte{commandVersion, byte(c.kind())}
 	if t, ok := c.(TakeBatch); ok {
@@ -231,7 +230,8 @@ func EncodeCommand(c Command) ([]byte, error) {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli)), nil
 }
 
-// DecodeCommand reads exactly what EncodeCommand writes. A batch aliases b.
+// DecodeCommand decodes the output of EncodeCommand and rejects any other encoding. The batch
+// of a SubmitBatch aliases b.
 func DecodeCommand(b []byte) (Command, error) {
 	if len(b) < 2+crcLen || len(b) > MaxCommand {
 		return nil, fmt.Errorf("%w: %d bytes", ErrCommand, len(b))
@@ -256,7 +256,7 @@ func DecodeCommand(b []byte) (Command, error) {
 func decodeTake(b []byte) (Command, error) {
 	at, n := binary.Uvarint(b)
 	if n <= 0 || at > maxSecond || (n > 1 && b[n-1] == 0) {
-		return nil, fmt.Errorf("%w: time of a batch", ErrCommand)
+		return nil, fmt.Errorf("%w: invalid batch time", ErrCommand)
 	}
 	return TakeBatch{At: int64(at), Batch: b[n:]}, nil
 }
@@ -315,7 +315,7 @@ func decodeTuple(kind commandKind, b []byte) (Command, error) {
 	return c, nil
 }
 
-// Readers of one field each; a wrong value sticks in r.
+// Each of these functions reads one field. An invalid value fails r.
 
 func readSecond(r *tuple.Reader) int64 { return int64(r.Uint(maxSecond)) }
 
@@ -330,8 +330,8 @@ func readHash(r *tuple.Reader) (h journal.Hash) {
 	return h
 }
 
-// readInstall takes an id that is not stated, or one that is: zeros written out
-// would be a second form of "not stated", and a command has one form only.
+// readInstall reads an optional ID. It rejects an explicit zero ID, so that a command has only
+// one encoding.
 func readInstall(r *tuple.Reader) (id [16]byte) {
 	b := r.Bytes(len(id))
 	if b == nil {
@@ -339,7 +339,7 @@ func readInstall(r *tuple.Reader) (id [16]byte) {
 	}
 	fill(r, id[:], b)
 	if id == ([16]byte{}) {
-		r.Fail(fmt.Errorf("%w: an installation of zeros", tuple.ErrMalformed))
+		r.Fail(fmt.Errorf("%w: explicit zero installation ID", tuple.ErrMalformed))
 	}
 	return id
 }
@@ -354,7 +354,7 @@ func fixed(r *tuple.Reader, to []byte) { fill(r, to, r.Bytes(len(to))) }
 
 func fill(r *tuple.Reader, to, b []byte) {
 	if len(b) != len(to) {
-		r.Fail(fmt.Errorf("%w: %d bytes in place of %d", tuple.ErrMalformed, len(b), len(to)))
+		r.Fail(fmt.Errorf("%w: got %d bytes, want %d", tuple.ErrMalformed, len(b), len(to)))
 		return
 	}
 	copy(to, b)

@@ -17,7 +17,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-// samples has every command once, as frozen in testdata.
+// samples returns one of each command, as stored in testdata.
 func samples() map[string]fsm.Command {
 	s := replicationtest.NewStation(7, 1)
 	return map[string]fsm.Command{
@@ -49,8 +49,6 @@ func samples() map[string]fsm.Command {
 	}
 }
 
-// TestOldCommandsStillDecode: what stands in the raft log of an older program
-// means the same to this one.
 func TestOldCommandsStillDecode(t *testing.T) {
 	for name, want := range samples() {
 		enc, err := fsm.EncodeCommand(want)
@@ -84,8 +82,8 @@ func TestOldCommandsStillDecode(t *testing.T) {
 	}
 }
 
-// TestOldSnapshotsStillRestore: a snapshot of version 1 gives the state it was
-// taken of, which is written the same way again.
+// TestOldSnapshotsStillRestore restores a version 1 snapshot and checks that it is written back
+// identically.
 func TestOldSnapshotsStillRestore(t *testing.T) {
 	file := filepath.Join("testdata", "snapshot-v1")
 	if *update {
@@ -115,8 +113,7 @@ func TestOldSnapshotsStillRestore(t *testing.T) {
 	}
 }
 
-// TestContactHasOneForm: an installation of zeros, written out, would be a second
-// form of a contact that states none.
+// TestContactEncodingIsCanonical checks that an explicit zero installation ID is rejected.
 func TestContactHasOneForm(t *testing.T) {
 	b, err := fsm.EncodeCommand(fsm.Contact{At: 12, Station: 12, Epoch: 12, Install: [16]byte{4}})
 	if err != nil {
@@ -129,7 +126,7 @@ func TestContactHasOneForm(t *testing.T) {
 	}
 }
 
-// FuzzCommand: what decodes encodes to the same bytes; nothing panics.
+// FuzzCommand checks that a decoded command encodes to the same bytes.
 func FuzzCommand(f *testing.F) {
 	for _, c := range samples() {
 		b, err := fsm.EncodeCommand(c)
@@ -177,8 +174,7 @@ func FuzzSnapshot(f *testing.F) {
 	})
 }
 
-// TestAdminCommandsMayBeRepeated: an unknown outcome is answered by sending the
-// command again, so the second must say what the first did.
+// TestAdminCommandsMayBeRepeated checks that a retry after an unknown outcome is harmless.
 func TestAdminCommandsMayBeRepeated(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := replicationtest.NewStation(7, 1)
@@ -193,8 +189,8 @@ func TestAdminCommandsMayBeRepeated(t *testing.T) {
 	}
 }
 
-// TestContradictionsAreRefused: each with a reason a person can act on, and
-// without a trace.
+// TestConflictingCommandsAreRefused checks that each refusal has a useful reason and leaves the
+// state unchanged.
 func TestContradictionsAreRefused(t *testing.T) {
 	m := open(t, t.TempDir())
 	s, other := grown(t, 7, 20), replicationtest.NewStation(7, 2)
@@ -234,8 +230,7 @@ func TestContradictionsAreRefused(t *testing.T) {
 	}
 }
 
-// TestReplacedDiskTakesThePlace: once released, the next installation is bound and
-// the one before is the copy.
+// TestUnbindAdmitsNextInstallation also checks that the previous installation is then fenced.
 func TestReplacedDiskTakesThePlace(t *testing.T) {
 	m := open(t, t.TempDir())
 	m.register(replicationtest.NewStation(7, 1))

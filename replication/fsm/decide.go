@@ -2,17 +2,16 @@ package fsm
 
 import "tramxa/appliance/journal"
 
-// claim is what a verified batch states about its place in the chain.
+// batchRange is the position of a batch in the hash chain.
 type claim struct {
 	First, Last journal.Seq
 	Pre, Post   journal.Hash
-	// At returns the batch's own hash at a sequence from First-1 to Last.
+	// At returns the batch's chain hash at a sequence from First-1 to Last.
 	At func(journal.Seq) journal.Hash
 }
 
-// place is the acceptance table: where a batch whose signature and chain are
-// good stands against the watermark. known returns the hash the hub holds at a
-// sequence up to the watermark.
+// classify implements the acceptance table, which compares a batch with the watermark. known
+// returns the hub's hash at a sequence up to the watermark.
 //
 //	last ≤ watermark, same hash there         duplicate
 //	last ≤ watermark, other hash              fork

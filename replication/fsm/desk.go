@@ -8,11 +8,12 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// The desk holds what the province decides itself: operators, deadlines, outlines. Here
-// these are documents, bytes under a name. Package desk gives them their meaning.
+// The document store holds the province's own data, such as operators, deadlines and map
+// outlines. In this package a document is a named, versioned byte string. Package docstore adds
+// types.
 
 const (
-	// DeskFold is the fold version with which the desk came.
+	// DocumentsFold is the first fold version with the document store.
 	DeskFold = 4
 	// MaxDocument bounds the bytes of a document, and of all documents of one command.
 	MaxDocument = 240 << 10
@@ -22,26 +23,26 @@ const (
 	MaxEdits = 500
 )
 
-// EditDesk makes all of its edits or none. Its outcome is Differs when a document has
-// another version than an edit expects. A repetition is Done while one of its documents
-// still has its Version.
+// EditDocuments applies all of its edits or none. Its outcome is Conflict if a document does
+// not have the expected version. A retry is Done as long as one of its documents still has
+// Version.
 type EditDesk struct {
-	Version uint64 // of the documents afterwards: random, above 0
+	Version uint64 // new version of the documents: random and positive
 	Edits   []Edit
 }
 
 // Edit writes or removes one document.
 type Edit struct {
 	Name  string
-	Was   uint64 // the version that it must have; 0: it must be absent
-	Blind bool   // any version will do
+	Was   uint64 // the expected version; 0: the document must not exist
+	Blind bool   // ignore IfVersion
 	Body  []byte // empty: the document is removed
 }
 
-// Document is a row of the desk.
+// Document is an entry in the document store.
 type Document struct {
 	Name    string
-	Version uint64 // 0: there is none of this name
+	Version uint64 // 0: the document does not exist
 	Body    []byte
 }
 
@@ -75,7 +76,7 @@ func documentKey(name string) []byte { return append(stateKey(tableDesk), name..
 
 func (w *work) editDesk(c EditDesk) (Verdict, error) {
 	if c.Version == 0 {
-		return refuse("an edit of the desk has a version")
+		return refuse("a document edit needs a version")
 	}
 	stale := false
 	for _, e := range c.Edits {
@@ -116,20 +117,21 @@ func decodeDocument(name string, b []byte) (Document, error) {
 	return d, r.Close()
 }
 
-// Document returns the document of a name.
+// Document returns the named document. Its Version is 0 if it does not exist.
 func (v *View) Document(name string) (Document, error) {
 	d, _, err := row(v, documentKey(name), func(b []byte) (Document, error) { return decodeDocument(name, b) })
 	return d, err
 }
 
-// Documents calls fn for the documents whose names begin with prefix, in order of name or
-// against it, until fn returns false. It begins at the name from; "": at the very first.
+// Documents calls fn for each document whose name has the given prefix until fn returns false.
+// It iterates in name order, reversed if backward is set, and starts at the name from unless
+// that is empty.
 func (v *View) Documents(prefix, from string, backward bool, fn func(Document) bool) error {
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: documentKey(prefix), Reverse: backward})
 	defer it.Close()
 	start := documentKey(max(prefix, from))
 	if backward && from == "" {
-		start = append(start, 0xff) // no text has this byte
+		start = append(start, 0xff) // sorts after any UTF-8 name
 	}
 	for it.Seek(start); it.Valid(); it.Next() {
 		b, err := it.Item().ValueCopy(nil)

@@ -1,14 +1,12 @@
-// Package fsm is the hub's replicated state machine: on every node it takes the
-// same commands in the same order and comes to the same state. It alone decides
-// whether a batch is accepted, a duplicate, leaves a gap, forks from what is
-// known, or comes from a fenced copy; these are answers (Verdict), never errors.
+// Package fsm implements the hub's raft state machine. It decides whether a batch is accepted,
+// is a duplicate, leaves a gap, forks the history or comes from a fenced station. These
+// outcomes are reported in a Result, not as errors.
 //
-// It owns the format of raft commands, the keys and rows of the hub's state
-// beside the register's, the snapshot stream, and the rule that the state names
-// the raft index it stands at. The register's rows are written by
-// register.Apply, the same fold as at the station.
+// The package defines the raft commands, the keys and rows of the hub's state, and the snapshot
+// format. The state includes the raft index of its last command. Register rows are written by
+// package register, with the same code as at the station.
 //
-// It refuses to read a clock, to draw a random number, to let the order of a map
-// reach a byte, and to go on after a disk error or a command it does not
-// understand: such a node stops (ErrStopped) instead of parting from the others.
+// Applying is deterministic: it uses no clock, no random numbers and no map order. After a disk
+// error or an unknown command the node stops with ErrStopped rather than diverge from the
+// others.
 package fsm

@@ -2,5 +2,5 @@
 
 package fsm
 
-// TablesRead reads the tables of the closed database in dir.
+// VerifyTables verifies the tables of the closed database in dir.
 func TablesRead(dir string) error { return tablesRead(dir, Options{}.withDefaults()) }

@@ -18,10 +18,10 @@ func (f *FSM) Transactions() uint64 { return f.ledger.number }
 // Folded returns how often a record of a batch was folded.
 func (f *FSM) Folded() uint64 { return f.folded }
 
-// Unpacked returns how many batches were unpacked, up to as many as are remembered.
+// Unpacked returns how many decoded batches are in the cache.
 func (f *FSM) Unpacked() int { return len(f.unpacked.last) }
 
-// SmallParts lets a transaction be full after so many rows of the register.
+// SmallParts limits a transaction to the given number of register rows.
 func (f *FSM) SmallParts(rows int64) { f.o.part = rows }
 
 // ApplyPart applies the next transaction of a command and stops there.
@@ -33,7 +33,7 @@ func (f *FSM) ApplyPart(l *raft.Log) error {
 	return err
 }
 
-// Dry folds a batch as applying it does, with the sum of all rows or without, and drops it.
+// Dry folds a batch, with or without the row sum, and discards the result.
 func (f *FSM) Dry(b []byte, summed bool) error {
 	w := f.begin()
 	defer w.discard()
@@ -49,7 +49,7 @@ func (f *FSM) Dry(b []byte, summed bool) error {
 	return err
 }
 
-// DropLedgerEntry takes the trace of one transaction away.
+// DropLedgerEntry deletes the ledger entry of one transaction.
 func (f *FSM) DropLedgerEntry(number uint64) error {
 	w := f.begin()
 	defer w.discard()

@@ -27,7 +27,7 @@ type fileRow struct {
 	slot byte // 0 or 1: which of the file's two key ranges holds its bytes
 }
 
-// cost returns the bytes that f takes of the quota.
+// cost returns the bytes that f counts against the quota.
 func (f fileRow) cost() int64 {
 	if !f.Exists() {
 		return 0
@@ -101,12 +101,12 @@ func (v *View) file(s journal.Station, id stationfiles.ID) (fileRow, error) {
 func (v *View) filePiece(key []byte) ([]byte, error) {
 	b, ok, err := v.get(key)
 	if err == nil && !ok {
-		err = fmt.Errorf("%w: a piece of a station's file is missing", ErrDamaged)
+		err = fmt.Errorf("%w: a chunk of a station's file is missing", ErrDamaged)
 	}
 	return b, err
 }
 
-// ReadFiles answers a station's list, stat or get request.
+// ReadFiles handles a station's list, stat or get request.
 func (v *View) ReadFiles(s journal.Station, q stationfiles.Request) (a stationfiles.Reply, err error) {
 	if q.Op == stationfiles.OpList {
 		a.Entries, err = v.listFiles(s, q.IDs)

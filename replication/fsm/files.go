@@ -20,12 +20,12 @@ const (
 	largeFile      = 32 << 10
 	// fileOverhead is charged for each file, which bounds their number.
 	fileOverhead = 128
-	// filePiece keeps rows out of badger's value log, which never shrinks.
+	// fileChunkSize keeps rows out of badger's value log, which never shrinks.
 	filePiece = 3840
 )
 
-// PutFiles stores encrypted files of a station. Verdict.Files has a result for each put.
-// The outcome is Fenced unless Install is the installation bound to the station.
+// PutFiles stores encrypted files of a station. Result.Files has a result for each put. The
+// outcome is Fenced unless Install is the installation bound to the station.
 type PutFiles struct {
 	Station journal.Station
 	Epoch   journal.Epoch
@@ -137,7 +137,7 @@ func (u FileUsage) check(old, next fileRow, p stationfiles.Put) stationfiles.Sta
 	return 0
 }
 
-// writePieces appends data to the offset bytes that f's slot holds.
+// writeChunks appends data to the offset bytes that f's slot holds.
 func (w *work) writePieces(s journal.Station, f fileRow, offset uint32, data []byte) error {
 	for piece := offset / filePiece; len(data) > 0; piece++ {
 		key := filePieceKey(s, f, piece)
@@ -157,7 +157,7 @@ func (w *work) writePieces(s journal.Station, f fileRow, offset uint32, data []b
 	return nil
 }
 
-// dropPieces removes the size bytes that f's slot holds.
+// dropChunks removes the size bytes that f's slot holds.
 func (w *work) dropPieces(s journal.Station, f fileRow, size uint32) error {
 	for piece := uint32(0); piece*filePiece < size; piece++ {
 		if err := w.drop(filePieceKey(s, f, piece)); err != nil {

@@ -22,8 +22,8 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// worn makes a state as a node has it after some years: one large table, and small
-// ones of the last stops, which badger merges soon after the next start.
+// worn creates a state like that of an old node: one large table, and small ones that badger
+// compacts soon after the next start.
 func worn(t *testing.T) (dir string, want journal.Hash, log []*raft.Log) {
 	t.Helper()
 	dir = t.TempDir()
@@ -65,7 +65,7 @@ func tables(t *testing.T, dir string) []string {
 	return all
 }
 
-// flipAt turns one bit of a file over.
+// flipAt flips a random bit of a file.
 func flipAt(t *testing.T, name string, rng *rand.Rand) string {
 	t.Helper()
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
@@ -88,9 +88,8 @@ func flipAt(t *testing.T, name string, rng *rand.Rand) string {
 	return fmt.Sprintf("bit %d of byte %d of %d in %s", bit, at, st.Size(), filepath.Base(name))
 }
 
-// TestFlippedBitOfARunningNodeIsFound: a bit flips in a table of an open state while
-// badger merges tables. No snapshot is made that lacks a row, none is handed out with
-// a wrong hash, and the next start takes no shorter state for whole.
+// TestFlippedBitInOpenDatabaseIsDetected flips a bit in a table during compaction. No snapshot
+// may lack a row or have a wrong hash, and the next start must not accept an incomplete state.
 func TestFlippedBitOfARunningNodeIsFound(t *testing.T) {
 	tries := 3
 	if os.Getenv("TRAMXA_LONG") == "1" {
@@ -192,9 +191,9 @@ func outcome(t *testing.T, m *machine, want journal.Hash) string {
 	return "harmless"
 }
 
-// TestEveryByteOfATableCounts: whichever byte of a table is damaged, badger, which would
-// end the process over some of them, does not see it: the state is set aside before, or
-// the rows are what they were, as a packed block can say some of them in two ways.
+// TestDamageToAnyTableByteIsDetected checks that damage is found before badger can panic on it.
+// Either the state is set aside or its rows are unchanged, since a compressed block may have
+// two equivalent encodings.
 func TestEveryByteOfATableCounts(t *testing.T) {
 	src, want, _ := worn(t)
 	name := slices.MinFunc(tables(t, src), func(a, b string) int { return cmp.Compare(size(a), size(b)) })

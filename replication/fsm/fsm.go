@@ -15,34 +15,33 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Errors callers decide on.
+// Errors that callers test for.
 var (
-	// ErrStopped: this node's state machine met an error of its disk, a damaged
-	// or a newer command. It answers nothing more; the node must be restarted.
+	// ErrStopped means that the state machine stopped after a disk error, a damaged command or
+	// a command from a newer version. The node must be restarted.
 	ErrStopped = errors.New("state machine has stopped")
-	// ErrDamaged: the database has lost something. Open sets it aside.
+	// ErrDamaged means that the database has lost or corrupted data. Open sets such a database aside.
 	ErrDamaged = errors.New("state database is damaged")
-	// ErrInUse: another process has the directory open.
+	// ErrInUse means that another process has the directory open.
 	ErrInUse = errors.New("state database is in use by another process")
 )
 
-// Options of a state machine.
+// Options configure an FSM.
 type Options struct {
 	Dir          string // required; created when missing
 	BlockCache   int64  // bytes; 0: 128 MiB
 	IndexCache   int64  // bytes; 0: 64 MiB
-	ValueLogFile int64  // bytes of one file of the archive; 0: 256 MiB
-	// LogType tells the type of an entry of the raft log, so that indexes never
-	// handed to the state machine can be accounted for. For an index the log has
-	// dropped because a snapshot holds it, it says LogNoop. Nil: not checked.
+	ValueLogFile int64  // size of a badger value log file in bytes; 0: 256 MiB
+	// LogType returns the type of a raft log entry, so that the FSM can check that it missed no
+	// command. It must return LogNoop for an index that was compacted into a snapshot. If nil,
+	// there is no check.
 	LogType func(index uint64) (raft.LogType, error)
-	// Room returns diskroom.ErrFull while the disk has less room than has to stay
-	// free. Nil: not asked.
+	// CheckSpace, if not nil, returns diskspace.ErrFull while free disk space is below the reserve.
 	Room func() error
 	Log  *slog.Logger // nil: discarded
 
 	lean bool  // no transaction will be written
-	part int64 // rows of the register after which a transaction is full; 0: half of what it holds
+	part int64 // register rows after which a transaction counts as full; 0: half of badger's limit
 }
 
 func (o Options) withDefaults() Options {
@@ -61,9 +60,8 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// FSM is the state machine of one hub node. Apply, ApplyBatch, Snapshot and
-// Restore are raft's to call, from one goroutine; everything else may be called
-// from any.
+// FSM is the state machine of one hub node. Raft calls Apply, ApplyBatch, Snapshot and Restore
+// from one goroutine. The other methods are safe for concurrent use.
 type FSM struct {
 	o Options
 
@@ -73,13 +71,13 @@ type FSM struct {
 	stopped error
 	closed  bool
 
-	tip            // only the applying goroutine
-	folded  uint64 // records, kept or not; only the applying goroutine
+	tip            // used only by the applying goroutine
+	folded  uint64 // records folded, committed or not; used only by the applying goroutine
 	damage  error  // found by Open
 	proving sync.Mutex
-	cleared uint64 // guarded by proving: blocks met that were not this database's
+	cleared uint64 // bad block count at the last successful verification; guarded by verifying
 	marks   *marks
-	// unpacked is shared by readers and the applying goroutine.
+	// batchCache is shared by readers and the applying goroutine.
 	unpacked *unpacked
 
 	halt    chan struct{} // closed by Halt
@@ -90,9 +88,9 @@ type FSM struct {
 
 var _ raft.BatchingFSM = (*FSM)(nil)
 
-// Open opens the state in o.Dir, or begins an empty one. A damaged database is
-// set aside as bad-<n>, an empty one takes its place and Damage tells why: the
-// state then comes back from a snapshot and the raft log.
+// Open opens the state in o.Dir, or creates an empty one. A damaged database is renamed to
+// bad-<n> and replaced by an empty one, and Damage returns the cause. The state must then be
+// rebuilt from a snapshot and the raft log.
 func Open(o Options) (*FSM, error) {
 	o = o.withDefaults()
 	if err := vfs.OS.MkdirAll(o.Dir, 0o700); err != nil {
@@ -108,7 +106,7 @@ func Open(o Options) (*FSM, error) {
 	if name != "" {
 		err = f.load(name)
 		if err == nil {
-			if err := f.follows(); errors.Is(err, ErrNewer) { // whatever else is wrong is found as always
+			if err := f.follows(); errors.Is(err, ErrNewer) { // other errors surface when the state is used
 				return nil, errors.Join(err, f.Close())
 			}
 			return f, sweep(o.Dir, name)
@@ -134,20 +132,20 @@ func Open(o Options) (*FSM, error) {
 	return f, setCurrent(o.Dir, name)
 }
 
-// follows refuses a state that a later program folded: this one would go on otherwise than
-// the nodes that still run that program.
+// checkFoldVersion rejects a state with a fold version that this binary does not support.
+// Continuing would diverge from the nodes that do.
 func (f *FSM) follows() error {
 	return f.View(func(v *View) error {
 		fold, err := v.Fold()
 		if err == nil && fold > uint32(register.Newest()) {
-			err = hint.Wrap(fmt.Errorf("%w: the state here has fold version %d, this program knows %d", ErrNewer, fold, register.Newest()),
+			err = hint.Wrap(fmt.Errorf("%w: the state here has fold version %d, this version supports %d", ErrNewer, fold, register.Newest()),
 				"start the newer version of tramxa that ran before")
 		}
 		return err
 	})
 }
 
-// load opens the database name and reads where it stands.
+// load opens and verifies the named database.
 func (f *FSM) load(name string) error {
 	dir := filepath.Join(f.o.Dir, name)
 	if err := tablesRead(dir, f.o); err != nil {
@@ -166,8 +164,7 @@ func (f *FSM) load(name string) error {
 	return nil
 }
 
-// partRows is after how many rows of the register a command goes on in the next
-// transaction.
+// partRows returns the number of register rows after which a command continues in a new transaction.
 func (f *FSM) partRows() int64 {
 	if f.o.part > 0 {
 		return f.o.part
@@ -186,17 +183,17 @@ func (f *FSM) use(db *database, a Applied, t tip) {
 	}
 }
 
-// Damage returns why Open set a database aside, nil when it did not.
+// Damage returns why Open set a database aside, or nil.
 func (f *FSM) Damage() error { return f.damage }
 
-// Applied returns the newest command the state contains.
+// Applied returns the last command that the state contains.
 func (f *FSM) Applied() Applied {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	return f.applied
 }
 
-// Err returns why the state machine stopped, nil while it runs.
+// Err returns why the state machine stopped, or nil while it runs.
 func (f *FSM) Err() error {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -213,9 +210,8 @@ func (f *FSM) stop(cause error) error {
 	return f.stopped
 }
 
-// View calls fn with the state as it is now. It stays as it is during fn,
-// whatever is applied meanwhile. What fn was given is to be believed when View
-// returns nil: ErrStopped when rows were missing on the disk.
+// View calls fn with a consistent view of the current state. The data that fn read is valid
+// only if View returns nil. The error is ErrStopped if rows were missing on disk.
 func (f *FSM) View(fn func(*View) error) error {
 	if err := f.Err(); errors.Is(err, ErrDamaged) {
 		return err
@@ -230,7 +226,7 @@ func (f *FSM) View(fn func(*View) error) error {
 	return errors.Join(err, f.suspect(met))
 }
 
-// pinned is a view that keeps its versions until release.
+// pinned is a View whose row versions are retained until release is called.
 type pinned struct {
 	View
 	f  *FSM

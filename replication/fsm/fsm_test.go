@@ -34,8 +34,7 @@ func open(t testing.TB, dir string) *machine {
 	return m
 }
 
-// entry makes the next entry of the raft log; two indexes are left out now and
-// then, as for entries raft keeps to itself.
+// entry returns the next raft log entry. It sometimes skips two indexes, like raft's internal entries.
 func (m *machine) entry(c fsm.Command) *raft.Log {
 	m.t.Helper()
 	b, err := fsm.EncodeCommand(c)
@@ -51,7 +50,7 @@ func (m *machine) entry(c fsm.Command) *raft.Log {
 	return l
 }
 
-// do applies one command and returns its verdict.
+// do applies one command and returns its result.
 func (m *machine) do(c fsm.Command) fsm.Verdict {
 	m.t.Helper()
 	switch r := m.Apply(m.entry(c)).(type) {
@@ -75,7 +74,7 @@ func registerCommand(s *replicationtest.Station) fsm.RegisterStation {
 	return fsm.RegisterStation{At: 5, Name: "Trạm mẫu", Secret: s.Secret, Genesis: s.Genesis.Marshal()}
 }
 
-// take offers n records of the register lane from first.
+// take submits n records of the register lane, starting at first.
 func (m *machine) take(s *replicationtest.Station, first journal.Seq, n int) fsm.Verdict {
 	m.t.Helper()
 	return m.do(fsm.TakeBatch{At: 100, Batch: cut(m.t, s, 0, first, n)})
@@ -184,7 +183,7 @@ func TestAcceptanceTable(t *testing.T) {
 	}
 }
 
-// TestLanesAreApart: the access log has a watermark of its own and no fold.
+// TestLanesAreIndependent checks that the access log has its own watermark and is not folded.
 func TestLanesAreApart(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := grown(t, 7, 10)
@@ -204,7 +203,6 @@ func TestLanesAreApart(t *testing.T) {
 	}
 }
 
-// TestEveryBatchIsKept: what the stations signed can be had again, byte for byte.
 func TestEveryBatchIsKept(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := grown(t, 7, 100)

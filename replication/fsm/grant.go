@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// MaxMint is the largest mint number that is granted: copies of stations take the
-	// ones above it by themselves.
+	// MaxMint is the largest mint that the hub grants. Copies of stations choose higher ones on
+	// their own.
 	MaxMint = 1<<31 - 1
-	// MaxCopies bounds the copies of one station that have numbers.
+	// MaxCopies is the most copies of one station that can be granted a mint.
 	MaxCopies = 256
 )
 
-// GrantMint gives a mint number to a copy of a station, or, with the zero Copy, to the
-// first copy of a station and epoch that will be registered later. Who proposes it has
-// looked for a free number, and that the fold version is 3.
+// GrantMint assigns a mint to a copy of a station. If Copy is zero, it reserves the mint for a
+// station and epoch that will be registered later. The proposer must choose a free mint and
+// check that the fold version is at least 3.
 type GrantMint struct {
 	At      int64
 	Station journal.Station
@@ -48,7 +48,7 @@ func copyKey(s journal.Station, name [16]byte) []byte {
 	return append(be32(stateKey(tableCopy), s), name[:]...)
 }
 
-// copyRow is the number of a copy.
+// copyRow holds the mint of a station copy.
 type copyRow struct {
 	Mint uint32
 	At   int64
@@ -67,13 +67,13 @@ func decodeCopy(b []byte) (copyRow, error) {
 	return c, r.Close()
 }
 
-// MintOf returns the mint number granted to a copy of a station; 0 none yet.
+// MintOf returns the mint granted to a copy of a station, or 0.
 func (v *View) MintOf(s journal.Station, name [16]byte) (uint32, error) {
 	c, _, err := row(v, copyKey(s, name), decodeCopy)
 	return c.Mint, err
 }
 
-// MintTaken reports whether a mint number belongs to somebody.
+// MintTaken reports whether a mint is assigned or reserved.
 func (v *View) MintTaken(mint uint32) (bool, error) {
 	_, taken, err := row(v, mintKey(mint), decodeMint)
 	return taken, err
@@ -102,7 +102,7 @@ func (w *work) grant(c GrantMint) (Verdict, error) {
 	return done(errors.Join(err, w.set(mintKey(c.Mint), mintRow{c.Station, c.Epoch}.encode())))
 }
 
-// mayHave says whether a number may be granted to whom the command names.
+// checkGrant returns Done if the station or copy in c may be granted a mint.
 func (w *work) mayHave(c GrantMint) (Verdict, error) {
 	if c.Copy == ([16]byte{}) {
 		if _, known, err := w.Station(c.Station); err != nil || known {
@@ -130,7 +130,7 @@ func (w *work) mayHave(c GrantMint) (Verdict, error) {
 		return nil
 	})
 	if err == nil && copies >= MaxCopies {
-		return refuse("station %d has numbers for %d copies, no more are granted", c.Station, copies)
+		return refuse("station %d already has mint numbers for %d copies, the maximum", c.Station, copies)
 	}
 	return done(err)
 }

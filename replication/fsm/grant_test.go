@@ -6,7 +6,6 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// TestMintNumbersAreGrantedOnce: whose number is whose, and who may have none.
 func TestMintNumbersAreGrantedOnce(t *testing.T) {
 	m := open(t, t.TempDir())
 	m.register(grown(t, 7, 0)) // mint number 17

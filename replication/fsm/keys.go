@@ -6,8 +6,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// The first byte of a key says whose row it is. The register's rows begin with
-// the station number, big-endian; MaxStation keeps their first byte 0.
+// The first byte of a key selects the key space. Register keys begin with the big-endian
+// station number, whose first byte is 0 because of MaxStation.
 const (
 	spaceRegister byte = 0x00 // be32 station ‖ the register's own key
 	spaceState    byte = 0x01 // replicated rows of this package: in snapshots and state hashes
@@ -19,22 +19,22 @@ const MaxStation journal.Station = 1<<24 - 1
 
 // The second byte of a replicated row's key. Numbers are big-endian.
 const (
-	tableMeta    byte = 'v' // nothing more
+	tableMeta    byte = 'v' // no suffix
 	tableStation byte = 's' // station u32
 	tableEpoch   byte = 'k' // station u32 ‖ epoch u32
-	tableBatch   byte = 'b' // station u32 ‖ epoch u32 ‖ lane u8 ‖ first u64: the batch as it came
+	tableBatch   byte = 'b' // station u32 ‖ epoch u32 ‖ lane u8 ‖ first u64: the batch as received
 	tableIndex   byte = 'i' // same: where that batch ends
 	tableMint    byte = 'm' // mint u32
 	tableUnit    byte = 'u' // unit code ‖ 0 ‖ from
-	tableHash    byte = 'h' // raft index u64: state hash the leader stated
+	tableHash    byte = 'h' // raft index u64: the leader's state hash
 
 	tableRelease  byte = 'r' // sequence u64
 	tableManifest byte = 'n' // sequence u64
 	tableParts    byte = 'p' // sequence u64
-	tableUpdate   byte = 'w' // station u32: what it said last
+	tableUpdate   byte = 'w' // station u32: its last update report
 	tableOutcome  byte = 'o' // sequence u64 ‖ station u32
 
-	tableCircular byte = 'c' // raft index u64 by which it came
+	tableCircular byte = 'c' // raft index u64 of the command
 
 	tableCopy byte = 'g' // station u32 ‖ name of the copy 16
 
@@ -42,20 +42,20 @@ const (
 
 	tableFileUsage byte = 'e' // station u32
 	tableFile      byte = 'f' // station u32 ‖ file id 8
-	tableFilePiece byte = 'q' // station u32 ‖ file id 8 ‖ slot u8 ‖ piece u32
+	tableFilePiece byte = 'q' // station u32 ‖ file id 8 ‖ slot u8 ‖ chunk u32
 
 	tableBox    byte = 'x' // mailbox 16
-	tableLetter byte = 'y' // mailbox 16 ‖ number u64 ‖ piece u8: 0 who sent it and when, from 1 on its bytes
-	tableSent   byte = 'j' // mailbox 16 ‖ sender 16 ‖ the sender's number u64, of letters that lie there
-	tableNewest byte = 'z' // mailbox 16 ‖ sender 16: the newest of those that ever came
+	tableLetter byte = 'y' // mailbox 16 ‖ number u64 ‖ chunk u8: 0 is the header, the rest is ciphertext
+	tableSent   byte = 'j' // mailbox 16 ‖ sender 16 ‖ the sender's number u64: index of the stored messages
+	tableNewest byte = 'z' // mailbox 16 ‖ sender 16: the sender's newest message, even if deleted
 )
 
 // The second byte of a node's own row.
 const (
-	nodeApplied  byte = 'a' // nothing more
+	nodeApplied  byte = 'a' // no suffix
 	nodeLedger   byte = 'l' // slot u16
-	nodeProgress byte = 'p' // nothing more
-	nodeRows     byte = 's' // nothing more: sum of all replicated rows (package rowsum), at the newest transaction's timestamp
+	nodeProgress byte = 'p' // no suffix
+	nodeRows     byte = 's' // no suffix: sum of all replicated rows (package rowsum) at the newest transaction's timestamp
 )
 
 func stateKey(table byte, more ...byte) []byte {
@@ -76,7 +76,7 @@ func epochKey(s journal.Station, e journal.Epoch) []byte {
 
 func mintKey(mint uint32) []byte { return be32(stateKey(tableMint), mint) }
 
-// lanePrefix begins the keys of all batches of one lane in table.
+// lanePrefix returns the key prefix of one lane's batches in table.
 func lanePrefix(table byte, s journal.Station, e journal.Epoch, l journal.Lane) []byte {
 	return append(be32(be32(stateKey(table), s), e), byte(l))
 }

@@ -8,21 +8,21 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Mailboxes carry sealed letters between collaborators' phones, stations and the hub.
-// Nothing here can open one. The commands came with fold version 3: who proposes them
-// looks at that first.
+// Mailboxes relay encrypted messages between collaborators' phones, stations and the hub, which
+// cannot decrypt them. The proposer of a mail command must check that the fold version is at
+// least 3.
 
-// BoxID names a mailbox. Those of phones are random. A station's own is twelve zero
-// bytes and its number, big-endian; the zero value is the hub itself as a sender.
+// BoxID identifies a mailbox. A phone's is random. A station's is twelve zero bytes and its
+// big-endian number. The zero value is the hub as a sender.
 type BoxID [16]byte
 
-// StationBox is a station's own mailbox.
+// StationBox returns the ID of a station's own mailbox.
 func StationBox(s journal.Station) (id BoxID) {
 	binary.BigEndian.PutUint32(id[12:], uint32(s))
 	return id
 }
 
-// Owner is the station whose own mailbox this is; false for all other boxes.
+// Owner returns the station whose own mailbox id is, or false for any other mailbox.
 func (id BoxID) Owner() (journal.Station, bool) {
 	if [12]byte(id[:12]) != [12]byte{} || id == (BoxID{}) {
 		return 0, false
@@ -30,74 +30,74 @@ func (id BoxID) Owner() (journal.Station, bool) {
 	return journal.Station(binary.BigEndian.Uint32(id[12:])), true
 }
 
-// Bounds of mailboxes.
+// Mailbox limits.
 const (
-	// MaxLetter bounds a sealed letter of a station or of the hub, in bytes.
+	// MaxMessage is the size limit in bytes of a message from a station or the hub.
 	MaxLetter = 240 << 10
-	// MaxPhoneLetter bounds one of a phone.
+	// MaxPhoneMessage is the size limit of a message from a phone.
 	MaxPhoneLetter = 64 << 10
-	// MaxBoxes bounds how many open mailboxes of phones a station has.
+	// MaxBoxes is the most open phone mailboxes that a station may have.
 	MaxBoxes = 1000
 	// MaxReads bounds the boxes of one MarkRead.
 	MaxReads = 1000
 
-	// What may lie in a box of one sender. Letters that were read make room for new
-	// ones; without such the box is full for this sender, and for nobody else.
+	// Quota of one sender in one mailbox. Read messages are evicted to admit new ones. If none
+	// can be evicted, the mailbox is full for that sender only.
 	maxLettersOf, maxBytesOf           = 400, 4 << 20
 	maxLettersOfPhone, maxBytesOfPhone = 100, 512 << 10
-	// What may lie in a box at all: more than all phones of a station can fill.
+	// Total quota of a mailbox. It exceeds what all phones of a station can use.
 	maxLettersIn, maxBytesIn = 200_000, 1 << 30
 
-	// ReadDays is how long a letter stays after its reader said that it has it. A
-	// station restored from an older copy reads it again.
+	// ReadDays is how many days a message is retained after it is acknowledged, so that a
+	// station restored from a backup can read it again.
 	ReadDays = 35
-	// UnreadDays is how long a letter waits for a reader.
+	// UnreadDays is how many days an unread message is retained.
 	UnreadDays = 400
 
 	day = 24 * 60 * 60
 )
 
-// OpenBox opens a mailbox. A phone's is opened by an invitation that its station
-// signed, which package hub has verified; one for a typed invitation by the station.
+// OpenBox creates a mailbox. Package hub proposes it for a phone after verifying the station's
+// signature on the invitation, or at the station's request for a typed invitation.
 type OpenBox struct {
 	At      int64
 	Box     BoxID
-	Station journal.Station // whose phone it is
+	Station journal.Station // the station that owns it
 	Epoch   journal.Epoch   // that signed the invitation
-	Access  [32]byte        // SHA-256 of the secret by which its reader is known
-	Until   int64           // second since 1970 at which the box goes, letters and all; 0 never
+	Access  [32]byte        // SHA-256 of the reader's secret
+	Until   int64           // Unix time at which the mailbox and its messages expire; 0: never
 }
 
-// ShutBox closes a mailbox for ever, also one that was never opened.
+// CloseBox closes a mailbox permanently, even if it was never opened.
 type ShutBox struct {
 	At      int64
 	Box     BoxID
-	Station journal.Station // whose box it must be
+	Station journal.Station // must be the owner
 }
 
-// PutLetter puts a letter into a mailbox.
+// PutMessage adds an encrypted message to a mailbox.
 type PutLetter struct {
 	At     int64
 	To     BoxID
 	From   BoxID
-	Sent   uint64 // the sender's own number: rises with each letter from it to this box
+	Sent   uint64 // the sender's own number; increases with each of its messages to this mailbox
 	Sealed []byte
 }
 
-// MarkRead says how far readers are.
+// MarkRead acknowledges messages in several mailboxes.
 type MarkRead struct {
 	At    int64
 	Reads []Read
 }
 
-// Read says that the reader of a box has its letters up to a number, durably.
+// Read acknowledges that the reader of Box has durably stored the messages up to After.
 type Read struct {
 	Box   BoxID
 	After uint64
 }
 
-// SweepMail removes letters and boxes whose time is over at At, or a part of them: then
-// the verdict's Want is not 0, and the command is to come again.
+// SweepMail removes the messages and mailboxes that have expired by At. If Result.Want is not
+// 0, more remain and the command should be repeated.
 type SweepMail struct{ At int64 }
 
 func (OpenBox) kind() commandKind   { return kindOpenBox }
@@ -141,7 +141,7 @@ func (c MarkRead) body(w *tuple.Writer) {
 
 func (c SweepMail) body(w *tuple.Writer) { w.Int(c.At) }
 
-// readMail reads a command about mailboxes; nil for other kinds.
+// readMail decodes a mail command. It returns nil for other kinds.
 func readMail(kind commandKind, r *tuple.Reader) Command {
 	at := readSecond(r)
 	switch kind {
@@ -158,7 +158,7 @@ func readMail(kind commandKind, r *tuple.Reader) Command {
 		c := MarkRead{At: at}
 		for range r.List(MaxReads) {
 			if n := r.List(2); n != 2 {
-				r.Fail(fmt.Errorf("%w: a reader's mark of %d fields", tuple.ErrMalformed, n))
+				r.Fail(fmt.Errorf("%w: read mark has %d fields", tuple.ErrMalformed, n))
 			}
 			c.Reads = append(c.Reads, Read{Box: readBox(r), After: r.Uint(tuple.MaxInt)})
 			r.End()
@@ -176,8 +176,8 @@ func readBox(r *tuple.Reader) (id BoxID) {
 	return id
 }
 
-// MailAt returns a command about mailboxes with another time: that of who proposes it.
-// nil: it is about something else.
+// RestampMail returns c with its time set to at. It returns nil unless c is an OpenBox,
+// CloseBox, PutMessage or MarkRead.
 func MailAt(c Command, at int64) Command {
 	switch c := c.(type) {
 	case OpenBox:

@@ -16,7 +16,7 @@ import (
 
 const day = 24 * 60 * 60
 
-// post is a hub with the stations 7 and 9, and phones of them.
+// mailFixture is a hub with stations 7 and 9 and their phones.
 type post struct {
 	*machine
 	at int64
@@ -40,7 +40,7 @@ func (p *post) put(to, from fsm.BoxID, sent uint64, sealed string) fsm.Verdict {
 	return p.do(fsm.PutLetter{At: p.at, To: to, From: from, Sent: sent, Sealed: []byte(sealed)})
 }
 
-// letters are those of a box after a number, by their bytes, and the number of the last.
+// letters returns the contents of the messages numbered above after, and the last number.
 func (p *post) letters(box fsm.BoxID, after uint64, max int) (list []string, last uint64) {
 	p.t.Helper()
 	err := p.View(func(v *fsm.View) error {
@@ -68,7 +68,7 @@ func (p *post) box(id fsm.BoxID) (b fsm.BoxRow) {
 	return b
 }
 
-// sweep removes what is over, until nothing is left of it.
+// sweep repeats SweepMail until nothing expired is left.
 func (p *post) sweep() (times int) {
 	for times = 1; p.do(fsm.SweepMail{At: p.at}).Want != 0; times++ {
 	}
@@ -83,7 +83,7 @@ func want(t *testing.T, v fsm.Verdict, o fsm.Outcome) fsm.Verdict {
 	return v
 }
 
-// TestLettersBothWays: each is taken once, kept in order, and given as it came.
+// TestMessagesInBothDirections checks that each message is stored once, in order and unchanged.
 func TestLettersBothWays(t *testing.T) {
 	p := newPost(t)
 	st7, st9 := fsm.StationBox(7), fsm.StationBox(9)
@@ -138,7 +138,7 @@ func TestLettersBothWays(t *testing.T) {
 	}
 }
 
-// TestNoPhoneFillsABox: one sender has its own room; what was read gives way.
+// TestMailQuotaIsPerSender also checks that read messages are evicted.
 func TestNoPhoneFillsABox(t *testing.T) {
 	p := newPost(t)
 	st7 := fsm.StationBox(7)
@@ -178,7 +178,7 @@ func TestNoPhoneFillsABox(t *testing.T) {
 	}
 }
 
-// TestLettersGo: what was read stays for a month, what nobody reads for a year.
+// TestMessagesExpire checks the retention of read and unread messages.
 func TestLettersGo(t *testing.T) {
 	p := newPost(t)
 	st7 := fsm.StationBox(7)
@@ -220,7 +220,8 @@ func TestLettersGo(t *testing.T) {
 	}
 }
 
-// TestClosedForEver: also a mailbox that nobody had opened; its letters go.
+// TestClosedMailboxStaysClosed includes a mailbox that was never opened, and checks that
+// messages are removed.
 func TestClosedForEver(t *testing.T) {
 	p := newPost(t)
 	st7 := fsm.StationBox(7)
@@ -263,7 +264,7 @@ func TestClosedForEver(t *testing.T) {
 	want(t, p.do(fsm.OpenBox{Box: phone(5), Station: 8, Epoch: 1, Access: [32]byte{5}}), fsm.Unregistered)
 }
 
-// TestAStationHasSoManyPhones: what it opens is bounded, and one closed makes room.
+// TestMailboxLimitPerStation also checks that closing a mailbox frees a slot.
 func TestAStationHasSoManyPhones(t *testing.T) {
 	p := newPost(t)
 	before := len(p.log)
@@ -276,8 +277,8 @@ func TestAStationHasSoManyPhones(t *testing.T) {
 	want(t, p.open(1), fsm.Done)
 }
 
-// TestMailIsTheSameEverywhere: however raft cuts the log, and in a snapshot restored
-// elsewhere, mailboxes are the same; the sum of all rows holds.
+// TestMailIsDeterministic checks that the state and the row sum do not depend on grouping or on
+// a snapshot.
 func TestMailIsTheSameEverywhere(t *testing.T) {
 	p := newPost(t)
 	rng := rand.New(rand.NewPCG(8, 8))
@@ -327,8 +328,7 @@ func TestMailIsTheSameEverywhere(t *testing.T) {
 	p.checkCounts()
 }
 
-// TestSnapshotWithMail: mailboxes travel in snapshots, and those of today's program stay
-// readable.
+// TestSnapshotWithMail checks that a stored snapshot with mailboxes stays readable.
 func TestSnapshotWithMail(t *testing.T) {
 	file := filepath.Join("testdata", "snapshot-v1-mail")
 	if *update {
@@ -365,7 +365,7 @@ func TestSnapshotWithMail(t *testing.T) {
 	}
 }
 
-// checkCounts compares what the boxes' rows say with the letters that are there.
+// checkCounts compares the counters of the mailboxes with their stored messages.
 func (p *post) checkCounts() {
 	p.t.Helper()
 	err := p.View(func(v *fsm.View) error {

@@ -7,17 +7,17 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// openBox opens a mailbox. The same again is a duplicate: its answer was lost.
+// openBox creates a mailbox. A retry gets Duplicate.
 func (w *work) openBox(c OpenBox) (Verdict, error) {
 	st, _, v, err := w.current(c.Station, c.Epoch)
 	switch {
 	case err != nil || v.Outcome != Done:
 		return v, err
 	case st.Fenced:
-		return Verdict{Outcome: Fenced, Reason: "this epoch of the station is over"}, nil
+		return Verdict{Outcome: Fenced, Reason: "this epoch of the station has ended"}, nil
 	}
 	if _, own := c.Box.Owner(); own || c.Box == (BoxID{}) || c.Access == ([32]byte{}) {
-		return refuse("a mailbox that is opened has an id of its own, and a reader")
+		return refuse("a new mailbox needs its own ID and a reader")
 	}
 	b, ok, err := w.Box(c.Box)
 	switch {
@@ -26,7 +26,7 @@ func (w *work) openBox(c OpenBox) (Verdict, error) {
 	case ok && b.over(c.At):
 		return Verdict{Outcome: BoxClosed}, nil
 	case ok && (b.Access != c.Access || b.Station != c.Station):
-		return Verdict{Outcome: Differs, Reason: "somebody else has this mailbox"}, nil
+		return Verdict{Outcome: Differs, Reason: "the mailbox belongs to another reader"}, nil
 	case ok:
 		return Verdict{Outcome: Duplicate}, nil
 	}
@@ -42,11 +42,11 @@ func (w *work) openBox(c OpenBox) (Verdict, error) {
 	return done(errors.Join(w.setBox(own), w.setBox(b)))
 }
 
-// shutBox closes a mailbox; its letters go with the next sweep. One that is not there
-// yet is kept as closed, so that its invitation opens nothing.
+// applyCloseBox closes a mailbox; the next sweep removes its messages. A mailbox that does not
+// exist yet is stored as closed, which invalidates its invitation.
 func (w *work) shutBox(c ShutBox) (Verdict, error) {
 	if _, own := c.Box.Owner(); own || c.Box == (BoxID{}) {
-		return refuse("the mailbox of a station stays open")
+		return refuse("a station's own mailbox cannot be closed")
 	}
 	b, ok, err := w.Box(c.Box)
 	switch {
@@ -65,7 +65,7 @@ func (w *work) shutBox(c ShutBox) (Verdict, error) {
 
 func (w *work) setBox(b BoxRow) error { return w.set(boxKey(b.ID), b.encode()) }
 
-// closeBox closes a mailbox of a phone, once.
+// closeBox closes a phone's mailbox unless it is already closed.
 func (w *work) closeBox(b *BoxRow, at int64) error {
 	if b.Closed != 0 {
 		return nil
@@ -79,10 +79,10 @@ func (w *work) closeBox(b *BoxRow, at int64) error {
 	return errors.Join(w.setBox(own), w.setBox(*b))
 }
 
-// letter puts a letter into a mailbox. The same one again is answered as the first time.
+// putMessage adds a message to a mailbox. A retry gets Duplicate and the same number.
 func (w *work) letter(c PutLetter) (Verdict, error) {
 	if len(c.Sealed) == 0 || c.Sent == 0 {
-		return refuse("a letter has a number and some bytes")
+		return refuse("a message needs a number and content")
 	}
 	b, v, err := w.receiver(c)
 	if err != nil || v.Outcome != Done {
@@ -99,8 +99,8 @@ func (w *work) letter(c PutLetter) (Verdict, error) {
 	}
 	s.Number = s.Sent
 	if _, own := c.To.Owner(); own {
-		// Rises with the time too: a hub restored from an older copy must give no number
-		// again that a reader has passed by.
+		// The number also grows with time, so that a hub restored from a backup does not reuse
+		// a number that the reader has passed.
 		s.Number = max(b.Last+1, uint64(c.At))
 	}
 	if ok, err := w.makeRoom(&b, c.From, s.Size); err != nil || !ok {
@@ -117,8 +117,9 @@ func (w *work) letter(c PutLetter) (Verdict, error) {
 	return Verdict{Outcome: Done, Seq: journal.Seq(s.Number)}, err
 }
 
-// receiver returns the mailbox a letter goes to, when its sender may write there: a phone
-// to its station, a station to its phones and to all stations, the hub to all stations.
+// destination returns the target mailbox and checks that the sender may write to it. A phone
+// may write to its station, a station to its phones and to any station, and the hub to any
+// station.
 func (w *work) receiver(c PutLetter) (BoxRow, Verdict, error) {
 	b, ok, err := w.Box(c.To)
 	if err != nil {
@@ -144,7 +145,7 @@ func (w *work) receiver(c PutLetter) (BoxRow, Verdict, error) {
 		}
 		ok = known && toStation && phone.Station == b.Station
 		if ok && len(c.Sealed) > MaxPhoneLetter {
-			v, err := refuse("a letter of %d bytes, of a phone at most %d", len(c.Sealed), MaxPhoneLetter)
+			v, err := refuse("message has %d bytes; the limit for a phone is %d", len(c.Sealed), MaxPhoneLetter)
 			return b, v, err
 		}
 	}
@@ -154,7 +155,7 @@ func (w *work) receiver(c PutLetter) (BoxRow, Verdict, error) {
 	return b, Verdict{Outcome: Done}, nil
 }
 
-// again answers a letter whose number is not above the newest one of its sender.
+// repeatedMessage returns the result for a message whose number does not exceed its sender's newest.
 func (w *work) again(c PutLetter, s, newest sentRow) (Verdict, error) {
 	was, ok := newest, true
 	if s.Sent < newest.Sent {
@@ -169,8 +170,8 @@ func (w *work) again(c PutLetter, s, newest sentRow) (Verdict, error) {
 	return Verdict{Outcome: Differs, Want: journal.Seq(newest.Sent)}, nil
 }
 
-// makeRoom removes letters of a sender that were read, the oldest first, until one of
-// size bytes has room beside the others; false when there is none, and nothing is removed.
+// evictRead removes a sender's read messages, oldest first, until a message of size bytes fits
+// the quota. If that is impossible, it removes nothing and returns false.
 func (w *work) makeRoom(b *BoxRow, from BoxID, size uint64) (bool, error) {
 	maxLetters, maxBytes := uint64(maxLettersOf), uint64(maxBytesOf)
 	if _, station := from.Owner(); !station && from != (BoxID{}) {
@@ -198,7 +199,7 @@ func (w *work) makeRoom(b *BoxRow, from BoxID, size uint64) (bool, error) {
 	return true, nil
 }
 
-// remove takes a letter out of a box, whose row the caller sets.
+// remove deletes a message and updates b, which the caller must store.
 func (w *work) remove(b *BoxRow, number uint64, l letterRow) error {
 	b.Letters, b.Bytes = b.Letters-1, b.Bytes-l.Size
 	err := w.drop(sentKey(b.ID, l.From, l.Sent))

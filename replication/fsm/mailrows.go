@@ -11,30 +11,30 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// BoxRow is what the hub keeps of a mailbox.
+// BoxRow is the stored state of a mailbox.
 type BoxRow struct {
 	ID      BoxID
-	Station journal.Station // whose it is
-	Access  [32]byte        // see OpenBox; zero: a station's own, which is read over the link
+	Station journal.Station // the owner
+	Access  [32]byte        // see OpenBox; zero for a station's own mailbox, which is read over the link port
 	Opened  int64
 	Until   int64
 	Closed  int64  // 0: open
-	Last    uint64 // number of the newest letter that ever came
-	After   uint64 // the reader has the letters up to this one
-	Letters uint64 // that lie in it
-	Bytes   uint64 // of them
-	Boxes   uint64 // a station's own: its open mailboxes of phones
+	Last    uint64 // number of the newest message ever added
+	After   uint64 // the reader has acknowledged the messages up to here
+	Letters uint64 // number of stored messages
+	Bytes   uint64 // their total size
+	Boxes   uint64 // in a station's own mailbox: the number of its open phone mailboxes
 
-	passed []passed // ascending; only those of which letters may still be there
+	passed []passed // ascending; only marks whose messages may still be stored
 }
 
-// passed says that the letters up to After were read on Day at the latest.
+// readMark records that the messages up to After had been read by Day.
 type passed struct {
-	Day   int64 // since 1970
+	Day   int64 // days since 1970
 	After uint64
 }
 
-// maxPassed is more than the days that a letter stays after it was read.
+// maxReadMarks exceeds the number of days that a read message is retained.
 const maxPassed = 2 * ReadDays
 
 func (b BoxRow) encode() []byte {
@@ -79,11 +79,11 @@ func decodeBox(id BoxID, b []byte) (BoxRow, error) {
 	return x, r.Close()
 }
 
-// over reports whether nobody may use the box any more at a time.
+// expired reports whether the mailbox is closed or has expired at the given time.
 func (b BoxRow) over(at int64) bool { return b.Closed != 0 || b.Until != 0 && at >= b.Until }
 
-// read moves the reader on; false when that is nothing new. Reads of one day share a
-// mark, so there are few, and a clock that goes back shortens no letter's time.
+// read advances the reader's position and reports whether it changed. Reads on one day share a
+// mark, which keeps marks few. A clock that goes back does not shorten retention.
 func (b *BoxRow) read(after uint64, at int64) bool {
 	after = min(after, b.Last)
 	if after <= b.After {
@@ -95,14 +95,15 @@ func (b *BoxRow) read(after uint64, at int64) bool {
 		b.passed[n-1].After = after
 		return true
 	}
-	if len(b.passed) == maxPassed { // a clock that ran ahead for years: the oldest waits for the next
+	if len(b.passed) == maxPassed { // the clock ran years ahead: the oldest mark's messages expire with the next mark
 		b.passed = b.passed[1:]
 	}
 	b.passed = append(b.passed, p)
 	return true
 }
 
-// forgets takes away the marks that are over and returns up to which number letters go.
+// expireMarks removes the expired read marks and returns the number up to which messages may be
+// deleted.
 func (b *BoxRow) forgets(at int64) (upTo uint64) {
 	for len(b.passed) > 0 && at/day > b.passed[0].Day+ReadDays {
 		upTo, b.passed = b.passed[0].After, b.passed[1:]
@@ -110,7 +111,7 @@ func (b *BoxRow) forgets(at int64) (upTo uint64) {
 	return upTo
 }
 
-// letterRow is what is known of a letter without its bytes.
+// messageRow is the header of a stored message.
 type letterRow struct {
 	From BoxID
 	Sent uint64
@@ -133,13 +134,13 @@ func decodeLetter(b []byte) (letterRow, error) {
 	return l, r.Close()
 }
 
-// sentRow is a letter as its sender numbers it: the newest one, for ever, and all that
-// still lie in the box.
+// sentRow indexes a message by its sender's number. There is one for each stored message, and a
+// permanent one for each sender's newest.
 type sentRow struct {
 	Sent   uint64
-	Number uint64 // in the box
+	Number uint64 // in the mailbox
 	Size   uint64
-	Hash   [16]byte // of its bytes: SHA-256, cut
+	Hash   [16]byte // truncated SHA-256 of the ciphertext
 }
 
 func (s sentRow) encode() []byte {
@@ -158,15 +159,14 @@ func decodeSent(b []byte) (sentRow, error) {
 	return s, r.Close()
 }
 
-// A letter's bytes lie in rows of this size: below what badger puts into its value log,
-// from which nothing is ever removed.
+// mailChunkSize keeps the rows of a message out of badger's value log, which never shrinks.
 const pieceSize = valueThreshold - 256
 
 func pieces(size uint64) byte { return byte((size + pieceSize - 1) / pieceSize) }
 
 func boxKey(id BoxID) []byte { return append(stateKey(tableBox), id[:]...) }
 
-// letterKey is that of a letter's row for piece 0, and of its bytes for 1, 2 …
+// messageKey returns the key of a message's header (chunk 0) or of a chunk of its ciphertext.
 func letterKey(box BoxID, number uint64, piece byte) []byte {
 	return append(be64(append(stateKey(tableLetter), box[:]...), number), piece)
 }
@@ -179,8 +179,8 @@ func sentKey(box, from BoxID, sent uint64) []byte {
 	return be64(append(append(stateKey(tableSent), box[:]...), from[:]...), sent)
 }
 
-// Box returns a mailbox; false when there is none. A station's own is there as soon as
-// the station is registered.
+// Box returns a mailbox, or false if it does not exist. A station's own mailbox exists as soon
+// as the station is registered.
 func (v *View) Box(id BoxID) (BoxRow, bool, error) {
 	b, ok, err := row(v, boxKey(id), func(b []byte) (BoxRow, error) { return decodeBox(id, b) })
 	if s, own := id.Owner(); own && !ok && err == nil {
@@ -197,7 +197,7 @@ func (v *View) Boxes(fn func(BoxRow) error) error {
 	})
 }
 
-// Letter is a letter as its reader gets it.
+// Message is an encrypted message read from a mailbox.
 type Letter struct {
 	Number uint64
 	From   BoxID
@@ -206,8 +206,8 @@ type Letter struct {
 	Sealed []byte
 }
 
-// Letters returns the letters after a number, in order, as many as have max bytes
-// together, but at least one.
+// Messages returns the messages numbered above after, in order, up to a total of max bytes. It
+// returns at least one if there is any.
 func (v *View) Letters(box BoxID, after uint64, max int) (list []Letter, err error) {
 	err = v.heads(box, after, func(number uint64, l letterRow) (bool, error) {
 		if max -= int(l.Size); max < 0 && len(list) > 0 {
@@ -222,7 +222,7 @@ func (v *View) Letters(box BoxID, after uint64, max int) (list []Letter, err err
 			var b []byte
 			var ok bool
 			if b, ok, err = v.get(letterKey(box, l.Number, p)); err == nil && (!ok || len(b) > cap(l.Sealed)-len(l.Sealed)) {
-				err = fmt.Errorf("piece %d of letter %d is missing", p, l.Number)
+				err = fmt.Errorf("chunk %d of message %d is missing", p, l.Number)
 			}
 			l.Sealed = append(l.Sealed, b...)
 		}
@@ -230,7 +230,7 @@ func (v *View) Letters(box BoxID, after uint64, max int) (list []Letter, err err
 	return list, err
 }
 
-// heads calls fn for the letters of a box after a number, in order, while it says so.
+// messageHeaders calls fn in order for the messages numbered above after, until fn returns false.
 func (v *View) heads(box BoxID, after uint64, fn func(number uint64, l letterRow) (more bool, err error)) error {
 	prefix := append(stateKey(tableLetter), box[:]...)
 	if after == math.MaxUint64 {
@@ -241,7 +241,7 @@ func (v *View) heads(box BoxID, after uint64, fn func(number uint64, l letterRow
 	for it.Seek(letterKey(box, after+1, 0)); it.Valid(); {
 		key := it.Item().Key()
 		if len(key) != len(prefix)+9 || key[len(key)-1] != 0 {
-			return fmt.Errorf("letter key of %d bytes", len(key))
+			return fmt.Errorf("message key of %d bytes", len(key))
 		}
 		number := binary.BigEndian.Uint64(key[len(prefix):])
 		var l letterRow
@@ -260,7 +260,7 @@ func (v *View) heads(box BoxID, after uint64, fn func(number uint64, l letterRow
 	return nil
 }
 
-// sentBy calls fn for the letters of one sender that lie in a box, oldest first.
+// sentBy calls fn for one sender's messages in a mailbox, oldest first.
 func (v *View) sentBy(box, from BoxID, fn func(sentRow) error) error {
 	return v.each(sentKey(box, from, 0)[:2+2*len(box)], true, func(_, value []byte) error {
 		s, err := decodeSent(value)

@@ -2,11 +2,10 @@ package fsm
 
 import "errors"
 
-// sweepRows bounds the rows that one SweepMail removes, more or less.
+// sweepRows is the approximate limit on the rows that one SweepMail removes.
 const sweepRows = 4000
 
-// sweepMail removes the letters whose time is over, all of those in closed boxes, and the
-// boxes that were opened until a day.
+// sweepMail removes expired messages, the messages of closed mailboxes, and expired mailboxes.
 func (w *work) sweepMail(c SweepMail) (Verdict, error) {
 	var boxes []BoxRow
 	err := w.Boxes(func(b BoxRow) error {
@@ -49,7 +48,7 @@ func (w *work) sweepBox(b *BoxRow, at int64, room *int) error {
 			return false, nil
 		}
 		if *room <= 0 {
-			b.passed = was // the rest goes next time
+			b.passed = was // the next sweep removes the rest
 			return false, nil
 		}
 		*room -= int(pieces(l.Size)) + 3
@@ -69,7 +68,7 @@ func (w *work) sweepBox(b *BoxRow, at int64, room *int) error {
 	return w.setBox(*b)
 }
 
-// forgetBox removes an empty box that was opened until a day.
+// deleteBox removes an empty, expired mailbox.
 func (w *work) forgetBox(b BoxRow) error {
 	return errors.Join(w.drop(boxKey(b.ID)), w.drop(newestKey(b.ID, StationBox(b.Station))))
 }

@@ -7,9 +7,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// marks holds the hashes this node found at marks, and those the leader stated.
-// Reckoning reads the whole state, so it runs beside the applying goroutine, on
-// a pinned view.
+// marks holds the state hashes that this node and the leader computed for MarkState commands.
+// Hashing reads the whole state, so it runs in the background on a pinned view.
 type marks struct {
 	mu       sync.Mutex
 	work     sync.WaitGroup
@@ -35,7 +34,7 @@ func (f *FSM) startMark(index uint64) {
 		h, err := p.Hash()
 		err = f.blame(err)
 		if err != nil {
-			f.o.Log.Error("state hash", "index", index, "error", err)
+			f.o.Log.Error("cannot compute the state hash", "index", index, "error", err)
 			return
 		}
 		f.marks.found(index, h)
@@ -69,8 +68,8 @@ func oldest(in map[uint64]journal.Hash) uint64 {
 
 func (m *marks) wait() { m.work.Wait() }
 
-// MarkedHash returns the hash this node found at the mark at index; false while
-// it is being reckoned or when it is no longer known.
+// MarkedHash returns this node's state hash for the MarkState at index. It returns false if the
+// hash is still being computed or is no longer retained.
 func (f *FSM) MarkedHash(index uint64) (journal.Hash, bool) {
 	f.marks.mu.Lock()
 	defer f.marks.mu.Unlock()
@@ -78,7 +77,7 @@ func (f *FSM) MarkedHash(index uint64) (journal.Hash, bool) {
 	return h, ok
 }
 
-// Diverged returns an error once this node's state has parted from the leader's.
+// Diverged returns an error once this node's state hash has differed from the leader's.
 func (f *FSM) Diverged() error {
 	f.marks.mu.Lock()
 	defer f.marks.mu.Unlock()

@@ -10,8 +10,8 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// TestLargeBatchesAreFoldedOnce: also when raft hands several over together, and each needs
-// several transactions. The state is that of a node on which each fitted one.
+// TestLargeBatchesAreFoldedOnce applies several batches together that each need several
+// transactions. The state must equal that of a node on which each fit in one.
 func TestLargeBatchesAreFoldedOnce(t *testing.T) {
 	m, roomy := open(t, t.TempDir()), open(t, t.TempDir())
 	m.SmallParts(5000)

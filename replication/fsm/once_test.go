@@ -7,8 +7,8 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// TestCribChangesNothingButTheWork: with the leader's crib a node unpacks nothing. Without one,
-// as from an older leader, or with a wrong one, it comes to the same state.
+// TestDecodedCacheDoesNotAffectState checks that a node with the leader's cache decodes
+// nothing, and that a missing or wrong cache gives the same state.
 func TestCribChangesNothingButTheWork(t *testing.T) {
 	leader := open(t, t.TempDir())
 	s := grown(t, 7, 60)

@@ -11,19 +11,18 @@ import (
 	"tramxa/appliance/lib/rowsum"
 )
 
-// badger takes a block that it cannot read for the end of its table: rows are
-// missing without a word, and a compaction writes a shorter table whose checksums
-// are fine. So a sum of all replicated rows is moved with each of them, and every
-// pass over all rows must meet it.
+// Badger treats an unreadable block as the end of its table. Rows then go missing without an
+// error, and a compaction writes a shorter table with valid checksums. So every write updates a
+// sum of all replicated rows, and every full scan must match it.
 
-// tip is what the next transaction goes on from.
+// tip is the position from which the next transaction continues.
 type tip struct {
 	ledger ledgerEntry // newest
-	rows   rowsum.Sum  // of all replicated rows after it, parts of a command included
+	rows   rowsum.Sum  // sum of all replicated rows, including those of a partly applied command
 }
 
-// all visits every replicated row in key order. ErrDamaged when those were not all
-// there are, or not as they were written; what fn made of them is worth nothing then.
+// all calls fn for every replicated row in key order. It returns ErrDamaged if rows are missing
+// or corrupt; the caller must then discard fn's results.
 func (v *View) all(fn func(key, value []byte) error) error {
 	got, err := v.count(fn)
 	if err != nil {
@@ -32,7 +31,7 @@ func (v *View) all(fn func(key, value []byte) error) error {
 	return meets(got, v.at.rows)
 }
 
-// count is the sum of the rows that can be read, each given to fn.
+// count calls fn for every readable replicated row and returns their sum.
 func (v *View) count(fn func(key, value []byte) error) (got rowsum.Sum, err error) {
 	defer gaveUp(&err)
 	for _, space := range []byte{spaceRegister, spaceState} {
@@ -47,10 +46,10 @@ func (v *View) count(fn func(key, value []byte) error) (got rowsum.Sum, err erro
 	return got, err
 }
 
-// gaveUp, deferred, makes an error of a panic of badger on a table it cannot read.
+// recoverDamage, when deferred, converts a badger panic on an unreadable table into ErrDamaged.
 func gaveUp(err *error) {
 	if p := recover(); p != nil {
-		*err = fmt.Errorf("%w: badger gave up: %v", ErrDamaged, p)
+		*err = fmt.Errorf("%w: badger panicked: %v", ErrDamaged, p)
 	}
 }
 
@@ -59,14 +58,15 @@ func nothing(_, _ []byte) error { return nil }
 func meets(got, want rowsum.Sum) error {
 	switch {
 	case got.Rows != want.Rows:
-		return fmt.Errorf("%w: %d rows can be read and there should be %d", ErrDamaged, got.Rows, want.Rows)
+		return fmt.Errorf("%w: read %d rows, want %d", ErrDamaged, got.Rows, want.Rows)
 	case got != want:
-		return fmt.Errorf("%w: rows are not as they were written", ErrDamaged)
+		return fmt.Errorf("%w: row checksum mismatch", ErrDamaged)
 	}
 	return nil
 }
 
-// standing reads where a database stands and proves that all of it is there.
+// loadPosition reads the applied command and the tip of a database, and verifies that no
+// transaction or row is missing.
 func standing(db *database) (a Applied, t tip, err error) {
 	defer gaveUp(&err)
 	txn := db.NewTransactionAt(math.MaxUint64, false)
@@ -86,7 +86,7 @@ func standing(db *database) (a Applied, t tip, err error) {
 		return a, t, err
 	}
 	a.rows = t.rows
-	if t.ledger.at != a.at { // parts of a command are in, which readers must not see yet
+	if t.ledger.at != a.at { // a command is partly applied, and readers must not see it yet
 		a.rows, err = countAt(db, a.at)
 	}
 	return a, t, err
@@ -98,9 +98,9 @@ func countAt(db *database, at uint64) (rowsum.Sum, error) {
 	return (&View{txn: txn}).count(nothing)
 }
 
-// proven counts the rows and compares with the sum of the newest transaction. A
-// program before the sum has left none, or an old one: then the checksums of all
-// tables have to do, and the count is the sum from now on.
+// verifyRows sums the rows and compares the result with the sum stored by the newest
+// transaction. Older versions left no sum, or a stale one. In that case verifyRows checks only
+// the table checksums, and the computed sum is used from then on.
 func (v *View) proven(db *database, newest uint64) (got rowsum.Sum, err error) {
 	b, ok, err := v.get(nodeKey(nodeRows))
 	if err != nil {
@@ -118,7 +118,7 @@ func (v *View) proven(db *database, newest uint64) (got rowsum.Sum, err error) {
 		return got, err
 	}
 	if newest == 0 && got.Rows > 0 {
-		return got, fmt.Errorf("%w: there are rows and no trace of a transaction", ErrDamaged)
+		return got, fmt.Errorf("%w: database has rows but no transaction ledger", ErrDamaged)
 	}
 	known := ok && at == newest
 	if !known || badblocks.Met() != met {
@@ -132,7 +132,7 @@ func (v *View) proven(db *database, newest uint64) (got rowsum.Sum, err error) {
 	return got, err
 }
 
-// checksums reads those of all tables.
+// verifyChecksums verifies the checksums of all tables.
 func checksums(db *badger.DB) (err error) {
 	defer gaveUp(&err)
 	if err := db.VerifyChecksum(); err != nil {
@@ -141,8 +141,8 @@ func checksums(db *badger.DB) (err error) {
 	return nil
 }
 
-// blame stops the state machine when err says that its database is damaged: no
-// answer, snapshot or copy is made of it any more.
+// stopIfDamaged stops the state machine if err is ErrDamaged, so that no response, snapshot or
+// backup is made from a damaged database.
 func (f *FSM) blame(err error) error {
 	if errors.Is(err, ErrDamaged) && !errors.Is(err, ErrStopped) {
 		return f.stop(err)
@@ -150,8 +150,8 @@ func (f *FSM) blame(err error) error {
 	return err
 }
 
-// suspect proves the whole state when badger has met a block that it cannot read
-// since it had met so many: of this database, or of another one in the process.
+// verifyIfBadBlocks verifies the whole state if the count of unreadable blocks has changed from
+// met. The count covers all databases in the process.
 func (f *FSM) suspect(met uint64) error {
 	if badblocks.Met() == met {
 		return nil
@@ -169,8 +169,8 @@ func (f *FSM) suspect(met uint64) error {
 	return err
 }
 
-// Suspect proves the state when badger has met a block that it cannot read since the
-// last call, in a compaction say. ErrStopped when rows are missing.
+// CheckBadBlocks verifies the whole state if badger has hit an unreadable block since the last
+// call, for example in a compaction. It returns ErrStopped if rows are missing.
 func (f *FSM) Suspect() error {
 	f.proving.Lock()
 	met := f.cleared
@@ -178,7 +178,7 @@ func (f *FSM) Suspect() error {
 	return f.suspect(met)
 }
 
-// damaged returns why the state machine stopped when its database is damaged.
+// damaged returns the error that stopped the state machine if it is ErrDamaged.
 func (f *FSM) damaged() error {
 	if err := f.Err(); errors.Is(err, ErrDamaged) {
 		return err
@@ -186,8 +186,8 @@ func (f *FSM) damaged() error {
 	return nil
 }
 
-// Prove reads the whole state. ErrStopped, and nothing is answered any more, when
-// some of it cannot be read.
+// Verify reads and verifies the whole state. If the state is damaged, it stops the state
+// machine and returns ErrStopped.
 func (f *FSM) Prove() error {
 	f.proving.Lock()
 	defer f.proving.Unlock()

@@ -8,18 +8,18 @@ import (
 	"tramxa/appliance/register"
 )
 
-// phase is how far a register is that is folded again.
+// phase is the progress of refolding one register.
 type phase uint8
 
 const (
-	phaseUnfold phase = iota + 1 // the old rows go
-	phaseFold                    // the records come again
+	phaseUnfold phase = iota + 1 // deleting the old rows
+	phaseFold                    // applying the records again
 	phaseDone
 )
 
-// raise moves to the next fold version, and folds what waited for it. A node whose
-// program has no such version stops here: it could not fold what follows as the
-// others do.
+// raise advances to the next fold version and folds the records that were pending for it. A
+// node that does not support the version stops, because it would fold later records differently
+// from the others.
 func (w *work) raise(c RaiseFold) (Verdict, error) {
 	m, err := w.meta()
 	switch {
@@ -39,9 +39,9 @@ func (w *work) raise(c RaiseFold) (Verdict, error) {
 	return done(w.set(stateKey(tableMeta), m.encode()))
 }
 
-// foldWaiting folds again, station by station, the registers in which a record waits
-// for the level. Each transaction does a part and notes how far it came; errPart says
-// that there is more.
+// refoldPending refolds, one station at a time, the registers that have records pending for the
+// new level. Each call does one transaction's worth and stores its progress. It returns errPart
+// if there may be more.
 func (w *work) foldWaiting(was, is uint8) error {
 	p, err := w.progress()
 	if err != nil {
@@ -82,7 +82,7 @@ func (w *work) foldWaiting(was, is uint8) error {
 	return nil
 }
 
-// foldAgain does what fits one transaction of folding a register again.
+// refoldPart refolds as much of a register as fits in one transaction.
 func (w *work) foldAgain(p *progress, level uint8) error {
 	tx := register.Begin(w.txn, p.Station)
 	tx.Count(&w.rows)
@@ -113,7 +113,7 @@ func (w *work) foldAgain(p *progress, level uint8) error {
 	return tx.Flush()
 }
 
-// progress is how far the command under way came in earlier transactions.
+// progress returns how far earlier transactions got with the current command.
 func (w *work) progress() (progress, error) {
 	p, _, err := row(&w.View, nodeKey(nodeProgress), decodeProgress)
 	if p.Index != w.index {

@@ -15,8 +15,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// laterAt are the levels of a program with which births and changed facts came at
-// that level.
+// laterAt returns a level function by which births and changed facts need the given level.
 func laterAt(level uint8) func(population.Kind) uint8 {
 	return func(k population.Kind) uint8 {
 		if k == population.KindBirth || k == population.KindInformationChanged {
@@ -26,8 +25,6 @@ func laterAt(level uint8) func(population.Kind) uint8 {
 	}
 }
 
-// TestAnOldNodeAmongNewOnes: before the version is raised, a node whose program knows a
-// second level decides each command as one that does not, and has the same state.
 func TestAnOldNodeAmongNewOnes(t *testing.T) {
 	undo := register.Pretend(1, laterAt(255))
 	old := open(t, t.TempDir())
@@ -59,8 +56,8 @@ func (m *machine) outside(n journal.Station) (quarantined, pending int) {
 	return quarantined, pending
 }
 
-// raising is a log in which the version rises after some batches of two stations, and
-// one in which it rises first. Their entries have the same places.
+// raising returns two logs with the same indexes: one raises the version after some batches of
+// two stations, and the other first.
 func raising(t *testing.T, rnd *rand.Rand) (middle, first []*raft.Log) {
 	t.Helper()
 	up, still := fsm.RaiseFold{To: 2}, fsm.MarkState{At: 1}
@@ -93,9 +90,8 @@ func raising(t *testing.T, rnd *rand.Rand) (middle, first []*raft.Log) {
 	return middle, log(commands)
 }
 
-// TestRaisingFoldsWhatWaited: wherever the version rises, and wherever the node is
-// killed while its registers are folded again, the state is that of a hub that had the
-// version from the first command.
+// TestRaiseFoldsPendingRecords checks that the state does not depend on when the version is
+// raised, or on a kill during the refold.
 func TestRaisingFoldsWhatWaited(t *testing.T) {
 	defer register.Pretend(2, laterAt(2))()
 	for seed := range uint64(tries(3, 20)) {
@@ -149,8 +145,6 @@ func isRaise(t *testing.T, l *raft.Log) bool {
 	return raise
 }
 
-// TestANodeThatCannotFollowStops: it must not fold what comes after as the others do
-// not.
 func TestANodeThatCannotFollowStops(t *testing.T) {
 	m := open(t, t.TempDir())
 	newest := uint32(register.Newest())
@@ -164,7 +158,6 @@ func TestANodeThatCannotFollowStops(t *testing.T) {
 	}
 }
 
-// TestAnOlderProgramDoesNotGoOn: what a later version folded is not opened by one before.
 func TestAnOlderProgramDoesNotGoOn(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)

@@ -12,12 +12,12 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// A release is a signed update of the program, as the state machine knows it: a
-// growing number, a manifest and signatures it does not read, and the hashes of
-// the files (parts) that every node keeps beside its state. It goes out ring by
-// ring, and the state machine itself stops it when a ring's health falls.
+// To the state machine, a release is an increasing sequence number, an opaque signed manifest,
+// and the hashes of its files (parts), which each node stores outside the state. A release is
+// rolled out ring by ring, and the state machine stops it when too many stations of a ring
+// report failure.
 
-// Bounds of what is said about releases.
+// Limits of releases and update reports.
 const (
 	MaxManifest = 64 << 10 // bytes of manifest and signatures together
 	MaxParts    = 256      // of one release
@@ -28,11 +28,11 @@ const (
 	maxLogin    = 64
 )
 
-// Ring says how far a release goes out: 1 to one station in a hundred, 2 to one
-// in ten, 3 to all. The numbers are part of the format.
+// Ring is a rollout stage of a release: 1 reaches 1% of the stations, 2 reaches 10%, and 3
+// reaches all. The numbers are part of the format.
 type Ring uint8
 
-// RingStop, in SetRing, stops a release; no release stands in it.
+// The rings. RingStop is valid only in SetRing, where it stops a release.
 const (
 	RingStop Ring = 0
 	RingOne  Ring = 1
@@ -40,20 +40,18 @@ const (
 	RingAll  Ring = 3
 )
 
-// Stage is how far a station is with a release. The numbers are part of the
-// format.
+// Stage is a station's progress in installing a release. The numbers are part of the format.
 type Stage uint8
 
-// The stages. Refused is the station's own check before anything is touched (no
-// room, too little memory) and says nothing about the release's health; rolled
-// back and failed do.
+// The stages. StageRefused means that a precondition failed, such as disk space or memory.
+// Unlike StageRolledBack and StageFailed, it does not count against the release.
 const (
 	StageStaged     Stage = 1 // fetched and verified, not started yet
-	StageTrying     Stage = 2 // runs, not proved yet
-	StageConfirmed  Stage = 3 // runs and has proved itself
-	StageRolledBack Stage = 4 // ran, did not prove itself, the one before is back
-	StageRefused    Stage = 5 // not taken: the machine does not suit it
-	StageFailed     Stage = 6 // could not be put in place
+	StageTrying     Stage = 2 // running, not confirmed yet
+	StageConfirmed  Stage = 3 // running and confirmed healthy
+	StageRolledBack Stage = 4 // started but not confirmed; the previous version is running again
+	StageRefused    Stage = 5 // not installed: the machine does not meet the requirements
+	StageFailed     Stage = 6 // installation failed
 
 	lastStage = StageFailed
 )
@@ -67,7 +65,7 @@ func (s Stage) String() string {
 	return "unknown"
 }
 
-// ParseStage is the opposite of String.
+// ParseStage parses the output of Stage.String.
 func ParseStage(s string) (Stage, bool) {
 	for i := StageStaged; i <= lastStage; i++ {
 		if stageNames[i] == s {
@@ -77,54 +75,53 @@ func ParseStage(s string) (Stage, bool) {
 	return 0, false
 }
 
-// Bad reports whether the stage speaks against the release.
+// Bad reports whether the stage counts against the release.
 func (s Stage) Bad() bool { return s == StageRolledBack || s == StageFailed }
 
-// settled reports whether the release was tried to an end.
+// settled reports whether the station has finished trying the release.
 func (s Stage) settled() bool { return s == StageConfirmed || s.Bad() }
 
 // ReleasePart is a file of a release.
 type ReleasePart struct {
-	Hash   [32]byte // SHA-256 of the file; nodes keep it under this name
+	Hash   [32]byte // SHA-256 of the file, and its name on the nodes
 	Size   int64
 	System string   // which machines need it, e.g. "linux/amd64"
-	From   [32]byte // of the file it is a difference to; zero: it is whole
+	From   [32]byte // hash of the file that this part patches; zero for a full file
 }
 
-// PublishRelease makes a release known. The whole state of its parts is on the
-// nodes' disks, not in the command.
+// PublishRelease publishes a release in ring 1. The contents of its parts are on the nodes'
+// disks, not in the command.
 type PublishRelease struct {
 	At         int64
 	By         string // the operator
-	Sequence   uint64 // growing; above 0
-	MinFrom    uint64 // stations below this one need another release first
-	Version    string // for people
+	Sequence   uint64 // increasing and positive
+	MinFrom    uint64 // stations on an older release must install another one first
+	Version    string // for display
 	Manifest   []byte
 	Signatures []byte
 	Parts      []ReleasePart
 }
 
-// SetRing moves a release to a ring, or stops it. Without By it is the leader's
-// own step onwards, which never starts a stopped release again and never skips a
-// ring; an operator may do both.
+// SetRing moves a release to a ring, or stops it. If By is empty, it is the leader's automatic
+// step, which may neither resume a stopped release nor skip a ring. An operator may do both.
 type SetRing struct {
 	At       int64
 	Sequence uint64
 	Ring     Ring
 	By       string
-	Reason   string // of a stop
+	Reason   string // why the release is stopped
 }
 
-// UpdateReport is what a station says about a release.
+// UpdateReport records a station's progress in installing a release.
 type UpdateReport struct {
 	At       int64
 	Station  journal.Station
 	Epoch    journal.Epoch
-	Sequence uint64 // the release it is about; the hub may not know it (a stick carried it)
+	Sequence uint64 // the release; unknown to the hub if it was installed from a USB drive
 	Stage    Stage
 	Running  uint64 // the release that runs now; 0 unknown
-	Version  string // of the program that runs now
-	Reason   string // plain, no personal data
+	Version  string // the running version
+	Reason   string // plain text without personal data
 }
 
 func (PublishRelease) kind() commandKind { return kindPublish }
@@ -199,8 +196,8 @@ func readParts(r *tuple.Reader) (parts []ReleasePart) {
 		p := ReleasePart{Hash: readHash(r), Size: int64(r.Uint(MaxPart)), System: r.String(maxSystem)}
 		if b := r.Bytes(len(p.From)); b != nil {
 			fill(r, p.From[:], b)
-			if p.From == ([32]byte{}) { // nothing has one spelling
-				r.Fail(fmt.Errorf("%w: part of an empty origin", tuple.ErrMalformed))
+			if p.From == ([32]byte{}) { // a full file has only one encoding
+				r.Fail(fmt.Errorf("%w: explicit zero base hash in a part", tuple.ErrMalformed))
 			}
 		}
 		r.End()
@@ -210,18 +207,17 @@ func readParts(r *tuple.Reader) (parts []ReleasePart) {
 	return parts
 }
 
-// Check says what is wrong with a release before anything is proposed; the state
-// machine asks the same.
+// Check validates c. The state machine runs the same check, so callers can use it before proposing.
 func (c PublishRelease) Check() error {
 	switch {
 	case c.Sequence == 0:
 		return fmt.Errorf("a release needs a number above 0")
 	case c.MinFrom > c.Sequence:
-		return fmt.Errorf("a release cannot ask for one above itself")
+		return fmt.Errorf("a release cannot require a later release")
 	case c.Version == "" || !plain(c.Version, maxVersion) || !plain(c.By, maxLogin):
 		return fmt.Errorf("a release needs a version of at most %d bytes", maxVersion)
 	case len(c.Manifest) == 0 || len(c.Signatures) == 0 || len(c.Manifest)+len(c.Signatures) > MaxManifest:
-		return fmt.Errorf("manifest and signatures have %d bytes, between 2 and %d are right", len(c.Manifest)+len(c.Signatures), MaxManifest)
+		return fmt.Errorf("manifest and signatures have %d bytes, want 2 to %d", len(c.Manifest)+len(c.Signatures), MaxManifest)
 	case len(c.Parts) == 0 || len(c.Parts) > MaxParts:
 		return fmt.Errorf("a release has 1 to %d parts, not %d", MaxParts, len(c.Parts))
 	}
@@ -236,26 +232,24 @@ func (c PublishRelease) Check() error {
 	return nil
 }
 
-// Check says what is wrong with a report before it is proposed; the state
-// machine asks the same.
+// Check validates c. The state machine runs the same check, so callers can use it before proposing.
 func (c UpdateReport) Check() error {
 	switch {
 	case c.Sequence == 0 || c.Stage == 0 || c.Stage > lastStage:
-		return fmt.Errorf("a report names a release and how far it is")
+		return fmt.Errorf("a report needs a release and a stage")
 	case !plain(c.Version, maxVersion) || !plain(c.Reason, MaxReason):
-		return fmt.Errorf("version and reason are plain text of at most %d and %d bytes", maxVersion, MaxReason)
+		return fmt.Errorf("version and reason must be plain text of at most %d and %d bytes", maxVersion, MaxReason)
 	}
 	return nil
 }
 
-// plain reports whether s is text of at most max bytes without control
-// characters.
+// isPlainText reports whether s is UTF-8 of at most max bytes without control characters.
 func plain(s string, max int) bool {
 	return len(s) <= max && utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0
 }
 
-// score spreads the stations evenly and anew for each release, below 2^60: the
-// same stations must not always be the ones that try first.
+// score returns a uniform pseudorandom number below 2^60 for a station and a release, so that
+// different stations try each release first.
 func score(s journal.Station, sequence uint64) uint64 {
 	b := be32(be64([]byte("tramxa release ring v1\x00"), sequence), s)
 	h := sha256.Sum256(b)

@@ -21,7 +21,7 @@ func published(sequence uint64) fsm.PublishRelease {
 		Signatures: []byte("signed"), Parts: []fsm.ReleasePart{{Hash: [32]byte{byte(sequence)}, Size: 100, System: "linux/amd64"}}}
 }
 
-// province registers n stations, each heard of lately.
+// province registers n recently active stations.
 func province(t testing.TB, n int) *machine {
 	t.Helper()
 	m := open(t, t.TempDir())
@@ -34,7 +34,7 @@ func province(t testing.TB, n int) *machine {
 	return m
 }
 
-// together applies commands as raft hands over many at once: one sync for all.
+// together applies commands in one group, with one sync.
 func (m *machine) together(all []fsm.Command) {
 	m.t.Helper()
 	var logs []*raft.Log
@@ -48,7 +48,7 @@ func (m *machine) together(all []fsm.Command) {
 	}
 }
 
-// is applies a command and compares what became of it.
+// is applies a command and checks its outcome and reason.
 func (m *machine) is(c fsm.Command, want fsm.Outcome, reason string) {
 	m.t.Helper()
 	if v := m.do(c); v.Outcome != want || !strings.Contains(v.Reason, reason) {
@@ -103,8 +103,8 @@ func confirmed(list []journal.Station, sequence uint64) (all []fsm.Command) {
 	return all
 }
 
-// TestRings: one in a hundred, one in ten, all; never an empty first ring; the
-// same station is not always the first; nobody changes rings when others come.
+// TestRings checks the ring sizes, that ring 1 is never empty and varies between releases, and
+// that new stations move no other station.
 func TestRings(t *testing.T) {
 	const n = 200
 	m := province(t, n)
@@ -147,8 +147,6 @@ func TestRings(t *testing.T) {
 	}
 }
 
-// TestTheSilentDoNotTryFirst: rings 1 and 2 are filled with stations that were
-// heard of lately, so that somebody is there to tell how it went.
 func TestTheSilentDoNotTryFirst(t *testing.T) {
 	m := open(t, t.TempDir())
 	var all []fsm.Command
@@ -168,8 +166,7 @@ func TestTheSilentDoNotTryFirst(t *testing.T) {
 	}
 }
 
-// TestUnhealthyRingStopsTheRelease: the reports alone stop a release, with the
-// reason; an operator lets it go on, the hub itself cannot.
+// TestUnhealthyRingStopsTheRelease also checks that only an operator can resume it.
 func TestUnhealthyRingStopsTheRelease(t *testing.T) {
 	const n = 200
 	m := province(t, n)
@@ -184,7 +181,7 @@ func TestUnhealthyRingStopsTheRelease(t *testing.T) {
 	bad.Reason = "the page did not answer"
 	m.is(bad, fsm.Done, "")
 	r := m.release(9)
-	want := fmt.Sprintf("ring 1: 1 of 2 stations that tried it went back, the last was station %d: the page did not answer", rings[1][1])
+	want := fmt.Sprintf("ring 1: 1 of 2 stations that tried it rolled back or failed, the last was station %d: the page did not answer", rings[1][1])
 	if !r.Stopped || r.Stop.String() != want {
 		t.Fatalf("%+v", r)
 	}
@@ -225,8 +222,7 @@ func TestUnhealthyRingStopsTheRelease(t *testing.T) {
 	}
 }
 
-// TestStickFailuresStopAnEarlyRelease: while a release is in ring 1, anybody it
-// failed at stops it, also who got it by stick.
+// TestUSBInstallFailureStopsEarlyRelease checks that any station's failure stops a release in ring 1.
 func TestStickFailuresStopAnEarlyRelease(t *testing.T) {
 	m := province(t, 30)
 	m.is(published(9), fsm.Done, "")
@@ -236,8 +232,8 @@ func TestStickFailuresStopAnEarlyRelease(t *testing.T) {
 	}
 }
 
-// TestOffers: nobody gets what he has, what he must not reach directly, or what
-// he has just gone back from.
+// TestOffers checks that a station is not offered a release that it runs, cannot install
+// directly, or has rolled back.
 func TestOffers(t *testing.T) {
 	m := province(t, 3)
 	direct := published(5)
@@ -274,7 +270,7 @@ func TestOffers(t *testing.T) {
 	}
 }
 
-// TestReleaseCommandsMayBeRepeated, and contradictions leave no trace.
+// TestReleaseCommandsMayBeRepeated also checks that refused commands change nothing.
 func TestReleaseCommandsMayBeRepeated(t *testing.T) {
 	m := province(t, 4)
 	m.is(published(9), fsm.Done, "")
@@ -307,11 +303,11 @@ func TestReleaseCommandsMayBeRepeated(t *testing.T) {
 		{twice, fsm.Refused, "not within bounds"},
 		{large, fsm.Refused, "manifest and signatures"},
 		{published(0), fsm.Refused, "above 0"},
-		{fsm.SetRing{Sequence: 9}, fsm.Refused, "an operator stops"},
+		{fsm.SetRing{Sequence: 9}, fsm.Refused, "needs an operator"},
 		{fsm.SetRing{Sequence: 12, Ring: fsm.RingOne, By: "lan"}, fsm.Refused, "not known"},
 		{said(99, 9, fsm.StageStaged), fsm.Unregistered, ""},
 		{said(4, 9, fsm.StageStaged), fsm.Fenced, ""},
-		{said(1, 0, fsm.StageStaged), fsm.Refused, "names a release"},
+		{said(1, 0, fsm.StageStaged), fsm.Refused, "needs a release"},
 		{fsm.UpdateReport{Station: 1, Epoch: 1, Sequence: 9, Stage: fsm.StageStaged, Version: "a\nb"}, fsm.Refused, "plain text"},
 	} {
 		m.is(tc.c, tc.want, tc.reason)
@@ -324,8 +320,7 @@ func TestReleaseCommandsMayBeRepeated(t *testing.T) {
 	m.is(fsm.SetRing{At: 9, Sequence: 11, Ring: fsm.RingTen}, fsm.Done, "")
 }
 
-// TestSnapshotWithReleases: releases travel in snapshots, and those of today's
-// program stay readable.
+// TestSnapshotWithReleases checks that a stored snapshot with releases stays readable.
 func TestSnapshotWithReleases(t *testing.T) {
 	file := filepath.Join("testdata", "snapshot-v1-releases")
 	if *update {
@@ -374,9 +369,8 @@ func TestSnapshotWithReleases(t *testing.T) {
 	}
 }
 
-// TestTallyAndHealth: what the page counts, and what lets the leader go on.
 func TestTallyAndHealth(t *testing.T) {
-	m := province(t, 40) // heard of at 900
+	m := province(t, 40) // last contact at 900
 	m.is(published(9), fsm.Done, "")
 	rings := m.rings(9, 40)
 	m.is(said(rings[1][0], 9, fsm.StageConfirmed), fsm.Done, "") // at 2000

@@ -7,11 +7,11 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// recent is how long ago a station may have been heard of, at publishing, to be
-// counted for rings 1 and 2: who tries first must be there to tell.
+// activeWindow is how recently, in seconds, a station must have made contact to count toward
+// rings 1 and 2. The first stations to get a release must be online to report on it.
 const recent = 14 * 24 * 3600
 
-// publish makes a release known and opens ring 1.
+// publish stores a release and starts it in ring 1.
 func (w *work) publish(c PublishRelease) (Verdict, error) {
 	if err := c.Check(); err != nil {
 		return refuse("%v", err)
@@ -42,8 +42,8 @@ func (w *work) publish(c PublishRelease) (Verdict, error) {
 	))
 }
 
-// cuts finds the scores at which rings 1 and 2 end: one in a hundred and one in
-// ten of the stations that are there, at least one in ring 1.
+// ringCutoffs returns the scores at which rings 1 and 2 end: 1% and 10% of the active stations,
+// and at least one in ring 1.
 func (w *work) cuts(c PublishRelease) ([2]uint64, error) {
 	var there, known []uint64
 	err := w.Stations(func(s StationRow) error {
@@ -61,7 +61,7 @@ func (w *work) cuts(c PublishRelease) ([2]uint64, error) {
 		there = known
 	}
 	if err != nil || len(there) == 0 {
-		const all = uint64(1) << 60 // scores are below
+		const all = uint64(1) << 60 // upper bound of scores
 		return [2]uint64{all / 100, all / 10}, err
 	}
 	slices.Sort(there)
@@ -70,7 +70,7 @@ func (w *work) cuts(c PublishRelease) ([2]uint64, error) {
 
 func ceil(n, by int) int { return (n + by - 1) / by }
 
-// ring moves a release onwards, back, or stops it.
+// setRing moves a release to another ring, or stops it.
 func (w *work) ring(c SetRing) (Verdict, error) {
 	r, ok, err := w.Release(c.Sequence)
 	if err != nil {
@@ -80,17 +80,17 @@ func (w *work) ring(c SetRing) (Verdict, error) {
 		return refuse("release %d is not known", c.Sequence)
 	}
 	if !plain(c.By, maxLogin) || !plain(c.Reason, MaxReason) {
-		return refuse("who and why are plain text")
+		return refuse("operator and reason must be plain text")
 	}
 	switch {
 	case c.Ring == RingStop && c.By == "":
-		return refuse("an operator stops a release, or the stations' reports do")
+		return refuse("stopping a release needs an operator")
 	case c.Ring == RingStop && r.Stopped, c.Ring == r.Ring && !r.Stopped:
 		return done(nil)
 	case c.Ring == RingStop:
 		r.Stopped, r.Stop = true, Stop{By: c.By, Text: c.Reason}
 	case c.By == "" && r.Stopped:
-		return refuse("release %d is stopped; only an operator lets it go on", c.Sequence)
+		return refuse("release %d is stopped; only an operator can resume it", c.Sequence)
 	case c.By == "" && c.Ring != r.Ring+1:
 		return refuse("ring %d does not follow ring %d", c.Ring, r.Ring)
 	default:
@@ -102,8 +102,8 @@ func (w *work) ring(c SetRing) (Verdict, error) {
 	return done(w.set(releaseKey(tableRelease, c.Sequence), r.encode()))
 }
 
-// update keeps what a station says, and stops the release when that makes its
-// ring unhealthy.
+// applyReport stores a station's report, and stops the release if that makes the station's ring
+// unhealthy.
 func (w *work) update(c UpdateReport) (Verdict, error) {
 	st, _, v, err := w.current(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
@@ -128,13 +128,13 @@ func (w *work) update(c UpdateReport) (Verdict, error) {
 	return done(w.halt(c))
 }
 
-// Repeats reports whether the report says nothing new.
+// Repeats reports whether c has the same content as the stored report u.
 func (c UpdateReport) Repeats(u UpdateRow) bool {
 	return u.Epoch == c.Epoch && u.Sequence == c.Sequence && u.Stage == c.Stage && u.Running == c.Running && u.Version == c.Version && u.Reason == c.Reason
 }
 
-// halt stops the release a bad report is about when its ring's health has
-// fallen. No clock, no share of silence: the reports alone decide.
+// stopIfUnhealthy stops the release of a failure report if the station's ring is now unhealthy.
+// The decision depends only on reports, not on time or on silent stations.
 func (w *work) halt(c UpdateReport) error {
 	r, ok, err := w.Release(c.Sequence)
 	if err != nil || !ok || r.Stopped {
@@ -162,9 +162,9 @@ func (w *work) halt(c UpdateReport) error {
 	return w.set(releaseKey(tableRelease, c.Sequence), r.encode())
 }
 
-// unhealthy is the rule: in ring 1, and for as long as a release has not left
-// it, one bad report is enough; later more than one and more than a tenth of
-// those in the same ring that tried it.
+// unhealthy reports whether a ring has too many failures. In ring 1, or while the release is
+// still in ring 1, one failure is enough. Later it takes at least two, and more than a tenth of
+// the ring's stations that tried the release.
 func unhealthy(ring Ring, bad, settled int) bool {
 	if ring <= RingOne {
 		return bad >= 1
@@ -174,15 +174,14 @@ func unhealthy(ring Ring, bad, settled int) bool {
 
 // Tally counts the stations of one ring of a release.
 type Tally struct {
-	Stations  int // that may get it
+	Stations  int // in the ring
 	Confirmed int
 	Bad       int // rolled back or failed
 	Refused   int
 	Underway  int // staged or trying
 }
 
-// Tally counts how far the stations are with a release, by ring; element 0 is
-// not used.
+// Tally counts the stations in each ring of a release by their progress. Element 0 is unused.
 func (v *View) Tally(r ReleaseRow) (t [RingAll + 1]Tally, err error) {
 	stages := map[journal.Station]Stage{}
 	err = v.Outcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o.Stage; return nil })
@@ -210,17 +209,16 @@ func (v *View) Tally(r ReleaseRow) (t [RingAll + 1]Tally, err error) {
 	return t, err
 }
 
-// Health is what moving a release onwards needs to know of its rings.
+// Health holds the counts that decide whether a release advances to the next ring.
 type Health struct {
-	Members   int // stations of the rings it goes out to whose word is awaited
-	Confirmed int // of them: proved it long enough ago
+	Members   int // stations that must confirm the release
+	Confirmed int // members that confirmed it long enough ago
 }
 
-// Health looks at the stations in the ring r has reached and those below:
-// awaited is who was heard of at heard or later, and who has confirmed; not who
-// refused it for its machine, nor who went back and was forgiven. confirmed is
-// the latest time that is long enough ago. For the leader only: it judges by a
-// clock.
+// Health counts the stations in r's current and earlier rings. A station is Confirmed if it
+// confirmed r by the Unix time confirmed. It is also a member if it made contact at or after
+// heard. Stations that refused r, or that failed before r was resumed, are excluded. The result
+// depends on a clock, so only the leader may act on it.
 func (v *View) Health(r ReleaseRow, heard, confirmed int64) (h Health, err error) {
 	stages := map[journal.Station]OutcomeRow{}
 	err = v.Outcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o; return nil })

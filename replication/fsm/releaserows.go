@@ -7,40 +7,39 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// ReleaseRow is what the hub keeps of a release, for ever; its manifest and its
-// parts have rows of their own.
+// ReleaseRow is a stored release, which is never deleted. Its manifest and parts are in separate rows.
 type ReleaseRow struct {
 	Sequence uint64
 	MinFrom  uint64
 	Version  string
 	At       int64  // published, by the leader's clock
 	By       string // the operator
-	Ring     Ring   // it goes out to this one and those below
+	Ring     Ring   // offered to this ring and the earlier ones
 	Since    int64  // in this ring, by the leader's clock
 	Stopped  bool
 	Stop     Stop   // why, when it is stopped
-	Resumed  uint64 // raft index of the operator's resumption: bad reports up to there are forgiven
-	// Cut are the highest scores of rings 1 and 2. They are fixed when the
-	// release is published, so that a station never changes its ring.
+	Resumed  uint64 // raft index at which an operator resumed it; earlier failures are ignored
+	// Cut holds the highest scores in rings 1 and 2. They are fixed at publication, so that a
+	// station never changes its ring.
 	Cut [2]uint64
 }
 
-// Stop says why a release was stopped: an operator did it, or the reports did.
+// Stop records why a release was stopped: by an operator or by failure reports.
 type Stop struct {
-	By string // the operator; "": the reports of ring Ring
-	// Of those of the ring that tried it to an end, so many went back, the last
-	// of them Station.
+	By string // the operator; "" if reports from Ring stopped it
+	// Of the Tried stations in Ring that finished trying the release, Bad failed. Station was
+	// the last to fail.
 	Ring       Ring
 	Bad, Tried uint64
 	Station    journal.Station
-	Text       string // the operator's or the station's own words
+	Text       string // the reason given by the operator or the station
 }
 
-// String tells it in English.
+// String describes s in English.
 func (s Stop) String() string {
 	text := "stopped by " + s.By
 	if s.By == "" {
-		text = fmt.Sprintf("ring %d: %d of %d stations that tried it went back, the last was station %d", s.Ring, s.Bad, s.Tried, s.Station)
+		text = fmt.Sprintf("ring %d: %d of %d stations that tried it rolled back or failed, the last was station %d", s.Ring, s.Bad, s.Tried, s.Station)
 	}
 	if s.Text != "" {
 		text += ": " + s.Text
@@ -67,7 +66,7 @@ func readStop(r *tuple.Reader) Stop {
 	return s
 }
 
-// RingOf says in which ring a station gets the release.
+// RingOf returns the ring that a station belongs to for this release.
 func (r ReleaseRow) RingOf(s journal.Station) Ring {
 	switch n := r.Score(s); {
 	case n <= r.Cut[0]:
@@ -78,11 +77,11 @@ func (r ReleaseRow) RingOf(s journal.Station) Ring {
 	return RingAll
 }
 
-// Score is the station's place in the order of this release, below 2^60; it
-// spreads stations over time too.
+// Score returns the station's pseudorandom rank for this release, below 2^60. It also spreads
+// downloads over time.
 func (r ReleaseRow) Score(s journal.Station) uint64 { return score(s, r.Sequence) }
 
-// Open reports whether the release goes out to a station now.
+// Open reports whether the release is currently offered to a station.
 func (r ReleaseRow) Open(s journal.Station) bool { return !r.Stopped && r.RingOf(s) <= r.Ring }
 
 func (r ReleaseRow) encode() []byte {
@@ -109,7 +108,7 @@ func decodeRelease(sequence uint64, b []byte) (ReleaseRow, error) {
 	return x, r.Close()
 }
 
-// Manifest is the signed text of a release, as it came.
+// Manifest is the signed description of a release, as published.
 type Manifest struct{ Text, Signatures []byte }
 
 func (m Manifest) encode() []byte {
@@ -137,11 +136,11 @@ func decodeParts(b []byte) ([]ReleasePart, error) {
 	return parts, r.Close()
 }
 
-// UpdateRow is the newest thing a station said about its program.
+// UpdateRow is a station's latest update report.
 type UpdateRow struct {
 	Station  journal.Station
 	Epoch    journal.Epoch
-	Sequence uint64 // the release it spoke of
+	Sequence uint64 // the release that the report is about
 	Stage    Stage
 	Running  uint64
 	Version  string
@@ -168,7 +167,7 @@ func decodeUpdate(s journal.Station, b []byte) (UpdateRow, error) {
 	return u, r.Close()
 }
 
-// OutcomeRow is how far a station came with one release.
+// OutcomeRow is a station's progress with one release.
 type OutcomeRow struct {
 	Station journal.Station
 	Stage   Stage

@@ -22,7 +22,7 @@ func (v *View) Releases(fn func(ReleaseRow) error) error {
 	})
 }
 
-// Manifest returns the signed text of a release.
+// Manifest returns the signed manifest of a release.
 func (v *View) Manifest(sequence uint64) (Manifest, bool, error) {
 	return row(v, releaseKey(tableManifest, sequence), decodeManifest)
 }
@@ -33,30 +33,29 @@ func (v *View) Parts(sequence uint64) ([]ReleasePart, error) {
 	return parts, err
 }
 
-// Update returns what a station said last about its program.
+// Update returns a station's latest update report.
 func (v *View) Update(s journal.Station) (UpdateRow, bool, error) {
 	return row(v, updateKey(s), func(b []byte) (UpdateRow, error) { return decodeUpdate(s, b) })
 }
 
-// Outcome returns how far a station came with a release.
+// Outcome returns a station's progress with a release.
 func (v *View) Outcome(sequence uint64, s journal.Station) (OutcomeRow, bool, error) {
 	return row(v, outcomeKey(sequence, s), func(b []byte) (OutcomeRow, error) { return decodeOutcome(s, b) })
 }
 
-// Outcomes calls fn for every station that said something about a release.
+// Outcomes calls fn for every station that has reported on a release.
 func (v *View) Outcomes(sequence uint64, fn func(OutcomeRow) error) error {
 	return scan(v, releaseKey(tableOutcome, sequence), 4, fn, func(id, value []byte) (OutcomeRow, error) {
 		return decodeOutcome(journal.Station(binary.BigEndian.Uint32(id)), value)
 	})
 }
 
-// forever is a sequence above every release.
+// maxSequence sorts after every release.
 const forever = uint64(math.MaxUint64)
 
-// Offers calls fn for the releases that a station which runs release running may
-// have now, newest first, until fn says that it is enough: those that are open to
-// it, that it may go to directly, and that it has not gone back from since the
-// release was last let go on.
+// Offers calls fn, newest first and until fn returns true, for the releases after running that
+// station s may install. Such a release is offered to s, can be installed directly, and has not
+// failed on s since it was last resumed.
 func (v *View) Offers(s journal.Station, running uint64, fn func(ReleaseRow) (enough bool, err error)) error {
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: stateKey(tableRelease), Reverse: true, PrefetchValues: true, PrefetchSize: 8})
 	defer it.Close()

@@ -15,9 +15,8 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestLargestBatch: a batch at the limits, each record a household of many
-// rows, needs several transactions. The register is the station's own fold, also when
-// the node stops between two of them.
+// TestLargestBatch applies a batch at the size limits, which needs several transactions. The
+// register must equal the station's, even if the node stops between them.
 func TestLargestBatch(t *testing.T) {
 	s := replicationtest.NewStation(7, 1)
 	if err := s.Grow(1); err != nil {

@@ -19,8 +19,8 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// past is a raft log with everything in it, and the state that it gives command by
-// command: made once, as that is most of the work of many tests.
+// past caches a raft log with every kind of command and the state that it produces. Building it
+// is the slowest part of many tests.
 var past struct {
 	log   []*raft.Log
 	state journal.Hash
@@ -78,8 +78,7 @@ func makeHistory(t testing.TB, m *machine) {
 	}
 }
 
-// releases adds what happens to releases in round i: published, tried by both
-// stations, stopped by what they say, let go on.
+// releases adds round i of release commands: publish, reports from both stations, a stop and a resume.
 func releases(m *machine, i int) {
 	sequence := uint64(i/12 + 1)
 	switch i % 12 {
@@ -117,8 +116,6 @@ func (m *machine) applyAll(log []*raft.Log, rng *rand.Rand) {
 	}
 }
 
-// TestGroupsDoNotMatter: however raft cuts the log into groups, the state is the
-// same byte for byte, and equal to what one command at a time gives.
 func TestGroupsDoNotMatter(t *testing.T) {
 	log, want := history(t)
 	for seed := range uint64(3) {
@@ -151,9 +148,8 @@ func (m *machine) snapshot() []byte {
 
 func (m *machine) restore(b []byte) error { return m.Restore(io.NopCloser(bytes.NewReader(b))) }
 
-// TestSnapshotEqualsReplay: a snapshot taken in the middle, persisted while the
-// rest is being applied, restored elsewhere over another state, and the tail
-// replayed, gives the same state as the full log; so does the snapshot of that.
+// TestSnapshotEqualsReplay takes a snapshot halfway, persists it during further applies,
+// restores it over another state and replays the rest. The result must equal a full replay.
 func TestSnapshotEqualsReplay(t *testing.T) {
 	log, want := history(t)
 	half := len(log) / 2
@@ -193,8 +189,7 @@ func TestSnapshotEqualsReplay(t *testing.T) {
 	}
 }
 
-// TestBadSnapshotChangesNothing: a snapshot cut short or with a flipped bit is
-// refused and the state stays.
+// TestBadSnapshotChangesNothing restores truncated and corrupt snapshots.
 func TestBadSnapshotChangesNothing(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := grown(t, 7, 20)
@@ -224,8 +219,8 @@ func TestBadSnapshotChangesNothing(t *testing.T) {
 	}
 }
 
-// TestReplayAfterRestartIsSkipped: the state names the command it stands at, so
-// a log replayed from the beginning changes nothing and answers nothing.
+// TestReplayAfterRestartIsSkipped checks that entries already applied change nothing and get
+// nil responses.
 func TestReplayAfterRestartIsSkipped(t *testing.T) {
 	dir := t.TempDir()
 	log, want := history(t)
@@ -245,8 +240,7 @@ func TestReplayAfterRestartIsSkipped(t *testing.T) {
 	}
 }
 
-// TestKilledWhileAMemtableIsMade: badger makes the file and gives it its size
-// afterwards. What a kill in between leaves is no damage.
+// TestKillDuringMemtableCreation checks that an empty memtable file is not treated as damage.
 func TestKilledWhileAMemtableIsMade(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)
@@ -284,8 +278,8 @@ func TestKilledWhileAMemtableIsMade(t *testing.T) {
 	}
 }
 
-// TestUnbornMemtableOfAnotherProcess: a file of no bytes in a directory that
-// another process holds is one that it is making, and is left alone.
+// TestEmptyMemtableOfAnotherProcess checks that Open does not touch a file that another process
+// may be creating.
 func TestUnbornMemtableOfAnotherProcess(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)
@@ -310,8 +304,8 @@ func TestUnbornMemtableOfAnotherProcess(t *testing.T) {
 	}
 }
 
-// TestHoleIsFound: a transaction that has vanished from the middle, as a flipped
-// bit in one of badger's write-ahead files does, sets the database aside.
+// TestMissingTransactionIsDetected simulates a flipped bit in a write-ahead file. The database
+// must be set aside.
 func TestHoleIsFound(t *testing.T) {
 	dir := t.TempDir()
 	log, want := history(t)
@@ -337,9 +331,9 @@ func TestHoleIsFound(t *testing.T) {
 	}
 }
 
-// TestFlippedBitsNeverGiveAWrongState flips bits in the files of a closed
-// database: it opens with the state it had or an earlier one, or is set aside,
-// and the log gives the right state back; or reading fails with an error.
+// TestFlippedBitsNeverGiveAWrongState flips bits in the files of a closed database. Either
+// reading fails, or the database opens with its old or an earlier state or is set aside, and
+// replaying the log restores the right state.
 func TestFlippedBitsNeverGiveAWrongState(t *testing.T) {
 	src := t.TempDir()
 	log, want := history(t)
@@ -377,7 +371,7 @@ func TestFlippedBitsNeverGiveAWrongState(t *testing.T) {
 	}
 }
 
-// hashOf reckons the hash; a panic of badger on a table it cannot read is an error.
+// hashOf computes the state hash and converts a badger panic into an error.
 func hashOf(v *fsm.View) (h journal.Hash, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -419,8 +413,7 @@ func flip(t *testing.T, rng *rand.Rand, dir string) string {
 	return fmt.Sprintf("byte %d of %s", at, filepath.Base(name))
 }
 
-// TestGapStopsTheNode: an index that raft should have handed over and did not
-// must never be applied over.
+// TestGapStopsTheNode checks that the FSM does not apply past a missed command.
 func TestGapStopsTheNode(t *testing.T) {
 	kinds := map[uint64]raft.LogType{1: raft.LogNoop, 2: raft.LogBarrier, 4: raft.LogCommand}
 	o := options(t.TempDir())
@@ -445,8 +438,7 @@ func TestGapStopsTheNode(t *testing.T) {
 	}
 }
 
-// TestDamagedCommandStopsTheNode: it was damaged on this node only, so deciding
-// anything about it would part this node from the others.
+// TestDamagedCommandStopsTheNode checks that local damage cannot make a node diverge.
 func TestDamagedCommandStopsTheNode(t *testing.T) {
 	m := open(t, t.TempDir())
 	l := m.entry(fsm.MarkState{At: 1})

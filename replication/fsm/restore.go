@@ -15,9 +15,9 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Restore puts the state of a snapshot in place of the present one. It is built
-// beside, verified to the last byte and flushed to disk before CURRENT names it;
-// a crash before that leaves the old state, and Open sweeps the rest away.
+// Restore replaces the state with a snapshot. It builds, verifies and syncs a new database
+// before CURRENT points to it. A crash before that leaves the old state, and Open removes the
+// unfinished database.
 func (f *FSM) Restore(from io.ReadCloser) error {
 	defer from.Close()
 	name, err := nextName(f.o.Dir)
@@ -26,7 +26,7 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 	}
 	dir := filepath.Join(f.o.Dir, name)
 	if err := build(dir, f.o, &roomyReader{Reader: from, room: f.o.Room, left: -1}); err != nil {
-		_ = os.RemoveAll(dir) // what is left is swept at the next start
+		_ = os.RemoveAll(dir) // Open removes any remains
 		return err
 	}
 	db, err := openDatabase(dir, f.o, true)
@@ -45,16 +45,16 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 	old := f.db
 	f.mu.RUnlock()
 	f.use(db, applied, tip)
-	f.sweeping.Go(func() { // readers of the old state may take minutes; applying must not wait for them
+	f.sweeping.Go(func() { // readers of the old state may take minutes, and must not block applying
 		<-old.done
-		_ = os.RemoveAll(old.dir) // else swept at the next start
+		_ = os.RemoveAll(old.dir) // Open removes any remains
 	})
 	return nil
 }
 
-// Rehearse restores a snapshot into the empty folder o.Dir as Restore does, and calls
-// fn with the state. Nothing can be applied to it, so it takes little memory beside
-// a running state machine. The folder stays, for the caller to remove.
+// TrialRestore restores a snapshot into the empty directory o.Dir, as Restore does, and calls
+// fn with the state. The state is read-only, so it needs little memory and can run alongside a
+// node. The caller must remove the directory.
 func Rehearse(o Options, from io.Reader, fn func(*View) error) error {
 	o = o.withDefaults()
 	o.lean = true
@@ -93,8 +93,8 @@ func build(dir string, o Options, from io.Reader) error {
 	return err
 }
 
-// fillDatabase streams the rows straight into sorted tables. The timestamp is
-// not known to matter to anybody yet: all rows get that of the snapshot's index.
+// fillDatabase streams the rows directly into sorted tables. All rows get the timestamp of the
+// snapshot's index.
 func fillDatabase(db *badger.DB, from io.Reader) error {
 	w := db.NewStreamWriter()
 	if err := w.Prepare(); err != nil {

@@ -9,21 +9,22 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Rewritten says what Rewrite read and wrote.
+// RewriteResult describes the input and output of Rewrite.
 type Rewritten struct {
 	Header Header
 	Was    journal.Hash // state hash of the rows read, as View.Hash
 	Is     journal.Hash // of the rows written
 }
 
-// DeskChanges are the changes that Rewrite makes to the desk. They must be deterministic.
+// DocumentChanges are the changes that Rewrite makes to the document store. They must be deterministic.
 type DeskChanges struct {
 	Edit func(Document) (body []byte, err error) // returns each document's new body; nil: none changes
 	Put  Document                                // is added or replaced, unless its Name is empty
 }
 
-// Rewrite copies a snapshot stream, gives its state another incarnation and changes its
-// desk. The output is valid only if the error is nil. ErrSnapshot, ErrNewer.
+// Rewrite copies a snapshot stream, replacing its incarnation and applying changes to its
+// documents. The output is valid only if the error is nil. Invalid input causes ErrSnapshot or
+// ErrNewer.
 func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DeskChanges) (r Rewritten, err error) {
 	head, from, err := PeekHeader(from)
 	if err != nil {
@@ -64,7 +65,7 @@ func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DeskChan
 	return r, err
 }
 
-// deskRewriter applies DeskChanges to rows that arrive in key order.
+// documentRewriter applies DocumentChanges to rows that arrive in key order.
 type deskRewriter struct {
 	DeskChanges
 	next func(key, value []byte) error
@@ -101,8 +102,8 @@ func (d *deskRewriter) flush() error {
 	return d.next(documentKey(doc.Name), encodeDocument(doc.Version, doc.Body))
 }
 
-// changeMeta hands rows on in order and puts the incarnation into the row about
-// the cluster, which a hub that was never founded lacks.
+// metaRewriter passes rows on in order and sets the incarnation in the meta row. It adds that
+// row if the hub was never initialized.
 type changeMeta struct {
 	incarnation [8]byte
 	put         func(key, value []byte) error
@@ -129,7 +130,7 @@ func (c *changeMeta) row(key, value []byte) error {
 	return c.put(key, value)
 }
 
-// end puts the row where there was none.
+// end adds the meta row if there was none.
 func (c *changeMeta) end() error {
 	if c.met {
 		return nil

@@ -27,9 +27,8 @@ func streamOf(t *testing.T, m *machine) (b []byte, hash journal.Hash) {
 	return out.Bytes(), hash
 }
 
-// TestRewriteChangesTheIncarnationAlone: a state with one and a state without one
-// become the same but for it, and the hashes are those of the states before and
-// after.
+// TestRewriteChangesOnlyIncarnation covers states with and without an incarnation, and checks
+// both hashes.
 func TestRewriteChangesTheIncarnationAlone(t *testing.T) {
 	for name, founded := range map[string]bool{"founded": true, "never founded": false} {
 		t.Run(name, func(t *testing.T) {
@@ -81,7 +80,6 @@ func TestRewriteChangesTheIncarnationAlone(t *testing.T) {
 	}
 }
 
-// TestRewriteOfDamage: a flipped bit is an error, whatever was written before it.
 func TestRewriteOfDamage(t *testing.T) {
 	m := open(t, t.TempDir())
 	m.do(fsm.Found{At: 1, Incarnation: [8]byte{1, 1}})

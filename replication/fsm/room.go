@@ -8,15 +8,15 @@ import (
 	"tramxa/appliance/lib/diskspace"
 )
 
-// badger writes through mappings of sparse files, and on a full disk the system kills
-// the process for it. So no transaction begins, and nothing large is written, while
-// Options.Room says that the disk is nearly full. Applying waits and goes on by itself;
-// raft keeps what comes meanwhile in its log.
+// Badger writes to memory-mapped sparse files, so a full disk kills the process. Therefore no
+// transaction starts, and nothing large is written, while Options.CheckSpace reports a nearly
+// full disk. Applying resumes when space is freed; meanwhile raft holds new entries in its log.
 
-// roomEvery is how often a full disk is looked at again.
+// spaceRetryInterval is how often a full disk is checked again.
 const roomEvery = time.Second
 
-// waitRoom returns when there is room, or after Halt the reason why there is none.
+// waitForSpace blocks until there is enough disk space. After Halt it returns the disk space
+// error instead.
 func (f *FSM) waitRoom() error {
 	if f.o.Room == nil {
 		return nil
@@ -27,7 +27,7 @@ func (f *FSM) waitRoom() error {
 			return err
 		}
 		if !told {
-			f.o.Log.Error("nothing is applied until there is room", "error", err)
+			f.o.Log.Error("applying is paused until disk space is freed", "error", err)
 		}
 		select {
 		case <-f.halt:
@@ -37,14 +37,14 @@ func (f *FSM) waitRoom() error {
 	}
 }
 
-// Halt lets an entry that waits for room go, unapplied. Raft can be shut down then; the
-// state machine stops.
+// Halt aborts any wait for disk space, so that raft can shut down. The waiting entry is not
+// applied, and the state machine stops.
 func (f *FSM) Halt() { f.halting.Do(func() { close(f.halt) }) }
 
-// roomLook is what is written or read of a snapshot between looks at the disk.
+// spaceCheckBytes is the number of snapshot bytes between checks of the disk space.
 const roomLook = 4 << 20
 
-// roomyWriter ends a snapshot that would fill the disk.
+// spaceCheckWriter fails a snapshot before it fills the disk.
 type roomyWriter struct {
 	io.Writer
 	room func() error
@@ -61,7 +61,7 @@ func (w *roomyWriter) Write(b []byte) (int, error) {
 	return w.Writer.Write(b)
 }
 
-// roomyReader ends a restore that would fill the disk.
+// spaceCheckReader fails a restore before it fills the disk.
 type roomyReader struct {
 	io.Reader
 	room func() error

@@ -15,21 +15,21 @@ import (
 // Lanes is the number of lanes a station has.
 const Lanes = 2
 
-// Watermark is what the hub has committed of one lane in the present epoch.
+// Watermark is the last record that the hub has committed in one lane of the current epoch.
 type Watermark struct {
 	Seq     journal.Seq
 	Hash    journal.Hash
 	Batches uint64
 }
 
-// StationRow is what the hub keeps of a station, for ever.
+// StationRow is the stored state of a station. It is never deleted.
 type StationRow struct {
 	Station     journal.Station
-	Epoch       journal.Epoch // the present one
+	Epoch       journal.Epoch // the current epoch
 	Mint        uint32
 	Unit        string // administrative unit code at registration
 	Name        string
-	Fenced      bool // nothing more is taken from the present epoch
+	Fenced      bool // batches of the current epoch are rejected
 	Contact     int64
 	Quarantined uint64 // records the register could not fold, all epochs
 	Install     [16]byte
@@ -73,8 +73,8 @@ func decodeStation(n journal.Station, b []byte) (StationRow, error) {
 	return s, r.Close()
 }
 
-// EpochRow is what the hub keeps of one epoch of a station, for ever: its
-// signatures must verify as long as its batches are kept.
+// EpochRow is the stored state of one epoch of a station. It is never deleted, because the
+// epoch's archived batches must remain verifiable.
 type EpochRow struct {
 	Mint    uint32
 	Key     ed25519.PublicKey
@@ -102,7 +102,7 @@ func decodeEpoch(b []byte) (EpochRow, error) {
 	return e, r.Close()
 }
 
-// indexRow says where an archived batch ends and by which command it came.
+// indexRow records where an archived batch ends and which command added it.
 type indexRow struct {
 	Last  journal.Seq
 	Post  journal.Hash
@@ -125,8 +125,8 @@ func decodeIndex(b []byte) (indexRow, error) {
 	return x, r.Close()
 }
 
-// UnitRow is an administrative unit during a time; days are ISO dates, empty
-// when open.
+// UnitRow describes an administrative unit during a period. From and To are ISO dates, or empty
+// for an open end.
 type UnitRow struct {
 	Code     string // five digits
 	Kind     string // "xa", "phuong", "dac-khu"
@@ -164,10 +164,10 @@ func decodeUnit(b []byte) (UnitRow, error) {
 	return u, r.Close()
 }
 
-// metaRow holds what concerns the whole cluster.
+// metaRow holds the cluster-wide settings.
 type metaRow struct {
 	Fold        uint32
-	Incarnation [8]byte // zero: not founded yet
+	Incarnation [8]byte // zero: not initialized yet
 }
 
 func (m metaRow) encode() []byte {
@@ -184,7 +184,7 @@ func decodeMeta(b []byte) (metaRow, error) {
 	return m, r.Close()
 }
 
-// mintRow says whose a mint number is.
+// mintRow records the owner of a mint.
 type mintRow struct {
 	Station journal.Station
 	Epoch   journal.Epoch

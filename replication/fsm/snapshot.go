@@ -36,11 +36,11 @@ const (
 	rowHead         = 2 + 4
 )
 
-// ErrSnapshot is wrapped by every error about bytes that are not a snapshot.
+// ErrSnapshot is wrapped by every error about a malformed snapshot.
 var ErrSnapshot = errors.New("malformed snapshot")
 
-// Header is what a snapshot states of itself. Index is the newest command in
-// it, which may be below the index raft gives the snapshot.
+// Header is the header of a snapshot. Index is its last command, which may be lower than the
+// index that raft assigns to the snapshot.
 type Header struct {
 	Index, Term uint64
 	Fold        uint32
@@ -74,7 +74,7 @@ func readHeader(r io.Reader) (Header, []byte, error) {
 	return Header{Index: binary.BigEndian.Uint64(b[5:]), Term: binary.BigEndian.Uint64(b[13:]), Fold: binary.BigEndian.Uint32(b[21:])}, b, nil
 }
 
-// Snapshot pins the state as it is; Persist writes it out while Apply goes on.
+// Snapshot pins the current state. Persist can then write it concurrently with Apply.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	if err := f.Err(); err != nil {
 		return nil, err
@@ -97,8 +97,8 @@ func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	return sink.Close()
 }
 
-// WriteSnapshot writes the state as a snapshot stream: what raft sends to a node that
-// is far behind, and what is kept as a backup. ErrDamaged: it is not all there.
+// WriteSnapshot writes the state as a snapshot stream, the format that raft sends to lagging
+// nodes and that backups contain. It returns ErrDamaged if rows are missing.
 func (v *View) WriteSnapshot(to io.Writer) error {
 	fold, err := v.Fold()
 	if err != nil {
@@ -174,9 +174,9 @@ func (w *snapshotWriter) end() error {
 	return w.to.Flush()
 }
 
-// readSnapshot calls row for every row in order and verifies everything; what
-// row got is only to be believed when readSnapshot returned nil. key and value
-// are good only during the call. Memory stays under maxFrame and a window.
+// readSnapshot calls row for every row in order and verifies the stream. The rows are valid
+// only if it returns nil. key and value must not be retained. Memory use is bounded by maxFrame
+// plus a zstd window.
 func readSnapshot(from io.Reader, row func(key, value []byte) error) (Header, error) {
 	r := bufio.NewReaderSize(from, 256<<10)
 	h, head, err := readHeader(r)
@@ -210,7 +210,7 @@ type snapshotReader struct {
 	rows        uint64
 }
 
-// frame reads one frame; false after the end.
+// frame reads one frame. It returns false at the end of the stream.
 func (s *snapshotReader) frame(row func(key, value []byte) error) (bool, error) {
 	var n [8]byte
 	if _, err := io.ReadFull(s.r, n[:4]); err != nil {
@@ -225,7 +225,7 @@ func (s *snapshotReader) frame(row func(key, value []byte) error) (bool, error) 
 	}
 	raw := binary.BigEndian.Uint32(n[4:])
 	if raw == 0 || raw > maxFrame || packed > maxFrame+maxFrame/128+64 {
-		return false, errors.New("frame over its limits")
+		return false, errors.New("frame exceeds its size limit")
 	}
 	if cap(s.packed) < int(packed)+crcLen {
 		s.packed = make([]byte, packed+crcLen)
@@ -236,14 +236,14 @@ func (s *snapshotReader) frame(row func(key, value []byte) error) (bool, error) 
 	}
 	body := s.packed[:packed]
 	if crc32.Checksum(body, castagnoli) != binary.BigEndian.Uint32(s.packed[packed:]) {
-		return false, errors.New("checksum of a frame")
+		return false, errors.New("frame checksum mismatch")
 	}
 	var err error
 	if s.raw, err = s.unzip.DecodeAll(body, s.raw[:0]); err != nil {
 		return false, err
 	}
 	if len(s.raw) != int(raw) {
-		return false, errors.New("length of a frame")
+		return false, errors.New("frame length mismatch")
 	}
 	s.sum.Write(s.raw)
 	return true, s.split(row)
@@ -252,17 +252,17 @@ func (s *snapshotReader) frame(row func(key, value []byte) error) (bool, error) 
 func (s *snapshotReader) split(row func(key, value []byte) error) error {
 	for b := s.raw; len(b) > 0; {
 		if len(b) < rowHead {
-			return errors.New("row cut short")
+			return errors.New("truncated row")
 		}
 		k, v := int(binary.BigEndian.Uint16(b)), int(binary.BigEndian.Uint32(b[2:]))
 		b = b[rowHead:]
 		if k < 2 || k > len(b) || v > len(b)-k {
-			return errors.New("row cut short")
+			return errors.New("truncated row")
 		}
 		key, value := b[:k], b[k:k+v]
 		b = b[k+v:]
 		if key[0] != spaceRegister && key[0] != spaceState || string(key) <= string(s.last) {
-			return errors.New("row out of place")
+			return errors.New("row key is invalid or out of order")
 		}
 		s.last = append(s.last[:0], key...)
 		s.rows++
@@ -279,15 +279,15 @@ func (s *snapshotReader) end() error {
 		return err
 	}
 	if binary.BigEndian.Uint64(tail) != s.rows || string(tail[8:]) != string(s.sum.Sum(nil)) {
-		return errors.New("rows or hash at the end")
+		return errors.New("row count or hash mismatch in the trailer")
 	}
 	if n, err := s.r.Read(make([]byte, 1)); n != 0 || !errors.Is(err, io.EOF) {
-		return errors.New("bytes after the end")
+		return errors.New("trailing data")
 	}
 	return nil
 }
 
-// PeekHeader returns the header and a reader of the whole stream, header again.
+// PeekHeader returns the header and a reader of the whole stream, including the header.
 func PeekHeader(from io.Reader) (Header, io.Reader, error) {
 	r := bufio.NewReaderSize(from, 256<<10)
 	b, err := r.Peek(snapshotHeader)

@@ -20,17 +20,16 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Sizes that decide how much fits in one transaction are the same on every node
-// and no option: whether a record can be folded must not depend on the node.
+// These sizes determine how much fits in one transaction. They are not configurable, because
+// whether a record can be folded must not depend on the node.
 const (
 	memTable       = 64 << 20
 	memTables      = 3
 	valueThreshold = 4 << 10
 )
 
-// Sizes for a database that is filled from a snapshot, or filled and only read: no
-// transaction is written to it. badger keeps several tables in memory while it
-// makes them, whole and packed.
+// Smaller sizes for a database that is filled from a snapshot and receives no transactions.
+// Badger holds several tables in memory, raw and compressed, while it builds them.
 const (
 	leanMemTable  = 1 << 20
 	leanBaseTable = 128 << 10 // the lowest level, which a snapshot fills, has tables 32 times as large
@@ -42,15 +41,15 @@ const (
 	badPrefix   = "bad-"
 )
 
-// database is one badger directory, with the reads that are going on in it.
+// database is an open badger database that tracks its readers.
 type database struct {
 	*badger.DB
 	dir string
 
 	mu     sync.Mutex
 	pins   map[uint64]int // read timestamp → readers
-	closed bool           // no new reader; the last one out closes
-	top    uint64         // timestamp up to which old versions may go
+	closed bool           // no new readers; the last reader closes badger
+	top    uint64         // versions older than this may be discarded
 	done   chan struct{}  // closed when badger is closed
 }
 
@@ -71,20 +70,18 @@ func badgerOptions(dir string, o Options, sync bool) badger.Options {
 	return b
 }
 
-// openDatabase opens badger; a panic of badger on damaged files is an error.
+// openDatabase opens badger and converts its panics on damaged files into errors.
 //
-// badger (4.9.6) makes a memtable's file and gives it its size afterwards. Killed
-// in between it leaves a file of no bytes, and at the next try gives that its size
-// but fails, as the file was to be an old one. The try after that finds a memtable
-// in which nothing is, and removes it. So an unborn memtable is met by trying
-// again, and never touched here: another process may be making it. Nothing is
-// overlooked by that: a transaction that had been in it is missed by the ledger.
+// Badger 4.9.6 creates a memtable file and then sets its size. A kill in between leaves an
+// empty file. The next open sizes that file but fails, and the open after that removes it. So
+// openDatabase retries. It never touches the file itself, because another process may be
+// creating it. This hides no data loss: the ledger detects a missing transaction.
 func openDatabase(dir string, o Options, sync bool) (db *database, err error) {
-	for range memTables + 1 { // a kill leaves one; a cut of power not more than there were
+	for range memTables + 1 { // a kill leaves one empty file, a power loss at most one per memtable
 		if db, err = tryDatabase(dir, o, sync); err == nil || !strings.Contains(err.Error(), z.NewFile.Error()) {
 			break
 		}
-		o.Log.Warn("a memtable was cut off while it was made; trying again", "database", dir)
+		o.Log.Warn("found an incomplete memtable file; retrying", "database", dir)
 	}
 	return db, err
 }
@@ -92,7 +89,7 @@ func openDatabase(dir string, o Options, sync bool) (db *database, err error) {
 func tryDatabase(dir string, o Options, sync bool) (db *database, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			db, err = nil, fmt.Errorf("badger gave up: %v", p)
+			db, err = nil, fmt.Errorf("badger panicked: %v", p)
 		}
 	}()
 	b, err := badger.OpenManaged(badgerOptions(dir, o, sync))
@@ -130,7 +127,7 @@ func (d *database) unpin(ts uint64) {
 	}
 }
 
-// advance lets versions below ts go, as far as no reader needs them.
+// advance allows versions below ts to be discarded once no reader needs them.
 func (d *database) advance(ts uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -161,12 +158,12 @@ func (d *database) close() {
 }
 
 func (d *database) shut() {
-	_ = d.Close() // every commit was synced; what Close may add is only speed of the next start
+	_ = d.Close() // every commit was synced; Close only speeds up the next start
 	close(d.done)
 }
 
-// quiet passes on that badger complained, and in which words, but never the
-// arguments: they may hold keys, and keys hold names.
+// badgerLogger logs the format strings of badger's errors and warnings. It drops the arguments,
+// which may contain keys with people's names.
 type quiet struct{ log *slog.Logger }
 
 func (q quiet) Errorf(format string, _ ...any) {
@@ -178,10 +175,10 @@ func (q quiet) Warningf(format string, _ ...any) {
 func (q quiet) Infof(string, ...any)  {}
 func (q quiet) Debugf(string, ...any) {}
 
-// The directory of a state machine holds CURRENT, which names the database in
-// force, and databases state-<n>; bad-<n> is one set aside as damaged.
+// The FSM's directory holds databases named state-<n> and the file CURRENT, which names the
+// active one. A damaged database is renamed to bad-<n>.
 
-// errCurrent means that CURRENT is damaged and the database in force is not known.
+// errCurrent means that CURRENT is damaged and the active database is unknown.
 var errCurrent = errors.New(currentFile + " does not name a database")
 
 // currentName returns the name in CURRENT, "" when there is none yet. If it names no
@@ -233,8 +230,7 @@ func nextName(dir string) (string, error) {
 	return dirPrefix + strconv.Itoa(top+1), nil
 }
 
-// sweep removes databases that are not in force: a restore that was cut short,
-// or the one before it.
+// sweep removes all databases but keep. They are left by interrupted or completed restores.
 func sweep(dir, keep string) error {
 	names, err := vfs.OS.ReadDir(dir)
 	if err != nil {
@@ -250,8 +246,7 @@ func sweep(dir, keep string) error {
 	return nil
 }
 
-// setAside renames a damaged database so that it can be looked at, and removes
-// the one set aside before it.
+// setAside renames a damaged database for inspection, and removes the previous damaged one.
 func setAside(dir, name string) error {
 	names, err := vfs.OS.ReadDir(dir)
 	if err != nil {

@@ -11,14 +11,14 @@ import (
 	"github.com/dgraph-io/badger/v4/table"
 )
 
-// tablesRead reads every table of the database in dir, which is not open. badger
-// opens and merges tables in goroutines of its own and panics there over a block that
-// it cannot decode. Nobody can recover that, so the node would end at each start.
+// verifyTables verifies every table of the closed database in dir. Badger opens and compacts
+// tables in its own goroutines and panics there on a corrupt block. Such a panic cannot be
+// recovered, so the node would crash at every start.
 func tablesRead(dir string, o Options) error {
 	options := badgerOptions(dir, o, true)
 	f, err := os.Open(filepath.Join(dir, badger.ManifestFilename))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // badger makes it
+		return nil // badger creates it
 	}
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func tableRead(dir string, id uint64, o table.Options) (err error) {
 	defer gaveUp(&err)
 	b, err := os.ReadFile(table.NewFilename(id, dir))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // badger has words for it; or another process is at work here
+		return nil // badger reports it, or another process is compacting
 	}
 	if err != nil {
 		return err

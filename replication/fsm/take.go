@@ -7,7 +7,7 @@ import (
 	"tramxa/replication/batch"
 )
 
-// offer is a batch judged against the state, with what applying it needs.
+// validatedBatch is the result of validating a batch, with the rows needed to apply it.
 type offer struct {
 	verdict Verdict
 	batch   *batch.Batch
@@ -15,13 +15,13 @@ type offer struct {
 	epoch   EpochRow
 }
 
-// batchVersions says up to which batch version a fold version accepts, so that
-// nodes of an old and a new program decide alike during an update.
+// batchVersions returns the highest batch version that a fold version accepts, so that old and
+// new nodes decide alike during an update.
 func batchVersions(fold uint32) byte { return 1 }
 
-// Judge says what would become of a batch now. Only the state machine's own
-// verdict binds; this one saves the raft log from what would be refused anyway.
-// A batch that would be accepted gets a crib, with which no node unpacks it again.
+// Validate returns the result that submitting a batch would have now. It is advisory, and keeps
+// invalid batches out of the raft log. For an acceptable batch it also returns the value for
+// SubmitBatch.Cache, which saves every node from decoding the batch again.
 func (v *View) Judge(raw []byte) (_ Verdict, crib []byte, err error) {
 	o, err := v.judge(raw, nil)
 	if err == nil && o.verdict.Outcome == Accepted {
@@ -30,7 +30,8 @@ func (v *View) Judge(raw []byte) (_ Verdict, crib []byte, err error) {
 	return o.verdict, crib, err
 }
 
-// judge takes the cheap checks first. Every error is this node's disk.
+// validate runs the cheap checks first. An invalid batch is reported in the result; an error is
+// a failure of this node's disk.
 func (v *View) judge(raw, crib []byte) (offer, error) {
 	no := func(o Outcome, reason string) (offer, error) {
 		return offer{verdict: Verdict{Outcome: o, Reason: reason}}, nil
@@ -40,11 +41,11 @@ func (v *View) judge(raw, crib []byte) (offer, error) {
 		return offer{}, err
 	}
 	if len(raw) > 3 && string(raw[:3]) == "TXB" && raw[3] > batchVersions(fold) {
-		return no(NotUnderstood, "the hub must be updated before it can take this batch")
+		return no(NotUnderstood, "the hub must be updated before it can accept this batch")
 	}
 	h, err := batch.Peek(raw)
 	if err != nil {
-		return no(unreadable(err), "not a batch within its bounds")
+		return no(unreadable(err), "batch is malformed or exceeds its limits")
 	}
 	st, ok, err := v.Station(h.Origin.Station)
 	if err != nil {
@@ -54,7 +55,7 @@ func (v *View) judge(raw, crib []byte) (offer, error) {
 	case !ok || h.Origin.Epoch > st.Epoch || h.Origin.Lane >= Lanes:
 		return no(Unregistered, "station, epoch or lane is not registered")
 	case h.Origin.Epoch < st.Epoch || st.Fenced:
-		return no(Fenced, "this epoch of the station is over")
+		return no(Fenced, "this epoch of the station has ended")
 	case h.Origin.Mint != st.Mint:
 		return no(WrongMint, "the mint number is not the epoch's")
 	}
@@ -65,9 +66,8 @@ func (v *View) judge(raw, crib []byte) (offer, error) {
 	if !ok {
 		return offer{}, errors.New("epoch row of a registered station is missing")
 	}
-	// What the header alone decides is decided without unpacking: records too
-	// far ahead, and records held already. Neither changes anything, so neither
-	// needs the signature.
+	// Gaps and duplicates are detected from the header alone. Neither changes the state, so
+	// neither needs a verified signature.
 	mark := st.Lane[h.Origin.Lane]
 	known := func(s journal.Seq) (journal.Hash, error) { return v.HashAt(st.Station, st.Epoch, h.Origin.Lane, s) }
 	if h.First > mark.Seq+1 || h.Last <= mark.Seq {
@@ -79,14 +79,14 @@ func (v *View) judge(raw, crib []byte) (offer, error) {
 	b, chained := batch.DecodeCrib(raw, crib, ep.Secret)
 	if !chained {
 		if b, err = v.unpacked.decode(raw); err != nil {
-			return no(unreadable(err), "not a batch within its bounds")
+			return no(unreadable(err), "batch is malformed or exceeds its limits")
 		}
 	}
 	if b.VerifySignature(ep.Key) != nil {
 		return no(BadSignature, "not signed by the station's key")
 	}
 	if !chained && b.VerifyChain(ep.Secret) != nil {
-		return no(BadChain, "records do not fit the chain the batch states")
+		return no(BadChain, "records do not match the batch's chain hashes")
 	}
 	o := offer{batch: b, station: st, epoch: ep}
 	o.verdict, err = place(mark, claim{First: b.First, Last: b.Last, Pre: b.PreHash, Post: b.PostHash,

@@ -7,9 +7,9 @@ import (
 	"tramxa/replication/batch"
 )
 
-// unpacked remembers the batches unpacked last. Unpacking is a pure function of
-// the bytes and the dearest part of judging; a batch without a crib is judged
-// for each of its parts.
+// batchCache caches the most recently decoded batches. Decoding is the most expensive part of
+// validation, and a batch without SubmitBatch.Cache is validated once for each transaction that
+// it needs.
 type unpacked struct {
 	mu   sync.Mutex
 	last []unpackedBatch // newest at the end
@@ -21,11 +21,10 @@ type unpackedBatch struct {
 	err error
 }
 
-// keepUnpacked bounds the memory: each is 1 MiB of records at most, and slices
-// to hold them.
+// batchCacheSize bounds the memory: each batch has at most 1 MiB of records, plus their slices.
 const keepUnpacked = 8
 
-// decode is batch.Decode. Nobody may change what it returns.
+// decode is batch.Decode with a cache. The caller must not modify the result.
 func (u *unpacked) decode(raw []byte) (*batch.Batch, error) {
 	of := sha256.Sum256(raw)
 	u.mu.Lock()

@@ -5,28 +5,29 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// Outcome is what the state machine decided about a command.
+// Outcome classifies the Result of a command.
 type Outcome uint8
 
-// The outcomes. They never enter a snapshot; the link has numbers of its own.
+// The outcomes. They are never stored in the state. Nodes send these numbers to each other for
+// forwarded commands; package link has its own.
 const (
-	Done          Outcome = iota // a command that is no batch took effect, now or earlier
-	Accepted                     // the watermark moved
-	Duplicate                    // taken before, the same acknowledgement again
-	Gap                          // records are missing; Want says from where
-	Fork                         // another history of the same epoch is known
-	Fenced                       // this epoch is over
-	Unregistered                 // station or epoch never granted
-	WrongMint                    // the origin states a mint number that is not the epoch's
+	Done          Outcome = iota // a command other than SubmitBatch took effect, now or earlier
+	Accepted                     // the batch advanced the watermark
+	Duplicate                    // accepted earlier
+	Gap                          // earlier records are missing, starting at Want
+	Fork                         // the hub has a different history for this epoch
+	Fenced                       // the epoch or installation may no longer send
+	Unregistered                 // station or epoch is not registered
+	WrongMint                    // the batch's mint is not the epoch's
 	BadSignature                 // not signed by the epoch's key
-	BadChain                     // records do not lead from pre-hash to post-hash
+	BadChain                     // the records do not hash from the pre-hash to the post-hash
 	Malformed                    // not a batch, or over its limits
-	NotUnderstood                // a batch version above what the cluster agreed on
-	Refused                      // a command that is no batch contradicts the state; Reason says why
-	Differs                      // a letter's number, or an invitation, was used otherwise before; Want is the sender's last number
+	NotUnderstood                // the batch version is newer than the cluster supports
+	Refused                      // the command conflicts with the state; see Reason
+	Differs                      // a document changed, or an invitation or message number was already used; Want is the sender's last number
 	NoBox                        // there is no such mailbox
-	BoxClosed                    // the mailbox is closed for ever
-	MailFull                     // no room for this sender until the reader has taken something
+	BoxClosed                    // the mailbox is closed permanently
+	MailFull                     // the sender's quota is used up until messages are read
 )
 
 var outcomeNames = [...]string{"done", "accepted", "duplicate", "gap", "fork", "fenced", "unregistered",
@@ -40,10 +41,10 @@ func (o Outcome) String() string {
 	return "unknown outcome"
 }
 
-// Verdict is the answer to a command. For Accepted and Duplicate, Seq and Hash
-// are the end of the batch: what the station may consider safe for ever. For Gap
-// and Fork they are the hub's watermark, and Want the sequence it waits for. Of a letter
-// Seq is its number in the mailbox.
+// Result is the state machine's response to a command. For Accepted and Duplicate, Seq and Hash
+// are the end of the batch, which is durably committed. For Gap and Fork they are the hub's
+// watermark, and Want is the next sequence expected. For PutMessage, Seq is the message's
+// number in the mailbox.
 type Verdict struct {
 	Outcome Outcome
 	Seq     journal.Seq
@@ -51,8 +52,8 @@ type Verdict struct {
 	Want    journal.Seq
 	Reason  string // plain English, lower case, no personal data
 
-	Files *[]stationfiles.Result // of PutFiles; a pointer keeps Verdict comparable
+	Files *[]stationfiles.Result // for PutFiles; a pointer keeps Result comparable
 }
 
-// Safe reports whether the hub holds the whole batch.
+// Committed reports whether the hub has committed the whole batch.
 func (v Verdict) Safe() bool { return v.Outcome == Accepted || v.Outcome == Duplicate }

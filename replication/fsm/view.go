@@ -14,18 +14,18 @@ import (
 	"tramxa/replication/batch"
 )
 
-// View is the state at one raft index. It is good only inside the function it
-// was given to, and for one goroutine.
+// View is a read-only view of the state at one raft index. It is valid only inside the function
+// that received it, and is not safe for concurrent use.
 type View struct {
 	txn      *badger.Txn
 	at       Applied
 	unpacked *unpacked
 }
 
-// Applied returns the command this state stands at.
+// Applied returns the last command that the view contains.
 func (v *View) Applied() Applied { return v.at }
 
-// get reads one row; false when it is absent. The value aliases the transaction.
+// get returns a copy of a row's value, or false if the row is absent.
 func (v *View) get(key []byte) ([]byte, bool, error) {
 	item, err := v.txn.Get(key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
@@ -51,13 +51,13 @@ func row[T any](v *View, key []byte, decode func([]byte) (T, error)) (T, bool, e
 	return t, true, nil
 }
 
-// Fold returns the fold version in force.
+// Fold returns the current fold version.
 func (v *View) Fold() (uint32, error) {
 	m, err := v.meta()
 	return m.Fold, err
 }
 
-// Incarnation returns the number drawn when the hub was founded; zero before.
+// Incarnation returns the random ID set by InitCluster, or zero before that.
 func (v *View) Incarnation() ([8]byte, error) {
 	m, err := v.meta()
 	return m.Incarnation, err
@@ -109,8 +109,8 @@ func (v *View) Unit(code string) (u UnitRow, ok bool, err error) {
 	return u, ok, err
 }
 
-// Batches calls fn for every archived batch of a lane in order of sequence, from
-// the one that holds from. The bytes are good only during the call.
+// Batches calls fn in order for the archived batches of a lane, starting with the one that
+// contains record from. The bytes are valid only during the call.
 func (v *View) Batches(s journal.Station, e journal.Epoch, l journal.Lane, from journal.Seq, fn func(first journal.Seq, b []byte) error) error {
 	start, _, err := v.holding(s, e, l, from)
 	if err != nil {
@@ -129,8 +129,7 @@ func (v *View) Batches(s journal.Station, e journal.Epoch, l journal.Lane, from 
 	return nil
 }
 
-// Archived returns a copy of the archived batch of a lane that holds a sequence,
-// as it came; nil when none does.
+// Archived returns a copy of the archived batch that contains record at, or nil if there is none.
 func (v *View) Archived(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) ([]byte, error) {
 	first, end, err := v.holding(s, e, l, at)
 	if err != nil || first == 0 || at > end.Last {
@@ -158,10 +157,9 @@ func scan[T any](v *View, prefix []byte, idSize int, fn func(T) error, decode fu
 	})
 }
 
-// each visits the rows under prefix in key order. key and value are good only
-// during the call.
+// each calls fn for the rows under prefix in key order. key and value are valid only during the call.
 func (v *View) each(prefix []byte, values bool, fn func(key, value []byte) error) error {
-	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix}) // prefetching costs a goroutine a row
+	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix}) // prefetching would start a goroutine for each row
 	defer it.Close()
 	for it.Rewind(); it.Valid(); it.Next() {
 		item := it.Item()
@@ -186,8 +184,8 @@ func (v *View) each(prefix []byte, values bool, fn func(key, value []byte) error
 	return nil
 }
 
-// holding returns the first sequence of the archived batch that holds seq, with
-// its end; ok is false when none does.
+// findBatch returns the first sequence and the index row of the last archived batch that starts
+// at or before at. first is 0 if there is none.
 func (v *View) holding(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) (first journal.Seq, end indexRow, err error) {
 	prefix := lanePrefix(tableIndex, s, e, l)
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix, Reverse: true, PrefetchValues: true, PrefetchSize: 1})
@@ -204,8 +202,7 @@ func (v *View) holding(s journal.Station, e journal.Epoch, l journal.Lane, at jo
 	return first, end, err
 }
 
-// HashAt returns the chain's hash at a sequence the hub holds, from 0 to the
-// watermark of the lane.
+// HashAt returns the chain hash at a sequence from 0 to the lane's watermark.
 func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) (journal.Hash, error) {
 	ep, ok, err := v.Epoch(s, e)
 	if err != nil {
@@ -245,7 +242,7 @@ func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at jou
 	return hashInside(b, ep.Secret, at), nil
 }
 
-// hashInside returns the chain at a sequence from First-1 to Last of b.
+// hashInside returns the chain hash at a sequence from First-1 to Last of b.
 func hashInside(b *batch.Batch, secret journal.Secret, at journal.Seq) journal.Hash {
 	chain := journal.Chain{Secret: secret, Lane: b.Origin.Lane, Seq: b.First - 1, Hash: b.PreHash}
 	for _, r := range b.Records {
@@ -257,11 +254,11 @@ func hashInside(b *batch.Batch, secret journal.Secret, at journal.Seq) journal.H
 	return chain.Hash
 }
 
-// Hash is SHA-256 over all rows that replicas must have in common, in key order:
-// be32 length ‖ key ‖ be32 length ‖ value. It reads everything.
+// Hash returns the SHA-256 of all replicated rows in key order, each encoded as be32 length ‖
+// key ‖ be32 length ‖ value. It reads the whole state.
 func (v *View) Hash() (journal.Hash, error) { return v.HashWhile(func() error { return nil }) }
 
-// HashWhile is Hash as long as going says nil; else it returns that error soon.
+// HashWithCheck is like Hash, but calls going periodically and stops at its first error.
 func (v *View) HashWhile(going func() error) (journal.Hash, error) {
 	sum := newRowHash()
 	rows := 0
@@ -279,7 +276,7 @@ func (v *View) HashWhile(going func() error) (journal.Hash, error) {
 	return sum.hash(), nil
 }
 
-// rowHash reckons Hash row by row.
+// rowHash computes Hash row by row.
 type rowHash struct{ sum hash.Hash }
 
 func newRowHash() rowHash { return rowHash{sha256.New()} }
@@ -296,7 +293,7 @@ func (h rowHash) row(key, value []byte) error {
 
 func (h rowHash) hash() journal.Hash { return journal.Hash(h.sum.Sum(nil)) }
 
-// Register reads the register of a station.
+// Register returns a view of a station's register.
 func (v *View) Register(s journal.Station) *register.View { return register.NewView(v.txn, s) }
 
 // RegisterHash returns the hash of a station's rows, comparable with the

@@ -5,20 +5,19 @@ import (
 	"tramxa/appliance/lib/rowsum"
 )
 
-// work is one transaction of the applying goroutine. Its View sees the parts of
-// a command already committed and everything set in the transaction itself.
+// writeTxn is one transaction of the applying goroutine. Its View includes its own writes and
+// the committed parts of the current command.
 type work struct {
 	View
 	f     *FSM
 	index uint64 // of the entry being applied
-	alone bool   // nothing else is in the transaction, so a batch may be divided
+	alone bool   // the entry is the first in the transaction, so it may be split
 	ts    uint64
-	rows  rowsum.Sum // of all replicated rows, with what the transaction changes
-	met   uint64     // blocks that could not be read, before the first read
+	rows  rowsum.Sum // sum of all replicated rows, including this transaction's changes
+	met   uint64     // count of unreadable blocks when the transaction began
 }
 
-// begin opens a transaction. It reads at the newest timestamp, that of parts
-// included.
+// begin starts a transaction that reads at the newest timestamp, including partly applied commands.
 func (f *FSM) begin() *work {
 	ts := max(f.ledger.at, f.Applied().at)
 	return &work{View: View{txn: f.db.NewTransactionAt(ts, true), at: f.Applied(), unpacked: f.unpacked}, f: f, ts: ts, rows: f.rows, met: badblocks.Met()}
@@ -26,7 +25,7 @@ func (f *FSM) begin() *work {
 
 func (w *work) discard() { w.txn.Discard() }
 
-// set writes a row. badger keeps both slices until the commit.
+// set writes a row. Badger retains both slices until the commit.
 func (w *work) set(key, value []byte) error {
 	if key[0] == spaceState {
 		was, ok, err := w.get(key)
@@ -51,7 +50,7 @@ func (w *work) drop(key []byte) error {
 	return w.txn.Delete(key)
 }
 
-// complete commits the transaction as the one after which a is applied.
+// complete commits the transaction and records a as applied.
 func (w *work) complete(a Applied) error {
 	w.ts = max(w.ts+1, a.Index<<partBits)
 	a.at, a.rows = w.ts, w.rows
@@ -68,13 +67,13 @@ func (w *work) complete(a Applied) error {
 	return nil
 }
 
-// commit commits the transaction as a part of the command being applied.
+// commitPart commits the transaction as a part of the current command.
 func (w *work) commit() error {
 	w.ts++
 	return w.write()
 }
 
-// write commits. What was decided on rows that only seemed to be absent is not.
+// write commits the transaction, unless an unreadable block may have hidden rows from it.
 func (w *work) write() error {
 	if err := w.f.suspect(w.met); err != nil {
 		return err

@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/identity"
 )
 
-// RegisterStation makes a station known. name is for the board and may be empty.
-// Repeating it changes nothing; ErrRefused when it contradicts what is known.
+// RegisterStation registers a station under an optional display name. It is idempotent, and
+// returns ErrRefused if r conflicts with the state.
 func (h *Hub) RegisterStation(ctx context.Context, r identity.Registration, name string) error {
 	if err := r.Check(); err != nil {
 		return err
@@ -22,13 +22,13 @@ func (h *Hub) RegisterStation(ctx context.Context, r identity.Registration, name
 	return h.order(ctx, fsm.RegisterStation{At: h.now(), Name: name, Secret: r.Secret, Genesis: r.Genesis})
 }
 
-// Fence takes nothing more from an epoch of a station.
+// Fence makes the hub reject all further batches from an epoch of a station.
 func (h *Hub) Fence(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
 	return h.order(ctx, fsm.FenceStation{At: h.now(), Station: station, Epoch: epoch})
 }
 
-// AddUnits puts rows in the table of administrative units, in commands of
-// bounded size. Every command may be repeated, so may the whole.
+// AddUnits adds rows to the table of administrative units, in commands of bounded size. It is
+// idempotent.
 func (h *Hub) AddUnits(ctx context.Context, rows []fsm.UnitRow) error {
 	for len(rows) > 0 {
 		n := min(len(rows), fsm.MaxUnitRows)
@@ -40,8 +40,8 @@ func (h *Hub) AddUnits(ctx context.Context, rows []fsm.UnitRow) error {
 	return nil
 }
 
-// Snapshot writes this node's state to a snapshot file, from which it can be
-// restored and which lets the raft log be cut. Nothing new is no error.
+// Snapshot takes a raft snapshot of this node's state, which lets raft compact its log. It
+// returns nil if nothing has changed since the last one.
 func (h *Hub) Snapshot(ctx context.Context) error {
 	err := h.await(ctx, h.raft.Snapshot())
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
@@ -50,10 +50,9 @@ func (h *Hub) Snapshot(ctx context.Context) error {
 	return err
 }
 
-// CompareStates lets every node reckon the hash of its whole state at one
-// command and states what this one, the leader, found; a node that found
-// something else reports it in its Status. It returns that command's raft index
-// and the hash.
+// CompareStates makes every node hash its whole state at the same command, and announces the
+// leader's hash. A node whose hash differs reports that in its Status. CompareStates must be
+// called on the leader, and returns the command's raft index and the hash.
 func (h *Hub) CompareStates(ctx context.Context) (uint64, journal.Hash, error) {
 	v, index, err := h.propose(ctx, fsm.MarkState{At: h.now()})
 	if err != nil || v.Outcome != fsm.Done {
@@ -66,7 +65,7 @@ func (h *Hub) CompareStates(ctx context.Context) (uint64, journal.Hash, error) {
 	return index, hash, h.order(ctx, fsm.StateHash{Index: index, Hash: hash})
 }
 
-// MarkedHash waits for the hash this node finds at the mark at index.
+// MarkedHash waits for this node's state hash for the fsm.MarkState at index.
 func (h *Hub) MarkedHash(ctx context.Context, index uint64) (journal.Hash, error) {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
@@ -78,7 +77,7 @@ func (h *Hub) MarkedHash(ctx context.Context, index uint64) (journal.Hash, error
 		case <-ctx.Done():
 			return journal.Hash{}, ctx.Err()
 		case <-h.stop:
-			return journal.Hash{}, fmt.Errorf("%w: the node stops", ErrUnknownOutcome)
+			return journal.Hash{}, fmt.Errorf("%w: the node is stopping", ErrUnknownOutcome)
 		case <-h.down:
 			return journal.Hash{}, h.Err()
 		case <-tick.C:

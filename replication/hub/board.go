@@ -8,24 +8,25 @@ import (
 	"tramxa/replication/link"
 )
 
-// contact is what this node heard last from a station. It lives in memory: the
-// state machine keeps a coarser one.
+// contact holds what this node last received from a station. It is in memory only; the state
+// machine stores a coarser contact time.
 type contact struct {
 	at   time.Time
 	head [fsm.Lanes]journal.Seq
-	app  string // version it says it runs
+	app  string // the version that the station reported
 
-	other   [16]byte  // another installation that spoke for it and was refused
-	otherAt time.Time // when, last
+	other   [16]byte  // the last rejected installation of the station
+	otherAt time.Time // when it was last rejected
 
-	word  Word   // how it said it is
-	shelf *shelf // what was counted of its book; see Keep
+	word  Word   // from its last hello
+	shelf *shelf // results computed from its register; see Cached
 }
 
-// otherFor is how long the board tells of another installation that is silent again.
+// rejectedInstallTTL is how long StationStatus.Other reports a rejected installation after its
+// last attempt.
 const otherFor = 48 * time.Hour
 
-// refused notes that another installation speaks for a station.
+// noteRejectedInstall records that a second installation of a station was rejected.
 func (h *Hub) refused(hello link.Hello) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -47,7 +48,7 @@ func (h *Hub) heard(hello link.Hello) {
 	h.contacts[hello.Station] = c
 }
 
-// runs notes the version that a station says it runs.
+// noteVersion records the version that a station reports.
 func (h *Hub) runs(s journal.Station, app string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -56,7 +57,7 @@ func (h *Hub) runs(s journal.Station, app string) {
 	h.contacts[s] = c
 }
 
-// StationStatus is a line of the board.
+// StationStatus is the replication status of one station.
 type StationStatus struct {
 	Station     journal.Station `json:"station"`
 	Epoch       journal.Epoch   `json:"epoch"`
@@ -65,17 +66,17 @@ type StationStatus struct {
 	UnitName    string          `json:"unit_name,omitempty"`
 	LastContact time.Time       `json:"last_contact,omitzero"` // by the leader's clock
 	Watermark   journal.Seq     `json:"watermark"`             // of the register lane
-	Waiting     journal.Seq     `json:"waiting"`               // records the station had beyond it when last heard here
+	Waiting     journal.Seq     `json:"waiting"`               // records beyond the watermark at the station's last hello to this node
 	Access      journal.Seq     `json:"access"`                // watermark of the access log
 	Batches     uint64          `json:"batches"`
 	Fenced      bool            `json:"fenced"`
 	Quarantined uint64          `json:"quarantined"`
-	Other       time.Time       `json:"other_machine,omitzero"` // when another machine last wanted to be this station, and was refused
-	Version     string          `json:"version,omitempty"`      // of its program
-	Update      *UpdateStatus   `json:"update,omitempty"`       // what it said last about a release
+	Other       time.Time       `json:"other_machine,omitzero"` // when a second installation of this station was last rejected
+	Version     string          `json:"version,omitempty"`      // the station's tramxa version
+	Update      *UpdateStatus   `json:"update,omitempty"`       // its latest update report
 }
 
-// UpdateStatus is what a station said last about a release.
+// UpdateStatus is a station's latest report on installing a release.
 type UpdateStatus struct {
 	Sequence uint64    `json:"sequence"`
 	Outcome  string    `json:"outcome"`
@@ -84,7 +85,7 @@ type UpdateStatus struct {
 	At       time.Time `json:"at"`
 }
 
-// Stations returns the board, by station number, as this node knows it.
+// Stations returns the status of all stations according to this node, ordered by number.
 func (h *Hub) Stations() ([]StationStatus, error) {
 	board := []StationStatus{} // never null in JSON
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -129,7 +130,7 @@ func (h *Hub) line(s fsm.StationRow, unit string) StationStatus {
 	return l
 }
 
-// Status is how this node is.
+// Status is the health of one node.
 type Status struct {
 	Node     string `json:"node"`
 	State    string `json:"state"` // "leader", "follower", "candidate", "stopped"
@@ -140,15 +141,15 @@ type Status struct {
 	LogLast  uint64 `json:"log_last"`
 	Fold     uint32 `json:"fold"`
 	Stations int    `json:"stations"`
-	Waits    string `json:"waits,omitempty"`    // why the node takes no part in the hub
-	Disk     string `json:"disk,omitempty"`     // why nothing is written now
+	Waits    string `json:"waits,omitempty"`    // why the node is not participating in raft
+	Disk     string `json:"disk,omitempty"`     // why writes are paused
 	Damage   string `json:"damage,omitempty"`   // why the state was set aside at the start
-	Diverged string `json:"diverged,omitempty"` // the state has parted from the leader's
+	Diverged string `json:"diverged,omitempty"` // set if the state differs from the leader's
 	Error    string `json:"error,omitempty"`    // why the node stopped
 	Clock    string `json:"clock,omitempty"`    // what is wrong with its clock
 }
 
-// Status returns how this node is; what cannot be read is told in Error.
+// Status returns this node's health. An error in reading the state is reported in Status.Error.
 func (h *Hub) Status() Status {
 	s := Status{Node: h.o.Node.ID, Term: h.raft.CurrentTerm(), Applied: h.fsm.Applied().Index,
 		State:  map[string]string{"Leader": "leader", "Follower": "follower", "Candidate": "candidate", "Shutdown": "stopped"}[h.raft.State().String()],
@@ -157,7 +158,7 @@ func (h *Hub) Status() Status {
 	if p, ok := h.Leader(); ok {
 		s.Leader = p.ID
 	}
-	s.LogFirst, _ = h.logs.FirstIndex() // 0 when the log is closed: Error says so
+	s.LogFirst, _ = h.logs.FirstIndex() // 0 if the log is closed, which Error reports
 	s.LogLast, _ = h.logs.LastIndex()
 	err := h.fsm.View(func(v *fsm.View) (err error) {
 		if s.Fold, err = v.Fold(); err != nil {

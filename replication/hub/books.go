@@ -7,34 +7,36 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Succession says that a new station takes the place of an old one. The new book begins
-// with an import, so the months before are counted from the old book.
+// Succession records that a new station replaces an old one. The new register starts with an
+// import, so earlier months are counted from the old register.
 type Succession struct {
 	Old journal.Station `json:"old"`
 	New journal.Station `json:"new"`
-	// From is the first month of the new station. While it is 0 the new station fills its
-	// book and does not count.
+	// From is the first month of the new station. While it is 0, the new station is still
+	// importing and is not counted.
 	From population.Period `json:"from,omitzero"`
 }
 
-// Successions is one document, so that a change is checked against all others.
+// Successions holds all successions in one document, so that a change can be checked against
+// the others atomically.
 const Successions docstore.Shelf[[]Succession] = "successions"
 
 // SuccessionsKey is the key of that document.
 const SuccessionsKey = "all"
 
-// Book is a station with the months in which its register counts; 0 is an open end.
+// Book is a station with the range of months for which its register is included in the
+// province's figures. A zero From or To is an open end.
 type Book struct {
 	fsm.StationRow
 	From, To population.Period
 }
 
-// Counts reports whether the book counts in a month.
+// Counts reports whether the book is included in the figures for month.
 func (b Book) Counts(month population.Period) bool {
 	return b.From <= month && (b.To == 0 || month <= b.To)
 }
 
-// Clip returns the part of a range of months in which the book counts.
+// Clip returns the part of a range of months for which the book is included.
 func (b Book) Clip(from, to population.Period) (first, last population.Period, ok bool) {
 	first, last = max(from, b.From), to
 	if b.To != 0 {
@@ -43,7 +45,7 @@ func (b Book) Clip(from, to population.Period) (first, last population.Period, o
 	return first, last, first <= last
 }
 
-// AllBooks returns the stations that count or once did, by number.
+// AllBooks returns the books that are or were included in the province's figures, ordered by station.
 func AllBooks(v *fsm.View) (list []Book, err error) {
 	doc, err := Successions.Get(v, SuccessionsKey)
 	if err != nil {
@@ -67,13 +69,13 @@ func AllBooks(v *fsm.View) (list []Book, err error) {
 	return list, err
 }
 
-// Books returns the stations whose registers count for the province now, by number. One
-// that has sent nothing yet is among them.
+// Books returns the stations whose registers are currently included in the province's figures,
+// ordered by number. That includes stations that have sent nothing yet.
 func Books(v *fsm.View) ([]fsm.StationRow, error) {
 	return books(v, func(b Book) bool { return b.To == 0 })
 }
 
-// BooksIn returns those that count in a month.
+// BooksIn returns the stations whose registers are included in the figures for month.
 func BooksIn(v *fsm.View, month population.Period) ([]fsm.StationRow, error) {
 	return books(v, func(b Book) bool { return b.Counts(month) })
 }

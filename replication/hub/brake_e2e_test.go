@@ -2,5 +2,5 @@
 
 package hub
 
-// MaxBacklog is how many deliveries may wait for a follower's state machine.
+// MaxBacklog is how many groups of entries may be queued for a follower's state machine.
 const MaxBacklog = maxBacklog

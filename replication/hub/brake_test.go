@@ -1,4 +1,4 @@
 package hub
 
-// Brake has fn called before each transaction of a node's state machine.
+// Brake sets a function to call before each transaction of the state machine.
 func (o *Options) Brake(fn func()) { o.brake = fn }

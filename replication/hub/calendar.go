@@ -7,7 +7,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// The desk document that holds the province's deadlines and holidays. Package months writes it.
+// The collection and key of the document that holds the province's deadlines and holidays.
+// Package submissions writes it.
 const (
 	CalendarShelf = "calendar"
 	CalendarKey   = "province"
@@ -20,7 +21,7 @@ func calendarIn(v *fsm.View) ([]byte, error) {
 	return d.Body, err
 }
 
-// Calendar returns the province's calendar to a station of the current epoch.
+// Calendar implements link.Calendars.
 func (h *Hub) Calendar(_ context.Context, p link.Peer) (calendar []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		if _, err := present(v, p); err != nil {

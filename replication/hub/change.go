@@ -13,29 +13,28 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// ErrMajority: after the change the living nodes would be no majority, and the hub
-// would stand still.
+// ErrMajority means that a membership change would leave the hub without a majority of running nodes.
 var ErrMajority = errors.New("the hub would lose its majority")
 
-// MemberStatus is a node of the hub as another one sees it.
+// MemberStatus is the status of a hub node as seen from another node.
 type MemberStatus struct {
 	Peer
 	Voter   bool   `json:"voter"` // false: it is being added
 	Leader  bool   `json:"leader,omitempty"`
 	Applied uint64 `json:"applied"`
-	Problem string `json:"problem,omitempty"` // why it does not answer, or takes no part
-	Silent  bool   `json:"silent,omitempty"`  // it does not answer
+	Problem string `json:"problem,omitempty"` // why it is unreachable or not participating in raft
+	Silent  bool   `json:"silent,omitempty"`  // it is unreachable
 
-	About json.RawMessage `json:"-"` // see Describe; nil of an older program
+	About json.RawMessage `json:"-"` // see Describe; nil for an older version
 }
 
-// Members returns the nodes of the hub and how each is, asked just now.
+// Members queries all nodes of the hub and returns their status.
 func (h *Hub) Members(ctx context.Context) []MemberStatus {
 	answers, silent := h.survey(ctx, h.others())
 	answers[h.o.Node.ID] = h.asNeighbour(h.o.Node.ID)
 	leader, _ := h.Leader()
 	servers := h.configuration()
-	if len(servers) == 0 { // this node waits for the others
+	if len(servers) == 0 { // this node has not joined yet
 		servers = h.o.servers().Servers
 	}
 	list := []MemberStatus{}
@@ -55,9 +54,9 @@ func (h *Hub) Members(ctx context.Context) []MemberStatus {
 	return list
 }
 
-// AddMember lets a new node in: it gets the state first and votes then. The node must
-// run, with an empty disk and a name that was never used. Called again it goes on.
-// ErrNotLeader, ErrRefused, ErrMajority.
+// AddMember adds a node as a nonvoter, waits until it has the state, and promotes it to voter.
+// The node must be running, with an empty disk and a name that was never used. An interrupted
+// call can be repeated. Errors include ErrNotLeader, ErrRefused and ErrMajority.
 func (h *Hub) AddMember(ctx context.Context, p Peer) error {
 	if err := h.mayAdd(ctx, p); err != nil {
 		return err
@@ -68,11 +67,11 @@ func (h *Hub) AddMember(ctx context.Context, p Peer) error {
 	return h.promote(ctx, p)
 }
 
-// ReplaceMember puts a new node in the place of one that is lost. The new one gets the
-// state while the old one still counts, so no moment is weaker than it has to be.
+// ReplaceMember replaces a lost node with a new one. To preserve redundancy, the new node
+// receives the state before the old one is removed.
 func (h *Hub) ReplaceMember(ctx context.Context, old string, p Peer) error {
 	if old == p.ID {
-		return because(WhyNameUsed, "the new node needs another name than %s: it has forgotten what that one promised", old)
+		return because(WhyNameUsed, "the new node needs another name than %s: it does not have that node's raft log and votes", old)
 	}
 	if s, err := h.server(old); err == nil && string(s.Address) == p.Raft {
 		return h.replaceInPlace(ctx, old, p)
@@ -87,7 +86,7 @@ func (h *Hub) ReplaceMember(ctx context.Context, old string, p Peer) error {
 		if err := h.mayRemove(ctx, old); err != nil {
 			return err
 		}
-	} else if _, on := h.server(p.ID); on != nil { // else removed by an earlier call
+	} else if _, on := h.server(p.ID); on != nil { // if p is a member, an earlier call removed old
 		return err
 	}
 	if err := h.teach(ctx, p); err != nil {
@@ -101,8 +100,9 @@ func (h *Hub) ReplaceMember(ctx context.Context, old string, p Peer) error {
 	return h.promote(ctx, p)
 }
 
-// replaceInPlace is for the same machine with a new disk. Two members cannot have one
-// address, so the old one goes first; it is dead, since the new one answers there.
+// replaceInPlace replaces a node with a new one at the same address. Two members cannot share
+// an address, so the old one is removed first. It must be dead, since the new one responds
+// there.
 func (h *Hub) replaceInPlace(ctx context.Context, old string, p Peer) error {
 	if err := h.isNew(ctx, p); err != nil {
 		return err
@@ -113,8 +113,8 @@ func (h *Hub) replaceInPlace(ctx context.Context, old string, p Peer) error {
 	return h.AddMember(ctx, p)
 }
 
-// RemoveMember takes a node out of the hub for good. ErrNotLeader, ErrRefused,
-// ErrMajority.
+// RemoveMember permanently removes a node from the hub. Errors include ErrNotLeader, ErrRefused
+// and ErrMajority.
 func (h *Hub) RemoveMember(ctx context.Context, id string) error {
 	if err := h.mayRemove(ctx, id); err != nil {
 		return err
@@ -129,7 +129,7 @@ func (h *Hub) server(id string) (raft.Server, error) {
 			return s, nil
 		}
 	}
-	return raft.Server{}, because(WhyNoMember, "node %s is no member of this hub", id)
+	return raft.Server{}, because(WhyNoMember, "node %s is not a member of this hub", id)
 }
 
 func (h *Hub) mayAdd(ctx context.Context, p Peer) error {
@@ -137,12 +137,12 @@ func (h *Hub) mayAdd(ctx context.Context, p Peer) error {
 		return ErrNotLeader
 	}
 	if p.ID == "" || p.Raft == "" || p.Link == "" {
-		return fmt.Errorf("%w: a node has a name, an address for the others and one for stations", ErrRefused)
+		return fmt.Errorf("%w: a node needs a name, a raft address and an address for stations", ErrRefused)
 	}
 	for _, s := range h.configuration() {
 		switch {
 		case string(s.ID) == p.ID && string(s.Address) == p.Raft:
-			return nil // an earlier call was cut off
+			return nil // an earlier call was interrupted
 		case string(s.ID) == p.ID || string(s.Address) == p.Raft:
 			return because(WhyTaken, "node %s at %s is a member already", s.ID, s.Address)
 		}
@@ -150,10 +150,10 @@ func (h *Hub) mayAdd(ctx context.Context, p Peer) error {
 	return h.isNew(ctx, p)
 }
 
-// isNew wants a node that runs, with an empty disk and a name that was never used.
+// checkNewNode checks that p is running, has an empty disk, and has a name that was never used.
 func (h *Hub) isNew(ctx context.Context, p Peer) error {
 	if h.notes.knows(p.ID) {
-		return because(WhyNameUsed, "there was a node %s in this hub, and no name is used twice; make the new node under another", p.ID)
+		return because(WhyNameUsed, "this hub once had a node %s, and names cannot be reused; create the new node under another name", p.ID)
 	}
 	for id, err := range second(h.survey(ctx, h.others())) {
 		if errors.Is(err, errOldNode) {
@@ -165,14 +165,15 @@ func (h *Hub) isNew(ctx context.Context, p Peer) error {
 	case err != nil:
 		return because(WhySilent, "the new node %s does not answer at %s: start it first ('tramxa hub run'): %w", p.ID, p.Raft, err)
 	case n.Begun:
-		return because(WhyNotEmpty, "node %s has a state already; a new member starts with an empty disk", p.ID)
+		return because(WhyNotEmpty, "node %s already has a state; a new member must start with an empty disk", p.ID)
 	}
 	return nil
 }
 
 func second[A, B any](_ A, b B) B { return b }
 
-// mayRemove wants a majority of living nodes among those that stay.
+// checkRemove checks that a majority of the remaining voters is running. To remove the leader
+// itself, it transfers leadership and returns ErrNotLeader.
 func (h *Hub) mayRemove(ctx context.Context, id string) error {
 	if !h.stillLeads(ctx) {
 		return ErrNotLeader
@@ -182,14 +183,14 @@ func (h *Hub) mayRemove(ctx context.Context, id string) error {
 	}
 	if id == h.o.Node.ID {
 		if err := h.await(ctx, h.raft.LeadershipTransfer()); err != nil {
-			return because(WhyLast, "this node leads, and no other takes over: %w", err)
+			return because(WhyLast, "this node is the leader, and no other node can take over: %w", err)
 		}
-		return fmt.Errorf("%w: this node led and has handed that on: run it again on the one that leads now", ErrNotLeader)
+		return fmt.Errorf("%w: this node has transferred leadership; run the command again on the new leader", ErrNotLeader)
 	}
 	return h.wantMajority(ctx, func(s raft.Server) bool { return s.Suffrage == raft.Voter && string(s.ID) != id })
 }
 
-// wantMajority wants more than half of the servers that will vote to be alive now.
+// checkMajority checks that more than half of the future voters are running.
 func (h *Hub) wantMajority(ctx context.Context, votes func(raft.Server) bool) error {
 	answers, _ := h.survey(ctx, h.others())
 	voters, alive := 0, 0
@@ -203,12 +204,12 @@ func (h *Hub) wantMajority(ctx context.Context, votes func(raft.Server) bool) er
 		}
 	}
 	if alive <= voters/2 {
-		return hint.Wrap(fmt.Errorf("%w: of the %d nodes that would vote %d answer", ErrMajority, voters, alive), "start the others, or add a node, first")
+		return hint.Wrap(fmt.Errorf("%w: of the %d nodes that would vote, %d respond", ErrMajority, voters, alive), "first start the others or add a node")
 	}
 	return nil
 }
 
-// teach makes a node a member without a vote and waits until it has the state.
+// addNonvoter adds a node as a nonvoter and waits until it has caught up.
 func (h *Hub) teach(ctx context.Context, p Peer) error {
 	list := slices.DeleteFunc(h.members.all(), func(o Peer) bool { return o.ID == p.ID })
 	h.members.set(append(list, p)) // raft dials members only
@@ -228,7 +229,7 @@ func (h *Hub) teach(ctx context.Context, p Peer) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%w: node %s has not got the whole state yet: %w", ErrUnknownOutcome, p.ID, ctx.Err())
+			return fmt.Errorf("%w: node %s has not received the whole state yet: %w", ErrUnknownOutcome, p.ID, ctx.Err())
 		case <-h.down:
 			return h.Err()
 		case <-h.stop:
@@ -241,7 +242,7 @@ func (h *Hub) teach(ctx context.Context, p Peer) error {
 	}
 }
 
-// promote gives a member its vote.
+// promote makes a member a voter.
 func (h *Hub) promote(ctx context.Context, p Peer) error {
 	if s, err := h.server(p.ID); err != nil || s.Suffrage == raft.Voter {
 		return err
@@ -253,7 +254,7 @@ func (h *Hub) promote(ctx context.Context, p Peer) error {
 	return h.change(ctx, h.raft.AddVoter(raft.ServerID(p.ID), raft.ServerAddress(p.Raft), 0, h.o.ProposeTimeout))
 }
 
-// change waits for a change of raft's configuration.
+// awaitChange waits for a change of raft's configuration.
 func (h *Hub) change(ctx context.Context, f raft.IndexFuture) error {
 	switch err := h.await(ctx, f); {
 	case err == nil:
@@ -268,10 +269,10 @@ func (h *Hub) change(ctx context.Context, f raft.IndexFuture) error {
 	}
 }
 
-const takenOut = "this node was taken out of the hub; its directory can be removed"
+const takenOut = "this node was removed from the hub; its directory can be deleted"
 
-// follow keeps the members as raft's configuration has them. What it lacks, the
-// address for stations, the other nodes know.
+// syncMembers updates h.members from raft's configuration. That configuration lacks the link
+// addresses, which are requested from the other nodes.
 func (h *Hub) follow() {
 	servers := h.configuration()
 	if len(servers) == 0 {
@@ -292,7 +293,7 @@ func (h *Hub) follow() {
 		}
 		return
 	}
-	if h.Waits() == takenOut { // a new node comes through the members of before its time
+	if h.Waits() == takenOut { // a new node replays configurations from before it was added
 		h.setWaits("")
 	}
 	if lacks {
@@ -302,16 +303,16 @@ func (h *Hub) follow() {
 	if !h.members.changed(list) {
 		return
 	}
-	h.o.Log.Info("the members of the hub have changed", "nodes", len(list))
+	h.o.Log.Info("hub membership changed", "nodes", len(list))
 	if h.o.KeepPeers == nil {
 		return
 	}
 	if err := h.o.KeepPeers(list); err != nil {
-		h.o.Log.Error("the members of the hub could not be written down", "error", err)
+		h.o.Log.Error("cannot save the hub's members", "error", err)
 	}
 }
 
-// learn asks the members for addresses that are not known here.
+// fetchAddresses fills in the missing link addresses in list by asking the other members.
 func (h *Hub) learn(list []Peer) {
 	ctx, cancel := context.WithTimeout(context.Background(), handshakeTime)
 	defer cancel()

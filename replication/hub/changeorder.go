@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// Change is one change of the members: Add alone, Remove alone, or Add in the place of Remove.
+// Change is a membership change. It adds a node, removes one or, if both fields are set, replaces one.
 type Change struct {
 	Remove string `json:"remove,omitempty"`
 	Add    Peer   `json:"add,omitzero"`
 }
 
-// String writes a change as the words of the verb 'hub member'.
+// String formats c as the arguments of 'tramxa hub member'.
 func (c Change) String() string {
 	node := c.Add.ID + "=" + c.Add.Raft + "," + c.Add.Link
 	switch {
@@ -27,7 +27,7 @@ func (c Change) String() string {
 	return "replace " + c.Remove + " " + node
 }
 
-// Why names the reason for which a change failed, for whoever says it in other words.
+// Reason is a code for why a membership change failed, so that callers can translate the error.
 type Why string
 
 // The reasons.
@@ -37,7 +37,7 @@ const (
 	WhyTaken      Why = "taken"       // a member has this name or address
 	WhyNoMember   Why = "no_member"   // the node is not in the hub
 	WhyOldProgram Why = "old_program" // a member must be updated first
-	WhySilent     Why = "silent"      // the new node does not answer
+	WhySilent     Why = "silent"      // the new node does not respond
 	WhyNotEmpty   Why = "not_empty"   // the new node has a state
 	WhyLast       Why = "last"        // no other node can lead
 	WhyMajority   Why = "majority"    // ErrMajority
@@ -45,7 +45,8 @@ const (
 	WhyUnknown    Why = "unknown"     // ErrUnknownOutcome
 )
 
-// changeError is a failed change, and the leader's answer to askChange; no Why: it is done.
+// changeError is a failed membership change. It is also the leader's response to rpcChange, in
+// which an empty Why means success.
 type changeError struct {
 	Why  Why    `json:"why,omitempty"`
 	Text string `json:"text,omitempty"`
@@ -65,12 +66,12 @@ func (e changeError) Unwrap() error {
 	return ErrRefused
 }
 
-// because is an ErrRefused with its reason.
+// refuseChange returns an ErrRefused with a Reason.
 func because(why Why, format string, args ...any) error {
 	return changeError{why, ErrRefused.Error() + ": " + fmt.Errorf(format, args...).Error()}
 }
 
-// WhyOf returns the reason of an error of ChangeMembers; "" of nil.
+// ReasonOf returns the Reason of an error from ChangeMembers, or "" for nil.
 func WhyOf(err error) Why {
 	var e changeError
 	switch {
@@ -88,7 +89,7 @@ func WhyOf(err error) Why {
 
 func answerOf(err error) changeError { return changeError{WhyOf(err), text(err)} }
 
-// Check refuses a change that names no node, or a new node that nobody could dial.
+// Check returns an error if c names no node or the new node has an invalid name or address.
 func (c Change) Check() error {
 	if c.Remove != "" && c.Add == (Peer{}) {
 		return nil
@@ -96,21 +97,22 @@ func (c Change) Check() error {
 	for _, address := range []string{c.Add.Raft, c.Add.Link} {
 		_, port, _ := net.SplitHostPort(address)
 		if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || c.Add.ID == "" || len(c.Add.ID)+len(address) > 320 {
-			return because(WhyAddress, "a node has a name, an address for the others and one for stations, each as HOST:PORT")
+			return because(WhyAddress, "a node needs a name, a raft address and an address for stations, each address as HOST:PORT")
 		}
 	}
 	return nil
 }
 
-// A change asks for the leader so often, with a pause between: an election fits in.
+// ChangeMembers retries changeTries times, changePause apart, which is long enough for an election.
 const (
 	changeTries = 40
 	changePause = 250 * time.Millisecond
 )
 
-// ChangeMembers has the leader make a change, wherever it is. It returns when the new node
-// has the whole state, which takes minutes in a large province. A change that was cut off
-// goes on when it is asked again. ErrNotLeader, ErrRefused, ErrMajority, ErrUnknownOutcome.
+// ChangeMembers makes a membership change from any node by forwarding it to the leader. It
+// returns when the new node has the whole state, which takes minutes in a large province. An
+// interrupted change can be repeated. Errors include ErrNotLeader, ErrRefused, ErrMajority and
+// ErrUnknownOutcome.
 func (h *Hub) ChangeMembers(ctx context.Context, c Change) error {
 	if err := c.Check(); err != nil {
 		return err
@@ -167,7 +169,8 @@ func (h *Hub) makeChange(ctx context.Context, c Change) error {
 	return h.ReplaceMember(ctx, c.Remove, c.Add)
 }
 
-// answerChange makes another member's change, for as long as that one keeps the line open.
+// serveChange makes a change forwarded by another member. It cancels the change if the
+// connection closes.
 func (h *Hub) answerChange(line net.Conn) error {
 	var c Change
 	if err := errors.Join(readAnswer(line, &c), c.Check(), line.SetDeadline(time.Time{})); err != nil {

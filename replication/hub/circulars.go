@@ -14,9 +14,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// PublishCircular gives the stations a circular that the province's authority signed. The
-// same one again changes nothing. ErrRefused: it is not signed, or a node of the hub runs a
-// program that does not know circulars yet.
+// PublishCircular publishes a circular signed by the hub's CA. It is idempotent. It returns
+// ErrRefused if the signature is invalid or a node's version does not support circulars.
 func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circular.Circular, error) {
 	c, err := circular.Open(file, ed25519.PublicKey(h.o.Node.Pin[:]))
 	if err != nil {

@@ -15,9 +15,8 @@ import (
 
 const newForms = `{"version":1,"name":"Thông tư thử","codes":{"marital":[{"code":90,"vi":"thử","en":"trial"}]}}`
 
-// TestCircularsGoToTheStations: published on the node that leads, any node gives it to a
-// station; what the authority did not sign is refused, and so is any while a node might run
-// a program before circulars.
+// TestCircularsReachStations checks that any node serves a published circular, and that
+// publishing fails without a valid signature or while a node is too old.
 func TestCircularsGoToTheStations(t *testing.T) {
 	t.Parallel()
 	for _, level := range []uint8{1, 2} {
@@ -63,7 +62,7 @@ func TestCircularsGoToTheStations(t *testing.T) {
 	}
 }
 
-// raised waits until the fold version is that of this program.
+// raised waits until the fold version is the highest that this binary supports.
 func raised(ctx context.Context, h *hub.Hub) error {
 	if s := h.Status(); s.Fold < 2 {
 		return errors.New("the fold version is not raised yet")

@@ -11,7 +11,7 @@ import (
 // Now returns the node's time. Deadlines and expiries must use it instead of time.Now.
 func (h *Hub) Now() time.Time { return h.o.Now() }
 
-// clockProblem says what is wrong with the node's clock, or returns "".
+// clockProblem describes what is wrong with the node's clock, or returns "".
 func (h *Hub) clockProblem() (problem string) {
 	if h.o.Keeper != nil {
 		_, problem = h.o.Keeper.Status()
@@ -22,7 +22,7 @@ func (h *Hub) clockProblem() (problem string) {
 // clockSettled reports whether the time is certain enough to delete data or widen a rollout.
 func (h *Hub) clockSettled() bool { return h.o.Keeper == nil || h.o.Keeper.Settled() }
 
-// tellTime sets the time of a welcome that accepts the station.
+// setWelcomeTime sets the time in a welcome that accepts the station.
 func (h *Hub) tellTime(w *link.Welcome, hello link.Hello) {
 	if h.o.Keeper == nil {
 		return
@@ -40,7 +40,7 @@ func (h *Hub) clockSample() hubclock.Sample {
 	return h.o.Keeper.Sample()
 }
 
-// CompareClocks asks the other nodes for their time and lets Options.Keeper judge by it.
+// CompareClocks collects the time of the other nodes and passes it to Options.Keeper.
 func (h *Hub) CompareClocks(ctx context.Context) {
 	others := h.others()
 	answers, _ := h.survey(ctx, others)

@@ -17,29 +17,31 @@ import (
 	"tramxa/replication/link"
 )
 
-// Carried says what came of a station's file.
+// CourierResult summarizes the import of a station's courier file.
 type Carried struct {
 	Station journal.Station `json:"station"`
 	Batches int             `json:"batches"`           // in the file
-	New     int             `json:"new"`               // that the hub did not have yet
-	Records journal.Seq     `json:"records"`           // that it has now
-	Refused string          `json:"refused,omitempty"` // why the station may not send; "" it may
-	// Again: the hub lacks records that it once had. The station's next file has them.
+	New     int             `json:"new"`               // batches that the hub did not have yet
+	Records journal.Seq     `json:"records"`           // the watermark after the import
+	Refused string          `json:"refused,omitempty"` // why the station may not send; "" if it may
+	// Again means that the hub has lost records that it once had. The station's next file will
+	// contain them.
 	Again bool `json:"again,omitempty"`
-	// Late counts the records in a replaced PC's file that the hub lacks. The hub does not take
-	// them; the station's new PC does, from the same file.
+	// Late counts the records in a replaced PC's file that the hub lacks. The hub does not
+	// import them; the station's new PC does, from the same file.
 	Late int `json:"late,omitempty"`
 }
 
-// ErrNotForHub: the file is an answer of a hub.
-var ErrNotForHub = fmt.Errorf("%w: this file is the province's answer; it belongs to the station", ErrRefused)
+// ErrNotForHub means that the file is a response from the hub, meant for a station.
+var ErrNotForHub = fmt.Errorf("%w: this file is the province's response; it belongs to the station", ErrRefused)
 
-// ErrOtherRecords: the file is of another history than the hub's.
-var ErrOtherRecords = fmt.Errorf("%w: the records do not fit those that are here; a restored station needs the line once", ErrRefused)
+// ErrHistoryMismatch means that the hub rejected a batch in the file, usually because the
+// station has a different history.
+var ErrOtherRecords = fmt.Errorf("%w: the records do not match the hub's; a restored station must connect over the network once", ErrRefused)
 
-// Courier takes the file that a station wrote for carrying, and writes the answer that goes
-// back. The same file again changes nothing. ErrNotLeader: another node takes it. With
-// ErrUnknownStation it has written an answer too, which tells the station so.
+// ImportCourier imports a station's courier file and writes the response file to answer. It is
+// idempotent. On a follower it returns ErrNotLeader. If it returns ErrUnknownStation, it has
+// written a notice that tells the station so.
 func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carried, error) {
 	if courier.IsNotice(file) {
 		return Carried{}, ErrNotForHub
@@ -92,7 +94,7 @@ func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carri
 	c.Records = w.Mark(journal.LaneRegister).Seq
 	if w.Status != link.StatusWelcome {
 		c.Refused = w.Status.String()
-		err = h.fsm.View(func(v *fsm.View) error { // a refusal has no watermark
+		err = h.fsm.View(func(v *fsm.View) error { // a refusal carries no watermark
 			row, _, err := v.Station(head.Station)
 			c.Records = row.Lane[journal.LaneRegister].Seq
 			return err
@@ -106,7 +108,7 @@ func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carri
 			return c, err
 		}
 	}
-	if name, asks := hello.Copy(); asks && w.Mint() != 0 { // a file may be read by another copy
+	if name, asks := hello.Copy(); asks && w.Mint() != 0 { // name the recipient, since another copy may read the file
 		w.Capabilities = append(w.Capabilities, link.MintWanted(name))
 	}
 	var files []courier.Piece
@@ -142,7 +144,7 @@ func (h *Hub) writeNotice(to io.Writer, head courier.Head) error {
 	return err
 }
 
-// carriedInstall returns the installation to bind for a file's hello; zero binds none.
+// courierInstall returns the installation to bind for a file's hello; zero binds none.
 func (h *Hub) carriedInstall(hello link.Hello) (install [16]byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		st, _, err1 := v.Station(hello.Station)
@@ -155,18 +157,18 @@ func (h *Hub) carriedInstall(hello link.Hello) (install [16]byte, err error) {
 	return install, err
 }
 
-// carriedBatch is a batch of a file with its suffix signatures, if the file has them.
+// courierBatch is a batch of a file with its suffix signatures, if the file has them.
 type carriedBatch struct{ raw, suffixes []byte }
 
-// sorted tells the hello of a file from its batches.
+// parseCourierChunks extracts the hello and the batches from a courier file.
 func sorted(pieces []courier.Piece, head courier.Head, key ed25519.PublicKey) (hello link.Hello, batches []carriedBatch, err error) {
 	if len(pieces) == 0 || pieces[0].Kind != courier.Hello {
-		return hello, nil, fmt.Errorf("%w: the file does not say who wrote it", ErrRefused)
+		return hello, nil, fmt.Errorf("%w: the file has no hello", ErrRefused)
 	}
 	if hello, err = link.ParseHello(pieces[0].Bytes); err != nil || hello.Station != head.Station || hello.Epoch != head.Epoch {
-		return hello, nil, fmt.Errorf("%w: the file does not say who wrote it: %w", ErrRefused, err)
+		return hello, nil, fmt.Errorf("%w: the file has an invalid hello: %w", ErrRefused, err)
 	}
-	hello.PeerKey = key // who knows the secret of the epoch has its key
+	hello.PeerKey = key // knowing the epoch's secret authenticates the station
 	for _, p := range pieces[1:] {
 		switch {
 		case p.Kind == courier.Batch:
@@ -178,7 +180,7 @@ func sorted(pieces []courier.Piece, head courier.Head, key ed25519.PublicKey) (h
 	return hello, batches, nil
 }
 
-// carriedHello is Hello for somebody who cannot come again in a moment.
+// courierHello calls Hello and retries while the hub is busy, because a courier cannot retry.
 func (h *Hub) carriedHello(ctx context.Context, hello link.Hello) (link.Welcome, error) {
 	for {
 		w, err := h.Hello(ctx, hello)
@@ -196,7 +198,7 @@ func (h *Hub) carriedHello(ctx context.Context, hello link.Hello) (link.Welcome,
 	}
 }
 
-// takeRest takes the records of a batch that the hub does not have yet.
+// submitRemainder submits the records of a batch that the hub does not have yet.
 func (h *Hub) takeRest(ctx context.Context, c carriedBatch, secret journal.Secret) (link.Verdict, error) {
 	v, err := h.takeCarried(ctx, c.raw)
 	if err != nil || v.Kind != link.VerdictGap || c.suffixes == nil {
@@ -206,7 +208,7 @@ func (h *Hub) takeRest(ctx context.Context, c carriedBatch, secret journal.Secre
 	if err != nil {
 		return v, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	for err == nil && v.Kind == link.VerdictGap && b.First <= v.Seq && v.Seq < b.Last { // the line may be sending too
+	for err == nil && v.Kind == link.VerdictGap && b.First <= v.Seq && v.Seq < b.Last { // a link may be sending too
 		var rest []byte
 		if rest, err = b.Suffix(secret, v.Seq+1, c.suffixes); err != nil {
 			return v, fmt.Errorf("%w: %w", ErrRefused, err)
@@ -216,8 +218,8 @@ func (h *Hub) takeRest(ctx context.Context, c carriedBatch, secret journal.Secre
 	return v, err
 }
 
-// takeCarried takes a batch as the line would. What stands in its way stands in the way of
-// those after it too.
+// submitWithRetry calls Submit and retries while the hub is busy or the outcome is unknown. An
+// error also applies to the file's later batches.
 func (h *Hub) takeCarried(ctx context.Context, b []byte) (link.Verdict, error) {
 	for {
 		v, err := h.Take(ctx, b)

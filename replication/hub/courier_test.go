@@ -12,7 +12,7 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// carry brings a file to whichever node leads.
+// carry imports a courier file on the leader.
 func carry(w *replicationtest.World, file []byte) (c hub.Carried, answer []byte, refused error) {
 	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
 		var b bytes.Buffer
@@ -27,8 +27,8 @@ func carry(w *replicationtest.World, file []byte) (c hub.Carried, answer []byte,
 	return c, answer, refused
 }
 
-// TestAStationWithoutALine: its records reach the hub on a stick and the receipts come back.
-// Files that come late, twice, cut off or to somebody else do no harm and say what they are.
+// TestCourierRoundTrip also checks that late, duplicate, truncated and misaddressed files are
+// harmless and get clear errors.
 func TestAStationWithoutALine(t *testing.T) {
 	t.Parallel()
 	w := world(t, 2)
@@ -91,8 +91,8 @@ func TestAStationWithoutALine(t *testing.T) {
 	}
 }
 
-// TestAnOldAnswerGrantsNoOtherCopy: the stick outlives the PC. The number in its answer was
-// the lost copy's, who may have given out ids under it.
+// TestCourierMintGrantIsForOneCopy checks that a new PC ignores a mint granted to a lost one,
+// which may have issued IDs with it.
 func TestAnOldAnswerGrantsNoOtherCopy(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)

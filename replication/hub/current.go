@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// Current is CatchUp for those who must not read an older state: it fails unless this node
-// has applied what a leader has now.
+// SyncWithLeader is like CatchUp, but returns an error unless this node has applied everything
+// that the leader has. Use it where a stale read is not acceptable.
 func (h *Hub) Current(ctx context.Context) error {
 	if h.stillLeads(ctx) {
 		return nil

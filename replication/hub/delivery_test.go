@@ -91,9 +91,9 @@ func TestCourierDelivery(t *testing.T) {
 	})
 }
 
-// testShuffledFiles writes daily files and delivers them late, twice and in any order. Meanwhile
-// the line sends, answers come back, and the station loses its kept cuts. After each file the hub
-// must have all that the file held, and its archive must have no overlap.
+// testShuffledFiles writes daily files and delivers them late, twice and in any order.
+// Meanwhile a link sends, responses come back, and the station loses its stored cuts. After
+// each file the hub must have all its records, and the archive must have no overlap.
 func testShuffledFiles(t *testing.T, p *pc, rng *rand.Rand) {
 	type file struct {
 		data []byte

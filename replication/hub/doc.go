@@ -1,18 +1,13 @@
-// Package hub is one node of a hub: raft around the state machine of package
-// fsm, the intake that links hand batches to, the board of stations, reports
-// read from the hub's own register, and the care of the node's disk.
+// Package hub implements one node of the hub. It runs raft with the state machine of package
+// fsm, receives batches from links and courier files, serves mail and releases, reports the
+// status of stations, and computes reports from the replicated registers.
 //
-// It owns the node's directory (raft log, snapshots, state), who leads, and when
-// an acknowledgement may go out: after the batch is committed by a majority and
-// applied here, never before. When the outcome of a proposal is unknown it says
-// so, and the station sends the same batch again.
+// A batch is acknowledged only after a majority has committed it and this node has applied it.
+// If the outcome of a proposal is unknown, the station is told to send the batch again. The
+// state machine makes all decisions; checks before a proposal only keep invalid commands out of
+// the raft log.
 //
-// It also keeps the parts of releases: files under their hashes, fetched from
-// peers, given to stations that the state says may have them.
-//
-// It also makes the directories of nodes whose hub begins from a copy of another
-// (Plant); how copies are kept is package hubcopy's.
-//
-// It refuses to decide about a batch or a release: the state machine does. What it checks
-// before proposing only saves the raft log from what would be refused anyway.
+// The package manages the node's directory: raft log, snapshots, state, and the files of
+// releases, which are stored by hash and fetched from other nodes. SeedNode creates that
+// directory from a snapshot; package hubbackup defines the backup files.
 package hub

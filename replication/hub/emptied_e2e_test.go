@@ -13,7 +13,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// wantRecords wants the hub to hold as many records of station 1.
+// wantRecords checks the number of records that the hub has of station 1.
 func wantRecords(w *replicationtest.World, want journal.Seq) {
 	w.T.Helper()
 	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
@@ -44,9 +44,9 @@ func apart(w *replicationtest.World) (leader, a, b *replicationtest.Node) {
 	return leader, a, b
 }
 
-// TestEmptiedDiskDoesNotVote: records are acknowledged by two nodes while the third
-// is off. One of the two loses its disk and starts with the third. Together they
-// would be a majority that knows nothing of those records.
+// TestEmptiedDiskDoesNotVote has two nodes acknowledge records while the third is off. One of
+// the two is then wiped and started with the third. They must not form a majority, which would
+// lack those records.
 func TestEmptiedDiskDoesNotVote(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 3})
@@ -73,8 +73,8 @@ func TestEmptiedDiskDoesNotVote(t *testing.T) {
 	acknowledge(w, s, 41, 20) // two of three serve
 }
 
-// TestLostNodeIsReplaced: a node whose disk is gone is replaced by a new one while the
-// hub serves. Then another of the first three goes, and nothing is lost.
+// TestLostNodeIsReplaced replaces a wiped node while the hub serves, and then stops another
+// node. No record may be lost.
 func TestLostNodeIsReplaced(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 5})
@@ -127,7 +127,7 @@ func TestLostNodeIsReplaced(t *testing.T) {
 	w.WaitSame(replicationtest.Patience)
 }
 
-// other returns a node beside the one that leads and the lost one.
+// other returns a node that is neither the leader nor lost.
 func other(w *replicationtest.World, leader *hub.Hub, lost *replicationtest.Node) *replicationtest.Node {
 	for _, n := range w.Nodes[:3] {
 		if n != lost && n.Hub() != leader {

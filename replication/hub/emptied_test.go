@@ -12,7 +12,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// acknowledge lets the hub acknowledge records of a station.
+// acknowledge submits records of a station until the hub acknowledges them.
 func acknowledge(w *replicationtest.World, s *replicationtest.Station, first journal.Seq, n int) {
 	w.T.Helper()
 	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
@@ -30,8 +30,8 @@ func acknowledge(w *replicationtest.World, s *replicationtest.Station, first jou
 
 func refused(s hub.Status) bool { return strings.Contains(s.Waits, "member replace") }
 
-// TestTwoEmptiedDisksFoundNoHub: two empty disks are a majority, and do not begin
-// anew beside the one that remembers.
+// TestTwoEmptiedDisksDoNotBootstrap checks that two wiped nodes, although a majority, do not
+// start a new hub without the third.
 func TestTwoEmptiedDisksFoundNoHub(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 4})

@@ -14,14 +14,13 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// A node without a state may be new, or one whose disk was emptied. The latter has
-// forgotten what it promised: if it voted, what was acknowledged with its help could
-// be lost. So it asks before it takes part, and its raft port stays closed until then.
+// A node without state is either new or has had its disk wiped. A wiped node has lost its log
+// and votes, so if it voted, acknowledged records could be lost. Therefore such a node keeps
+// its raft port closed until it has asked the others.
 //
-// One node that has heard it before is enough to know. To know that it is new, so
-// many must say so that one of them would have been there whenever it took part: all
-// but a majority, itself counted in, and one more. Where the hub has begun, the word
-// of a node with an empty disk is none: that one may have forgotten too.
+// If any node has seen it before, it was wiped. It is new if enough nodes have not seen it that
+// one of them would have been in any majority with it: nodes - majority + 1. Once the cluster
+// has history, a node with an empty disk does not count, because it may have been wiped too.
 
 // freshNode reports whether raft has nothing on this node's disk.
 func (h *Hub) freshNode() (bool, error) {
@@ -43,13 +42,13 @@ func (h *Hub) freshNode() (bool, error) {
 	return term == 0 && last == 0, nil
 }
 
-// witnesses is how many other nodes must know nothing of a node before it is new.
+// witnesses returns how many other nodes must confirm that they have never seen a node.
 func witnesses(nodes int) int {
 	majority := nodes/2 + 1
 	return min(nodes-majority+1, nodes-1)
 }
 
-// Waits returns why this node takes no part in the hub yet; "" when it does.
+// WaitReason returns why this node is not participating in raft, or "" if it is.
 func (h *Hub) Waits() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -62,11 +61,11 @@ func (h *Hub) setWaits(why string) {
 	h.waits = why
 	h.mu.Unlock()
 	if changed && why != "" {
-		h.o.Log.Warn("this node takes no part in the hub", "because", why)
+		h.o.Log.Warn("this node is not participating in raft", "because", why)
 	}
 }
 
-// enter asks the others until this node may take part, or may never.
+// joinOrBootstrap retries tryJoin until this node has joined or is known to be wiped.
 func (h *Hub) enter() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -88,10 +87,10 @@ func (h *Hub) enter() {
 	}
 }
 
-// tryEnter asks once. done: there is nothing more to ask.
+// tryJoin queries the other nodes once. done reports that no further attempt is needed.
 func (h *Hub) tryEnter(ctx context.Context) (done bool, err error) {
 	if h.notes.knows(h.o.Node.ID) {
-		h.setWaits(h.forgotten("its own notes"))
+		h.setWaits(h.forgotten("its own HEARD file"))
 		return true, nil
 	}
 	others := h.others()
@@ -120,19 +119,19 @@ func (h *Hub) tryEnter(ctx context.Context) (done bool, err error) {
 		return true, h.join(begun)
 	}
 	if !h.o.Bootstrap {
-		h.setWaits("no other node has begun, and this one must not")
+		h.setWaits("no other node has started the hub, and this node may not bootstrap it")
 		return false, nil
 	}
 	return true, h.foundCluster()
 }
 
 func (h *Hub) forgotten(who string) string {
-	return fmt.Sprintf("the disk of node %s is empty, and by %s it was a member of this hub: it has forgotten what it promised and must not vote. "+
-		"Make a new node under a new name ('tramxa hub init --id NEW …'), start it, and on the node that leads run 'tramxa hub member replace %s NEW=RAFT,LINK'",
+	return fmt.Sprintf("the disk of node %s is empty, but according to %s it was a member of this hub: it has lost its raft log and must not vote. "+
+		"Create a new node under a new name ('tramxa hub init --id NEW …'), start it, and on the leader run 'tramxa hub member replace %s NEW=RAFT,LINK'",
 		h.o.Node.ID, who, h.o.Node.ID)
 }
 
-var errEmptyToo = errors.New("has an empty disk too; where most disks are lost, the hub comes back from a copy ('tramxa hub restore')")
+var errEmptyToo = errors.New("has an empty disk too; if most disks are lost, restore the hub from a backup ('tramxa hub restore')")
 
 func waitsFor(silent map[string]error) string {
 	var all []string
@@ -150,17 +149,16 @@ func waitsFor(silent map[string]error) string {
 	return "this node has an empty disk and asks the others whether it is new: " + strings.Join(all, "; ")
 }
 
-// foundCluster is the first start of a hub: every node writes the same first entry.
+// bootstrap starts a new hub. Every node writes the same first log entry.
 func (h *Hub) foundCluster() error {
 	err := h.await(context.Background(), h.raft.BootstrapCluster(h.o.servers()))
 	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
-		return fmt.Errorf("begin the hub: %w", err)
+		return fmt.Errorf("bootstrap the hub: %w", err)
 	}
 	return h.admit()
 }
 
-// join lets a new node in whose hub has begun without it: the leader sends it
-// everything, once it is a member.
+// join prepares a new node for an existing hub. The leader sends it the state once it is a member.
 func (h *Hub) join(begun []neighbour) error {
 	kin := begun[0].Lineage
 	if kin != (Lineage{}) {
@@ -169,15 +167,15 @@ func (h *Hub) join(begun []neighbour) error {
 		}
 		h.stream.setKin(kin)
 	}
-	// From here on this node answers raft, and is not new any more after a restart.
+	// Store a term, so that the node is not treated as new after a restart.
 	if err := h.logs.SetUint64([]byte("CurrentTerm"), 1); err != nil {
 		return err
 	}
 	return h.admit()
 }
 
-// admit opens the raft port. Raft has something on the disk by now: if that is
-// gone one day and the notes are not, they tell.
+// openRaftPort starts accepting raft connections. It first adds this node to its own HEARD
+// file, so that a later loss of the raft log is detected.
 func (h *Hub) admit() error {
 	if err := h.notes.add(h.o.Node.ID); err != nil {
 		return err

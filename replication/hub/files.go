@@ -28,8 +28,8 @@ func (h *Hub) FileDigest(s journal.Station) (digest uint32, ok bool, err error) 
 	return digest, ok, err
 }
 
-// FileRequest answers a request of the station that sent hello. It replies to a put after
-// the put is committed.
+// FileRequest handles a request of the station that sent hello. It replies to a put after the
+// put is committed.
 func (h *Hub) FileRequest(ctx context.Context, hello link.Hello, q stationfiles.Request) (a stationfiles.Reply, err error) {
 	if !h.Leads() {
 		return a, ErrNotLeader
@@ -64,9 +64,9 @@ func (h *Hub) FileRequest(ctx context.Context, hello link.Hello, q stationfiles.
 	return stationfiles.Reply{Results: *v.Files}, nil
 }
 
-// carriedFiles applies the file requests in a courier's file. It returns the pieces for
-// the answer, which list the station's files. It returns none if the station did not ask
-// or the hub stores no files yet.
+// courierFiles applies the file requests in a courier file. It returns the chunks for the
+// response, which list the station's files. It returns none if the station did not ask or the
+// hub stores no files yet.
 func (h *Hub) carriedFiles(ctx context.Context, hello link.Hello, pieces []courier.Piece) (answer []courier.Piece, err error) {
 	if _, ok, err := h.FileDigest(hello.Station); err != nil || !ok || hello.Install == [16]byte{} { // the file may be a replaced PC's
 		return nil, err

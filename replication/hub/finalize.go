@@ -14,7 +14,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Slots are the programs that a node can roll back to. *update.Store implements it.
+// Slots holds the installed versions that a node can roll back to. *update.Store implements it.
 type Slots interface {
 	CanFinalize(level int) error
 	Finalize(level int) error
@@ -23,7 +23,7 @@ type Slots interface {
 // finalizeTimeout bounds the wait for the leader to raise the fold version.
 const finalizeTimeout = 5 * time.Minute
 
-// stationOrders holds, under orderKey, the level to which stations must finalize.
+// finalizeRequests holds, under finalizeKey, the level to which stations must finalize.
 const stationOrders docstore.Shelf[uint8] = "finalize"
 
 const orderKey = "stations"
@@ -31,11 +31,11 @@ const orderKey = "stations"
 // Levels are the data levels of a hub, as one node knows them.
 type Levels struct {
 	InForce uint8 `json:"level"`            // the fold version
-	Newest  uint8 `json:"newest"`           // that this program folds
-	Ordered uint8 `json:"stations_ordered"` // to which stations finalize by themselves; 0: none
+	Newest  uint8 `json:"newest"`           // the highest level that this binary supports
+	Ordered uint8 `json:"stations_ordered"` // the level to which stations must finalize; 0: none
 }
 
-// Final reports whether the hub is at this program's newest level.
+// Final reports whether the hub is at the highest level that this binary supports.
 func (l Levels) Final() bool { return l.InForce >= l.Newest }
 
 // Levels reads the levels from this node's state.
@@ -58,8 +58,8 @@ func levelsIn(v *fsm.View) (Levels, error) {
 
 // Reasons why a node blocks finalizing.
 const (
-	BlockDown  = "down"  // it does not answer
-	BlockOld   = "old"   // its program does not support the level
+	BlockDown  = "down"  // it does not respond
+	BlockOld   = "old"   // its version does not support the level
 	BlockTrial = "trial" // it is trying or switching to another version
 )
 
@@ -84,7 +84,8 @@ func (e BlockedError) Error() string {
 	return "the hub cannot be finalized yet: " + strings.Join(lines, "; ")
 }
 
-// Blockers asks every node whether it can be finalized to this program's newest level.
+// Blockers queries every node and returns those that cannot be finalized to this binary's
+// highest level.
 func (h *Hub) Blockers(ctx context.Context) (list []Blocker) {
 	answers, silent := h.survey(ctx, h.others())
 	answers[h.o.Node.ID] = h.asNeighbour(h.o.Node.ID)
@@ -108,10 +109,10 @@ func (h *Hub) Blockers(ctx context.Context) (list []Blocker) {
 	return list
 }
 
-// Finalize takes the hub to this program's newest level, from any node. If every node
-// supports the level, it calls backup, has every node give up rollback, and waits until
-// the leader has raised the fold version. The fold version rises only after the last
-// node's step is durable, so after a failure or a power cut Finalize can be called again.
+// Finalize raises the hub to this binary's highest level, from any node. If every node supports
+// the level, it calls backup, has every node give up rollback, and waits until the leader has
+// raised the fold version. The fold version rises only after the last node's step is durable,
+// so Finalize can be called again after a failure or a power loss.
 func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) error {
 	l, err := h.Levels()
 	if err != nil || l.Final() {
@@ -134,7 +135,7 @@ func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, finalizeTimeout)
 	defer cancel()
-	// The first round finalizes the nodes. Later ones make the leader look at them again.
+	// The first round finalizes the nodes. Later rounds make the leader check them again.
 	for {
 		if err := h.allowAll(ctx, l.Newest); err != nil {
 			return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
@@ -200,7 +201,7 @@ func (h *Hub) answerFinalize(c net.Conn) error {
 // fold version that far.
 func (h *Hub) Allow(level uint8) error {
 	if level > register.Newest() {
-		return fmt.Errorf("%w: this program folds up to level %d, not %d", ErrRefused, register.Newest(), level)
+		return fmt.Errorf("%w: this version supports levels up to %d, not %d", ErrRefused, register.Newest(), level)
 	}
 	h.allowing.Lock()
 	defer h.allowing.Unlock()
@@ -229,8 +230,8 @@ func (h *Hub) onTrial() bool {
 	return h.Allowed() < register.Newest() && h.o.Slots != nil && h.o.Slots.CanFinalize(int(register.Newest())) != nil
 }
 
-// OrderStations tells all stations to finalize to the hub's level. The order stays in
-// force: a station carries it out once it has confirmed a version that supports the level.
+// FinalizeStations instructs all stations to finalize to the hub's level. The instruction
+// persists: a station follows it once it has confirmed a version that supports the level.
 func (h *Hub) OrderStations(ctx context.Context) error {
 	l, err := h.Levels()
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// flip turns one bit over in a table of a node's state, and reports whether it had one.
+// flip flips one bit in a table of a node's state, and reports whether there was a table.
 func flip(t *testing.T, n *replicationtest.Node, rng *rand.Rand) bool {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(n.Dir, "state", "state-*", "*.sst"))
@@ -50,10 +50,9 @@ func flip(t *testing.T, n *replicationtest.Node, rng *rand.Rand) bool {
 	return true
 }
 
-// TestDamagedNodeGetsItsStateFromAnother: bits flip in tables of running nodes, one
-// node at a time, while stations send and badger merges tables. The night's look finds
-// it, the node serves nobody, and started again it has the state of the others. Nothing
-// that was acknowledged is lost.
+// TestDamagedNodeGetsItsStateFromAnother flips bits in the tables of one running node at a
+// time, under load. The nightly verification must stop the node, a restart must fetch the state
+// from another, and no acknowledged record may be lost.
 func TestDamagedNodeGetsItsStateFromAnother(t *testing.T) {
 	t.Parallel()
 	rounds := 2
@@ -110,8 +109,8 @@ func wait(t *testing.T, c <-chan struct{}) {
 	}
 }
 
-// TestStateLostBehindTheLog: state and snapshots of a node are gone, and its log begins
-// later than they ended. It takes the state from another node and stays a member.
+// TestLostStateIsFetchedFromPeer deletes the state and snapshots of a node whose log is
+// compacted. The node must remain a member.
 func TestStateLostBehindTheLog(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 12, Tune: func(o *hub.Options) { o.TrailingLogs = 1 }})

@@ -22,9 +22,9 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestFullDisk fills the disk of a running node to the last byte: it takes nothing more
-// and says so, goes on being read, is not killed, and goes on by itself when there is
-// room. A start meanwhile says what is the matter.
+// TestFullDisk fills the disk of a running node. The node must refuse writes with a clear
+// error, keep serving reads, and resume when space is freed. A restart meanwhile must report
+// the cause.
 func TestFullDisk(t *testing.T) {
 	const mark = "TEST_IN_OWN_MOUNTS"
 	if os.Getenv(mark) != "1" {

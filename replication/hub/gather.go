@@ -10,8 +10,8 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// wanted returns the parts this node must have: those of every release but the
-// ones that two newer releases have replaced everywhere.
+// requiredParts returns the hashes and sizes of the parts that this node must store: those of
+// every release that has not been superseded by two fully rolled out releases.
 func wanted(v *fsm.View) (map[hash]int64, error) {
 	var all []fsm.ReleaseRow
 	if err := v.Releases(func(r fsm.ReleaseRow) error { all = append(all, r); return nil }); err != nil {
@@ -36,19 +36,19 @@ func wanted(v *fsm.View) (map[hash]int64, error) {
 	return want, nil
 }
 
-// gather keeps this node's parts as the releases want them: missing ones come
-// from peers, those no release wants any more go.
+// syncParts runs until the node stops. It fetches missing parts from other nodes and deletes
+// those that are no longer required.
 func (h *Hub) gather() {
 	tick := time.NewTicker(h.o.GatherEvery)
 	defer tick.Stop()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	var failed error // as long as something goes wrong it is tried again
+	var failed error // retry until it succeeds
 	for seen := uint64(0); ; {
 		at := h.fsm.Applied().Index
 		if at != seen || failed != nil || h.lacking() > 0 {
 			if failed = h.gatherOnce(ctx); failed != nil {
-				h.o.Log.Warn("parts of releases", "error", failed)
+				h.o.Log.Warn("cannot sync release parts", "error", failed)
 			}
 			h.setTrouble(failed)
 			seen = at
@@ -91,8 +91,7 @@ func (h *Hub) gatherOnce(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// bringAll asks the other nodes for what is missing, each for all that is still
-// missing; who has what is not known, and does not matter.
+// fetchParts requests the missing parts from the other nodes, in random order.
 func (h *Hub) bringAll(ctx context.Context, missing map[hash]int64) error {
 	peers := h.others()
 	rand.Shuffle(len(peers), func(i, k int) { peers[i], peers[k] = peers[k], peers[i] })
@@ -107,7 +106,7 @@ func (h *Hub) bringAll(ctx context.Context, missing map[hash]int64) error {
 			continue
 		}
 		errs = append(errs, h.bringFrom(a, missing))
-		_ = a.Close() // it was for reading
+		_ = a.Close() // only read from
 		h.setLacking(len(missing))
 	}
 	if len(missing) == 0 {
@@ -130,7 +129,7 @@ func (h *Hub) bringFrom(a *asker, missing map[hash]int64) error {
 	return nil
 }
 
-var errClaimed = errors.New("somebody writes this part already")
+var errClaimed = errors.New("part is already being written")
 
 func (h *Hub) bringOne(a *asker, x hash, size int64) error {
 	if !h.parts.claim(x) {
@@ -153,7 +152,7 @@ func (h *Hub) lacking() int {
 	return h.lacks
 }
 
-// setTrouble keeps why parts are missing here, for the board.
+// setPartsError records why parts are missing, for ReleaseStatus.
 func (h *Hub) setTrouble(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -19,26 +19,26 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Errors callers decide on.
+// Errors that callers test for.
 var (
-	// ErrNotLeader: ask the node that Leader names. Nothing was done.
+	// ErrNotLeader means that the command was not proposed. Retry on the node that Leader returns.
 	ErrNotLeader = errors.New("this node does not lead the hub")
-	// ErrUnknownOutcome: the command may or may not take effect. Send it again;
-	// every command may be repeated.
+	// ErrUnknownOutcome means that the command may or may not take effect. Every command can
+	// safely be retried.
 	ErrUnknownOutcome = errors.New("the outcome is unknown")
-	// ErrBusy: nothing was done; try later.
+	// ErrBusy means that the command was not proposed. Retry later.
 	ErrBusy = errors.New("the hub is busy")
-	// ErrRefused: the state machine refused a command; the text says why.
+	// ErrRefused is wrapped by errors that explain why a command was rejected.
 	ErrRefused = errors.New("refused")
-	// ErrStateLost: neither state nor snapshot reach the beginning of the raft
-	// log. The node must be removed and come back empty under a new id.
+	// ErrStateLost means that neither the state nor a snapshot reaches the start of the raft
+	// log. The node must be replaced by an empty one with a new ID.
 	ErrStateLost = errors.New("state of this node is lost")
-	// ErrLogLost: the state contains commands that the raft log has lost. As
-	// ErrStateLost: a node that forgot what it promised must not vote.
+	// ErrLogLost means that the raft log has lost entries. The node must not vote, and must be
+	// replaced as for ErrStateLost.
 	ErrLogLost = errors.New("raft log of this node has lost its end")
 )
 
-// Hub is one running node.
+// Hub is a running node of the hub.
 type Hub struct {
 	o     Options
 	fsm   *fsm.FSM
@@ -53,21 +53,21 @@ type Hub struct {
 	members members
 	fresh   bool // raft had nothing on the disk at the start
 	parts   *parts
-	wake    chan struct{} // gather looks at once
+	wake    chan struct{} // wakes syncParts
 	slots   chan struct{}
 	judging sync.Mutex
-	calls   chan raft.RPC // of other nodes, for raft
+	calls   chan raft.RPC // RPCs from other nodes that throttle has passed to raft
 	post    post
 	unknown unknownStations
 
 	allowing sync.Mutex    // held by Allow
 	allowed  atomic.Uint32 // see Allowed
 
-	handedOn time.Time // when leadership was given up for want of room; only watch
+	handedOn time.Time // when leadership was last transferred for lack of disk space; used only by watch
 
-	ready  atomic.Uint64 // term in which this node leads and has applied all before
+	ready  atomic.Uint64 // term in which this node is the leader and has applied all earlier entries
 	leads  chan bool
-	office chan struct{} // this node has begun to lead, or was finalized: rollout looks at once
+	office chan struct{} // wakes rollout when this node becomes the leader or is finalized
 	stop   chan struct{}
 	work   sync.WaitGroup
 	closed sync.Once
@@ -75,16 +75,15 @@ type Hub struct {
 
 	mu       sync.Mutex
 	contacts map[journal.Station]contact
-	lacks    int    // parts of releases not here yet
-	trouble  string // why, when something went wrong
-	waits    string // why this node takes no part
+	lacks    int    // number of required release parts that are missing
+	trouble  string // why they are missing
+	waits    string // see WaitReason
 	failed   error
 	down     chan struct{} // closed at the first failure
 }
 
-// Open starts a node: state first, then the raft log, then the rule that decides
-// whether the state is taken as it is or comes back from a snapshot
-// (fsm/DESIGN.md), then raft. It returns before there is a leader.
+// Open starts a node. It opens the state and the raft log, restores the state from a snapshot
+// if necessary (see fsm/DESIGN.md), and starts raft. It does not wait for a leader.
 func Open(o Options) (*Hub, error) {
 	h, err := prepare(o)
 	if err != nil {
@@ -94,7 +93,7 @@ func Open(o Options) (*Hub, error) {
 	return h, nil
 }
 
-// prepare makes a node with raft in it that nobody follows yet.
+// prepare opens a node without starting its background goroutines.
 func prepare(o Options) (*Hub, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -112,7 +111,7 @@ func prepare(o Options) (*Hub, error) {
 	return h, nil
 }
 
-// begin starts what works beside raft; take is takeOffice, or a test's way to it.
+// start starts the background goroutines. take is initLeader, or a test's wrapper for it.
 func (h *Hub) begin(take func() error) {
 	h.work.Go(func() { h.lead(take) })
 	h.work.Go(h.pace)
@@ -128,8 +127,8 @@ func (h *Hub) begin(take func() error) {
 	}
 }
 
-// open opens state, log and snapshots, then the port to the other nodes, which may
-// have to help with the state, and then raft.
+// open opens the state, log and snapshots, then the raft port, over which a damaged state may
+// be fetched, and then starts raft.
 func (h *Hub) open() error {
 	conf := h.o.raftConfig()
 	if err := h.openDisk(conf.Logger); err != nil {
@@ -154,7 +153,7 @@ func (h *Hub) open() error {
 	}
 	h.stream.open.Store(true)
 	if h.fresh {
-		return nil // enter goes on
+		return nil // joinOrBootstrap opens the raft port later
 	}
 	return h.admit()
 }
@@ -203,9 +202,8 @@ func (h *Hub) openPort() (err error) {
 	return err
 }
 
-// settle says whether the state has to come back from the newest snapshot. That is
-// another node's when this one's state was damaged, or not enough is left here; its
-// own when no other gives one.
+// planRestore reports whether the state must be restored from the newest snapshot. If the state
+// is damaged or lost, it first tries to fetch a snapshot from another node.
 func (h *Hub) settle() (restore bool, err error) {
 	restore, err = h.mustRestore()
 	if h.fresh || h.fsm.Damage() == nil && !errors.Is(err, ErrStateLost) {
@@ -217,7 +215,7 @@ func (h *Hub) settle() (restore bool, err error) {
 	return restore, err
 }
 
-// serve takes connections from other nodes that are not raft's.
+// serve handles the connections from other nodes that are not for raft.
 func (h *Hub) serve(purpose byte, c net.Conn) {
 	switch purpose {
 	case purposeParts:
@@ -229,8 +227,8 @@ func (h *Hub) serve(purpose byte, c net.Conn) {
 	}
 }
 
-// logType answers the state machine about indexes it was never given. What the
-// log has dropped stands in a snapshot, which Restore or mustRestore saw to.
+// logType implements fsm.Options.LogType. Compacted entries are in a snapshot, which Restore or
+// mustRestore has ensured that the state contains.
 func (h *Hub) logType(index uint64) (raft.LogType, error) {
 	first, err := h.logs.FirstIndex()
 	if err != nil {
@@ -244,8 +242,8 @@ func (h *Hub) logType(index uint64) (raft.LogType, error) {
 	return l.Type, err
 }
 
-// mustRestore says whether the state has to come back from the newest snapshot,
-// and refuses to start where no rule leads to the right state.
+// mustRestore reports whether the state must be restored from the newest snapshot. It returns
+// an error if the correct state cannot be rebuilt.
 func (h *Hub) mustRestore() (bool, error) {
 	applied := h.fsm.Applied().Index
 	first, err1 := h.logs.FirstIndex()
@@ -274,7 +272,7 @@ func (h *Hub) mustRestore() (bool, error) {
 	case err != nil:
 		return false, fmt.Errorf("%w: state ends at %d and snapshot %s cannot be read: %w", ErrStateLost, applied, newest.ID, err)
 	}
-	h.o.Log.Warn("state comes back from a snapshot", "applied", applied, "snapshot", newest.Index, "cause", h.fsm.Damage())
+	h.o.Log.Warn("restoring the state from a snapshot", "applied", applied, "snapshot", newest.Index, "cause", h.fsm.Damage())
 	return true, nil
 }
 
@@ -285,8 +283,8 @@ func beyond(applied, last uint64) error {
 	return nil
 }
 
-// snapshotHolds returns the newest command in a snapshot. Opening it reads and
-// checks the whole file.
+// snapshotIndex returns the index of the last command in a snapshot. Opening the snapshot
+// verifies the whole file.
 func snapshotHolds(snaps raft.SnapshotStore, id string) (uint64, error) {
 	_, r, err := snaps.Open(id)
 	if err != nil {
@@ -297,19 +295,18 @@ func snapshotHolds(snaps raft.SnapshotStore, id string) (uint64, error) {
 	return head.Index, err
 }
 
-// Close hands leadership on, stops raft and closes the state. Nothing answered
-// depends on it.
+// Close transfers leadership, stops raft and closes the state. Acknowledged data is durable
+// even without Close.
 func (h *Hub) Close() error { return h.close(true) }
 
-// Kill stops the node as a cut of power would, as far as a process can do that
-// to itself: no handing on, no last snapshot. For tests and drills.
+// Kill stops the node without transferring leadership, to simulate a power loss in tests and drills.
 func (h *Hub) Kill() error { return h.close(false) }
 
 func (h *Hub) close(handOver bool) (err error) {
 	h.closed.Do(func() {
 		if handOver && h.raft.State() == raft.Leader && len(h.others()) > 0 {
 			if terr := h.await(context.Background(), h.raft.LeadershipTransfer()); terr != nil {
-				h.o.Log.Info("leadership not handed over", "error", terr)
+				h.o.Log.Info("cannot transfer leadership", "error", terr)
 			}
 		}
 		close(h.stop)
@@ -321,7 +318,7 @@ func (h *Hub) close(handOver bool) (err error) {
 	return err
 }
 
-// release closes what open opened.
+// closeResources closes what open opened.
 func (h *Hub) release() error {
 	var errs []error
 	if h.trans != nil {
@@ -335,7 +332,7 @@ func (h *Hub) release() error {
 		errs = append(errs, h.logs.Close())
 	}
 	if h.fsm != nil {
-		if err := h.makeRoom(); err != nil { // closing writes; left as it is, the state is that of a cut of power
+		if err := h.makeRoom(); err != nil { // closing writes to disk; an unclosed state is recovered as after a power loss
 			return errors.Join(append(errs, err)...)
 		}
 		errs = append(errs, h.fsm.Close())
@@ -343,8 +340,7 @@ func (h *Hub) release() error {
 	return errors.Join(errs...)
 }
 
-// fail records why this node can no longer serve and takes it out of the
-// cluster; the process should end and be started again.
+// fail records a fatal error and shuts raft down. The process should then exit and be restarted.
 func (h *Hub) fail(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -353,29 +349,28 @@ func (h *Hub) fail(err error) {
 	}
 	h.failed = err
 	close(h.down)
-	h.o.Log.Error("hub node stops", "error", err)
+	h.o.Log.Error("hub node is stopping", "error", err)
 	h.fsm.Halt()
 	h.shut()
 }
 
-// Failed is closed when the node can no longer serve; Err says why.
+// Failed returns a channel that is closed when the node has failed. Err returns the cause.
 func (h *Hub) Failed() <-chan struct{} { return h.down }
 
-// Err returns why the node stopped serving, nil while it serves.
+// Err returns why the node failed, or nil.
 func (h *Hub) Err() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.failed
 }
 
-// Leader returns the peer that leads as far as this node knows.
+// Leader returns the current leader according to this node.
 func (h *Hub) Leader() (Peer, bool) {
 	_, id := h.raft.LeaderWithID()
 	return h.members.peer(string(id))
 }
 
-// Leads reports whether this node leads and has applied all that was committed
-// before its time.
+// IsLeader reports whether this node is the leader and has applied all entries of earlier terms.
 func (h *Hub) Leads() bool {
 	return h.raft.State() == raft.Leader && h.ready.Load() == h.raft.CurrentTerm()
 }
@@ -383,15 +378,15 @@ func (h *Hub) Leads() bool {
 // Addr returns the address of the raft port.
 func (h *Hub) Addr() string { return string(h.trans.LocalAddr()) }
 
-// View calls fn with this node's state as it is now, on a follower perhaps a
-// little old. What fn was given is to be believed when View returns nil.
+// View calls fn with this node's current state, which may be slightly stale on a follower. The
+// data that fn read is valid only if View returns nil.
 func (h *Hub) View(fn func(*fsm.View) error) error { return h.fsm.View(fn) }
 
-// Prove reads this node's whole state. fsm.ErrStopped, and the node stops, when some
-// of it cannot be read.
+// Verify reads and verifies this node's whole state. If the state is damaged, it returns
+// fsm.ErrStopped and the node stops.
 func (h *Hub) Prove() error { return h.fsm.Prove() }
 
-// WaitLeader waits until some node leads and this node knows it.
+// WaitLeader waits until this node knows of a leader, and returns it.
 func (h *Hub) WaitLeader(ctx context.Context) (Peer, error) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()

@@ -8,18 +8,17 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestAckedMeansCommitted: nodes are killed and cut off under load, again and
-// again; whatever was acknowledged is in every node at the end, without holes,
-// and all nodes and the stations' own folds agree. The hub must serve again by
-// itself, without the node that was struck and with it.
+// TestAckedMeansCommitted repeatedly kills and partitions nodes under load. Every node must end
+// up with all acknowledged records and the same registers as the stations. The hub must recover
+// by itself, both without the affected node and with it.
 func TestAckedMeansCommitted(t *testing.T) {
 	t.Parallel()
 	rounds := testsize.Pick(1, 4)
 	if os.Getenv("TRAMXA_LONG") == "1" {
 		rounds = 100
 	}
-	// With this seed the first four harms are of every kind: the leader killed, some
-	// node cut off, the leader cut off, all killed.
+	// With this seed the first four faults cover every kind: leader killed, some node
+	// partitioned, leader partitioned, all killed.
 	w := replicationtest.New(t, replicationtest.Options{Stations: 4, Seed: 22})
 	stop := w.Load()
 	w.WaitProgress(replicationtest.Patience)

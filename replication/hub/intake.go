@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	window     = 128 << 10       // bytes a quick line may have under way
-	leaderless = 2 * time.Second // wait when no leader is known
-	crowded    = 5 * time.Second // wait when too much is under way
+	window     = 128 << 10       // unacknowledged bytes allowed on a fast connection
+	leaderless = 2 * time.Second // retry delay when no leader is known
+	crowded    = 5 * time.Second // retry delay when too many batches are in flight
 )
 
 var (
@@ -23,8 +23,8 @@ var (
 	_ link.Archive = (*Hub)(nil)
 )
 
-// Known reports whether a station may show this key: that of its present epoch
-// or of an earlier one, which then hears that it is fenced. It does not wait.
+// Known implements identity.Known. It accepts the key of the station's current epoch, and those
+// of earlier epochs so that they can learn that they are fenced. It does not block.
 func (h *Hub) Known(station journal.Station, key ed25519.PublicKey) bool {
 	known := false
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -43,8 +43,8 @@ func (h *Hub) Known(station journal.Station, key ed25519.PublicKey) bool {
 	return err == nil && known
 }
 
-// Hello answers a station that has proved its key. Only a leader that is one
-// still, and has applied everything, tells how far the hub is.
+// Hello implements link.Intake. It returns watermarks only after confirming that this node is
+// still the leader and has applied all earlier entries.
 func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error) {
 	w := link.Welcome{Status: link.StatusWelcome, Protocol: link.ProtocolMax, HubTime: h.now(), Window: window}
 	if !h.stillLeads(ctx) {
@@ -86,8 +86,8 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 	return w, nil
 }
 
-// greet compares a hello with the state and fills the welcome in. due says that
-// the contact should be written down.
+// fillWelcome compares a hello with the state and fills in w. due reports whether an
+// fsm.Contact should be proposed.
 func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		if w.Incarnation, err = v.Incarnation(); err != nil {
@@ -117,7 +117,7 @@ func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
 		case st.Install != none && hello.Install != none && hello.Install != st.Install:
 			w.Status = link.StatusFenced
 			h.refused(hello)
-			h.o.Log.Warn("a second installation speaks for a station", "station", st.Station, "epoch", st.Epoch)
+			h.o.Log.Warn("a second installation claims to be a station", "station", st.Station, "epoch", st.Epoch)
 		}
 		if w.Status != link.StatusWelcome {
 			return nil
@@ -153,12 +153,11 @@ func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
 	return due, err
 }
 
-// compare looks for a station that is behind what the hub holds, or has another
-// history.
+// compareHeads detects a station that is behind the hub or has a different history.
 func compare(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Status, error) {
 	for _, head := range heads {
 		if int(head.Lane) >= len(st.Lane) || head.Seq > st.Lane[head.Lane].Seq {
-			continue // ahead: the chain of what it sends will tell
+			continue // ahead of the hub: checked when it sends a batch
 		}
 		hash, err := v.HashAt(st.Station, st.Epoch, head.Lane, head.Seq)
 		if err != nil {
@@ -174,8 +173,8 @@ func compare(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Status, er
 	return link.StatusWelcome, nil
 }
 
-// Archived gives a station a batch of its own back. What this node has applied is
-// committed and never changes, so it need not lead.
+// Archived implements link.Archive. Any node can serve it, because applied batches are
+// committed and never change.
 func (h *Hub) Archived(_ context.Context, s journal.Station, p link.Place) (b []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		b, err = v.Archived(s, p.Epoch, p.Lane, p.Seq)
@@ -184,8 +183,8 @@ func (h *Hub) Archived(_ context.Context, s journal.Station, p link.Place) (b []
 	return b, err
 }
 
-// Take decides about one batch: refused cheaply where the state already says no,
-// else proposed, and answered from the state machine's verdict.
+// Submit implements link.Intake. It validates the batch against the local state and, if it is
+// acceptable, proposes it and returns the state machine's result.
 func (h *Hub) Take(ctx context.Context, raw []byte) (link.Verdict, error) {
 	if !h.Leads() {
 		return h.notLeader(), nil
@@ -200,9 +199,8 @@ func (h *Hub) Take(ctx context.Context, raw []byte) (link.Verdict, error) {
 	if err != nil {
 		return link.Verdict{Kind: link.VerdictUnknown}, err
 	}
-	// Only an accepted batch needs the raft log. The other answers come from a
-	// state this leader has applied; a newer one could only say the same or let
-	// the station come again.
+	// Only an accepted batch needs the raft log. Other results come from the leader's applied
+	// state; a newer state would give the same result or one that the station gets on retry.
 	if v.Outcome == fsm.Accepted {
 		v, _, err = h.propose(ctx, fsm.TakeBatch{At: h.now(), Batch: raw, Crib: crib})
 	} else if !h.stillLeads(ctx) {
@@ -219,8 +217,8 @@ func (h *Hub) Take(ctx context.Context, raw []byte) (link.Verdict, error) {
 	return answer(v), nil
 }
 
-// judge unpacks one batch at a time. That is several times as fast as batches are folded,
-// and many at once would keep raft's heartbeats from the processors.
+// validate decodes one batch at a time. That is several times faster than folding, and
+// concurrent decoding would starve raft's heartbeats of CPU.
 func (h *Hub) judge(raw []byte) (v fsm.Verdict, crib []byte, err error) {
 	h.judging.Lock()
 	defer h.judging.Unlock()
@@ -237,13 +235,13 @@ func (h *Hub) notLeader() link.Verdict {
 
 func (h *Hub) leaderLink() string {
 	p, ok := h.Leader()
-	if !ok || p.ID == h.o.Node.ID { // itself, but not ready yet
+	if !ok || p.ID == h.o.Node.ID { // this node is the leader, but not ready yet
 		return ""
 	}
 	return p.Link
 }
 
-// answer puts a verdict of the state machine into the words of the link.
+// linkResult converts a result of the state machine to its wire form.
 func answer(v fsm.Verdict) link.Verdict {
 	kinds := map[fsm.Outcome]link.VerdictKind{
 		fsm.Accepted: link.VerdictAccepted, fsm.Duplicate: link.VerdictDuplicate, fsm.Gap: link.VerdictGap,

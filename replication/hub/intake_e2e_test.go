@@ -11,9 +11,8 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestFarBehindNodeTakesTheState: a node that was away while the others cut
-// their logs gets the state as a snapshot and goes on; so does one whose state
-// was found damaged, from its own snapshot.
+// TestLaggingNodeInstallsSnapshot covers a node that was down while the others compacted their
+// logs, and one that restores a damaged state from its own snapshot.
 func TestFarBehindNodeTakesTheState(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 2, Seed: 4, Tune: func(o *hub.Options) { o.TrailingLogs, o.LogSegment = 2, 4<<10 }})

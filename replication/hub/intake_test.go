@@ -30,7 +30,7 @@ func helloOf(s *replicationtest.Station, install byte) link.Hello {
 		Heads: []link.Head{{Seq: seq, Hash: link.Prefix(hash)}}, PeerKey: s.Registration().PublicKey}
 }
 
-// send brings all the station has to the hub.
+// send submits all of a station's records.
 func send(t *testing.T, w *replicationtest.World, s *replicationtest.Station) {
 	t.Helper()
 	head, _ := s.Head(0)
@@ -50,8 +50,8 @@ func send(t *testing.T, w *replicationtest.World, s *replicationtest.Station) {
 	}
 }
 
-// TestHelloKnowsTheStation: every way in which a station may not go on is told
-// at the hello, before a byte of a batch is sent.
+// TestHelloRejectsInvalidStations checks that every reason to reject a station is reported at
+// the hello.
 func TestHelloKnowsTheStation(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)
@@ -118,8 +118,7 @@ func TestHelloKnowsTheStation(t *testing.T) {
 	})
 }
 
-// TestFollowersNameTheLeader: a station that comes to a follower is told where
-// to go, and nothing it sends there is acknowledged.
+// TestFollowersRedirectToLeader also checks that a follower acknowledges nothing.
 func TestFollowersNameTheLeader(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)
@@ -153,8 +152,7 @@ func TestFollowersNameTheLeader(t *testing.T) {
 	t.Fatal("the follower never named the leader")
 }
 
-// TestHubReportsAsTheStation: the report from the hub's register is the one from
-// the station's own fold, byte for byte, and the roll-up adds them up.
+// TestHubReportMatchesStation also checks that RollUp sums the reports.
 func TestHubReportsAsTheStation(t *testing.T) {
 	t.Parallel()
 	w := world(t, 2)
@@ -210,8 +208,7 @@ const unitsCSV = `province_code,province,commune_code,kind,name
 52,Gia Lai,x,Phường,Mẫu Ba
 `
 
-// TestBoard: the board shows units by name, how far each station is, and what it
-// still has to send.
+// TestStationList checks unit names, watermarks and pending records in Hub.Stations.
 func TestBoard(t *testing.T) {
 	t.Parallel()
 	w := world(t, 2)

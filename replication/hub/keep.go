@@ -9,10 +9,10 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// shelfSize is how many results are kept of one station. A report has 5 to 15 kB.
+// resultCacheSize is the number of results cached per station. A report takes 5 to 15 kB.
 const shelfSize = 64
 
-// shelf is what was counted of one station's book, the longest unused first.
+// resultCache holds results computed from one station's register, least recently used first.
 type shelf struct {
 	mu   sync.Mutex
 	kept []kept
@@ -24,15 +24,15 @@ type kept struct {
 	value any
 }
 
-// bookState decides all rows of a register.
+// bookState identifies the contents of a register.
 type bookState struct {
 	hash journal.Hash
 	fold uint32
 }
 
-// Keep returns what count makes of a station's book in v, and keeps it in memory until the
-// watermark moves or other results take its place. key must be comparable and name all that
-// the result depends on beside the book. The result is shared: nobody may change it.
+// Cached returns the result of count for a station's register in v. It caches the result in
+// memory until the register changes or the entry is evicted. key must be comparable and cover
+// all other inputs of count. The result is shared and must not be modified.
 func Keep[T any](h *Hub, v *fsm.View, s fsm.StationRow, key any, count func(*register.View) (T, error)) (value T, err error) {
 	of := bookState{hash: s.Lane[journal.LaneRegister].Hash}
 	if of.fold, err = v.Fold(); err != nil {

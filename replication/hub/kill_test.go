@@ -24,9 +24,8 @@ import (
 
 const childDir = "TRAMXA_HUB_CHILD"
 
-// TestKilledHubKeepsWhatItAcknowledged: a hub in a process of its own is killed
-// at random moments under load; started again on the same directory, without a
-// hand, it holds everything it acknowledged.
+// TestKilledHubKeepsWhatItAcknowledged kills a hub process at random moments under load and
+// restarts it on the same directory.
 func TestKilledHubKeepsWhatItAcknowledged(t *testing.T) {
 	if dir := os.Getenv(childDir); dir != "" {
 		child(t, dir)
@@ -57,8 +56,8 @@ func TestKilledHubKeepsWhatItAcknowledged(t *testing.T) {
 	}
 }
 
-// live runs a child until some time is over since it came up, or since it has first
-// acknowledged something, kills it, and returns the newest sequence it acknowledged.
+// live starts a child, kills it some time after its start or its first acknowledgment, and
+// returns the last sequence that it acknowledged.
 func live(t *testing.T, dir string, acked int, useful bool, after time.Duration) int {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.run=^TestKilledHubKeepsWhatItAcknowledged$")
@@ -98,7 +97,7 @@ func live(t *testing.T, dir string, acked int, useful bool, after time.Duration)
 	return acked
 }
 
-// child is the hub process: it tells where it stands and what it acknowledges.
+// child is the hub process. It prints its watermark and each acknowledgment.
 func child(t *testing.T, dir string) {
 	node, err := identity.LoadNode(dir)
 	if err != nil {

@@ -13,11 +13,10 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// A node whose state is damaged gets it from another one, before raft starts: a
-// snapshot made just then, put where its own would lie. Its log and its votes are
-// whole, so it stays the member that it was.
+// A node whose state is damaged fetches a fresh snapshot from another node before raft starts,
+// and stores it with its own snapshots. Its log and votes are intact, so it remains a member.
 
-// lent stands before the bytes of a snapshot.
+// snapshotMeta precedes the bytes of a transferred snapshot.
 type lent struct {
 	Index         uint64 `json:"index"`
 	Term          uint64 `json:"term"`
@@ -26,22 +25,22 @@ type lent struct {
 	ConfiguredAt  uint64 `json:"configured_at"`
 }
 
-// snapshotPatience is how long the other node may take to make a snapshot.
+// snapshotTimeout is how long the other node may take to create a snapshot.
 const snapshotPatience = 20 * time.Minute
 
-// lendState gives a member a new snapshot of this node.
+// sendSnapshot takes a snapshot and sends it to another member.
 func (h *Hub) lendState(c net.Conn) error {
 	if err := c.SetDeadline(time.Now().Add(snapshotPatience)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), snapshotPatience)
 	defer cancel()
-	if err := h.Snapshot(ctx); err != nil { // which a damaged node cannot make
+	if err := h.Snapshot(ctx); err != nil { // fails if this node is damaged too
 		return err
 	}
 	list, err := h.snaps.List()
 	if err != nil || len(list) == 0 {
-		return errors.Join(err, errors.New("no snapshot to lend"))
+		return errors.Join(err, errors.New("no snapshot to send"))
 	}
 	meta, r, err := h.snaps.Open(list[0].ID)
 	if err != nil {
@@ -56,16 +55,16 @@ func (h *Hub) lendState(c net.Conn) error {
 	return err
 }
 
-// borrowState takes the state of the first other node that gives it, and says
-// whether one did.
+// fetchSnapshot fetches a snapshot from the first node that provides one, and reports whether
+// it succeeded.
 func (h *Hub) borrowState() bool {
 	for _, p := range h.others() {
 		index, err := h.borrowFrom(p)
 		if err == nil {
-			h.o.Log.Warn("state comes from another node", "node", p.ID, "index", index, "cause", h.fsm.Damage())
+			h.o.Log.Warn("fetched the state from another node", "node", p.ID, "index", index, "cause", h.fsm.Damage())
 			return true
 		}
-		h.o.Log.Info("a node did not give its state", "node", p.ID, "error", err)
+		h.o.Log.Info("cannot fetch the state from a node", "node", p.ID, "error", err)
 	}
 	return false
 }
@@ -84,19 +83,19 @@ func (h *Hub) borrowFrom(p Peer) (uint64, error) {
 		return 0, err
 	}
 	if l.Index == 0 || l.Term == 0 || l.Size <= 0 {
-		return 0, errors.New("the snapshot is of a hub that never ran")
+		return 0, errors.New("the snapshot is from a hub that never ran")
 	}
 	return l.Index, h.keepLent(l, io.LimitReader(patientReader{c}, l.Size))
 }
 
-// keepLent puts a snapshot with raft's own, when all of it is right.
+// storeSnapshot verifies a snapshot and adds it to raft's snapshot store.
 func (h *Hub) keepLent(l lent, from io.Reader) (err error) {
 	defer func() {
-		if p := recover(); p != nil { // raft on a configuration it cannot read
+		if p := recover(); p != nil { // raft panics on an invalid configuration
 			err = fmt.Errorf("configuration of the snapshot: %v", p)
 		}
 	}()
-	_, trans := raft.NewInmemTransport("") // only to write addresses as raft does
+	_, trans := raft.NewInmemTransport("") // needed only to encode addresses
 	sink, err := h.snaps.Create(1, l.Index, l.Term, raft.DecodeConfiguration(l.Configuration), l.ConfiguredAt, trans)
 	if err != nil {
 		return err
@@ -110,8 +109,8 @@ func (h *Hub) keepLent(l lent, from io.Reader) (err error) {
 	return h.cutLogBefore(l.Index)
 }
 
-// cutLogBefore drops a log that ends before a snapshot: all of it is committed and in
-// the snapshot, and raft's next entry would not join on to it.
+// dropLogBefore deletes the log if it ends before index. The snapshot contains all its entries,
+// and raft's next entry would not be contiguous with it.
 func (h *Hub) cutLogBefore(index uint64) error {
 	first, err1 := h.logs.FirstIndex()
 	last, err2 := h.logs.LastIndex()
@@ -121,7 +120,7 @@ func (h *Hub) cutLogBefore(index uint64) error {
 	return h.logs.DeleteRange(first, last)
 }
 
-// patientReader gives each piece a while to come.
+// deadlineReader resets the deadline before each Read.
 type patientReader struct{ net.Conn }
 
 func (r patientReader) Read(b []byte) (int, error) {

@@ -23,15 +23,15 @@ import (
 type raftStore struct {
 	*wal.WAL
 	meta *metadb.BoltMetaDB
-	room func() error // why no entries are taken now; nil: not asked
+	room func() error // returns an error while the disk is too full for new entries; may be nil
 
 	verify    bool          // entries are commands of package fsm, with checksums
 	damaged   atomic.Uint64 // index of the newest damaged entry that was read; 0: none
 	repairing sync.Mutex    // held by Hub.repairLog
 }
 
-// StoreLog and StoreLogs take nothing while the disk has no room for it: what is left
-// is for the state.
+// StoreLog and StoreLogs fail while the disk is nearly full, to leave the remaining space for
+// the state.
 func (s *raftStore) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
 func (s *raftStore) StoreLogs(l []*raft.Log) error {
@@ -104,13 +104,13 @@ func (h *Hub) newRaft(conf *raft.Config) (r *raft.Raft, err error) {
 	return raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, paced{h.trans, h.calls})
 }
 
-// openLog opens or creates the store in dir. It waits for ever when another
-// process has it open; the state database, opened before, is refused then.
+// openLog opens or creates the store in dir. It blocks if another process has the store open,
+// so callers open the state database first, which fails in that case.
 func openLog(dir string, segmentSize int, log hclog.Logger) (*raftStore, error) {
 	return openLogOn(walfs.New(), dir, segmentSize, log)
 }
 
-// openLogOn is openLog on a file system of a test.
+// openLogOn is openLog on the given file system, for tests.
 func openLogOn(disk types.VFS, dir string, segmentSize int, log hclog.Logger) (*raftStore, error) {
 	meta := new(metadb.BoltMetaDB)
 	filer := mendedFiler{segment.NewFiler(dir, disk)}
@@ -125,11 +125,10 @@ func openLogOn(disk types.VFS, dir string, segmentSize int, log hclog.Logger) (*
 // neither because opening failed.
 func (s *raftStore) Close() error { return errors.Join(s.WAL.Close(), s.meta.Close()) }
 
-// mendedFiler opens a segment that was closed by cutting its end off. raft-wal
-// before 0.4.1 marked it closed without writing its index, and could not read it
-// again after a restart (hashicorp/raft-wal issue 31); logs of that time are still
-// on the disks of hubs. Read as an open segment it is found
-// by scanning; the entries cut off are hidden by the index of the next segment.
+// recoveringFiler opens segments that were sealed by a truncation. Before 0.4.1, raft-wal
+// sealed them without writing an index and could not reopen them (hashicorp/raft-wal issue 31),
+// and hubs still have such logs. It scans them like an unsealed segment. The next segment's
+// base index hides the truncated entries.
 type mendedFiler struct{ *segment.Filer }
 
 func (f mendedFiler) Open(info types.SegmentInfo) (types.SegmentReader, error) {

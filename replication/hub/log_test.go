@@ -8,9 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestCutLogOpensAgain: a node whose newest entries were taken back by a new
-// leader, before and after a segment was full, starts again with exactly the
-// entries that remained and those that followed.
+// TestTruncatedLogReopens truncates the log as a new leader would, before and after a segment
+// is full, and checks its entries after a restart.
 func TestCutLogOpensAgain(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -48,9 +48,8 @@ func (f faultyFile) Sync() error {
 	return f.WritableFile.Sync()
 }
 
-// TestLogGoesOnAfterAFailedWrite: when the disk refuses a write of the raft log,
-// the entries that are sent again are taken, without a restart, and after one the
-// log has each entry at its place.
+// TestLogRecoversFromFailedWrite checks that resent entries are stored without a restart, and
+// are in order after one.
 func TestLogGoesOnAfterAFailedWrite(t *testing.T) {
 	t.Parallel()
 	const last = 600 // over several segments, so that closing one fails too

@@ -13,12 +13,12 @@ import (
 	"tramxa/replication/link"
 )
 
-// letterBytes is how many bytes of letters a station gets at a time.
+// mailPageBytes bounds the messages that ReadMessages returns in one call.
 const letterBytes = 1 << 20
 
-// Join opens the mailbox that an invitation names for whoever knows the secret of which
-// access is the SHA-256. fresh is false when that was done before: then the invitation's
-// time does not matter.
+// Join opens the mailbox named in a phone's invitation. access is the SHA-256 of the phone's
+// secret. fresh is false if the phone had already joined, in which case the invitation may have
+// expired.
 func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error) {
 	t, err := phonemsg.ParseToken(token)
 	if err != nil {
@@ -51,7 +51,8 @@ func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bo
 	return v.Outcome == fsm.Done, mailVerdict(v)
 }
 
-// invited returns the mailbox of an invitation as it is, and whether its station signed it.
+// checkInvitation returns the mailbox of an invitation and whether the invitation is signed by
+// its station's current key.
 func (h *Hub) invited(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good bool, err error) {
 	look := func(v *fsm.View) error {
 		if err := mailThere(v); err != nil {
@@ -63,14 +64,14 @@ func (h *Hub) invited(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good
 		b, _, err = v.Box(fsm.BoxID(t.Box))
 		return errors.Join(err1, err2, err)
 	}
-	if err = h.fsm.View(look); err == nil && !good { // this node may not have heard of the station yet
+	if err = h.fsm.View(look); err == nil && !good { // this node may not have applied the station's registration yet
 		h.catchUp(ctx)
 		err = h.fsm.View(look)
 	}
 	return b, good, h.heldBack(err)
 }
 
-// mailThere says that the hub folds mailboxes.
+// checkMailEnabled returns link.ErrNoMail if the fold version has no mailboxes.
 func mailThere(v *fsm.View) error {
 	fold, err := v.Fold()
 	if err == nil && fold < mailFold {
@@ -79,7 +80,7 @@ func mailThere(v *fsm.View) error {
 	return err
 }
 
-// box returns the mailbox of a phone that knows its secret.
+// box authenticates a phone and returns its mailbox.
 func (h *Hub) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) {
 	known := false
 	look := func(v *fsm.View) error {
@@ -107,8 +108,7 @@ func (h *Hub) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) 
 	return b, nil
 }
 
-// Send puts a letter of a phone into the mailbox of its station. fresh is false when it
-// was there before.
+// Send adds a phone's message to its station's mailbox. fresh is false for a duplicate.
 func (h *Hub) Send(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error) {
 	b, err := h.box(ctx, k)
 	if err != nil {
@@ -121,8 +121,8 @@ func (h *Hub) Send(ctx context.Context, k link.BoxKey, number uint64, sealed []b
 	return v.Outcome == fsm.Done, mailVerdict(v)
 }
 
-// Letters returns the letters in a phone's mailbox after a number, as many as have max
-// bytes together, but at least one. The phone has those up to after.
+// Messages acknowledges the messages up to after in a phone's mailbox and returns the following
+// ones, up to a total of max bytes. It returns at least one if there is any.
 func (h *Hub) Letters(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.Letter, error) {
 	b, err := h.box(ctx, k)
 	if err != nil {
@@ -131,7 +131,8 @@ func (h *Hub) Letters(ctx context.Context, k link.BoxKey, after uint64, max int)
 	return h.take(b, after, max, true)
 }
 
-// take reads letters, and notes how far their reader is.
+// readMessages returns the messages numbered above after. If has is set, it also acknowledges
+// those up to after.
 func (h *Hub) take(b fsm.BoxRow, after uint64, max int, has bool) (list []link.Letter, err error) {
 	if has && after > b.After && b.Last > b.After {
 		h.post.read(b.ID, after)
@@ -146,8 +147,8 @@ func (h *Hub) take(b fsm.BoxRow, after uint64, max int, has bool) (list []link.L
 	return list, h.heldBack(err)
 }
 
-// mailVerdict is the error of what the state machine said about mail, nil when the
-// command took effect, now or earlier.
+// mailError returns the error for the result of a mail command, or nil if the command took
+// effect, now or earlier.
 func mailVerdict(v fsm.Verdict) error {
 	switch v.Outcome {
 	case fsm.Done, fsm.Duplicate:
@@ -166,14 +167,14 @@ func mailVerdict(v fsm.Verdict) error {
 	return fmt.Errorf("%w: %s", link.ErrSenseless, or(v.Reason, v.Outcome.String()))
 }
 
-// MailStatus is how much lies in the mailboxes.
+// MailStatus summarizes the contents of all mailboxes.
 type MailStatus struct {
 	Phones  int    `json:"phones"` // whose mailboxes are open
 	Letters uint64 `json:"letters"`
 	Bytes   uint64 `json:"bytes"`
 }
 
-// Mail counts what lies in the mailboxes.
+// Mail counts the open phone mailboxes and the stored messages.
 func (h *Hub) Mail() (s MailStatus, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		return v.Boxes(func(b fsm.BoxRow) error {

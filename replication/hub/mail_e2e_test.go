@@ -30,8 +30,8 @@ func lettersAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, after uint6
 	return list, err
 }
 
-// TestLettersByAnyNode: a phone comes to whatever node, the station to another, the
-// leader dies in between: every letter is there once.
+// TestMailThroughAnyNode checks that each message is stored once when phone and station use
+// different nodes and the leader dies.
 func TestLettersByAnyNode(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 2, nil)
@@ -146,7 +146,6 @@ func TestLettersByAnyNode(t *testing.T) {
 	}
 }
 
-// TestReadersAreNoted: how far they are reaches the state, from any node.
 func TestReadersAreNoted(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
@@ -176,8 +175,7 @@ func TestReadersAreNoted(t *testing.T) {
 	})
 }
 
-// TestALinkOutlivesItsLeader: the link stays open at a node that leads no more, and the
-// station hears of letters all the same.
+// TestMailNotificationAfterLeaderChange keeps a link open to a former leader.
 func TestALinkOutlivesItsLeader(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)

@@ -28,8 +28,7 @@ func phoneKey(n byte) (k link.BoxKey, access [32]byte) {
 	return k, sha256.Sum256(k.Secret[:])
 }
 
-// onNode calls fn with a node's hub until it succeeds or says something that does not
-// pass by itself.
+// onNode calls fn with a node's hub until it succeeds or fails permanently.
 func onNode(t *testing.T, n *replicationtest.Node, fn func(ctx context.Context, h *hub.Hub) error) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), replicationtest.Patience)
@@ -61,7 +60,7 @@ func sendAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, number uint64,
 	return fresh, err
 }
 
-// TestAStationHearsOfLetters: at the welcome, and over the link that is open.
+// TestStationIsNotifiedOfMail covers the welcome and an open link.
 func TestAStationHearsOfLetters(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
@@ -108,7 +107,7 @@ func TestAStationHearsOfLetters(t *testing.T) {
 	})
 }
 
-// linkToLeader opens a station's link, and says at which node.
+// linkToLeader opens a station's link and returns it with its node.
 func linkToLeader(w *replicationtest.World, d *link.Dialer, s *replicationtest.Station) (conn *link.Conn, at *replicationtest.Node) {
 	w.OnLeader(replicationtest.Patience, func(ctx context.Context, _ *hub.Hub) (err error) {
 		if at = w.Leader(); at == nil {

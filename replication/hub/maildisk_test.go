@@ -28,9 +28,9 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestAHubKnowsNothingOfLetters reads all that a node has on its disk after letters went
-// both ways: state, log and snapshot. Of what is in them, who wrote them and from where
-// nothing is there, and the rows about mail have no texts but ids, hashes and sealed bytes.
+// TestHubStoresNoMailPlaintext scans a node's state, log and snapshot after messages went both
+// ways. They must not contain the content, author or origin of a message, and mail rows may
+// hold only IDs, hashes, numbers and ciphertext.
 func TestAHubKnowsNothingOfLetters(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, func(o *hub.Options) { o.SnapshotEvery, o.SnapshotCheck = 8, 50*time.Millisecond })
@@ -118,8 +118,7 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 	mailRows(t, n.Dir, sealed, phone.Admission())
 }
 
-// everythingIn reads the files of a node that is not running: as they are, and what is
-// packed in them unpacked.
+// everythingIn returns the files of a stopped node, both raw and decompressed.
 func everythingIn(t *testing.T, dir string) map[string][]byte {
 	t.Helper()
 	out := map[string][]byte{}
@@ -149,7 +148,7 @@ func everythingIn(t *testing.T, dir string) map[string][]byte {
 	return out
 }
 
-// unpack returns what the frames of a snapshot hold, one behind the other.
+// unpack returns the concatenated contents of a snapshot's frames.
 func unpack(t *testing.T, b []byte) (out []byte) {
 	t.Helper()
 	r, err := zstd.NewReader(nil)
@@ -195,8 +194,7 @@ func eachRow(t *testing.T, dir string, fn func(key, value []byte)) {
 	}
 }
 
-// mailRows holds the rows about mail to what they may have: of texts only ids of
-// mailboxes, hashes, and pieces of the sealed letters; all else are numbers.
+// mailRows checks that the only strings in mail rows are mailbox IDs, hashes and chunks of ciphertext.
 func mailRows(t *testing.T, dir string, sealed [][]byte, access [32]byte) {
 	t.Helper()
 	rows := 0

@@ -10,26 +10,25 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// mailFold is the fold version with which mailboxes came.
+// mailFold is the first fold version with mailboxes.
 const mailFold = 3
 
-// How often marks of readers go to the leader together, and how often it removes letters
-// whose time is over.
+// How often a node forwards its read marks, and how often the leader removes expired messages.
 const (
 	marksEvery = 5 * time.Second
 	sweepEvery = time.Hour
 )
 
-// post is what a node keeps of mail beside the state. All of it can be lost.
+// mailState is a node's in-memory state for mail and command forwarding. Losing it is harmless.
 type post struct {
-	lines chan struct{} // taken by who uses a line to the leader
+	lines chan struct{} // semaphore for connections to the leader
 
 	asking sync.Mutex
-	asked  time.Time // when the leader was asked last how far it is; guarded by asking
+	asked  time.Time // when catchUp last asked the leader; guarded by asking
 
 	mu       sync.Mutex
 	idle     []*mailLine
-	reads    map[fsm.BoxID]uint64 // how far readers are; not in the state yet
+	reads    map[fsm.BoxID]uint64 // read marks that are not committed yet
 	watchers []func(journal.Station, uint64)
 }
 
@@ -37,8 +36,8 @@ func newPost() post {
 	return post{lines: make(chan struct{}, mailLines), reads: map[fsm.BoxID]uint64{}}
 }
 
-// line returns a line to a node that waits, nil when there is none; those to others and
-// those too old are closed.
+// idleConn returns an idle connection to the node to, or nil. It closes expired connections and
+// those to other nodes.
 func (p *post) line(to string) (found *mailLine) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -46,7 +45,7 @@ func (p *post) line(to string) (found *mailLine) {
 	for _, l := range p.idle {
 		switch {
 		case l.to != to || time.Since(l.used) > mailIdle:
-			_ = l.Close() // nothing is under way on it
+			_ = l.Close() // it is idle
 		case found == nil:
 			found = l
 		default:
@@ -73,14 +72,14 @@ func (p *post) tell(s journal.Station, number uint64) {
 	}
 }
 
-// read notes that a reader has the letters of a box up to a number.
+// read records that a mailbox's reader has the messages up to after.
 func (p *post) read(box fsm.BoxID, after uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.reads[box] = max(p.reads[box], after)
 }
 
-// marks takes out the marks of some readers.
+// marks removes and returns up to fsm.MaxReads read marks.
 func (p *post) marks() (list []fsm.Read) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -94,12 +93,12 @@ func (p *post) marks() (list []fsm.Read) {
 	return list
 }
 
-// keepMail brings the marks of readers to the leader, many in one command, and has it
-// remove what is over.
+// maintainMail periodically forwards the read marks to the leader and, on the leader, removes
+// expired mail.
 func (h *Hub) keepMail() {
 	tick := time.NewTicker(marksEvery)
 	defer tick.Stop()
-	defer h.post.line("") // closes them all
+	defer h.post.line("") // closes all idle connections
 	var swept time.Time
 	for {
 		select {
@@ -118,13 +117,13 @@ func (h *Hub) keepMail() {
 		}
 		cancel()
 		if err != nil {
-			h.o.Log.Info("mailboxes are looked after later", "error", err)
+			h.o.Log.Info("mailbox maintenance failed; retrying later", "error", err)
 		}
 	}
 }
 
-// whileOpen is a context that ends with the node, or after a time: nobody who closes the
-// node is to wait for another one that is silent.
+// timeoutContext returns a context that ends after a timeout or when the node stops, so that
+// Close does not wait for an unresponsive node.
 func (h *Hub) whileOpen(most time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.Background(), most)
 	go func() {
@@ -137,7 +136,7 @@ func (h *Hub) whileOpen(most time.Duration) (context.Context, context.CancelFunc
 	return ctx, cancel
 }
 
-// sendMarks sends all marks; those it cannot send wait for the next time.
+// sendMarks forwards all read marks. Those that fail are retried in the next call.
 func (h *Hub) sendMarks(ctx context.Context) error {
 	for list := h.post.marks(); len(list) > 0; list = h.post.marks() {
 		if _, _, err := h.orderMail(ctx, fsm.MarkRead{At: h.now(), Reads: list}); err != nil {
@@ -150,15 +149,15 @@ func (h *Hub) sendMarks(ctx context.Context) error {
 	return nil
 }
 
-var errSome = errors.New("there is one")
+var errSome = errors.New("a mailbox exists")
 
-// sweepMail removes letters and mailboxes whose time is over, on the leader.
+// sweepMail removes expired messages and mailboxes. It runs on the leader.
 func (h *Hub) sweepMail(ctx context.Context) error {
 	err := h.fsm.View(func(v *fsm.View) error {
 		return v.Boxes(func(fsm.BoxRow) error { return errSome })
 	})
 	if !errors.Is(err, errSome) {
-		return err // no mailbox, no command
+		return err // without mailboxes there is nothing to propose
 	}
 	for {
 		v, _, err := h.propose(ctx, fsm.SweepMail{At: h.now()})

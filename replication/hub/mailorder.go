@@ -14,41 +14,39 @@ import (
 	"tramxa/replication/link"
 )
 
-// Phones and stations bring letters to any node; the leader alone decides. A node that
-// does not lead passes the commands about mailboxes to it on the raft port after the
-// purpose byte 5, one after the other on one line:
+// Any node accepts mail and operator commands (see Execute). A follower forwards them to the
+// leader on the raft port, after purpose byte 5, one at a time per connection:
 //
-//	be32 length · command as in the raft log, whose At is given anew
+//	be32 length · command as in the raft log
 //
-// The answer is be32 length · JSON (mailAnswer). A command of no bytes only asks how far
-// the leader is. Operators' commands (Order) go the same way.
+// The leader sets the time of a mail command. The response is be32 length · JSON
+// (forwardResponse). An empty command requests only the leader's applied index.
 const (
-	mailLines = 16              // to the leader at once
-	mailIdle  = time.Minute     // a line nobody used for so long is not used again
-	mailWait  = 2 * time.Second // to apply here what the leader has
+	mailLines = 16              // concurrent connections to the leader
+	mailIdle  = time.Minute     // an idle connection is not reused after this time
+	mailWait  = 2 * time.Second // how long to wait for this node to catch up with the leader
 )
 
-// mailAnswer is what became of a command.
+// forwardResponse is the leader's result for a forwarded command.
 type mailAnswer struct {
 	Outcome fsm.Outcome `json:"outcome"`
 	Seq     journal.Seq `json:"seq,omitempty"`
 	Want    journal.Seq `json:"want,omitempty"`
 	Reason  string      `json:"reason,omitempty"`
-	Index   uint64      `json:"index"`           // the leader has applied it
-	Trouble string      `json:"error,omitempty"` // one of mailTroubles: nothing was decided
+	Index   uint64      `json:"index"`           // raft index that the leader has applied
+	Trouble string      `json:"error,omitempty"` // a key of forwardErrors, if there is no result
 }
 
 var mailTroubles = map[string]error{"leader": ErrNotLeader, "busy": ErrBusy, "unknown": ErrUnknownOutcome}
 
-// mailLine is a line to the leader that waits for its next command.
+// forwardConn is a reusable connection to the leader.
 type mailLine struct {
 	net.Conn
 	to   string // node
 	used time.Time
 }
 
-// decideMail proposes a command about mailboxes on the leader, and lets stations hear of
-// their letters.
+// proposeAndNotify proposes a command and, if it adds mail for a station, notifies the watchers.
 func (h *Hub) decideMail(ctx context.Context, c fsm.Command) (fsm.Verdict, uint64, error) {
 	v, index, err := h.propose(ctx, c)
 	if l, ok := c.(fsm.PutLetter); ok && err == nil && v.Outcome == fsm.Done {
@@ -59,8 +57,8 @@ func (h *Hub) decideMail(ctx context.Context, c fsm.Command) (fsm.Verdict, uint6
 	return v, index, err
 }
 
-// orderMail has the leader decide about a command, wherever it is. Every command may be
-// repeated, so a line that broke is tried once more.
+// forward runs a command on the leader, which may be this node, and returns the result and its
+// raft index. A nil command returns only the leader's applied index.
 func (h *Hub) orderMail(ctx context.Context, c fsm.Command) (fsm.Verdict, uint64, error) {
 	if h.Leads() && c != nil {
 		return h.decideMail(ctx, c)
@@ -86,7 +84,8 @@ func (h *Hub) orderMail(ctx context.Context, c fsm.Command) (fsm.Verdict, uint64
 	return fsm.Verdict{Outcome: a.Outcome, Seq: a.Seq, Want: a.Want, Reason: a.Reason}, a.Index, nil
 }
 
-// askLeader sends a command over a line that was used before, else over a new one.
+// askLeader sends a command to the leader. Commands are idempotent, so if a reused connection
+// fails, it retries on another.
 func (h *Hub) askLeader(ctx context.Context, command []byte) (a mailAnswer, err error) {
 	select {
 	case h.post.lines <- struct{}{}:
@@ -114,7 +113,7 @@ func (h *Hub) askLeader(ctx context.Context, command []byte) (a mailAnswer, err 
 			h.post.keep(l)
 			return a, nil
 		}
-		_ = l.Close() // the error of the question is the one to tell
+		_ = l.Close() // err is the more useful error
 		if fresh || ctx.Err() != nil {
 			return a, err
 		}
@@ -133,13 +132,13 @@ func (l *mailLine) ask(ctx context.Context, command []byte) (a mailAnswer, err e
 	return a, readAnswer(l, &a)
 }
 
-// serveMail decides for a node that does not lead, until it hangs up.
+// serveForwarded handles a follower's forwarded commands until it disconnects.
 func (h *Hub) serveMail(c net.Conn) {
 	defer c.Close()
 	for {
 		if err := h.answerMail(c); err != nil {
 			if !errors.Is(err, io.EOF) {
-				h.o.Log.Debug("a node's orders about mail ended", "error", err)
+				h.o.Log.Debug("forwarding connection ended", "error", err)
 			}
 			return
 		}
@@ -156,7 +155,7 @@ func (h *Hub) answerMail(c net.Conn) error {
 	}
 	size := binary.BigEndian.Uint32(n[:])
 	if size > fsm.MaxCommand {
-		return fmt.Errorf("an order of %d bytes", size)
+		return fmt.Errorf("forwarded command of %d bytes is too large", size)
 	}
 	b := make([]byte, size)
 	if err := c.SetDeadline(time.Now().Add(peerPatience)); err != nil {
@@ -172,7 +171,7 @@ func (h *Hub) answerMail(c net.Conn) error {
 	return writeAnswer(c, a)
 }
 
-// mailFor decides about a command of another node.
+// applyForwarded decodes and proposes a forwarded command.
 func (h *Hub) mailFor(b []byte) (a mailAnswer, err error) {
 	if !h.Leads() {
 		return mailAnswer{Trouble: "leader"}, nil
@@ -187,7 +186,7 @@ func (h *Hub) mailFor(b []byte) (a mailAnswer, err error) {
 	if mail := fsm.MailAt(c, h.now()); mail != nil {
 		c = mail
 	} else if !operators(c) {
-		return a, errors.New("an order that is neither about mail nor an operator's")
+		return a, errors.New("forwarded command is neither a mail nor an operator command")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), peerPatience/2)
 	defer cancel()
@@ -200,8 +199,8 @@ func (h *Hub) mailFor(b []byte) (a mailAnswer, err error) {
 	return mailAnswer{Outcome: v.Outcome, Seq: v.Seq, Want: v.Want, Reason: v.Reason, Index: index}, err
 }
 
-// reach waits a little until this node has applied what the leader had at an index, so
-// that who asks it next finds what it was told.
+// waitApplied waits up to applyWait for this node to apply index, so that clients read their
+// own writes.
 func (h *Hub) reach(ctx context.Context, index uint64) {
 	ctx, cancel := context.WithTimeout(ctx, mailWait)
 	defer cancel()
@@ -214,8 +213,8 @@ func (h *Hub) reach(ctx context.Context, index uint64) {
 	}
 }
 
-// catchUp reaches what the leader has applied now. Without a leader it does nothing. Those
-// who want it at the same time wait for one question.
+// catchUp waits briefly for this node to reach the leader's applied index. Without a leader it
+// does nothing. Concurrent callers share one request.
 func (h *Hub) catchUp(ctx context.Context) {
 	if h.Leads() {
 		return

@@ -8,9 +8,9 @@ import (
 	"tramxa/replication/link"
 )
 
-// The rest of link.Post: what stations do with mailboxes.
+// The methods in this file implement link.Mailboxes.
 
-// station makes sure that a peer may use mailboxes, and returns its epoch.
+// mailStation checks that a peer may use mailboxes, and returns its station row.
 func (h *Hub) station(p link.Peer) (st fsm.StationRow, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		if err := mailThere(v); err != nil {
@@ -22,7 +22,7 @@ func (h *Hub) station(p link.Peer) (st fsm.StationRow, err error) {
 	return st, h.heldBack(err)
 }
 
-// orderFor has the leader decide about a station's command.
+// forwardMail runs a station's mail command on the leader.
 func (h *Hub) orderFor(ctx context.Context, c fsm.Command) error {
 	v, _, err := h.orderMail(ctx, c)
 	if err != nil {
@@ -44,7 +44,7 @@ func (h *Hub) OpenBox(ctx context.Context, p link.Peer, b link.Box) error {
 	return h.orderFor(ctx, c)
 }
 
-// ShutBox closes a mailbox of a station for ever.
+// CloseBox permanently closes a mailbox that a station owns.
 func (h *Hub) ShutBox(ctx context.Context, p link.Peer, id link.BoxID) error {
 	if _, err := h.station(p); err != nil {
 		return err
@@ -52,7 +52,7 @@ func (h *Hub) ShutBox(ctx context.Context, p link.Peer, id link.BoxID) error {
 	return h.orderFor(ctx, fsm.ShutBox{At: h.now(), Box: fsm.BoxID(id), Station: p.Station})
 }
 
-// PutLetter puts a station's letter into a mailbox.
+// PutMessage adds a station's message to a mailbox.
 func (h *Hub) PutLetter(ctx context.Context, p link.Peer, to link.BoxID, number uint64, sealed []byte) error {
 	if _, err := h.station(p); err != nil {
 		return err
@@ -60,10 +60,10 @@ func (h *Hub) PutLetter(ctx context.Context, p link.Peer, to link.BoxID, number 
 	return h.orderFor(ctx, fsm.PutLetter{At: h.now(), To: fsm.BoxID(to), From: fsm.StationBox(p.Station), Sent: number, Sealed: sealed})
 }
 
-// TakeLetters returns the next letters of a station's own mailbox.
+// ReadMessages returns the next page of messages in a station's own mailbox.
 func (h *Hub) TakeLetters(ctx context.Context, p link.Peer, after uint64, first bool) ([]link.Letter, error) {
 	if first {
-		h.catchUp(ctx) // the leader may have told of one that this node has not applied yet
+		h.catchUp(ctx) // the leader may have announced a message that this node has not applied yet
 	}
 	if _, err := h.station(p); err != nil {
 		return nil, err
@@ -79,10 +79,10 @@ func (h *Hub) TakeLetters(ctx context.Context, p link.Peer, after uint64, first 
 	return h.take(b, after, letterBytes, first)
 }
 
-// Newest is the number of the newest letter that came for a station; 0 none, or this node
-// cannot say.
+// Newest returns the number of a station's newest message, or 0 if there is none or the state
+// cannot be read.
 func (h *Hub) Newest(s journal.Station) (number uint64) {
-	_ = h.fsm.View(func(v *fsm.View) error { // it is asked again soon
+	_ = h.fsm.View(func(v *fsm.View) error { // the caller polls again
 		b, _, err := v.Box(fsm.StationBox(s))
 		number = b.Last
 		return err
@@ -90,7 +90,7 @@ func (h *Hub) Newest(s journal.Station) (number uint64) {
 	return number
 }
 
-// Site is the address of the phones' site.
+// Site returns the address of the phone site, or "" if there is none.
 func (h *Hub) Site() string {
 	if h.o.Site == nil {
 		return ""
@@ -98,15 +98,15 @@ func (h *Hub) Site() string {
 	return h.o.Site()
 }
 
-// Watch has tell called with each letter that comes for a station while this node leads.
+// Watch registers tell to be called for each message to a station that this node commits as leader.
 func (h *Hub) Watch(tell func(s journal.Station, number uint64)) {
 	h.post.mu.Lock()
 	defer h.post.mu.Unlock()
 	h.post.watchers = append(h.post.watchers, tell)
 }
 
-// mailName is the capability that tells a station of its newest letter, nil when it did
-// not ask or the hub has no mailboxes.
+// mailCapabilities returns the welcome capability that announces a station's newest message, or
+// nil if the hub has no mailboxes.
 func mailName(v *fsm.View, fold uint32, s journal.Station) ([]string, error) {
 	if fold < mailFold {
 		return nil, nil

@@ -18,17 +18,17 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// members are the nodes of the hub as this node knows them: those of its options
-// at first, those of raft's configuration once there is one.
+// members is this node's list of the hub's nodes. It starts as Options.Peers and then follows
+// raft's configuration.
 type members struct {
 	mu   sync.RWMutex
 	list []Peer
-	kept []Peer // as written down, by name
+	kept []Peer // as last saved, sorted by ID
 
 	about atomic.Pointer[json.RawMessage] // see Describe
 }
 
-// changed notes members as written down and says whether they were others before.
+// changed records list as saved and reports whether it differs from the previous one.
 func (m *members) changed(list []Peer) bool {
 	list = slices.Clone(list)
 	slices.SortFunc(list, func(a, b Peer) int { return strings.Compare(a.ID, b.ID) })
@@ -71,33 +71,32 @@ func (m *members) at(address string) (Peer, bool) {
 // Peers returns the nodes of the hub as this node knows them.
 func (h *Hub) Peers() []Peer { return h.members.all() }
 
-// Describe sets what this node tells the others of its machine: valid JSON of some kB at
-// most. They find it in MemberStatus.About.
+// Describe sets the information about this machine that other nodes see in MemberStatus.About.
+// It must be valid JSON of at most a few kB.
 func (h *Hub) Describe(about json.RawMessage) { h.members.about.Store(&about) }
 
-// others are all but this node.
+// others returns all nodes but this one.
 func (h *Hub) others() []Peer {
 	return slices.DeleteFunc(h.members.all(), func(p Peer) bool { return p.ID == h.o.Node.ID })
 }
 
-// heardFile lies in a node's directory: the ids of the nodes that have taken part in
-// raft with it, a line each. By it a node tells another whose disk was emptied that
-// it has forgotten what it promised.
+// heardFile is a file in the node's directory that lists, one per line, the nodes that it has
+// exchanged raft traffic with. It is used to detect a node whose disk was wiped.
 const heardFile = "HEARD"
 
-// notes is that file.
+// seenNodes is the content of heardFile.
 type notes struct {
 	mu   sync.Mutex
 	name string
 	ids  map[string]bool
 }
 
-// heardSum begins the file's last line, the CRC32 of the others. Older programs write no
-// checksum, and take the line for an id that sorts last.
+// heardSum begins the file's last line, the CRC32 of the others. Older versions write no
+// checksum, and read the line as an ID that sorts last.
 const heardSum = "~crc32="
 
-// openNotes reads the file. If it is damaged, or the node ran before there was one, the
-// node assumes that it has heard all peers.
+// openSeenNodes reads heardFile. If it is damaged, or the node is older than the file, the node
+// assumes that it has seen all peers.
 func openNotes(dir string, fresh bool, peers []Peer) (*notes, error) {
 	n := &notes{name: filepath.Join(dir, heardFile), ids: map[string]bool{}}
 	b, err := vfs.ReadFile(vfs.OS, n.name, 64<<10)
@@ -144,7 +143,7 @@ func (n *notes) knows(id string) bool {
 	return n.ids[id]
 }
 
-// add notes a node on the disk; only then may what it said count.
+// add durably records a node. It must return before raft processes that node's messages.
 func (n *notes) add(id string) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -154,12 +153,12 @@ func (n *notes) add(id string) error {
 	n.ids[id] = true
 	if err := n.write(); err != nil {
 		delete(n.ids, id)
-		return fmt.Errorf("note that node %s takes part: %w", id, err)
+		return fmt.Errorf("record node %s as a raft participant: %w", id, err)
 	}
 	return nil
 }
 
-// configuration is raft's newest one; no servers before there is one.
+// configuration returns the servers of raft's latest configuration, or nil if there is none.
 func (h *Hub) configuration() []raft.Server {
 	f := h.raft.GetConfiguration()
 	if f.Error() != nil {

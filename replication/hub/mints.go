@@ -28,8 +28,8 @@ const (
 	openMints     = 900 * provinceMints
 )
 
-// grantMint adds to a welcome the mint of the copy that asks for one. An error does not
-// keep the station from sending: it goes on with the mint that it has.
+// grantMint adds a mint to the welcome if the hello requests one. An error does not stop the
+// station from sending; it continues with its current mint.
 func (h *Hub) grantMint(ctx context.Context, w *link.Welcome, hello link.Hello) {
 	name, asks := hello.Copy()
 	if !asks {
@@ -42,15 +42,15 @@ func (h *Hub) grantMint(ctx context.Context, w *link.Welcome, hello link.Hello) 
 		}
 	}
 	if err != nil {
-		h.o.Log.Warn("no mint number is granted now", "station", uint32(hello.Station), "error", err)
+		h.o.Log.Warn("cannot grant a mint number", "station", uint32(hello.Station), "error", err)
 	}
 	if mint != 0 {
 		w.Capabilities = append(w.Capabilities, link.MintGranted(mint))
 	}
 }
 
-// mintFor returns the mint of a copy, or else the command that grants one. Both are zero
-// while some node runs an older program.
+// mintFor returns the mint of a copy, or else the command that grants one. Both are zero while
+// some node runs an older version.
 func (h *Hub) mintFor(hello link.Hello, name [16]byte) (mint uint32, grant fsm.GrantMint, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		fold, err := v.Fold()
@@ -94,8 +94,8 @@ func (h *Hub) mintFromInvitation(v *fsm.View, row fsm.StationRow) (bool, error) 
 	return h.o.Invited(v, row)
 }
 
-// FreeMint returns a national mint that nobody has, for a new station of the commune unit,
-// which may be "". The caller reserves it with fsm.GrantMint.
+// FreeMint returns an unused national mint for a new station of the commune unit, which may be
+// "". The caller reserves it with fsm.GrantMint.
 func (h *Hub) FreeMint(v *fsm.View, unit string) (uint32, error) {
 	return h.freeMint(v, unit, rand.Uint64())
 }
@@ -126,7 +126,7 @@ func (h *Hub) freeMint(v *fsm.View, unit string, start uint64) (uint32, error) {
 	return 0, errors.New("no mint number is free")
 }
 
-// mintUsed reports whether a mint is reserved, or a book has its first id.
+// mintUsed reports whether a mint is reserved, or a register contains its first ID.
 func mintUsed(v *fsm.View, mint uint32) (used bool, err error) {
 	if used, err = v.MintTaken(mint); err != nil || used {
 		return used, err
@@ -171,16 +171,15 @@ func provinceOf(v *fsm.View, unit string) (uint32, error) {
 	return 0, err
 }
 
-// Granted are the numbers for a station that begins.
+// Granted holds the numbers reserved for a new station.
 type Granted struct {
 	Station journal.Station `json:"station"`
 	Epoch   journal.Epoch   `json:"epoch"`
 	Mint    uint32          `json:"mint"`
 }
 
-// GrantStation gives out the next free station number, with its first epoch
-// and mint number, and keeps them for that station. ErrRefused: a node of the hub runs a
-// program that does not know how.
+// GrantStation reserves the next free station number, with epoch 1 and a mint. It returns
+// ErrRefused if a node's version does not support that.
 func (h *Hub) GrantStation(ctx context.Context) (Granted, error) {
 	if !h.Leads() {
 		return Granted{}, ErrNotLeader

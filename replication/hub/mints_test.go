@@ -13,9 +13,9 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestCopiesGetMintNumbers: one node runs an older program. Until it is updated copies
-// are welcome without a number; then each gets one, the same whoever leads, and a station
-// that begins gets numbers that nobody has.
+// TestCopiesGetMintNumbers checks that no mint is granted while one node runs an older version.
+// Afterwards each copy gets the same mint from any leader, and a new station gets unused
+// numbers.
 func TestCopiesGetMintNumbers(t *testing.T) {
 	t.Parallel()
 	const every = 20 * time.Millisecond

@@ -18,7 +18,7 @@ func TestMintsAreNational(t *testing.T) {
 	w := provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 1, Persons: 20, Months: 1}))
 	code, _ := strconv.Atoi(synthetic.ProvinceCode)
 	base, s := uint32(code)*1_000_000, w.Stations[0]
-	// The end of a copy's name is where the hub starts to search.
+	// The last 8 bytes of a copy's name determine where the hub starts to search.
 	named := func(tag byte, start uint64) (name [16]byte) {
 		name[0] = tag
 		binary.BigEndian.PutUint64(name[8:], start)

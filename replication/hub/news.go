@@ -9,8 +9,9 @@ import (
 	"tramxa/replication/link"
 )
 
-// newsName names what a station may have of releases, circulars and signer roots, so that it asks only
-// when there is something new: on some lines a question costs more than a day's records.
+// newsCapability returns a capability with a checksum of the releases, circulars and signer
+// roots available to a station. The station polls only when it changes, because on some
+// networks a poll costs more than a day's records.
 func newsName(v *fsm.View, s journal.Station) (string, error) {
 	newest, err := v.NewestCircular()
 	if err != nil {

@@ -12,16 +12,15 @@ import (
 	"tramxa/replication/identity"
 )
 
-// notifyTries is how often a letter is tried whose outcome is unknown, or whose number
-// another operator took meanwhile.
+// notifyTries bounds the attempts to send a message after an unknown outcome or a number conflict.
 const notifyTries = 5
 
-// Notify puts a letter of the hub into the mailboxes of stations, sealed for each; none named:
-// of all that are not fenced. It returns whose mailboxes have it, also with an error: the
-// rest is to be done again. Any node takes it.
+// Notify encrypts a message for each station in to and adds it to that station's mailbox. If to
+// is empty, it sends to all unfenced stations. It returns the stations that got the message,
+// even after an error; the caller should retry the rest. It works on any node.
 func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) (done []journal.Station, err error) {
 	if h.Leads() {
-		if err := h.raise(ctx); err != nil { // a new hub may not have come to that yet
+		if err := h.raise(ctx); err != nil { // a new hub may not have raised its fold version yet
 			return nil, err
 		}
 	} else if _, led := h.Leader(); !led {
@@ -60,7 +59,7 @@ func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) 
 	return done, nil
 }
 
-// notify brings a letter to one station.
+// notify sends a message to one station.
 func (h *Hub) notify(ctx context.Context, s journal.Station, e journal.Epoch, letter []byte) error {
 	epoch, err := h.epoch(s, e)
 	if err != nil {
@@ -75,10 +74,10 @@ func (h *Hub) notify(ctx context.Context, s journal.Station, e journal.Epoch, le
 		v, _, err := h.orderMail(ctx, c)
 		switch {
 		case errors.Is(err, ErrUnknownOutcome) && try < notifyTries && ctx.Err() == nil:
-			continue // the same again is harmless
+			continue // a retry is harmless
 		case err != nil:
 			return err
-		case v.Outcome == fsm.Differs && try < notifyTries: // a clock that went back, or somebody else at the same moment
+		case v.Outcome == fsm.Differs && try < notifyTries: // the clock went back, or another operator sent at the same time
 			c.Sent = uint64(v.Want) + 1
 			continue
 		}

@@ -14,9 +14,8 @@ import (
 	"tramxa/replication/identity"
 )
 
-// TestOfficeIsTakenInTheEnd: a new leader whose tries to begin fail, as those of one
-// with a slow disk do, tries again: it leads, so nobody else will. The second try here
-// founds the hub and does not learn of it; the third must not found another.
+// TestLeaderInitIsRetried makes initLeader fail, as on a slow disk. The second attempt
+// initializes the hub but reports an error, and the third must not initialize it again.
 func TestOfficeIsTakenInTheEnd(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

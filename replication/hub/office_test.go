@@ -14,8 +14,8 @@ import (
 
 var errSlow = errors.New("the disk is slow")
 
-// TestOfficeIsTriedMoreRarely: a cause that stays neither fills the log nor goes
-// without a warning, and every election begins anew.
+// TestLeaderInitBacksOff checks that a persistent failure is logged as a warning but rarely,
+// and that each election resets the backoff.
 func TestOfficeIsTriedMoreRarely(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var said bytes.Buffer

@@ -13,9 +13,8 @@ import (
 	"tramxa/replication/identity"
 )
 
-// TestNewNodeAmongOldOnes: the others run a program from before the question, which
-// hangs up. A node with an empty disk cannot know from them that it is new: it takes
-// no part, and says which nodes to update.
+// TestNewNodeAmongOldOnes checks that an empty node does not join nodes that lack rpcNodeInfo,
+// and reports which ones to update.
 func TestNewNodeAmongOldOnes(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -61,7 +60,7 @@ func TestNewNodeAmongOldOnes(t *testing.T) {
 	}
 }
 
-// hangUp does what an old node does with a purpose that it does not know.
+// hangUp closes connections, as an old node does for an unknown purpose.
 func hangUp(ln net.Listener, conf *tls.Config) {
 	for {
 		raw, err := ln.Accept()

@@ -17,82 +17,82 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Peer is one voter of the hub.
+// Peer identifies a node of the hub.
 type Peer struct {
-	ID   string `json:"id"`   // as in its certificate; never used again for another machine or an emptied disk
+	ID   string `json:"id"`   // as in its certificate; never reused for another machine or a wiped disk
 	Raft string `json:"raft"` // host:port where the others reach its raft port
-	Link string `json:"link"` // host:port where stations reach it; told to stations that came to a follower
+	Link string `json:"link"` // host:port where stations reach it; followers redirect stations to the leader's
 }
 
-// Times are raft's time-outs. The zero value means 4 s, 4 s, 4 s, 50 ms: on a
-// busy machine shorter ones lose the leader for nothing. A node stands still for a
-// second and more while its database writes tables, and no answer rests on the lease.
+// Timeouts are raft's timeouts. The defaults are 4 s, 4 s, 4 s and 50 ms. Shorter ones cause
+// needless elections on a busy machine, where a node can pause for over a second while its
+// database writes tables. No response depends on the lease.
 type Times struct {
 	Heartbeat, Election, Lease, Commit time.Duration
 }
 
-// Options of a node.
+// Options configure a node.
 type Options struct {
 	Dir       string         // required; created when missing
 	Node      *identity.Node // required: certificate and id
 	Clock     identity.Clock
 	Bind      string // host:port of the raft port; "": Listener must be given
 	Listener  net.Listener
-	Peers     []Peer // all voters, this node among them; raft's configuration wins over it
-	Bootstrap bool   // found the cluster with Peers when all of them are new
+	Peers     []Peer // all voters, including this node; raft's stored configuration takes precedence
+	Bootstrap bool   // bootstrap the cluster with Peers if all of them are new
 
-	// KeepPeers is told when the members of the hub have changed, to be given as
-	// Peers at the next start. Nil: nobody is told.
+	// SavePeers, if not nil, is called when the membership changes. The caller should pass that
+	// list as Peers at the next start.
 	KeepPeers func([]Peer) error
 
 	Times Times
 
 	BlockCache, IndexCache, ValueLogFile int64 // bytes, see fsm.Options
 
-	Reserve uint64 // bytes of the disk that stay free; 0: 1 GiB, or 5 % of the disk up to 2 GiB
-	Ballast int64  // bytes kept for a start on a full disk; 0: 256 MiB
+	Reserve uint64 // bytes of disk space to leave free; 0: 1 GiB, or 5 % of the disk up to 2 GiB
+	Ballast int64  // size of a file that is deleted to allow a start on a full disk; 0: 256 MiB
 
 	LogSegment     int           // bytes of a file of the raft log; 0: 64 MiB
 	SnapshotEvery  uint64        // raft entries after which a snapshot is taken; 0: 16,384
-	SnapshotCheck  time.Duration // how often that is looked at; 0: 10 min
+	SnapshotCheck  time.Duration // how often SnapshotEvery is checked; 0: 10 min
 	TrailingLogs   uint64        // entries kept behind a snapshot for slow nodes; 0: 10,240
 	NoNightly      bool          // no snapshot and state comparison at two in the morning
-	WatchDisk      time.Duration // how often the disk is tried; 0: 2 s, negative: never
-	ContactEvery   time.Duration // how often a station's contact is written down; 0: 5 min
+	WatchDisk      time.Duration // how often the disk is probed; 0: 2 s, negative: never
+	ContactEvery   time.Duration // how often a station's contact time is committed; 0: 5 min
 	MaxUnderWay    int           // batches proposed at once; 0: 32
 	ProposeTimeout time.Duration // to get a proposal into raft; 0: 5 s
 
-	// Level is the highest fold version to which this node may be taken: no program comes
-	// back to it that folds less. 0: the highest that this program folds.
+	// Level is the highest fold version that this node permits, because it cannot roll back to
+	// a binary that supports less. The default is the highest that this binary supports.
 	Level uint8
-	// Slots are finalized before Level rises. Nil: the node has no program to roll back to.
+	// Slots are finalized before Level rises. If nil, the node has no version to roll back to.
 	Slots Slots
 
 	// Invited reports whether a station got its local mint from an invitation. Such a station
 	// changes over to a national mint; one that was given its number by hand does not. nil: none did.
 	Invited func(*fsm.View, fsm.StationRow) (bool, error)
 
-	// Site tells the public address of the phones' site, which stations print in
-	// invitations; "", and nil: there is none.
+	// Site returns the public address of the phone site, which stations print in invitations.
+	// If it is nil or returns "", there is no site.
 	Site func() string
 
-	// OpenBundle verifies bundles for Publish. Nil: this node publishes none, but
-	// keeps and gives out what others publish.
+	// OpenBundle verifies bundles for Publish. If nil, this node cannot publish releases, but
+	// still stores and serves them.
 	OpenBundle   Verifier
 	PartsReserve uint64        // bytes of the disk that parts of releases leave free; 0: 1 GiB
-	GatherEvery  time.Duration // how often missing parts are asked for; 0: 15 s
-	RolloutEvery time.Duration // how often the leader looks whether a release may go on; 0: 1 min
-	ProvedFor    time.Duration // how long a ring must have had a release confirmed; 0: 24 h
-	HeardWithin  time.Duration // stations silent for longer are not waited for; 0: 48 h
+	GatherEvery  time.Duration // how often missing parts are requested; 0: 15 s
+	RolloutEvery time.Duration // how often the leader checks whether a release can advance; 0: 1 min
+	ProvedFor    time.Duration // how long a ring must have run a confirmed release; 0: 24 h
+	HeardWithin  time.Duration // a rollout does not wait for stations that have been silent for longer; 0: 48 h
 
-	// Dial opens connections to other nodes' raft ports. Nil: TCP. Tests cut
-	// lines with it.
+	// Dial connects to another node's raft port. The default is TCP. Tests use it to partition
+	// the network.
 	Dial   func(ctx context.Context, addr string) (net.Conn, error)
-	Now    func() time.Time // nil: that of Keeper, or time.Now; becomes data in commands, never order
+	Now    func() time.Time // nil: Keeper.Now, or time.Now; timestamps commands but never orders them
 	Keeper *hubclock.Keeper // nil: Now is always trusted
 	Log    *slog.Logger     // nil: discarded
 
-	brake func() // tests slow the state machine down with it
+	brake func() // lets tests slow down the state machine
 }
 
 func or[T comparable](v, fallback T) T {
@@ -176,8 +176,8 @@ func (o Options) raftConfig() *raft.Config {
 	c.LocalID = raft.ServerID(o.Node.ID)
 	c.HeartbeatTimeout, c.ElectionTimeout = o.Times.Heartbeat, o.Times.Election
 	c.LeaderLeaseTimeout, c.CommitTimeout = o.Times.Lease, o.Times.Commit
-	c.MaxAppendEntries = 16 // full batches with their cribs: some 6 MB, which a slow line carries within the time of a call
-	c.BatchApplyCh = false  // with it a time-out of Apply means nothing
+	c.MaxAppendEntries = 16 // about 6 MB for full batches with their caches, which a slow network carries within the RPC timeout
+	c.BatchApplyCh = false  // batching would make Apply's timeout ineffective
 	c.ShutdownOnRemove = true
 	c.TrailingLogs, c.SnapshotThreshold, c.SnapshotInterval = o.TrailingLogs, o.SnapshotEvery, o.SnapshotCheck
 	c.NoLegacyTelemetry = true

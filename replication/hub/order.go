@@ -11,21 +11,21 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// ErrOldNodes means that the hub's fold version has no desk yet.
+// ErrOldNodes means that the hub's fold version is too low for the operation.
 var ErrOldNodes = hint.Wrap(fmt.Errorf("%w: the hub's update is not finalized", ErrRefused), "update every node that runs an older program, then run 'tramxa hub finalize'")
 
-// An order is repeated for orderPatience while no leader answers. One that lost its power
-// does not hang up, so a try ends after orderTry.
+// Execute retries for executeTimeout while no leader responds. A leader that lost power does
+// not close its connections, so each attempt ends after attemptTimeout.
 const (
 	orderPatience = 15 * time.Second
 	orderTry      = 5 * time.Second
 	orderAgain    = 100 * time.Millisecond
 )
 
-// Order has the leader decide about an operator's command, from any node. It returns when
-// the command is committed and, unless this node is far behind, applied here. It takes edits
-// of the desk, registrations, fences, released installations, units and mint numbers. After
-// ErrUnknownOutcome the command may still take effect.
+// Execute runs an operator's command on the leader, from any node. It returns when the command
+// is committed and, unless this node is far behind, applied here. c must be an EditDocuments,
+// RegisterStation, FenceStation, UnbindInstall, AddUnits or GrantMint. After ErrUnknownOutcome
+// the command may still take effect.
 func (h *Hub) Order(ctx context.Context, c fsm.Command) error {
 	if err := checkOrder(c); err != nil {
 		return err
@@ -47,7 +47,7 @@ func (h *Hub) Order(ctx context.Context, c fsm.Command) error {
 	}
 }
 
-// operators reports whether Order takes a command.
+// isOperatorCommand reports whether Execute accepts c.
 func operators(c fsm.Command) bool {
 	switch c.(type) {
 	case fsm.EditDesk, fsm.RegisterStation, fsm.FenceStation, fsm.ReleaseInstall, fsm.AddUnits, fsm.GrantMint:
@@ -56,10 +56,10 @@ func operators(c fsm.Command) bool {
 	return false
 }
 
-// checkOrder refuses a command that nodes could not read: all of them would stop at it.
+// checkCommand rejects a command that cannot be decoded, which would stop every node.
 func checkOrder(c fsm.Command) error {
 	if !operators(c) {
-		return fmt.Errorf("%w: %T is no operator's command", ErrRefused, c)
+		return fmt.Errorf("%w: %T is not an operator command", ErrRefused, c)
 	}
 	b, err := fsm.EncodeCommand(c)
 	if err == nil {
@@ -86,7 +86,7 @@ func (h *Hub) orderOnce(ctx context.Context, c fsm.Command) error {
 	case fsm.Done:
 		return nil
 	case fsm.Differs:
-		if h.fsm.Applied().Index < index { // deciding anew would read the same
+		if h.fsm.Applied().Index < index { // a retry would read the same stale state
 			return ErrBusy
 		}
 		return docstore.ErrStale
@@ -94,7 +94,7 @@ func (h *Hub) orderOnce(ctx context.Context, c fsm.Command) error {
 	return fmt.Errorf("%w: %s", ErrRefused, or(v.Reason, v.Outcome.String()))
 }
 
-// HasDesk reports whether the fold version in force has the desk, as far as this node knows.
+// HasDocuments reports whether this node's current fold version has the document store.
 func (h *Hub) HasDesk() bool {
 	var fold uint32
 	err := h.fsm.View(func(v *fsm.View) (err error) {
@@ -104,7 +104,7 @@ func (h *Hub) HasDesk() bool {
 	return err == nil && fold >= fsm.DeskFold
 }
 
-// awaitDesk gives a new hub the moment that it needs to come to its fold version.
+// awaitDocuments waits briefly for a new hub to raise its fold version to fsm.DocumentsFold.
 func (h *Hub) awaitDesk(ctx context.Context) error {
 	for end := time.Now().Add(mailWait); !h.HasDesk(); time.Sleep(orderAgain) {
 		_, led := h.Leader()
@@ -124,7 +124,7 @@ func (h *Hub) awaitDesk(ctx context.Context) error {
 	return nil
 }
 
-// CatchUp waits a little until this node has applied what the leader has now.
+// CatchUp waits briefly for this node to apply everything that the leader has applied.
 func (h *Hub) CatchUp(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, orderTry)
 	defer cancel()

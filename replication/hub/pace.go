@@ -7,17 +7,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A follower acknowledges what it has stored, not what it has applied, and raft lets 128
-// deliveries wait for its state machine. One that folds slower than the leader would fall
-// minutes behind, and once elected take nothing for as long. So it leaves new entries
-// unanswered while more than maxBacklog deliveries wait. The hub then goes at the pace of
-// a majority, and a slower node lacks entries and cannot be elected.
+// A follower acknowledges entries when it has stored them, and raft queues up to 128 groups of
+// entries for the state machine. A follower that folds more slowly than the leader could fall
+// minutes behind and, if elected, be unavailable for as long. So it delays new entries while
+// more than maxBacklog groups are queued. The hub then runs at the speed of a majority, and a
+// slower node lacks entries and cannot be elected.
 const (
 	maxBacklog = 4
-	maxHold    = 10 * time.Second // well below the time after which the leader gives a call up
+	maxHold    = 10 * time.Second // well below the leader's RPC timeout
 )
 
-// paced is the transport as raft sees it: its calls come through pace.
+// throttledTransport is a raft transport whose incoming RPCs pass through Hub.throttle.
 type paced struct {
 	*raft.NetworkTransport
 	calls chan raft.RPC
@@ -25,8 +25,8 @@ type paced struct {
 
 func (p paced) Consumer() <-chan raft.RPC { return p.calls }
 
-// pace hands the calls of other nodes to raft. Votes and heartbeats never wait. A
-// connection has one call at a time, so none overtakes another of its connection.
+// throttle passes incoming RPCs to raft, delaying only those that append entries. A connection
+// has one RPC at a time, so their order is preserved.
 func (h *Hub) pace() {
 	for {
 		select {
@@ -46,7 +46,7 @@ func (h *Hub) pace() {
 	}
 }
 
-// hold waits for the state machine, unless that waits for room on the disk.
+// waitForBacklog waits for the state machine to catch up, unless it is waiting for disk space.
 func (h *Hub) hold() {
 	for begin := time.Now(); h.backlog() > maxBacklog && time.Since(begin) < maxHold && h.room.Check() == nil; {
 		select {
@@ -57,7 +57,7 @@ func (h *Hub) hold() {
 	}
 }
 
-// mayApply is asked before each transaction of the state machine.
+// mayApply is called before each transaction of the state machine.
 func (h *Hub) mayApply() error {
 	if h.o.brake != nil {
 		h.o.brake()
@@ -65,8 +65,8 @@ func (h *Hub) mayApply() error {
 	return h.room.Check()
 }
 
-// backlog is how many deliveries of committed entries wait for the state machine.
+// backlog returns how many groups of committed entries are queued for the state machine.
 func (h *Hub) backlog() int {
-	n, _ := strconv.Atoi(h.raft.Stats()["fsm_pending"]) // TestSlowFollowersSetThePace fails when raft names it otherwise
+	n, _ := strconv.Atoi(h.raft.Stats()["fsm_pending"]) // TestSlowFollowersThrottleLeader fails if raft renames this key
 	return n
 }

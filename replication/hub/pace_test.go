@@ -16,8 +16,8 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestSlowFollowersSetThePace: while both followers fold nothing, as under a long compaction,
-// the leader gets only a few batches ahead. So whoever leads next has little to catch up with.
+// TestSlowFollowersThrottleLeader checks that the leader gets only a few batches ahead while
+// both followers are stalled.
 func TestSlowFollowersSetThePace(t *testing.T) {
 	t.Parallel()
 	var only atomic.Pointer[string] // the node that may fold; nil: all
@@ -78,7 +78,7 @@ func (c halting) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// TestLeaderOutlastsAStandstill stops all traffic between the nodes for 2.4 seconds, in the
+// TestLeaderSurvivesNetworkPause stops all traffic between the nodes for 2.4 seconds, in the
 // middle of a request. Only raft's lease may end the leader's term, so with a lease far longer
 // than any delay of a busy machine the request succeeds in the same term.
 // TestDefaultTimeoutsCoverAPause checks the lease that servers run with.

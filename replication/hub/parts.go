@@ -15,26 +15,26 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// ErrNoRoom: the parts of a release do not fit beside what the node needs.
-var ErrNoRoom = errors.New("too little room on the disk")
+// ErrNoSpace means that the parts of a release would not leave the reserved disk space free.
+var ErrNoRoom = errors.New("not enough disk space")
 
 // hash is the SHA-256 of a part, and its name.
 type hash = [32]byte
 
-// partSuffix ends the name of a part that has not come whole yet.
+// partSuffix ends the name of an incomplete part.
 const partSuffix = ".part"
 
 const spoolPattern = "incoming-*"
 
-// parts is the files of releases on this node: each under its hash, written
-// beside, synced and renamed, and read through once before it is given to
-// anybody. They are no state: what is lost or damaged comes back from a peer.
+// parts stores the files of releases on this node, each named by its hash. A file is written
+// under a temporary name, synced, verified and renamed. Parts are not replicated state; a lost
+// or damaged one is fetched from another node.
 type parts struct {
 	dir     string
 	reserve uint64 // bytes that stay free on the disk
 
 	mu   sync.Mutex
-	held map[hash]int64 // whole and verified → size
+	held map[hash]int64 // sizes of the complete, verified parts
 	busy map[hash]bool  // being written
 }
 
@@ -42,7 +42,7 @@ func openParts(dir string, reserve uint64) (*parts, error) {
 	if err := vfs.OS.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	left, err := filepath.Glob(filepath.Join(dir, spoolPattern)) // of a publishing that was cut short
+	left, err := filepath.Glob(filepath.Join(dir, spoolPattern)) // left by an interrupted PublishFrom
 	for _, name := range left {
 		err = errors.Join(err, os.Remove(name))
 	}
@@ -54,7 +54,7 @@ func openParts(dir string, reserve uint64) (*parts, error) {
 
 func (p *parts) name(h hash) string { return filepath.Join(p.dir, hex.EncodeToString(h[:])) }
 
-// holds returns the size of a part that is here whole.
+// holds returns the size of a complete, verified part.
 func (p *parts) holds(h hash) (int64, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -62,7 +62,7 @@ func (p *parts) holds(h hash) (int64, bool) {
 	return n, ok
 }
 
-// claim reserves the writing of a part; false when somebody else does it.
+// claim reserves a part for writing. It returns false if the part is already claimed.
 func (p *parts) claim(h hash) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -79,8 +79,8 @@ func (p *parts) unclaim(h hash) {
 	delete(p.busy, h)
 }
 
-// look verifies a file that an earlier run left; one that is not what its name
-// says is removed. It reports whether the part is here.
+// check reports whether a part is present. It verifies a file left by an earlier run, and
+// removes it if its hash or size is wrong.
 func (p *parts) look(h hash, size int64) (bool, error) {
 	if n, ok := p.holds(h); ok {
 		return n == size, nil
@@ -107,8 +107,8 @@ func (p *parts) look(h hash, size int64) (bool, error) {
 	return true, nil
 }
 
-// ErrAltered: bytes that are not the part they should be.
-var ErrAltered = errors.New("a part is not what the release names")
+// ErrPartMismatch means that a part does not have the size or hash that its release lists.
+var ErrAltered = errors.New("part does not match the release")
 
 func verify(name string, h hash) error {
 	f, err := os.Open(name)
@@ -126,9 +126,8 @@ func verify(name string, h hash) error {
 	return nil
 }
 
-// begin opens the unfinished file of a claimed part for writing at its end, and
-// returns how many bytes an earlier try has left. The disk must have room for the
-// rest.
+// begin opens the incomplete file of a claimed part for appending, and returns its current
+// size. It fails if the disk lacks space for the rest.
 func (p *parts) begin(h hash, size int64) (*os.File, int64, error) {
 	f, err := os.OpenFile(p.name(h)+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -153,7 +152,7 @@ func seek0(f *os.File) error {
 	return err
 }
 
-// room reports whether so many bytes more may be written.
+// checkSpace returns ErrNoSpace unless the given number of bytes can be written.
 func (p *parts) room(bytes int64) error {
 	free, err := vfs.OS.Free(p.dir)
 	if err != nil {
@@ -165,8 +164,7 @@ func (p *parts) room(bytes int64) error {
 	return nil
 }
 
-// finish verifies an unfinished file that has come to its end and gives it its
-// name. One that is not the part is removed.
+// finish syncs, verifies and renames a completely written file. It removes a file with the wrong hash.
 func (p *parts) finish(f *os.File, h hash, size int64) error {
 	name := f.Name()
 	err := f.Sync()
@@ -216,7 +214,7 @@ func (p *parts) spool(from io.Reader) (*os.File, int64, error) {
 	}
 }
 
-// put writes a part from a reader, whole, unless it is here already.
+// put stores a complete part from a reader, unless it is already present.
 func (p *parts) put(h hash, size int64, from io.Reader) error {
 	if ok, err := p.look(h, size); ok || err != nil {
 		return err
@@ -230,7 +228,7 @@ func (p *parts) put(h hash, size int64, from io.Reader) error {
 	}
 	n, err := io.Copy(f, io.LimitReader(from, size+1))
 	if err == nil && n != size {
-		err = fmt.Errorf("%w: %d bytes in place of %d", ErrAltered, n, size)
+		err = fmt.Errorf("%w: got %d bytes, want %d", ErrAltered, n, size)
 	}
 	if err != nil {
 		return errors.Join(err, f.Close(), os.Remove(f.Name()))
@@ -238,14 +236,14 @@ func (p *parts) put(h hash, size int64, from io.Reader) error {
 	return p.finish(f, h, size)
 }
 
-// open opens a part that is here whole.
+// open opens a complete, verified part.
 func (p *parts) open(h hash) (*os.File, int64, error) {
 	size, ok := p.holds(h)
 	if !ok {
 		return nil, 0, fs.ErrNotExist
 	}
 	f, err := os.Open(p.name(h))
-	if errors.Is(err, fs.ErrNotExist) { // somebody took it away: it comes again
+	if errors.Is(err, fs.ErrNotExist) { // the file was deleted; syncParts fetches it again
 		p.mu.Lock()
 		delete(p.held, h)
 		p.mu.Unlock()
@@ -253,7 +251,7 @@ func (p *parts) open(h hash) (*os.File, int64, error) {
 	return f, size, err
 }
 
-// sweep removes every file that wanted does not ask for and nobody is writing.
+// sweep removes every part that is neither in wanted nor being written.
 func (p *parts) sweep(wanted map[hash]int64) error {
 	names, err := vfs.OS.ReadDir(p.dir)
 	if err != nil {
@@ -263,7 +261,7 @@ func (p *parts) sweep(wanted map[hash]int64) error {
 	for _, name := range names {
 		b, err := hex.DecodeString(strings.TrimSuffix(name, partSuffix))
 		if err != nil || len(b) != len(hash{}) {
-			continue // none of ours
+			continue // not a part
 		}
 		h := hash(b)
 		p.mu.Lock()

@@ -11,17 +11,17 @@ import (
 	"time"
 )
 
-// Parts between the nodes of a hub, version 1, on the raft port after the purpose
-// byte 2. The asking node sends questions one after the other:
+// Nodes fetch parts from each other on the raft port, after purpose byte 2. The client sends
+// requests one at a time:
 //
 //	version u8 (1) · hash 32 · offset u64, big-endian
 //
-// and gets for each
+// Each response is:
 //
-//	answer u8 (1 here it is, 2 not held) · size u64 · the bytes from offset on
+//	status u8 (1 found, 2 not found) · size u64 · the bytes from offset on
 //
-// A hash of zeros asks nothing but whether the node knows parts at all: answer 2.
-// What arrives is believed only when the whole has its hash.
+// A zero hash probes whether the node supports parts, and gets status 2. The client verifies
+// the hash of the complete file.
 const (
 	peerVersion  = 1
 	peerQuestion = 1 + 32 + 8
@@ -33,12 +33,12 @@ const (
 
 var errNotHeld = errors.New("the peer does not hold this part")
 
-// serveParts answers a peer's questions until it hangs up or the node stops.
+// serveParts serves a peer's requests for parts until it disconnects or the node stops.
 func (h *Hub) serveParts(c net.Conn) {
 	defer c.Close()
 	for {
 		if err := h.answerPeer(c); err != nil {
-			h.o.Log.Debug("a peer's questions for parts ended", "error", err)
+			h.o.Log.Debug("parts connection ended", "error", err)
 			return
 		}
 	}
@@ -53,7 +53,7 @@ func (h *Hub) answerPeer(c net.Conn) error {
 		return err
 	}
 	if q[0] != peerVersion {
-		return fmt.Errorf("questions of version %d", q[0])
+		return fmt.Errorf("unsupported parts protocol version %d", q[0])
 	}
 	file, size, err := h.parts.open(hash(q[1:33]))
 	offset := binary.BigEndian.Uint64(q[33:])
@@ -72,7 +72,7 @@ func (h *Hub) answerPeer(c net.Conn) error {
 	return err
 }
 
-// patientWriter gives each piece a while to leave.
+// deadlineWriter resets the deadline before each Write.
 type patientWriter struct{ net.Conn }
 
 func (w patientWriter) Write(b []byte) (int, error) {
@@ -82,7 +82,7 @@ func (w patientWriter) Write(b []byte) (int, error) {
 	return w.Conn.Write(b)
 }
 
-// asker is a line to a peer for parts.
+// partClient is a connection for fetching parts from another node.
 type asker struct{ net.Conn }
 
 func (h *Hub) ask(ctx context.Context, p Peer) (*asker, error) {
@@ -95,7 +95,7 @@ func (h *Hub) ask(ctx context.Context, p Peer) (*asker, error) {
 	return &asker{c}, nil
 }
 
-// question asks for a part from an offset and returns its size; errNotHeld.
+// request requests a part from an offset and returns its size, or errNotHeld.
 func (a *asker) question(x hash, offset int64) (int64, error) {
 	if err := a.SetDeadline(time.Now().Add(peerPatience)); err != nil {
 		return 0, err
@@ -114,17 +114,17 @@ func (a *asker) question(x hash, offset int64) (int64, error) {
 	case peerNotHeld:
 		return 0, errNotHeld
 	}
-	return 0, fmt.Errorf("a peer's answer of kind %d", b[0])
+	return 0, fmt.Errorf("unknown parts response status %d", b[0])
 }
 
-// bring copies the rest of a part from a peer to the end of f.
+// download appends the rest of a part to f.
 func (a *asker) bring(x hash, size, have int64, f *os.File) error {
 	n, err := a.question(x, have)
 	if err != nil {
 		return err
 	}
 	if n != size {
-		return fmt.Errorf("%w: the peer's has %d bytes", ErrAltered, n)
+		return fmt.Errorf("%w: the peer's file has %d bytes", ErrAltered, n)
 	}
 	for have < size {
 		if err := a.SetDeadline(time.Now().Add(peerPatience)); err != nil {
@@ -139,7 +139,7 @@ func (a *asker) bring(x hash, size, have int64, f *os.File) error {
 	return nil
 }
 
-// knowsParts asks a peer whether its program knows releases.
+// knowsParts checks that a peer's version supports releases.
 func (h *Hub) knowsParts(ctx context.Context, p Peer) error {
 	a, err := h.ask(ctx, p)
 	if err != nil {

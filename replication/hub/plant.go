@@ -15,36 +15,36 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Lineage tells the nodes of a hub that was planted from a copy from those of the
-// hub before it, and from nodes planted from another copy: they do not talk. Zero
-// is a hub that was founded. It is also the incarnation in the planted state.
+// Lineage identifies a hub that was restored from a backup, and is also the incarnation in its
+// state. Nodes of different lineages reject each other's raft connections, which separates a
+// restored hub from the original and from other restores. It is zero for a hub that was never
+// restored.
 type Lineage [8]byte
 
-// lineageFile lies in a node's directory when its hub was planted.
+// lineageFile holds the Lineage in the directory of a restored hub's node.
 const lineageFile = "LINEAGE"
 
-// PlantOptions of Plant. Dir, Peers and Lineage are required.
+// SeedOptions configure SeedNode. Dir, Peers and Lineage are required.
 type PlantOptions struct {
 	Dir     string // as Options.Dir; must hold no node yet
 	Peers   []Peer // all voters of the new hub
 	Lineage Lineage
 	Backup  BackupID         // the backup that the stream comes from
-	Now     func() time.Time // nil: time.Now; see plantTerm
+	Now     func() time.Time // nil: time.Now; see seedTerm
 	Log     *slog.Logger     // nil: discarded
 }
 
-// ErrPlanted: the directory holds a node already.
+// ErrNodeExists means that the directory already holds a node.
 var ErrPlanted = errors.New("the directory holds a hub node already")
 
-// Plant makes the directory of a node whose state is that of a snapshot stream,
-// in a new hub of these peers. Every node of that hub is planted with the same
-// stream, peers and lineage: raft then finds all of them at the same entry, and any
-// majority goes on from there. The state records the restore, and its credentials are
-// suspended; see Restore. A directory half made must be
-// thrown away: callers make it beside and rename it.
+// SeedNode creates the directory of a node of a new hub from a snapshot stream. Every node of
+// that hub must be seeded with the same stream, peers and lineage. They then start at the same
+// log index, and any majority can proceed. The state records the restore, and its credentials
+// are suspended; see Restore. After an error the directory must be discarded, so callers build
+// it under a temporary name.
 func Plant(o PlantOptions, from io.Reader) (r fsm.Rewritten, err error) {
 	if o.Lineage == (Lineage{}) || len(o.Peers) == 0 {
-		return r, errors.New("a planted hub needs peers and a lineage")
+		return r, errors.New("a restored hub needs peers and a lineage")
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
@@ -68,15 +68,14 @@ func Plant(o PlantOptions, from io.Reader) (r fsm.Rewritten, err error) {
 	return r, vfs.WriteFileAtomic(vfs.OS, filepath.Join(o.Dir, lineageFile), o.Lineage[:], 0o600)
 }
 
-// plantSnapshot writes the state as raft keeps its own snapshots: the first start
-// takes it from there.
+// seedSnapshot writes the state to raft's snapshot store, from which the first start restores it.
 func plantSnapshot(o PlantOptions, from io.Reader) (r fsm.Rewritten, err error) {
 	head, from, err := fsm.PeekHeader(from)
 	if err != nil {
 		return r, err
 	}
 	if head.Index == 0 || head.Term == 0 {
-		return r, fmt.Errorf("%w: it is of a hub that never ran", fsm.ErrSnapshot)
+		return r, fmt.Errorf("%w: it is from a hub that never ran", fsm.ErrSnapshot)
 	}
 	changes, err := restoreChanges(o)
 	if err != nil {
@@ -86,7 +85,7 @@ func plantSnapshot(o PlantOptions, from io.Reader) (r fsm.Rewritten, err error) 
 	if err != nil {
 		return r, fmt.Errorf("snapshots: %w", err)
 	}
-	_, trans := raft.NewInmemTransport("") // only to write addresses as raft does
+	_, trans := raft.NewInmemTransport("") // needed only to encode addresses
 	sink, err := snaps.Create(1, head.Index, head.Term, Options{Peers: o.Peers}.servers(), 1, trans)
 	if err != nil {
 		return r, err
@@ -97,12 +96,11 @@ func plantSnapshot(o PlantOptions, from io.Reader) (r fsm.Rewritten, err error) 
 	return r, sink.Close()
 }
 
-// plantTerm lets the node begin in the term of its snapshot or later. In an earlier
-// one it would write entries that raft takes for older than the snapshot. Later is
-// the second of its planting: a hub that was planted from the same copy before has
-// used the terms after the snapshot's for other entries, and raft takes entries of
-// one index and term for the same. The nodes need not agree; raft settles on the
-// latest. A clock that is behind costs only this.
+// seedTerm sets the node's raft term to the later of the snapshot's term and the current Unix
+// time. With an earlier term, new entries would look older than the snapshot. The time keeps
+// terms distinct from those of an earlier hub restored from the same backup, since raft assumes
+// that entries with equal index and term are equal. The nodes need not agree; raft adopts the
+// highest term. A slow clock loses only this protection.
 func plantTerm(o PlantOptions, raftDir string, term uint64) error {
 	if now := o.Now().Unix(); now > 0 {
 		term = max(term, uint64(now))
@@ -133,7 +131,7 @@ func (h *Hub) lineage() (Lineage, error) {
 	return want, vfs.WriteFileAtomic(vfs.OS, filepath.Join(h.o.Dir, lineageFile), want[:], 0o600)
 }
 
-// lineageOf reads a node's lineage; zero when its hub was founded.
+// lineageOf reads a node's lineage. It is zero if the hub was never restored.
 func lineageOf(dir string) (l Lineage, err error) {
 	name := filepath.Join(dir, lineageFile)
 	if _, err := vfs.OS.Stat(name); err != nil {

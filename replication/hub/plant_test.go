@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// TestPlantedTwiceInOtherTerms: what two hubs planted from one copy write never has
-// the same term, and a clock that is behind, even before 1970, leaves the copy's.
+// TestSeedingTwiceUsesDifferentTerms also checks that a slow clock, even one before 1970,
+// leaves the snapshot's term.
 func TestPlantedTwiceInOtherTerms(t *testing.T) {
 	t.Parallel()
 	const copied = 3
@@ -51,7 +51,7 @@ func TestPlantedTwiceInOtherTerms(t *testing.T) {
 	}
 }
 
-// founded is the snapshot stream of a hub that was founded in this term.
+// founded returns the snapshot stream of a hub that was initialized in the given term.
 func founded(t *testing.T, term uint64) []byte {
 	t.Helper()
 	f, err := fsm.Open(fsm.Options{Dir: filepath.Join(t.TempDir(), "state"), BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 16 << 20})

@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// propose puts a command through raft and returns the state machine's verdict,
-// after the command is committed by a majority and applied on this node.
+// propose submits a command to raft. It returns the state machine's result and the raft index
+// after a majority has committed the command and this node has applied it.
 func (h *Hub) propose(ctx context.Context, c fsm.Command) (fsm.Verdict, uint64, error) {
 	data, err := fsm.EncodeCommand(c)
 	if err != nil {
@@ -49,9 +49,8 @@ func (h *Hub) propose(ctx context.Context, c fsm.Command) (fsm.Verdict, uint64, 
 	return fsm.Verdict{}, 0, ErrUnknownOutcome
 }
 
-// await waits for a future of raft. A future on its way when raft shuts down may
-// never be answered, so the wait ends with the node too; what became of it is
-// unknown then.
+// await waits for a raft future. A future may never complete once raft shuts down, so await
+// returns ErrUnknownOutcome when the node stops.
 func (h *Hub) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- f.Error() }()
@@ -63,15 +62,15 @@ func (h *Hub) await(ctx context.Context, f raft.Future) error {
 	case <-h.stop:
 	case <-h.down:
 	}
-	return fmt.Errorf("%w: the node stops", ErrUnknownOutcome)
+	return fmt.Errorf("%w: the node is stopping", ErrUnknownOutcome)
 }
 
-// stillLeads asks a majority whether this node still leads.
+// verifyLeader confirms with a majority that this node is still the leader.
 func (h *Hub) stillLeads(ctx context.Context) bool {
 	return h.Leads() && h.await(ctx, h.raft.VerifyLeader()) == nil
 }
 
-// order proposes a command that is no batch; any verdict but Done is an error.
+// proposeAdmin proposes a command other than a batch. Any outcome but Done is an error.
 func (h *Hub) order(ctx context.Context, c fsm.Command) error {
 	v, _, err := h.propose(ctx, c)
 	if err == nil && v.Outcome != fsm.Done {
@@ -80,23 +79,23 @@ func (h *Hub) order(ctx context.Context, c fsm.Command) error {
 	return err
 }
 
-// now is the leader's time as it goes into commands: seconds, never below 0.
+// now returns the time for commands, in Unix seconds and never negative.
 func (h *Hub) now() int64 { return max(h.o.Now().Unix(), 0) }
 
-// The wait after a try to take office that failed is officeAgain and twice as long
-// after each that follows, up to officeRarely. A try may fail while this node goes on
-// leading: its disk was too slow, say. Nobody else would lead then. After officeLate
-// it is no passing thing any more, and somebody should know.
+// A failed initLeader is retried with a backoff that doubles from leaderInitBackoff to
+// leaderInitMaxBackoff. It can fail while this node stays the leader, for example on a slow
+// disk, so no other node would take over. After leaderInitWarnAfter, failures are logged as
+// warnings.
 const (
 	officeAgain  = time.Second
 	officeRarely = 30 * time.Second
 	officeLate   = time.Minute
 )
 
-// lead follows leadership: a new leader first makes sure that it has applied all
-// that was committed before, which take does, and only then answers stations.
+// lead reacts to leadership changes. A new leader calls take, which waits until all earlier
+// entries are applied, before it serves stations.
 func (h *Hub) lead(take func() error) {
-	var begin <-chan time.Time // when to take office; nil: this node does not lead, or has
+	var begin <-chan time.Time // when to call take; nil if this node is a follower or already ready
 	var elected time.Time
 	var wait time.Duration
 	for {
@@ -118,7 +117,7 @@ func (h *Hub) lead(take func() error) {
 				if time.Since(elected) >= officeLate {
 					level = slog.LevelWarn
 				}
-				h.o.Log.Log(context.Background(), level, "leadership not begun yet", "error", err, "again", wait)
+				h.o.Log.Log(context.Background(), level, "leader is not ready yet", "error", err, "again", wait)
 				begin = time.After(wait)
 				wait = min(2*wait, officeRarely)
 			}
@@ -132,17 +131,17 @@ func (h *Hub) takeOffice() error {
 		return err
 	}
 	if err := h.found(); err != nil {
-		return fmt.Errorf("the hub is not founded: %w", err)
+		return fmt.Errorf("initialize the hub: %w", err)
 	}
 	h.ready.Store(term)
 	select {
 	case h.office <- struct{}{}:
-	default: // it has not looked since the last time
+	default: // a wakeup is already pending
 	}
 	return nil
 }
 
-// found gives a new hub its incarnation.
+// initCluster sets the incarnation of a new hub.
 func (h *Hub) found() error {
 	var known [8]byte
 	err := h.fsm.View(func(v *fsm.View) (err error) {

@@ -17,14 +17,14 @@ import (
 	"tramxa/replication/identity"
 )
 
-// What nodes of one authority ask each other, members or not, on the raft port after
-// the purpose byte 4:
+// Nodes with certificates from the same CA, members or not, make RPCs on the raft port after
+// purpose byte 4:
 //
-//	version u8 (1) · question u8
+//	version u8 (1) · RPC u8
 //
-// The answer is be32 length · JSON, at most maxAnswer. To askState the bytes of a
-// snapshot follow. After askChange the asking node sends a Change, framed like an answer;
-// after askFinalize a level, and the answer is an error text or "".
+// The response is a frame: be32 length · JSON of at most maxFrame bytes. For rpcSnapshot, the
+// bytes of a snapshot follow it. For rpcChange the client first sends a Change in a frame. For
+// rpcFinalize it sends a level, and the response is an error text or "".
 const (
 	questionVersion = 1
 	askNeighbour    = 1
@@ -35,33 +35,33 @@ const (
 	maxMembers      = 64
 )
 
-// errOldNode: the node's program does not know the question.
+// errOldNode means that the node's version does not support the RPC.
 var errOldNode = errors.New("runs an older tramxa, which cannot answer")
 
-// neighbour is what a node says of itself, and of the node that asks.
+// nodeInfo is a node's response to rpcNodeInfo: its own status, and whether it has seen the caller.
 type neighbour struct {
 	ID      string   `json:"id"`
-	Heard   bool     `json:"heard"` // the asking node has taken part in raft with this one
-	Begun   bool     `json:"begun"` // this node has taken part in a hub
+	Heard   bool     `json:"heard"` // the caller has exchanged raft traffic with this node
+	Begun   bool     `json:"begun"` // this node has history beyond the bootstrap entry
 	Waits   string   `json:"waits,omitempty"`
 	Leader  string   `json:"leader,omitempty"`
 	Applied uint64   `json:"applied"`
-	Level   uint8    `json:"level,omitempty"`  // see Options.Level; 0 of a program before levels, which folds level 1
-	Newest  uint8    `json:"newest,omitempty"` // level that the program folds; 0 of a program that cannot finalize
+	Level   uint8    `json:"level,omitempty"`  // see Options.Level; 0 for a version without levels, which supports level 1
+	Newest  uint8    `json:"newest,omitempty"` // highest level that the binary supports; 0 for a version that cannot finalize
 	Trial   bool     `json:"trial,omitempty"`  // its slots refuse to be finalized now
 	Lineage Lineage  `json:"lineage"`
 	Members []Peer   `json:"members"` // with the addresses for stations
-	Voters  []string `json:"voters"`  // ids, by raft
+	Voters  []string `json:"voters"`  // IDs, from raft's configuration
 
 	Clock hubclock.Sample `json:"clock,omitzero"`
 	About json.RawMessage `json:"about,omitempty"` // see Describe
 }
 
-// serveQuestion answers one question and hangs up.
+// serveRPC handles one RPC and closes the connection.
 func (h *Hub) serveQuestion(c net.Conn) {
 	defer c.Close()
 	if err := h.answerQuestion(c); err != nil {
-		h.o.Log.Debug("a node's question ended", "error", err)
+		h.o.Log.Debug("node RPC failed", "error", err)
 	}
 }
 
@@ -82,24 +82,24 @@ func (h *Hub) answerQuestion(c net.Conn) error {
 		return writeAnswer(c, h.asNeighbour(id))
 	case [2]byte{questionVersion, askState}:
 		if _, ok := h.members.peer(id); !ok {
-			return fmt.Errorf("node %s is no member and asks for the state", id)
+			return fmt.Errorf("node %s requests the state but is not a member", id)
 		}
 		return h.lendState(c)
 	case [2]byte{questionVersion, askChange}:
 		if _, ok := h.members.peer(id); !ok {
-			return writeAnswer(c, answerOf(because(WhyNoMember, "node %s is no member of this hub", id)))
+			return writeAnswer(c, answerOf(because(WhyNoMember, "node %s is not a member of this hub", id)))
 		}
 		return h.answerChange(c)
 	case [2]byte{questionVersion, askFinalize}:
 		if _, ok := h.members.peer(id); !ok {
-			return fmt.Errorf("node %s is no member and asks to finalize", id)
+			return fmt.Errorf("node %s requests finalizing but is not a member", id)
 		}
 		return h.answerFinalize(c)
 	}
-	return fmt.Errorf("question %d of version %d", q[1], q[0])
+	return fmt.Errorf("unknown RPC %d of version %d", q[1], q[0])
 }
 
-// asNeighbour is what this node says to the node id.
+// nodeInfoFor returns this node's response to rpcNodeInfo from the node id.
 func (h *Hub) asNeighbour(id string) neighbour {
 	n := neighbour{ID: h.o.Node.ID, Heard: h.notes.knows(id), Begun: h.begun(), Waits: h.Waits(), Applied: h.fsm.Applied().Index, Level: h.Allowed(),
 		Newest: register.Newest(), Trial: h.onTrial(), Lineage: h.stream.kin(), Members: h.members.all(), Voters: []string{}, Clock: h.clockSample()}
@@ -117,7 +117,7 @@ func (h *Hub) asNeighbour(id string) neighbour {
 	return n
 }
 
-// begun reports whether this node holds more than the founding entry.
+// hasHistory reports whether this node has more than the bootstrap entry.
 func (h *Hub) begun() bool {
 	last, err := h.logs.LastIndex()
 	return err != nil || last > 1 || h.fsm.Applied().Index > 0
@@ -135,13 +135,13 @@ func writeAnswer(c io.Writer, v any) error {
 func readAnswer(r io.Reader, v any) error {
 	var n [4]byte
 	if _, err := io.ReadFull(r, n[:]); errors.Is(err, io.EOF) {
-		return errOldNode // the line ends without a byte
+		return errOldNode // an older node closes the connection without responding
 	} else if err != nil {
 		return err
 	}
 	size := binary.BigEndian.Uint32(n[:])
 	if size > maxAnswer {
-		return fmt.Errorf("an answer of %d bytes", size)
+		return fmt.Errorf("frame of %d bytes is too large", size)
 	}
 	b := make([]byte, size)
 	if _, err := io.ReadFull(r, b); err != nil {
@@ -150,23 +150,24 @@ func readAnswer(r io.Reader, v any) error {
 	return json.Unmarshal(b, v)
 }
 
-// decodeNeighbour reads and checks an answer.
+// decodeNodeInfo reads and validates a nodeInfo.
 func decodeNeighbour(r io.Reader) (n neighbour, err error) {
 	if err := readAnswer(r, &n); err != nil {
 		return n, err
 	}
 	if len(n.Members) > maxMembers || len(n.Voters) > maxMembers {
-		return n, errors.New("an answer with too many members")
+		return n, errors.New("node info lists too many members")
 	}
 	for _, p := range n.Members {
 		if p.ID == "" || p.Raft == "" {
-			return n, errors.New("an answer with a member that has no name or address")
+			return n, errors.New("node info lists a member without name or address")
 		}
 	}
 	return n, nil
 }
 
-// question opens a line to a node and asks; the caller reads the answer and closes.
+// startRPC connects to a node and sends a request. The caller reads the response and closes the
+// connection.
 func (h *Hub) question(ctx context.Context, p Peer, what byte) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
 	defer cancel()
@@ -177,7 +178,7 @@ func (h *Hub) question(ctx context.Context, p Peer, what byte) (net.Conn, error)
 	return c, err
 }
 
-// askAbout asks a node for itself and for what it knows of this one. errOldNode.
+// queryNode requests a node's nodeInfo. It returns errOldNode if the node does not support that.
 func (h *Hub) askAbout(ctx context.Context, p Peer) (neighbour, error) {
 	c, err := h.question(ctx, p, askNeighbour)
 	if err != nil {
@@ -188,7 +189,7 @@ func (h *Hub) askAbout(ctx context.Context, p Peer) (neighbour, error) {
 	return decodeNeighbour(c)
 }
 
-// survey asks nodes at the same time; who does not answer is in silent.
+// queryNodes calls queryNode concurrently, and returns the responses and the errors by node ID.
 func (h *Hub) survey(ctx context.Context, of []Peer) (answers map[string]neighbour, silent map[string]error) {
 	type answer struct {
 		id  string
@@ -217,5 +218,5 @@ func idOf(c net.Conn) (string, error) {
 	if in, ok := c.(*inbound); ok {
 		return identity.NodeOf(in.ConnectionState())
 	}
-	return "", errors.New("a line without a certificate")
+	return "", errors.New("connection has no certificate")
 }

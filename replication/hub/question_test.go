@@ -10,8 +10,7 @@ import (
 	"testing"
 )
 
-// FuzzNeighbour: whatever a node answers is an error or bounded, and an answer taken
-// means the same when it is sent on.
+// FuzzNodeInfo checks that a decoded nodeInfo is within limits and survives a round trip.
 func FuzzNeighbour(f *testing.F) {
 	answer := func(v any) []byte {
 		var b bytes.Buffer
@@ -52,7 +51,7 @@ func FuzzNeighbour(f *testing.F) {
 	})
 }
 
-// TestAnswerIsBounded: a length over the bound is refused before a byte is read.
+// TestFrameSizeIsBounded checks that an oversized frame is rejected before its body is read.
 func TestAnswerIsBounded(t *testing.T) {
 	r := bytes.NewReader(append(binary.BigEndian.AppendUint32(nil, maxAnswer+1), make([]byte, maxAnswer+1)...))
 	if _, err := decodeNeighbour(r); err == nil || r.Len() != maxAnswer+1 {

@@ -8,22 +8,22 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// raftLog lets raft and its log store write into ours. They know of addresses,
-// indexes and errors only, never of what is in an entry.
+// raftLog adapts log for raft and its log store. They log only addresses, indexes and errors,
+// never the contents of entries.
 func raftLog(log *slog.Logger) hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{
 		Name: "raft", Level: hclog.Info, DisableTime: true, Output: lineLog{log},
 	})
 }
 
-// lineLog turns a line of hclog into one of slog.
+// lineLog forwards hclog lines to slog.
 type lineLog struct{ log *slog.Logger }
 
 func (l lineLog) Write(p []byte) (int, error) {
 	level := slog.LevelDebug
 	switch {
 	case bytes.HasPrefix(p, []byte("[ERROR]")):
-		level = slog.LevelWarn // an error of a line or a vote is daily bread, not ours
+		level = slog.LevelWarn // network and election errors are routine
 	case bytes.HasPrefix(p, []byte("[WARN]")):
 		level = slog.LevelInfo
 	}

@@ -6,10 +6,9 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// raise takes the hub to the newest fold version to which every node may be taken, one
-// after the other. A node that is silent, or runs an older program, would stop at the
-// command, so it is waited for. What waited for the version is folded by the command
-// itself.
+// raise raises the fold version, one step at a time, to the highest that every node permits. It
+// does nothing while a node is unreachable or runs an older version, because such a node would
+// stop at the command. The command itself folds the pending records.
 func (h *Hub) raise(ctx context.Context) error {
 	var fold uint32
 	err := h.fsm.View(func(v *fsm.View) (err error) {

@@ -13,10 +13,9 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestTheVersionRisesWhenAllNodesCan: one node is not sure of its program yet, or away.
-// Until it is, births wait on every node, and stations hear of level 1; then all nodes
-// fold them, and are equal. It changes what this program knows, so no other test of the
-// package runs beside it.
+// TestFoldVersionRisesWhenAllNodesSupportIt checks that births stay pending and stations get
+// level 1 while one node is unconfirmed or down. It changes global state, so it must not run in
+// parallel.
 func TestTheVersionRisesWhenAllNodesCan(t *testing.T) {
 	t.Cleanup(register.Pretend(2, func(k population.Kind) uint8 { // undone after the nodes have ended
 		if k == population.KindBirth {

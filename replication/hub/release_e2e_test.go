@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// inRing returns the stations of a world that are in a ring of a release.
+// inRing returns the stations that are in a ring of a release.
 func inRing(t *testing.T, w *replicationtest.World, sequence uint64, ring fsm.Ring) (list []*replicationtest.Station) {
 	t.Helper()
 	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
@@ -38,10 +38,9 @@ func inRing(t *testing.T, w *replicationtest.World, sequence uint64, ring fsm.Ri
 	return list
 }
 
-// TestReleaseGoesOut: published on one node, the parts reach all, over lines that
-// break, also one that was away; any node gives them to the stations of the ring,
-// with the difference first; what stations say stops the release on every node,
-// and the states of all are equal.
+// TestReleaseRollout checks that parts reach all nodes despite disconnects and downtime, that
+// any node serves them with the patch first, and that failure reports stop the release on every
+// node.
 func TestReleaseGoesOut(t *testing.T) {
 	t.Parallel()
 	cuts := &cutter{every: 400_000}
@@ -111,9 +110,8 @@ func TestReleaseGoesOut(t *testing.T) {
 	}
 }
 
-// TestLeaderMovesOn: when all that were heard of have proved the release for long
-// enough it goes to the next ring, by itself; not before, and not past a silent
-// ring.
+// TestLeaderAdvancesRing checks that a release advances after the soak time, but not earlier
+// and not past a ring without active stations.
 func TestLeaderMovesOn(t *testing.T) {
 	t.Parallel()
 	const proved = 2 * time.Second
@@ -145,7 +143,7 @@ func TestLeaderMovesOn(t *testing.T) {
 	}
 }
 
-// cutter kills connections after so many bytes while it is on.
+// cutter, while enabled, closes connections after a number of bytes.
 type cutter struct {
 	every int
 

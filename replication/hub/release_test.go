@@ -29,13 +29,13 @@ func noise(seed uint64, n int) []byte {
 	return b
 }
 
-// linked is a world with link ports.
+// linked returns a test hub with link ports.
 func linked(t *testing.T, stations int, tune func(*hub.Options)) *replicationtest.World {
 	t.Helper()
 	return replicationtest.New(t, replicationtest.Options{Stations: stations, Seed: 3, Links: true, Tune: tune})
 }
 
-// release is a bundle with one whole part for amd64 of n bytes.
+// release returns a bundle with one full amd64 part of n bytes.
 func release(sequence uint64, n int) (*replicationtest.Bundle, [32]byte) {
 	b := &replicationtest.Bundle{Sequence: sequence}
 	return b, b.Add(amd64, noise(sequence, n), [32]byte{})
@@ -50,7 +50,7 @@ func publish(t *testing.T, w *replicationtest.World, b *replicationtest.Bundle) 
 	})
 }
 
-// everywhere waits until every living node says something about a release.
+// everywhere waits until ok is true for a release on every running node.
 func everywhere(t *testing.T, w *replicationtest.World, sequence uint64, what string, ok func(hub.ReleaseStatus) bool) {
 	t.Helper()
 	for end := time.Now().Add(replicationtest.Patience); ; time.Sleep(20 * time.Millisecond) {
@@ -79,7 +79,7 @@ func everywhere(t *testing.T, w *replicationtest.World, sequence uint64, what st
 	}
 }
 
-// tell reports to the hub, again while no node leads it.
+// tell sends a report, retrying while there is no leader.
 func tell(t *testing.T, u *spoke.Updates, r link.Report) error {
 	t.Helper()
 	for end := time.Now().Add(replicationtest.Patience); ; time.Sleep(50 * time.Millisecond) {
@@ -114,8 +114,8 @@ func fetch(t *testing.T, u *spoke.Updates, p link.OfferedPart) ([]byte, error) {
 	return os.ReadFile(f.Name())
 }
 
-// TestAlteredPartsAreReplaced: a file that rots on a node's disk is not given to
-// a peer or kept over a restart; a station that got it refuses it.
+// TestAlteredPartsAreReplaced checks that a corrupt part is rejected by peers and stations and
+// is replaced after a restart.
 func TestAlteredPartsAreReplaced(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
@@ -162,8 +162,8 @@ func TestAlteredPartsAreReplaced(t *testing.T) {
 	}
 }
 
-// TestFirstReleaseWantsEveryNode: a node that does not answer could be of an older
-// program; and one that was away gets everything when it is back.
+// TestFirstReleaseNeedsEveryNode checks that publishing needs force while a node is down, and
+// that the node gets the parts when it returns.
 func TestFirstReleaseWantsEveryNode(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
@@ -198,7 +198,7 @@ func TestFirstReleaseWantsEveryNode(t *testing.T) {
 	everywhere(t, w, 5, "parts", complete)
 }
 
-// TestRefusedReleases leave nothing behind.
+// TestRefusedReleases checks that a refused release leaves no files.
 func TestRefusedReleases(t *testing.T) {
 	t.Parallel()
 	var reserve uint64 = 1 << 60
@@ -232,7 +232,7 @@ func TestRefusedReleases(t *testing.T) {
 	}
 }
 
-// TestAlteredBundleIsRefused: bytes that are not the part the manifest names.
+// TestAlteredBundleIsRefused publishes a part that does not match the manifest.
 func TestAlteredBundleIsRefused(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
@@ -260,8 +260,6 @@ func TestAlteredBundleIsRefused(t *testing.T) {
 	}
 }
 
-// TestReplacedReleasesGo: two newer releases everywhere, and the parts of an old
-// one leave every disk.
 func TestReplacedReleasesGo(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
@@ -282,7 +280,7 @@ func TestReplacedReleasesGo(t *testing.T) {
 	}
 }
 
-// TestFencedStationGetsNoUpdates, and tells none.
+// TestFencedStationGetsNoUpdates also checks that its reports are rejected.
 func TestFencedStationGetsNoUpdates(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 2, nil)

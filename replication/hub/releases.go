@@ -16,14 +16,14 @@ import (
 
 var _ link.Releases = (*Hub)(nil)
 
-// ErrNoReleases: this program was built without what verifies bundles.
-var ErrNoReleases = errors.New("this program takes no releases")
+// ErrNoReleases means that Options.OpenBundle is nil, so this node cannot verify releases.
+var ErrNoReleases = errors.New("this build cannot publish releases")
 
-// ErrOldPeer: a node does not answer as one that knows releases; it would stop at
-// the first command about one.
-var ErrOldPeer = errors.New("a node of the hub may run a program that does not know releases")
+// ErrOldPeer means that a node has not confirmed that it supports releases. An older node would
+// stop at the first release command.
+var ErrOldPeer = errors.New("a node of the hub may run a version that does not support releases")
 
-// Bundle is a verified release as its file carries it.
+// Bundle is a release read from a bundle file whose signatures are verified.
 type Bundle struct {
 	Sequence   uint64
 	MinFrom    uint64
@@ -33,7 +33,7 @@ type Bundle struct {
 	Parts      []BundlePart
 }
 
-// BundlePart is a file of a bundle. Open's bytes need not be verified yet.
+// BundlePart is a file of a bundle. The bytes from Open need not be verified.
 type BundlePart struct {
 	fsm.ReleasePart
 	Open func() (io.ReadCloser, error)
@@ -42,10 +42,9 @@ type BundlePart struct {
 // Verifier opens a bundle and verifies its signatures.
 type Verifier func(r io.ReaderAt, size int64) (*Bundle, error)
 
-// Publish takes a bundle in: its parts onto this node's disk, its manifest into
-// the state, from where the other nodes know what to fetch. It opens ring 1. The
-// same bundle again changes nothing. insist goes on although a node does not
-// answer.
+// Publish stores a bundle's parts on this node and commits its manifest, which starts the
+// release in ring 1. The other nodes then fetch the parts. Publish is idempotent. With force,
+// it proceeds even if a node does not respond.
 func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by string, insist bool) (fsm.PublishRelease, error) {
 	var c fsm.PublishRelease
 	if h.o.OpenBundle == nil {
@@ -79,8 +78,7 @@ func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by stri
 	return c, err
 }
 
-// PublishFrom publishes a bundle that comes as a stream. It lies on this node's
-// disk meanwhile.
+// PublishFrom is like Publish, but first copies the bundle from a stream to a temporary file.
 func (h *Hub) PublishFrom(ctx context.Context, from io.Reader, by string, insist bool) (fsm.PublishRelease, error) {
 	f, size, err := h.parts.spool(from)
 	if err != nil {
@@ -90,8 +88,8 @@ func (h *Hub) PublishFrom(ctx context.Context, from io.Reader, by string, insist
 	return c, errors.Join(err, f.Close(), os.Remove(f.Name()))
 }
 
-// takeParts puts a bundle's parts on the disk. They are claimed, so that nobody
-// takes them for leftovers, until release is called.
+// storeParts writes a bundle's parts to disk. They stay claimed until release is called, so
+// that a sweep does not remove them.
 func (h *Hub) takeParts(b *Bundle) (release func(), err error) {
 	var claimed []hash
 	release = func() {
@@ -132,8 +130,7 @@ func (h *Hub) takePart(p BundlePart) error {
 	return h.parts.put(p.Hash, p.Size, from)
 }
 
-// peersKnowReleases makes sure, before the first release, that no node would stop
-// at it.
+// peersKnowReleases checks, before the first release, that every node supports release commands.
 func (h *Hub) peersKnowReleases(ctx context.Context) error {
 	known := false
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -156,8 +153,7 @@ func (h *Hub) SetRing(ctx context.Context, sequence uint64, ring fsm.Ring, by, r
 	return h.order(ctx, fsm.SetRing{At: h.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
 }
 
-// Resume lets a stopped release go on in the ring it was stopped in; what went
-// wrong until then no longer counts.
+// Resume resumes a stopped release in its current ring. Earlier failures no longer count.
 func (h *Hub) Resume(ctx context.Context, sequence uint64, by string) error {
 	var ring fsm.Ring
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -174,10 +170,10 @@ func (h *Hub) Resume(ctx context.Context, sequence uint64, by string) error {
 	return h.SetRing(ctx, sequence, ring, by, "")
 }
 
-// spread is the time after nightfall over which stations begin.
+// downloadSpread is the period after the start of the night over which stations start downloading.
 const spread = 5 * time.Hour
 
-// Offer is for link: the newest release for what a station says it runs.
+// Offer implements link.Releases. It returns the newest release that the station may install.
 func (h *Hub) Offer(_ context.Context, p link.Peer, a link.Asking) (offer *link.Offer, err error) {
 	h.runs(p.Station, a.App)
 	err = h.fsm.View(func(v *fsm.View) error {
@@ -191,7 +187,7 @@ func (h *Hub) Offer(_ context.Context, p link.Peer, a link.Asking) (offer *link.
 			}
 			parts := suited(list, a)
 			if len(parts) == 0 {
-				return false, nil // nothing in it for this machine
+				return false, nil // no part for this platform
 			}
 			m, _, err := v.Manifest(r.Sequence)
 			offer = &link.Offer{Sequence: r.Sequence, Version: r.Version, Manifest: m.Text, Signatures: m.Signatures, Parts: parts}
@@ -204,7 +200,7 @@ func (h *Hub) Offer(_ context.Context, p link.Peer, a link.Asking) (offer *link.
 	return offer, h.heldBack(err)
 }
 
-// suited picks the parts a machine can use, differences first.
+// usableParts returns the parts that a station can use, patches first.
 func suited(list []fsm.ReleasePart, a link.Asking) []link.OfferedPart {
 	var patches, whole []link.OfferedPart
 	for _, p := range list {
@@ -218,13 +214,13 @@ func suited(list []fsm.ReleasePart, a link.Asking) []link.OfferedPart {
 		}
 	}
 	if len(whole) == 0 {
-		return nil // a difference alone helps nobody whose file turns out damaged
+		return nil // a patch needs a full file to fall back on
 	}
 	return append(patches, whole...)
 }
 
-// present returns the epoch of a station that may be served now: it shows the key
-// of its present epoch and is not fenced.
+// activeStation returns the row of a peer's station. It returns link.ErrFenced if the station
+// is fenced or the key is not that of its current epoch.
 func present(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
 	st, ok, err := v.Station(p.Station)
 	if err != nil {
@@ -240,7 +236,8 @@ func present(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
 	return st, nil
 }
 
-// heldBack hides this node's own troubles from stations: another node may do.
+// stationError wraps this node's internal errors in link.ErrUnavailable, so that the station
+// tries another node.
 func (h *Hub) heldBack(err error) error {
 	if err == nil || errors.Is(err, link.ErrFencedOut) || errors.Is(err, link.ErrNoPart) || errors.Is(err, link.ErrNoMail) {
 		return err
@@ -248,7 +245,7 @@ func (h *Hub) heldBack(err error) error {
 	return fmt.Errorf("%w: %w", link.ErrNotYet, err)
 }
 
-// Part is for link: it opens a part of a release in force.
+// Part implements link.Releases. It opens a part of a release that is offered to the station.
 func (h *Hub) Part(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekCloser, error) {
 	may := false
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -276,8 +273,8 @@ func (h *Hub) Part(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekClos
 	return f, nil
 }
 
-// openTo reports whether a part belongs to a release that goes out to a station
-// now. A release that was stopped takes even those no further who have half of it.
+// partOffered reports whether a part belongs to a release that is offered to a station.
+// Stopping a release therefore also stops partial downloads from resuming.
 func openTo(v *fsm.View, s journal.Station, x link.Hash) (may bool, err error) {
 	err = v.Releases(func(r fsm.ReleaseRow) error {
 		if may || !r.Open(s) {
@@ -290,8 +287,8 @@ func openTo(v *fsm.View, s journal.Station, x link.Hash) (may bool, err error) {
 	return may, err
 }
 
-// TakeReport is for link: it puts what a station says into the state. A report that
-// says nothing new costs no command.
+// SubmitReport implements link.Releases. It commits a station's report unless it repeats the
+// previous one.
 func (h *Hub) TakeReport(ctx context.Context, p link.Peer, r link.Report) error {
 	stage, ok := fsm.ParseStage(r.Stage)
 	if !ok {
@@ -338,7 +335,7 @@ func (h *Hub) TakeReport(ctx context.Context, p link.Peer, r link.Report) error 
 	return nil
 }
 
-// nudge lets gather look at once.
+// wakePartsSync makes syncParts run now.
 func (h *Hub) nudge() {
 	select {
 	case h.wake <- struct{}{}:

@@ -32,10 +32,11 @@ func (r replacement) has(install [16]byte) bool {
 	return slices.Contains(r.Installs, hex.EncodeToString(install[:]))
 }
 
-// Release lets the next installation that contacts the hub take the place of the bound one,
-// which never binds again. The caller has made sure that the old PC is off.
+// Unbind lets the next installation that contacts the hub replace the bound one, which can
+// never bind again. The caller must make sure that the old PC is off.
 //
-// A hub without a desk cannot remember the old installation, and only its leader releases.
+// A hub without the document store cannot remember the old installation, and only its leader
+// can unbind.
 func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
 	release := fsm.ReleaseInstall{At: h.now(), Station: station, Epoch: epoch}
 	if !h.HasDesk() {
@@ -45,7 +46,7 @@ func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journa
 	err := docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		st, ok, err := v.Station(station)
 		if err != nil || !ok || st.Epoch != epoch || st.Fenced {
-			return nil, err // the command's verdict gives the reason
+			return nil, err // the command's result gives the reason
 		}
 		doc, err := replacementOf(v, station)
 		switch r := &doc.Value; {
@@ -62,7 +63,7 @@ func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journa
 	return h.Order(ctx, release)
 }
 
-// Readmit forgets which installations of a station were replaced. It undoes a Release made by
+// Readmit clears the list of a station's replaced installations. It undoes an Unbind made by
 // mistake, and leaves a bound installation in place.
 func (h *Hub) Readmit(ctx context.Context, station journal.Station) error {
 	return docstore.Write(ctx, h, replacements.Set(strconv.FormatUint(uint64(station), 10), replacement{}))

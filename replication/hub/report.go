@@ -30,8 +30,8 @@ func (h *Hub) Register(station journal.Station, fn func(*register.View) error) e
 	})
 }
 
-// Report returns a station's report, signed or counted, from the hub's own register: the
-// same code as at the station, so that the two agree or one of them is wrong.
+// Report returns a station's signed or computed report from the hub's register. It runs the
+// same code as the station, so the two must agree.
 func (h *Hub) Report(station journal.Station, o report.Options) (r *report.Report, err error) {
 	err = h.Register(station, func(v *register.View) (err error) {
 		r, err = report.Read(v, o)
@@ -40,8 +40,9 @@ func (h *Hub) Report(station journal.Station, o report.Options) (r *report.Repor
 	return r, err
 }
 
-// RollUp adds up the reports of the books that count at the end of some months, all read at one
-// command and counted anew. It knows no communes: package months does, and keeps what it counts.
+// RollUp sums the reports of the books that are included at the end of the period in o. It
+// reads all of them at one raft index, without a cache. Package submissions groups by commune
+// and caches its results.
 func (h *Hub) RollUp(ctx context.Context, o report.Options) (*report.Report, error) {
 	var list []*report.Report
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -52,7 +53,7 @@ func (h *Hub) RollUp(ctx context.Context, o report.Options) (*report.Report, err
 			}
 			view := v.Register(s.Station)
 			r, err := report.Read(view, o)
-			if errors.Is(err, report.ErrSigned) || errors.Is(err, report.ErrLayout) { // one station's must not keep all others back
+			if errors.Is(err, report.ErrSigned) || errors.Is(err, report.ErrLayout) { // one station's unusable signed report must not block the total
 				r, err = report.Compute(view, o)
 			}
 			if err := or(err, or(view.Err(), ctx.Err())); err != nil {
@@ -68,8 +69,8 @@ func (h *Hub) RollUp(ctx context.Context, o report.Options) (*report.Report, err
 	return report.RollUp(list)
 }
 
-// StateHash returns the hash of a station's register, comparable with the
-// station's own when both stand at the same sequence.
+// StateHash returns the hash of a station's register and its sequence. It equals the station's
+// own hash at that sequence.
 func (h *Hub) StateHash(station journal.Station) (hash journal.Hash, at journal.Seq, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		s, ok, err := v.Station(station)
@@ -83,9 +84,9 @@ func (h *Hub) StateHash(station journal.Station) (hash journal.Hash, at journal.
 	return hash, at, err
 }
 
-// ImportUnits puts a list of administrative units (codelist.ReadUnits) in the
-// hub's table and returns how many rows it took. When lines are wrong it returns
-// them and takes nothing.
+// ImportUnits adds a list of administrative units (see codelist.ReadUnits) to the hub's table
+// and returns the number of rows. If any lines are invalid, it returns them and imports
+// nothing.
 func (h *Hub) ImportUnits(ctx context.Context, from io.Reader) (int, []codelist.LineError, error) {
 	list, wrong, err := codelist.ReadUnits(from)
 	if err != nil || len(wrong) > 0 {

@@ -20,13 +20,13 @@ type BackupID struct {
 	Made   time.Time `json:"made"`
 }
 
-// Restore records that the hub was restored and has lost what it decided after the backup.
-// Plant writes it into the first snapshot, so every node has it from its first start, at any
-// fold version.
+// Restore records that the hub was restored and has lost its changes since the backup. SeedNode
+// writes it into the first snapshot, so every node has it from its first start, at any fold
+// version.
 type Restore struct {
 	Backup   BackupID  `json:"backup,omitzero"`
 	Lineage  string    `json:"lineage,omitempty"`  // hex
-	Started  time.Time `json:"started,omitzero"`   // when the audit log got the restore; zero until the desk can be written
+	Started  time.Time `json:"started,omitzero"`   // when the restore was written to the audit log; zero until the document store is writable
 	Reviewed []string  `json:"reviewed,omitempty"` // see package access
 }
 
@@ -36,8 +36,9 @@ const Restores docstore.Shelf[Restore] = "restore"
 // RestoreKey is the only key of Restores.
 const RestoreKey = "latest"
 
-// Shelves whose documents grant access and may have been revoked after a backup. Plant adds
-// "suspended":true to each document, and the shelf's package refuses it until that is cleared.
+// Collections whose documents grant access and may have been revoked after a backup. SeedNode
+// adds "suspended":true to each document, and the collection's package rejects it until that is
+// cleared.
 const (
 	AccountShelf    = "staff-account"
 	TokenShelf      = "agency-token"

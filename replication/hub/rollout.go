@@ -7,10 +7,10 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// rollout lets the newest release that is not stopped go to its next ring when
-// the stations it went to have proved it: whoever was heard of lately has had it
-// confirmed for long enough. Only the leader acts; a silent ring waits for an
-// operator. So does the fold version, when all nodes can follow.
+// rollout runs until the node stops. On the leader it advances the newest unstopped release to
+// its next ring once every active station that got it has had it confirmed for
+// Options.SoakTime. A ring without active stations waits for an operator. It also raises the
+// fold version when all nodes permit that.
 func (h *Hub) rollout() {
 	tick := time.NewTicker(h.o.RolloutEvery)
 	defer tick.Stop()
@@ -28,16 +28,16 @@ func (h *Hub) rollout() {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		if err := h.advance(ctx); err != nil {
-			h.o.Log.Warn("release not moved on", "error", err)
+			h.o.Log.Warn("cannot advance the release", "error", err)
 		}
 		if err := h.raise(ctx); err != nil {
-			h.o.Log.Warn("fold version not raised", "error", err)
+			h.o.Log.Warn("cannot raise the fold version", "error", err)
 		}
 		cancel()
 	}
 }
 
-// advance makes the next step if it is due.
+// advance moves the newest unstopped release to its next ring if that is due.
 func (h *Hub) advance(ctx context.Context) error {
 	var next fsm.ReleaseRow
 	now := h.o.Now()
@@ -61,11 +61,11 @@ func (h *Hub) advance(ctx context.Context) error {
 	if err != nil || next.Sequence == 0 || !h.clockSettled() {
 		return err
 	}
-	h.o.Log.Info("release goes to the next ring", "sequence", next.Sequence, "ring", next.Ring+1)
+	h.o.Log.Info("release advances to the next ring", "sequence", next.Sequence, "ring", next.Ring+1)
 	return h.order(ctx, fsm.SetRing{At: h.now(), Sequence: next.Sequence, Ring: next.Ring + 1})
 }
 
-// ReleaseStatus is a release as this node knows it.
+// ReleaseStatus is the rollout status of a release according to this node.
 type ReleaseStatus struct {
 	Sequence  uint64       `json:"sequence"`
 	Version   string       `json:"version"`
@@ -79,10 +79,10 @@ type ReleaseStatus struct {
 	Stop      fsm.Stop     `json:"-"`
 	Rings     [3]fsm.Tally `json:"rings"`
 	Parts     int          `json:"parts"`
-	Held      int          `json:"held"`              // of them on this node
-	Trouble   string       `json:"trouble,omitempty"` // why some are not, when something went wrong
+	Held      int          `json:"held"`              // parts present on this node
+	Trouble   string       `json:"trouble,omitempty"` // the error that keeps parts from being fetched
 	Bytes     int64        `json:"bytes"`             // of all parts
-	Retired   bool         `json:"retired"`           // replaced everywhere; its parts are gone
+	Retired   bool         `json:"retired"`           // superseded everywhere; its parts are deleted
 }
 
 // Releases returns all releases, newest first.

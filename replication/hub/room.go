@@ -1,11 +1,11 @@
 package hub
 
-// openRoom is what badger may write while it opens or closes: the memtables it finds,
-// and a new one.
+// openSpace is how much badger may write while it opens or closes: the existing memtables and a
+// new one.
 const openRoom = 320 << 20
 
-// makeRoom makes sure that the state can be opened or closed without meeting a full
-// disk; the ballast is given up for it. diskroom.ErrFull when that is not enough.
+// ensureSpace checks that there is enough disk space to open or close the state, and deletes
+// the ballast file if necessary. It returns diskspace.ErrFull if that is not enough.
 func (h *Hub) makeRoom() error {
 	need := min(openRoom, h.o.Reserve)
 	if h.room.Need(need) == nil {
@@ -17,7 +17,8 @@ func (h *Hub) makeRoom() error {
 	return h.room.Need(need)
 }
 
-// Room returns the free bytes of the node's disk, and those below which it writes nothing.
+// DiskSpace returns the free bytes on the node's disk, and the reserve below which the node
+// stops writing.
 func (h *Hub) Room() (free, reserve uint64, err error) {
 	free, err = h.room.FS.Free(h.o.Dir)
 	return free, h.o.Reserve, err

@@ -20,7 +20,7 @@ const signerRoots docstore.Shelf[[]byte] = "signer-roots"
 const signerRootsKey = "all"
 
 // ErrUnknownRoot is returned by RemoveSignerRoot.
-var ErrUnknownRoot = hint.New("not exactly one imported certificate has this fingerprint", "give at least its first 8 digits")
+var ErrUnknownRoot = hint.New("the fingerprint must match exactly one imported certificate", "give at least its first 8 digits")
 
 // SignerRoots returns the certificate authorities that the province has imported.
 func (h *Hub) SignerRoots() (signers.Roots, error) {

@@ -15,14 +15,14 @@ import (
 	"tramxa/replication/identity"
 )
 
-// The raft port: TLS 1.3 with the node certificates of the hub's authority on
-// both ends. The first byte inside says what the connection is for.
+// The raft port uses TLS 1.3 with node certificates on both ends. The first byte of a
+// connection gives its purpose.
 const (
 	purposeRaft     byte = 1
 	purposeParts    byte = 2  // see peerparts.go
-	purposePlanted  byte = 3  // raft of a planted hub: the 8 bytes of its lineage follow
-	purposeQuestion byte = 4  // see question.go; the only one for nodes that are no members
-	purposeMail     byte = 5  // see mailorder.go
+	purposePlanted  byte = 3  // raft of a restored hub; the 8 bytes of its lineage follow
+	purposeQuestion byte = 4  // see rpc.go; the only purpose allowed to nonmembers
+	purposeMail     byte = 5  // see forward.go
 	maxConnections       = 64 // inbound at once, all peers together
 	handshakeTime        = 10 * time.Second
 )
@@ -33,13 +33,13 @@ type stream struct {
 	server   *tls.Config
 	o        Options
 	members  *members
-	heard    func(id string) error // notes that a node takes part in raft
+	heard    func(id string) error // records that a node participates in raft
 	lineage  atomic.Pointer[Lineage]
 	slots    chan struct{}
-	serve    func(purpose byte, c net.Conn) // closes what it is given
+	serve    func(purpose byte, c net.Conn) // must close c
 
-	open   atomic.Bool // the node is there and can answer
-	admits atomic.Bool // it takes part in raft
+	open   atomic.Bool // the node is ready to handle requests
+	admits atomic.Bool // the node participates in raft
 
 	raft   chan net.Conn
 	closed chan struct{}
@@ -62,8 +62,8 @@ func newStream(o Options, m *members, lineage Lineage, heard func(id string) err
 	return s, nil
 }
 
-// run takes connections until Close. Each makes its handshake by itself, so that
-// a slow one holds up nobody else.
+// run accepts connections until Close. Each handshake has its own goroutine, so that a slow one
+// blocks no other.
 func (s *stream) run() {
 	for {
 		c, err := s.listener.Accept()
@@ -71,7 +71,7 @@ func (s *stream) run() {
 			select {
 			case <-s.closed:
 				return
-			case <-time.After(100 * time.Millisecond): // too many files open, say: it may pass
+			case <-time.After(100 * time.Millisecond): // temporary, such as too many open files
 				continue
 			}
 		}
@@ -80,26 +80,26 @@ func (s *stream) run() {
 			in := &inbound{Conn: tls.Server(c, s.server), free: sync.OnceFunc(func() { <-s.slots })}
 			s.work.Go(func() { s.admit(in) })
 		default:
-			_ = c.Close() // too many; a peer tries again
+			_ = c.Close() // over the limit; the peer retries
 		}
 	}
 }
 
-// admit makes the handshake and hands the connection to whom it is for.
+// admit performs the handshake and dispatches the connection by its purpose.
 func (s *stream) admit(c *inbound) {
 	end := s.untilClosed(c)
 	err := c.SetDeadline(time.Now().Add(handshakeTime))
 	var purpose byte
 	var lineage Lineage
 	if err == nil {
-		purpose, lineage, err = readPurpose(c) // makes the handshake
+		purpose, lineage, err = readPurpose(c) // performs the handshake
 	}
 	if err == nil {
 		err = c.SetDeadline(time.Time{})
 	}
 	if err != nil {
 		end()
-		_ = c.Close() // too slow, or no node of this hub
+		_ = c.Close() // timed out, or not a node of this hub
 		return
 	}
 	id, err := identity.NodeOf(c.ConnectionState())
@@ -107,23 +107,23 @@ func (s *stream) admit(c *inbound) {
 	switch {
 	case err != nil || !s.open.Load():
 		end()
-		_ = c.Close() // it asks again
+		_ = c.Close() // the peer retries
 	case purpose == purposeQuestion, member && (purpose == purposeParts || purpose == purposeMail):
 		s.serve(purpose, c)
 		end()
 	case !member:
 		end()
-		s.o.Log.Warn("a node that is no member of this hub knocks", "node", id)
+		s.o.Log.Warn("rejected a connection from a node that is not a member", "node", id)
 		_ = c.Close()
 	case purpose == purposeRaft && lineage != s.kin():
 		end()
-		s.o.Log.Warn("a node of another hub knocks: one from before this hub was restored from a copy, or restored from another copy")
+		s.o.Log.Warn("rejected a node of another hub: it is from before this hub was restored, or was restored from another backup")
 		_ = c.Close()
 	case purpose == purposeRaft && !s.admits.Load():
 		end()
 		_ = c.Close()
 	case purpose == purposeRaft:
-		end() // from here on it is raft's to close
+		end() // raft closes it from here on
 		select {
 		case s.raft <- &witnessed{Conn: c, note: func() error { return s.heard(id) }}:
 		case <-s.closed:
@@ -131,12 +131,12 @@ func (s *stream) admit(c *inbound) {
 		}
 	default:
 		end()
-		s.o.Log.Warn("a peer asks for what this program does not know", "purpose", purpose)
+		s.o.Log.Warn("rejected a connection with an unknown purpose", "purpose", purpose)
 		_ = c.Close()
 	}
 }
 
-// purposeBytes is what a connection for raft begins with.
+// purposeBytes returns the first bytes of a raft connection.
 func (l Lineage) purposeBytes() []byte {
 	if l == (Lineage{}) {
 		return []byte{purposeRaft}
@@ -144,8 +144,8 @@ func (l Lineage) purposeBytes() []byte {
 	return append([]byte{purposePlanted}, l[:]...)
 }
 
-// readPurpose reads the first bytes of a connection; those of a planted hub's raft
-// as purposeRaft and its lineage.
+// readPurpose reads the first bytes of a connection. It returns purposeRestored as purposeRaft
+// with a lineage.
 func readPurpose(c io.Reader) (purpose byte, l Lineage, err error) {
 	var b [1]byte
 	if _, err = io.ReadFull(c, b[:]); err != nil || b[0] != purposePlanted {
@@ -155,8 +155,7 @@ func readPurpose(c io.Reader) (purpose byte, l Lineage, err error) {
 	return purposeRaft, l, err
 }
 
-// untilClosed cuts a connection when the stream is closed, unless end was called
-// before.
+// untilClosed closes c when the stream is closed, unless end was called before.
 func (s *stream) untilClosed(c *inbound) (end func()) {
 	over := make(chan struct{})
 	go func() {
@@ -179,7 +178,7 @@ func (s *stream) Accept() (net.Conn, error) {
 	}
 }
 
-// Close stops taking connections and ends those that serve has.
+// Close closes the listener and the connections that serve is handling.
 func (s *stream) Close() (err error) {
 	s.once.Do(func() {
 		close(s.closed)
@@ -190,8 +189,7 @@ func (s *stream) Close() (err error) {
 
 func (s *stream) Addr() net.Addr { return s.listener.Addr() }
 
-// Dial connects to a peer for raft and makes sure it is the one that has this
-// address.
+// Dial opens a raft connection and verifies that the peer is the member with that address.
 func (s *stream) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), min(or(timeout, handshakeTime), handshakeTime))
 	defer cancel()
@@ -206,12 +204,12 @@ func (s *stream) Dial(address raft.ServerAddress, timeout time.Duration) (net.Co
 	return &witnessed{Conn: c, note: func() error { return s.heard(p.ID) }}, nil
 }
 
-// kin is the lineage of the hub this node belongs to.
+// getLineage returns the lineage of this node's hub.
 func (s *stream) kin() Lineage { return *s.lineage.Load() }
 
 func (s *stream) setKin(l Lineage) { s.lineage.Store(&l) }
 
-// dial connects to a node and makes sure it is that one.
+// dial connects to a node and verifies its ID.
 func (s *stream) dial(ctx context.Context, p Peer, purpose ...byte) (net.Conn, error) {
 	raw, err := s.o.Dial(ctx, p.Raft)
 	if err != nil {
@@ -219,7 +217,7 @@ func (s *stream) dial(ctx context.Context, p Peer, purpose ...byte) (net.Conn, e
 	}
 	c := tls.Client(raw, s.server)
 	if err := s.greet(ctx, c, p, purpose); err != nil {
-		_ = raw.Close() // the greeting's error is the one to tell
+		_ = raw.Close() // err is the more useful error
 		return nil, err
 	}
 	return c, nil
@@ -240,8 +238,8 @@ func (s *stream) greet(ctx context.Context, c *tls.Conn, p Peer, purpose []byte)
 	return err
 }
 
-// witnessed is a connection of raft. The first byte from the other node shows that
-// it takes part; that is noted on the disk before raft sees the byte.
+// recordingConn is a raft connection that durably records the peer as a participant before raft
+// sees the peer's first byte.
 type witnessed struct {
 	net.Conn
 	note func() error
@@ -259,7 +257,7 @@ func (c *witnessed) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// inbound gives its slot back when it is closed.
+// inbound is an accepted connection that frees its slot when it is closed.
 type inbound struct {
 	*tls.Conn
 	free func()

@@ -34,7 +34,7 @@ type UnknownStation struct {
 	key ed25519.PublicKey // nil for a file
 }
 
-// unknownStations is kept in memory: such a station keeps calling every node.
+// unknownStations is held in memory only, because such a station keeps retrying every node.
 type unknownStations struct {
 	mu    sync.Mutex
 	list  []UnknownStation // least recently heard first
@@ -91,7 +91,7 @@ func (h *Hub) Claimed(station journal.Station) bool {
 	return slices.ContainsFunc(h.unknown.list, func(x UnknownStation) bool { return x.Station == station })
 }
 
-// Restored reports whether the hub was restored from a backup, by any version of the program.
+// Restored reports whether the hub was restored from a backup, by any version of tramxa.
 func (h *Hub) Restored() bool { return h.stream.kin() != Lineage{} }
 
 // FirstNumber returns where the search for a free station number starts.

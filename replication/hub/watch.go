@@ -13,18 +13,18 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// A leader whose disk hangs goes on sending heartbeats and the hub stands still
-// (hashicorp/raft issues 503 and 614). So the disk is tried beside raft: over
-// slowDisk leadership is handed on, over deadDisk the node leaves the cluster.
+// A leader whose disk hangs keeps sending heartbeats and blocks the hub (hashicorp/raft issues
+// 503 and 614). So the node probes its disk. If a probe takes longer than slowDisk, it
+// transfers leadership; after deadDisk, it stops.
 const (
 	slowDisk = 10 * time.Second
 	deadDisk = 30 * time.Second
 )
 
-// watch looks every second after the state machine and the disk.
+// watch checks the state machine and the disk every second.
 func (h *Hub) watch() {
-	start := time.Now()    // a clock that is put right must not look like a disk that hangs
-	var begun atomic.Int64 // when the try under way began, nanoseconds since start; 0 none
+	start := time.Now()    // monotonic, so that a clock change does not look like a hung disk
+	var begun atomic.Int64 // when the current probe began, in nanoseconds since start; 0: none
 	if h.o.WatchDisk > 0 {
 		go h.tryDisk(start, &begun) // not waited for: it may hang with the disk
 	}
@@ -58,24 +58,24 @@ func (h *Hub) watch() {
 			h.fail(fmt.Errorf("disk of %s has not answered for %v", h.o.Dir, hung.Round(time.Second)))
 			return
 		case hung > slowDisk && h.raft.State() == raft.Leader:
-			h.o.Log.Warn("disk hangs, leadership handed on", "for", hung)
+			h.o.Log.Warn("disk hangs; transferring leadership", "for", hung)
 			h.raft.LeadershipTransfer()
 		}
 	}
 }
 
-// watchRoom makes the ballast again, and lets another node lead while this one has no
-// room to apply anything.
+// watchSpace recreates the ballast file when there is space, and transfers leadership when
+// there is not.
 func (h *Hub) watchRoom() {
 	if h.room.Check() == nil {
 		if err := h.room.Load(); err != nil {
-			h.o.Log.Warn("no ballast for a start on a full disk", "error", err)
+			h.o.Log.Warn("cannot create the ballast file", "error", err)
 		}
 		return
 	}
 	if h.raft.State() == raft.Leader && len(h.others()) > 0 && time.Since(h.handedOn) > time.Minute {
 		h.handedOn = time.Now()
-		h.o.Log.Warn("disk is nearly full, leadership handed on")
+		h.o.Log.Warn("disk is nearly full; transferring leadership")
 		h.raft.LeadershipTransfer()
 	}
 }
@@ -102,15 +102,15 @@ func (h *Hub) tryDisk(start time.Time, begun *atomic.Int64) {
 			err = f.Sync()
 		}
 		begun.Store(0)
-		if err != nil && !vfs.IsNoSpace(err) { // watchRoom sees to a full disk
+		if err != nil && !vfs.IsNoSpace(err) { // watchSpace handles a full disk
 			h.fail(fmt.Errorf("disk: %w", err))
 			return
 		}
 	}
 }
 
-// nightly takes a snapshot on every node at two in the morning, and lets the
-// leader compare the states of all nodes.
+// nightly verifies the state and takes a snapshot at two in the morning. The leader also
+// compares the states of all nodes.
 func (h *Hub) nightly() {
 	for {
 		now := h.o.Now()
@@ -133,16 +133,16 @@ func (h *Hub) night() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
 	defer cancel()
 	if err := h.Prove(); err != nil {
-		h.o.Log.Error("nightly look at the state", "error", err)
-		return // watch ends this node
+		h.o.Log.Error("nightly state verification failed", "error", err)
+		return // watch stops this node
 	}
 	if err := h.Snapshot(ctx); err != nil {
-		h.o.Log.Error("nightly snapshot", "error", err)
+		h.o.Log.Error("nightly snapshot failed", "error", err)
 	}
 	if !h.Leads() {
 		return
 	}
 	if _, _, err := h.CompareStates(ctx); err != nil {
-		h.o.Log.Error("nightly comparison of states", "error", err)
+		h.o.Log.Error("nightly state comparison failed", "error", err)
 	}
 }

@@ -8,23 +8,24 @@ import (
 	"tramxa/replication/link"
 )
 
-// clockOff is how far a station's clock may be from the hub's before it counts as dead.
+// maxClockSkew is how many seconds a clock may differ from the hub's before it counts as wrong.
 const clockOff = 24 * 60 * 60
 
-// Word is how a station was at its last hello.
+// Health is a station's condition as of its last hello.
 type Word struct {
 	At      time.Time   `json:"at,omitzero"`       // by the hub's clock
 	Stopped string      `json:"stopped,omitempty"` // why it sends nothing: "rewound", "forked" or "rejected"
 	Clock   bool        `json:"clock,omitempty"`   // its clock is wrong
 	Ails    link.Ails   `json:"ails,omitempty"`
-	Carried bool        `json:"carried,omitempty"` // the hello came in a courier's file
+	Carried bool        `json:"carried,omitempty"` // the hello came in a courier file
 	Head    journal.Seq `json:"head,omitempty"`    // the newest record that it had
-	Mark    journal.Seq `json:"mark,omitempty"`    // the watermark, if that was below Head
-	Since   time.Time   `json:"since,omitzero"`    // the first hello that found it so
-	Other   time.Time   `json:"other,omitzero"`    // when another machine last wanted to be this station
+	Mark    journal.Seq `json:"mark,omitempty"`    // the watermark, if it was below Head
+	Since   time.Time   `json:"since,omitzero"`    // the first hello at which the watermark was Mark
+	Other   time.Time   `json:"other,omitzero"`    // when a second installation of this station was last rejected
 }
 
-// noteWord keeps what a hello says of a station. A machine that is not let in says nothing of it.
+// noteHealth records a station's Health from its hello. It ignores hellos from fenced and
+// unregistered installations.
 func (h *Hub) noteWord(hello link.Hello, welcome link.Welcome) {
 	if slices.Contains(hello.Capabilities, link.CapFetch) {
 		return
@@ -42,7 +43,7 @@ func (h *Hub) noteWord(hello link.Hello, welcome link.Welcome) {
 	case w.Ails&link.AilRejected != 0:
 		w.Stopped = "rejected"
 	}
-	if now := h.now(); hello.Clock > now+clockOff || hello.Clock < now-clockOff && !w.Carried { // a file is days on its way
+	if now := h.now(); hello.Clock > now+clockOff || hello.Clock < now-clockOff && !w.Carried { // a courier file may be days old
 		w.Clock = true
 	}
 	if !w.Carried && hello.Heads[0].Lane == journal.LaneRegister {
@@ -51,7 +52,7 @@ func (h *Hub) noteWord(hello link.Hello, welcome link.Welcome) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	c := h.contacts[hello.Station]
-	if c.other == hello.Install { // it was let in meanwhile
+	if c.other == hello.Install { // that installation has been admitted since
 		c.otherAt = time.Time{}
 	}
 	if mark := welcome.Mark(journal.LaneRegister).Seq; w.Head > mark {
@@ -63,7 +64,8 @@ func (h *Hub) noteWord(hello link.Hello, welcome link.Welcome) {
 	h.contacts[hello.Station] = c
 }
 
-// Words returns what this node has heard of stations since it started. Only a leader hears them.
+// StationHealth returns the Health of the stations that have sent this node a hello since it
+// started. Only a leader records hellos.
 func (h *Hub) Words() map[journal.Station]Word {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -16,12 +16,9 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestLostHubGetsEverythingAgain: stations send, the hub is copied, stations send
-// more and have it acknowledged, and all three servers are lost. Three new ones
-// are made from the copy, with other names and addresses of their own. The
-// stations find that the hub has less than it acknowledged and send again, by
-// themselves: at the end every acknowledged record is on every node, and the
-// registers are the folds of the stations' journals.
+// TestStationsResendToRestoredHub loses all three nodes some time after a backup and restores
+// three new ones. The stations must resend on their own, until every node has all acknowledged
+// records and the same registers as the stations.
 func TestLostHubGetsEverythingAgain(t *testing.T) {
 	w := replicationtest.New(t, replicationtest.Options{Stations: 3, Seed: 5, Links: true})
 	stop := w.LinkLoad()
@@ -109,13 +106,13 @@ func TestLostHubGetsEverythingAgain(t *testing.T) {
 	w.Check()
 }
 
-// TestNodesOfAnotherLineageStayOut: one of the three new servers was begun empty,
-// or made from an older copy than the others. It neither disturbs nor follows
-// them, and put right it joins.
+// TestNodeOfAnotherLineageIsRejected starts one of three restored nodes empty or from an older
+// backup. It must neither disturb nor follow the others, and must join once it is restored
+// correctly.
 func TestNodesOfAnotherLineageStayOut(t *testing.T) {
 	t.Run("begun empty", func(t *testing.T) { stayOut(t, func(*hubbackup.Copy, string, []hub.Peer) error { return nil }) })
 	if os.Getenv("TRAMXA_LONG") != "1" {
-		return // the same refusal, met another way
+		return // the other case tests the same check
 	}
 	t.Run("older copy", func(t *testing.T) {
 		stayOut(t, func(old *hubbackup.Copy, dir string, peers []hub.Peer) error {
@@ -193,7 +190,7 @@ func leading(w *replicationtest.World) (leader *hub.Hub) {
 	return leader
 }
 
-// keysOf makes keys for copies of the world's hub.
+// keysOf returns backup keys for the test hub.
 func keysOf(t *testing.T, w *replicationtest.World) hubbackup.Keys {
 	t.Helper()
 	_, code := testKeys(t, nil)

@@ -2,6 +2,6 @@ package hubbackup
 
 import "golang.org/x/sys/unix"
 
-// forget drops the pages of a file that the kernel keeps. It is advice: nothing
-// depends on it but how much a reading back proves.
+// dropPageCache advises the kernel to evict a file's cached pages, so that verification reads
+// from the disk. It is best effort.
 func forget(fd uintptr) { _ = unix.Fadvise(int(fd), 0, 0, unix.FADV_DONTNEED) }

@@ -2,5 +2,5 @@
 
 package hubbackup
 
-// forget does nothing here: what was just written may be read back from memory.
+// dropPageCache does nothing on this platform, so verification may read from the page cache.
 func forget(uintptr) {}

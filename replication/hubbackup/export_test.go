@@ -20,28 +20,28 @@ func CheapKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKe
 // OpenOn is Open on another file system.
 func OpenOn(fsys vfs.FS, path string, k Keys) (*Copy, error) { return openCopy(fsys, path, k) }
 
-// ProveOn is Prove on a disk with so much free space.
+// VerifyOn is Verify with a function that reports the free disk space.
 func (c *Copy) ProveOn(ctx context.Context, work string, free func(string) (uint64, error)) error {
 	return c.prove(ctx, work, nil, free)
 }
 
-// NumbersOn lists the finished copies of a node.
+// NumbersOn lists the complete backups of a node.
 func NumbersOn(fsys vfs.FS, place string, pin identity.Pin, node string) ([]uint64, error) {
 	return numbers(fsys, place+"/"+folderName(pin, node))
 }
 
-// PathOf is where a copy of a node lies.
+// PathOf returns the path of a node's backup.
 func PathOf(place string, pin identity.Pin, node string, number uint64) string {
 	return place + "/" + folderName(pin, node) + "/" + copyName(number)
 }
 
-// EncodeHeader gives the bytes of a header, sealed with k and this salt.
+// EncodeHeader encodes a header with the keys k and the given salt.
 func EncodeHeader(h Header, k Keys, salt [32]byte) []byte {
 	h.Pin, h.sealed, h.keyID, h.salt = k.Pin, k.sealed, k.id(), salt
 	return h.encode()
 }
 
-// Chunks seals b as the copy with this header would.
+// Chunks encrypts b as the body of a backup with this header.
 func Chunks(k Keys, head []byte, salt [32]byte, b []byte) ([]byte, error) {
 	box, err := k.chunks(head, salt)
 	if err != nil {
@@ -56,7 +56,7 @@ func Chunks(k Keys, head []byte, salt [32]byte, b []byte) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// OpenChunks reads what Chunks gave.
+// OpenChunks decrypts the output of Chunks.
 func OpenChunks(k Keys, head []byte, salt [32]byte, b []byte) ([]byte, error) {
 	box, err := k.chunks(head, salt)
 	if err != nil {
@@ -68,7 +68,7 @@ func OpenChunks(k Keys, head []byte, salt [32]byte, b []byte) ([]byte, error) {
 // ParseManifest decodes a manifest.
 func ParseManifest(b []byte) (Manifest, error) { return parseManifest(b) }
 
-// MarshalManifest encodes one.
+// MarshalManifest encodes a manifest.
 func MarshalManifest(m Manifest) ([]byte, error) { return m.marshal() }
 
 // HeaderSize and ChunkSize are bytes.
@@ -77,5 +77,5 @@ const (
 	ChunkSize  = aesgcm.ChunkSize
 )
 
-// Encode gives the bytes of a header that was read.
+// Encode encodes a parsed header.
 func (h Header) Encode() []byte { return h.encode() }

@@ -37,7 +37,7 @@ func golden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// TestBytesAreFrozen: key file, header and chunks of version 1.
+// TestFormatGolden checks the key file, header and chunks of version 1.
 func TestBytesAreFrozen(t *testing.T) {
 	ca, _ := authority()
 	k, _ := testKeys(t, ca)
@@ -63,8 +63,7 @@ func TestBytesAreFrozen(t *testing.T) {
 	golden(t, "chunk1", sealed)
 }
 
-// TestCopyOfVersion1StillOpens: a file made by the first program that made any,
-// by key and by code.
+// TestVersion1BackupStillOpens opens a stored backup with the key and with the recovery code.
 func TestCopyOfVersion1StillOpens(t *testing.T) {
 	name := filepath.Join("testdata", "copy1.tramhub")
 	ca, _ := authority()
@@ -98,7 +97,7 @@ func TestCopyOfVersion1StillOpens(t *testing.T) {
 	}
 }
 
-// TestKeysThatDoNotFit: another code, another key, no authority of this hub.
+// TestWrongKeysAreRejected covers a wrong code, a wrong key and another hub's CA.
 func TestKeysThatDoNotFit(t *testing.T) {
 	name := filepath.Join("testdata", "copy1.tramhub")
 	ca, pin := authority()
@@ -126,8 +125,7 @@ func TestKeysThatDoNotFit(t *testing.T) {
 	}
 }
 
-// TestNewerCopyIsRefused: a header of a version to come, whole, says so and is not
-// taken for damage.
+// TestNewerBackupIsRejected checks that a newer version is not reported as damage.
 func TestNewerCopyIsRefused(t *testing.T) {
 	k, _ := testKeys(t, nil)
 	head := hubbackup.EncodeHeader(hubbackup.Header{Number: 1, Made: time.Unix(1, 0)}, k, [32]byte{3})
@@ -139,8 +137,7 @@ func TestNewerCopyIsRefused(t *testing.T) {
 	}
 }
 
-// TestChunksCutAndChanged: whatever is not exactly what was sealed does not open,
-// cuts at the end of a chunk and exchanged chunks among it.
+// TestDamagedChunksAreRejected includes truncation at a chunk boundary and swapped chunks.
 func TestChunksCutAndChanged(t *testing.T) {
 	k, _ := testKeys(t, nil)
 	head, salt := []byte("head"), [32]byte{1}
@@ -181,7 +178,7 @@ func btoi(b bool) int {
 	return 0
 }
 
-// TestBadManifests: unknown fields, bytes behind it and values out of range.
+// TestBadManifests covers unknown fields, trailing data and values out of range.
 func TestBadManifests(t *testing.T) {
 	good := goodManifest(t)
 	for what, b := range map[string]string{

@@ -16,14 +16,13 @@ const (
 	headerSize = 4 + 1 + sealedSize + 8 + 32 + 32 + 8 + 8 + 4
 )
 
-// ErrDamaged is wrapped by every error about bytes that are not a whole copy.
-var ErrDamaged = errors.New("copy of the hub is damaged or not of this program")
+// ErrDamaged is wrapped by every error about a damaged or incomplete backup.
+var ErrDamaged = errors.New("hub backup is damaged or not a tramxa file")
 
-// ErrNewer: a newer tramxa made the copy.
-var ErrNewer = hint.New("copy of the hub was made by a newer tramxa", "restore it with that version or a later one")
+// ErrNewer means that a newer version of tramxa created the backup.
+var ErrNewer = hint.New("hub backup was made by a newer tramxa", "restore it with that version or a later one")
 
-// Header is what a copy says without a key. It is certain only once the copy was
-// opened.
+// Header is the unencrypted header of a backup. It is authenticated only when the backup is opened.
 type Header struct {
 	Pin    identity.Pin
 	Number uint64
@@ -41,7 +40,7 @@ func (h Header) encode() []byte {
 	return binary.BigEndian.AppendUint32(b, checksum(b))
 }
 
-// maxMade is the year 9999: what can be written as a date.
+// maxMade is the end of the year 9999, the latest time that can be formatted.
 const maxMade = 253402300799
 
 func parseHeader(b []byte) (Header, error) {
@@ -50,7 +49,7 @@ func parseHeader(b []byte) (Header, error) {
 		return bad("no header")
 	}
 	if binary.BigEndian.Uint32(b[headerSize-4:]) != checksum(b[:headerSize-4]) {
-		return bad("checksum of the header")
+		return bad("header checksum mismatch")
 	}
 	if b[4] != version {
 		return Header{}, fmt.Errorf("%w (version %d)", ErrNewer, b[4])
@@ -63,7 +62,7 @@ func parseHeader(b []byte) (Header, error) {
 	h.Number = binary.BigEndian.Uint64(b)
 	made := binary.BigEndian.Uint64(b[8:])
 	if h.Number == 0 || h.Number > maxNumber || made > maxMade {
-		return bad("a number is out of its range")
+		return bad("a number is out of range")
 	}
 	h.Made = time.Unix(int64(made), 0).UTC()
 	if err := checkSealed(h.sealed[:]); err != nil {
@@ -72,7 +71,7 @@ func parseHeader(b []byte) (Header, error) {
 	return h, nil
 }
 
-// ReadHeader reads the header at the start of a copy; ErrDamaged, ErrNewer.
+// ReadHeader reads the header at the start of a backup. Errors include ErrDamaged and ErrNewer.
 func ReadHeader(r io.Reader) (Header, error) {
 	b := make([]byte, headerSize)
 	if _, err := io.ReadFull(r, b); err != nil {

@@ -16,18 +16,18 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// seeded is randomness that is the same each time.
+// seeded is a deterministic random source.
 type seeded struct{ *rand.ChaCha8 }
 
 func newSeeded(n byte) seeded { return seeded{rand.NewChaCha8([32]byte{n})} }
 
-// authority is the invented hub's.
+// authority returns the test hub's CA key and pin.
 func authority() (ed25519.PrivateKey, identity.Pin) {
 	key := ed25519.NewKeyFromSeed([]byte("a hub of a province nobody has.."))
 	return key, identity.Pin(key.Public().(ed25519.PublicKey))
 }
 
-// testKeys are cheap to open, and the code that opens them.
+// testKeys returns keys with a low Argon2 cost, and their recovery code.
 func testKeys(t testing.TB, with ed25519.PrivateKey) (hubbackup.Keys, backups.RecoveryCode) {
 	t.Helper()
 	code, err := backups.NewRecoveryCode(newSeeded(1))
@@ -42,7 +42,7 @@ func testKeys(t testing.TB, with ed25519.PrivateKey) (hubbackup.Keys, backups.Re
 	return k, code
 }
 
-// state is a state machine with one station and so many of its records.
+// state returns a state machine with one station and the given number of its records.
 func state(t testing.TB, records int) (*fsm.FSM, *replicationtest.Station) {
 	t.Helper()
 	f, err := fsm.Open(fsm.Options{Dir: filepath.Join(t.TempDir(), "state"), BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 16 << 20})
@@ -74,7 +74,7 @@ func state(t testing.TB, records int) (*fsm.FSM, *replicationtest.Station) {
 	return f, s
 }
 
-// options to copy f into a place of the test.
+// options returns options for backing up f to a temporary directory.
 func options(t testing.TB, f hubbackup.Source, k hubbackup.Keys) hubbackup.TakeOptions {
 	t.Helper()
 	return hubbackup.TakeOptions{Hub: f, Keys: k, Place: filepath.Join(t.TempDir(), "disk"), Work: t.TempDir(), Node: "n1", Program: "1.0.0", Reserve: 1,

@@ -19,10 +19,10 @@ import (
 	"tramxa/replication/identity"
 )
 
-// KeyName is the file with the key of a node's copies, in the node's directory.
+// KeyName is the name of the backup key file in a node's directory.
 const KeyName = "copies.key"
 
-// Layout of the key file and of the sealed keys, version 1, frozen: FORMAT.md.
+// Layout of the key file and the encrypted keys, version 1. It must not change; see FORMAT.md.
 const (
 	keyMagic    = "TXHK"
 	version     = 1
@@ -36,23 +36,23 @@ const (
 
 // Errors about keys.
 var (
-	ErrBadKeys   = errors.New("file with the key of a hub's copies is damaged or not of this program")
-	ErrWrongCode = hint.New("recovery code does not open this copy", "it is the code of another hub or node, or an older one")
-	ErrWrongKey  = hint.New("this key does not open this copy", "it is the key of another hub or node, or a later one; the recovery code of that time opens it")
+	ErrBadKeys   = errors.New("hub backup key file is damaged or not a tramxa file")
+	ErrWrongCode = hint.New("recovery code does not open this backup", "it is the code of another hub or node, or an older one")
+	ErrWrongKey  = hint.New("this key does not open this backup", "it is the key of another hub or node, or a later one; the recovery code of that time opens it")
 )
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
-// Keys are what a node needs to make copies and to prove them.
+// Keys are the keys with which a node creates and verifies backups.
 type Keys struct {
 	Pin    identity.Pin
 	data   [32]byte
-	sealed [sealedSize]byte // opens with the recovery code
+	sealed [sealedSize]byte // encrypted with the recovery code
 }
 
-// NewKeys makes keys for the copies of a hub and seals them, with the hub's
-// authority unless ca is nil, under the code. rand is crypto/rand.Reader but in
-// tests. It takes some tenths of a second and 64 MiB.
+// NewKeys generates backup keys and encrypts them with the recovery code, together with the
+// hub's CA key unless ca is nil. rand is crypto/rand.Reader except in tests. It takes a few
+// tenths of a second and 64 MiB.
 func NewKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey, rand io.Reader) (Keys, error) {
 	return newKeys(pin, code, ca, rand, aesgcm.DefaultCost)
 }
@@ -60,7 +60,7 @@ func NewKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey,
 func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey, rand io.Reader, cost aesgcm.Cost) (Keys, error) {
 	k := Keys{Pin: pin}
 	if codeText(code) == "" {
-		return k, errors.New("seal keys: a code is needed")
+		return k, errors.New("encrypt keys: a recovery code is needed")
 	}
 	if ca != nil && (len(ca) != ed25519.PrivateKeySize || identity.Pin(ca.Public().(ed25519.PublicKey)) != pin) {
 		return k, hint.New("the authority is not this hub's", "its file was made by the first 'tramxa hub init'")
@@ -87,13 +87,13 @@ func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey,
 	return k, err
 }
 
-// codeText is what the code's key is derived from: its 25 characters.
+// codeText returns the 25 characters of the code, from which its key is derived.
 func codeText(code backups.RecoveryCode) string {
 	g := code.Groups()
 	return strings.Join(g[:], "")
 }
 
-// codeData is what is authenticated beside the keys.
+// codeData returns the additional authenticated data of the encrypted keys.
 func codeData(head []byte, pin identity.Pin) []byte {
 	return append(append([]byte(nil), head...), pin[:]...)
 }
@@ -104,18 +104,18 @@ func parseKeyWrap(b []byte) aesgcm.KeyWrap {
 	return aesgcm.KeyWrap{Cost: cost, Salt: [16]byte(b[12:28]), Nonce: [12]byte(b[28:40])}
 }
 
-// checkSealed says whether sealed keys can be tried; what they cost is bounded.
+// checkSealed checks the algorithms of encrypted keys and bounds their Argon2 cost.
 func checkSealed(b []byte) error {
 	if b[0] != kdfArgon2id || b[1] != cipherGCM || b[2]|b[3] != 0 {
-		return fmt.Errorf("%w: another way of sealing", ErrBadKeys)
+		return fmt.Errorf("%w: unknown encryption method", ErrBadKeys)
 	}
 	if !parseKeyWrap(b).Valid() {
-		return fmt.Errorf("%w: a number is out of its range", ErrBadKeys)
+		return fmt.Errorf("%w: a number is out of range", ErrBadKeys)
 	}
 	return nil
 }
 
-// openSealed opens sealed keys; ErrWrongCode. ca is nil when they hold none.
+// openSealed decrypts the keys or returns ErrWrongCode. ca is nil if they contain no CA key.
 func openSealed(sealed [sealedSize]byte, pin identity.Pin, code backups.RecoveryCode) (k Keys, ca ed25519.PrivateKey, err error) {
 	head := sealed[:sealedHead]
 	plain, err := parseKeyWrap(head).Open(codeText(code), sealed[sealedHead:], codeData(head, pin))
@@ -130,14 +130,14 @@ func openSealed(sealed [sealedSize]byte, pin identity.Pin, code backups.Recovery
 	return k, ca, nil
 }
 
-// Marshal gives the bytes of the key file.
+// Marshal returns the contents of the key file.
 func (k Keys) Marshal() []byte {
 	b := append([]byte(keyMagic), version)
 	b = append(append(append(b, k.Pin[:]...), k.data[:]...), k.sealed[:]...)
 	return binary.BigEndian.AppendUint32(b, checksum(b))
 }
 
-// ParseKeys reads what Marshal gave; ErrBadKeys.
+// ParseKeys decodes the output of Keys.Marshal. The error is ErrBadKeys.
 func ParseKeys(b []byte) (Keys, error) {
 	if len(b) != keyFileSize || string(b[:4]) != keyMagic || binary.BigEndian.Uint32(b[keyFileSize-4:]) != checksum(b[:keyFileSize-4]) {
 		return Keys{}, ErrBadKeys
@@ -151,7 +151,7 @@ func ParseKeys(b []byte) (Keys, error) {
 	return k, checkSealed(k.sealed[:])
 }
 
-// LoadKeys reads a key file; fs.ErrNotExist, ErrBadKeys.
+// LoadKeys reads a key file. Errors include fs.ErrNotExist and ErrBadKeys.
 func LoadKeys(name string) (Keys, error) {
 	b, err := vfs.ReadFile(vfs.OS, name, keyFileSize)
 	if err != nil {
@@ -160,27 +160,27 @@ func LoadKeys(name string) (Keys, error) {
 	return ParseKeys(b)
 }
 
-// Save writes the key file of a node, for its owner alone. It replaces one: the
-// copies made before open with the code of their time.
+// Save writes the key file to dir, readable only by its owner. It replaces an existing file,
+// after which older backups need their own recovery code.
 func (k Keys) Save(dir string) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, KeyName), k.Marshal(), 0o600)
 }
 
-// id names the data key without giving it away.
+// id returns an identifier of the data key that does not reveal it.
 func (k Keys) id() [8]byte {
 	id, _ := hkdf.Key(sha256.New, k.data[:], nil, "tramxa hub copy key id", 8) // fails only for lengths beyond 8 kB
 	return [8]byte(id)
 }
 
-// chunks is the cipher of the copy with this header.
+// chunks returns the cipher for the backup with this header.
 func (k Keys) chunks(head []byte, salt [32]byte) (*aesgcm.ChunkCipher, error) {
 	sum := sha256.Sum256(head)
 	aead, err := aesgcm.Derive(k.data[:], salt[:], "tramxa hub copy v1"+string(sum[:]))
 	return &aesgcm.ChunkCipher{AEAD: aead, CounterOffset: 3}, err
 }
 
-// String does not show the key.
-func (Keys) String() string { return "keys of a hub's copies (secret)" }
+// String returns a placeholder, so that the key is never printed.
+func (Keys) String() string { return "hub backup keys (secret)" }
 
-// GoString is String.
+// GoString returns the same placeholder as String.
 func (k Keys) GoString() string { return k.String() }

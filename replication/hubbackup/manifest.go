@@ -20,14 +20,14 @@ const (
 	maxAccounts = 1 << 20
 )
 
-// Peer is a node of the hub that was copied.
+// Peer is a node of the hub that was backed up.
 type Peer struct {
 	ID   string `json:"id"`
 	Raft string `json:"raft"`
 	Link string `json:"link"`
 }
 
-// Manifest says what a copy holds. See FORMAT.md.
+// Manifest describes the contents of a backup. See FORMAT.md.
 type Manifest struct {
 	Version     int    `json:"version"`
 	Made        string `json:"made"`
@@ -46,9 +46,9 @@ type Manifest struct {
 	Accounts    []byte `json:"accounts,omitempty"`
 }
 
-// StateHash is the hash of the state in the copy.
+// StateHash returns the hash of the state in the backup.
 func (m Manifest) StateHash() journal.Hash {
-	b, _ := hex.DecodeString(m.State) // check has seen it
+	b, _ := hex.DecodeString(m.State) // validated by check
 	var h journal.Hash
 	copy(h[:], b)
 	return h
@@ -63,14 +63,14 @@ func (m Manifest) check() error {
 		return err
 	}
 	if m.Version != version || len(state) != len(journal.Hash{}) || len(incarnation) != 8 || m.Index == 0 || m.Term == 0 || m.Fold == 0 || m.Stations < 0 {
-		return errors.New("a field is out of its range")
+		return errors.New("a field is out of range")
 	}
 	if len(m.Peers) == 0 || len(m.Peers) > maxPeers || len(m.Accounts) > maxAccounts || len(m.Program) > maxText || len(m.Node) > maxText {
-		return errors.New("a field is out of its range")
+		return errors.New("a field is out of range")
 	}
 	for _, p := range m.Peers {
 		if p.ID == "" || max(len(p.ID), len(p.Raft), len(p.Link)) > maxText {
-			return errors.New("a peer is out of its range")
+			return errors.New("a peer is invalid")
 		}
 	}
 	return nil
@@ -78,12 +78,12 @@ func (m Manifest) check() error {
 
 func (m Manifest) marshal() ([]byte, error) {
 	if err := m.check(); err != nil {
-		return nil, fmt.Errorf("manifest of the copy: %w", err)
+		return nil, fmt.Errorf("backup manifest: %w", err)
 	}
 	return json.Marshal(m)
 }
 
-// parseManifest decodes a manifest; ErrDamaged.
+// parseManifest decodes a manifest. The error is ErrDamaged.
 func parseManifest(b []byte) (m Manifest, err error) {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
@@ -91,7 +91,7 @@ func parseManifest(b []byte) (m Manifest, err error) {
 		if _, err = d.Token(); errors.Is(err, io.EOF) {
 			err = m.check()
 		} else {
-			err = errors.New("bytes after the end")
+			err = errors.New("trailing data")
 		}
 	}
 	if err != nil {

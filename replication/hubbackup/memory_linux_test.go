@@ -20,8 +20,8 @@ import (
 
 const childState = "TRAMXA_TEST_STATE_TO_COPY"
 
-// TestACopyLeavesMemory lets a process of its own open a state as a node does, and
-// copy it. With TRAMXA_LONG=1 the state has some 390,000 persons.
+// TestBackupMemoryIsBounded backs up a state in a child process and measures its memory. With
+// TRAMXA_LONG=1 the state has about 390,000 persons.
 func TestACopyLeavesMemory(t *testing.T) {
 	if dir := os.Getenv(childState); dir != "" {
 		copyState(t, dir)
@@ -34,7 +34,7 @@ func TestACopyLeavesMemory(t *testing.T) {
 	}
 	dir := filepath.Join(t.TempDir(), "state")
 	makeState(t, dir, stations, records)
-	cmd := exec.Command(os.Args[0], "-test.run=^TestACopyLeavesMemory$", "-test.v")
+	cmd := exec.Command(os.Args[0], "-test.run=^TestBackupMemoryIsBounded$", "-test.v")
 	cmd.Env = append(os.Environ(), childState+"="+dir)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
@@ -81,7 +81,7 @@ func copyState(t *testing.T, dir string) {
 	t.Logf("heap %d MB\n%s", m.HeapSys>>20, status) // what the heap once took counts, given back or not
 }
 
-// makeState is a state with so many records of each of some stations.
+// makeState creates a state with the given numbers of stations and records per station.
 func makeState(t *testing.T, dir string, stations, records int) {
 	t.Helper()
 	f, err := fsm.Open(fsm.Options{Dir: dir})

@@ -13,12 +13,12 @@ import (
 	"tramxa/appliance/recovery/backups"
 )
 
-// Copy is an opened copy. Nothing of its snapshot is certain before it was read to
-// its end.
+// Backup is an opened backup file. Its snapshot is authenticated only when Verify or Restore
+// has read all of it.
 type Copy struct {
 	Header   Header
 	Manifest Manifest
-	CA       ed25519.PrivateKey // the hub's authority; nil: not in it, or not opened by the code
+	CA       ed25519.PrivateKey // the hub's CA key; nil unless the backup has it and was opened with the recovery code
 
 	fs   vfs.FS
 	path string
@@ -26,12 +26,12 @@ type Copy struct {
 	size int64
 }
 
-// Open opens a copy with the key of the node that made it; ErrWrongKey, ErrDamaged,
-// ErrNewer.
+// Open opens a backup with the key of the node that created it. Errors include ErrWrongKey,
+// ErrDamaged and ErrNewer.
 func Open(path string, k Keys) (*Copy, error) { return openCopy(vfs.OS, path, k) }
 
-// OpenWithCode opens a copy with the recovery code; ErrWrongCode, ErrDamaged,
-// ErrNewer.
+// OpenWithCode opens a backup with the recovery code. Errors include ErrWrongCode, ErrDamaged
+// and ErrNewer.
 func OpenWithCode(path string, code backups.RecoveryCode) (*Copy, error) {
 	h, err := headerOf(path)
 	if err != nil {
@@ -62,7 +62,7 @@ func openCopy(fsys vfs.FS, path string, k Keys) (*Copy, error) {
 	return c, err
 }
 
-// open returns the file and a reader of what is in the chunks.
+// open returns the file and a reader of its decrypted contents.
 func (c *Copy) open() (vfs.File, io.Reader, error) {
 	f, err := c.fs.OpenFile(c.path, os.O_RDONLY, 0)
 	if err != nil {
@@ -73,13 +73,13 @@ func (c *Copy) open() (vfs.File, io.Reader, error) {
 	}
 	r, err := c.unseal(f)
 	if err != nil {
-		_ = f.Close() // the first error is the one to tell
+		_ = f.Close() // err is the more useful error
 		return nil, nil, err
 	}
 	return f, r, nil
 }
 
-// unseal reads the header and returns what follows it.
+// decrypt reads the header and returns a reader of the plaintext that follows.
 func (c *Copy) unseal(f io.Reader) (io.Reader, error) {
 	h, err := ReadHeader(f)
 	if err != nil {
@@ -120,13 +120,13 @@ func (c *Copy) readManifest(r io.Reader) error {
 	return nil
 }
 
-// Size of the copy's file in bytes.
+// Size returns the size of the backup file in bytes.
 func (c *Copy) Size() int64 { return c.size }
 
-// Path of the copy's file.
+// Path returns the path of the backup file.
 func (c *Copy) Path() string { return c.path }
 
-// snapshot returns the snapshot stream in the copy.
+// snapshot returns the snapshot stream in the backup.
 func (c *Copy) snapshot() (io.ReadCloser, error) {
 	f, r, err := c.open()
 	if err != nil {

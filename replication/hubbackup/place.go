@@ -23,17 +23,17 @@ const (
 	maxNumber    = 999_999_999
 )
 
-// ErrNoCopy: there is none in that place.
-var ErrNoCopy = errors.New("no copy of a hub is there")
+// ErrNoBackup means that a directory contains no matching backup.
+var ErrNoCopy = errors.New("no hub backup found")
 
-// folderName is a node's folder in a place.
+// folderName returns the name of a node's folder in the backup destination.
 func folderName(pin identity.Pin, node string) string {
 	return fmt.Sprintf("%s%x-%s", folderPrefix, pin[:4], node)
 }
 
 func copyName(number uint64) string { return fmt.Sprintf("%s%06d%s", copyPrefix, number, copyExt) }
 
-// numberOf reads the number in a copy's name.
+// numberOf parses the number in a backup's file name.
 func numberOf(name string) (uint64, bool) {
 	digits, ok := strings.CutPrefix(name, copyPrefix)
 	digits, ok2 := strings.CutSuffix(digits, copyExt)
@@ -41,7 +41,7 @@ func numberOf(name string) (uint64, bool) {
 	return n, ok && ok2 && err == nil && n > 0 && n <= maxNumber && copyName(n) == name
 }
 
-// numbers lists the copies in a folder in ascending order; none when it is absent.
+// numbers lists the backups in a folder in ascending order. A missing folder has none.
 func numbers(fsys vfs.FS, folder string) (all []uint64, err error) {
 	names, err := fsys.ReadDir(folder)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -56,10 +56,10 @@ func numbers(fsys vfs.FS, folder string) (all []uint64, err error) {
 	return all, err
 }
 
-// Find returns the path of a copy: at itself when it is a file, else in the place
-// or folder at; number 0 is the newest. A place may hold the folders of several
-// nodes of one hub; then the one with the latest date is taken, and for a
-// number the folder must be named. ErrNoCopy.
+// Find returns the path of a backup. If at is a file, it returns at. Otherwise it searches at
+// and its node folders for the backup with the given number, or for the newest if number is 0.
+// If several nodes have that number, at must be the folder of one. It returns ErrNoBackup if
+// there is no match.
 func Find(at string, number uint64) (string, error) {
 	info, err := os.Stat(at)
 	if err != nil {
@@ -101,7 +101,7 @@ func findIn(at string, folders []string, number uint64) (best string, err error)
 			return "", fmt.Errorf("%s: %w", name, err)
 		}
 		if best != "" && (h.Pin != first.Pin || number != 0) {
-			return "", hint.Wrap(fmt.Errorf("%s holds copies of more than one node", at), "name the folder of one")
+			return "", hint.Wrap(fmt.Errorf("%s holds backups of more than one node", at), "name the folder of one")
 		}
 		if best == "" || h.Made.After(newest.Made) {
 			best, newest = name, h
@@ -123,7 +123,8 @@ func headerOf(name string) (Header, error) {
 	return ReadHeader(f)
 }
 
-// Newest returns the newest finished copy of a node in a place; ErrNoCopy.
+// Newest returns the header of a node's newest complete backup in the destination place, or
+// ErrNoBackup.
 func Newest(place string, pin identity.Pin, node string) (Header, error) {
 	folder := filepath.Join(place, folderName(pin, node))
 	all, err := numbers(vfs.OS, folder)
@@ -136,7 +137,7 @@ func Newest(place string, pin identity.Pin, node string) (Header, error) {
 	return headerOf(filepath.Join(folder, copyName(all[len(all)-1])))
 }
 
-// sweep removes copies that were not finished.
+// sweep removes incomplete backups.
 func sweep(fsys vfs.FS, folder string) error {
 	names, err := fsys.ReadDir(folder)
 	if err != nil {
@@ -152,7 +153,7 @@ func sweep(fsys vfs.FS, folder string) error {
 	return nil
 }
 
-// prune removes the oldest copies beyond keep.
+// prune removes all but the newest keep backups.
 func prune(fsys vfs.FS, folder string, keep int) error {
 	all, err := numbers(fsys, folder)
 	if err != nil || len(all) <= keep {

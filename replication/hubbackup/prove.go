@@ -15,17 +15,17 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Errors of proving and taking.
+// Errors of Create, Verify and Restore.
 var (
-	// ErrDiffers: the copy restores to another state than the node had.
-	ErrDiffers = errors.New("the restored state is not what the hub had")
-	// ErrNoRoom: a disk would be filled to its end.
-	ErrNoRoom = errors.New("not enough room on the disk")
+	// ErrMismatch means that the restored state differs from the one in the manifest.
+	ErrDiffers = errors.New("the restored state differs from the hub's")
+	// ErrNoSpace means that the operation would nearly fill a disk.
+	ErrNoRoom = errors.New("not enough disk space")
 )
 
-// Prove restores a copy into an empty state below work, which it makes and
-// removes again, and compares it with what the copy states. Nothing of the copy
-// is changed. ErrDiffers, ErrDamaged, ErrNoRoom, or the end of ctx.
+// Verify restores the backup into a temporary directory under work and compares the result with
+// the manifest. It does not modify the backup. Errors include ErrMismatch, ErrDamaged,
+// ErrNoSpace and ctx.Err().
 func (c *Copy) Prove(ctx context.Context, work string, log *slog.Logger) error {
 	return c.prove(ctx, work, log, vfs.OS.Free)
 }
@@ -36,7 +36,7 @@ func (c *Copy) prove(ctx context.Context, work string, log *slog.Logger, free fr
 		return err
 	}
 	if err := roomFor(work, c.size, free); err != nil {
-		return fmt.Errorf("to prove the copy by restoring it: %w", err)
+		return fmt.Errorf("verify the backup by restoring it: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	from, err := c.snapshot()
@@ -51,7 +51,7 @@ func (c *Copy) prove(ctx context.Context, work string, log *slog.Logger, free fr
 			return c.equals(ctx, v)
 		})
 	switch {
-	case err == nil, restored, errors.Is(err, ErrNoRoom): // which says nothing of the copy
+	case err == nil, restored, errors.Is(err, ErrNoRoom): // these errors do not mean that the file is damaged
 		return err
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -62,22 +62,21 @@ func (c *Copy) prove(ctx context.Context, work string, log *slog.Logger, free fr
 // freeSpace is vfs.FS.Free.
 type freeSpace func(dir string) (uint64, error)
 
-// proofReserve is what a proof leaves free of the disk, which is that of the hub's
-// data: on a full one the hub stops.
+// verifyReserve is the disk space that Verify leaves free. It uses the hub's data disk, and the
+// hub stops if that fills up.
 const proofReserve = 256 << 20
 
-// proofLookEvery is what of the copy is read between looks; packed, so it takes
-// some times that on the disk.
+// verifyCheckBytes is the number of backup bytes between checks of the disk space. They take
+// several times as much once decompressed.
 const proofLookEvery = 1 << 20
 
-// careful reads until ctx ends or the disk on which dir is filled from it has no
-// more room than it may.
+// spaceCheckReader fails when ctx is done or the disk of dir has less than verifyReserve free.
 type careful struct {
 	io.Reader
 	ctx  context.Context
 	dir  string
 	free freeSpace
-	left int // bytes until the next look
+	left int // bytes until the next check
 }
 
 func (r *careful) Read(p []byte) (int, error) {
@@ -87,10 +86,10 @@ func (r *careful) Read(p []byte) (int, error) {
 	if r.left <= 0 {
 		free, err := r.free(r.dir)
 		if err != nil {
-			return 0, fmt.Errorf("ask for free space: %w", err)
+			return 0, fmt.Errorf("check free disk space: %w", err)
 		}
 		if free < proofReserve {
-			return 0, hint.Wrap(fmt.Errorf("%w: %d MiB are free in %s, %d MiB stay free", ErrNoRoom, free>>20, r.dir, proofReserve>>20), "make room there")
+			return 0, hint.Wrap(fmt.Errorf("%w: %d MiB are free in %s, %d MiB must stay free", ErrNoRoom, free>>20, r.dir, proofReserve>>20), "free some space there")
 		}
 		r.left = proofLookEvery
 	}
@@ -99,7 +98,7 @@ func (r *careful) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// equals compares a state with the manifest.
+// checkState compares a state with the manifest.
 func (c *Copy) equals(ctx context.Context, v *fsm.View) error {
 	m := c.Manifest
 	hash, err := v.HashWhile(ctx.Err)
@@ -112,22 +111,22 @@ func (c *Copy) equals(ctx context.Context, v *fsm.View) error {
 	}
 	switch at := v.Applied(); {
 	case hash != m.StateHash():
-		return fmt.Errorf("%w: its hash is %x, the copy states %s", ErrDiffers, hash[:8], m.State[:16])
+		return fmt.Errorf("%w: its hash is %x, the manifest has %s", ErrDiffers, hash[:8], m.State[:16])
 	case at.Index != m.Index || at.Term != m.Term:
-		return fmt.Errorf("%w: it stands at %d, the copy says %d", ErrDiffers, at.Index, m.Index)
+		return fmt.Errorf("%w: its raft index is %d, the manifest has %d", ErrDiffers, at.Index, m.Index)
 	case hex.EncodeToString(incarnation[:]) != m.Incarnation:
-		return fmt.Errorf("%w: it is of another incarnation", ErrDiffers)
+		return fmt.Errorf("%w: it has another incarnation", ErrDiffers)
 	}
 	return nil
 }
 
-// roomFor wants what a copy of so many bytes takes as a snapshot and as a
-// database.
+// checkSpace checks that dir has space to restore a backup of the given size as a snapshot and
+// a database.
 func roomFor(dir string, size int64, ask freeSpace) error {
 	const factor = 3
 	free, err := ask(dir)
 	if err != nil {
-		return fmt.Errorf("ask for free space: %w", err)
+		return fmt.Errorf("check free disk space: %w", err)
 	}
 	if need := uint64(size)*factor + proofReserve; free < need {
 		return fmt.Errorf("%w: %d MiB are needed in %s and %d MiB are free", ErrNoRoom, need>>20, dir, free>>20)

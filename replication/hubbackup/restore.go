@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Lineage of the hub that these peers are when they are restored from the copy:
-// the same for each of them, and for no other peers and no other copy.
+// Lineage returns the lineage of the hub that peers form when restored from this backup. It is
+// the same on each of them, and differs for other peers or another backup.
 func (c *Copy) Lineage(peers []hub.Peer) (l hub.Lineage) {
 	peers = slices.SortedFunc(slices.Values(peers), func(a, b hub.Peer) int { return strings.Compare(a.ID, b.ID) })
 	state := c.Manifest.StateHash()
@@ -29,10 +29,10 @@ func (c *Copy) Lineage(peers []hub.Peer) (l hub.Lineage) {
 	return l
 }
 
-// Restore makes the data directory of one node of a new hub from the copy. Every
-// node of the new hub is made from the same copy with the same peers. The whole
-// copy is verified; after an error dir must be thrown away. ErrDiffers, ErrDamaged,
-// ErrNoRoom, hub.ErrPlanted.
+// Restore creates the data directory of one node of a new hub, and verifies the whole backup.
+// Every node of that hub must be restored from the same backup with the same peers. After an
+// error, dir must be discarded. Errors include ErrMismatch, ErrDamaged, ErrNoSpace and
+// hub.ErrNodeExists.
 func (c *Copy) Restore(dir string, peers []hub.Peer, log *slog.Logger) (fsm.Rewritten, error) {
 	if err := vfs.OS.MkdirAll(dir, 0o700); err != nil {
 		return fsm.Rewritten{}, err
@@ -51,7 +51,7 @@ func (c *Copy) Restore(dir string, peers []hub.Peer, log *slog.Logger) (fsm.Rewr
 		return r, err
 	}
 	if r.Was != c.Manifest.StateHash() || r.Header.Index != c.Manifest.Index || r.Header.Term != c.Manifest.Term {
-		return r, fmt.Errorf("%w: the copy states %s", ErrDiffers, c.Manifest.State[:16])
+		return r, fmt.Errorf("%w: the manifest has hash %s", ErrDiffers, c.Manifest.State[:16])
 	}
 	return r, nil
 }

@@ -18,25 +18,25 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Source is a node's state: a running hub, or the state of a stopped one. What fn
-// was given is only to be believed when View returns nil.
+// Source is the state to back up: that of a running or a stopped node. The data that fn read is
+// valid only if View returns nil.
 type Source interface {
 	View(fn func(*fsm.View) error) error
 }
 
-// TakeOptions of Take. Hub, Keys, Place, Node, Peers and Work are required.
+// CreateOptions configure Create. Hub, Keys, Dest, Node, Peers and WorkDir are required.
 type TakeOptions struct {
 	Hub      Source
 	Keys     Keys
-	Place    string // folder on another disk; made when missing
-	Work     string // a folder in which the copy is restored to prove it
-	Node     string // that makes the copy
+	Place    string // directory on another disk; created if missing
+	Work     string // where the backup is restored to verify it
+	Node     string // ID of the node that is backed up
 	Peers    []Peer
 	Program  string // version of tramxa
-	Accounts []byte // file of the accounts of the pages; nil: none
-	CutOff   bool   // the node knows of no leader: what it has applied may be old
-	Keep     int    // finished copies of this node kept in the place; 0: 7
-	Reserve  uint64 // bytes of the place that stay free; 0: 256 MiB
+	Accounts []byte // the accounts file of the web pages; may be nil
+	CutOff   bool   // the node has no leader, so its state may be stale
+	Keep     int    // number of this node's backups to retain; 0: 7
+	Reserve  uint64 // bytes to leave free in Dest; 0: 256 MiB
 	FS       vfs.FS
 	Now      time.Time // zero: now
 	Log      *slog.Logger
@@ -61,9 +61,9 @@ func (o TakeOptions) withDefaults() TakeOptions {
 	return o
 }
 
-// Take makes a copy and returns it, finished and proven. A cut of power or an
-// error at any instant leaves the earlier copies as they are; so does the end of
-// ctx. One call at a time for a node. ErrNoRoom, ErrDiffers, fsm.ErrDamaged.
+// Create writes and verifies a backup. An error, a cancellation or a power loss leaves the
+// earlier backups intact. Calls for one node must not overlap. Errors include ErrNoSpace,
+// ErrMismatch and fsm.ErrDamaged.
 func Take(ctx context.Context, o TakeOptions) (c *Copy, err error) {
 	o = o.withDefaults()
 	folder := filepath.Join(o.Place, folderName(o.Keys.Pin, o.Node))
@@ -96,7 +96,7 @@ func Take(ctx context.Context, o TakeOptions) (c *Copy, err error) {
 		err = c.Prove(ctx, o.Work, o.Log)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading the copy back: %w", err)
+		return nil, fmt.Errorf("verify the new backup: %w", err)
 	}
 	if err := f.Commit(name); err != nil {
 		return nil, err
@@ -158,14 +158,14 @@ func (o TakeOptions) manifest(ctx context.Context, h Header, v *fsm.View) (m Man
 	return m, errors.Join(err1, err2, err3, err4)
 }
 
-// roomy stops writing while there is still room left, for a full disk stops more
-// than a copy; and when ctx ends.
+// spaceCheckWriter fails when ctx is done or before the disk fills up, which would affect more
+// than the backup.
 type roomy struct {
 	ctx  context.Context
 	to   io.Writer
 	o    TakeOptions
 	dir  string
-	left int // bytes until the next look
+	left int // bytes until the next check
 }
 
 const lookEvery = 4 << 20
@@ -177,10 +177,10 @@ func (r *roomy) Write(p []byte) (int, error) {
 	if r.left -= len(p); r.left < 0 {
 		free, err := r.o.FS.Free(r.dir)
 		if err != nil {
-			return 0, fmt.Errorf("ask for free space: %w", err)
+			return 0, fmt.Errorf("check free disk space: %w", err)
 		}
 		if free < r.o.Reserve+lookEvery {
-			return 0, hint.Wrap(fmt.Errorf("%w: %d MiB are free in %s, %d MiB stay free", ErrNoRoom, free>>20, r.dir, r.o.Reserve>>20), "take another disk, or remove old copies")
+			return 0, hint.Wrap(fmt.Errorf("%w: %d MiB are free in %s, %d MiB must stay free", ErrNoRoom, free>>20, r.dir, r.o.Reserve>>20), "use another disk, or remove old backups")
 		}
 		r.left = lookEvery - len(p)
 	}

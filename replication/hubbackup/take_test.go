@@ -18,8 +18,7 @@ import (
 	"tramxa/replication/hubbackup"
 )
 
-// TestTakenCopiesAreNumberedAndPruned: the newest is found, the oldest go, and
-// what was not finished is swept.
+// TestBackupsAreNumberedAndPruned also checks that incomplete backups are removed.
 func TestTakenCopiesAreNumberedAndPruned(t *testing.T) {
 	f, _ := state(t, 12)
 	k, code := testKeys(t, nil)
@@ -54,8 +53,7 @@ func TestTakenCopiesAreNumberedAndPruned(t *testing.T) {
 	}
 }
 
-// TestDamagedCopiesAreFound: any flipped bit, any cut, and a file that is gone, at
-// opening, proving and restoring.
+// TestDamagedBackupsAreDetected opens, verifies and restores corrupt, truncated and missing files.
 func TestDamagedCopiesAreFound(t *testing.T) {
 	f, _ := state(t, 40)
 	ca, _ := authority()
@@ -94,13 +92,13 @@ func TestDamagedCopiesAreFound(t *testing.T) {
 
 var newPeers = []hub.Peer{{ID: "n4", Raft: "10.0.0.4:8491", Link: "hub.example:8492"}}
 
-// roomy is a disk that says it has room, as one does that another fills meanwhile.
-type roomy struct{ vfs.FS }
+// unlimitedFS always reports free space, like a disk that fills up after the check.
+type unlimitedFS struct{ vfs.FS }
 
-func (roomy) Free(string) (uint64, error) { return 1 << 40, nil }
+func (unlimitedFS) Free(string) (uint64, error) { return 1 << 40, nil }
 
-// TestFullDiskLeavesTheEarlierCopy: a disk that runs full while it is written, and
-// one on which the room that must stay free is not there.
+// TestFullDiskKeepsEarlierBackup covers a disk that fills up during the write and one that
+// lacks the reserve.
 func TestFullDiskLeavesTheEarlierCopy(t *testing.T) {
 	f, _ := state(t, 40)
 	k, _ := testKeys(t, nil)
@@ -116,7 +114,7 @@ func TestFullDiskLeavesTheEarlierCopy(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o := options(t, f, k)
 			disk := crashfs.New(crashfs.Options{Seed: 1, Quota: c.quota})
-			o.FS, o.Place = roomy{disk}, "/disk"
+			o.FS, o.Place = unlimitedFS{disk}, "/disk"
 			first := take(t, o)
 			if !c.full {
 				o.FS, o.Reserve = disk, c.reserve
@@ -144,8 +142,7 @@ func TestFullDiskLeavesTheEarlierCopy(t *testing.T) {
 	}
 }
 
-// TestProofLeavesRoom: a disk that another fills while a copy is proven stops the
-// proof, which leaves nothing there and does not call the copy damaged.
+// TestVerifyStopsOnFullDisk checks that Verify cleans up and does not report the backup as damaged.
 func TestProofLeavesRoom(t *testing.T) {
 	f, _ := state(t, 12)
 	k, _ := testKeys(t, nil)
@@ -166,15 +163,14 @@ func TestProofLeavesRoom(t *testing.T) {
 	}
 }
 
-// TestPowerCutLeavesEarlierCopies: the power goes during any call that changes
-// the disk; what bears the name of a finished copy is whole each time, the one
-// before is there, and the next copy is made.
+// TestPowerCutKeepsEarlierBackups cuts the power at every write. Complete backups must stay
+// intact, and the next backup must succeed.
 func TestPowerCutLeavesEarlierCopies(t *testing.T) {
 	f, _ := state(t, 12)
 	k, _ := testKeys(t, nil)
 	o := options(t, f, k)
 	o.Place = "/disk"
-	// The first counts the calls of one copy.
+	// First count the file system calls of one backup.
 	disk := crashfs.New(crashfs.Options{Seed: 1})
 	o.FS = disk
 	take(t, o)
@@ -210,7 +206,7 @@ func TestPowerCutLeavesEarlierCopies(t *testing.T) {
 	t.Logf("%d cuts", cuts)
 }
 
-// watched is a node that has a last word about each view.
+// watched is a Source that runs a hook after each view.
 type watched struct {
 	hubbackup.Source
 	after func() error
@@ -220,8 +216,6 @@ func (w watched) View(fn func(*fsm.View) error) error {
 	return errors.Join(w.Source.View(fn), w.after())
 }
 
-// TestRottenTablesMakeNoCopy: rows may be missing when a table cannot be read, so
-// no copy of them gets a name.
 func TestRottenTablesMakeNoCopy(t *testing.T) {
 	f, _ := state(t, 12)
 	k, _ := testKeys(t, nil)
@@ -234,14 +228,12 @@ func TestRottenTablesMakeNoCopy(t *testing.T) {
 	}
 }
 
-// TestStoppedCopyIsNone: a node that is stopped in the middle of a copy does not
-// wait for it.
 func TestStoppedCopyIsNone(t *testing.T) {
 	f, _ := state(t, 12)
 	k, _ := testKeys(t, nil)
 	ctx, cancel := context.WithCancel(t.Context())
 	o := options(t, watched{f, func() error { cancel(); return nil }}, k)
-	for range 2 { // in its middle, and before it
+	for range 2 { // canceled during the backup, and before it
 		if _, err := hubbackup.Take(ctx, o); !errors.Is(err, context.Canceled) {
 			t.Fatal(err)
 		}
@@ -257,7 +249,6 @@ func TestStoppedCopyIsNone(t *testing.T) {
 	}
 }
 
-// TestRestoreRefusesWhatIsThere: no node is planted over another.
 func TestRestoreRefusesWhatIsThere(t *testing.T) {
 	f, _ := state(t, 12)
 	k, _ := testKeys(t, nil)
@@ -275,8 +266,7 @@ func TestRestoreRefusesWhatIsThere(t *testing.T) {
 	}
 }
 
-// TestLineage: the same for each node of a new hub, another for another copy or
-// other peers.
+// TestLineage checks that the lineage depends on the backup and the peers, but not on their order.
 func TestLineage(t *testing.T) {
 	f, _ := state(t, 12)
 	k, _ := testKeys(t, nil)

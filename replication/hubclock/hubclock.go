@@ -13,17 +13,17 @@ import (
 	"tramxa/replication/link"
 )
 
-// File holds the clock's state in the node's directory. It may be lost.
+// File is the name of the clock's state file in the node's directory. Losing it is harmless.
 const File = "clock.json"
 
 const (
 	fileVersion = 1
-	// maxGap is how long a node may be down before it doubts its clock.
+	// maxGap is how long a node may be down before it distrusts its clock.
 	maxGap = 7 * 24 * time.Hour
 	// minDissent is the smallest difference that counts against the hub. It exceeds the
 	// error of a PC that is set to a wrong time zone.
 	minDissent = 20 * time.Hour
-	// quietFor is how long a node without any confirmation runs before it purges.
+	// quietFor is how long a node without any confirmation runs before it deletes expired data.
 	quietFor = 24 * time.Hour
 )
 
@@ -73,8 +73,8 @@ func (k *Keeper) Save() error {
 	return vfs.WriteFileAtomic(vfs.OS, k.name, b, 0o600)
 }
 
-// Now returns the node's time. While the system clock is doubted, that is the last good
-// time plus the uptime since.
+// Now returns the node's time. While the system clock is distrusted, that is the last good time
+// plus the uptime since.
 func (k *Keeper) Now() time.Time { return k.clock.Floor().Local() }
 
 // read returns the clock's status, and resets the votes after a jump.
@@ -112,9 +112,9 @@ func (k *Keeper) votes() (pro, contra int, skew time.Duration) {
 	return pro, contra, skew
 }
 
-// Answer counts a station's clock as a vote and returns the time for its welcome. If usable
-// is false, the station must ignore the time; it is then the one that does least harm to a
-// station of an older program, which cannot.
+// TimeFor counts a station's clock as a vote and returns the time for its welcome. If usable is
+// false, the station must ignore t. Older stations cannot ignore it, so t is then the time that
+// harms them least.
 func (k *Keeper) Answer(hello link.Hello) (t time.Time, usable bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -150,7 +150,7 @@ func (k *Keeper) Answer(hello link.Hello) (t time.Time, usable bool) {
 	return s.Floor, false
 }
 
-// A Sample is a node's time as it tells the other nodes.
+// A Sample is a node's time as it reports it to the other nodes.
 type Sample struct {
 	Unix    int64 `json:"unix"`
 	Trusted bool  `json:"trusted"`
@@ -162,8 +162,9 @@ func (k *Keeper) Sample() Sample {
 	return Sample{s.Floor.Unix(), s.Doubt == ""}
 }
 
-// Compare adopts the time of the other nodes if a majority of all members agrees on it.
-// A node in doubt also adopts a single node's time that its own clock or history supports.
+// Compare adopts the time of the other nodes if a majority of all members agrees on it. A node
+// that distrusts its clock also adopts a single node's time if its own clock or history
+// supports it.
 func (k *Keeper) Compare(others []Sample, members int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -211,8 +212,8 @@ func (k *Keeper) Settled() bool {
 	return s.Doubt == "" && pro >= contra && (pro > 0 || k.uptime()-k.since >= quietFor)
 }
 
-// Status returns the state of the node's clock and, if something is wrong with it, what the
-// operator should do, in Vietnamese and English.
+// Status returns the state of the node's clock and, if it has a problem, instructions for the
+// operator in Vietnamese and English.
 func (k *Keeper) Status() (s clock.Status, problem string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -39,7 +39,7 @@ func (n *node) restart(down, skew time.Duration) {
 		Uptime: func() time.Duration { return n.now.Sub(boot) }})
 }
 
-// hello returns how wrong the time is that a station gets, whose own clock is wrong by skew.
+// hello returns the error of the time sent to a station whose own clock is wrong by skew.
 func (n *node) hello(s journal.Station, skew time.Duration) (time.Duration, bool) {
 	t, usable := n.Answer(link.Hello{Station: s, Clock: n.now.Add(skew).Unix(), ClockTrusted: true, Heads: []link.Head{{}}})
 	return t.Sub(n.now), usable

@@ -16,20 +16,19 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Pin is the public key of a hub's authority. Whoever holds it can tell the hub
-// from every other machine.
+// Pin is the public key of a hub's CA. Stations use it to authenticate the hub.
 type Pin [ed25519.PublicKeySize]byte
 
 const pinPrefix = "txhub1-"
 
-// pinText is base32 without padding, in small letters.
+// pinText returns the encoding of pins: base32 without padding.
 func pinText() *base32.Encoding { return base32.StdEncoding.WithPadding(base32.NoPadding) }
 
-// String gives the pin as it stands in configuration: "txhub1-" and 52 letters
+// String returns the pin as written in configuration files: "txhub1-" and 52 lower-case letters
 // and digits.
 func (p Pin) String() string { return pinPrefix + strings.ToLower(pinText().EncodeToString(p[:])) }
 
-// ParsePin reads what String writes.
+// ParsePin parses the output of Pin.String.
 func ParsePin(s string) (Pin, error) {
 	var p Pin
 	text, ok := strings.CutPrefix(s, pinPrefix)
@@ -40,11 +39,11 @@ func ParsePin(s string) (Pin, error) {
 	return Pin(b), nil
 }
 
-// CA is the authority of one hub. It signs node certificates, and texts that stations
-// check by the pin.
+// CA is the certificate authority of one hub. It signs node certificates, and documents that
+// stations verify with the pin.
 type CA struct{ key ed25519.PrivateKey }
 
-// CreateCA makes a new authority in a new file.
+// CreateCA generates a CA and saves its key in a new file.
 func CreateCA(path string) (*CA, error) {
 	key, err := CreateKey(path)
 	if err != nil {
@@ -53,7 +52,7 @@ func CreateCA(path string) (*CA, error) {
 	return &CA{key}, nil
 }
 
-// LoadCA reads it.
+// LoadCA loads a CA from a file written by CreateCA.
 func LoadCA(path string) (*CA, error) {
 	key, err := LoadKey(path)
 	if err != nil {
@@ -62,13 +61,14 @@ func LoadCA(path string) (*CA, error) {
 	return &CA{key}, nil
 }
 
-// NewCA is the authority with this key, out of a copy of the hub.
+// NewCA returns the CA with the given key, for example one from a backup.
 func NewCA(key ed25519.PrivateKey) *CA { return &CA{key} }
 
-// Pin returns what stations know the hub by.
+// Pin returns the CA's public key.
 func (c *CA) Pin() Pin { return Pin(c.key.Public().(ed25519.PublicKey)) }
 
-// Sign signs a text, which must begin with what it is for: no certificate does.
+// Sign signs text, which must begin with a label for its purpose so that it cannot be mistaken
+// for a certificate.
 func (c *CA) Sign(text []byte) []byte { return ed25519.Sign(c.key, text) }
 
 // Node is one server of a hub with its certificate.
@@ -86,14 +86,13 @@ const (
 
 var nodeIDs = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,31}$`)
 
-// nodeID is what a node may be called.
 func nodeID(id string) bool { return nodeIDs.MatchString(id) }
 
-// CreateNode makes a key and a certificate for the node id in dir, which must
-// exist, and keeps the key for pages there. now is the NotBefore of the certificate.
+// CreateNode writes a key, a certificate, the pin and the page key for the node id to dir,
+// which must exist. now is the certificate's NotBefore.
 func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
 	if !nodeID(id) {
-		return nil, fmt.Errorf("node id %q: at most 32 small letters, digits, dots and hyphens", id)
+		return nil, fmt.Errorf("node id %q: at most 32 lower-case letters, digits, dots and hyphens", id)
 	}
 	pub, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -119,7 +118,7 @@ func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
 	return LoadNode(dir)
 }
 
-// LoadNode reads what CreateNode wrote and checks that it fits together.
+// LoadNode loads the files written by CreateNode and checks that they match each other.
 func LoadNode(dir string) (*Node, error) {
 	key, err := LoadKey(filepath.Join(dir, nodeKeyFile))
 	if err != nil {
@@ -146,12 +145,12 @@ func LoadNode(dir string) (*Node, error) {
 		return nil, err
 	}
 	if !key.Public().(ed25519.PublicKey).Equal(cert.Leaf.PublicKey) {
-		return nil, fmt.Errorf("%w: %s and %s do not belong together", ErrFormat, nodeKeyFile, nodeCertFile)
+		return nil, fmt.Errorf("%w: %s and %s do not match", ErrFormat, nodeKeyFile, nodeCertFile)
 	}
 	return &Node{ID: id, Pin: pin, Cert: cert}, nil
 }
 
-// node checks that leaf was signed by the authority and returns the node's id.
+// node checks that leaf is signed by the CA and returns the node's ID.
 func (p Pin) node(leaf *x509.Certificate) (string, error) {
 	if leaf.SignatureAlgorithm != x509.PureEd25519 || !ed25519.Verify(p[:], leaf.RawTBSCertificate, leaf.Signature) {
 		return "", ErrNotTheHub

@@ -7,23 +7,21 @@ import (
 	"time"
 )
 
-// ErrExpired means that a certificate's life is over by every clock believed.
+// ErrExpired means that a certificate has expired according to the trusted time.
 var ErrExpired = errors.New("certificate has expired")
 
-// Clock tells the time for the dates of certificates. The zero value takes the
-// machine's clock as it is.
+// Clock provides the time for checking certificate expiry. The zero value trusts the system clock.
 type Clock struct {
 	Now   func() (wall time.Time, trusted bool) // nil: time.Now, trusted
 	Floor func() time.Time                      // last time known to be good; nil: none
 }
 
-// unlikely is how far ahead of the last good time a clock is still believed.
+// maxClockJump is how far a clock may be ahead of the last good time and still be trusted.
 const unlikely = 15 * 365 * 24 * time.Hour
 
-// check compares leaf with max(now, last good time, NotBefore). A clock that is
-// not trusted, or lies absurdly far ahead, counts for nothing: a dead battery
-// must not cut a station off. NotBefore itself never refuses, because a
-// certificate made while the station was off is not from the future.
+// check compares leaf's expiry with max(now, last good time, NotBefore). It ignores a clock
+// that is untrusted or implausibly far ahead, so that a dead clock battery does not lock a
+// station out. NotBefore is never enforced, because a station's time may be behind.
 func (c Clock) check(leaf *x509.Certificate) error {
 	at := leaf.NotBefore
 	wall, trusted := time.Now(), true

@@ -1,12 +1,12 @@
-// Package identity owns who is who between stations and hubs: the station's
-// Ed25519 key, the hub's small authority (CA) and its node certificates, the TLS
-// settings of both ends, and the registration a station hands to its hub.
+// Package identity provides the keys and certificates with which stations and hub nodes
+// authenticate each other: a station's Ed25519 key and registration, the hub's CA and node
+// certificates, and the TLS configurations.
 //
-// Trust is pinned keys. A station knows the public key of its hub's authority
-// (Pin) and takes any node certificate signed by it; a hub knows the key of every
-// station. TLS is 1.3 only, both certificates are checked in VerifyConnection,
-// which also runs on resumed sessions, so a key withdrawn ends resumption too.
+// Trust is based on pinned keys. A station stores the public key of its hub's CA (a Pin) and
+// accepts any node certificate that it has signed. The hub stores the public key of every
+// station. Only TLS 1.3 is used. Certificates are checked in VerifyConnection, which also runs
+// for resumed sessions, so revoking a key ends resumption too.
 //
-// The package refuses to decide whether a station may send: that is state of the
-// hub. Keys are never logged and leave their file only into memory.
+// Whether an authenticated station may send is decided by the hub's state. Private keys are
+// never logged.
 package identity

@@ -86,7 +86,7 @@ func TestBothEndsKnowEachOtherAlsoWhenResumed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client.ServerName = "same" // loopback ports differ; sessions are kept by address otherwise
+	client.ServerName = "same" // sessions are otherwise cached by address, and the ports differ
 	for i, want := range []bool{false, true, true} {
 		cs, err := shake(t, server, client)
 		if err != nil {
@@ -210,8 +210,8 @@ func TestKeyFileIsPrivateAndNeverOverwritten(t *testing.T) {
 	}
 }
 
-// TestEveryNodeHasTheSamePageKey: people install the root of a hub once, so its key
-// never changes with a release.
+// TestEveryNodeHasTheSamePageKey also checks that the key is stable, because users install a
+// hub's root certificate only once.
 func TestEveryNodeHasTheSamePageKey(t *testing.T) {
 	ca := NewCA(seedKey(3))
 	var keys []string

@@ -12,10 +12,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Errors callers decide on.
+// Errors that callers test for.
 var (
 	ErrExists = errors.New("key file exists already")
-	ErrFormat = errors.New("key or certificate not understood")
+	ErrFormat = errors.New("invalid key or certificate")
 )
 
 const (
@@ -24,8 +24,8 @@ const (
 	maxFile = 64 << 10
 )
 
-// CreateKey makes a new Ed25519 key and keeps it in a new file that only its
-// owner may read (PKCS#8, PEM). It never overwrites a file.
+// CreateKey generates an Ed25519 key and saves it in a new file (PKCS#8, PEM) that only its
+// owner can read. It never overwrites a file.
 func CreateKey(path string) (ed25519.PrivateKey, error) {
 	_, priv, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -34,8 +34,7 @@ func CreateKey(path string) (ed25519.PrivateKey, error) {
 	return priv, KeepKey(path, priv)
 }
 
-// KeepKey keeps a key as CreateKey does. ErrFormat for one that LoadKey would not
-// give back as it is.
+// SaveKey saves a key as CreateKey does. It returns ErrFormat if priv is not a consistent Ed25519 key.
 func KeepKey(path string, priv ed25519.PrivateKey) error {
 	if err := whole(priv); err != nil {
 		return err
@@ -47,8 +46,8 @@ func KeepKey(path string, priv ed25519.PrivateKey) error {
 	return writeNew(path, pem.EncodeToMemory(&pem.Block{Type: pemKey, Bytes: der}), 0o600)
 }
 
-// whole says whether the halves of a key are there and belong together: files keep
-// the first, the second is reckoned from it.
+// checkKey checks the length of priv and that its public half matches its seed. Files store
+// only the seed.
 func whole(priv ed25519.PrivateKey) error {
 	if len(priv) != ed25519.PrivateKeySize || !ed25519.NewKeyFromSeed(priv.Seed()).Equal(priv) {
 		return fmt.Errorf("%w: not an Ed25519 key", ErrFormat)

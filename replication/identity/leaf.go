@@ -15,22 +15,21 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Certificates here carry a common name and nothing else: about 240 bytes each,
-// paid on every fresh connection.
+// Certificates contain only a common name, which keeps them to about 240 bytes in every full handshake.
 
-// leafLife is how long certificates say they live. What ends a certificate is
-// the key taken out of the hub's state, or the authority replaced, not this.
+// certLifetime is the nominal validity of certificates. They are revoked by removing the key
+// from the hub's state or replacing the CA, not by expiry.
 const leafLife = 20 * 365 * 24 * time.Hour
 
 // nodePrefix starts the common name of a hub node; a station's is its number.
 const nodePrefix = "hub/"
 
-// StationLeaf makes the certificate with which a station shows its key. It signs
-// itself: the hub knows the key. The dates are fixed and mean nothing, because
-// the clock of a station may be anywhere.
+// StationLeaf returns a station's self-signed client certificate; the hub checks the key
+// against its state. The dates are fixed and not checked, because a station's clock may be
+// wrong.
 func StationLeaf(station journal.Station, key ed25519.PrivateKey) (tls.Certificate, error) {
 	if station == 0 {
-		return tls.Certificate{}, fmt.Errorf("%w: stations count from 1", ErrFormat)
+		return tls.Certificate{}, fmt.Errorf("%w: station numbers start at 1", ErrFormat)
 	}
 	if err := whole(key); err != nil {
 		return tls.Certificate{}, err

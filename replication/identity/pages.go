@@ -16,13 +16,12 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// pageKeyFile holds the key that PageKey makes, on every node.
+// pageKeyFile holds the result of PageKey on every node.
 const pageKeyFile = "pages.key"
 
-// PageKey is the key of the authority that browsers know the hub's pages by. It is
-// P-256, because they refuse Ed25519. It follows from this authority's key and
-// nothing leads back: every node of a hub has the same, also one that is made or
-// restored years later.
+// PageKey returns the key of the root certificate for the hub's web pages. It is P-256, because
+// browsers reject Ed25519. It is derived one-way from the CA key, so every node of a hub has
+// the same one, even if created or restored years later.
 func (c *CA) PageKey() (*ecdsa.PrivateKey, error) {
 	for try := 0; ; try++ {
 		b, err := hkdf.Key(sha256.New, c.key.Seed(), nil, fmt.Sprintf("tramxa pages v1 %d", try), 32)
@@ -30,14 +29,14 @@ func (c *CA) PageKey() (*ecdsa.PrivateKey, error) {
 			return nil, err
 		}
 		key, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), b)
-		if err == nil || try > 8 { // one in four thousand million is no key of the curve
+		if err == nil || try > 8 { // one value in four billion is not a valid P-256 key
 			return key, err
 		}
 	}
 }
 
-// KeepPageKey keeps the authority's key for pages in the directory of a node; one
-// that is there must be the same, or damaged.
+// SavePageKey writes the page key to a node's directory. It replaces a damaged file, but not
+// another hub's key.
 func (c *CA) KeepPageKey(dir string) error {
 	key, err := c.PageKey()
 	if err != nil {
@@ -48,7 +47,7 @@ func (c *CA) KeepPageKey(dir string) error {
 	case err == nil && there.Equal(key):
 		return nil
 	case err == nil:
-		return fmt.Errorf("%w: %s is of another hub", ErrExists, filepath.Join(dir, pageKeyFile))
+		return fmt.Errorf("%w: %s belongs to another hub", ErrExists, filepath.Join(dir, pageKeyFile))
 	case !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, ErrFormat):
 		return err
 	}
@@ -59,7 +58,7 @@ func (c *CA) KeepPageKey(dir string) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, pageKeyFile), pem.EncodeToMemory(&pem.Block{Type: pemKey, Bytes: der}), 0o600)
 }
 
-// LoadPageKey reads what KeepPageKey kept.
+// LoadPageKey loads the key written by CA.SavePageKey.
 func LoadPageKey(dir string) (*ecdsa.PrivateKey, error) {
 	name := filepath.Join(dir, pageKeyFile)
 	der, err := readPEM(name, pemKey)

@@ -15,9 +15,8 @@ import (
 
 const registrationFormat = "tramxa station registration 1"
 
-// Registration is what a station hands to its hub once per epoch, by hand: the
-// hub knows the station by it from then on. It contains the secret of the epoch,
-// so it is to be carried and kept like a key.
+// Registration holds the data with which the hub registers one epoch of a station. It contains
+// the epoch's secret, so it must be protected like a key.
 type Registration struct {
 	Station     journal.Station
 	Epoch       journal.Epoch
@@ -42,7 +41,7 @@ type registrationJSON struct {
 	Genesis     []byte `json:"genesis"`
 }
 
-// NewRegistration states what a hub must know of the epoch that g begins.
+// NewRegistration returns the registration for the epoch that g starts.
 func NewRegistration(g journal.Genesis, secret journal.Secret) (Registration, error) {
 	enc := g.Marshal()
 	r := Registration{
@@ -52,8 +51,7 @@ func NewRegistration(g journal.Genesis, secret journal.Secret) (Registration, er
 	return r, r.Check()
 }
 
-// Check verifies that the parts agree with the genesis and that it is signed by
-// the station's key.
+// Check verifies that the fields match the genesis and that the genesis is signed by the station's key.
 func (r Registration) Check() error {
 	g, err := journal.ParseGenesis(r.Genesis)
 	switch {
@@ -73,7 +71,7 @@ func (r Registration) Check() error {
 	return nil
 }
 
-// Base returns h(0) of a lane of the epoch.
+// Base returns the initial chain hash of a lane of the epoch.
 func (r Registration) Base(lane journal.Lane) (journal.Hash, error) {
 	g, err := journal.ParseGenesis(r.Genesis)
 	if err != nil {
@@ -82,7 +80,7 @@ func (r Registration) Base(lane journal.Lane) (journal.Hash, error) {
 	return journal.Base(g, lane), nil
 }
 
-// Marshal gives the registration as JSON, one line.
+// Marshal encodes the registration as one line of JSON.
 func (r Registration) Marshal() ([]byte, error) {
 	if err := r.Check(); err != nil {
 		return nil, err
@@ -94,9 +92,8 @@ func (r Registration) Marshal() ([]byte, error) {
 	return append(b, '\n'), err
 }
 
-// ParseRegistration reads what Marshal writes and checks it: Marshal gives the
-// same bytes again, but for spaces between the parts, which an editor or a mail
-// may have changed.
+// ParseRegistration decodes and checks the output of Marshal. It accepts no other encoding,
+// except for whitespace that an editor or mail program may have changed.
 func ParseRegistration(b []byte) (Registration, error) {
 	if len(b) > maxFile {
 		return Registration{}, fmt.Errorf("registration of %d bytes is too long", len(b))
@@ -105,13 +102,13 @@ func ParseRegistration(b []byte) (Registration, error) {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&j); err != nil {
-		return Registration{}, fmt.Errorf("registration is not understood: %w", err)
+		return Registration{}, fmt.Errorf("invalid registration: %w", err)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return Registration{}, errors.New("registration is followed by something else")
+		return Registration{}, errors.New("registration has trailing data")
 	}
 	if j.Format != registrationFormat {
-		return Registration{}, fmt.Errorf("registration has format %q, this program knows %q", j.Format, registrationFormat)
+		return Registration{}, fmt.Errorf("registration has format %q, want %q", j.Format, registrationFormat)
 	}
 	r := Registration{Station: journal.Station(j.Station), Epoch: journal.Epoch(j.Epoch), Mint: j.Mint, Unit: j.Unit,
 		PublicKey: j.PublicKey, Genesis: j.Genesis}
@@ -126,8 +123,8 @@ func ParseRegistration(b []byte) (Registration, error) {
 	return r, r.written(b)
 }
 
-// written checks that b is what Marshal writes of r: a name twice or in capitals,
-// say, would be read by another program as something else.
+// checkCanonical checks that b is the output of Marshal for r. Other parsers might read
+// duplicate or upper-case names differently.
 func (r Registration) written(b []byte) error {
 	want, err := r.Marshal()
 	if err != nil {
@@ -135,10 +132,10 @@ func (r Registration) written(b []byte) error {
 	}
 	var got bytes.Buffer
 	if err := json.Compact(&got, b); err != nil {
-		return fmt.Errorf("registration is not understood: %w", err)
+		return fmt.Errorf("invalid registration: %w", err)
 	}
 	if !bytes.Equal(got.Bytes(), bytes.TrimSpace(want)) {
-		return hint.New("registration is not as a station writes it", "take the file anew from the station")
+		return hint.New("registration was modified", "export the file again from the station")
 	}
 	return nil
 }

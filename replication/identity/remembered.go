@@ -7,11 +7,10 @@ import (
 	"sync"
 )
 
-// Sessions are the TLS sessions that a station can resume: some 800 bytes less on each
-// connection. Their content can be kept over restarts of the program. Whoever has it can
-// speak to the hub as this station once, so it is kept sealed; a session that is lost,
-// used already or too old costs a full handshake and nothing else. The zero value is
-// ready; methods may be called from any goroutine.
+// Sessions is a TLS session cache that can be saved across restarts. Resumption saves about 800
+// bytes per connection. A saved session lets its holder connect once as the station, so it must
+// be stored encrypted. A lost, used or expired session only costs a full handshake. The zero
+// value is ready to use and safe for concurrent use.
 type Sessions struct {
 	mu   sync.Mutex
 	byID map[string]*tls.ClientSessionState
@@ -21,7 +20,7 @@ type Sessions struct {
 // maxSessions is more than a hub has nodes.
 const maxSessions = 9
 
-// Get is for tls.Config.
+// Get implements tls.ClientSessionCache.
 func (s *Sessions) Get(node string) (*tls.ClientSessionState, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -29,7 +28,7 @@ func (s *Sessions) Get(node string) (*tls.ClientSessionState, bool) {
 	return cs, cs != nil
 }
 
-// Put is for tls.Config.
+// Put implements tls.ClientSessionCache.
 func (s *Sessions) Put(node string, cs *tls.ClientSessionState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -46,7 +45,7 @@ func (s *Sessions) Put(node string, cs *tls.ClientSessionState) {
 	}
 }
 
-// drop forgets a node's session. The lock is held.
+// drop removes a node's session. The caller holds s.mu.
 func (s *Sessions) drop(node string) {
 	delete(s.byID, node)
 	for i, n := range s.last {
@@ -57,14 +56,14 @@ func (s *Sessions) drop(node string) {
 	}
 }
 
-// keptSession is one session as it is kept.
+// savedSession is the stored form of a session.
 type keptSession struct {
 	Node   string `json:"node"`
 	Ticket []byte `json:"ticket"`
 	State  []byte `json:"state"`
 }
 
-// Marshal returns the sessions for Load. It holds secrets.
+// Marshal encodes the sessions for Load. The result contains secrets.
 func (s *Sessions) Marshal() ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,7 +82,7 @@ func (s *Sessions) Marshal() ([]byte, error) {
 	return json.Marshal(list)
 }
 
-// Load takes in what Marshal returned. ErrFormat: nothing was taken in.
+// Load adds the sessions encoded by Marshal. After ErrFormat, the cache is unchanged.
 func (s *Sessions) Load(b []byte) error {
 	var list []keptSession
 	if err := json.Unmarshal(b, &list); err != nil || len(list) > maxSessions {

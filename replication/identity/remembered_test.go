@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// TestSessionsOutliveTheProgram: what was kept is resumed, a copy of it that is used
-// again costs a full handshake, and damage is refused.
+// TestSessionsSurviveRestart also checks that a reused session costs a full handshake and that
+// damaged data is rejected.
 func TestSessionsOutliveTheProgram(t *testing.T) {
 	_, node := newNode(t)
 	server := ServerTLS(node, func(journal.Station, ed25519.PublicKey) bool { return true })

@@ -17,7 +17,7 @@ import (
 // What is written is read, and what is read is written as it was. Each test has a
 // fixed seed.
 
-// anyUnit is a unit code, mostly one that must not be.
+// anyUnit returns a random unit code, usually an invalid one.
 func anyUnit(r *rand.Rand) string {
 	alphabets := []string{"0123456789", "0123456789", "\xff\xfe0\x80", "Ủy ban\u2028<&>\"\\", "\x00\n\t 7"}
 	from := alphabets[r.IntN(len(alphabets))]
@@ -72,8 +72,7 @@ func TestARegistrationWrittenIsRead(t *testing.T) {
 	}
 }
 
-// TestARegistrationReadIsWrittenIdentically: only spaces between the parts are
-// free, for a file may have been through somebody's editor.
+// TestRegistrationIsCanonical checks that only whitespace may differ from the output of Marshal.
 func TestARegistrationReadIsWrittenIdentically(t *testing.T) {
 	b, err := testRegistration(t).Marshal()
 	if err != nil {
@@ -107,7 +106,6 @@ func TestARegistrationReadIsWrittenIdentically(t *testing.T) {
 	}
 }
 
-// TestALeafWrittenIsRead: a station's number and key, as its certificate says.
 func TestALeafWrittenIsRead(t *testing.T) {
 	broken := bytes.Clone(seedKey(7))
 	broken[40] ^= 1
@@ -132,9 +130,8 @@ func TestALeafWrittenIsRead(t *testing.T) {
 	}
 }
 
-// TestAKeyKeptIsRead: also one that came out of a copy of a hub.
 func TestAKeyKeptIsRead(t *testing.T) {
-	broken := bytes.Clone(seedKey(7)) // its halves do not belong together
+	broken := bytes.Clone(seedKey(7)) // public half does not match the seed
 	broken[40] ^= 1
 	for name, key := range map[string]ed25519.PrivateKey{
 		"good": seedKey(7), "none": nil, "short": seedKey(7)[:40], "long": append(bytes.Clone(seedKey(7)), 0), "halves of two": broken,
@@ -148,7 +145,7 @@ func TestAKeyKeptIsRead(t *testing.T) {
 	}
 }
 
-// TestANodeWrittenIsRead: what a node may be called is the same for both.
+// TestNodeRoundTrip checks that CreateNode and LoadNode accept the same node IDs.
 func TestANodeWrittenIsRead(t *testing.T) {
 	ca := NewCA(seedKey(9))
 	at := time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)

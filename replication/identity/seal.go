@@ -11,18 +11,18 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// A letter of the hub to a station is the byte sealVersion and HPKE (X25519, HKDF-SHA256,
-// AES-256-GCM). The hub knows one key of every station, the one it signs with, so the letter
-// goes to the X25519 form of that key (RFC 7748, 4.1).
+// A message from the hub to a station is the byte sealVersion followed by HPKE (X25519,
+// HKDF-SHA256, AES-256-GCM). The hub has only the station's signing key, so it encrypts to the
+// X25519 form of that key (RFC 7748, 4.1).
 const (
 	sealVersion = 1
 	sealInfo    = "tramxa hub letter v1"
 )
 
-// ErrNotSealed says that a letter was not sealed for this station, or was changed.
-var ErrNotSealed = errors.New("the letter is not sealed for this station")
+// ErrDecrypt means that a message was encrypted for another station or was modified.
+var ErrNotSealed = errors.New("message is damaged or not encrypted for this station")
 
-// Seal makes a letter that only the station with this key opens; the hub cannot.
+// Seal encrypts a message that only the station with the given key can decrypt.
 func Seal(station ed25519.PublicKey, plain []byte) ([]byte, error) {
 	point, err := new(edwards25519.Point).SetBytes(station)
 	if err != nil {
@@ -36,7 +36,7 @@ func Seal(station ed25519.PublicKey, plain []byte) ([]byte, error) {
 	return append([]byte{sealVersion}, sealed...), err
 }
 
-// Unseal opens what Seal made.
+// Unseal decrypts the output of Seal.
 func Unseal(station ed25519.PrivateKey, letter []byte) ([]byte, error) {
 	if len(letter) == 0 || letter[0] != sealVersion {
 		return nil, ErrNotSealed

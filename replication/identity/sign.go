@@ -18,8 +18,8 @@ func (n *Node) Sign(text []byte) ([]byte, error) {
 	return append(ed25519.Sign(key, append([]byte(signContext), text...)), n.Cert.Certificate[0]...), nil
 }
 
-// Signed reports whether signature is the result of Node.Sign for text on a node of this
-// authority. It ignores the certificate's dates.
+// VerifySignature reports whether signature is the result of Node.Sign for text on a node of
+// this CA. It ignores the certificate's dates.
 func (p Pin) Signed(text, signature []byte) bool {
 	if len(signature) <= ed25519.SignatureSize || len(signature) > maxFile {
 		return false

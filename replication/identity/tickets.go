@@ -9,10 +9,9 @@ import (
 // maxTickets bounds the sessions remembered: about 1 kB each.
 const maxTickets = 4096
 
-// tickets keeps what Go would put in a session ticket (the client's certificate
-// among it) here and gives the client a number instead: about 750 bytes less in
-// each direction of a resumed connection. Restarting the hub forgets them; then
-// a handshake is a full one.
+// tickets stores TLS session state, including the client's certificate, on the server and gives
+// the client a short ID as its ticket. That saves about 750 bytes in each direction of a
+// resumed connection. After a restart, clients need a full handshake.
 type tickets struct {
 	mu    sync.Mutex
 	max   int
@@ -44,8 +43,7 @@ func (t *tickets) wrap(_ tls.ConnectionState, s *tls.SessionState) ([]byte, erro
 	return id[:], nil
 }
 
-// unwrap returns nil for a ticket not known: a full handshake follows. Each is
-// good once.
+// unwrap returns nil for an unknown ticket, which causes a full handshake. Each ticket is valid once.
 func (t *tickets) unwrap(identity []byte, _ tls.ConnectionState) (*tls.SessionState, error) {
 	if len(identity) != len(ticket{}) {
 		return nil, nil

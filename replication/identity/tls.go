@@ -15,12 +15,12 @@ var (
 	ErrUnknownStation = errors.New("station is not known to this hub by this key")
 )
 
-// Known says whether a station may show this key. It is asked in every
-// handshake, resumed ones too, and must answer without waiting.
+// Known reports whether key is a registered key of station. It is called in every handshake,
+// including resumed ones, and must not block.
 type Known func(station journal.Station, key ed25519.PublicKey) bool
 
-// ServerTLS returns the settings of a hub node for links. Sessions resume by
-// small tickets whose content stays in this process.
+// ServerTLS returns a hub node's TLS configuration for links. Session state is held in this
+// process, so that tickets are small.
 func ServerTLS(node *Node, known Known) *tls.Config {
 	sessions := newTickets(maxTickets)
 	return &tls.Config{
@@ -42,8 +42,7 @@ func ServerTLS(node *Node, known Known) *tls.Config {
 	}
 }
 
-// Peer returns the station at the other end of a handshaken connection and the
-// key it has proved.
+// Peer returns the number and key of the station at the other end of an established connection.
 func Peer(cs tls.ConnectionState) (journal.Station, ed25519.PublicKey, error) {
 	if len(cs.PeerCertificates) != 1 {
 		return 0, nil, fmt.Errorf("%w: one certificate expected", ErrFormat)
@@ -51,21 +50,20 @@ func Peer(cs tls.ConnectionState) (journal.Station, ed25519.PublicKey, error) {
 	return stationOf(cs.PeerCertificates[0])
 }
 
-// ClientOptions are what a station's end needs.
+// ClientOptions configure ClientTLS.
 type ClientOptions struct {
 	Station journal.Station
 	Key     ed25519.PrivateKey
 	Pin     Pin
 	Clock   Clock
-	// Metered leaves the post-quantum key share out: 2.5 kB less on every
-	// connection. What is sent today could then be read by whoever keeps it
-	// until a quantum computer exists.
+	// Metered omits the post-quantum key share, which saves 2.5 kB per connection. Recorded
+	// traffic could then be decrypted by a future quantum computer.
 	Metered  bool
-	Sessions *Sessions // nil: known to the returned settings alone
+	Sessions *Sessions // nil: a cache private to the returned configuration
 }
 
-// ClientTLS returns the settings of a station for links. The server is known by
-// its authority, not by a name: no name is asked for or sent.
+// ClientTLS returns a station's TLS configuration for links. It authenticates the server by the
+// pinned CA, and neither sends nor checks a host name.
 func ClientTLS(o ClientOptions) (*tls.Config, error) {
 	leaf, err := StationLeaf(o.Station, o.Key)
 	if err != nil {
@@ -90,9 +88,9 @@ func ClientTLS(o ClientOptions) (*tls.Config, error) {
 	return c, nil
 }
 
-// PeerTLS returns the settings between the nodes of one hub, for both roles.
-// allowed says whether the node id at the other end belongs here (nil: every
-// node of the authority).
+// PeerTLS returns the TLS configuration for connections between hub nodes, as both client and
+// server. allowed reports whether to accept a node ID; if nil, every node of the CA is
+// accepted.
 func PeerTLS(node *Node, clock Clock, allowed func(id string) bool) *tls.Config {
 	return &tls.Config{
 		MinVersion:             tls.VersionTLS13,
@@ -123,8 +121,8 @@ func (p Pin) verify(cs tls.ConnectionState, clock Clock) (string, error) {
 	return id, clock.check(leaf)
 }
 
-// NodeOf returns the id of the node at the other end of a handshaken
-// connection made with PeerTLS or ClientTLS.
+// NodeOf returns the ID of the node at the other end of an established connection made with
+// PeerTLS or ClientTLS.
 func NodeOf(cs tls.ConnectionState) (string, error) {
 	if len(cs.PeerCertificates) == 1 {
 		return nodeOf(cs.PeerCertificates[0])

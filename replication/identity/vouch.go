@@ -2,8 +2,8 @@ package identity
 
 import "crypto/tls"
 
-// Vouches reports whether the authority has signed the certificate of the node at the other
-// end. Dates do not count: the PC that asks has no clock to trust yet.
+// SignedPeer reports whether the CA has signed the peer's node certificate. It ignores the
+// dates, because an enrolling PC has no trusted clock yet.
 func (p Pin) Vouches(cs tls.ConnectionState) bool {
 	if len(cs.PeerCertificates) != 1 {
 		return false

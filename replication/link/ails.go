@@ -5,24 +5,24 @@ import (
 	"strings"
 )
 
-// Ails is what is wrong at a station and only the station knows. Bits are never reused;
-// a hub passes over those that it does not know.
+// Problems is a bit set of faults that a station reports to the hub. Bits are never reused, and
+// a hub ignores unknown bits.
 type Ails uint16
 
-// The ailments.
+// The problems that a station can report.
 const (
-	AilDiskFull   Ails = 1 << iota // nothing is written until there is room
-	AilDiskFailed                  // nothing is written until the next start
-	AilRejected                    // sending has stopped: the hub refused a batch
-	AilForked                      // sending has stopped: the hub has another history
-	AilClock                       // the station doubts its clock
+	AilDiskFull   Ails = 1 << iota // writes fail until disk space is freed
+	AilDiskFailed                  // writes fail until the next start
+	AilRejected                    // sending has stopped: the hub rejected a batch
+	AilForked                      // sending has stopped: the hub has a different history
+	AilClock                       // the station does not trust its clock
 )
 
-// capAils begins the capability of a hello that names them, as "ail-5". Hubs that do not
-// know it pass over it.
+// capProblems is the prefix of the hello capability that reports Problems, as in "ail-5". Older
+// hubs ignore it.
 const capAils = "ail-"
 
-// Names are the capabilities that say so. A station that is well pays no byte.
+// Names returns the hello capabilities that report a, or nil if a is zero.
 func (a Ails) Names() []string {
 	if a == 0 {
 		return nil
@@ -30,7 +30,7 @@ func (a Ails) Names() []string {
 	return []string{capAils + strconv.FormatUint(uint64(a), 36)}
 }
 
-// Ails is what the station says is wrong with it.
+// Problems returns the problems that the station reports in h.
 func (h Hello) Ails() Ails {
 	for _, name := range h.Capabilities {
 		if digits, ok := strings.CutPrefix(name, capAils); ok {

@@ -12,9 +12,9 @@ import (
 	"strings"
 )
 
-// The province's calendar of deadlines and holidays is a JSON document that this package
-// does not interpret. A welcome names its version, as "cal-1x4k2p", and a station that has
-// another one asks for it:
+// The province's calendar of deadlines and holidays is a JSON document that this package does
+// not interpret. A welcome carries its version, as in "cal-1x4k2p", and a station with a
+// different version requests it:
 //
 //	GET /v1/update/calendar?have=VERSION   204, or 200 and the result of PackCalendar
 const (
@@ -31,7 +31,7 @@ type Calendars interface {
 	Calendar(context.Context, Peer) ([]byte, error)
 }
 
-// CalendarVersion identifies a calendar. The version of none is "".
+// CalendarVersion returns a checksum that identifies calendar, or "" if calendar is empty.
 func CalendarVersion(calendar []byte) string {
 	if len(calendar) == 0 {
 		return ""
@@ -39,7 +39,7 @@ func CalendarVersion(calendar []byte) string {
 	return strconv.FormatUint(uint64(crc32.ChecksumIEEE(calendar)), 36)
 }
 
-// CalendarNames returns the capabilities by which a welcome names a calendar.
+// CalendarCapabilities returns the welcome capabilities that announce the version of calendar.
 func CalendarNames(calendar []byte) []string {
 	if len(calendar) == 0 {
 		return nil
@@ -70,7 +70,7 @@ func PackCalendar(calendar []byte) []byte {
 func UnpackCalendar(r io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(flate.NewReader(io.LimitReader(r, MaxCalendar)), MaxCalendar+1))
 	if err == nil && len(b) > MaxCalendar {
-		err = fmt.Errorf("%w: a calendar over %d bytes", ErrProtocol, MaxCalendar)
+		err = fmt.Errorf("%w: calendar exceeds %d bytes", ErrProtocol, MaxCalendar)
 	}
 	return b, err
 }

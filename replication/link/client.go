@@ -10,19 +10,18 @@ import (
 	"tramxa/replication/batch"
 )
 
-// ErrProtocol means that the other end does what no version of the protocol
-// allows; the link is of no use any more.
-var ErrProtocol = errors.New("the other end breaks the link protocol")
+// ErrProtocol means that the peer violated the protocol. The link cannot be used any more.
+var ErrProtocol = errors.New("link protocol violation")
 
-// Pace of the window. A line that answers within quick may have more under way,
-// one that takes longer than slow less.
+// The send window doubles when an acknowledgment arrives within fastAck and halves when it
+// takes longer than slowAck.
 const (
 	quick      = 500 * time.Millisecond
 	slow       = 2 * time.Second
 	smallSlice = 2 << 10
 
-	// leastWindow keeps a line of 64 kbit/s and 600 ms busy. What is under way is lost when a
-	// line dies.
+	// minWindow fills a connection of 64 kbit/s and 600 ms. It is small because bytes in flight
+	// are lost when a connection drops.
 	leastWindow = 8 << 10
 )
 
@@ -44,16 +43,16 @@ func NewOutgoing(b []byte) (Outgoing, error) {
 	return Outgoing{Lane: h.Origin.Lane, Last: h.Last, PostHash: h.PostHash, Batch: b, id: batch.ID(b)}, nil
 }
 
-// Client is the station's end of one link as a pure step function: an event goes
-// in, effects come out. One batch at a time is under way. Not for concurrent use.
+// Client is the state machine for the station's end of one link. It sends one batch at a time.
+// It is not safe for concurrent use.
 type Client struct {
 	have   *Partial
-	limit  int // of the window, by the welcome
-	least  int // of the window
+	limit  int // largest window, from the welcome
+	least  int
 	window int
 	out    *Outgoing
-	sent   int // bytes of out sent, or known to be there
-	there  int // bytes of out the hub said it holds
+	sent   int // bytes of out that were sent or that the hub already has
+	there  int // bytes of out that the hub acknowledged
 	marks  []mark
 }
 
@@ -63,36 +62,36 @@ type mark struct {
 	at     time.Duration
 }
 
-// NewClient begins after a welcome.
+// NewClient returns a Client for a link that the hub accepted with w.
 func NewClient(w Welcome) *Client {
 	limit := int(w.Window)
 	if limit == 0 || limit > maxWindow {
 		limit = FirstSlice
 	}
 	least := min(leastWindow, limit)
-	if !slices.Contains(w.Capabilities, CapBeat) { // such a hub says half as often what it has
+	if !slices.Contains(w.Capabilities, CapBeat) { // such a hub acknowledges half as often
 		least = min(FirstSlice, limit)
 	}
 	return &Client{have: w.Have, limit: limit, least: least, window: least}
 }
 
-// ClientEvent is either a batch offered or a message received. At is the time
-// since the link began; it sets the pace and nothing else.
+// ClientEvent is either a batch to send or a received message. At is the time since the link
+// was opened; it only affects the window size.
 type ClientEvent struct {
 	At      time.Duration
 	Offer   *Outgoing
 	Message []byte
 }
 
-// ClientEffect is exactly one of: a message to send, a verdict about the batch
-// under way, an error that ends the link.
+// ClientEffect is exactly one of: a message to send, the result for the current batch, or an
+// error that closes the link.
 type ClientEffect struct {
 	Send    []byte
 	Verdict *Verdict
 	Err     error
 }
 
-// Step takes one event.
+// Step processes one event and returns the effects for the caller to perform.
 func (c *Client) Step(ev ClientEvent) []ClientEffect {
 	if ev.Offer != nil {
 		return c.offer(ev.Offer, ev.At)
@@ -102,7 +101,7 @@ func (c *Client) Step(ev ClientEvent) []ClientEffect {
 	case err != nil:
 		return failed(err)
 	case c.out == nil || m.Stream != c.out.Lane:
-		return failed(fmt.Errorf("%w: an answer to nothing", ErrProtocol))
+		return failed(fmt.Errorf("%w: unsolicited response", ErrProtocol))
 	case m.Type == TypeHave:
 		return c.more(int(m.Offset), ev.At)
 	case m.Type == TypeVerdict:
@@ -115,7 +114,7 @@ func failed(err error) []ClientEffect { return []ClientEffect{{Err: err}} }
 
 func (c *Client) offer(o *Outgoing, at time.Duration) []ClientEffect {
 	if c.out != nil {
-		return failed(errors.New("link: internal error: a batch is under way already"))
+		return failed(errors.New("link: internal error: a batch is already in flight"))
 	}
 	c.out, c.sent, c.there, c.marks = o, 0, 0, nil
 	m := Message{Type: TypeOffer, Stream: o.Lane, Size: uint32(len(o.Batch)), ID: o.id}
@@ -131,8 +130,8 @@ func (c *Client) offer(o *Outgoing, at time.Duration) []ClientEffect {
 	return append([]ClientEffect{{Send: m.Marshal()}}, c.slices(at)...)
 }
 
-// slice is how many bytes go in one message: what a cut in the middle of one
-// loses is small on a slow line.
+// sliceSize returns the number of batch bytes per message. Slow connections use small slices,
+// so that a disconnect loses little.
 func (c *Client) slice() int {
 	if c.window <= FirstSlice {
 		return smallSlice
@@ -140,7 +139,7 @@ func (c *Client) slice() int {
 	return maxSlice
 }
 
-// slices sends what the window allows.
+// sendSlices sends as much of the batch as the window allows.
 func (c *Client) slices(at time.Duration) (effects []ClientEffect) {
 	for c.sent < len(c.out.Batch) && c.sent < c.there+c.window {
 		n := min(c.slice(), len(c.out.Batch)-c.sent, c.there+c.window-c.sent)
@@ -152,15 +151,15 @@ func (c *Client) slices(at time.Duration) (effects []ClientEffect) {
 	return effects
 }
 
-// allSent reports whether nothing of the batch under way has still to be sent.
+// allSent reports whether all of the current batch has been sent.
 func (c *Client) allSent() bool { return c.out == nil || c.sent == len(c.out.Batch) }
 
 func (c *Client) more(have int, at time.Duration) []ClientEffect {
 	if have < c.there || have > len(c.out.Batch) {
-		return failed(fmt.Errorf("%w: the hub holds %d of %d bytes", ErrProtocol, have, len(c.out.Batch)))
+		return failed(fmt.Errorf("%w: hub acknowledged %d of %d bytes", ErrProtocol, have, len(c.out.Batch)))
 	}
 	c.there = have
-	c.sent = max(c.sent, have) // it may hold more than this link has sent
+	c.sent = max(c.sent, have) // the hub may have bytes from an earlier link
 	for len(c.marks) > 0 && c.marks[0].offset <= have {
 		switch took := at - c.marks[0].at; {
 		case took <= quick:
@@ -177,7 +176,7 @@ func (c *Client) verdict(m Message) []ClientEffect {
 	v := m.Verdict
 	if m.Brief {
 		if v.Seq != c.out.Last || Prefix(v.Hash) != Prefix(c.out.PostHash) {
-			return failed(fmt.Errorf("%w: an acknowledgement of other records", ErrProtocol))
+			return failed(fmt.Errorf("%w: acknowledgment does not match the batch", ErrProtocol))
 		}
 		v.Hash = c.out.PostHash
 	}

@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// ErrMalformed is wrapped by every error about bytes no version of this package
-// writes.
+// ErrMalformed is wrapped by every decoding error.
 var ErrMalformed = errors.New("malformed link message")
 
 // writer appends the parts of a message.
@@ -30,8 +29,8 @@ func (w *writer) names(names []string) {
 	}
 }
 
-// reader reads the parts of a message; after the first fault bad stays true and
-// every read gives zero.
+// reader decodes the fields of a message. After the first error, bad stays true and every read
+// returns zero.
 type reader struct {
 	b   []byte
 	bad bool

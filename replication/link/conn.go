@@ -12,20 +12,19 @@ import (
 
 // Timing of an open link.
 const (
-	pingEvery  = 2 * time.Minute   // hub to station, unless the line is metered
-	deadAfter  = 150 * time.Second // without a byte from the other end
-	writeLimit = time.Minute       // for one message to leave
-	beatEvery  = time.Second       // hub to station, while it works on a batch
-	silentWork = 30 * time.Second  // a hub that does not say so may work so long on one
+	pingEvery  = 2 * time.Minute   // hub to station, unless the connection is metered
+	deadAfter  = 150 * time.Second // without a byte from the peer
+	writeLimit = time.Minute       // for one message
+	beatEvery  = time.Second       // hub to station, while the hub processes a batch
+	silentWork = 30 * time.Second  // how long a hub without CapHeartbeat may take to process a batch
 )
 
-// CapBeat is the capability of a hub that says again what it holds, every second, as
-// long as it works on a whole batch.
+// CapHeartbeat is the capability of a hub that repeats its acknowledgment every second while it
+// processes a complete batch.
 const CapBeat = "beat"
 
-// ErrStalled means that the hub has been silent for too long while a batch was
-// under way.
-var ErrStalled = errors.New("the hub does not answer")
+// ErrStalled means that the hub did not respond in time during a transfer.
+var ErrStalled = errors.New("timeout waiting for the hub")
 
 // Conn is the station's end of an open link. Send is for one goroutine; Close
 // and Done may be called from any.
@@ -33,12 +32,12 @@ type Conn struct {
 	ws      *websocket.Conn
 	welcome Welcome
 	client  *Client
-	reader  *Reader // of a reading link, from the first Fetch on
+	reader  *Reader // for a read-only link; set by the first Fetch
 	start   time.Time
 	line    *Dialer
 	in      chan []byte
 	done    chan struct{} // closed when reading has ended
-	err     error         // why; set before done is closed
+	err     error         // the read error; set before done is closed
 }
 
 func newConn(ws *websocket.Conn, w Welcome, line *Dialer) *Conn {
@@ -55,7 +54,7 @@ func newConn(ws *websocket.Conn, w Welcome, line *Dialer) *Conn {
 }
 
 func (c *Conn) alive() {
-	// A line that is dead cannot be told so; the error shows in the next read.
+	// An error here also fails the next read.
 	_ = c.ws.SetReadDeadline(time.Now().Add(deadAfter))
 }
 
@@ -64,7 +63,7 @@ func (c *Conn) read() {
 	for {
 		kind, b, err := c.ws.ReadMessage()
 		if err == nil && kind != websocket.BinaryMessage {
-			err = fmt.Errorf("%w: a text message", ErrProtocol)
+			err = fmt.Errorf("%w: unexpected text message", ErrProtocol)
 		}
 		if err != nil {
 			c.err = err
@@ -73,28 +72,27 @@ func (c *Conn) read() {
 		}
 		c.alive()
 		if m, err := ParseMessage(b); err == nil && m.Type == TypeMail && c.line.Mail != nil {
-			c.line.Mail(m.Letter) // it answers nothing that is under way
+			c.line.Mail(m.Letter) // a notification, not a response
 			continue
 		}
 		select {
 		case c.in <- b:
 		default:
-			c.err = fmt.Errorf("%w: more answers than questions", ErrProtocol)
+			c.err = fmt.Errorf("%w: more responses than requests", ErrProtocol)
 			c.ws.Close()
 			return
 		}
 	}
 }
 
-// Welcome returns what the hub said to the hello.
+// Welcome returns the hub's response to the hello.
 func (c *Conn) Welcome() Welcome { return c.welcome }
 
-// Done is closed when the link has died.
+// Done returns a channel that is closed when the link has closed or failed.
 func (c *Conn) Done() <-chan struct{} { return c.done }
 
-// Send carries one batch over and returns what the hub says about it. After an
-// error the outcome is unknown and the link is closed: send the same batch again
-// over another.
+// Send sends one batch and returns the hub's result. After an error the outcome is unknown and
+// the link is closed; the caller must send the same batch again over a new link.
 func (c *Conn) Send(ctx context.Context, o Outgoing) (Verdict, error) {
 	v, err := c.send(ctx, o)
 	if err != nil {
@@ -107,7 +105,7 @@ func (c *Conn) send(ctx context.Context, o Outgoing) (Verdict, error) {
 	asked := time.Now()
 	stalled := time.NewTimer(c.patience())
 	defer stalled.Stop()
-	stop := context.AfterFunc(ctx, func() { c.ws.Close() }) // ends a write under way
+	stop := context.AfterFunc(ctx, func() { c.ws.Close() }) // interrupts a blocked write
 	defer stop()
 	c.alive()
 	effects := c.client.Step(ClientEvent{At: time.Since(c.start), Offer: &o})
@@ -140,8 +138,8 @@ func (c *Conn) send(ctx context.Context, o Outgoing) (Verdict, error) {
 	}
 }
 
-// patience is how long the next answer may take. A hub of a program before CapBeat is
-// silent as long as it works on a batch.
+// responseTimeout returns how long to wait for the next response. A hub without CapHeartbeat
+// sends nothing while it processes a batch.
 func (c *Conn) patience() time.Duration {
 	p := c.line.patience()
 	if c.client.allSent() && !slices.Contains(c.welcome.Capabilities, CapBeat) {
@@ -150,7 +148,7 @@ func (c *Conn) patience() time.Duration {
 	return p
 }
 
-// There is how many bytes of the batch sent last the hub is known to hold.
+// AckedBytes returns how many bytes of the last batch the hub has acknowledged.
 func (c *Conn) There() int { return c.client.there }
 
 func (c *Conn) write(b []byte) error {
@@ -167,8 +165,7 @@ func cause(ctx context.Context, err error) error {
 	return err
 }
 
-// Close ends the link and waits for its reader. The hub keeps what came of a batch that
-// is under way.
+// Close closes the link and waits for its read loop to exit. The hub retains a partly received batch.
 func (c *Conn) Close() {
 	c.ws.Close()
 	<-c.done

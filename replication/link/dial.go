@@ -14,47 +14,48 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// Names of the upgrade.
+// Path and headers of the WebSocket upgrade.
 const (
 	path         = "/link"
 	helloHeader  = "Tx-Hello"
 	headerAnswer = "Tx-Welcome"
 )
 
-// Refused is the error of Dial when the hub answers the hello with something
-// other than a welcome.
+// RefusedError is returned by Dial when the hub responds with a status other than StatusWelcome.
 type Refused struct{ Welcome Welcome }
 
-func (r *Refused) Error() string { return "the hub refuses the link: " + r.Welcome.Status.String() }
+func (r *Refused) Error() string { return "hub refused the link: " + r.Welcome.Status.String() }
 
-// ErrNotKnown means that the hub ended the handshake: it does not know this
-// station by this key, or this hub is not a tramxa hub.
+// ErrKeyRejected means that the server aborted the TLS handshake: the station is not registered
+// with this key, or the server is not a tramxa hub.
 var ErrNotKnown = errors.New("the hub does not accept this station's key")
 
 // ErrUnverified means that the TLS handshake failed before the peer was verified as the hub.
 var ErrUnverified = errors.New("TLS handshake failed")
 
-// ErrNobody means that no connection to the node came about: most often the line is down.
-var ErrNobody = errors.New("nobody answers")
+// ErrUnreachable means that no TCP connection to the node could be made, usually because the
+// network is down.
+var ErrNobody = errors.New("node is unreachable")
 
-// connectTime is how long a node has to answer at all; the system has asked four times then.
+// connectTimeout bounds the TCP connect. It allows for four SYN packets.
 const connectTime = 8 * time.Second
 
-// Dialer opens links to a hub. It learns how long the line takes for what.
+// Dialer opens links to a hub. It adapts its timeouts to the latency that it observes.
 type Dialer struct {
 	TLS     *tls.Config                                                       // identity.ClientTLS
 	NetDial func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
-	// HandshakeTimeout bounds connecting, TLS and hello together. 0: what is usual on the
-	// line, at most 30 s.
+	// HandshakeTimeout bounds the TCP connect, TLS handshake and hello together. If zero, it
+	// adapts to the observed latency, up to 30 s.
 	HandshakeTimeout time.Duration
-	// Patience is how long a batch may be under way without a byte from the
-	// hub. 0: what is usual on the line, at most 90 s.
+	// ResponseTimeout bounds the wait for the hub's next message during a transfer. If zero, it
+	// adapts to the observed latency, up to 90 s.
 	Patience time.Duration
-	// Mail is told the number of the newest letter in the station's mailbox: at each
-	// welcome of a hub that has mailboxes, and whenever one comes while a link is open.
-	// It must not block. Nil: nobody asks.
+	// OnMail, if not nil, is called with the number of the newest message in the station's
+	// mailbox: at each welcome from a hub that has mailboxes, and when a message arrives while
+	// a link is open. It must not block.
 	Mail func(newest uint64)
-	// Welcomed hears each welcome that lets the station send. It must not block. Nil: nobody.
+	// OnWelcome, if not nil, is called with each welcome that allows the station to send. It
+	// must not block.
 	Welcomed func(Welcome)
 
 	opening, answers habit
@@ -74,25 +75,25 @@ func (d *Dialer) patience() time.Duration {
 	return d.answers.patience(3*time.Second, 90*time.Second)
 }
 
-// readPatience is that of a reading link, whose pieces take longer than the answers that
-// the line is known by.
+// fetchTimeout is the response timeout of a read-only link. It is not adaptive, because chunks
+// take longer than the acknowledgments that are measured.
 func (d *Dialer) readPatience() time.Duration { return cmp.Or(d.Patience, 90*time.Second) }
 
-// opened takes in how long a link took to open: three round trips. That is all there is to
-// know of the line when the first batch leaves.
+// observeHandshake records how long a link took to open, which is three round trips. This is
+// the only estimate available for the first batch.
 func (d *Dialer) opened(took time.Duration) {
 	d.opening.learn(took)
 	if d.answers.usual() == 0 {
-		d.answers.learn(took * 2 / 3) // one, and the time for some slices
+		d.answers.learn(took * 2 / 3) // one round trip, plus time for some slices
 	}
 }
 
-// Slow reports whether the line takes its time: then it is better given little at once.
+// Slow reports whether handshakes usually take more than 1.5 s. Callers should then send small batches.
 func (d *Dialer) Slow() bool { return d.opening.usual() > 1500*time.Millisecond }
 
-// Dial connects to addr ("host:port") and says hello. *Refused: the hub
-// answered, and not with a welcome. A hello with CapFetch opens a reading link,
-// for Fetch alone; its welcome's status may then also be rewound or forked.
+// Dial connects to addr ("host:port") and sends h. If the hub declines, the error is a
+// *RefusedError. A hello with CapFetch opens a read-only link, which cannot send batches; its
+// welcome may also have StatusRewound or StatusForked.
 func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) {
 	if d.TLS == nil {
 		return nil, errors.New("link: TLS settings are missing")
@@ -107,8 +108,8 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	if d.Mail != nil && !reading {
 		h.Capabilities = append(slices.Clone(h.Capabilities), CapMail)
 	}
-	// Each header left out is paid on no contact: the name of the host says
-	// nothing, the certificate says who it is.
+	// Minimal headers save bytes on every connection. The certificate identifies the hub, so
+	// the host name is not needed.
 	headers := http.Header{"Host": {"h"}, "User-Agent": {""}, helloHeader: {header(h.Marshal())}}
 	conn, resp, err := ws.DialContext(ctx, "wss://"+addr+path, headers)
 	if err != nil && resp == nil {
@@ -145,8 +146,8 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	return nil, &Refused{w}
 }
 
-// DialTLS connects to a node and proves both ends, as Dial does before the hello. The
-// connection ends by reset.
+// DialTLS connects to a node and performs the TLS handshake, as Dial does before the hello.
+// Closing the connection sends a TCP reset.
 func (d *Dialer) DialTLS(ctx context.Context, network, addr string) (net.Conn, error) {
 	dial := d.NetDial
 	if dial == nil {
@@ -166,8 +167,8 @@ func (d *Dialer) DialTLS(ctx context.Context, network, addr string) (net.Conn, e
 	return stationConn{conn}, nil
 }
 
-// HandshakeError tells a refused key, which TLS 1.3 reports on the first read, from
-// a line that is down: ErrNotKnown is joined to the first.
+// HandshakeError wraps err in ErrKeyRejected if it is a TLS alert from the server, which TLS
+// 1.3 reports on the first read. It returns other errors unchanged.
 func HandshakeError(err error) error {
 	var alert tls.AlertError
 	var op *net.OpError

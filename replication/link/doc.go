@@ -1,13 +1,11 @@
-// Package link owns a connected session between a station (spoke) and a hub:
-// the hello and the welcome that ride in the headers of the websocket upgrade,
-// the messages after it, and what each end does on each of them.
+// Package link implements the protocol between a station and the hub. A link is a WebSocket
+// connection over TLS. The station's Hello and the hub's Welcome are sent in the headers of the
+// upgrade, and the messages in message.go follow. Updates and mail are plain HTTP requests on
+// the same port.
 //
-// The types of all messages are listed once, in message.go. Both ends are pure
-// step functions (Client, Server): an event goes in, effects come out, no clock
-// and no socket inside. The transport (Dial, Handler) carries the effects out.
+// Both ends of the protocol (Client and Server) are state machines that use no clock and no
+// socket: Step takes an event and returns effects. Dialer and Hub perform the effects.
 //
-// Updates of the program are plain requests beside the links (updates.go).
-//
-// The package refuses to judge a batch: an Intake does; or a release: Releases do. It opens no record and
-// does not know what one means. Format by byte: replication/DESIGN.md.
+// The package does not decode records. An Intake validates batches, and Releases decides which
+// updates a station gets. The wire format is in replication/DESIGN.md.
 package link

@@ -5,14 +5,13 @@ import (
 	"net"
 )
 
-// reset ends a connection with one packet, where an orderly end takes six and keeps
-// the machine sending them again into a line that is dead. What the other end has not
-// read yet may be lost: it is for connections on which nothing is under way that is not
-// kept, or on which nothing gets through.
+// reset closes c with a single TCP reset. An orderly close takes six packets, which are
+// retransmitted if the network is down. Data that the peer has not read may be lost, so use
+// reset only if that data can be sent again or the connection is dead.
 func reset(c net.Conn) {
 	for {
 		if t, ok := c.(interface{ SetLinger(sec int) error }); ok {
-			_ = t.SetLinger(0) // it is closed anyway
+			_ = t.SetLinger(0) // best effort
 			break
 		}
 		inner, ok := c.(interface{ NetConn() net.Conn })
@@ -24,8 +23,8 @@ func reset(c net.Conn) {
 	c.Close()
 }
 
-// stationConn is a station's connection to a node. It ends by reset: who closes it has
-// the answers that it wanted, and whatever else was sent is kept until it is answered.
+// stationConn is a station's connection to a node. Close sends a TCP reset, which is safe
+// because the station retains all data until the hub acknowledges it.
 type stationConn struct{ *tls.Conn }
 
 func (c stationConn) Close() error {
@@ -33,17 +32,17 @@ func (c stationConn) Close() error {
 	return nil
 }
 
-// quietListener takes connections without the system's keep-alives, each of which costs
-// as much as a ping: pings and deadlines find out who is gone.
+// noKeepAliveListener disables TCP keep-alives, each of which costs as much as a ping. Pings
+// and deadlines detect dead peers instead.
 type quietListener struct{ net.Listener }
 
 func (l quietListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
 	if t, ok := c.(*net.TCPConn); ok {
-		_ = t.SetKeepAlive(false) // a few bytes more
+		_ = t.SetKeepAlive(false) // a failure only costs a few bytes
 	}
 	return c, err
 }
 
-// netDialer dials without them too.
+// netDialer also disables TCP keep-alives.
 var netDialer = &net.Dialer{KeepAlive: -1}

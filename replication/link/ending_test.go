@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestALinkEndsByReset: the other end hears of it by one packet, also through what
-// counts the bytes, and has read before what came before.
+// TestCloseSendsReset checks that reset sends a TCP reset, also through a Meter, after the peer
+// has read the earlier data.
 func TestALinkEndsByReset(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

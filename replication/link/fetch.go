@@ -11,45 +11,43 @@ import (
 	"tramxa/replication/batch"
 )
 
-// CapFetch is the capability of giving archived batches back. A station that
-// names it in its hello wants a reading link: nothing can be sent over it, and it
-// is opened also where a sending one is refused because the station is behind or
-// beside what the hub holds. A hub that can do it names it in its welcome.
+// CapFetch in a hello requests a read-only link, over which a station downloads its archived
+// batches. The hub opens such a link even for a rewound or forked station, and confirms it with
+// CapFetch in the welcome.
 const CapFetch = "fetch"
 
-// ErrNoFetch means that this hub cannot give records back.
-var ErrNoFetch = hint.New("the hub's program cannot give records back", "update the hub")
+// ErrNoFetch means that the hub does not support downloading records.
+var ErrNoFetch = hint.New("the hub's version does not support downloading records", "update the hub")
 
-// Archive is what a hub gives back to stations. Its method is called from the
-// goroutines of many links at once.
+// Archive provides the batches that stations download. It must be safe for concurrent use.
 type Archive interface {
-	// Archived returns the batch of one lane that holds a sequence, as the hub
-	// took it; nil when it holds none.
+	// Archived returns the station's batch that p identifies, as the hub received it, or nil if
+	// there is none.
 	Archived(ctx context.Context, s journal.Station, p Place) ([]byte, error)
 }
 
-// Place names a batch: the one of an epoch and lane that holds Seq.
+// BatchRef identifies the batch that contains record Seq of an epoch and lane.
 type Place struct {
 	Epoch journal.Epoch
 	Lane  journal.Lane
 	Seq   journal.Seq
 }
 
-// Reader is the station's end of a reading link as a pure step function: it asks
-// for so many bytes as the line has shown to carry, and asks again when they have
-// come. One batch at a time is under way. Not for concurrent use.
+// Reader is the state machine for the station's end of a read-only link. It downloads one batch
+// at a time, one window per request, and adapts the window to the latency. It is not safe for
+// concurrent use.
 type Reader struct {
 	limit  int
 	window int
 	place  Place
-	under  bool   // a batch is under way
+	under  bool   // a download is in progress
 	size   int    // of the batch; 0: not known yet
-	got    []byte // its first bytes
-	wanted int    // offset where the present request ends
+	got    []byte // bytes received so far
+	wanted int    // offset where the current request ends
 	asked  time.Duration
 }
 
-// NewReader begins after a welcome.
+// NewReader returns a Reader for a link that the hub accepted with w.
 func NewReader(w Welcome) *Reader {
 	limit := int(w.Window)
 	if limit == 0 || limit > maxWindow {
@@ -58,9 +56,9 @@ func NewReader(w Welcome) *Reader {
 	return &Reader{limit: limit, window: min(FirstSlice, limit)}
 }
 
-// ReadEvent is either a batch wanted, of which Got is held already from an
-// earlier link, or a message received. At is the time since the link began; it
-// sets the pace and nothing else.
+// ReadEvent is either a batch to download or a received message. Received holds the bytes of
+// that batch from an earlier link. At is the time since the link was opened; it only affects
+// the window size.
 type ReadEvent struct {
 	At      time.Duration
 	Want    *Place
@@ -68,8 +66,8 @@ type ReadEvent struct {
 	Message []byte
 }
 
-// ReadEffect is exactly one of: a message to send; the end of what was wanted, a
-// batch or nil when the hub holds none; an error that ends the link.
+// ReadEffect is exactly one of: a message to send; the end of a download, with the batch or nil
+// if the hub lacks it; or an error that closes the link.
 type ReadEffect struct {
 	Send  []byte
 	Ended bool
@@ -77,14 +75,14 @@ type ReadEffect struct {
 	Err   error
 }
 
-// Got returns the bytes held of the batch under way.
+// Received returns the bytes of the current batch that have arrived.
 func (r *Reader) Got() []byte { return r.got }
 
-// Step takes one event.
+// Step processes one event and returns the effects for the caller to perform.
 func (r *Reader) Step(ev ReadEvent) []ReadEffect {
 	if ev.Want != nil {
 		if r.under {
-			return []ReadEffect{{Err: errors.New("link: internal error: a batch is under way already")}}
+			return []ReadEffect{{Err: errors.New("link: internal error: a batch is already in flight")}}
 		}
 		r.place, r.under, r.size, r.got = *ev.Want, true, 0, ev.Got
 		return r.ask(ev.At)
@@ -92,7 +90,7 @@ func (r *Reader) Step(ev ReadEvent) []ReadEffect {
 	m, err := ParseMessage(ev.Message)
 	if err == nil && (!r.under || m.Type != TypePiece || m.Stream != r.place.Lane || m.Seq != r.place.Seq || int(m.Offset) != len(r.got) ||
 		(r.size != 0 && int(m.Size) != r.size) || len(r.got)+len(m.Data) > r.wanted) {
-		err = fmt.Errorf("%w: an answer to nothing", ErrProtocol)
+		err = fmt.Errorf("%w: unsolicited response", ErrProtocol)
 	}
 	if err != nil {
 		return []ReadEffect{{Err: err}}
@@ -100,7 +98,7 @@ func (r *Reader) Step(ev ReadEvent) []ReadEffect {
 	r.size = int(m.Size)
 	r.got = append(r.got, m.Data...)
 	switch {
-	case len(r.got) >= r.size: // all, or the hub holds none
+	case len(r.got) >= r.size: // complete, or the hub lacks the batch
 		b := r.got
 		r.under, r.got = false, nil
 		return []ReadEffect{{Ended: true, Batch: b[:r.size:r.size]}}
@@ -125,35 +123,35 @@ func (r *Reader) ask(at time.Duration) []ReadEffect {
 	return []ReadEffect{{Send: m.Marshal()}}
 }
 
-// Lender is the hub's end of a reading link as a pure step function. It keeps the
-// batch asked for last. Not for concurrent use.
+// FetchServer is the state machine for the hub's end of a read-only link. It caches the last
+// requested batch. It is not safe for concurrent use.
 type Lender struct {
-	want  *Message // waits for its batch
+	want  *Message // request that is waiting for a lookup
 	place Place
 	batch []byte
 }
 
-// LendEvent is either a message received or the batch looked for (Found true; nil
-// when there is none).
+// FetchEvent is either a received message or, if Found is set, the result of a lookup. Batch is
+// nil if the archive lacks it.
 type LendEvent struct {
 	Message []byte
 	Found   bool
 	Batch   []byte
 }
 
-// LendEffect is exactly one of: a message to send; a batch to look for; an error
-// that ends the link.
+// FetchEffect is exactly one of: a message to send, a batch to look up, or an error that closes
+// the link.
 type LendEffect struct {
 	Send []byte
 	Look *Place
 	Err  error
 }
 
-// Step takes one event.
+// Step processes one event and returns the effects for the caller to perform.
 func (l *Lender) Step(ev LendEvent) []LendEffect {
 	if ev.Found {
 		if l.want == nil || len(ev.Batch) > maxBatch {
-			return []LendEffect{{Err: errors.New("link: internal error: a batch nobody asked for, or too large")}}
+			return []LendEffect{{Err: errors.New("link: internal error: unrequested or oversized batch")}}
 		}
 		m := *l.want
 		l.want, l.batch = nil, ev.Batch
@@ -161,7 +159,7 @@ func (l *Lender) Step(ev LendEvent) []LendEffect {
 	}
 	m, err := ParseMessage(ev.Message)
 	if err == nil && (m.Type != TypeFetch || l.want != nil) {
-		err = fmt.Errorf("%w: message type %d on a reading link", ErrProtocol, m.Type)
+		err = fmt.Errorf("%w: message type %d on a read-only link", ErrProtocol, m.Type)
 	}
 	if err != nil {
 		return []LendEffect{{Err: err}}
@@ -173,14 +171,14 @@ func (l *Lender) Step(ev LendEvent) []LendEffect {
 	return l.pieces(m)
 }
 
-// pieces answers one request.
+// chunks returns the responses to one request.
 func (l *Lender) pieces(m Message) (effects []LendEffect) {
 	piece := Message{Type: TypePiece, Stream: m.Stream, Seq: m.Seq, Size: uint32(len(l.batch))}
 	if len(l.batch) == 0 {
 		return []LendEffect{{Send: piece.Marshal()}}
 	}
 	if int(m.Offset) >= len(l.batch) {
-		return []LendEffect{{Err: fmt.Errorf("%w: bytes from %d of a batch of %d", ErrProtocol, m.Offset, len(l.batch))}}
+		return []LendEffect{{Err: fmt.Errorf("%w: offset %d is outside a batch of %d bytes", ErrProtocol, m.Offset, len(l.batch))}}
 	}
 	step := maxSlice
 	if m.Size <= FirstSlice {
@@ -193,10 +191,9 @@ func (l *Lender) pieces(m Message) (effects []LendEffect) {
 	return effects
 }
 
-// Fetch brings the batch that holds a sequence back from the hub; nil when the
-// hub holds none. got is what an earlier link left of the same batch. After an
-// error the link is closed and what has come so far is returned: give it to the
-// next link. The batch is not verified yet.
+// Fetch downloads the batch that p identifies, without verifying it. It returns nil if the hub
+// lacks the batch. got holds the bytes received over an earlier link. After an error the link
+// is closed and Fetch returns the bytes received so far, to be passed as got on the next link.
 func (c *Conn) Fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
 	if c.reader == nil {
 		c.reader = NewReader(c.welcome)
@@ -222,7 +219,7 @@ func (c *Conn) fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
 		for _, e := range effects {
 			switch {
 			case e.Err != nil:
-				return nil, e.Err // the other end cannot be trusted, nor what it sent
+				return nil, e.Err // discard the data of a peer that violates the protocol
 			case e.Ended:
 				return e.Batch, nil
 			}

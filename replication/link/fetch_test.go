@@ -20,7 +20,7 @@ func sampleReading() []Message {
 	}
 }
 
-// TestReadingMessagesGolden: like TestMessagesGolden, for messages 5 and 6.
+// TestFetchMessagesGolden is TestMessagesGolden for message types 5 and 6.
 func TestReadingMessagesGolden(t *testing.T) {
 	var got strings.Builder
 	for _, m := range sampleReading() {
@@ -61,7 +61,7 @@ func TestBadReadingMessagesAreRefused(t *testing.T) {
 	}
 }
 
-// shelf is a line between a Reader and a Lender over which batches come back.
+// fetchPipe connects a Reader to a FetchServer.
 type shelf struct {
 	t      *testing.T
 	reader *Reader
@@ -74,7 +74,7 @@ type shelf struct {
 	cut    int // pieces that arrive before the line is cut; -1: all
 }
 
-// run fetches; ok is false when the line was cut.
+// run fetches a batch; ok is false if the connection dropped.
 func (s *shelf) run(p Place, got []byte) (b []byte, ok bool) {
 	s.t.Helper()
 	effects := s.reader.Step(ReadEvent{Want: &p, Got: got})
@@ -125,7 +125,7 @@ func TestBatchesComeBackAtThePaceOfTheLine(t *testing.T) {
 	held := testBatch(t, 7, 150_000).Batch
 	for name, tc := range map[string]struct {
 		rtt        time.Duration
-		least, top int // bytes under way
+		least, top int // bytes in flight
 	}{
 		"slow":  {3 * time.Second, 1, FirstSlice + 256},
 		"quick": {5 * time.Millisecond, 2 * FirstSlice, maxWindow + 1024},
@@ -166,8 +166,6 @@ func TestWhatTheHubDoesNotHold(t *testing.T) {
 	}
 }
 
-// TestReadingLinksTakeNothing: neither end lets the other say what does not
-// belong on a reading link.
 func TestReadingLinksTakeNothing(t *testing.T) {
 	refusedBy := func(b []byte) bool {
 		effects := new(Lender).Step(LendEvent{Message: b})

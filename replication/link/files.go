@@ -12,15 +12,16 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// CapFiles is the capability of a station that keeps copies of its files at the hub. A hub
-// that stores files answers it with CapFiles, a hyphen and their digest in base 36.
+// CapFiles in a hello means that the station stores encrypted copies of its files at the hub. A
+// hub that supports this responds with CapFiles, a hyphen and the digest of those files in base
+// 36.
 const CapFiles = "files"
 
 // Files is implemented by an Intake that stores stations' files. Its methods are called concurrently.
 type Files interface {
 	// FileDigest returns the digest of a station's files; ok is false if the hub stores none yet.
 	FileDigest(journal.Station) (digest uint32, ok bool, err error)
-	// FileRequest answers a request. An error closes the link, and the next welcome says why.
+	// FileRequest handles a request. An error closes the link, and the next welcome gives the reason.
 	FileRequest(context.Context, Hello, stationfiles.Request) (stationfiles.Reply, error)
 }
 
@@ -36,7 +37,7 @@ func (w Welcome) FileDigest() (digest uint32, ok bool) {
 	return 0, false
 }
 
-// fileNames returns the capabilities that answer CapFiles in hello.
+// fileCapabilities returns the welcome capabilities that respond to CapFiles in hello.
 func (h *Hub) fileNames(hello Hello) []string {
 	files, ok := h.o.Intake.(Files)
 	if !ok || !slices.Contains(hello.Capabilities, CapFiles) {
@@ -69,7 +70,7 @@ func (l *hubLink) withFiles(ctx context.Context, readOnly bool, next func([]byte
 			return err
 		}
 		if readOnly && q.Op == stationfiles.OpPut {
-			return fmt.Errorf("%w: a put on a reading link", ErrProtocol)
+			return fmt.Errorf("%w: put on a read-only link", ErrProtocol)
 		}
 		a, err := files.FileRequest(ctx, l.hello, q)
 		if err != nil {

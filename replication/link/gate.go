@@ -9,19 +9,19 @@ import (
 	"sync"
 )
 
-// GateProtocol is the name in TLS under which a PC without a station's key is let in, as
-// far as HubOptions.Gate and no further.
+// EnrollProtocol is the ALPN protocol name for enrollment. A client that uses it needs no
+// station key and can reach only HubOptions.Enroll.
 const GateProtocol = "tramxa-gate/1"
 
-// CapClosed stands in the welcome of a fenced station when an operator has closed it for
-// good. Without it another installation has its place.
+// CapClosed in the welcome of a fenced station means that an operator has closed the station
+// permanently. Without it, another installation is bound to the station.
 const CapClosed = "closed"
 
 // CapReplaced is in the welcome of a fenced installation that an operator has replaced.
 const CapReplaced = "replaced"
 
-// openGate adds the gate to a server and returns the settings for its listener. shut ends
-// the visits under way and waits for them.
+// addEnrollment adds the enrollment endpoint to srv and returns the TLS configuration for its
+// listener. shut cancels the enrollments in progress and waits for them.
 func (h *Hub) openGate(ctx context.Context, srv *http.Server) (settings *tls.Config, shut func()) {
 	if h.o.Gate == nil {
 		return h.o.TLS, func() {}
@@ -43,7 +43,7 @@ func (h *Hub) openGate(ctx context.Context, srv *http.Server) (settings *tls.Con
 			return
 		}
 		if err := h.o.Gate(ctx, c); err != nil {
-			h.o.Log.Info("a visit at the gate came to nothing", "error", err)
+			h.o.Log.Info("enrollment request failed", "error", err)
 		}
 	}
 	return settings, func() {
@@ -53,8 +53,8 @@ func (h *Hub) openGate(ctx context.Context, srv *http.Server) (settings *tls.Con
 	}
 }
 
-// DialGate connects to the gate of a node; dial may be nil. Who answers is not checked
-// here: package gate does that before it sends a secret.
+// DialEnroll connects to a node's enrollment endpoint; dial may be nil. It does not
+// authenticate the server. Package enrolment does so before it sends a secret.
 func DialGate(ctx context.Context, dial func(ctx context.Context, network, addr string) (net.Conn, error), addr string) (*tls.Conn, error) {
 	d := Dialer{NetDial: dial, TLS: &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{GateProtocol}, InsecureSkipVerify: true}}
 	c, err := d.DialTLS(ctx, "tcp", addr)

@@ -5,17 +5,16 @@ import (
 	"time"
 )
 
-// habit is how long something usually takes on a line, learned from it: the smoothed time
-// and how far single ones lie from it, as TCP does it for its own packets. A line that is
-// slow or loses much is given time, one that is quick is found dead quickly. The zero value
-// is ready, and may be used from several goroutines.
+// rttEstimator tracks the smoothed mean and deviation of a latency, as TCP does, to derive a
+// timeout. Slow or lossy connections get long timeouts and fast ones short timeouts. The zero
+// value is ready to use and safe for concurrent use.
 type habit struct {
 	mu        sync.Mutex
 	mean, dev time.Duration
-	missed    int // waits in vain since the last success
+	missed    int // timeouts since the last success
 }
 
-// learn takes in one that took so long.
+// observe records one sample.
 func (h *habit) learn(took time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -28,23 +27,23 @@ func (h *habit) learn(took time.Duration) {
 	h.mean += (took - h.mean) / 8
 }
 
-// miss notes that one was waited for in vain. Once is a line that died; when it goes on
-// like that, more time is given.
+// observeTimeout records a timeout. A single one usually means a dead connection; repeated ones
+// lengthen the timeout.
 func (h *habit) miss() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.missed = min(h.missed+1, 8)
 }
 
-// usual returns the smoothed time; 0: nothing was learned yet.
+// smoothed returns the mean, or 0 if there are no samples.
 func (h *habit) usual() time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.mean
 }
 
-// patience is how long to wait for the next: what is usual at worst, at least least and at
-// most most. While nothing is known it is a third of that.
+// timeout returns the mean plus three deviations, clamped to [least, most]. Without samples it
+// starts at most/3.
 func (h *habit) patience(least, most time.Duration) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// TestPatienceFollowsTheLine: a quick line is found dead in seconds, a slow one is given
-// time, and one that became slower is not given up for ever.
+// TestTimeoutAdaptsToLatency covers fast and slow connections, and one that becomes slower.
 func TestPatienceFollowsTheLine(t *testing.T) {
 	const least, most = 3 * time.Second, 90 * time.Second
 	var h habit
@@ -14,7 +13,7 @@ func TestPatienceFollowsTheLine(t *testing.T) {
 		t.Errorf("a line that nothing is known of gets %v", p)
 	}
 	for name, x := range map[string]struct {
-		answers    []time.Duration // again and again
+		answers    []time.Duration // repeated
 		from, upTo time.Duration
 	}{
 		"quick":    {[]time.Duration{20 * time.Millisecond}, least, least},
@@ -37,8 +36,6 @@ func TestPatienceFollowsTheLine(t *testing.T) {
 	}
 }
 
-// TestTheFirstBatchHasAPatienceToo: a PC that was just switched on knows its line by the
-// handshake.
 func TestTheFirstBatchHasAPatienceToo(t *testing.T) {
 	var d Dialer
 	d.opened(2 * time.Second)

@@ -14,10 +14,10 @@ import (
 	"tramxa/replication/identity"
 )
 
-// helloTime bounds the hub's own thinking about a hello.
+// helloTimeout bounds Intake.Hello.
 const helloTime = 15 * time.Second
 
-// ServeHTTP answers the upgrade of a station, and its requests about updates and mail.
+// ServeHTTP handles a station's link upgrade and its update and mail requests.
 func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == UpdatePath || strings.HasPrefix(r.URL.Path, UpdatePath+"/") {
 		h.serveUpdates(w, r)
@@ -42,7 +42,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer h.sessions.leave(hello.Station, session)
 	welcome, err := h.welcome(r.Context(), hello)
 	if err != nil {
-		log.Warn("hello not answered", "error", err)
+		log.Warn("cannot handle hello", "error", err)
 		welcome = Welcome{Status: StatusBusy, RetryAfter: 5 * time.Second}
 	}
 	if slices.Contains(hello.Capabilities, CapFetch) {
@@ -50,7 +50,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if welcome.Status == StatusWelcome && !h.sessions.clear(hello.Station, session) {
-		log.Error("two copies of one station are alive; the second is fenced")
+		log.Error("two copies of one station are running; the second is fenced")
 		welcome = Welcome{Status: StatusFenced, Epoch: welcome.Epoch, Incarnation: welcome.Incarnation, HubTime: welcome.HubTime}
 	}
 	if welcome.Status != StatusWelcome {
@@ -87,7 +87,7 @@ func refuse(w http.ResponseWriter, answer Welcome) {
 	w.WriteHeader(http.StatusForbidden)
 }
 
-// hello reads who speaks, by the certificate and by the header, which must agree.
+// hello parses the request's hello and checks that it names the same station as the client certificate.
 func (h *Hub) hello(r *http.Request) (Hello, error) {
 	if r.URL.Path != path || r.TLS == nil {
 		return Hello{}, errors.New("not a link request")
@@ -105,7 +105,7 @@ func (h *Hub) hello(r *http.Request) (Hello, error) {
 		return Hello{}, err
 	}
 	if hello.Station != station {
-		return Hello{}, fmt.Errorf("%w: station %d says hello as %d", ErrProtocol, station, hello.Station)
+		return Hello{}, fmt.Errorf("%w: station %d sent a hello for station %d", ErrProtocol, station, hello.Station)
 	}
 	hello.PeerKey = key
 	return hello, nil
@@ -122,7 +122,7 @@ func (h *Hub) welcome(ctx context.Context, hello Hello) (Welcome, error) {
 		return Welcome{}, err
 	}
 	if w.Status == 0 {
-		return Welcome{}, errors.New("link: internal error: an answer without status")
+		return Welcome{}, errors.New("link: internal error: welcome without status")
 	}
 	w.Protocol = min(hello.ProtocolMax, ProtocolMax)
 	w.Have = nil
@@ -140,10 +140,10 @@ type hubLink struct {
 	hub     *Hub
 	hello   Hello
 	session *session
-	told    uint64 // the newest letter that the station has heard of
+	told    uint64 // number of the newest mail message announced to the station
 }
 
-// run gives each message to on until the link or on fails.
+// run passes each received message to on until the link fails or on returns an error.
 func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 	ws := l.session.ws
 	defer ws.Close()
@@ -167,11 +167,11 @@ func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 		}
 		kind, b, err := ws.ReadMessage()
 		if err != nil {
-			reset(ws.NetConn()) // nobody is there
+			reset(ws.NetConn()) // the peer is gone
 			return err
 		}
 		if kind != websocket.BinaryMessage {
-			return fmt.Errorf("%w: a text message", ErrProtocol)
+			return fmt.Errorf("%w: unexpected text message", ErrProtocol)
 		}
 		now := time.Now()
 		l.session.spoke.Store(&now)
@@ -181,8 +181,8 @@ func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 	}
 }
 
-// do carries effects out. An intake error ends the link: the outcome is unknown
-// and the station sends the same batch again.
+// runEffects performs effects. An error from the Intake closes the link: the outcome is
+// unknown, and the station sends the batch again.
 func (l *hubLink) do(ctx context.Context, step *Server, effects []ServerEffect) error {
 	for _, e := range effects {
 		switch {
@@ -209,7 +209,7 @@ func (l *hubLink) do(ctx context.Context, step *Server, effects []ServerEffect) 
 	return nil
 }
 
-// beat sends a message every second until the returned function is called.
+// startHeartbeat sends message every second until stop is called.
 func (l *hubLink) beat(message []byte) (stop func()) {
 	ended, done := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -222,7 +222,7 @@ func (l *hubLink) beat(message []byte) (stop func()) {
 				return
 			case <-t.C:
 				if l.write(message) != nil {
-					return // the reader will find out
+					return // the read loop reports the failure
 				}
 			}
 		}
@@ -232,8 +232,7 @@ func (l *hubLink) beat(message []byte) (stop func()) {
 
 func (l *hubLink) write(b []byte) error { return l.session.write(b) }
 
-// ping keeps the path through address translators open and notices a station
-// that is gone.
+// ping keeps NAT mappings alive and detects a dead station.
 func (l *hubLink) ping() {
 	t := time.NewTicker(pingEvery)
 	defer t.Stop()
@@ -249,11 +248,12 @@ func (l *hubLink) ping() {
 	}
 }
 
-// newsEvery is how often a node looks for letters that it was not told of: those that came
-// while the link was opened, or since another node leads. Looking costs the line nothing.
+// mailPollInterval is how often a node checks its own state for mail that Watch did not report:
+// messages that arrived while the link was opening or while another node leads. The check sends
+// nothing to the station.
 const newsEvery = 10 * time.Second
 
-// news tells the station of letters as they come.
+// notifyMail notifies the station of new mail until the link closes.
 func (l *hubLink) news() {
 	look := time.NewTicker(newsEvery)
 	defer look.Stop()
@@ -271,7 +271,7 @@ func (l *hubLink) news() {
 		}
 		l.told = number
 		if l.write(Message{Type: TypeMail, Letter: number}.Marshal()) != nil {
-			return // the reader will find out; the next welcome says it again
+			return // the read loop reports the failure, and the next welcome repeats the number
 		}
 	}
 }

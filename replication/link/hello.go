@@ -9,75 +9,76 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Protocol versions this program speaks.
+// The range of supported protocol versions.
 const (
 	ProtocolMin = 1
 	ProtocolMax = 1
 )
 
-// Bounds of hello and welcome.
+// Size limits of Hello and Welcome.
 const (
 	maxHello   = 512 // bytes before base64
 	maxWelcome = 1024
 	maxLanes   = 4
-	maxNames   = 16 // capabilities
+	maxNames   = 16 // capabilities per message
 	maxName    = 32 // bytes of a capability, an app version
 	maxAddress = 255
 )
 
-// HashPrefix is the start of a chain hash: enough to notice, not to prove.
+// HashPrefix is the first 8 bytes of a chain hash. It detects accidental divergence but is no
+// cryptographic proof.
 type HashPrefix [8]byte
 
 // Prefix returns the start of h.
 func Prefix(h journal.Hash) HashPrefix { return HashPrefix(h[:8]) }
 
-// Head is where one lane of the station ends.
+// Head identifies the last record in one lane of a station's journal.
 type Head struct {
 	Lane journal.Lane
 	Seq  journal.Seq
 	Hash HashPrefix
 }
 
-// Hello is what a station says first.
+// Hello is the message with which a station opens a link.
 type Hello struct {
 	ProtocolMin, ProtocolMax uint8
 	Station                  journal.Station
 	Epoch                    journal.Epoch
 	Install                  [16]byte // random, made at the first start of a data directory
 	Boot                     [8]byte  // random, per process
-	Metered                  bool     // every byte costs
+	Metered                  bool     // the connection is billed by volume
 	ClockTrusted             bool
 	Clock                    int64  // seconds since 1970 UTC by the station's clock
 	App                      string // program version
 	Heads                    []Head // ascending by lane
 	Capabilities             []string
 
-	// PeerKey is the key the station proved in the TLS handshake. The server
-	// sets it; it is not part of the message.
+	// PeerKey is the station's key from the TLS handshake. The server sets it; it is not part
+	// of the message.
 	PeerKey ed25519.PublicKey
 }
 
-// Mark is how far the hub is in one lane.
+// Mark is the hub's watermark for one lane: the last record that it has committed.
 type Mark struct {
 	Lane journal.Lane
 	Seq  journal.Seq // last committed; 0 none
 	Hash journal.Hash
 }
 
-// Partial says that the hub holds the first Offset bytes of a batch.
+// Partial reports that the hub has the first Offset bytes of a batch.
 type Partial struct {
 	ID     [16]byte // batch.ID
 	Offset uint32
 }
 
-// Welcome is the hub's answer. The zero Window means 16 KiB.
+// Welcome is the hub's response to a Hello. A zero Window means 16 KiB.
 type Welcome struct {
 	Status       Status
 	Protocol     uint8 // the version chosen
 	Epoch        journal.Epoch
 	Incarnation  [8]byte // of the hub's state; another value means it was restored or replaced
 	HubTime      int64   // seconds since 1970 UTC
-	Window       uint32  // bytes that may be under way unacknowledged, at most
+	Window       uint32  // limit on unacknowledged bytes
 	RetryAfter   time.Duration
 	Leader       string
 	Marks        []Mark   // ascending by lane; a lane left out is at 0
@@ -85,7 +86,7 @@ type Welcome struct {
 	Capabilities []string
 }
 
-// Mark returns how far the hub is in a lane.
+// Mark returns the hub's watermark for lane.
 func (w Welcome) Mark(lane journal.Lane) Mark {
 	for _, m := range w.Marks {
 		if m.Lane == lane {
@@ -122,7 +123,7 @@ func (h Hello) Marshal() []byte {
 	return w.b
 }
 
-// ParseHello decodes what Marshal writes and refuses all else.
+// ParseHello decodes the output of Hello.Marshal and rejects any other encoding.
 func ParseHello(b []byte) (Hello, error) {
 	if len(b) > maxHello {
 		return Hello{}, fmt.Errorf("%w: hello of %d bytes", ErrMalformed, len(b))
@@ -176,8 +177,8 @@ func (w Welcome) Marshal() []byte {
 	return o.b
 }
 
-// ParseWelcome decodes what Marshal writes and refuses all else. A Status this
-// program does not know is carried.
+// ParseWelcome decodes the output of Welcome.Marshal and rejects any other encoding. It
+// preserves an unknown Status.
 func ParseWelcome(b []byte) (Welcome, error) {
 	if len(b) > maxWelcome {
 		return Welcome{}, fmt.Errorf("%w: welcome of %d bytes", ErrMalformed, len(b))
@@ -214,7 +215,7 @@ func ParseWelcome(b []byte) (Welcome, error) {
 // header turns a message into the text of an HTTP header.
 func header(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 
-// fromHeader undoes header; max bounds the result.
+// fromHeader reverses header. max bounds the length of the result.
 func fromHeader(s string, max int) ([]byte, error) {
 	if len(s) > base64.RawURLEncoding.EncodedLen(max) {
 		return nil, fmt.Errorf("%w: header of %d characters", ErrMalformed, len(s))

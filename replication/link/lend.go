@@ -5,13 +5,12 @@ import (
 	"net/http"
 )
 
-// lend answers the upgrade of a station that wants records back. Such a link is
-// no session of the station: it sends nothing, so it takes nobody's place and
-// nobody takes its own. A station that is fenced or not known gets nothing: its
-// disk may be in other hands.
+// serveFetch serves a read-only link. Such a link never becomes the station's active session,
+// so it neither replaces another link nor is replaced. A fenced or unknown station is refused,
+// because its disk may have been stolen.
 func (h *Hub) lend(w http.ResponseWriter, r *http.Request, hello Hello, welcome Welcome, session *session) {
 	log := h.o.Log.With("station", uint32(hello.Station), "epoch", uint32(hello.Epoch))
-	welcome.Capabilities = nil // of a link that sends
+	welcome.Capabilities = nil // these apply only to sending links
 	if welcome.Status == StatusWelcome || welcome.Status == StatusRewound || welcome.Status == StatusForked {
 		if h.o.Archive == nil {
 			welcome.Status = StatusUpgrade
@@ -20,7 +19,7 @@ func (h *Hub) lend(w http.ResponseWriter, r *http.Request, hello Hello, welcome 
 		}
 	}
 	if len(welcome.Capabilities) == 0 {
-		log.Info("reading link refused", "status", welcome.Status.String())
+		log.Info("read-only link refused", "status", welcome.Status.String())
 		refuse(w, welcome)
 		return
 	}
@@ -29,16 +28,15 @@ func (h *Hub) lend(w http.ResponseWriter, r *http.Request, hello Hello, welcome 
 		log.Info("upgrade failed", "error", err)
 		return
 	}
-	log.Info("a station takes records back", "status", welcome.Status.String())
+	log.Info("station downloads its records", "status", welcome.Status.String())
 	session.ws = ws
 	l, step := &hubLink{hub: h, hello: hello, session: session}, new(Lender)
 	err = l.run(r.Context(), l.withFiles(r.Context(), true, func(b []byte) error {
 		return l.give(r.Context(), step, step.Step(LendEvent{Message: b}))
 	}))
-	log.Debug("reading link ended", "error", err)
+	log.Debug("read-only link ended", "error", err)
 }
 
-// give carries effects out.
 func (l *hubLink) give(ctx context.Context, step *Lender, effects []LendEffect) error {
 	for _, e := range effects {
 		switch {

@@ -5,12 +5,12 @@ import (
 	"strings"
 )
 
-// capLevel begins the capability that names the level which a hub folds: which kinds of
-// entries go into its book when they come. A hub that folds level 1 names none, as hubs
-// did before there were levels; a station that does not know the name passes over it.
+// capLevel is the prefix of the capability that announces the hub's data level, which
+// determines the entry kinds that the hub applies. Level 1 is not announced, as on older hubs.
+// Older stations ignore the capability.
 const capLevel = "level-"
 
-// LevelNames are the capabilities of a hub that folds a level, for its welcome.
+// LevelCapabilities returns the welcome capabilities that announce a data level.
 func LevelNames(level uint32) []string {
 	if level <= 1 {
 		return nil
@@ -18,14 +18,15 @@ func LevelNames(level uint32) []string {
 	return []string{capLevel + strconv.FormatUint(uint64(level), 10)}
 }
 
-// Level is the level that the hub folds.
+// Level returns the hub's data level.
 func (w Welcome) Level() uint8 { return max(1, w.level(capLevel)) }
 
-// capFinalize begins the capability by which a hub orders its stations to finalize their
-// update to a level. Older stations ignore it.
+// capFinalize is the prefix of the capability that instructs stations to finalize their update
+// to a level. Older stations ignore it.
 const capFinalize = "finalize-"
 
-// OrderNames returns the capabilities that order stations to finalize; none for level 0.
+// FinalizeCapabilities returns the welcome capabilities that instruct stations to finalize to
+// level, or nil for level 0.
 func OrderNames(level uint8) []string {
 	if level == 0 {
 		return nil
@@ -33,7 +34,7 @@ func OrderNames(level uint8) []string {
 	return []string{capFinalize + strconv.Itoa(int(level))}
 }
 
-// Ordered returns the level to which the hub orders the station to finalize, or 0.
+// FinalizeLevel returns the level to which the station must finalize, or 0.
 func (w Welcome) Ordered() uint8 { return w.level(capFinalize) }
 
 // level returns the highest number that follows prefix in a capability, or 0.
@@ -49,15 +50,16 @@ func (w Welcome) level(prefix string) uint8 {
 	return uint8(level)
 }
 
-// capNews begins the capability that names what the hub gives out beside answers to
-// records, releases and circulars, as this station may have it. As long as a station hears
-// the same word there is nothing that it was not told before.
+// capNews is the prefix of the capability that carries a checksum of the releases, circulars
+// and signer roots available to the station. While the checksum is unchanged, there is nothing
+// new to download.
 const capNews = "news-"
 
-// NewsName is the capability of a welcome that names what there is to be had.
+// NewsCapability returns the welcome capability that carries a checksum of the downloads
+// available to a station.
 func NewsName(word uint32) string { return capNews + strconv.FormatUint(uint64(word), 36) }
 
-// News is the hub's word for what there is to be had; "" when it names none.
+// News returns the checksum of the downloads available to the station, or "" if the welcome has none.
 func (w Welcome) News() string {
 	for _, name := range w.Capabilities {
 		if word, ok := strings.CutPrefix(name, capNews); ok {

@@ -13,44 +13,44 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Letters travel beside links too, as plain requests on the same port and under the same
-// certificates. Any node answers all of them.
+// Mail uses plain HTTP requests on the link port, with the same certificates. Any node serves them.
 //
-//	GET    /v1/mail?after=N                  204, or 200 and the letters after N of the station's own mailbox
-//	POST   /v1/mail/letter?to=BOX&number=N   a sealed letter; 204 when it is committed
+//	GET    /v1/mail?after=N                  204, or 200 and the messages after N in the station's mailbox
+//	POST   /v1/mail/letter?to=BOX&number=N   an encrypted message; 204 when it is committed
 //	PUT    /v1/mail/box                      a Box as JSON; 204 when it is open
-//	DELETE /v1/mail/box/BOX                  204 when it is closed for ever
-//	GET    /v1/mail/site                     the address of the phones' site as text, 204 when there is none
+//	DELETE /v1/mail/box/BOX                  204 when it is closed permanently
+//	GET    /v1/mail/site                     the address of the phone site as text, or 204 if there is none
 //
-// after tells the hub that the station has the letters up to N, durably. Letters are
+// after also acknowledges that the station has durably stored the messages up to N. The
+// response is a sequence of big-endian frames:
 //
-//	u64 number · 16 from · u64 sent · u64 at · u32 length · sealed bytes
+//	u64 number · 16 from · u64 sent · u64 at · u32 length · ciphertext
 //
-// big-endian, behind each other up to the end of the answer. 409 with JSON {last}: see
-// NumberError. 404: no such mailbox. 410: it is closed. 507: it is full.
+// Errors are 404 (no such mailbox), 410 (closed), 507 (full) and 409 with JSON {last} (see
+// NumberError).
 const (
 	MailPath   = "/v1/mail"
 	LetterPath = MailPath + "/letter"
 	BoxPath    = MailPath + "/box"
 	SitePath   = MailPath + "/site"
 
-	// MaxLetter bounds the bytes of a sealed letter of a station.
+	// MaxMailMessage is the size limit in bytes of a station's encrypted message.
 	MaxLetter = 240 << 10
 
 	letterHead = 8 + 16 + 8 + 8 + 4
 	maxBoxJSON = 1 << 10
 )
 
-// CapMail is the capability of a station that wants to hear of letters. A hub that has
-// mailboxes names in its welcome the newest letter in the station's own, as mail-17, and
-// tells of each that comes while the link is open.
+// CapMail in a hello requests mail notifications. A hub with mailboxes puts the number of the
+// station's newest message in the welcome, as in "mail-17", and announces each message that
+// arrives while the link is open.
 const CapMail = "mail"
 
-// MailName is the capability of a welcome that names the newest letter.
+// MailCapability returns the welcome capability that announces the newest message number.
 func MailName(newest uint64) string { return CapMail + "-" + strconv.FormatUint(newest, 10) }
 
-// Mail is the number of the newest letter in the station's mailbox; false when the hub
-// has no mailboxes.
+// Mail returns the number of the newest message in the station's mailbox. ok is false if the
+// hub has no mailboxes.
 func (w Welcome) Mail() (newest uint64, ok bool) {
 	for _, name := range w.Capabilities {
 		if digits, is := strings.CutPrefix(name, CapMail+"-"); is {
@@ -62,13 +62,13 @@ func (w Welcome) Mail() (newest uint64, ok bool) {
 	return newest, ok
 }
 
-// BoxID names a mailbox: random, or that of a station.
+// BoxID identifies a mailbox. It is random for a phone and derived from the number for a station.
 type BoxID [16]byte
 
-// HubBox is the hub itself, as a sender.
+// HubBox is the sender ID of messages from the hub.
 var HubBox BoxID
 
-// StationBox is a station's own mailbox.
+// StationBox returns the ID of a station's own mailbox.
 func StationBox(s journal.Station) (id BoxID) {
 	binary.BigEndian.PutUint32(id[12:], uint32(s))
 	return id
@@ -77,82 +77,80 @@ func StationBox(s journal.Station) (id BoxID) {
 // Box is a mailbox that a station opens.
 type Box struct {
 	ID     BoxID
-	Access [32]byte  // SHA-256 of the secret by which its reader is known
-	Until  time.Time // when it goes, letters and all; zero: never
+	Access [32]byte  // SHA-256 of the reader's secret
+	Until  time.Time // when the mailbox and its messages expire; zero: never
 }
 
-// Letter is a sealed letter as its reader gets it.
+// MailMessage is an encrypted message read from a mailbox.
 type Letter struct {
-	Number uint64 // in the mailbox: rises, with gaps
+	Number uint64 // position in the mailbox; increasing, with gaps
 	From   BoxID
 	Sent   uint64 // the sender's own number
-	At     int64  // when the hub took it, in seconds since 1970
+	At     int64  // when the hub received it, in Unix seconds
 	Sealed []byte
 }
 
-// Post is the hub behind the requests about mail. Its methods are called from many
-// goroutines at once. Errors: those below, ErrFencedOut, ErrNotYet, ErrSenseless.
+// Mailboxes handles stations' mail requests. It must be safe for concurrent use. Its methods
+// return the errors below, ErrFenced, ErrUnavailable or ErrConflict.
 type Post interface {
 	// OpenBox opens a mailbox of a station.
 	OpenBox(ctx context.Context, p Peer, b Box) error
-	// ShutBox closes one for ever.
+	// CloseBox closes a mailbox permanently.
 	ShutBox(ctx context.Context, p Peer, id BoxID) error
-	// PutLetter returns when the letter is committed.
+	// PutMessage adds a message to a mailbox and returns when it is committed.
 	PutLetter(ctx context.Context, p Peer, to BoxID, number uint64, sealed []byte) error
-	// TakeLetters returns the next letters of the station's own mailbox after a number,
-	// some at a time; nil when there is none. From the first call for an answer on, the
-	// station is known to have those up to after.
+	// ReadMessages returns the next page of messages numbered above after in the station's
+	// mailbox, or nil if there are none. first marks the first call for a request, which also
+	// acknowledges the messages up to after.
 	TakeLetters(ctx context.Context, p Peer, after uint64, first bool) ([]Letter, error)
-	// Newest is the number of the newest letter in a station's own mailbox, as far as this
-	// node knows; 0 none.
+	// Newest returns the number of the newest message in a station's mailbox according to this
+	// node, or 0.
 	Newest(s journal.Station) uint64
-	// Site is the address of the phones' site, "" when there is none.
+	// Site returns the address of the phone site, or "" if there is none.
 	Site() string
-	// Watch has tell called with each letter that comes for a station to this node, soon
-	// and without order.
+	// Watch registers tell to be called for each message to a station that this node commits.
+	// Calls may be out of order.
 	Watch(tell func(s journal.Station, number uint64))
 }
 
-// What a Post answers.
+// Errors returned by Mailboxes.
 var (
-	// ErrNoBox: there is no such mailbox, or it is somebody else's.
+	// ErrNoBox means that the mailbox does not exist or belongs to another station.
 	ErrNoBox = errors.New("there is no such mailbox")
-	// ErrBoxClosed: the mailbox was closed, for ever.
+	// ErrBoxClosed means that the mailbox is closed permanently.
 	ErrBoxClosed = errors.New("the mailbox is closed")
-	// ErrMailFull: the reader has to take letters first.
+	// ErrMailFull means that the recipient must read messages before more can be added.
 	ErrMailFull = errors.New("the mailbox is full")
-	// ErrNoMail: the hub has no mailboxes yet.
+	// ErrNoMail means that the hub's version or data level does not support mailboxes.
 	ErrNoMail = errors.New("the hub has no mailboxes yet")
 )
 
-// BoxKey is what a phone shows to use its mailbox.
+// BoxKey is the credential with which a phone accesses its mailbox.
 type BoxKey struct {
 	Box    BoxID
 	Secret [32]byte
 }
 
-// What phones hear besides.
+// Additional errors returned to phones.
 var (
-	// ErrInvitation: it is not signed by a station of this hub, or its time is over.
-	ErrInvitation = errors.New("the invitation is not good, or not any more")
-	// ErrTaken: another phone has used the invitation.
+	// ErrInvitation means that an invitation has expired or is not signed by a station of this hub.
+	ErrInvitation = errors.New("invalid or expired invitation")
+	// ErrInvitationUsed means that another phone has used the invitation.
 	ErrTaken = errors.New("the invitation was used by another phone")
-	// ErrSecret: who asks does not know the secret of the mailbox.
-	ErrSecret = errors.New("not the secret of this mailbox")
+	// ErrWrongSecret means that the secret in a BoxKey is wrong.
+	ErrSecret = errors.New("wrong mailbox secret")
 )
 
-// NumberError says that a letter's number is not above the newest one that its sender has
-// sent to the mailbox, and was another letter's: a station that was restored has to go on
-// from Last+1.
+// NumberError means that the sender has already used a message's number, or a higher one, for a
+// different message to the same mailbox. A restored station must continue from Last+1.
 type NumberError struct {
 	Last uint64 `json:"last"`
 }
 
 func (e *NumberError) Error() string {
-	return fmt.Sprintf("another letter has this number; the last was %d", e.Last)
+	return fmt.Sprintf("message number already used; the last was %d", e.Last)
 }
 
-// appendLetter writes one letter.
 func appendLetter(b []byte, l Letter) []byte {
 	b = binary.BigEndian.AppendUint64(b, l.Number)
 	b = append(b, l.From[:]...)
@@ -162,7 +160,7 @@ func appendLetter(b []byte, l Letter) []byte {
 	return append(b, l.Sealed...)
 }
 
-// ReadLetter reads the next letter of an answer; io.EOF at its end.
+// ReadMailMessage reads the next message from a response body. It returns io.EOF at the end.
 func ReadLetter(r io.Reader) (l Letter, err error) {
 	var head [letterHead]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -172,7 +170,7 @@ func ReadLetter(r io.Reader) (l Letter, err error) {
 	l.Sent, l.At = binary.BigEndian.Uint64(head[24:]), int64(binary.BigEndian.Uint64(head[32:]))
 	size := binary.BigEndian.Uint32(head[40:])
 	if l.Number == 0 || l.Number > 1<<62 || l.At < 0 || size == 0 || size > MaxLetter {
-		return l, fmt.Errorf("%w: a letter of %d bytes with number %d", ErrProtocol, size, l.Number)
+		return l, fmt.Errorf("%w: invalid message of %d bytes with number %d", ErrProtocol, size, l.Number)
 	}
 	l.Sealed = make([]byte, size)
 	if _, err = io.ReadFull(r, l.Sealed); errors.Is(err, io.EOF) {

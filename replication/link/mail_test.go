@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestLettersComeBack: as they were written, and one that is cut off is no letter.
+// TestMailMessageRoundTrip also checks that a truncated message is an error.
 func TestLettersComeBack(t *testing.T) {
 	all := []Letter{{Number: 1_798_000_000, From: BoxID{1, 2}, Sent: 7, At: 1_798_000_000, Sealed: []byte("sealed")}, {Number: 1_798_000_001, From: HubBox, Sent: 1, Sealed: make([]byte, MaxLetter)}}
 	var b []byte

@@ -7,11 +7,11 @@ import (
 	"tramxa/replication/batch"
 )
 
-// Sizes of the flow.
+// Flow control limits.
 const (
 	maxBatch   = batch.MaxPacked
-	FirstSlice = 16 << 10  // bytes under way unacknowledged until the line proves quick
-	maxWindow  = 256 << 10 // and at most
+	FirstSlice = 16 << 10  // initial window: unacknowledged bytes allowed until the connection proves fast
+	maxWindow  = 256 << 10 // largest window
 	maxSlice   = 16 << 10  // bytes of one slice
 	maxMessage = maxSlice + 64
 )
@@ -22,32 +22,31 @@ type MessageType uint8
 // The message types; the numbers are part of the format. Station to hub are
 // odd, hub to station even.
 const (
-	TypeOffer   MessageType = 1 // a batch begins: its size and id, and perhaps its first bytes
+	TypeOffer   MessageType = 1 // starts a batch: its size, ID and optionally its first bytes
 	TypeSlice   MessageType = 3 // bytes of the batch at an offset
-	TypeHave    MessageType = 2 // the hub holds the bytes up to an offset
-	TypeVerdict MessageType = 4 // what the hub says about the batch
-	TypeFetch   MessageType = 5 // bytes of an archived batch are wanted back; on reading links only
-	TypePiece   MessageType = 6 // bytes of an archived batch, or that there is none
-	TypeMail    MessageType = 8 // a letter lies in the station's mailbox; only to who named CapMail
+	TypeHave    MessageType = 2 // acknowledges the bytes up to an offset
+	TypeVerdict MessageType = 4 // the Result for the batch
+	TypeFetch   MessageType = 5 // requests bytes of an archived batch; read-only links only
+	TypePiece   MessageType = 6 // bytes of an archived batch; empty if the hub lacks it
+	TypeMail    MessageType = 8 // announces new mail; only if the hello had CapMail
 
-	TypeFileRequest MessageType = 11 // a stationfiles.Request; only to a hub that named CapFiles
+	TypeFileRequest MessageType = 11 // a stationfiles.Request; only if the welcome had CapFiles
 	TypeFileReply   MessageType = 12 // a stationfiles.Reply
 )
 
-// Message is one frame {type, stream, offset, length} of the link. The length is
-// the websocket message's. Which fields count depends on Type.
+// Message is one WebSocket message on a link. Type determines which fields are used.
 type Message struct {
 	Type    MessageType
-	Stream  journal.Lane  // the lane whose batch it is
-	Offset  uint32        // Slice, Piece: where Data starts; Have: how far the hub holds; Fetch: from here
-	Size    uint32        // Offer: bytes of the batch; Fetch: bytes wanted; Piece: of the batch, 0: the hub holds none
+	Stream  journal.Lane  // the lane of the batch
+	Offset  uint32        // Slice, Chunk: offset of Data; Have: bytes received; Fetch: first byte wanted
+	Size    uint32        // Offer: batch size; Fetch: bytes wanted; Chunk: batch size, or 0 if the hub lacks it
 	Epoch   journal.Epoch // Fetch
-	Seq     journal.Seq   // Fetch, Piece: the batch that holds this record
+	Seq     journal.Seq   // Fetch, Chunk: selects the batch that contains this record
 	ID      [16]byte      // Offer: batch.ID
-	Data    []byte        // Offer (at offset 0), Slice, Piece, FileRequest, FileReply
-	Verdict Verdict       // Verdict
-	Brief   bool          // Verdict: of Hash only the first 8 bytes are carried
-	Letter  uint64        // Mail: its number
+	Data    []byte        // Offer (at offset 0), Slice, Chunk, FileRequest, FileReply
+	Verdict Verdict       // Result
+	Brief   bool          // Result: only the first 8 bytes of Hash are sent
+	Letter  uint64        // Mail: number of the new message
 }
 
 // Marshal encodes m.
@@ -98,7 +97,7 @@ func (m Message) Marshal() []byte {
 	return w.b
 }
 
-// ParseMessage decodes what Marshal writes and refuses all else. Data aliases b.
+// ParseMessage decodes the output of Message.Marshal and rejects any other encoding. Data aliases b.
 func ParseMessage(b []byte) (Message, error) {
 	if len(b) > maxMessage {
 		return Message{}, fmt.Errorf("%w: %d bytes", ErrMalformed, len(b))

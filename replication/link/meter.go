@@ -10,8 +10,8 @@ import (
 // headers not. Safe for concurrent use.
 type Meter struct{ in, out atomic.Int64 }
 
-// Dial is a Dialer.NetDial that counts; next is what it dials with (nil:
-// net.Dialer).
+// Dial returns a function for Dialer.NetDial that dials with next and counts the bytes. A nil
+// next means net.Dialer.
 func (m *Meter) Dial(next func(ctx context.Context, network, addr string) (net.Conn, error)) func(context.Context, string, string) (net.Conn, error) {
 	if next == nil {
 		next = netDialer.DialContext
@@ -36,7 +36,7 @@ type metered struct {
 	m *Meter
 }
 
-// NetConn is the connection that is counted.
+// NetConn returns the underlying connection.
 func (c *metered) NetConn() net.Conn { return c.Conn }
 
 func (c *metered) Read(b []byte) (int, error) {

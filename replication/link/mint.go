@@ -7,22 +7,23 @@ import (
 	"strings"
 )
 
-// capMint begins two capabilities. In a hello it names a copy of the station that waits
-// for a mint number of its own, in the welcome the number granted. Programs that do not
-// know it pass over it.
+// capMint is the prefix of two capabilities. In a hello it identifies a copy of the station
+// that needs its own mint; in a welcome it carries the granted mint. Older versions ignore it.
 const capMint = "mint-"
 
-// MintWanted is the capability by which a copy asks.
+// MintRequestCapability returns the hello capability that requests a mint for the station copy
+// with the given name.
 func MintWanted(name [16]byte) string { return capMint + base64.RawURLEncoding.EncodeToString(name[:]) }
 
-// FirstCopy returns the name under which the first copy of a station asks whether to replace
-// its local mint. The hub answers with a national mint, or with the station's own.
+// FirstCopy returns the name with which the original installation of a station requests a
+// replacement for its local mint. The hub grants a national mint, or repeats the station's own.
 func FirstCopy(install [16]byte) [16]byte {
 	sum := sha256.Sum256(append([]byte("tramxa first copy v1\x00"), install[:]...))
 	return [16]byte(sum[:16])
 }
 
-// Copy is the copy that waits for a mint number; ok is false when none does.
+// MintRequest returns the name of the station copy that requests a mint. ok is false if h has
+// no such request.
 func (h Hello) Copy() (name [16]byte, ok bool) {
 	for _, c := range h.Capabilities {
 		if text, is := strings.CutPrefix(c, capMint); is {
@@ -35,10 +36,10 @@ func (h Hello) Copy() (name [16]byte, ok bool) {
 	return name, name != [16]byte{}
 }
 
-// MintGranted is the capability by which the hub answers.
+// MintGrantCapability returns the welcome capability that grants mint.
 func MintGranted(mint uint32) string { return capMint + strconv.FormatUint(uint64(mint), 10) }
 
-// Mint is the number granted; 0 none.
+// Mint returns the mint that the welcome grants, or 0.
 func (w Welcome) Mint() uint32 {
 	for _, c := range w.Capabilities {
 		if digits, is := strings.CutPrefix(c, capMint); is {

@@ -2,8 +2,8 @@ package link
 
 import "testing"
 
-// TestMintCapabilities: what is asked and granted fits hello and welcome, and nothing
-// else is taken for it.
+// TestMintCapabilities checks that requests and grants survive encoding and that other
+// capabilities are not mistaken for them.
 func TestMintCapabilities(t *testing.T) {
 	name := [16]byte{1, 2, 3, 255}
 	h := Hello{ProtocolMin: 1, ProtocolMax: 1, Station: 7, Epoch: 1, Capabilities: []string{MintWanted(name)}}

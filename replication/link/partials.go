@@ -7,13 +7,13 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// partials keeps, per station, the batch that was cut off half way, so that the
-// next link goes on at the byte. It is memory only: a hub that restarts, or
-// another node that leads, asks for the batch from its start.
+// partials caches each station's partly received batch, so that the next link can resume it.
+// The cache is in memory only: after a restart or a change of leader, the batch is sent from
+// the start.
 type partials struct {
 	mu    sync.Mutex
-	max   int           // bytes of all
-	life  time.Duration // of one
+	max   int           // limit on total
+	life  time.Duration // lifetime of an entry
 	total int
 	byST  map[journal.Station]held
 }
@@ -49,7 +49,7 @@ func (p *partials) get(s journal.Station, now time.Time) Kept {
 		p.drop(s)
 		return Kept{}
 	}
-	// A link still dying may append behind these bytes: hand out a copy.
+	// Return a copy, because the previous link may still append to Data.
 	h.Data = append([]byte(nil), h.Data...)
 	return h.Kept
 }

@@ -13,30 +13,29 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// HubOptions are what the hub's end of links needs.
+// HubOptions configure a Hub.
 type HubOptions struct {
 	TLS    *tls.Config // required: identity.ServerTLS
 	Intake Intake      // required
-	// Archive gives stations their own batches back. Nil: they cannot have them.
+	// Archive serves stations their archived batches. If nil, read-only links are refused.
 	Archive Archive
-	// Releases gives stations updates of the program. Nil: there are none.
+	// Releases serves software updates. If nil, none are offered.
 	Releases Releases
-	// Post gives stations their mailboxes. Nil: there are none.
+	// Mailboxes serves mail requests. If nil, mail is unsupported.
 	Post Post
-	// Gate answers a PC that shows no key (package gate). Nil: none is let in.
+	// Enroll handles a connection from a PC without a station key; see package enrolment. If
+	// nil, enrollment is disabled.
 	Gate func(context.Context, *tls.Conn) error
 	Log  *slog.Logger // nil: discarded
-	// PartialBytes bounds what all stations' half batches may take in memory.
-	// 0: 64 MiB.
+	// PartialBytes bounds the memory used by all partly received batches. The default is 64 MiB.
 	PartialBytes int
-	// PartialLife is how long a half batch is kept. 0: 24 h.
+	// PartialTTL is how long a partly received batch is cached. The default is 24 h.
 	PartialLife time.Duration
-	// Window is the most bytes under way unacknowledged that this hub allows a
-	// station on a quick line. 0: 256 KiB.
+	// Window is the limit on a station's unacknowledged bytes. The default is 256 KiB.
 	Window int
 }
 
-// Hub is the hub's end of all links of one node.
+// Hub is the link server of one hub node.
 type Hub struct {
 	o        HubOptions
 	upgrader websocket.Upgrader
@@ -46,7 +45,7 @@ type Hub struct {
 	mail     requests
 }
 
-// NewHub makes the hub's end. Serve lets stations in.
+// NewHub returns a link server. Call Serve to accept connections.
 func NewHub(o HubOptions) (*Hub, error) {
 	if o.TLS == nil || o.Intake == nil {
 		return nil, errors.New("link: a hub needs TLS settings and an intake")
@@ -67,7 +66,7 @@ func NewHub(o HubOptions) (*Hub, error) {
 		o: o, partials: newPartials(o.PartialBytes, o.PartialLife),
 		upgrader: websocket.Upgrader{
 			HandshakeTimeout: 20 * time.Second, ReadBufferSize: maxMessage, WriteBufferSize: 512,
-			CheckOrigin: func(r *http.Request) bool { return r.Header.Get("Origin") == "" }, // no browser has business here
+			CheckOrigin: func(r *http.Request) bool { return r.Header.Get("Origin") == "" }, // reject browsers
 		},
 	}
 	if o.Post != nil {
@@ -76,14 +75,15 @@ func NewHub(o HubOptions) (*Hub, error) {
 	return h, nil
 }
 
-// Serve takes links from ln until ctx ends, then closes them all and waits.
+// Serve accepts connections from ln until ctx is done. It then closes them and waits for their
+// handlers.
 func (h *Hub) Serve(ctx context.Context, ln net.Listener) error {
 	srv := &http.Server{
 		Handler: h, TLSConfig: h.o.TLS, MaxHeaderBytes: 8 << 10,
 		ReadHeaderTimeout: 20 * time.Second, IdleTimeout: 20 * time.Second,
 		ErrorLog:     log.New(quiet{h.o.Log}, "", 0),
 		BaseContext:  func(net.Listener) context.Context { return ctx },
-		TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){}, // websocket lives on HTTP/1.1
+		TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){}, // WebSocket needs HTTP/1.1
 	}
 	stop := context.AfterFunc(ctx, func() { srv.Close() })
 	defer stop()
@@ -100,7 +100,7 @@ func (h *Hub) Serve(ctx context.Context, ln net.Listener) error {
 	return err
 }
 
-// quiet logs what net/http says about broken handshakes, at debug level.
+// debugLogWriter logs the errors of net/http, such as failed handshakes, at debug level.
 type quiet struct{ log *slog.Logger }
 
 func (q quiet) Write(b []byte) (int, error) {

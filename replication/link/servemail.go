@@ -14,11 +14,10 @@ import (
 	"tramxa/replication/identity"
 )
 
-// serveMail answers the requests about mail.
 func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 	w.Header()["Date"] = nil
 	if h.o.Post == nil || r.TLS == nil || r.Header.Get("Origin") != "" {
-		http.Error(w, "no mail here", http.StatusNotImplemented)
+		http.Error(w, "mail is not supported", http.StatusNotImplemented)
 		return
 	}
 	station, key, err := identity.Peer(*r.TLS)
@@ -28,12 +27,12 @@ func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 	}
 	if !h.mail.enter(station) {
 		w.Header().Set("Retry-After", "10")
-		http.Error(w, "too many at once", http.StatusServiceUnavailable)
+		http.Error(w, "too many concurrent requests", http.StatusServiceUnavailable)
 		return
 	}
 	defer h.mail.leave(station)
 	if err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(letterTime + writeLimit)); err != nil {
-		return // the line is gone
+		return // the connection is closed
 	}
 	peer := Peer{Station: station, Key: key}
 	switch box, named := strings.CutPrefix(r.URL.Path, BoxPath+"/"); {
@@ -57,12 +56,12 @@ func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no such request", http.StatusNotFound)
 	}
 	if err != nil {
-		h.o.Log.Info("mail request not answered", "station", uint32(station), "method", r.Method, "error", err)
+		h.o.Log.Info("mail request failed", "station", uint32(station), "method", r.Method, "error", err)
 		mailProblem(w, err)
 	}
 }
 
-// mailProblem turns an error of Post into a status.
+// writeMailError writes the HTTP status for an error from Mailboxes.
 func mailProblem(w http.ResponseWriter, err error) {
 	var number *NumberError
 	status := 0
@@ -85,17 +84,17 @@ func mailProblem(w http.ResponseWriter, err error) {
 	http.Error(w, err.Error(), status)
 }
 
-// letters writes all letters after a number, some at a time, however many there are.
+// listMessages streams all messages numbered above the parameter after, page by page.
 func (h *Hub) letters(w http.ResponseWriter, r *http.Request, p Peer) error {
 	after, err := strconv.ParseUint(r.URL.Query().Get("after"), 10, 62)
 	if err != nil {
-		return fmt.Errorf("%w: the letter to go on after is a number", ErrProtocol)
+		return fmt.Errorf("%w: parameter after must be a number", ErrProtocol)
 	}
 	for first := true; ; first = false {
 		list, err := h.o.Post.TakeLetters(r.Context(), p, after, first)
 		switch {
 		case err != nil && !first:
-			panic(http.ErrAbortHandler) // the answer has begun: cut off, it is not taken for whole
+			panic(http.ErrAbortHandler) // the response has started; abort it so that it does not look complete
 		case err != nil:
 			return err
 		case len(list) == 0 && first:
@@ -127,7 +126,7 @@ func (h *Hub) letter(w http.ResponseWriter, r *http.Request, p Peer) error {
 	}
 	number, err := strconv.ParseUint(q.Get("number"), 10, 59)
 	if err != nil || number == 0 {
-		return fmt.Errorf("%w: a letter has a number above 0", ErrProtocol)
+		return fmt.Errorf("%w: message number must be positive", ErrProtocol)
 	}
 	b, err := h.body(w, r, MaxLetter)
 	if err == nil {
@@ -139,9 +138,9 @@ func (h *Hub) letter(w http.ResponseWriter, r *http.Request, p Peer) error {
 	return err
 }
 
-// boxJSON is a Box on its way.
+// boxJSON is the wire form of a Box.
 type boxJSON struct {
-	ID     string `json:"id"` // hexadecimal, as in addresses
+	ID     string `json:"id"` // hexadecimal, as in URLs
 	Access []byte `json:"access"`
 	Until  int64  `json:"until,omitempty"` // seconds since 1970
 }
@@ -168,7 +167,7 @@ func (h *Hub) openBox(w http.ResponseWriter, r *http.Request, p Peer) error {
 	return err
 }
 
-// MarshalJSON writes a Box as the hub reads it.
+// MarshalJSON encodes b as the body of PUT /v1/mail/box.
 func (b Box) MarshalJSON() ([]byte, error) {
 	j := boxJSON{ID: b.ID.String(), Access: b.Access[:]}
 	if !b.Until.IsZero() {
@@ -184,10 +183,10 @@ func (h *Hub) site(w http.ResponseWriter) {
 		return
 	}
 	w.Header()["Content-Type"] = []string{"text/plain"}
-	_, _ = io.WriteString(w, site) // a line that broke tells the station itself
+	_, _ = io.WriteString(w, site) // the station detects a broken connection itself
 }
 
-// body reads a request's bytes, at most max, as fast as a slow line brings them.
+// body reads a request body of at most max bytes, allowing for a slow connection.
 func (h *Hub) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, error) {
 	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(letterTime)); err != nil {
 		return nil, err
@@ -199,16 +198,16 @@ func (h *Hub) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, e
 	return b, err
 }
 
-// letterTime is how long a letter of the largest size may take on a slow line.
+// mailTimeout allows for a message of the largest size on a slow connection.
 const letterTime = 5 * time.Minute
 
-// String returns the digits by which addresses name a mailbox.
+// String returns id in hexadecimal, as used in URLs.
 func (id BoxID) String() string { return hex.EncodeToString(id[:]) }
 
 func parseBox(s string) (id BoxID, err error) {
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(id) {
-		return id, fmt.Errorf("%w: the name of a mailbox", ErrProtocol)
+		return id, fmt.Errorf("%w: invalid mailbox ID", ErrProtocol)
 	}
 	return BoxID(b), nil
 }

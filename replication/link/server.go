@@ -8,44 +8,43 @@ import (
 	"tramxa/replication/batch"
 )
 
-// haveEvery is how many bytes may arrive before the hub says so. On a quick line each
-// message is larger.
+// ackInterval is the number of received bytes after which the hub sends TypeHave. On a fast
+// connection every message is larger.
 const haveEvery = 4 << 10
 
-// Kept is a batch, or the beginning of one, that the hub holds for a station.
+// BatchBuffer holds the bytes of a batch that the hub has received from a station so far.
 type Kept struct {
 	ID   [16]byte
 	Size int
 	Data []byte // only ever appended to
 }
 
-// Server is the hub's end of one link as a pure step function. Not for
-// concurrent use.
+// Server is the state machine for the hub's end of one link. It is not safe for concurrent use.
 type Server struct {
 	station journal.Station
 	kept    Kept
-	offered bool // kept is what the station is sending on this link
+	offered bool // buf is the batch that the station is sending on this link
 	lane    journal.Lane
-	said    int // offset told last
+	said    int // last acknowledged offset
 	head    batch.Header
-	taking  bool // the batch is complete, its verdict awaited
+	taking  bool // the batch is complete and its result is pending
 }
 
-// NewServer begins after a welcome. kept is what the welcome's Have told of, or
-// the zero Kept.
+// NewServer returns a Server for an accepted link. kept is the batch announced in Welcome.Have,
+// or the zero BatchBuffer.
 func NewServer(station journal.Station, kept Kept) *Server {
 	return &Server{station: station, kept: kept}
 }
 
-// ServerEvent is either a message received or the verdict about the batch taken.
+// ServerEvent is either a received message or the Intake's result for the submitted batch.
 type ServerEvent struct {
 	Message []byte
 	Verdict *Verdict
 }
 
-// ServerEffect is exactly one of: a message to send; bytes to keep across links
-// (Keep with Size 0: nothing any more); a whole batch for the intake; an error
-// that ends the link.
+// ServerEffect is exactly one of: a message to send; bytes to cache for the next link (a Keep
+// with Size 0 clears the cache); a complete batch to submit to the Intake; or an error that
+// closes the link.
 type ServerEffect struct {
 	Send []byte
 	Keep *Kept
@@ -53,7 +52,7 @@ type ServerEffect struct {
 	Err  error
 }
 
-// Step takes one event.
+// Step processes one event and returns the effects for the caller to perform.
 func (s *Server) Step(ev ServerEvent) []ServerEffect {
 	if ev.Verdict != nil {
 		return s.verdict(*ev.Verdict)
@@ -63,13 +62,13 @@ func (s *Server) Step(ev ServerEvent) []ServerEffect {
 	case err != nil:
 		return refused(err)
 	case s.taking:
-		return refused(fmt.Errorf("%w: a message while the verdict is awaited", ErrProtocol))
+		return refused(fmt.Errorf("%w: message while a result is pending", ErrProtocol))
 	case m.Type == TypeOffer && !s.offered:
 		return s.offer(m)
 	case m.Type == TypeSlice && s.offered && m.Stream == s.lane:
 		return s.write(int(m.Offset), m.Data)
 	}
-	return refused(fmt.Errorf("%w: message type %d out of place", ErrProtocol, m.Type))
+	return refused(fmt.Errorf("%w: unexpected message type %d", ErrProtocol, m.Type))
 }
 
 func refused(err error) []ServerEffect { return []ServerEffect{{Err: err}} }
@@ -91,7 +90,7 @@ func (s *Server) offer(m Message) []ServerEffect {
 func (s *Server) write(offset int, data []byte) []ServerEffect {
 	have := len(s.kept.Data)
 	if offset > have || offset+len(data) > s.kept.Size {
-		return refused(fmt.Errorf("%w: bytes %d to %d where %d of %d are held", ErrProtocol, offset, offset+len(data), have, s.kept.Size))
+		return refused(fmt.Errorf("%w: got bytes %d to %d with %d of %d received", ErrProtocol, offset, offset+len(data), have, s.kept.Size))
 	}
 	if end := offset + len(data); end > have {
 		s.kept.Data = append(s.kept.Data, data[have-offset:]...)
@@ -112,18 +111,18 @@ func (s *Server) have() ServerEffect {
 	return ServerEffect{Send: Message{Type: TypeHave, Stream: s.lane, Offset: uint32(s.said)}.Marshal()}
 }
 
-// complete hands the batch over if it is what was offered and the station's own.
+// complete submits the batch if it matches the offer and belongs to the station.
 func (s *Server) complete() []ServerEffect {
 	kept := s.kept
 	head, err := batch.Peek(kept.Data)
 	switch {
 	case batch.ID(kept.Data) != kept.ID:
-		err = fmt.Errorf("%w: a batch that is not the one offered", ErrProtocol)
+		err = fmt.Errorf("%w: batch does not match the offer", ErrProtocol)
 	case err != nil:
 		s.kept = Kept{}
 		return append([]ServerEffect{{Keep: &Kept{}}}, s.answer(Verdict{Kind: VerdictNotUnderstood})...)
 	case head.Origin.Station != s.station || head.Origin.Lane != s.lane:
-		err = fmt.Errorf("%w: a batch of station %d lane %d", ErrProtocol, head.Origin.Station, head.Origin.Lane)
+		err = fmt.Errorf("%w: batch belongs to station %d lane %d", ErrProtocol, head.Origin.Station, head.Origin.Lane)
 	}
 	if err != nil {
 		return []ServerEffect{{Keep: &Kept{}}, {Err: err}}
@@ -134,12 +133,13 @@ func (s *Server) complete() []ServerEffect {
 
 func (s *Server) verdict(v Verdict) []ServerEffect {
 	if !s.taking {
-		return refused(errors.New("link: internal error: a verdict about nothing"))
+		return refused(errors.New("link: internal error: result without a batch"))
 	}
 	return append(s.answer(v), ServerEffect{Keep: s.after(v)})
 }
 
-// after says what stays kept: the batch, when it will have to come again.
+// bufferAfter returns the buffer to cache after result v: the whole batch if the station will
+// retry it, and otherwise an empty one.
 func (s *Server) after(v Verdict) *Kept {
 	switch v.Kind {
 	case VerdictUnknown, VerdictBusy, VerdictNotLeader:

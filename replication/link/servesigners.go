@@ -6,7 +6,8 @@ import (
 )
 
 // SignersPath is where a station fetches the province's root certificates for signed documents.
-// The answer is 204 if the parameter have is the hash of the current list, which may be empty.
+// The response is 204 if the parameter have is the hash of the current list, which may be
+// empty.
 const SignersPath = UpdatePath + "/signers"
 
 // MaxSigners bounds the bytes of that list.

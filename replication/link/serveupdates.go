@@ -14,18 +14,18 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Limits of what updates, and mail beside them, may take of a node. Records come first: a station that
-// sends records over its link gets a part at paceChunk a paceWait meanwhile.
+// Limits on update and mail requests. Records have priority: while a station sends records over
+// its link, its downloads are throttled to throttleChunk bytes per throttleWait.
 const (
-	requestsPerStation = 2  // at once
-	requestsAtOnce     = 64 // at once, all stations together
+	requestsPerStation = 2  // concurrent
+	requestsAtOnce     = 64 // concurrent, for all stations
 	paceChunk          = 4 << 10
 	paceWait           = time.Second
-	sendingFor         = 2 * time.Second // a link counts as sending so long after a message
+	sendingFor         = 2 * time.Second // a link counts as sending for this long after a message
 	requestTime        = 30 * time.Second
 )
 
-// requests counts the requests under way.
+// requests counts and limits concurrent requests.
 type requests struct {
 	mu   sync.Mutex
 	busy map[journal.Station]int
@@ -61,7 +61,7 @@ func (u *requests) leave(s journal.Station) {
 	u.done.Done()
 }
 
-// closeAll lets no request in any more and waits for those under way.
+// closeAll rejects new requests and waits for those in progress.
 func (u *requests) closeAll() {
 	u.mu.Lock()
 	u.closed = true
@@ -75,19 +75,18 @@ func (u *requests) count(n int) {
 	u.sent += int64(n)
 }
 
-// UpdateBytes returns how many bytes of parts this node has given to stations,
-// TLS and headers not counted.
+// UpdateBytes returns how many bytes of release parts this node has sent to stations, excluding
+// TLS and HTTP overhead.
 func (h *Hub) UpdateBytes() int64 {
 	h.updates.mu.Lock()
 	defer h.updates.mu.Unlock()
 	return h.updates.sent
 }
 
-// serveUpdates answers the requests about updates.
 func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 	w.Header()["Date"] = nil
 	if h.o.Releases == nil || r.TLS == nil || r.Header.Get("Origin") != "" {
-		http.Error(w, "no updates here", http.StatusNotFound)
+		http.Error(w, "updates are not supported", http.StatusNotFound)
 		return
 	}
 	station, key, err := identity.Peer(*r.TLS)
@@ -97,7 +96,7 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 	}
 	if !h.updates.enter(station) {
 		w.Header().Set("Retry-After", "10")
-		http.Error(w, "too many at once", http.StatusServiceUnavailable)
+		http.Error(w, "too many concurrent requests", http.StatusServiceUnavailable)
 		return
 	}
 	defer h.updates.leave(station)
@@ -119,12 +118,12 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no such request", http.StatusNotFound)
 	}
 	if err != nil {
-		h.o.Log.Info("update request not answered", "station", uint32(station), "path", cut(r.URL.Path, 100), "error", err)
+		h.o.Log.Info("update request failed", "station", uint32(station), "path", cut(r.URL.Path, 100), "error", err)
 		updateProblem(w, err)
 	}
 }
 
-// updateProblem turns an error of Releases into a status.
+// writeUpdateError writes the HTTP status for an error from Releases.
 func updateProblem(w http.ResponseWriter, err error) {
 	var elsewhere *Elsewhere
 	switch {
@@ -135,12 +134,12 @@ func updateProblem(w http.ResponseWriter, err error) {
 	case errors.Is(err, ErrNoPart):
 		http.Error(w, ErrNoPart.Error(), http.StatusNotFound)
 	case errors.Is(err, ErrProtocol):
-		http.Error(w, "not understood", http.StatusBadRequest)
+		http.Error(w, "bad request", http.StatusBadRequest)
 	case errors.Is(err, ErrSenseless):
 		http.Error(w, err.Error(), http.StatusConflict)
 	default:
 		w.Header().Set("Retry-After", strconv.Itoa(int(retryLater/time.Second)))
-		http.Error(w, "not now", http.StatusServiceUnavailable)
+		http.Error(w, "temporarily unavailable", http.StatusServiceUnavailable)
 	}
 }
 
@@ -153,7 +152,7 @@ func writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
 	w.WriteHeader(status)
-	_, _ = w.Write(b) // a line that broke tells the station itself
+	_, _ = w.Write(b) // the station detects a broken connection itself
 }
 
 func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
@@ -173,22 +172,22 @@ func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
 	return nil
 }
 
-// asking reads the question strictly.
+// parseUpdateQuery parses the query of GET /v1/update and rejects unknown parameters.
 func asking(r *http.Request) (a Asking, err error) {
 	q := r.URL.Query()
 	for key := range q {
 		switch key {
 		case "app", "sequence", "system", "from":
 		default:
-			return a, fmt.Errorf("%w: %q in a question", ErrProtocol, cut(key, 40))
+			return a, fmt.Errorf("%w: unknown query parameter %q", ErrProtocol, cut(key, 40))
 		}
 	}
 	a.App, a.Systems = q.Get("app"), q["system"]
 	if len(a.App) > maxApp || len(a.Systems) == 0 || len(a.Systems) > maxSystems || len(q["from"]) > maxSystems {
-		return a, fmt.Errorf("%w: a question names a version, and 1 to %d systems", ErrProtocol, maxSystems)
+		return a, fmt.Errorf("%w: query needs a version and 1 to %d systems", ErrProtocol, maxSystems)
 	}
 	if a.Sequence, err = strconv.ParseUint(q.Get("sequence"), 10, 60); err != nil {
-		return a, fmt.Errorf("%w: the release that runs is a number", ErrProtocol)
+		return a, fmt.Errorf("%w: parameter sequence must be a number", ErrProtocol)
 	}
 	for _, s := range q["from"] {
 		f, err := ParseHash(s)
@@ -203,7 +202,7 @@ func asking(r *http.Request) (a Asking, err error) {
 func (h *Hub) part(w http.ResponseWriter, r *http.Request, p Peer, name string) error {
 	hash, err := ParseHash(name)
 	if err != nil || hash == (Hash{}) {
-		return fmt.Errorf("%w: the name of a part", ErrProtocol)
+		return fmt.Errorf("%w: invalid part hash", ErrProtocol)
 	}
 	file, err := h.o.Releases.Part(r.Context(), p, hash)
 	if err != nil {
@@ -212,10 +211,10 @@ func (h *Hub) part(w http.ResponseWriter, r *http.Request, p Peer, name string) 
 	defer file.Close()
 	head := w.Header()
 	head.Set("Content-Type", "application/octet-stream")
-	head.Set("Etag", `"`+hash.String()+`"`) // the content is the name: a range always continues
+	head.Set("Etag", `"`+hash.String()+`"`) // parts are content-addressed, so a range request is always valid
 	pace := &paced{ResponseWriter: w, hub: h, station: p.Station, r: r}
 	http.ServeContent(pace, r, "", time.Time{}, file)
-	h.o.Log.Info("part given", "station", uint32(p.Station), "part", hash.String()[:8], "bytes", pace.sent)
+	h.o.Log.Info("release part sent", "station", uint32(p.Station), "part", hash.String()[:8], "bytes", pace.sent)
 	return nil
 }
 
@@ -259,8 +258,8 @@ func (h *Hub) report(w http.ResponseWriter, r *http.Request, p Peer) error {
 	return nil
 }
 
-// paced writes in small pieces, waits while the same station is sending records
-// over its link to this node, and gives up on a line that takes nothing.
+// throttledWriter writes in small chunks, each with its own deadline. It slows down while the
+// same station is sending records to this node.
 type paced struct {
 	http.ResponseWriter
 	hub     *Hub

@@ -10,37 +10,37 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// probeTime is how long a silent older link has to answer before a newer one of
-// the same station takes its place. A variable for tests on busy machines.
+// probeTimeout is how long a station's older link has to answer a ping before a newer link
+// replaces it. It is a variable for tests.
 var probeTime = 5 * time.Second
 
 // maxPerStation bounds the connections of one station: a link and its successor.
 const maxPerStation = 2
 
-// session is one connection of a station: a reservation from enter to leave, the
-// station's own one from clear on, and an open link from put on.
+// session is one connection of a station. It holds a slot from enter to leave, is the station's
+// active session after activate, and has an open link after attach.
 type session struct {
 	boot   [8]byte
-	ended  bool            // another takes its place; guarded by sessions.mu
-	ws     *websocket.Conn // from put on; set under sessions.mu
-	opened chan struct{}   // closed by put
-	pong   chan struct{}   // one slot
-	done   chan struct{}   // closed when it has left
-	news   chan uint64     // one slot: the newest letter to tell of; nil: the station does not ask. Set by listen
+	ended  bool            // replaced by another session; guarded by sessions.mu
+	ws     *websocket.Conn // set by attach, under sessions.mu
+	opened chan struct{}   // closed by attach
+	pong   chan struct{}   // capacity 1
+	done   chan struct{}   // closed by leave
+	news   chan uint64     // capacity 1: newest message number to announce; nil unless subscribeMail was called
 
-	level, ordered uint8 // of its welcome; set before put
+	level, ordered uint8 // from its welcome; set before attach
 
-	writing sync.Mutex // messages leave one at a time
+	writing sync.Mutex // serializes writes
 
-	// spoke is when the station's newest message came; nil: none has. With its
-	// monotonic part: a clock that is put back keeps no station sending for hours.
+	// lastMessage is when the station's latest message arrived, or nil. It has a monotonic
+	// reading, so that setting the clock back does not throttle downloads for hours.
 	spoke atomic.Pointer[time.Time]
 }
 
-// sessions knows the stations' own connections. One process of a station (a boot
-// nonce) has one; its next connection replaces the one before. Another process is
-// let in only when the first no longer answers: otherwise two copies of one station
-// are alive, and the first wins.
+// sessions tracks the active session of each station. A new connection from the same process
+// (the same boot nonce) replaces the previous one. A connection from another process is
+// admitted only if the first does not answer a ping; otherwise two copies of the station are
+// running, and the first wins.
 type sessions struct {
 	mu   sync.Mutex
 	open map[journal.Station]*session
@@ -50,8 +50,8 @@ type sessions struct {
 	links  sync.WaitGroup
 }
 
-// enter reserves a connection; nil when the station has too many or the hub's
-// end is closing. leave gives it back.
+// enter reserves a connection slot, which leave releases. It returns nil if the station has too
+// many connections or the server is closing.
 func (s *sessions) enter(st journal.Station, boot [8]byte) *session {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -82,11 +82,11 @@ func (s *sessions) leave(st journal.Station, o *session) {
 	s.links.Done()
 }
 
-// clear makes o the station's own connection, which put will open; false when
-// another process of the station is alive. It waits a little for the older one to
-// leave: its place would be missing to the next connection of a nervous line. The
-// older one may still be opening: its station knows that it is welcome before this
-// end has it in hand, and may have lost the line since.
+// activate makes o the station's active session. It returns false if another process of the
+// station is still connected. It waits briefly for the replaced session to leave, so that a
+// station on an unstable network has a free slot for its next connection. That session may
+// still be opening: the station can receive its welcome and lose the connection before attach
+// is called.
 func (s *sessions) clear(st journal.Station, o *session) bool {
 	for old := s.take(st, o, nil); old != nil; old = s.take(st, o, old) {
 		if old.boot != o.boot && old.answers() {
@@ -103,8 +103,8 @@ func (s *sessions) clear(st journal.Station, o *session) bool {
 	return true
 }
 
-// take makes o the station's own connection unless another is it, which it
-// returns; over is one that has been ended and counts no more.
+// tryActivate makes o the active session and returns nil, unless a session other than over is
+// active, which it returns. over is a session that has already been ended.
 func (s *sessions) take(st journal.Station, o, over *session) *session {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -115,18 +115,18 @@ func (s *sessions) take(st journal.Station, o, over *session) *session {
 	return nil
 }
 
-// end closes a link, or has put close it.
+// end closes the link of o, or makes attach close it.
 func (s *sessions) end(o *session) {
 	s.mu.Lock()
 	o.ended = true
 	ws := o.ws
 	s.mu.Unlock()
 	if ws != nil {
-		reset(ws.NetConn()) // the station knows, or is not there any more
+		reset(ws.NetConn()) // the station has reconnected or is gone
 	}
 }
 
-// answers asks the other end for a sign of life.
+// probe pings the station and reports whether it responds in time.
 func (o *session) answers() bool {
 	opening := time.NewTimer(probeTime)
 	defer opening.Stop()
@@ -155,7 +155,7 @@ func (o *session) answers() bool {
 	return false
 }
 
-// heard notes a sign of life.
+// markAlive records that the station has responded.
 func (o *session) heard() {
 	select {
 	case o.pong <- struct{}{}:
@@ -185,15 +185,15 @@ func (o *session) write(b []byte) error {
 	return o.ws.WriteMessage(websocket.BinaryMessage, b)
 }
 
-// listen has tell keep news for a connection.
+// subscribeMail enables mail notifications for o.
 func (s *sessions) listen(o *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o.news = make(chan uint64, 1)
 }
 
-// tell lets a station hear over its open link, if it has one here and wants to, that a
-// letter has come. It does not wait.
+// notifyMail queues a notification of a new message for the station's link, if it has a
+// subscribed one on this node. It does not block.
 func (s *sessions) tell(st journal.Station, number uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -206,11 +206,11 @@ func (s *sessions) tell(st journal.Station, number uint64) {
 		number = max(number, older)
 	default:
 	}
-	o.news <- number // only here, under the lock, is it filled
+	o.news <- number // cannot block: this is the only sender, and it holds the lock
 }
 
-// put makes the station's own connection an open link, unless another has taken
-// its place since: then the link is closed at once, as its reader will find.
+// attach sets the WebSocket of o. If o has been replaced meanwhile, attach closes ws, which
+// ends its read loop.
 func (s *sessions) put(o *session, ws *websocket.Conn) {
 	s.mu.Lock()
 	o.ws = ws
@@ -222,7 +222,7 @@ func (s *sessions) put(o *session, ws *websocket.Conn) {
 	}
 }
 
-// CloseOutdated closes the connections whose welcome named a lower level or order. Their
+// CloseOutdated closes the links whose welcome had a lower data level or finalize level. Their
 // stations get a current welcome when they reconnect.
 func (h *Hub) CloseOutdated(level, ordered uint8) {
 	s := &h.sessions
@@ -239,7 +239,7 @@ func (h *Hub) CloseOutdated(level, ordered uint8) {
 	}
 }
 
-// closeAll lets nobody in any more, closes the links and waits for their ends.
+// closeAll rejects new connections, closes the links and waits for their handlers.
 func (s *sessions) closeAll() {
 	s.mu.Lock()
 	s.closed = true

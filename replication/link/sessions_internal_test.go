@@ -11,11 +11,10 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// No test here is about an older link that stays silent: one that answers late on a
-// busy machine must not be taken for it.
+// No test here needs a probe to time out, so a slow machine must not cause one.
 func init() { probeTime = 2 * time.Minute }
 
-// bothEnds are the two ends of a websocket that is open.
+// bothEnds returns the two ends of an open WebSocket.
 func bothEnds(t *testing.T) (hub, station *websocket.Conn) {
 	t.Helper()
 	ends := make(chan *websocket.Conn, 1)
@@ -36,9 +35,8 @@ func bothEnds(t *testing.T) (hub, station *websocket.Conn) {
 	return hub, station
 }
 
-// TestAConnectionIsReplacedWhileItOpens: the station may know that it is welcome,
-// lose its line and come again before this end has the first link in hand. That
-// one must not stay open beside its successor, nor take its place.
+// TestConnectionIsReplacedWhileOpening reconnects before the first link is attached. The first
+// link must neither stay open nor replace the second.
 func TestAConnectionIsReplacedWhileItOpens(t *testing.T) {
 	var s sessions
 	boot := [8]byte{1}
@@ -80,8 +78,6 @@ func TestAConnectionIsReplacedWhileItOpens(t *testing.T) {
 	}
 }
 
-// TestAnotherProcessDoesNotPushOutOneThatOpens: the first of two copies wins, be
-// its link in hand yet or not.
 func TestAnotherProcessDoesNotPushOutOneThatOpens(t *testing.T) {
 	var s sessions
 	first := s.enter(7, [8]byte{1})
@@ -98,8 +94,8 @@ func TestAnotherProcessDoesNotPushOutOneThatOpens(t *testing.T) {
 	}
 }
 
-// TestSendingEndsSoonAfterTheLastMessage: parts of releases wait for a station that is
-// sending, two seconds from its newest message and no longer.
+// TestSendingEndsSoonAfterTheLastMessage checks that downloads are throttled for only two
+// seconds after a message.
 func TestSendingEndsSoonAfterTheLastMessage(t *testing.T) {
 	var s sessions
 	spoke := time.Now()
@@ -126,8 +122,6 @@ func TestSendingEndsSoonAfterTheLastMessage(t *testing.T) {
 	}
 }
 
-// TestAMessageIsTimedWithoutTheClock: the time of a message has its monotonic part,
-// so that no clock put back makes it one that is yet to come.
 func TestAMessageIsTimedWithoutTheClock(t *testing.T) {
 	var s sessions
 	o := s.enter(7, [8]byte{1})

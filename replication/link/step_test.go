@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/batch"
 )
 
-// testBatch is a real batch of about size bytes that do not pack.
+// testBatch returns an incompressible batch of about size bytes.
 func testBatch(t *testing.T, station journal.Station, size int) Outgoing {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(uint64(size), 1))
@@ -36,8 +36,7 @@ func testBatch(t *testing.T, station journal.Station, size int) Outgoing {
 	return o
 }
 
-// line carries messages between two step functions and keeps the rules of the
-// flow under watch.
+// stepPipe connects a Client to a Server and checks the flow control rules.
 type line struct {
 	t       *testing.T
 	client  *Client
@@ -133,8 +132,8 @@ func TestQuickLineOpensItsWindow(t *testing.T) {
 	}
 }
 
-// TestResumeAtTheByte cuts after every message; the next link carries only what
-// is missing.
+// TestSendResumesAtOffset disconnects after each message. The next link must send only the
+// missing bytes.
 func TestResumeAtTheByte(t *testing.T) {
 	o := testBatch(t, 7, 100_000)
 	for cut := range 30 {
@@ -156,8 +155,6 @@ func TestResumeAtTheByte(t *testing.T) {
 	}
 }
 
-// TestUnknownOutcomeCostsNoBytesAgain: the hub kept the batch it could not
-// decide about.
 func TestUnknownOutcomeCostsNoBytesAgain(t *testing.T) {
 	o := testBatch(t, 7, 5000)
 	l := &line{t: t, client: NewClient(Welcome{}), server: NewServer(7, Kept{}), cut: -1}

@@ -35,8 +35,7 @@ type hub struct {
 	base     journal.Hash
 }
 
-// newHub serves real TLS on loopback until the test ends. wrap may stand
-// between the links and the intake.
+// newHub serves real TLS on loopback until the test ends. wrap, if not nil, wraps the Intake.
 func newHub(t *testing.T, wrap func(link.Intake) link.Intake) *hub {
 	t.Helper()
 	dir := t.TempDir()
@@ -196,8 +195,8 @@ func TestTableOfAcceptanceOverTheWire(t *testing.T) {
 	}
 }
 
-// TestNewConnectionOfTheSameProcessTakesOver: a line that died unnoticed must
-// not lock its station out.
+// TestNewConnectionOfTheSameProcessTakesOver checks that a dead connection does not lock its
+// station out.
 func TestNewConnectionOfTheSameProcessTakesOver(t *testing.T) {
 	h := newHub(t, nil)
 	d := &link.Dialer{TLS: h.tls(t, 7, stationKey)}

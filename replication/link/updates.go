@@ -14,19 +14,18 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Updates of the program travel beside links, on the same port and under the
-// same certificates, as plain requests:
+// Software updates use plain HTTP requests on the link port, with the same certificates:
 //
 //	GET  /v1/update?app=VERSION&sequence=N&system=S&from=HASH   204, or 200 and an Offer
 //	GET  /v1/update/part/HASH                                    the bytes, with Range
 //	POST /v1/update/report                                       a Report; 204 when it is committed
-//	GET  /v1/update/circular?have=HASH                           204, or 200 and the oldest circular that is none of these
+//	GET  /v1/update/circular?have=HASH                           204, or 200 and the oldest circular not listed
 //	GET  /v1/update/signers?have=HASH                            204, or 200 and the province's root certificates
 //
-// system, from and have may be given several times. Any node answers all but the report;
-// a node that does not lead answers that with 421 and an Elsewhere.
+// system, from and have may be repeated. Any node serves all requests but the report, to which
+// a follower responds with 421 and a NotLeaderError.
 
-// Bounds of the requests and answers, in bytes.
+// Paths and limits of update requests. Sizes are in bytes.
 const (
 	UpdatePath = "/v1/update"
 	PartPath   = UpdatePath + "/part/"
@@ -34,9 +33,9 @@ const (
 	// CircularPath is where new forms and code lists are fetched.
 	CircularPath = UpdatePath + "/circular"
 
-	// MaxHave bounds how many circulars a station can name.
+	// MaxHave is the most circulars that a station can list in a request.
 	MaxHave = 200
-	// MaxCircular bounds one, signature and all.
+	// MaxCircular is the size limit of a circular, including its signature.
 	MaxCircular = 60_000
 
 	maxSystems = 8
@@ -51,11 +50,10 @@ const (
 	MaxOffer = 256 << 10
 )
 
-// Hash is SHA-256 of a file, in JSON and in addresses as hexadecimal digits; the
-// zero value is no file.
+// Hash is the SHA-256 of a file, written in hexadecimal in JSON and URLs. The zero value means no file.
 type Hash [32]byte
 
-// String returns the digits, "" for no file.
+// String returns h in hexadecimal, or "" if h is zero.
 func (h Hash) String() string {
 	if h == (Hash{}) {
 		return ""
@@ -63,52 +61,52 @@ func (h Hash) String() string {
 	return hex.EncodeToString(h[:])
 }
 
-// ParseHash is the opposite of String, and takes small digits only.
+// ParseHash parses the output of Hash.String. It accepts only lower-case digits.
 func ParseHash(s string) (h Hash, err error) {
 	if s == "" {
 		return h, nil
 	}
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(h) || hex.EncodeToString(b) != s {
-		return h, fmt.Errorf("%w: %q is not a hash of 64 small hexadecimal digits", ErrProtocol, cut(s, 80))
+		return h, fmt.Errorf("%w: %q is not a hash of 64 lower-case hexadecimal digits", ErrProtocol, cut(s, 80))
 	}
 	return Hash(b), nil
 }
 
 func cut(s string, n int) string { return s[:min(len(s), n)] }
 
-// MarshalText writes the digits.
+// MarshalText implements encoding.TextMarshaler.
 func (h Hash) MarshalText() ([]byte, error) { return []byte(h.String()), nil }
 
-// UnmarshalText reads the digits.
+// UnmarshalText implements encoding.TextUnmarshaler.
 func (h *Hash) UnmarshalText(b []byte) (err error) {
 	*h, err = ParseHash(string(b))
 	return err
 }
 
-// Peer is a station that has proved a key of its own in the handshake.
+// Peer is a station that was authenticated by the TLS handshake.
 type Peer struct {
 	Station journal.Station
 	Key     ed25519.PublicKey
 }
 
-// Asking is what a station says when it asks for something newer.
+// UpdateQuery describes a station that checks for a newer release.
 type Asking struct {
-	App      string   // the version that runs
-	Sequence uint64   // its release; 0 when it came from none
-	Systems  []string // what it can use, e.g. "linux/amd64", "image/amd64/root"
-	From     []Hash   // files it holds, for which a difference would do
+	App      string   // the running version
+	Sequence uint64   // its release number; 0 if it was not installed from a release
+	Systems  []string // platforms that the station can use, e.g. "linux/amd64", "image/amd64/root"
+	From     []Hash   // files that the station has and can apply a patch to
 }
 
-// Offer is a release that a station may take now. Manifest and signatures are
-// for the station to verify; nothing else here is signed.
+// Offer is a release that a station may install now. The station must verify Manifest against
+// Signatures; the other fields are not signed.
 type Offer struct {
 	Sequence   uint64        `json:"sequence"`
 	Version    string        `json:"version"`
 	Manifest   []byte        `json:"manifest"`
 	Signatures []byte        `json:"signatures"`
-	Parts      []OfferedPart `json:"parts"`           // differences first
-	After      int64         `json:"after,omitempty"` // seconds after the night begins, to spread the stations
+	Parts      []OfferedPart `json:"parts"`           // patches first
+	After      int64         `json:"after,omitempty"` // delay in seconds from the start of the night, to spread the load
 }
 
 // OfferedPart is a file of an offer that this station can use.
@@ -116,12 +114,12 @@ type OfferedPart struct {
 	SHA256 Hash   `json:"sha256"`
 	Size   int64  `json:"size"`
 	System string `json:"system"`
-	From   Hash   `json:"from,omitzero"` // it is a difference to this file
+	From   Hash   `json:"from,omitzero"` // if set, the part is a patch against this file
 }
 
-// Report is what a station tells about a release. Stage is one of staged, trying,
-// confirmed, rolled_back, refused, failed. Version and reason are plain text of
-// at most 64 and 500 bytes, and never about a person.
+// Report is a station's progress in installing a release. Stage is one of staged, trying,
+// confirmed, rolled_back, refused and failed. Version and Reason are plain text of at most 64
+// and 500 bytes, without personal data.
 type Report struct {
 	Sequence uint64 `json:"sequence"`
 	Stage    string `json:"outcome"`
@@ -130,13 +128,13 @@ type Report struct {
 	Reason   string `json:"reason,omitempty"`
 }
 
-// ParseReport reads exactly one report of known fields.
+// ParseReport reads exactly one report and rejects unknown fields.
 func ParseReport(r io.Reader) (Report, error) {
 	var rep Report
 	return rep, strictJSON(r, maxReport, &rep)
 }
 
-// ParseOffer reads exactly one offer; fields of later hubs are passed over.
+// ParseOffer reads exactly one offer and ignores unknown fields.
 func ParseOffer(r io.Reader) (*Offer, error) {
 	b, err := io.ReadAll(io.LimitReader(r, MaxOffer+1))
 	if err != nil {
@@ -144,7 +142,7 @@ func ParseOffer(r io.Reader) (*Offer, error) {
 	}
 	var o Offer
 	if len(b) > MaxOffer {
-		return nil, fmt.Errorf("%w: an offer over %d bytes", ErrProtocol, MaxOffer)
+		return nil, fmt.Errorf("%w: offer exceeds %d bytes", ErrProtocol, MaxOffer)
 	}
 	if err := json.Unmarshal(b, &o); err != nil {
 		return nil, fmt.Errorf("%w: offer: %w", ErrProtocol, err)
@@ -179,40 +177,40 @@ func strictJSON(r io.Reader, max int64, into any) error {
 	return nil
 }
 
-// Releases is the hub behind the update requests. Its methods are called from
-// many goroutines at once, and return the errors below.
+// Releases handles stations' update requests. It must be safe for concurrent use. Its methods
+// return the errors below.
 type Releases interface {
-	// Offer returns the newest release for what is asked, nil when there is none.
+	// Offer returns the newest release that matches the query, or nil if there is none.
 	Offer(ctx context.Context, p Peer, a Asking) (*Offer, error)
 	// Part opens a file of a release.
 	Part(ctx context.Context, p Peer, h Hash) (io.ReadSeekCloser, error)
-	// TakeReport returns when the report is committed.
+	// SubmitReport stores a report and returns when it is committed.
 	TakeReport(ctx context.Context, p Peer, r Report) error
-	// Circular returns the oldest circular that is none of have, nil when there is none.
+	// Circular returns the oldest circular that is not in have, or nil if there is none.
 	Circular(ctx context.Context, p Peer, have []Hash) ([]byte, error)
 	// SignerRootsFor returns the province's root certificates as concatenated DER.
 	SignerRootsFor(ctx context.Context, p Peer) ([]byte, error)
 }
 
-// What Releases answer in place of an answer.
+// Errors returned by Releases.
 var (
-	// ErrFencedOut: this station, by this key, gets and tells nothing.
-	ErrFencedOut = errors.New("this epoch of the station is over")
-	// ErrNoPart: no release in force has such a file.
+	// ErrFenced means that the station is fenced or its key is not that of its current epoch.
+	ErrFencedOut = errors.New("this epoch of the station is fenced")
+	// ErrNoPart means that no release available to the station contains the file.
 	ErrNoPart = errors.New("no release has this part")
-	// ErrNotYet: this node cannot say now; another may, or this one later.
-	ErrNotYet = errors.New("not now")
-	// ErrSenseless: the request contradicts what is known; again would not help.
-	ErrSenseless = errors.New("not taken")
+	// ErrUnavailable means that this node cannot serve the request now. Retry later or on another node.
+	ErrNotYet = errors.New("temporarily unavailable")
+	// ErrConflict means that the request conflicts with the hub's state. A retry would fail too.
+	ErrSenseless = errors.New("request rejected")
 )
 
-// Elsewhere: this node does not lead; Leader is the link address of the one that
-// does, "" when there is none now.
+// NotLeaderError means that the node is not the leader. Leader is the leader's link address, or
+// "" if it is unknown.
 type Elsewhere struct {
 	Leader string `json:"leader"`
 }
 
 func (e *Elsewhere) Error() string { return "this node does not lead the hub" }
 
-// retryLater is what stations are told to wait when a node cannot say now.
+// retryLater is the Retry-After delay sent with ErrUnavailable.
 const retryLater = 30 * time.Second

@@ -10,8 +10,6 @@ import (
 	"tramxa/replication/link"
 )
 
-// TestRecordsGoBeforeParts: while a station sends records, its part comes slowly;
-// afterwards at full speed.
 func TestRecordsGoBeforeParts(t *testing.T) {
 	h := newHub(t, nil)
 	offer := h.releases.Publish(9, "linux/amd64", make([]byte, 200<<10))

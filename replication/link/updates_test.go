@@ -25,8 +25,7 @@ func sampleReport() link.Report {
 	return link.Report{Sequence: 9, Stage: "rolled_back", Running: 8, Version: "1.8.2", Reason: "trang không trả lời"}
 }
 
-// TestOldOffersAndReportsStillRead: an old station understands this hub, and this
-// hub an old station.
+// TestOldOffersAndReportsStillRead checks that the JSON stays compatible with older stations.
 func TestOldOffersAndReportsStillRead(t *testing.T) {
 	for name, v := range map[string]any{"offer-v1.json": sampleOffer(), "report-v1.json": sampleReport()} {
 		b, err := json.Marshal(v)
@@ -89,8 +88,6 @@ func (h *hub) get(t *testing.T, method, path, body string, head http.Header) (*h
 	return resp, b
 }
 
-// TestRequestsAreTakenStrictly: what is not a question, a part or a report gets a
-// status that says so.
 func TestRequestsAreTakenStrictly(t *testing.T) {
 	h := newHub(t, nil)
 	offer := h.releases.Publish(9, "linux/amd64", []byte("0123456789"))
@@ -141,7 +138,7 @@ func TestRequestsAreTakenStrictly(t *testing.T) {
 	}
 }
 
-// TestAFewAtOnce: one station cannot take all of a node.
+// TestConcurrentRequestLimit checks the limit for one station.
 func TestAFewAtOnce(t *testing.T) {
 	h := newHub(t, nil)
 	hold, inside := make(chan struct{}), make(chan struct{}, 3)

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// made is what a station has written so far, as far as later entries need it.
+// generated holds the IDs that a station has created, for later entries to refer to.
 type made struct {
 	serial     uint32
 	area       population.ID
@@ -26,9 +26,9 @@ func (s *Station) mint() population.ID {
 	return population.NewID(population.Mint(s.Origin.Mint), s.made.serial)
 }
 
-// Grow appends n invented records to the register lane: households, births,
-// deaths, changes, annulments, and now and then what the fold must live with: a
-// kind of a later program, a body that means nothing, a person never registered.
+// Grow appends n synthetic records to the register lane: households, births, deaths, changes
+// and annulments. A few records have an unknown kind, a malformed body or an unknown person,
+// which the fold must tolerate.
 func (s *Station) Grow(n int) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,9 +1,7 @@
-// Package replicationtest is a small province for tests: stations that write
-// journals, a hub of three nodes in one process over real connections, lines
-// that are cut and nodes that die, and one oracle that every scenario ends with.
+// Package replicationtest runs a three-node hub and simulated stations in one process, for
+// tests. It can kill nodes and partition the network, and Cluster.Check verifies that no
+// acknowledged record was lost.
 //
-// It owns no promise of the product. Stations here keep their journal in memory
-// (package journal has tests of its own); what they write are real entries with
-// a real chain and signature, invented persons only. It refuses to stand in for
-// the hub: raft, state machine and TLS are the real ones in a temporary folder.
+// The hub is real: it uses raft, the state machine, TLS and a temporary directory. Stations
+// hold their journals in memory and write valid, signed entries about synthetic persons.
 package replicationtest

@@ -14,13 +14,13 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// door is the link port of a node while it lives.
+// linkServer serves the link port of a running node.
 type door struct {
 	stop context.CancelFunc
 	done chan struct{}
 }
 
-// openDoor serves links for h at addr.
+// startLinkServer serves links for h at addr.
 func openDoor(t testing.TB, h *hub.Hub, node *identity.Node, addr string) *door {
 	t.Helper()
 	ln, err := net.Listen("tcp", addr)
@@ -49,7 +49,7 @@ func (d *door) close() {
 	}
 }
 
-// Outbox is the station's register lane as a spoke sees it, with the cursor.
+// Outbox implements spoke.Outbox for a Station's register lane.
 type Outbox struct {
 	*Station
 	o *Oracle
@@ -60,13 +60,13 @@ type Outbox struct {
 
 var _ spoke.Outbox = (*Outbox)(nil)
 
-// Outbox is what a station has to send, with nothing sent yet.
+// Outbox returns an Outbox for s with its cursor at 0.
 func (w *World) Outbox(s *Station) *Outbox { return &Outbox{Station: s, o: w.Oracle} }
 
-// Head returns the end of the journal.
+// Head returns the sequence and chain hash of the last record.
 func (b *Outbox) Head() (journal.Seq, journal.Hash) { return b.Station.Head(journal.LaneRegister) }
 
-// HashAt returns the chain at a sequence up to the head.
+// HashAt returns the chain hash at a sequence up to the head.
 func (b *Outbox) HashAt(at journal.Seq) (journal.Hash, error) {
 	if head, _ := b.Head(); at > head {
 		return journal.Hash{}, journal.ErrNotFound
@@ -87,7 +87,7 @@ func (b *Outbox) Read(ctx context.Context, from journal.Seq, fn func(journal.Rec
 	return ctx.Err()
 }
 
-// Wait looks every few milliseconds whether something was written.
+// Wait polls until the head is above after.
 func (b *Outbox) Wait(ctx context.Context, after journal.Seq) error {
 	for tick := time.NewTicker(5 * time.Millisecond); ; {
 		if head, _ := b.Head(); head > after {
@@ -110,7 +110,7 @@ func (b *Outbox) Acked() journal.Seq {
 	return b.acked
 }
 
-// SetAcked moves the cursor and tells the oracle what was acknowledged.
+// SetAcked moves the cursor and records the acknowledgment in the Oracle.
 func (b *Outbox) SetAcked(_ context.Context, seq journal.Seq, _ journal.Hash, _ time.Time) error {
 	b.mu.Lock()
 	b.acked = seq
@@ -119,13 +119,11 @@ func (b *Outbox) SetAcked(_ context.Context, seq journal.Seq, _ journal.Hash, _ 
 	return nil
 }
 
-// farAhead is how many records a station of LinkLoad may have that were not
-// acknowledged before it waits: a slow machine must come to an end with them.
+// maxUnacked bounds a station's unacknowledged records under load, so that a slow machine can catch up.
 const farAhead = 150
 
-// LinkLoad lets every station write and send through a real spoke over TLS and
-// websocket to the nodes' link ports. stop ends the writing, waits until all is
-// acknowledged, and ends the spokes.
+// LinkLoad makes every station write records and send them with a real Spoke. stop ends the
+// writing, waits until all records are acknowledged, and stops the spokes.
 func (w *World) LinkLoad() (stop func()) {
 	w.T.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -139,7 +137,7 @@ func (w *World) LinkLoad() (stop func()) {
 		if err != nil {
 			w.T.Fatal(err)
 		}
-		spokes.Go(func() { _ = sp.Run(ctx) }) // ends with ctx, which is its error
+		spokes.Go(func() { _ = sp.Run(ctx) }) // returns when ctx is done
 		writers.Go(func() {
 			for writing.Err() == nil {
 				if head, _ := box.Head(); head < box.Acked()+farAhead {

@@ -10,8 +10,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// Load lets every station write and send until stop is called; it returns after
-// all of them have ended.
+// Load makes every station write records and submit them directly to the nodes. stop ends the
+// load and waits for it.
 func (w *World) Load() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
@@ -25,9 +25,9 @@ func (w *World) Load() (stop func()) {
 	}
 }
 
-// driver is a station's sending end without a wire: it says hello, sends batches
-// from where the hub stands, and after every doubt says hello again. One batch in
-// five is sent twice, or one that leaves a gap first.
+// driver submits a station's records without a link. It sends a hello, then batches from the
+// watermark, and starts over after any failure. About one batch in five is duplicated or
+// preceded by one that leaves a gap.
 type driver struct {
 	w     *World
 	s     *Station
@@ -45,13 +45,13 @@ func (d *driver) run(ctx context.Context) {
 	}
 }
 
-// session sends some batches over one node; false when it must be left.
+// session submits some batches to one node. It returns false if the driver should try another node.
 func (d *driver) session(ctx context.Context) bool {
 	h := d.w.Nodes[d.node].Hub()
 	if h == nil {
 		return false
 	}
-	if head, _ := d.s.Head(0); head < d.acked+farAhead { // else it writes while nobody leads
+	if head, _ := d.s.Head(0); head < d.acked+farAhead { // do not grow without bound while there is no leader
 		if err := d.s.Grow(1 + d.rng.IntN(12)); err != nil {
 			d.w.T.Error(err)
 			return false

@@ -12,8 +12,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Empty takes a dead node's data away, as a replaced disk does; its name and
-// certificate stay.
+// WipeDisk deletes the data of a stopped node, but not its name and certificate.
 func (w *World) Empty(n *Node) {
 	w.T.Helper()
 	list, err := os.ReadDir(n.Dir)
@@ -29,17 +28,17 @@ func (w *World) Empty(n *Node) {
 	}
 }
 
-// Start starts a dead node.
+// Start starts a stopped node.
 func (w *World) Start(n *Node) {
 	w.T.Helper()
 	n.start(w.T)
 }
 
-// Change changes the options of a dead node, as another program or configuration does.
+// Change modifies the options of a stopped node, to simulate another version or configuration.
 func (n *Node) Change(tune func(*hub.Options)) { tune(&n.o) }
 
-// Seat makes a node that is no member yet, beside the living ones, and does not
-// start it. It knows the others as an operator would write them down.
+// NewNode creates a node that is configured with the existing peers but is neither started nor
+// a member.
 func (w *World) Seat() *Node {
 	w.T.Helper()
 	number := 0
@@ -57,7 +56,8 @@ func (w *World) Seat() *Node {
 	return n
 }
 
-// WaitStatus waits until a node says of itself what is wanted.
+// WaitStatus waits until is returns true for the node's status. want describes the condition
+// for the failure message.
 func (w *World) WaitStatus(n *Node, want string, is func(hub.Status) bool) {
 	w.T.Helper()
 	ctx, cancel := context.WithTimeout(w.T.Context(), Patience)
@@ -70,7 +70,7 @@ func (w *World) WaitStatus(n *Node, want string, is func(hub.Status) bool) {
 	}
 }
 
-// Peer returns a node as an operator writes it down.
+// Peer returns the node's ID and addresses.
 func (n *Node) Peer() hub.Peer {
 	for _, p := range n.o.Peers {
 		if p.ID == n.ID {
@@ -80,7 +80,7 @@ func (n *Node) Peer() hub.Peer {
 	return hub.Peer{}
 }
 
-// Forget leaves a node out of what is looked at from now on.
+// Forget removes a node from w.Nodes, so that later checks skip it.
 func (w *World) Forget(n *Node) {
 	w.Nodes = slices.DeleteFunc(w.Nodes, func(o *Node) bool { return o == n })
 }

@@ -7,10 +7,10 @@ import (
 	"sync"
 )
 
-// network is the lines between nodes; it cuts and heals them.
+// network connects the nodes and can partition them.
 type network struct {
 	mu    sync.Mutex
-	cut   map[[2]string]bool // both directions are entered
+	cut   map[[2]string]bool // has both directions
 	conns map[*wire]bool
 	names map[string]string // address → node
 }
@@ -22,13 +22,13 @@ type wire struct {
 	n        *network
 }
 
-var errCut = errors.New("line is cut")
+var errCut = errors.New("network is partitioned")
 
 func newNetwork() *network {
 	return &network{cut: map[[2]string]bool{}, conns: map[*wire]bool{}, names: map[string]string{}}
 }
 
-// name says whose address that is.
+// name records the node that has an address.
 func (n *network) name(addr, id string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -67,7 +67,7 @@ func (w *wire) Close() error {
 	return w.Conn.Close()
 }
 
-// split cuts all lines between a and the rest.
+// split partitions the nodes in a from the rest.
 func (n *network) split(a map[string]bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Oracle remembers what the hub has acknowledged.
+// Oracle records the hub's acknowledgments, for Cluster.Check to verify.
 type Oracle struct {
 	mu    sync.Mutex
 	acked map[journal.Station]journal.Seq
@@ -42,8 +42,7 @@ func (o *Oracle) acknowledged(s *Station, at journal.Seq) {
 	o.acked[s.Origin.Station] = max(o.acked[s.Origin.Station], at)
 }
 
-// WaitProgress waits until another acknowledgement has been given; the test
-// fails when none comes in time.
+// WaitProgress waits for another acknowledgment, and fails the test if none comes in time.
 func (w *World) WaitProgress(within time.Duration) {
 	w.T.Helper()
 	before, _ := w.Oracle.Acknowledged()
@@ -55,21 +54,21 @@ func (w *World) WaitProgress(within time.Duration) {
 	for _, n := range w.Nodes {
 		w.T.Logf("%s: %+v", n.ID, n.Hub().Status())
 	}
-	w.T.Fatalf("no batch was acknowledged for %v with all nodes up and all lines whole", within)
+	w.T.Fatalf("no batch was acknowledged for %v with all nodes up and connected", within)
 }
 
-// promised checks a watermark a leader told against what was acknowledged.
+// checkWatermark fails the test if a leader reports a watermark below an acknowledged record.
 func (o *Oracle) promised(t testing.TB, s *Station, at journal.Seq) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if acked := o.acked[s.Origin.Station]; at < acked {
-		t.Errorf("station %d: a leader stands at %d, %d was acknowledged", s.Origin.Station, at, acked)
+		t.Errorf("station %d: a leader's watermark is %d, but %d was acknowledged", s.Origin.Station, at, acked)
 	}
 }
 
-// Check heals the world and ends the scenario: every node holds every
-// acknowledged record, in order and without holes, the register is the fold of
-// the stations' journals, and all nodes have the same state.
+// Check calls Heal and then verifies that every node has every acknowledged record in order,
+// that each register equals the fold of its station's journal, and that all nodes have the same
+// state.
 func (w *World) Check() {
 	w.T.Helper()
 	w.Heal()
@@ -149,8 +148,7 @@ func (s *Station) fold(t testing.TB, to journal.Seq) (h journal.Hash, err error)
 	return h, err
 }
 
-// Fold folds the station's journal up to a sequence by itself, in memory, and
-// calls fn with the rows.
+// Fold folds the station's journal up to a sequence into an in-memory database, and calls fn with it.
 func (s *Station) Fold(to journal.Seq, fn func(*badger.Txn) error) error {
 	db, err := badger.OpenManaged(badger.DefaultOptions("").WithInMemory(true).WithLogger(nil))
 	if err != nil {

@@ -2,14 +2,13 @@ package replicationtest
 
 import "time"
 
-// meanwhile is how many batches the hub acknowledges without a node that was struck
-// before Outlast ends: the node is some way behind when it comes back.
+// recoveryBatches is how many batches WaitRecovered waits for, so that the faulty node is
+// behind when it returns.
 const meanwhile = 20
 
-// Outlast waits, under load, until the last Strike has had its effect: two nodes of
-// three serve again without the struck one, and one that is cut off has noticed. They
-// must come to that by themselves: the test fails when they do not within so long,
-// which only ends a hang. Where all nodes were killed there is nothing to wait for.
+// WaitRecovered waits, under load, until the hub has recovered from the last InjectFault: the
+// other two nodes acknowledge batches, and a partitioned node has noticed that it has no
+// leader. It fails the test after within. It returns at once if all nodes were killed.
 func (w *World) Outlast(within time.Duration) {
 	w.T.Helper()
 	struck := w.hit.killed
@@ -19,13 +18,13 @@ func (w *World) Outlast(within time.Duration) {
 	if struck == nil {
 		return
 	}
-	from, state := -1, "nobody else leads"
+	from, state := -1, "no other node is the leader"
 	for end := time.Now().Add(within); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		acked, _ := w.Oracle.Acknowledged()
 		if from < 0 && w.leadsBeside(struck) {
 			from, state = acked, "the others have a leader"
 		}
-		// Each station may still be told of one batch that the old leader had taken.
+		// Each station may still get one acknowledgment from the old leader.
 		if from >= 0 && acked > from+len(w.Stations)+meanwhile && (w.hit.cut == nil || alone(w.hit.cut)) {
 			return
 		}
@@ -34,7 +33,7 @@ func (w *World) Outlast(within time.Duration) {
 	w.T.Fatalf("without %s the hub does not serve after %v: %s, %d batches acknowledged in all", struck.ID, within, state, acked)
 }
 
-// leadsBeside says whether a node that was not struck leads.
+// hasOtherLeader reports whether a node other than struck is the leader.
 func (w *World) leadsBeside(struck *Node) bool {
 	for _, n := range w.Nodes {
 		if h := n.Hub(); n != struck && h != nil && h.Leads() {
@@ -44,7 +43,7 @@ func (w *World) leadsBeside(struck *Node) bool {
 	return false
 }
 
-// alone says whether a node that is cut off knows that nobody leads it.
+// hasNoLeader reports whether a running node knows of no leader.
 func alone(n *Node) bool {
 	h := n.Hub()
 	if h == nil {
@@ -54,14 +53,14 @@ func alone(n *Node) bool {
 	return !led
 }
 
-// Depose cuts a node off from the others until one of them leads. Its links stay open.
+// Depose partitions a node from the others until one of them is the leader. The node's links stay open.
 func (w *World) Depose(n *Node) {
 	w.T.Helper()
 	w.net.split(map[string]bool{n.ID: true})
 	defer w.net.heal()
 	for end := time.Now().Add(Patience); !w.leadsBeside(n); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
-			w.T.Fatalf("nobody leads beside %s", n.ID)
+			w.T.Fatalf("no node other than %s became the leader", n.ID)
 		}
 	}
 }

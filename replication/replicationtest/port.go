@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-// Patience is how long a healthy hub may take for anything on a machine that is
-// busy with other things. It only ends a hang.
+// Timeout is a generous limit for any operation of a healthy hub on a busy machine. It exists
+// only to end a hang.
 const Patience = 3 * time.Minute
 
 const loopback = "127.0.0.1"
 
-// Ports that are handed out here. Those from 20000 to 29999 belong to the emulators
-// of images/boottest/vm.go and to wine in service/servicetest: their tests run beside
-// others, and look for a free port some time before they take it.
+// The range of ports for these tests. Ports 20000 to 29999 belong to the emulators of
+// images/boottest/vm.go and to wine in service/servicetest, which run concurrently and choose a
+// port some time before they bind it.
 const firstPort, ports = 10_000, 10_000
 
-// given are the addresses that this process has handed out. None is handed out
-// twice: whoever has one may close it and listen there again.
+// usedAddrs holds the addresses that this process has handed out. None is handed out twice, so
+// a test may close a listener and reopen it.
 var given struct {
 	sync.Mutex
 	addresses map[string]bool
@@ -40,9 +40,8 @@ func give(address string) bool {
 	return fresh
 }
 
-// own is a loopback address that this process has to itself, where the system has
-// more than one: a node that is killed finds its ports free when it comes back,
-// whatever tests of other packages do meanwhile.
+// ownHost returns a loopback address unique to this process, if the system has several. Tests
+// of other packages then cannot take the ports of a killed node.
 var own = sync.OnceValue(func() string {
 	pid := os.Getpid()
 	host := fmt.Sprintf("127.%d.%d.%d", 1+pid>>16&0x7f, pid>>8&0xff, pid&0xff)
@@ -50,13 +49,12 @@ var own = sync.OnceValue(func() string {
 	if err != nil {
 		return loopback
 	}
-	_ = l.Close() // it was only a try
+	_ = l.Close() // only a probe
 	return host
 })
 
-// Listen opens a loopback listener on a port that no system hands out to outgoing
-// connections (Linux does from 32768 on, Windows from 49152): who closes it finds
-// it free again, while other tests dial by the hundred.
+// Listen opens a loopback listener on a port below the ephemeral range (from 32768 on Linux,
+// 49152 on Windows), so that outgoing connections cannot take the port after it is closed.
 func Listen() (net.Listener, error) { return listen(loopback) }
 
 func listen(host string) (net.Listener, error) {
@@ -74,7 +72,7 @@ func listen(host string) (net.Listener, error) {
 	return nil, err
 }
 
-// FreeAddress returns a loopback address nobody listens on.
+// FreeAddress returns an unused loopback address.
 func FreeAddress(t testing.TB) string {
 	t.Helper()
 	return free(t, loopback)

@@ -10,19 +10,18 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Pin returns the pin of the hub's authority, by which stations know it.
+// Pin returns the public key of the hub's CA.
 func (w *World) Pin() identity.Pin { return w.ca.Pin() }
 
-// Sign signs a text with the authority's key.
+// Sign signs text with the hub's CA.
 func (w *World) Sign(text []byte) []byte { return w.ca.Sign(text) }
 
-// Peers returns the nodes as they know each other.
+// Peers returns the configured nodes of the hub.
 func (w *World) Peers() []hub.Peer { return w.Nodes[0].o.Peers }
 
-// Lose ends all nodes for good, as a fire would, and puts three new ones in their
-// place: other names, directories and raft addresses, the same authority and the
-// same addresses for stations. plant makes the directory of each before it is
-// started.
+// ReplaceAll kills all nodes permanently and starts three new ones, with new names, directories
+// and raft addresses but the same CA and link addresses. plant creates each node's directory
+// first.
 func (w *World) Lose(plant func(dir string, peers []hub.Peer) error) {
 	w.T.Helper()
 	for _, n := range w.Nodes {
@@ -48,8 +47,8 @@ func (w *World) Lose(plant func(dir string, peers []hub.Peer) error) {
 	}
 }
 
-// WaitSame waits until every node has applied what the leader has, and wants the
-// same state everywhere.
+// WaitConverged waits until every node has caught up with the leader, and fails the test if
+// their state hashes differ.
 func (w *World) WaitSame(within time.Duration) {
 	w.T.Helper()
 	var index uint64
@@ -63,7 +62,7 @@ func (w *World) WaitSame(within time.Duration) {
 	for _, n := range w.Nodes {
 		got, err := n.Hub().MarkedHash(ctx, index)
 		if err != nil || got != want {
-			w.T.Errorf("%s: state hash %x in place of %x (%v)", n.ID, got[:4], want[:4], err)
+			w.T.Errorf("%s: state hash %x, want %x (%v)", n.ID, got[:4], want[:4], err)
 		}
 	}
 }

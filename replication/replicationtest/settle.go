@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Settle gives a station that has written nothing another mint number, commune and beginning.
+// SetGenesis sets the mint, commune and creation time of a station that has no records yet.
 func (s *Station) Settle(mint uint32, unit string, created time.Time) {
 	s.Origin.Mint = mint
 	s.Genesis = journal.Genesis{Origin: s.Origin, Unit: unit, Created: created.Unix()}

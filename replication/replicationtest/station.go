@@ -12,8 +12,7 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Station is a writer with its journal in memory. Its methods may be called from
-// several goroutines.
+// Station is a simulated station with an in-memory journal. It is safe for concurrent use.
 type Station struct {
 	Origin  journal.Origin // of the register lane
 	Genesis journal.Genesis
@@ -31,8 +30,8 @@ type lane struct {
 	hashes  []journal.Hash // [n] after record n; [0] the base
 }
 
-// NewStation makes station number, deterministically: the same number and seed
-// give the same key, genesis and records.
+// NewStation returns a simulated station. The same number and seed always give the same key,
+// genesis and records.
 func NewStation(number journal.Station, seed uint64) *Station {
 	rng := rand.New(rand.NewPCG(seed, uint64(number)))
 	s := &Station{Origin: journal.Origin{Station: number, Epoch: 1, Mint: uint32(number) + 10}, rng: rng}
@@ -54,8 +53,8 @@ func fill(rng *rand.Rand, b []byte) {
 	}
 }
 
-// Clone returns a copy of the station as a copied disk would be: same identity,
-// and from now on a history of its own.
+// Clone simulates a cloned disk: the copy has the same identity and records, and its later
+// records differ.
 func (s *Station) Clone(seed uint64) *Station {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -67,7 +66,7 @@ func (s *Station) Clone(seed uint64) *Station {
 	return c
 }
 
-// Registration is what the hub must know of the station.
+// Registration returns the station's registration.
 func (s *Station) Registration() identity.Registration {
 	r, err := identity.NewRegistration(s.Genesis, s.Secret)
 	if err != nil {
@@ -115,7 +114,7 @@ func (s *Station) write(e population.Entry) error {
 	return nil
 }
 
-// Head returns the newest sequence of a lane and the chain there.
+// Head returns the sequence and chain hash of the last record of a lane.
 func (s *Station) Head(l journal.Lane) (journal.Seq, journal.Hash) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -123,15 +122,15 @@ func (s *Station) Head(l journal.Lane) (journal.Seq, journal.Hash) {
 	return journal.Seq(n), s.lanes[l].hashes[n]
 }
 
-// HashAt returns the chain at a sequence from 0 to the head.
+// HashAt returns the chain hash at a sequence from 0 to the head.
 func (s *Station) HashAt(l journal.Lane, at journal.Seq) journal.Hash {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.lanes[l].hashes[at]
 }
 
-// Batch encodes records from first, at most n of them and what the limits of a
-// batch allow. It returns the last sequence in it.
+// Batch encodes up to n records starting at first, within the limits of a batch. It returns the
+// batch and its last sequence.
 func (s *Station) Batch(l journal.Lane, first journal.Seq, n int) ([]byte, journal.Seq, error) {
 	s.mu.Lock()
 	recs := s.lanes[l].records[first-1:]

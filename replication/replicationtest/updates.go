@@ -16,8 +16,8 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// Updates is a station's way to the update requests of some nodes, or of all when
-// none are named. The world must have been made with Links.
+// Updates returns a station's update client for the given nodes, or for all if none are given.
+// It needs Options.Links.
 func (w *World) Updates(s *Station, nodes ...*Node) *spoke.Updates {
 	w.T.Helper()
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: s.Origin.Station, Key: s.Key, Pin: w.Nodes[0].o.Node.Pin, Metered: true})
@@ -35,8 +35,7 @@ func (w *World) Updates(s *Station, nodes ...*Node) *spoke.Updates {
 	return u
 }
 
-// Bundle is the bundle file of a world's releases: a line of JSON and the parts
-// behind it. It knows hashes but no signatures, which are not the hub's to judge.
+// Bundle is an unsigned release bundle for tests. Its file is a line of JSON followed by the parts.
 type Bundle struct {
 	Sequence uint64
 	MinFrom  uint64
@@ -44,7 +43,7 @@ type Bundle struct {
 	content  [][]byte
 }
 
-// BundlePart is a part in a Bundle's head.
+// BundlePart describes one part of a Bundle.
 type BundlePart struct {
 	Hash   [32]byte
 	Size   int64
@@ -60,7 +59,7 @@ func (b *Bundle) Add(system string, content []byte, from [32]byte) [32]byte {
 	return h
 }
 
-// Bytes returns the file.
+// Bytes returns the encoded bundle.
 func (b *Bundle) Bytes() []byte {
 	head, err := json.Marshal(b)
 	if err != nil {
@@ -69,7 +68,7 @@ func (b *Bundle) Bytes() []byte {
 	return append(append(head, '\n'), bytes.Join(b.content, nil)...)
 }
 
-// OpenBundle is the hub.Verifier of such files.
+// OpenBundle is a hub.Verifier for the output of Bundle.Bytes.
 func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 	all, err := io.ReadAll(io.NewSectionReader(r, 0, size))
 	if err != nil {
@@ -83,7 +82,7 @@ func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 	out := &hub.Bundle{Sequence: b.Sequence, MinFrom: b.MinFrom, Version: fmt.Sprintf("1.%d.0", b.Sequence), Manifest: head, Signatures: []byte("none")}
 	for _, p := range b.Parts {
 		if int64(len(rest)) < p.Size {
-			return nil, errors.New("bundle is cut short")
+			return nil, errors.New("bundle is truncated")
 		}
 		content := rest[:p.Size]
 		rest = rest[p.Size:]

@@ -18,7 +18,7 @@ import (
 	"tramxa/replication/identity"
 )
 
-// World is one hub of three nodes and the stations that report to it.
+// Cluster is a test hub of three nodes, with its stations.
 type World struct {
 	T        testing.TB
 	Nodes    []*Node
@@ -28,12 +28,12 @@ type World struct {
 	net *network
 	rng *rand.Rand
 	ca  *identity.CA
-	hit struct{ killed, cut *Node } // what the last Strike did; both nil: there is nothing to outlast
+	hit struct{ killed, cut *Node } // the node affected by the last InjectFault; both nil if it killed all
 	dir string
 	o   Options
 }
 
-// Node is a place of the hub with its directory; the hub in it may be dead.
+// Node is a hub node with its directory. It may be running or stopped.
 type Node struct {
 	ID  string
 	Dir string
@@ -45,7 +45,7 @@ type Node struct {
 	door *door
 }
 
-// Options of a world.
+// Options configure a Cluster.
 type Options struct {
 	Stations int
 	Seed     uint64
@@ -54,13 +54,13 @@ type Options struct {
 	Links    bool // the nodes have link ports
 }
 
-// New starts the hub, waits for a leader and registers the stations. Everything
-// ends with the test.
+// New starts a hub, waits for a leader and registers the stations. The hub stops when the test ends.
 func New(t testing.TB, o Options) *World {
 	t.Helper()
 	if o.Times == (hub.Times{}) {
-		// A lease as long as raft allows, as the product has it. That is the hardest on safety:
-		// a leader that is cut off goes on for as long as it can while the others choose a new one.
+		// Use the longest lease that raft allows, as in production. It is the worst case for
+		// safety: a partitioned leader continues as long as possible while the others elect a
+		// new one.
 		o.Times = hub.Times{Heartbeat: time.Second, Election: time.Second, Lease: time.Second, Commit: 10 * time.Millisecond}
 	}
 	w := &World{T: t, net: newNetwork(), rng: rand.New(rand.NewPCG(o.Seed, 77)), Oracle: newOracle()}
@@ -84,7 +84,7 @@ func New(t testing.TB, o Options) *World {
 	return w
 }
 
-// plant makes certificates, directories and addresses for three nodes.
+// setup creates the CA and three nodes.
 func (w *World) plant(o Options) {
 	w.T.Helper()
 	var err error
@@ -101,8 +101,7 @@ func (w *World) plant(o Options) {
 	w.Nodes = w.seats(1, links)
 }
 
-// seats makes certificates, directories and raft addresses for three nodes, the
-// first of which has this number.
+// newNodes creates certificates, directories and raft addresses for three nodes, numbered from number.
 func (w *World) seats(number int, links []string) (nodes []*Node) {
 	w.T.Helper()
 	o := w.o
@@ -164,7 +163,7 @@ func (n *Node) start(t testing.TB) {
 	}
 }
 
-// Kill stops a node without handing anything on. Heal starts it again.
+// Kill stops a node without transferring leadership. Heal restarts it.
 func (w *World) Kill(n *Node) {
 	w.T.Helper()
 	n.kill(w.T)
@@ -185,14 +184,14 @@ func (n *Node) kill(t testing.TB) {
 	}
 }
 
-// Hub returns the node's hub, nil while it is dead.
+// Hub returns the node's hub, or nil while it is stopped.
 func (n *Node) Hub() *hub.Hub {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	return n.h
 }
 
-// Leader returns a node that leads, nil when none does.
+// Leader returns the leader, or nil if there is none.
 func (w *World) Leader() *Node {
 	for _, n := range w.Nodes {
 		if h := n.Hub(); h != nil && h.Leads() {
@@ -202,7 +201,7 @@ func (w *World) Leader() *Node {
 	return nil
 }
 
-// Follower returns a node that follows a leader, once there is one.
+// Follower waits for a leader and returns another running node.
 func (w *World) Follower() *Node {
 	w.T.Helper()
 	w.OnLeader(Patience, func(context.Context, *hub.Hub) error { return nil })
@@ -215,15 +214,14 @@ func (w *World) Follower() *Node {
 	return nil
 }
 
-// OnLeader calls fn with the leader until it succeeds; the test fails when that
-// takes longer than within. fn must return an error when leadership was lost under
-// it.
+// OnLeader calls fn with the leader until it succeeds, and fails the test after within. fn must
+// return an error if leadership is lost during the call.
 func (w *World) OnLeader(within time.Duration, fn func(context.Context, *hub.Hub) error) {
 	w.T.Helper()
 	ctx, cancel := context.WithTimeout(w.T.Context(), within)
 	defer cancel()
 	for {
-		err := errors.New("nobody leads")
+		err := errors.New("no leader")
 		if n := w.Leader(); n != nil {
 			if h := n.Hub(); h != nil {
 				err = fn(ctx, h)
@@ -239,7 +237,7 @@ func (w *World) OnLeader(within time.Duration, fn func(context.Context, *hub.Hub
 	}
 }
 
-// Heal mends all lines and starts all dead nodes.
+// Heal removes all partitions and starts all stopped nodes.
 func (w *World) Heal() {
 	w.T.Helper()
 	w.net.heal()
@@ -250,8 +248,8 @@ func (w *World) Heal() {
 	}
 }
 
-// Strike does one random harm and returns what it was. Outlast waits until its effect
-// is seen.
+// InjectFault kills or partitions a random node, or kills all nodes, and returns a description.
+// See WaitRecovered.
 func (w *World) Strike() string {
 	w.T.Helper()
 	w.hit.killed, w.hit.cut = nil, nil

@@ -9,10 +9,8 @@ import (
 	"tramxa/replication/hub"
 )
 
-// TestStationsOverRealLinks: real spokes over TLS and websocket, nodes killed
-// and cut off under them; everything written arrives, once and in order, without
-// a hand. A busy machine may lose the leader for nothing, which spokes outlast as they
-// do any other loss.
+// TestStationsOverRealLinks kills and partitions nodes while real spokes send. Every record
+// must arrive once and in order, without intervention.
 func TestStationsOverRealLinks(t *testing.T) {
 	w := New(t, Options{Stations: 3, Seed: 6, Links: true,
 		Times: hub.Times{Heartbeat: 2 * time.Second, Commit: 10 * time.Millisecond}})

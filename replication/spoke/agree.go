@@ -11,16 +11,15 @@ import (
 	"tramxa/replication/link"
 )
 
-// busyError asks for a pause.
+// busyError means that the hub asked the station to retry after a delay.
 type busyError struct{ after time.Duration }
 
 func (b *busyError) Error() string { return "the hub is busy" }
 
-// joined keeps the cause behind a sentinel.
+// wrapCause returns an error that wraps both sentinel and cause.
 func joined(sentinel, cause error) error { return fmt.Errorf("%w (%w)", sentinel, cause) }
 
-// refusal turns a hello answered without welcome into an error; nil means the
-// hub named its leader.
+// welcomeError returns the error for a refused hello, or nil if w redirects to the leader.
 func refusal(w link.Welcome) error {
 	switch w.Status {
 	case link.StatusNotLeader:
@@ -45,13 +44,13 @@ func refusal(w link.Welcome) error {
 	case link.StatusUnregistered:
 		return ErrUnregistered
 	case link.StatusUpgrade:
-		return fmt.Errorf("%w: it speaks protocol %d", ErrRejected, w.Protocol)
+		return fmt.Errorf("%w: it uses protocol version %d", ErrRejected, w.Protocol)
 	}
-	return fmt.Errorf("%w: status %d is newer than this program", ErrRejected, w.Status)
+	return fmt.Errorf("%w: unknown status %d from a newer version", ErrRejected, w.Status)
 }
 
-// agree compares the hub's watermarks with the own journals before anything is
-// sent. Neither side is believed alone.
+// syncCursors checks the hub's watermarks against the local journal and moves the cursors to
+// them. It runs before anything is sent.
 func (s *Spoke) agree(ctx context.Context, w link.Welcome, hubTime time.Time) error {
 	if w.Epoch > s.o.Origin.Epoch {
 		return fmt.Errorf("%w: epoch %d", ErrFenced, w.Epoch)
@@ -59,7 +58,7 @@ func (s *Spoke) agree(ctx context.Context, w link.Welcome, hubTime time.Time) er
 	for _, l := range s.lanes {
 		m := w.Mark(l.origin.Lane)
 		if m.Seq < l.Acked() {
-			s.o.Log.Warn("the hub has less than it acknowledged; sending again", "lane", uint8(m.Lane), "hub", uint64(m.Seq), "acked", uint64(l.Acked()))
+			s.o.Log.Warn("the hub lacks records that it acknowledged; sending them again", "lane", uint8(m.Lane), "hub", uint64(m.Seq), "acked", uint64(l.Acked()))
 			s.hubLost(hubTime)
 		}
 		if err := l.confirm(m.Seq, m.Hash); err != nil {
@@ -72,10 +71,10 @@ func (s *Spoke) agree(ctx context.Context, w link.Welcome, hubTime time.Time) er
 	return nil
 }
 
-// confirm checks that the hub's watermark lies on the own chain.
+// checkWatermark checks that the hub's watermark is on the local hash chain.
 func (l *lane) confirm(seq journal.Seq, hash journal.Hash) error {
 	if seq == 0 && hash == (journal.Hash{}) {
-		return nil // nothing there, and no base stated
+		return nil // the hub has no records and sent no base hash
 	}
 	head, _ := l.Head()
 	if seq > head {
@@ -91,7 +90,7 @@ func (l *lane) confirm(seq journal.Seq, hash journal.Hash) error {
 	return nil
 }
 
-// moveTo sets the cursor after confirm has agreed.
+// setCursor moves the cursor to a watermark that has passed checkWatermark.
 func (s *Spoke) moveTo(ctx context.Context, l *lane, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
 	l.done = seq
 	if l.pending != nil && l.pending.first != seq+1 {
@@ -99,7 +98,7 @@ func (s *Spoke) moveTo(ctx context.Context, l *lane, seq journal.Seq, hash journ
 	}
 	if seq != l.Acked() || seq > 0 {
 		if err := l.SetAcked(ctx, seq, hash, hubTime); err != nil {
-			return fmt.Errorf("the cursor cannot be kept: %w", err)
+			return fmt.Errorf("save the cursor: %w", err)
 		}
 	}
 	left := s.timeLeft()
@@ -107,18 +106,18 @@ func (s *Spoke) moveTo(ctx context.Context, l *lane, seq journal.Seq, hash journ
 	return nil
 }
 
-// verdictError turns a verdict that ends the sending of a link into an error.
+// resultError returns the error for a result that ends sending on this link.
 func (s *Spoke) verdictError(v link.Verdict) error {
 	switch v.Kind {
 	case link.VerdictFork:
 		return ErrForked
-	case link.VerdictFenced: // a batch names no installation
+	case link.VerdictFenced: // a batch does not identify the installation, so the whole station is fenced
 		return ErrClosed
 	case link.VerdictUnregistered:
 		return ErrUnregistered
 	case link.VerdictNotLeader:
 		s.lead = v.Leader
-		return errors.New("the hub has another leader")
+		return errors.New("the hub's leader has changed")
 	}
 	return fmt.Errorf("%w: %s", ErrRejected, v.Kind)
 }

@@ -7,11 +7,10 @@ import (
 	"tramxa/replication/link"
 )
 
-// helloHolds is how long a link stays open without a hello or a batch: longer than a day without
-// work, shorter than the two days after which the hub calls a station silent.
+// helloMaxAge is how long a link stays open without a hello or a batch. It is longer than an
+// idle day, and shorter than the two days after which the hub reports a station as silent.
 const helloHolds = 36 * time.Hour
 
-// ails is what the station says is wrong with it.
 func (s *Spoke) ails() link.Ails {
 	if s.o.Ails == nil {
 		return 0
@@ -19,7 +18,7 @@ func (s *Spoke) ails() link.Ails {
 	return s.o.Ails()
 }
 
-// stoppedBy is why the attempt before ended for good; the hub may not have seen that itself.
+// stopReason returns the problem that stopped the previous attempt, which the hub may not know about.
 func (s *Spoke) stoppedBy() link.Ails {
 	switch err := s.Status().LastError; {
 	case errors.Is(err, ErrRejected):
@@ -30,9 +29,8 @@ func (s *Spoke) stoppedBy() link.Ails {
 	return 0
 }
 
-// stale reports whether the hello of an open link no longer tells how the station is. The
-// link is opened anew then. So the hub also hears of a station that has nothing to send,
-// and soon of a dead clock that was set.
+// helloOutdated reports whether the open link must be reopened to send a new hello. This way
+// the hub hears from idle stations, and soon learns that a wrong clock was corrected.
 func (s *Spoke) stale() bool {
 	return s.ails() != s.said || s.now().Sub(s.saidAt).Abs() > helloHolds
 }

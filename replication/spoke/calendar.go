@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// Calendar fetches the province's calendar unless its version is have. A changed calendar
-// is empty if the province has none any more. A hub of an older program reports no change.
+// Calendar fetches the province's calendar unless its version is have. A changed calendar is
+// empty if the province has removed it. An older hub reports no change.
 func (u *Updates) Calendar(ctx context.Context, have string) (calendar []byte, changed bool, err error) {
 	err = u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
 		resp, err := u.do(ctx, c, http.MethodGet, addr, link.CalendarPath+"?have="+url.QueryEscape(have), nil, "")
@@ -35,7 +35,7 @@ func (u *Updates) Calendar(ctx context.Context, have string) (calendar []byte, c
 	return calendar, changed, err
 }
 
-// readCalendar passes the calendar in a courier's answer to Options.Calendar.
+// readCalendar passes the calendar in the hub's response file to Options.Calendar.
 func (c *Carrier) readCalendar(w link.Welcome, pieces []courier.Piece) error {
 	i := slices.IndexFunc(pieces, func(p courier.Piece) bool { return p.Kind == courier.Calendar })
 	if i < 0 || c.s.o.Calendar == nil {

@@ -16,27 +16,26 @@ import (
 	"tramxa/replication/link"
 )
 
-// Carrier is a station's end of the courier: what the line would carry, as files. The line
-// may work beside it.
+// Courier replicates a station's journal through courier files, for stations without a network.
+// It may be used while a Spoke is running.
 type Carrier struct {
 	s *Spoke
-	// Keep moves the cursor of the register's lane to what the hub had at a time that has
-	// passed. nil: the outbox does.
+	// SetAcked, if not nil, replaces Outbox.SetAcked for the register lane. Its hubTime is in
+	// the past: it is when the hub wrote the response.
 	Keep func(ctx context.Context, seq journal.Seq, hash journal.Hash, hubTime time.Time) error
-	// Pin verifies a notice that the hub does not know the station. nil: the station has none.
+	// Pin verifies a notice that the station is not registered. It is nil if the station has no pin.
 	Pin *identity.Pin
-	// AckedAt is the hub's time of the cursor. A notice from before it is out of date.
+	// AckedAt is the hub's time when the cursor was last set. Older notices are rejected.
 	AckedAt time.Time
 }
 
-// NewCarrier needs neither Dialer nor Addresses.
+// NewCourier returns a Courier. It does not need o.Dialer or o.Addresses.
 func NewCarrier(o Options) (*Carrier, error) {
 	s, err := prepare(o)
 	return &Carrier{s: s}, err
 }
 
-// Write puts everything that the hub has not acknowledged in a file, and returns how many
-// records that are.
+// Write writes a courier file with all unacknowledged records and returns their number.
 func (c *Carrier) Write(ctx context.Context, to io.Writer) (records uint64, err error) {
 	o := c.s.o
 	w, err := courier.New(to, courier.Head{Way: courier.ToHub, Station: o.Origin.Station, Epoch: o.Origin.Epoch}, o.Secret)
@@ -47,7 +46,7 @@ func (c *Carrier) Write(ctx context.Context, to io.Writer) (records uint64, err 
 	if err != nil {
 		return 0, err
 	}
-	hello.Heads = nil // by the time it arrives the line may have brought more
+	hello.Heads = nil // the heads may be outdated when the file arrives
 	if err := w.Put(courier.Hello, hello.Marshal()); err != nil {
 		return 0, err
 	}
@@ -69,16 +68,16 @@ const maxSuffixes = 20_000
 
 // writeLane writes the batches after a lane's cursor and returns the number of their records.
 //
-// The hub may have some of them by the time the file arrives. Two things let it take the rest.
-// Batches end where those of earlier files ended, which any hub can use. Suffix signatures
-// cover the ends that this station does not know: those of the line, and those made before an
-// upgrade or a restore.
+// The hub may have some of them by the time the file arrives. Two things let it accept the
+// rest. Batches end where those of earlier files ended, which works with any hub. Suffix
+// signatures cover the ends that the station does not know: those of batches sent over a link,
+// or made before an upgrade or a restore.
 func (c *Carrier) writeLane(ctx context.Context, w *courier.Writer, l *lane) (uint64, error) {
 	o, acked := c.s.o, l.Acked()
 	head, _ := l.Head()
 	l.done, l.pending = acked, nil
 	if acked == head && head > 0 {
-		l.done-- // a restored hub finds a gap before the last record and asks for the others
+		l.done-- // repeat the last record, so that a restored hub sees a gap and requests the rest
 	}
 	var cuts []journal.Seq
 	for ; l.done < head; l.done = l.pending.out.Last {
@@ -103,21 +102,21 @@ func (c *Carrier) writeLane(ctx context.Context, w *courier.Writer, l *lane) (ui
 	}
 	if l.origin.Lane == journal.LaneRegister {
 		if err := o.State.addCuts(cuts, acked); err != nil { // a full disk must not stop the export
-			o.Log.Warn("the delivery state is not saved", "error", err)
+			o.Log.Warn("cannot save the delivery state", "error", err)
 		}
 	}
 	return uint64(l.done - acked), nil
 }
 
-// ErrNoAnswer: the file is no answer of the hub.
-var ErrNoAnswer = errors.New("this file is on its way to the province; the province gives another one back")
+// ErrNotResponse means that the file is addressed to the hub and is not a response from it.
+var ErrNoAnswer = errors.New("this file is on its way to the province; import the file that the province sends back")
 
 // ErrOutdated means that the hub's state has changed since it wrote the file.
-var ErrOutdated = hint.New("this answer is out of date", "send the province a new file")
+var ErrOutdated = hint.New("this response is out of date", "send the province a new file")
 
-// Read takes the hub's answer: up to where it has the records. An answer that is older than
-// what is known changes nothing, unless the hub asks for records again; sending them twice
-// does no harm.
+// Read imports the hub's response file and moves the cursors to its watermarks. A watermark
+// below the cursor is ignored unless the hub requests the records again; sending them twice is
+// harmless.
 func (c *Carrier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	if courier.IsNotice(file) {
 		return link.Welcome{}, c.readNotice(ctx, file)
@@ -207,7 +206,7 @@ func (c *Carrier) settle(ctx context.Context, l *lane, m link.Mark, hubTime time
 		keep = c.Keep
 	}
 	if err := keep(ctx, m.Seq, m.Hash, hubTime); err != nil {
-		return fmt.Errorf("the cursor cannot be kept: %w", err)
+		return fmt.Errorf("save the cursor: %w", err)
 	}
 	return nil
 }

@@ -7,8 +7,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// Circular returns the oldest circular of the hub that is none of have, nil when there is
-// none. Who takes it verifies the signature.
+// Circular returns the hub's oldest circular that is not in have, or nil if there is none. The
+// caller must verify its signature.
 func (u *Updates) Circular(ctx context.Context, have []link.Hash) (file []byte, err error) {
 	q := make(url.Values)
 	for _, h := range have {

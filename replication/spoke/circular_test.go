@@ -8,8 +8,6 @@ import (
 	"tramxa/replication/link"
 )
 
-// TestCircularsAreFetchedOnce: each comes in the order in which it was given out, and what
-// the station has is not sent again.
 func TestCircularsAreFetchedOnce(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -12,10 +12,9 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// TestRestoredCopyStartsNewEpoch: a station whose disk was put back to an older
-// state is noticed at hello; nothing is sent and nothing overwritten. The hub
-// grants no new epoch yet: the station rejoins its own (store.Rejoin), and when
-// that is built, this test has to see the new epoch begin.
+// TestRestoredBackupStopsSending checks that a station restored to an older state is detected
+// at the hello, and that nothing is sent or overwritten. The station keeps its epoch; see
+// store.Rejoin.
 func TestRestoredCopyStartsNewEpoch(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -57,7 +56,7 @@ func TestRestoredCopyStartsNewEpoch(t *testing.T) {
 	})
 }
 
-// TestClonedDiskIsFenced: of two copies of one disk the first at the hub wins.
+// TestClonedDiskIsFenced checks that of two clones, the first to contact the hub wins.
 func TestClonedDiskIsFenced(t *testing.T) {
 	node := newNode(t)
 	setup := func(t *testing.T) (w *world, a, b *outbox) {

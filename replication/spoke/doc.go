@@ -1,13 +1,9 @@
-// Package spoke is the station's end of replication: it cuts the journal after
-// the cursor into batches, sends them to the hub over a link, and moves the
-// cursor when the hub has committed them. It resumes exactly, whatever line,
-// hub or own process ended before.
+// Package spoke is the station's replication client. A Spoke packs the journal records after
+// the cursor into batches, sends them to the hub over a link, and advances the cursor when the
+// hub has committed them. It resumes after any failure of the network, the hub or its own
+// process. Courier does the same with files, Fetcher downloads records from the hub, Updates
+// downloads releases, and Mail accesses mailboxes.
 //
-// It never opens a record: what is inside is the register's business. It never
-// sends when the hub's watermark is not a prefix of its own journal: a restored
-// or cloned copy is a matter for people and a new epoch, and until then nothing
-// is overwritten on either side.
-//
-// Beside that it asks for updates of the program, fetches their parts and tells
-// how they went (Updates); it knows their hashes and nothing of what they are.
+// The package does not decode entries. It sends nothing unless the hub's records are a prefix
+// of the local journal, so a restored or cloned station never overwrites history.
 package spoke

@@ -13,21 +13,21 @@ import (
 	"tramxa/replication/link"
 )
 
-// ErrNotHeld means that the hub does not hold all records asked for: they were
-// never sent, or the hub was restored from an older backup.
+// ErrNotArchived means that the hub lacks some of the requested records: they were never sent,
+// or the hub was restored from an older backup.
 var ErrNotHeld = errors.New("the hub does not hold these records")
 
-// fetchTries bounds the links in a row that bring nothing.
+// fetchTries bounds consecutive connections that make no progress.
 const fetchTries = 6
 
-// Fetcher takes a station's own records back from the hub's archive. It sends
-// nothing and may run beside a Spoke.
+// Fetcher downloads a station's own records from the hub's archive. It may be used while a
+// Spoke is running.
 type Fetcher struct {
 	Dialer    *link.Dialer             // required
 	Addresses []string                 // required: "host:port" of the hub's nodes
-	Origin    journal.Origin           // required: the epoch the station speaks as
+	Origin    journal.Origin           // required: the station and its current epoch
 	Boot      [8]byte                  // random, of this process
-	Install   [16]byte                 // of the data directory; zero: not stated
+	Install   [16]byte                 // installation ID; may be zero
 	App       string                   // program version
 	Metered   bool                     // as for a Spoke
 	Clock     func() (time.Time, bool) // nil: time.Now, true
@@ -37,25 +37,23 @@ type Fetcher struct {
 	MaxBackoff time.Duration // 0: 30 s
 }
 
-// Wanted names records of one epoch and lane of the fetcher's station, and what
-// they are verified with.
+// Range selects records of one epoch and lane, and holds the key and secret that verify them.
 type Wanted struct {
 	Epoch    journal.Epoch
 	Lane     journal.Lane
-	From, To journal.Seq       // To 0: as far as the hub has them
+	From, To journal.Seq       // inclusive; To 0 means up to the hub's watermark
 	Key      ed25519.PublicKey // of that epoch
 	Secret   journal.Secret    // of that epoch
 }
 
-// Fetch calls fn for the batches that hold the records wanted, in order and
-// without a hole between them; the first and the last may hold others besides.
-// Each is verified before: the epoch's signature, the chain under its secret, and
-// that it goes on where the one before ended. Cut lines are taken up again at the
-// byte. ErrNotHeld: the hub has not all of them; fn has seen those before.
-// fn's error ends it and is returned as it is.
+// Fetch calls fn for the consecutive batches that cover w. The first and the last may contain
+// records outside w. Before calling fn, Fetch verifies the batch's signature, its hash chain,
+// and that it follows the previous batch. Interrupted downloads are resumed. If the hub lacks
+// some records, Fetch delivers the earlier ones and returns ErrNotArchived. An error from fn
+// stops Fetch and is returned.
 func (f *Fetcher) Fetch(ctx context.Context, w Wanted, fn func(*batch.Batch) error) error {
 	if f.Dialer == nil || len(f.Addresses) == 0 || f.Origin.Station == 0 || w.Epoch == 0 || w.From == 0 {
-		return errors.New("spoke: to fetch, dialer, addresses, station, epoch and a first record are required")
+		return errors.New("spoke: Fetch needs a dialer, addresses, station, epoch and first record")
 	}
 	g := fetching{f: f, w: w, fn: fn, next: w.From, log: f.Log}
 	if g.log == nil {
@@ -73,7 +71,7 @@ func (f *Fetcher) Fetch(ctx context.Context, w Wanted, fn func(*batch.Batch) err
 		if failures >= fetchTries {
 			return fmt.Errorf("records cannot be fetched: %w", err)
 		}
-		g.log.Info("fetching goes on over another link", "station", uint32(f.Origin.Station), "from", uint64(g.next), "error", err)
+		g.log.Info("retrying fetch over a new link", "station", uint32(f.Origin.Station), "from", uint64(g.next), "error", err)
 		var busy *busyError
 		wait := backoff(max(failures, 1), orDefault(f.MinBackoff, time.Second), orDefault(f.MaxBackoff, 30*time.Second))
 		if errors.As(err, &busy) {
@@ -87,20 +85,20 @@ func (f *Fetcher) Fetch(ctx context.Context, w Wanted, fn func(*batch.Batch) err
 	}
 }
 
-// fetching is one Fetch under way.
+// fetchState is the state of one call of Fetch.
 type fetching struct {
 	f     *Fetcher
 	w     Wanted
 	fn    func(*batch.Batch) error
 	log   *slog.Logger
-	next  journal.Seq   // wanted next
-	post  *journal.Hash // chain before it; nil before the first batch
-	got   []byte        // beginning of the batch that holds it
+	next  journal.Seq   // next record to fetch
+	post  *journal.Hash // chain hash before next; nil before the first batch
+	got   []byte        // bytes received of the batch that contains next
 	dials int
-	final error // another link would not help
+	final error // an error that a retry cannot fix
 }
 
-// link works on one link. nil: all is there.
+// useLink fetches over one link. It returns nil when the range is complete.
 func (g *fetching) link(ctx context.Context) error {
 	conn, err := g.connect(ctx)
 	if err != nil {
@@ -132,14 +130,14 @@ func (g *fetching) end(err error) error {
 	return err
 }
 
-// take verifies a batch and hands it over.
+// deliver verifies a batch and passes it to fn.
 func (g *fetching) take(raw []byte) error {
 	b, err := batch.Decode(raw)
 	if err != nil {
 		return err
 	}
 	if o := b.Origin; o.Station != g.f.Origin.Station || o.Epoch != g.w.Epoch || o.Lane != g.w.Lane || b.First > g.next || b.Last < g.next {
-		return fmt.Errorf("%w: a batch that was not asked for", link.ErrProtocol)
+		return fmt.Errorf("%w: unrequested batch", link.ErrProtocol)
 	}
 	if err := b.Verify(g.w.Key, g.w.Secret); err != nil {
 		return fmt.Errorf("records %d to %d from the hub: %w", b.First, b.Last, err)
@@ -155,7 +153,7 @@ func (g *fetching) take(raw []byte) error {
 	return nil
 }
 
-// connect opens a reading link, following the hub to its leader.
+// connect opens a read-only link, following redirects to the leader.
 func (g *fetching) connect(ctx context.Context) (*link.Conn, error) {
 	clock := g.f.Clock
 	if clock == nil {
@@ -190,10 +188,10 @@ func (g *fetching) connect(ctx context.Context) (*link.Conn, error) {
 		}
 		addr = refused.Welcome.Leader
 	}
-	return nil, errors.New("the hub's nodes name each other as leader")
+	return nil, errors.New("too many leader redirects")
 }
 
-// able makes sure that the hub knows how to give records back.
+// checkSupport returns conn if the hub supports read-only links, and closes it otherwise.
 func (g *fetching) able(conn *link.Conn) (*link.Conn, error) {
 	for _, c := range conn.Welcome().Capabilities {
 		if c == link.CapFetch {

@@ -24,7 +24,7 @@ func wanted(from, to journal.Seq) Wanted {
 	return Wanted{Epoch: 1, From: from, To: to, Key: stationKey.Public().(ed25519.PublicKey), Secret: epochSecret}
 }
 
-// fetched returns the records of [from, to] that came, and the error.
+// fetched returns the records in w that f downloads.
 func fetched(f *Fetcher, w Wanted) (recs []journal.Record, err error) {
 	err = f.Fetch(context.Background(), w, func(b *batch.Batch) error {
 		for _, r := range b.Records {
@@ -51,7 +51,7 @@ func own(t *testing.T, out *outbox, from, to journal.Seq) (recs []journal.Record
 	return recs
 }
 
-// sent is a world in which a station has sent n records, in batches of 20.
+// sent returns an outbox whose n records were sent in batches of 20.
 func sent(t *testing.T, w *world, n int) *outbox {
 	t.Helper()
 	out := newOutbox(t, filepath.Join(t.TempDir(), "j"))
@@ -67,8 +67,7 @@ func sent(t *testing.T, w *world, n int) *outbox {
 	return out
 }
 
-// TestOwnRecordsComeBack: any range, over lines that are cut every few hundred
-// bytes, byte for byte.
+// TestFetchReturnsOwnRecords fetches ranges over connections that drop every few hundred bytes.
 func TestOwnRecordsComeBack(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -100,8 +99,7 @@ func TestOwnRecordsComeBack(t *testing.T) {
 	})
 }
 
-// TestWhatIsFetchedIsVerified: neither a batch of another key or secret nor one
-// that was not asked for is handed over.
+// TestFetchVerifiesBatches covers a wrong key, a wrong secret and an unrequested batch.
 func TestWhatIsFetchedIsVerified(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -131,8 +129,8 @@ func TestWhatIsFetchedIsVerified(t *testing.T) {
 	})
 }
 
-// TestReadingBesideSending: a station that is behind may read and not send, one
-// that sends is not disturbed, and a fenced copy gets nothing.
+// TestFetchWhileSending checks that a fetch does not disturb sending, that a rewound station
+// may fetch, and that a fenced one may not.
 func TestReadingBesideSending(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -159,7 +157,7 @@ func TestReadingBesideSending(t *testing.T) {
 	})
 }
 
-// TestHubWithoutArchive: it says so, and nobody tries again for ever.
+// TestHubWithoutArchive checks that Fetch fails without endless retries.
 func TestHubWithoutArchive(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -176,8 +174,8 @@ func TestHubWithoutArchive(t *testing.T) {
 	})
 }
 
-// TestRecordsOfAStretch: exactly those asked for, as many as there are, and none
-// that follow on another history.
+// TestHubRecordsRange checks that Records returns exactly the available records of a range and
+// rejects another history.
 func TestRecordsOfAStretch(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {

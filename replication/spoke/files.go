@@ -25,11 +25,11 @@ type Files interface {
 	Import(replies [][]byte) error
 }
 
-// fileSlice is how long files may keep new records waiting.
+// maxFileTime is how long a file exchange may delay new records.
 const fileSlice = 30 * time.Second
 
-// exchangeFiles lets the files use conn. more is true if they gave way to records.
-// progress is true if the hub answered a request.
+// exchangeFiles replicates files over conn. more is true if it stopped early to let records
+// through. progress is true if the hub completed a put or a get.
 func (s *Spoke) exchangeFiles(ctx context.Context, conn *link.Conn) (more, progress bool, err error) {
 	if s.o.Files == nil {
 		return false, false, nil
@@ -59,10 +59,11 @@ func (s *Spoke) filesDue(ctx context.Context, at time.Time) time.Time {
 	return at
 }
 
-// carriedFileBytes bounds the files in one courier's file, which must pass through a messenger.
+// courierFileBytes bounds the station files in one courier file, which must fit through a
+// messaging app.
 const carriedFileBytes = 16 << 20
 
-// writeFiles adds the files that wait to a courier's file.
+// writeFiles adds the unsent station files to a courier file.
 func (c *Carrier) writeFiles(ctx context.Context, w *courier.Writer) error {
 	if c.s.o.Files == nil {
 		return nil
@@ -70,7 +71,7 @@ func (c *Carrier) writeFiles(ctx context.Context, w *courier.Writer) error {
 	return c.s.o.Files.Export(ctx, carriedFileBytes, func(b []byte) error { return w.Put(courier.FileRequest, b) })
 }
 
-// readFiles takes the list of files from the hub's answer. again is set if the hub has lost records.
+// readFiles imports the file list from the hub's response. again is set if the hub has lost records.
 func (c *Carrier) readFiles(w link.Welcome, pieces []courier.Piece, again bool) error {
 	var replies [][]byte
 	for _, p := range pieces {
@@ -88,8 +89,8 @@ func (c *Carrier) readFiles(w link.Welcome, pieces []courier.Piece, again bool) 
 	return nil
 }
 
-// Files calls fn with a function that reads the station's files at the hub over reading
-// links. That function retries a request when a link is cut. If the hub stores no files, it
+// Files calls fn with a function that reads the station's files at the hub over read-only
+// links. That function retries a request after a disconnect. If the hub stores no files, it
 // returns ErrNoFiles.
 func (f *Fetcher) Files(fn func(FileCaller) error) error {
 	g := fetching{f: f}

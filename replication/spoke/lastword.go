@@ -10,19 +10,17 @@ import (
 	"tramxa/replication/link"
 )
 
-// lastWordTime bounds how long a write that failed waits for the reader, which
-// notices the same end of the line at once.
+// alertTimeout bounds how long a failed write waits for the concurrent read to fail too.
 const lastWordTime = 5 * time.Second
 
-// lastWord is a connection with one reader beside its writer. When the other end
-// has said why it hangs up, a write that comes too late fails with that reason and
-// not with what the system says about a closed line: which of the two the caller
-// saw would be chance.
+// alertConn is a connection with one concurrent reader. If the peer sends a TLS alert and
+// disconnects, a later Write returns the alert instead of a broken pipe error. Otherwise the
+// error that the caller sees would depend on a race.
 type lastWord struct {
 	net.Conn
 	once  sync.Once
 	err   error         // of the first read that failed; set before ended is closed
-	ended chan struct{} // closed then
+	ended chan struct{} // closed when a read fails
 }
 
 func (c *lastWord) Read(b []byte) (int, error) {
@@ -50,7 +48,7 @@ func (c *lastWord) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// dialTLS is the dialer's, for net/http, which always reads while it writes.
+// dialTLS dials an alertConn for net/http, which always reads while it writes.
 func (u *Updates) dialTLS(ctx context.Context, network, addr string) (net.Conn, error) {
 	c, err := u.Dialer.DialTLS(ctx, network, addr)
 	if err != nil {

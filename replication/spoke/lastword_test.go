@@ -12,8 +12,7 @@ import (
 	"tramxa/replication/link"
 )
 
-// hungUp is a line whose other end has hung up: writes fail at once, and a reader
-// learns how it ended a moment later.
+// hungUp is a connection closed by its peer: writes fail at once, and reads shortly afterwards.
 type hungUp struct {
 	net.Conn
 	end error
@@ -26,8 +25,8 @@ func (h hungUp) Read([]byte) (int, error) {
 	return 0, h.end
 }
 
-// TestTheLastWordCounts: that the hub does not know the key is said also when the
-// write of the request fails before the reader of the answer has heard it.
+// TestWriteReportsTLSAlert checks that a rejected key is reported even if the write fails
+// before the read.
 func TestTheLastWordCounts(t *testing.T) {
 	alert := &net.OpError{Op: "remote error", Err: tls.AlertError(42)}
 	for name, tc := range map[string]struct {

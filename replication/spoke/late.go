@@ -10,10 +10,10 @@ import (
 	"tramxa/replication/link"
 )
 
-// Late opens a file that another installation of this station wrote for the hub, and returns
-// its register records that are not in this journal. The two journals are equal before the
-// first of them. Late returns ErrNoAnswer for a file of this installation, and ErrRewound if
-// this journal lacks the records that precede the file's.
+// MissingRecords reads a courier file that another installation of this station wrote for the
+// hub, and returns its register records that are not in this journal. The two journals are
+// equal before the first of them. It returns ErrNotResponse for a file from this installation,
+// and ErrRewound if this journal lacks the records that precede the file's.
 func (c *Carrier) Late(file []byte) ([]journal.Record, error) {
 	o, l := c.s.o, c.s.lanes[0]
 	pieces, err := courier.Read(file, o.Secret)

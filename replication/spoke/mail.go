@@ -18,8 +18,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// Mail is the station's way to its mailbox and those of its phones. Requests that follow
-// each other share a connection. It may be used from several goroutines.
+// Mail is a station's client for its own mailbox and those of its phones. Consecutive requests
+// share a connection. It is safe for concurrent use.
 type Mail struct {
 	Dialer    *link.Dialer // required
 	Addresses []string     // required: "host:port" of the hub's nodes
@@ -31,13 +31,13 @@ type Mail struct {
 }
 
 const (
-	// lineKept is how long a connection waits for another request.
+	// idleConnTimeout is how long an idle connection stays open.
 	lineKept = 5 * time.Second
-	// mailTime is how long a letter of the largest size may take on a slow line.
+	// mailTimeout allows for a message of the largest size on a slow connection.
 	mailTime = 5 * time.Minute
 )
 
-// Open opens a mailbox of this station, for a typed invitation say.
+// OpenBox creates a mailbox owned by this station, for example for a typed invitation.
 func (m *Mail) Open(ctx context.Context, b link.Box) error {
 	body, err := json.Marshal(b)
 	if err != nil {
@@ -46,21 +46,21 @@ func (m *Mail) Open(ctx context.Context, b link.Box) error {
 	return m.order(ctx, http.MethodPut, link.BoxPath, body)
 }
 
-// Shut closes the mailbox of a phone for ever, also when no phone has opened it yet: then
-// its invitation is worth nothing any more.
+// CloseBox permanently closes a phone's mailbox. If the phone has not opened it yet, its
+// invitation becomes invalid.
 func (m *Mail) Shut(ctx context.Context, id link.BoxID) error {
 	return m.order(ctx, http.MethodDelete, link.BoxPath+"/"+id.String(), nil)
 }
 
-// Put brings a sealed letter to a mailbox: one of this station's phones, or another
-// station's own. It is committed when nil is returned, and the same again is harmless.
-// Numbers rise from letter to letter; *link.NumberError says from where on.
+// Put sends an encrypted message to the mailbox of one of this station's phones or of another
+// station. It returns nil once the message is committed, and may be retried. Numbers must
+// increase; otherwise Put returns a *link.NumberError.
 func (m *Mail) Put(ctx context.Context, to link.BoxID, number uint64, sealed []byte) error {
 	q := url.Values{"to": {to.String()}, "number": {strconv.FormatUint(number, 10)}}
 	return m.order(ctx, http.MethodPost, link.LetterPath+"?"+q.Encode(), sealed)
 }
 
-// Site returns the address of the phones' site, "" when the province has none.
+// Site returns the address of the phone site, or "" if the province has none.
 func (m *Mail) Site(ctx context.Context) (string, error) {
 	ctx, stop := context.WithTimeoutCause(ctx, orDefault(m.Dialer.Patience, 90*time.Second), link.ErrStalled)
 	defer stop()
@@ -73,10 +73,10 @@ func (m *Mail) Site(ctx context.Context) (string, error) {
 	return string(b), err
 }
 
-// Take calls fn for each letter after a number in this station's own mailbox, oldest
-// first. fn returns when the letter is durable; its error ends the taking. The hub learns
-// with it that the station has the letters up to after, so nothing is said twice. Over a
-// line that breaks it goes on as long as letters come.
+// Receive calls fn for each message numbered above after in the station's mailbox, oldest
+// first. It also acknowledges the messages up to after. fn must store the message durably
+// before it returns; its error stops Receive. After a disconnect Receive retries as long as it
+// makes progress.
 func (m *Mail) Take(ctx context.Context, after uint64, fn func(link.Letter) error) error {
 	for {
 		last, err := m.takeOn(ctx, after, fn)
@@ -87,12 +87,12 @@ func (m *Mail) Take(ctx context.Context, after uint64, fn func(link.Letter) erro
 		case err == nil || last == after || ctx.Err() != nil:
 			return err
 		}
-		m.log().Info("taking letters goes on", "error", err)
+		m.log().Info("retrying mail download", "error", err)
 		after = last
 	}
 }
 
-// takeOn makes one request and returns the number of the last letter that fn took.
+// receiveOnce makes one request and returns the number of the last message that fn accepted.
 func (m *Mail) takeOn(ctx context.Context, after uint64, fn func(link.Letter) error) (uint64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -114,7 +114,7 @@ func (m *Mail) takeOn(ctx context.Context, after uint64, fn func(link.Letter) er
 			return after, nil
 		}
 		if err == nil && l.Number <= after {
-			err = fmt.Errorf("%w: letter %d after %d", link.ErrProtocol, l.Number, after)
+			err = fmt.Errorf("%w: message %d after %d", link.ErrProtocol, l.Number, after)
 		}
 		if err != nil {
 			return after, stallCause(ctx, err)
@@ -128,7 +128,7 @@ func (m *Mail) takeOn(ctx context.Context, after uint64, fn func(link.Letter) er
 	}
 }
 
-// lively calls alive whenever bytes come.
+// progressReader calls alive after each Read that returns data.
 type lively struct {
 	io.Reader
 	alive func()
@@ -142,7 +142,7 @@ func (l *lively) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// order makes a request whose answer is that it was done.
+// command makes a request whose response has no body.
 func (m *Mail) order(ctx context.Context, method, path string, body []byte) error {
 	ctx, stop := context.WithTimeoutCause(ctx, mailTime, link.ErrStalled)
 	defer stop()
@@ -153,7 +153,7 @@ func (m *Mail) order(ctx context.Context, method, path string, body []byte) erro
 	return err
 }
 
-// do asks one node after the other until one answers. The response is a success.
+// do tries each node in turn and returns the first successful response.
 func (m *Mail) do(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
 	if m.Dialer == nil || len(m.Addresses) == 0 {
 		return nil, errors.New("spoke: mail needs a dialer and the hub's addresses")
@@ -173,7 +173,7 @@ func (m *Mail) do(ctx context.Context, method, path string, body []byte) (*http.
 	return nil, errors.Join(all...)
 }
 
-// line returns the client, made at the first use, and the address to try.
+// clientAndAddr returns the HTTP client, created on first use, and the address to try.
 func (m *Mail) line() (*http.Client, string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -184,13 +184,13 @@ func (m *Mail) line() (*http.Client, string) {
 	return m.client, m.Addresses[m.next%len(m.Addresses)]
 }
 
-// elsewhere tells what another node may answer otherwise.
+// tryNextNode reports whether another node might succeed after err.
 func elsewhere(err error) bool {
 	var said *mailError
 	return !errors.As(err, &said) || errors.Is(err, link.ErrNotYet) || errors.Is(err, link.ErrFencedOut)
 }
 
-// mailError is what a node answered in place of a success.
+// mailError is an error response from a node.
 type mailError struct{ error }
 
 func (e *mailError) Unwrap() error { return e.error }
@@ -201,7 +201,7 @@ func ask(ctx context.Context, c *http.Client, method, addr, path string, body []
 		return nil, err
 	}
 	req.Header.Set("User-Agent", "")
-	req.Host = "h" // the certificate says who it is
+	req.Host = "h" // the certificate identifies the hub
 	resp, err := c.Do(req)
 	if err != nil {
 		return nil, link.HandshakeError(err)
@@ -217,7 +217,7 @@ func ask(ctx context.Context, c *http.Client, method, addr, path string, body []
 	return nil, &mailError{mailFailure(resp.StatusCode, strings.TrimSpace(string(b)))}
 }
 
-// mailFailure turns a status into the error that says what to do about it.
+// mailFailure returns the error for an HTTP status and body.
 func mailFailure(status int, said string) error {
 	switch status {
 	case http.StatusNotFound:
@@ -237,9 +237,9 @@ func mailFailure(status int, said string) error {
 		if json.Unmarshal([]byte(said), &number) == nil {
 			return &number
 		}
-		return fmt.Errorf("%w: the hub says: %s", link.ErrSenseless, said)
+		return fmt.Errorf("%w: hub responded: %s", link.ErrSenseless, said)
 	case http.StatusBadRequest:
-		if said == "not a link" { // a hub from before there was mail
+		if said == "not a link" { // an older hub without mail
 			return link.ErrNoMail
 		}
 	}

@@ -10,29 +10,29 @@ import (
 	"tramxa/replication/link"
 )
 
-// Pace says when a spoke contacts the hub by itself. What is written travels
-// together with what waits beside it; a contact, once there is one, takes along
-// everything. The zero Pace sends at once. The functions are asked often and
-// whenever the clock may have been set.
+// Schedule determines when a Spoke contacts the hub. Records are delayed so that they can share
+// a batch, and each contact sends all pending records. The zero Schedule sends immediately. The
+// functions are called often, and again whenever the clock may have changed.
 type Pace struct {
-	// Leave returns when records go that have waited since a moment. nil: at once.
+	// SendAt returns when to send records that have been pending since the given time. If nil,
+	// records are sent immediately.
 	Leave func(since time.Time) time.Time
-	// Enough records do not wait for more. 0: what fills a batch.
+	// Threshold is the number of pending records that are sent without further delay. The
+	// default is a full batch.
 	Enough int
-	// Look returns when the hub is contacted again with nothing to send, after the
-	// contact before. nil: never.
+	// PollAt returns when to contact the hub with nothing to send, given the time of the last
+	// contact. If nil, the spoke does not poll.
 	Look func(last time.Time) time.Time
 }
 
-// recheck bounds a wait: the clock may be set, and a PC may have slept.
+// maxSleep bounds one sleep, because the clock may be changed or the PC suspended.
 const recheck = 5 * time.Minute
 
-// errIdleCut ends a link that was cut with nothing under way and nothing to send.
-var errIdleCut = errors.New("the idle link was cut")
+// errIdleClosed means that a link closed while there was nothing to send.
+var errIdleCut = errors.New("idle link closed")
 
-// rest waits until the hub is to be contacted: for what waits, to look in, or
-// because Now was called. With an open link it also returns when that has died.
-// Afterwards everything that waits is due.
+// waitUntilDue waits until records or files are due, a poll is due, or SyncNow is called, and
+// then marks all pending records as due. If conn is not nil, it also returns when conn closes.
 func (s *Spoke) rest(ctx context.Context, conn *link.Conn) error {
 	var cut <-chan struct{}
 	if conn != nil {
@@ -66,7 +66,7 @@ func (s *Spoke) rest(ctx context.Context, conn *link.Conn) error {
 	}
 }
 
-// left is how long to wait for a moment; the zero time is none.
+// sleepTime returns the time from now until at, capped at maxSleep. A zero at means never.
 func left(at, now time.Time) time.Duration {
 	if at.IsZero() {
 		return recheck
@@ -74,8 +74,7 @@ func left(at, now time.Time) time.Duration {
 	return min(at.Sub(now), recheck)
 }
 
-// pause waits for so long, or for something that may bring the next contact
-// forward.
+// pause waits for d, or for an event that may make the next contact due earlier.
 func (s *Spoke) pause(ctx context.Context, cut <-chan struct{}, d time.Duration) error {
 	working, stop := context.WithCancel(ctx)
 	defer stop()
@@ -94,8 +93,8 @@ func (s *Spoke) pause(ctx context.Context, cut <-chan struct{}, d time.Duration)
 	return nil
 }
 
-// more returns a channel that tells when a lane gets its first record to send, or
-// enough of them, or a file changes. ctx must be ended by the caller.
+// watchChanges returns a channel that receives when a lane gets its first pending record or
+// reaches the threshold, or when a file changes. The caller must cancel ctx.
 func (s *Spoke) more(ctx context.Context) <-chan struct{} {
 	some := make(chan struct{}, len(s.lanes)+1)
 	if s.o.Files != nil {
@@ -118,15 +117,15 @@ func (s *Spoke) more(ctx context.Context) <-chan struct{} {
 	return some
 }
 
-// due returns when the hub is to be contacted; zero: nobody knows yet. some says
-// that records wait for that moment.
+// due returns when to contact the hub, or zero if no contact is scheduled. some reports whether
+// records are pending.
 func (s *Spoke) due(ctx context.Context, now time.Time, open bool) (at time.Time, some bool) {
 	for _, l := range s.lanes {
 		head, _ := l.Head()
 		if head == l.done {
 			continue
 		}
-		leaves := now // also when the journal ends before what the hub has: it must be asked
+		leaves := now // also if the journal is behind the hub, which needs a contact to resolve
 		if head > l.done && head < l.done+journal.Seq(s.o.Pace.Enough) {
 			leaves = s.o.Pace.Leave(l.since(ctx, now))
 		}
@@ -136,9 +135,9 @@ func (s *Spoke) due(ctx context.Context, now time.Time, open bool) (at time.Time
 	}
 	switch {
 	case open:
-	case s.last.IsZero() || s.last.After(now): // never, or by a clock that was wrong
+	case s.last.IsZero() || s.last.After(now): // no contact yet, or the clock was wrong
 		at = now
-	case s.o.Pace.Look != nil: // what waits puts off no look: its age may be forgotten at each start
+	case s.o.Pace.Look != nil: // pending records must not delay a poll: their age may reset at each start
 		if look := s.o.Pace.Look(s.last); !some || look.Before(at) {
 			at = look
 		}
@@ -146,8 +145,8 @@ func (s *Spoke) due(ctx context.Context, now time.Time, open bool) (at time.Time
 	return at, some
 }
 
-// since is when the oldest record was written that the hub has not, as far as
-// that is known.
+// oldestUnsent returns when the oldest pending record was written. If its time is not trusted,
+// it returns when the record was first seen.
 func (l *lane) since(ctx context.Context, now time.Time) time.Time {
 	if l.oldest == l.done+1 && !l.written.After(now) {
 		return l.written
@@ -160,12 +159,12 @@ func (l *lane) since(ctx context.Context, now time.Time) time.Time {
 		return errEnough
 	})
 	if err != nil && !errors.Is(err, errEnough) {
-		l.written = now // sending it will say what is wrong
+		l.written = now // the error is reported when the record is sent
 	}
 	return l.written
 }
 
-// timeLeft is how long the rest of the register will take at the pace so far.
+// timeLeft estimates how long the remaining register records will take at the current rate.
 func (s *Spoke) timeLeft() time.Duration {
 	l := s.lanes[0]
 	head, _ := l.Head()
@@ -175,14 +174,14 @@ func (s *Spoke) timeLeft() time.Duration {
 	return time.Duration(float64(time.Since(s.began)) / float64(l.done-s.from) * float64(head-l.done))
 }
 
-// all makes everything that waits due.
+// markAllDue marks all pending records as due.
 func (s *Spoke) all() {
 	for _, l := range s.lanes {
 		l.goal, _ = l.Head()
 	}
 }
 
-// asked takes in a call of Now that came meanwhile.
+// takeSyncRequest reports whether SyncNow was called, and clears the request.
 func (s *Spoke) asked() bool {
 	select {
 	case <-s.wake:
@@ -192,12 +191,12 @@ func (s *Spoke) asked() bool {
 	}
 }
 
-// contacted notes that the hub was spoken to: what Now asked for is done.
+// beginContact records a contact with the hub, which satisfies SyncNow.
 func (s *Spoke) contacted() {
 	s.wanted, s.last = false, s.now()
 }
 
-// parted notes the end of a contact.
+// endContact records the end of a contact.
 func (s *Spoke) parted() {
 	s.last = s.now()
 	if s.o.Contacted != nil {

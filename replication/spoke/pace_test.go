@@ -7,13 +7,12 @@ import (
 	"time"
 )
 
-// waitsFor is a Leave that lets what waits go after so long.
+// waitsFor returns a schedule function that adds d.
 func waitsFor(d time.Duration) func(time.Time) time.Time {
 	return func(since time.Time) time.Time { return since.Add(d) }
 }
 
-// TestSavesAreGathered: ten changes on an open link leave in one batch, when the
-// first has waited long enough, and the status says when that will be.
+// TestRecordsAreBatched checks that ten records are sent in one batch at the time that Status predicts.
 func TestSavesAreGathered(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -45,8 +44,8 @@ func TestSavesAreGathered(t *testing.T) {
 	})
 }
 
-// TestWhatWaitsLeavesEarlier: on Now, and when it is enough; and what came while it
-// was being sent does not hold a metered line open.
+// TestSyncNowAndThresholdSendEarly also checks that records written during a transfer do not
+// keep a metered link open.
 func TestWhatWaitsLeavesEarlier(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -90,8 +89,7 @@ func TestWhatWaitsLeavesEarlier(t *testing.T) {
 	})
 }
 
-// TestLookingIn: with nothing to send the hub is contacted when Look says so, and an
-// idle link that was cut is opened again no sooner.
+// TestIdleSpokePolls checks that an idle spoke reconnects at Schedule.PollAt and no sooner.
 func TestLookingIn(t *testing.T) {
 	node := newNode(t)
 	for _, metered := range []bool{false, true} {
@@ -122,8 +120,8 @@ func TestLookingIn(t *testing.T) {
 	}
 }
 
-// TestWhatWaitsPutsOffNoLook: records without a trusted time seem new at each start. On a
-// PC that is never on for long they go with the look.
+// TestPendingRecordsDoNotDelayPoll covers records without a trusted time, which look new at
+// each start of a PC that is never on for long.
 func TestWhatWaitsPutsOffNoLook(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -10,8 +10,7 @@ import (
 	"tramxa/replication/batch"
 )
 
-// HubRecords gives the records of one epoch out of the hub's archive, verified
-// and one by one: a source to heal a damaged journal from.
+// HubRecords reads verified records of one epoch from the hub's archive, to repair a damaged journal.
 type HubRecords struct {
 	Fetcher *Fetcher
 	Epoch   journal.Epoch
@@ -19,9 +18,9 @@ type HubRecords struct {
 	Secret  journal.Secret    // of that epoch
 }
 
-// Records calls fn for the records of a stretch, in order, as many as the hub has;
-// fewer is no error. Of another epoch it has none. Records that do not follow on
-// the stretch's Pre are journal.ErrForked: the hub has another history.
+// Records calls fn in order for the records in s that the hub has. Missing records are not an
+// error, and other epochs have no records. It returns journal.ErrForked if the hub's chain hash
+// before s differs from s.Pre.
 func (h *HubRecords) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
 	if s.Epoch != h.Epoch {
 		return nil
@@ -33,7 +32,7 @@ func (h *HubRecords) Records(ctx context.Context, s journal.Stretch, fn func(jou
 		for _, r := range b.Records {
 			if first && r.Seq == s.From {
 				if first = false; chain.Hash != s.Pre {
-					return fmt.Errorf("%w: the hub's up to %d", journal.ErrForked, r.Seq-1)
+					return fmt.Errorf("%w: the hub's history differs at or before record %d", journal.ErrForked, r.Seq-1)
 				}
 			}
 			chain.Add(r.Head, r.Body)

@@ -15,7 +15,7 @@ import (
 var errRefused = errors.New("every node of the hub refuses connections")
 
 const (
-	// refusedWait is the least wait for each node once refusals persist: 20 connections an hour.
+	// refusedWait is the minimum wait for each node once refusals persist: 20 connections an hour.
 	refusedWait = 3 * time.Minute
 	// networkPoll is how often the machine's addresses are compared during that wait.
 	networkPoll = 5 * time.Second

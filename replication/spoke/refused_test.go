@@ -16,7 +16,7 @@ import (
 const refusedBytes = 100
 
 // TestRefusingHubCostsLittle checks that a metered station spends at most 5 kB in each hour in
-// which all nodes refuse connections, and that Now or a new network still sends at once.
+// which all nodes refuse connections, and that SyncNow or a new network still sends at once.
 func TestRefusingHubCostsLittle(t *testing.T) {
 	node := newNode(t)
 	for _, x := range []struct {

@@ -10,10 +10,10 @@ import (
 	"tramxa/replication/link"
 )
 
-// errNoWelcome marks a call that the line did not carry as far as the hub's answer.
-var errNoWelcome = errors.New("the hub is not reached")
+// errNoWelcome means that a network error prevented the hub's response to the hello.
+var errNoWelcome = errors.New("cannot reach the hub")
 
-// unanswered marks an error of dialling that is the line's.
+// markNetworkError wraps a dial error in errNoWelcome if the network caused it.
 func unanswered(err error) error {
 	var line net.Error
 	if errors.Is(err, link.ErrNobody) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &line) {
@@ -22,20 +22,21 @@ func unanswered(err error) error {
 	return err
 }
 
-// timedOut tells of an attempt that ended by waiting in vain.
+// timedOut reports whether err is a timeout.
 func timedOut(err error) bool {
 	var line net.Error
 	return errors.Is(err, link.ErrStalled) || errors.As(err, &line) && line.Timeout()
 }
 
-// fewFailures in a row are a nervous line, not one that is down.
+// fewFailures is how many consecutive failures are treated as an unstable network rather than
+// an outage.
 const fewFailures = 4
 
-// failures in a row. Those of the line are counted apart: after a night without it, the
-// hub's first "not now" is the first.
+// failures counts consecutive failures by kind, so that a long outage does not lengthen the
+// backoff after the hub's first busy response.
 type failures struct{ line, refused, other int }
 
-// count takes in one more and returns how many of its kind there were.
+// count records a failure and returns the count for its kind.
 func (f *failures) count(err error) int {
 	n := &f.other
 	switch {
@@ -48,8 +49,8 @@ func (f *failures) count(err error) int {
 	return *n
 }
 
-// backoff doubles with each failure and spreads by half, so that the stations of
-// a province do not come back in step after an outage.
+// backoff returns an exponential delay with 50% jitter, so that stations do not all reconnect
+// at once after an outage.
 func backoff(failures int, least, most time.Duration) time.Duration {
 	d := most
 	if failures < 20 {
@@ -59,17 +60,19 @@ func backoff(failures int, least, most time.Duration) time.Duration {
 }
 
 const (
-	// lineWait is the longest wait while the line is down: sending resumes within half a
-	// minute of its return. Of several nodes the next may be dead, so there it is half.
+	// maxOutageBackoff is the longest backoff while the network is down, so that sending
+	// resumes within half a minute of its return. It is halved for a hub with several nodes,
+	// because the next one may be down.
 	lineWait = 16 * time.Second
-	// paidCalls is for how long a metered line is tried so often when each call costs a
-	// handshake, or no record waits.
+	// meteredFastRetry is how long a metered station uses maxOutageBackoff if each attempt
+	// costs a handshake or no records are pending.
 	paidCalls = 2 * time.Hour
-	// costlyWaits times MaxBackoff, when a hub on a metered line answers and says no.
+	// meteredBackoffFactor multiplies MaxBackoff on a metered connection when the hub is
+	// reachable but returns an error.
 	costlyWaits = 10
 )
 
-// longest is how long to wait at most after an error.
+// maxBackoff returns the longest delay before a retry after err.
 func (s *Spoke) longest(err error) time.Duration {
 	st, line := s.Status(), errors.Is(err, errNoWelcome)
 	worth := !s.o.Metered || st.Down.IsZero() || time.Since(st.Down) < paidCalls || st.Under && errors.Is(err, link.ErrNobody)

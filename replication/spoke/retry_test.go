@@ -25,8 +25,8 @@ func (b *busyOnce) Hello(ctx context.Context, h link.Hello) (link.Welcome, error
 	return b.Intake.Hello(ctx, h)
 }
 
-// TestSendingResumesAfterALongOutage: within half a minute of the line's return, however
-// it was down and whatever is met first.
+// TestSendingResumesAfterALongOutage checks that sending resumes within half a minute, for
+// several kinds of outage.
 func TestSendingResumesAfterALongOutage(t *testing.T) {
 	node := newNode(t)
 	for name, x := range map[string]struct {
@@ -77,7 +77,7 @@ func TestSendingResumesAfterALongOutage(t *testing.T) {
 	}
 }
 
-// proxied is a connection that the other end took and closed.
+// proxied is a connection that the peer accepted and closed.
 type proxied struct{ net.Conn }
 
 func (proxied) Write([]byte) (int, error) { return 0, net.ErrClosed }

@@ -8,7 +8,7 @@ import (
 	"tramxa/replication/link"
 )
 
-// maxRedirects bounds how often one attempt follows the name of a leader.
+// maxRedirects bounds the leader redirects that one attempt follows.
 const maxRedirects = 3
 
 // Run sends until ctx ends; it returns nil then. Failures are retried with
@@ -24,7 +24,7 @@ func (s *Spoke) Run(ctx context.Context) error {
 		if progress {
 			failed = failures{}
 		}
-		if err == nil || errors.Is(err, errIdleCut) { // nobody waits for another link
+		if err == nil || errors.Is(err, errIdleCut) { // no retry is needed
 			s.set(func(st *Status) { st.Stage, st.LastError, st.Checked = StageIdle, nil, time.Now() })
 			continue
 		}
@@ -34,7 +34,7 @@ func (s *Spoke) Run(ctx context.Context) error {
 			delay = s.refusedBackoff(failures)
 		}
 		if failed.line+failed.other <= fewFailures && timedOut(err) {
-			delay = 0 // it has waited already, and others have died at other moments
+			delay = 0 // the timeout has already provided delay and jitter
 		}
 		if stopped(err) {
 			s.known()
@@ -63,12 +63,12 @@ func (s *Spoke) Run(ctx context.Context) error {
 	return nil
 }
 
-// stopped tells what only people can put right.
+// needsOperator reports whether err stops sending until a person intervenes.
 func stopped(err error) bool {
 	return errors.Is(err, ErrRewound) || errors.Is(err, ErrForked) || errors.Is(err, ErrFenced) || errors.Is(err, ErrRejected)
 }
 
-// sleep waits for d and reports whether Now ended the wait.
+// sleep waits for d and reports whether SyncNow ended the wait.
 func (s *Spoke) sleep(ctx context.Context, d time.Duration) (woken bool) {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -81,8 +81,8 @@ func (s *Spoke) sleep(ctx context.Context, d time.Duration) (woken bool) {
 	return woken
 }
 
-// attempt opens one link and works on it. progress tells that the hub said
-// welcome or acknowledged something.
+// attempt opens one link and sends over it. progress reports whether the hub acknowledged
+// anything or the exchange completed.
 func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 	s.set(func(st *Status) { st.Stage = StageConnecting })
 	conn, err := s.connect(ctx)
@@ -126,9 +126,9 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 	return s.serve(ctx, conn, hubNow)
 }
 
-// connect opens a link. It usually tries one node, but two answers count only if no other node
-// contradicts them: a refused connection on a metered line, and a rejected key of a station that
-// has sent records. One node may be down, or may not have the hub's state yet.
+// connect opens a link. It usually tries one node, but two errors count only if no other node
+// contradicts them: a refused connection for a metered station, and a rejected key for a
+// station that has sent records. One node may be down, or may not have the hub's state yet.
 func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 	hello, err := s.hello()
 	if err != nil {
@@ -156,7 +156,7 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 	return nil, joined(errRefused, err)
 }
 
-// dial dials the leader named last or the next address, and follows the hub to its leader.
+// dial connects to the last known leader or the next address, and follows redirects to the leader.
 func (s *Spoke) dial(ctx context.Context, hello link.Hello) (*link.Conn, error) {
 	for range maxRedirects {
 		addr := s.lead
@@ -168,7 +168,7 @@ func (s *Spoke) dial(ctx context.Context, hello link.Hello) (*link.Conn, error) 
 		s.set(func(st *Status) { st.Hub = addr })
 		conn, err := s.o.Dialer.Dial(ctx, addr, hello)
 		if err == nil {
-			s.lead = addr // it leads until it says otherwise
+			s.lead = addr // try this node first next time
 			return conn, nil
 		}
 		var refused *link.Refused
@@ -183,10 +183,10 @@ func (s *Spoke) dial(ctx context.Context, hello link.Hello) (*link.Conn, error) 
 		}
 		s.lead = refused.Welcome.Leader
 	}
-	return nil, errors.New("the hub's nodes name each other as leader")
+	return nil, errors.New("too many leader redirects")
 }
 
-// hello says where the lanes end.
+// hello builds the station's hello and remembers what it reports.
 func (s *Spoke) hello() (link.Hello, error) {
 	wall, trusted := s.o.Clock()
 	h := link.Hello{

@@ -12,12 +12,12 @@ import (
 )
 
 const (
-	maxGaps   = 8 // verdicts "gap" or "unknown" in a row on one link
+	maxGaps   = 8 // consecutive gap, unknown or busy results on one link
 	busyPause = 2 * time.Second
 )
 
-// serve sends batch after batch until the link ends, an error stands in the way,
-// or nothing is due any more on a metered line (nil).
+// serve sends batches until the link closes or an error occurs. On a metered connection it
+// returns nil when nothing more is due.
 func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.Time) (progress bool, err error) {
 	odd := 0
 	for {
@@ -64,7 +64,7 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 			odd++
 			seq := v.Seq
 			if v.Want > 0 && v.Want != v.Seq+1 {
-				return progress, fmt.Errorf("%w: has %d and wants %d", link.ErrProtocol, v.Seq, v.Want)
+				return progress, fmt.Errorf("%w: hub has record %d but requests %d", link.ErrProtocol, v.Seq, v.Want)
 			}
 			l.pending = nil
 			err = s.moved(ctx, l, seq, v.Hash, hubNow())
@@ -75,7 +75,7 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 			err = s.verdictError(v)
 		}
 		if err == nil && odd > maxGaps {
-			err = errors.New("the hub does not come to a verdict")
+			err = errors.New("the hub keeps asking to resend the batch")
 		}
 		if err != nil {
 			return progress, err
@@ -83,7 +83,7 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 	}
 }
 
-// moved takes in a watermark the hub has stated.
+// applyWatermark checks a watermark from the hub and moves the cursor to it.
 func (s *Spoke) moved(ctx context.Context, l *lane, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
 	if err := l.confirm(seq, hash); err != nil {
 		return err
@@ -91,9 +91,8 @@ func (s *Spoke) moved(ctx context.Context, l *lane, seq journal.Seq, hash journa
 	return s.moveTo(ctx, l, seq, hash, hubTime)
 }
 
-// ready returns the first lane with something that is due: the register goes before
-// the access log. What was written since the last look at the clock waits for more,
-// unless it is enough already. nil: none.
+// nextLane returns the first lane with records due, or nil. The register precedes the access
+// log. Records written after markAllDue are due only if they reach the threshold.
 func (s *Spoke) ready() (*lane, error) {
 	for _, l := range s.lanes {
 		head, _ := l.Head()
@@ -107,14 +106,14 @@ func (s *Spoke) ready() (*lane, error) {
 	return nil, nil
 }
 
-// errEnough ends a reading.
+// errStopRead ends Outbox.Read early.
 var errEnough = errors.New("enough")
 
-// slowRecords go in a batch on a slow line: a few seconds' worth, so that people see the
-// numbers move, and another node has little to ask for again.
+// slowRecords is the batch size on a slow connection. It takes a few seconds, so users see
+// progress and little is resent after a change of leader.
 const slowRecords = 500
 
-// cut makes the next batch of a lane unless one is under way already.
+// prepareBatch encodes the lane's next batch unless it is already pending.
 func (s *Spoke) cut(ctx context.Context, l *lane) error {
 	if l.pending != nil && l.pending.first == l.done+1 {
 		return nil
@@ -129,10 +128,10 @@ func (s *Spoke) cut(ctx context.Context, l *lane) error {
 	}
 	src := batch.Source{Origin: l.origin, Secret: s.o.Secret, PreHash: pre, Records: recs}
 	limits := s.o.Limits
-	if s.o.Dialer != nil && s.o.Dialer.Slow() && (limits.Records == 0 || limits.Records > slowRecords) { // a courier has no line
+	if s.o.Dialer != nil && s.o.Dialer.Slow() && (limits.Records == 0 || limits.Records > slowRecords) { // a Courier has no Dialer
 		limits.Records = slowRecords
 	}
-	// A courier's file may be on its way. Ending where its batch ends lets any hub take both.
+	// A courier file may be in transit. Ending where its batch ends lets any hub accept both.
 	if end := s.o.State.nextCut(l.done); end > 0 && l.origin.Lane == journal.LaneRegister {
 		src.Records = recs[:min(len(recs), int(end-l.done))]
 	}
@@ -144,15 +143,15 @@ func (s *Spoke) cut(ctx context.Context, l *lane) error {
 	if err != nil {
 		return err
 	}
-	// What is signed must be what the journal says, not what was read of it.
+	// Check the batch against the journal's own hash, in case the records were read incorrectly.
 	if own, err := l.HashAt(recs[n-1].Seq); err != nil || own != out.PostHash {
-		return errors.Join(errors.New("the journal's records do not lead to its own hash"), err)
+		return errors.Join(errors.New("journal records do not match the journal's chain hash"), err)
 	}
 	l.pending = &pending{first: l.done + 1, out: out}
 	return nil
 }
 
-// take reads what may fit in one batch.
+// readBatch reads as many pending records as may fit in one batch.
 func (l *lane) take(ctx context.Context) ([]journal.Record, error) {
 	var recs []journal.Record
 	raw := 0

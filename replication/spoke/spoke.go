@@ -14,42 +14,41 @@ import (
 	"tramxa/replication/link"
 )
 
-// Outbox is what spoke needs of a journal: it is the journal after the
-// acknowledged sequence. The methods may be called from any goroutine.
+// Outbox is one journal lane together with its cursor. It must be safe for concurrent use.
 type Outbox interface {
-	// Head returns the last durable record and the chain there.
+	// Head returns the sequence and chain hash of the last durable record.
 	Head() (journal.Seq, journal.Hash)
-	// HashAt returns the chain at any sequence from 0 (the base) to the head.
+	// HashAt returns the chain hash at any sequence from 0 (the base) to the head.
 	HashAt(journal.Seq) (journal.Hash, error)
 	// Read calls fn for each record from a sequence up to the head. The record
 	// may alias a buffer that is used again after fn returns.
 	Read(ctx context.Context, from journal.Seq, fn func(journal.Record) error) error
 	// Wait returns when the head is above after.
 	Wait(ctx context.Context, after journal.Seq) error
-	// Acked returns the cursor: what the hub has committed, as known here.
+	// Acked returns the cursor: the last record known to be committed at the hub.
 	Acked() journal.Seq
-	// SetAcked moves the cursor, durably. It may move back: a hub restored from
-	// an old backup wants records again. hubTime is the hub's clock, or zero.
+	// SetAcked durably sets the cursor. The cursor moves back if the hub was restored from an
+	// old backup. hubTime is the hub's time, or zero.
 	SetAcked(ctx context.Context, seq journal.Seq, hash journal.Hash, hubTime time.Time) error
 }
 
-// Errors that stop the sending. Nothing is sent while one stands; the spoke asks
-// the hub again every Options.StoppedRetry.
+// Errors that prevent sending. ErrUnregistered is retried with the usual backoff; after the
+// others, the spoke retries every Options.StoppedRetry.
 var (
 	ErrRewound      = errors.New("this station is behind what the hub has already committed; was it restored from a backup?")
-	ErrForked       = errors.New("the hub has committed other records at the same places; is there a copy of this station?")
-	ErrFenced       = errors.New("the hub has closed this copy of the station off; another one is in its place")
+	ErrForked       = errors.New("the hub has different records with the same sequence numbers; is there a copy of this station?")
+	ErrFenced       = errors.New("the hub has closed this copy of the station off (fenced); another installation has replaced it")
 	ErrUnregistered = errors.New("the hub does not know this station; has its registration been added there?")
 	ErrRejected     = errors.New("the hub rejects this station's records")
 )
 
-// ErrClosed is ErrFenced by an operator's word, which nobody takes back.
+// ErrClosed wraps ErrFenced and means that an operator has closed the station permanently.
 var ErrClosed = fmt.Errorf("%w; the station is closed for good: ask the province for a successor", ErrFenced)
 
-// ErrReplaced is ErrFenced for an installation that an operator has replaced.
+// ErrReplaced wraps ErrFenced and means that an operator has replaced this installation.
 var ErrReplaced = fmt.Errorf("%w; export a courier file here and import it on the new PC", ErrFenced)
 
-// Options of a Spoke.
+// Options configure a Spoke or a Courier.
 type Options struct {
 	Outbox    Outbox                   // required: the register's lane
 	Access    Outbox                   // the access log's lane; nil: not sent
@@ -58,27 +57,27 @@ type Options struct {
 	Signer    ed25519.PrivateKey       // required: the station's key
 	Dialer    *link.Dialer             // required
 	Addresses []string                 // required: "host:port" of the hub's nodes
-	Install   [16]byte                 // of the data directory
+	Install   [16]byte                 // installation ID of the data directory
 	Boot      [8]byte                  // random, of this process
 	App       string                   // program version
-	Metered   bool                     // every byte costs: the link ends with the last answer
-	Pace      Pace                     // when to send, and to look in
+	Metered   bool                     // the connection is billed by volume: close the link when nothing is due
+	Pace      Pace                     // when to send and poll
 	Limits    batch.Limits             // zero: the format's bounds
 	Log       *slog.Logger             // nil: discarded
 	Clock     func() (time.Time, bool) // the station's clock and whether it can be trusted; nil: time.Now, true
-	Ails      func() link.Ails         // what is wrong at the station, for the hub; nil: nothing
+	Ails      func() link.Ails         // returns the faults to report to the hub; may be nil
 	OnChange  func()                   // called after the status changed; must not block
-	Folds     func(level uint8)        // called at each welcome with the level that the hub folds; nil: nobody
-	Welcomed  func(link.Welcome)       // called after Folds, also for a courier's welcome; nil: nobody
-	// Calendar stores the province's calendar from a courier's answer, written at asOf; nil: it is ignored.
+	Folds     func(level uint8)        // called at each welcome with the hub's data level; may be nil
+	Welcomed  func(link.Welcome)       // called after OnLevel, also for a courier response; may be nil
+	// Calendar, if not nil, stores the province's calendar from a courier response written at asOf.
 	Calendar func(calendar []byte, asOf time.Time) error
-	// Copy names the copy of the station that waits for a mint number of its own, and
-	// Granted hears the number; nil: none waits.
+	// MintRequest, if not nil, returns the name of this copy of the station and whether it
+	// needs its own mint. OnMint receives the granted mint.
 	Copy      func() (name [16]byte, waits bool)
 	Granted   func(name [16]byte, mint uint32)
-	News      func(word string) // called at each welcome; see link.Welcome.News; nil: nobody
-	Known     Contact           // the last contact of the process before; zero: none, so the hub is contacted at once
-	Contacted func(Contact)     // called after each contact, with what Known should be next time; nil: nobody
+	News      func(word string) // called at each welcome with link.Welcome.News; may be nil
+	Known     Contact           // from the previous process; if zero, the hub is contacted at once
+	Contacted func(Contact)     // called after each contact with the next LastContact; may be nil
 
 	Files   Files         // nil: no files are replicated
 	State   *State        // nil: kept in memory
@@ -90,25 +89,25 @@ type Options struct {
 	StoppedRetry time.Duration // 0: 1 h
 }
 
-// Contact is what is worth knowing of a contact with the hub in the next process.
+// Contact describes a contact with the hub. The station stores the last one across restarts.
 type Contact struct {
 	At     time.Time // by the station's clock
-	Leader string    // address of the node that led
+	Leader string    // address of the leader
 }
 
-// Stage says what a spoke is doing.
+// Stage is the current activity of a Spoke.
 type Stage string
 
 // The stages.
 const (
 	StageIdle       Stage = "idle"       // nothing to send
-	StageConnecting Stage = "connecting" // dialling, or in hello
-	StageSending    Stage = "sending"    // a batch is under way
+	StageConnecting Stage = "connecting" // dialing or waiting for the welcome
+	StageSending    Stage = "sending"    // a batch is in flight
 	StageWaiting    Stage = "waiting"    // for the next attempt after a failure
-	StageStopped    Stage = "stopped"    // LastError says why; people must act
+	StageStopped    Stage = "stopped"    // needs an operator; see LastError
 )
 
-// Status is what the pages and the command line show.
+// Status is the replication status of a station, as shown by the web pages and the command line.
 type Status struct {
 	Stage     Stage
 	Acked     journal.Seq // of the register's lane, committed at the hub
@@ -117,26 +116,26 @@ type Status struct {
 	LastError error     // of the last attempt; nil after a success
 	Connected bool
 	Checked   time.Time     // when the last failed attempt began, or the last link ended
-	Under     bool          // something that waits is on its way, over as many links as that takes
-	Left      time.Duration // how long that will take by what it took so far; 0: not known yet
-	Down      time.Time     // since when the hub cannot be reached; zero: it can, as far as known
+	Under     bool          // pending records are being sent, possibly over several links
+	Left      time.Duration // estimated time to send them; 0: unknown
+	Down      time.Time     // since when the hub has been unreachable; zero if it is not known to be
 	Hub       string        // address of the node connected, or tried last
-	Leaves    time.Time     // when what waits is sent by itself, by the station's clock; zero: nothing waits, or it is being sent
+	Leaves    time.Time     // when pending records will be sent, by the station's clock; zero if there are none or they are being sent
 }
 
-// Spoke sends what an Outbox holds.
+// Spoke replicates the records of an Outbox to the hub.
 type Spoke struct {
 	o     Options
 	lanes []*lane
 	wake  chan struct{}
 	next  int    // index of the address to try
-	lead  string // address the hub named as the leader's
+	lead  string // address of the last known leader
 
 	last   time.Time // of the last contact, by the station's clock; zero: none yet
-	began  time.Time // when what is on its way left, and what the hub had of the register then
+	began  time.Time // when the current transfer started; from is the register cursor at that time
 	from   journal.Seq
-	wanted bool     // Now was called, and no contact has come of it yet
-	asking [16]byte // the copy for which the last hello wants a mint number; zero none
+	wanted bool     // SyncNow was called and no contact has followed yet
+	asking [16]byte // name in the last hello's mint request, or zero
 
 	said   link.Ails // in the last hello
 	saidAt time.Time // of that hello or the last batch, by the station's clock
@@ -145,27 +144,27 @@ type Spoke struct {
 	status Status
 }
 
-// lane is one outbox with what is under way of it.
+// lane is an Outbox with its transfer state.
 type lane struct {
 	Outbox
 	origin  journal.Origin
-	done    journal.Seq // what the hub has, as it said last
-	goal    journal.Seq // up to here it is due
+	done    journal.Seq // the hub's last reported watermark
+	goal    journal.Seq // records up to here are due
 	pending *pending
 
-	oldest  journal.Seq // the record that written is about
+	oldest  journal.Seq // the record whose time is cached in written
 	written time.Time
 }
 
-// pending is a batch cut and perhaps partly sent. It is kept over links, so that
-// the hub can go on at the byte where the last one was cut.
+// pending is an encoded batch that may be partly sent. It outlives links, so that the hub can
+// resume it.
 type pending struct {
 	first journal.Seq
 	out   link.Outgoing
-	there int // bytes that the hub was known to hold at best
+	there int // most bytes that the hub has acknowledged
 }
 
-// New makes a Spoke. Run starts it.
+// New returns a Spoke. Call Run to start it.
 func New(o Options) (*Spoke, error) {
 	if o.Dialer == nil || len(o.Addresses) == 0 {
 		return nil, errors.New("spoke: dialer and an address are required")
@@ -173,7 +172,7 @@ func New(o Options) (*Spoke, error) {
 	return prepare(o)
 }
 
-// prepare is New without a line.
+// prepare is New without the need for a Dialer and Addresses.
 func prepare(o Options) (*Spoke, error) {
 	if o.Outbox == nil || len(o.Signer) != ed25519.PrivateKeySize || o.Origin.Station == 0 || o.Origin.Epoch == 0 {
 		return nil, errors.New("spoke: outbox, origin and signer are required")
@@ -213,7 +212,7 @@ func orDefault(d, def time.Duration) time.Duration {
 	return d
 }
 
-// Status returns the present state. Safe from any goroutine.
+// Status returns the current status. It is safe for concurrent use.
 func (s *Spoke) Status() Status {
 	s.mu.Lock()
 	st := s.status
@@ -223,7 +222,7 @@ func (s *Spoke) Status() Status {
 	return st
 }
 
-// Now ends a wait: the spoke tries at once. Safe from any goroutine.
+// SyncNow makes the spoke contact the hub immediately. It is safe for concurrent use.
 func (s *Spoke) Now() {
 	select {
 	case s.wake <- struct{}{}:

@@ -15,8 +15,8 @@ import (
 	"tramxa/replication/link/linktest"
 )
 
-// TestLinkCutAnywhere cuts the first connections of a month's exchange after
-// every n-th byte; each record must take effect once and in order.
+// TestLinkCutAnywhere drops the first connections after every n-th byte. Each record must be
+// applied once and in order.
 func TestLinkCutAnywhere(t *testing.T) {
 	node := newNode(t)
 	run := func(t *testing.T, cut func(int) int, fault func(int) error) (bytes int) {
@@ -69,8 +69,7 @@ func TestLinkCutAnywhere(t *testing.T) {
 	})
 }
 
-// TestBatchLargerThanAnyConnection sends a batch over connections that each die
-// before it could pass whole: the hub goes on at the byte.
+// TestBatchLargerThanAnyConnection sends a batch over connections that each drop before it is complete.
 func TestBatchLargerThanAnyConnection(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -109,8 +108,6 @@ func TestBatchLargerThanAnyConnection(t *testing.T) {
 	})
 }
 
-// TestHubRestoredFromOldBackupGetsRecordsAgain is case 5: the watermark goes
-// back and the station sends again.
 func TestHubRestoredFromOldBackupGetsRecordsAgain(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -130,8 +127,7 @@ func TestHubRestoredFromOldBackupGetsRecordsAgain(t *testing.T) {
 	})
 }
 
-// TestMeteredLineClosesWhenIdle: and opens again by itself when something is
-// written.
+// TestMeteredLinkClosesWhenIdle also checks that a new record reopens the link.
 func TestMeteredLineClosesWhenIdle(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -184,7 +180,6 @@ func TestQuietLinkStaysOpen(t *testing.T) {
 	})
 }
 
-// TestHubAwayAndBack: the spoke backs off and finds the hub again.
 func TestHubAwayAndBack(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -220,8 +215,6 @@ func (f follower) Hello(context.Context, link.Hello) (link.Welcome, error) {
 	return link.Welcome{Status: link.StatusNotLeader, Leader: f.leader}, nil
 }
 
-// TestSpokeFollowsToTheLeader: a follower names the leader, and the next
-// connection goes there.
 func TestSpokeFollowsToTheLeader(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -261,7 +254,6 @@ func (f folding) Hello(ctx context.Context, h link.Hello) (link.Welcome, error) 
 	return w, err
 }
 
-// TestTheHubTellsItsLevel: at each welcome the station hears what the hub folds.
 func TestTheHubTellsItsLevel(t *testing.T) {
 	node := newNode(t)
 	for _, level := range []uint32{1, 2, 12} {

@@ -13,15 +13,15 @@ import (
 
 const (
 	stateVersion = 1
-	maxCuts      = 2000 // five years of daily files without an answer
+	maxCuts      = 2000 // five years of daily files without a response
 
 	// maxClockLead is how far a stored time may be ahead of the station's clock. A later one
-	// came from a wrong clock and must not block the hub's answers.
+	// came from a wrong clock and must not block the hub's responses.
 	maxClockLead = 24 * time.Hour
 )
 
-// State is what a station stores about delivery, besides the cursor. Its Spoke and its Carriers
-// share one. The zero State is kept in memory only. Losing it loses no record.
+// State is what a station stores about delivery, besides the cursor. Its Spoke and its Couriers
+// share one. The zero State is held in memory only. Losing it loses no record.
 type State struct {
 	// Save stores the encoded state durably. It may be nil.
 	Save func([]byte) error
@@ -98,10 +98,10 @@ func (s *State) addCuts(cuts []journal.Seq, acked journal.Seq) error {
 	})
 }
 
-// save is State.update for a caller that goes on when the disk is full.
+// save is State.update for a caller that continues when the disk is full.
 func (s *Spoke) save(change func(*stateFile)) {
 	if err := s.o.State.update(change); err != nil {
-		s.o.Log.Warn("the delivery state is not saved", "error", err)
+		s.o.Log.Warn("cannot save the delivery state", "error", err)
 	}
 }
 
@@ -110,10 +110,10 @@ func (s *Spoke) before(t, stored time.Time) bool {
 	return t.Before(stored) && stored.Sub(s.now()) < maxClockLead
 }
 
-// hubLost records that the hub lacked acknowledged records at the given time. Answers that
-// it wrote earlier are void.
+// hubLost records that the hub lacked acknowledged records at the given time. Responses that it
+// wrote earlier are void.
 func (s *Spoke) hubLost(at time.Time) {
-	at = at.Truncate(time.Second) // answers state whole seconds
+	at = at.Truncate(time.Second) // responses have whole seconds
 	s.save(func(v *stateFile) {
 		if !s.before(at, v.Lost) {
 			v.Lost = at
@@ -124,7 +124,7 @@ func (s *Spoke) hubLost(at time.Time) {
 	}
 }
 
-// forget moves the cursors to the start, because the hub does not know the station.
+// resetCursors moves the cursors to the start, because the hub does not know the station.
 func (s *Spoke) forget(ctx context.Context, at time.Time) error {
 	if s.lanes[0].Acked() > 0 {
 		s.o.Log.Error("the hub no longer knows this station; all records wait until it is registered again")
@@ -147,7 +147,7 @@ func (s *Spoke) forget(ctx context.Context, at time.Time) error {
 	return nil
 }
 
-// known records that the hub knows the station.
+// markKnown records that the hub knows the station.
 func (s *Spoke) known() {
 	if s.o.State.Forgotten() {
 		s.save(func(v *stateFile) { v.Forgotten = false })

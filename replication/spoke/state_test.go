@@ -123,7 +123,7 @@ func TestForgottenStationFindsOut(t *testing.T) {
 	})
 }
 
-// TestNoticeAndOldAnswers checks the order of a courier's answers around a restore of the hub.
+// TestNoticeAndOutdatedResponses checks the order of courier responses around a restore of the hub.
 func TestNoticeAndOldAnswers(t *testing.T) {
 	node := newNode(t)
 	out := newOutbox(t, filepath.Join(t.TempDir(), "j"))

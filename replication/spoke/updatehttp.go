@@ -15,13 +15,13 @@ import (
 	"tramxa/replication/link"
 )
 
-// answer is a response; failure says what a status other than success means.
+// response is an HTTP response; failure is the error for an unsuccessful status.
 type answer struct {
 	*http.Response
 	failure error
 }
 
-// client speaks HTTP/1.1 over the dialer's TLS.
+// client returns an HTTP/1.1 client that uses the dialer's TLS configuration.
 func (u *Updates) client() *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
@@ -63,7 +63,7 @@ func (u *Updates) do(ctx context.Context, c *http.Client, method, addr, path str
 	return a, nil
 }
 
-// failureOf turns a status into the error that says what to do about it.
+// failureOf returns the error for an unsuccessful response.
 func failureOf(resp *http.Response) error {
 	b, err := io.ReadAll(io.LimitReader(resp.Body, 4<<10))
 	if err != nil {
@@ -81,16 +81,16 @@ func failureOf(resp *http.Response) error {
 	case http.StatusNotFound:
 		return link.ErrNoPart
 	case http.StatusConflict:
-		return fmt.Errorf("%w: the hub says: %s", link.ErrSenseless, strings.TrimSpace(string(b)))
+		return fmt.Errorf("%w: hub responded: %s", link.ErrSenseless, strings.TrimSpace(string(b)))
 	case http.StatusServiceUnavailable:
-		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After")) // absent or odd: our own wait
+		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After")) // if absent or invalid, the usual backoff applies
 		return errors.Join(link.ErrNotYet, &busyError{time.Duration(min(max(seconds, 0), 3600)) * time.Second})
 	}
 	return fmt.Errorf("%w: http status %d", link.ErrProtocol, resp.StatusCode)
 }
 
-// anyNode calls fn with one node after the other until one answers; what
-// each said in place of an answer is in the error.
+// anyNode calls fn with each node in turn until it succeeds or fails permanently. If all nodes
+// fail, it returns all their errors.
 func (u *Updates) anyNode(ctx context.Context, fn func(ctx context.Context, c *http.Client, addr string) error) error {
 	if u.Dialer == nil || len(u.Addresses) == 0 {
 		return errors.New("spoke: updates need a dialer and the hub's addresses")

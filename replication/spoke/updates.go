@@ -18,17 +18,16 @@ import (
 	"tramxa/replication/link"
 )
 
-// ErrAltered means that the bytes fetched are not the part that was offered.
-var ErrAltered = errors.New("the part is not what was offered")
+// ErrPartMismatch means that a downloaded part does not have the offered size or hash.
+var ErrAltered = errors.New("downloaded part does not match the offer")
 
-// Updates asks the hub for newer releases, fetches their parts and tells how they
-// went. It verifies hashes, never signatures: those are for who puts a release
-// in place. It decides no time of day either. For one goroutine at a time.
+// Updates checks the hub for newer releases, downloads their parts and reports installation
+// progress. It verifies hashes; the caller verifies signatures and chooses when to update. It
+// is not safe for concurrent use.
 type Updates struct {
 	Dialer    *link.Dialer // required
 	Addresses []string     // required: "host:port" of the hub's nodes
-	// Busy says that the line is wanted for records; a fetch waits meanwhile.
-	// Nil: never.
+	// Busy, if not nil, reports whether records are being sent. Fetch pauses while it returns true.
 	Busy func() bool
 	Log  *slog.Logger // nil: discarded
 
@@ -38,7 +37,7 @@ type Updates struct {
 	next int // address to try first
 }
 
-// File is where a part goes; *os.File is one.
+// File is the destination of a download. *os.File implements it.
 type File interface {
 	io.ReaderAt
 	io.WriterAt
@@ -67,9 +66,8 @@ func (u *Updates) Check(ctx context.Context, a link.Asking) (*link.Offer, error)
 	return offer, err
 }
 
-// Report tells the hub how far this station is with a release; nil when that is
-// committed. The caller keeps it until then, and may send it again at will.
-// Words too long or not plain are made to fit.
+// Report sends the station's progress with a release and returns nil once it is committed. It
+// may be retried. Version and Reason are truncated and stripped of control characters.
 func (u *Updates) Report(ctx context.Context, r link.Report) error {
 	r.Version, r.Reason = plain(r.Version, link.MaxVersion), plain(r.Reason, link.MaxReason)
 	return u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
@@ -85,11 +83,11 @@ func (u *Updates) Report(ctx context.Context, r link.Report) error {
 			}
 			addr = elsewhere.Leader
 		}
-		return errors.New("the hub's nodes name each other as leader")
+		return errors.New("too many leader redirects")
 	})
 }
 
-// plain makes one line of valid text of at most max bytes.
+// sanitize returns s as one line of valid UTF-8 of at most max bytes.
 func plain(s string, max int) string {
 	s = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
@@ -104,14 +102,14 @@ func plain(s string, max int) string {
 	return s
 }
 
-// Fetch brings a part to a file of which the first have bytes are there already,
-// and returns how many are there in the end; another Fetch goes on from them. Cut
-// lines are taken up again at the byte, at any node. nil: the file holds the part,
-// its hash is right. ErrAltered: begin again with nothing. link.ErrNoPart: it is
-// not offered any more.
+// Fetch downloads part p into a file that already holds its first have bytes. It returns the
+// number of bytes now present, from which another call can resume. After a disconnect it
+// resumes on any node. A nil error means that the file is complete and its hash is verified.
+// After ErrPartMismatch the download must restart from zero. link.ErrNoPart means that the part
+// is no longer offered.
 func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have int64) (int64, error) {
 	if have < 0 || have > p.Size {
-		return 0, fmt.Errorf("%w: %d bytes are there, the part has %d", ErrAltered, have, p.Size)
+		return 0, fmt.Errorf("%w: file has %d bytes, part has %d", ErrAltered, have, p.Size)
 	}
 	c := u.client()
 	defer c.CloseIdleConnections()
@@ -131,7 +129,7 @@ func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have i
 			return have, errors.Join(err, ctx.Err())
 		}
 		u.next++
-		u.log().Info("fetching a part goes on", "part", p.SHA256.String()[:8], "have", have, "size", p.Size, "error", err)
+		u.log().Info("retrying part download", "part", p.SHA256.String()[:8], "have", have, "size", p.Size, "error", err)
 		if err := u.pause(ctx, failures, err); err != nil {
 			return have, err
 		}
@@ -146,7 +144,7 @@ func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have i
 	return have, nil
 }
 
-// fetchOn asks one node for the rest and returns how many bytes came.
+// fetchOnce requests the rest of the part from one node and returns the number of bytes received.
 func (u *Updates) fetchOn(ctx context.Context, c *http.Client, p link.OfferedPart, to File, have int64) (int64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -164,7 +162,7 @@ func (u *Updates) fetchOn(ctx context.Context, c *http.Client, p link.OfferedPar
 	case resp.StatusCode == http.StatusOK && have == 0 && resp.ContentLength == p.Size:
 	case resp.StatusCode == http.StatusPartialContent && resp.Header.Get("Content-Range") == want:
 	default:
-		return 0, fmt.Errorf("%w: the hub has another size of it", ErrAltered)
+		return 0, fmt.Errorf("%w: the hub reports a different size", ErrAltered)
 	}
 	got, b := int64(0), make([]byte, 16<<10)
 	for got < p.Size-have {
@@ -187,13 +185,13 @@ func (u *Updates) fetchOn(ctx context.Context, c *http.Client, p link.OfferedPar
 	return got, nil
 }
 
-// localError is this machine's own trouble; another node would not help.
+// localError is an error on this machine, which another node cannot fix.
 type localError struct{ error }
 
 func (e *localError) Unwrap() error { return e.error }
 
-// final tells what another node would not answer otherwise. A key that is not
-// known is none of it: a node that is behind may not have heard of it yet.
+// isPermanent reports whether another node would fail with the same error. A rejected key is
+// not permanent, because a lagging node may not know it yet.
 func final(err error) bool {
 	var local *localError
 	return errors.As(err, &local) || errors.Is(err, link.ErrFencedOut) || errors.Is(err, link.ErrNoPart) || errors.Is(err, ErrAltered)
@@ -206,7 +204,7 @@ func stallCause(ctx context.Context, err error) error {
 	return err
 }
 
-// yield waits while the line is wanted for records.
+// yield waits while records are being sent.
 func (u *Updates) yield(ctx context.Context) error {
 	for u.Busy != nil && u.Busy() {
 		select {

@@ -26,7 +26,7 @@ func (w *world) updates(t *testing.T) *Updates {
 	return &Updates{Dialer: w.dialer(t), Addresses: []string{"hub:1", "hub:2", "hub:3"}}
 }
 
-// updatesWorld is a world whose hub offers release 9 with the given parts.
+// updatesWorld returns a fixture whose hub offers release 9 with the given parts.
 func updatesWorld(t *testing.T, node *identity.Node, parts ...[]byte) (*world, *linktest.Releases, *link.Offer) {
 	t.Helper()
 	w := newWorld(t, node)
@@ -38,7 +38,7 @@ func updatesWorld(t *testing.T, node *identity.Node, parts ...[]byte) (*world, *
 	return w, r, offer
 }
 
-// end stops the hub and lets lines that hang in a close give up.
+// end stops the hub and lets blocked closes time out.
 func (w *world) end() {
 	w.stop()
 	time.Sleep(time.Minute)
@@ -63,7 +63,7 @@ func newFile(t *testing.T) *os.File {
 	return f
 }
 
-// TestCheck: the question arrives as asked, and nothing newer is no error.
+// TestCheck checks that the query arrives unchanged and that having no newer release is not an error.
 func TestCheck(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -90,9 +90,8 @@ func TestCheck(t *testing.T) {
 	})
 }
 
-// TestPartComesOverCutLines: whatever the length a line carries before it is cut,
-// the part arrives whole, each byte once, as long as a line carries more than its
-// own handshake.
+// TestPartDownloadResumes checks that each byte arrives once, as long as each connection
+// outlasts its handshake.
 func TestPartComesOverCutLines(t *testing.T) {
 	node := newNode(t)
 	part := noise(150_000)
@@ -113,8 +112,6 @@ func TestPartComesOverCutLines(t *testing.T) {
 	}
 }
 
-// TestFetchGoesOnAfterARestart: what came before the program was stopped counts,
-// and is verified with the rest.
 func TestFetchGoesOnAfterARestart(t *testing.T) {
 	node := newNode(t)
 	part := noise(80_000)
@@ -163,8 +160,6 @@ func TestFetchGoesOnAfterARestart(t *testing.T) {
 	})
 }
 
-// TestUpdatesAreAnsweredByName: each answer of a hub that is none means one thing
-// to do.
 func TestUpdatesAreAnsweredByName(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -209,7 +204,6 @@ func TestUpdatesAreAnsweredByName(t *testing.T) {
 	})
 }
 
-// TestReportsAreMadeToFit: a long or odd reason must not keep a report back.
 func TestReportsAreMadeToFit(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -227,8 +221,6 @@ func TestReportsAreMadeToFit(t *testing.T) {
 	})
 }
 
-// TestRecordsComeFirst: a fetch stands still while the line is wanted for
-// records, and goes on afterwards.
 func TestRecordsComeFirst(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -244,7 +236,6 @@ func TestRecordsComeFirst(t *testing.T) {
 	})
 }
 
-// TestStrangerGetsNoUpdates: a key the hub does not know ends the handshake.
 func TestStrangerGetsNoUpdates(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -94,7 +94,7 @@ func (o *outbox) write(t *testing.T, n int, salt string) {
 	}
 }
 
-// world is one hub end with an honest intake, and the means to dial it.
+// world is a test fixture: a link server with a linktest.Intake, and a network to dial it.
 type world struct {
 	intake *linktest.Intake
 	node   *identity.Node
@@ -120,7 +120,7 @@ func newNode(t *testing.T) *identity.Node {
 	return node
 }
 
-// newWorld starts a hub end; inside a synctest bubble everything stays in it.
+// newWorld starts a link server that stays within a synctest bubble.
 func newWorld(t *testing.T, node *identity.Node) *world {
 	t.Helper()
 	return newWorldOf(t, node, nil)
@@ -141,7 +141,7 @@ func newWorldOf(t *testing.T, node *identity.Node, wrap func(link.Intake) link.I
 	return w
 }
 
-// serve starts the hub end; w.stop ends it, and it may be started again.
+// serve starts the link server, also after w.stop.
 func (w *world) serve(t *testing.T) {
 	t.Helper()
 	var intake link.Intake = w.intake
@@ -210,7 +210,7 @@ func until(t *testing.T, limit time.Duration, what string, ok func() bool) {
 	}
 }
 
-// sameRecords compares what took effect with what the journal holds.
+// sameRecords compares the accepted records with the journal.
 func sameRecords(t *testing.T, in *linktest.Intake, out *outbox) {
 	t.Helper()
 	effects := in.Effects(7, journal.LaneRegister)

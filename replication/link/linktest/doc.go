@@ -1,7 +1,4 @@
-// Package linktest owns a hub's intake that keeps everything in memory and
-// enforces the table of acceptance to the letter: duplicate, gap, fork, fenced
-// and unregistered are decided as the hub's state machine decides them. Tests of
-// the station's end and the measurement of the wire run against it; what it has
-// taken can be compared with what a station holds. It folds nothing and keeps
-// nothing beyond its process: it is no hub.
+// Package linktest provides in-memory implementations of link.Intake and link.Releases, for
+// testing stations and measuring traffic. Intake accepts and rejects batches by the same rules
+// as the hub's state machine, but does not fold or persist records.
 package linktest

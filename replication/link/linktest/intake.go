@@ -18,8 +18,8 @@ import (
 
 // Intake is a link.Intake in memory. The zero value is ready.
 type Intake struct {
-	// Fault, when set, is asked after each batch has been decided and may turn
-	// the answer into "outcome unknown". Set it before the first link.
+	// Fault, if not nil, is called after each batch is processed. Submit returns its error in
+	// place of the result. Set it before the first link opens.
 	Fault func(taken int) error
 
 	mu       sync.Mutex
@@ -47,11 +47,10 @@ type archived struct {
 	raw         []byte
 }
 
-// ErrLost is a Fault: the batch was decided, the answer is lost.
+// ErrLost is an error for Fault that simulates a lost response.
 var ErrLost = errors.New("outcome unknown")
 
-// Register grants an epoch. A higher one fences those before it and starts new
-// lanes.
+// Register registers an epoch. It fences the station's earlier epochs and starts new lanes.
 func (in *Intake) Register(r identity.Registration) error {
 	if err := r.Check(); err != nil {
 		return err
@@ -81,8 +80,8 @@ func (in *Intake) Register(r identity.Registration) error {
 	return nil
 }
 
-// Known is an identity.Known: any epoch's key may connect, to be told where it
-// stands.
+// Known implements identity.Known. It accepts the key of any registered epoch, so that a fenced
+// station learns its status.
 func (in *Intake) Known(s journal.Station, key ed25519.PublicKey) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -96,7 +95,7 @@ func (in *Intake) Known(s journal.Station, key ed25519.PublicKey) bool {
 	return false
 }
 
-// Effects returns the records taken from a lane, in the order they took effect.
+// Records returns the accepted records of a lane, in the order of acceptance.
 func (in *Intake) Effects(s journal.Station, n journal.Lane) []journal.Record {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -106,8 +105,7 @@ func (in *Intake) Effects(s journal.Station, n journal.Lane) []journal.Record {
 	return nil
 }
 
-// Forget takes the state of a lane back to a sequence, as if the hub had been
-// restored from an old backup.
+// Rewind truncates a lane to a sequence, as if the hub had been restored from an old backup.
 func (in *Intake) Forget(s journal.Station, n journal.Lane, to journal.Seq) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -116,7 +114,7 @@ func (in *Intake) Forget(s journal.Station, n journal.Lane, to journal.Seq) {
 	l.batches = slices.DeleteFunc(l.batches, func(a archived) bool { return a.last > to })
 }
 
-// Archived gives a batch of the present epoch back.
+// Archived implements link.Archive for the current epoch.
 func (in *Intake) Archived(_ context.Context, s journal.Station, p link.Place) ([]byte, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -132,7 +130,7 @@ func (in *Intake) Archived(_ context.Context, s journal.Station, p link.Place) (
 	return nil, nil
 }
 
-// Hello answers by state.
+// Hello implements link.Intake.
 func (in *Intake) Hello(_ context.Context, h link.Hello) (link.Welcome, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -177,7 +175,7 @@ func (l *lane) mark() link.Mark {
 	return link.Mark{Seq: journal.Seq(n), Hash: l.hashes[n]}
 }
 
-// Take decides about a batch.
+// Submit implements link.Intake.
 func (in *Intake) Take(_ context.Context, b []byte) (link.Verdict, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -225,7 +223,7 @@ func (in *Intake) decide(b []byte) link.Verdict {
 	return v
 }
 
-// take is the table of acceptance for a batch that is sound in itself.
+// take applies the acceptance table to a verified batch.
 func (l *lane) take(b *batch.Batch, secret journal.Secret) link.Verdict {
 	m := l.mark()
 	v := link.Verdict{Seq: m.Seq, Hash: m.Hash}
@@ -256,7 +254,7 @@ func (l *lane) take(b *batch.Batch, secret journal.Secret) link.Verdict {
 	return v
 }
 
-// forks tells whether a batch that overlaps the watermark differs below it.
+// forks reports whether a batch that overlaps the watermark differs from the accepted records.
 func (l *lane) forks(b *batch.Batch, secret journal.Secret) bool {
 	c := journal.Chain{Secret: secret, Lane: b.Origin.Lane, Seq: b.First - 1, Hash: b.PreHash}
 	for _, rec := range b.Records {

@@ -14,8 +14,8 @@ import (
 // Releases is a link.Releases in memory with at most one release. The zero value
 // offers nothing.
 type Releases struct {
-	// Fault, when set, is asked before each answer and may put an error in its
-	// place. Set it before the first request.
+	// Fault, if not nil, is called before each request, which fails with its error. Set it
+	// before the first request.
 	Fault func() error
 
 	mu      sync.Mutex
@@ -41,21 +41,21 @@ func (r *Releases) Publish(sequence uint64, system string, parts ...[]byte) *lin
 	return o
 }
 
-// Alter replaces what is given out under a hash.
+// Corrupt replaces the content served for the part with hash h.
 func (r *Releases) Alter(h link.Hash, content []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.files[h] = content
 }
 
-// Asked returns the questions so far.
+// Queries returns the update queries received so far.
 func (r *Releases) Asked() []link.Asking {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return append([]link.Asking(nil), r.asked...)
 }
 
-// Reports returns the reports taken so far.
+// Reports returns the reports received so far.
 func (r *Releases) Reports() []link.Report {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -69,7 +69,7 @@ func (r *Releases) fault() error {
 	return nil
 }
 
-// Offer offers the release to whoever runs a lower one.
+// Offer returns the release if the station runs an older one.
 func (r *Releases) Offer(_ context.Context, _ link.Peer, a link.Asking) (*link.Offer, error) {
 	if err := r.fault(); err != nil {
 		return nil, err
@@ -97,14 +97,14 @@ func (r *Releases) Part(_ context.Context, _ link.Peer, h link.Hash) (io.ReadSee
 	return content{bytes.NewReader(b)}, nil
 }
 
-// Circulate gives a circular to whoever asks.
+// AddCircular publishes a circular.
 func (r *Releases) Circulate(file []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.papers = append(r.papers, file)
 }
 
-// Circular returns the first circular that is none of have.
+// Circular returns the first circular that is not in have.
 func (r *Releases) Circular(_ context.Context, _ link.Peer, have []link.Hash) ([]byte, error) {
 	if err := r.fault(); err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ func (r *Releases) Circular(_ context.Context, _ link.Peer, have []link.Hash) ([
 // SignerRootsFor returns an empty list.
 func (r *Releases) SignerRootsFor(context.Context, link.Peer) ([]byte, error) { return nil, r.fault() }
 
-// TakeReport takes a report.
+// SubmitReport records a report.
 func (r *Releases) TakeReport(_ context.Context, _ link.Peer, rep link.Report) error {
 	if err := r.fault(); err != nil {
 		return err

@@ -30,8 +30,8 @@ var (
 
 var shelves = map[Kind]docstore.Shelf[map[string]json.RawMessage]{Token: hub.TokenShelf, OpenData: hub.OpenDataShelf}
 
-// Confirm gives suspended items their access back or, for a kind that is not suspended, records
-// its review. Wrong input is an *i18n.Error and changes nothing.
+// Confirm re-enables suspended items or, for a kind that is not suspended, marks the kind as
+// reviewed. Invalid input returns an *i18n.Error and changes nothing.
 func (o *Office) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	switch {
 	case kind == Invitation:
@@ -74,7 +74,7 @@ func (o *Office) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []s
 	})
 }
 
-// each calls do for every key, after checking that all of them wait.
+// each calls do for every key, after checking that all of them are awaiting confirmation.
 func (o *Office) each(ctx context.Context, kind Kind, keys []string, do func(*staff.Office, string) error) error {
 	o.Agency.Hub.CatchUp(ctx)
 	office, err1 := o.Staff()
@@ -93,7 +93,7 @@ func (o *Office) each(ctx context.Context, kind Kind, keys []string, do func(*st
 	for _, key := range keys {
 		i := slices.IndexFunc(waiting, func(i Item) bool { return strings.EqualFold(i.Key, key) })
 		if i < 0 {
-			return i18n.Errorf("“%.40s” không còn chờ xác nhận. Hãy xem lại danh sách.", "%.40q does not wait for confirmation; 'tramxa hub access' lists what does", key)
+			return i18n.Errorf("“%.40s” không còn chờ xác nhận. Hãy xem lại danh sách.", "%.40q is not awaiting confirmation; 'tramxa hub access' lists the items that are", key)
 		}
 		found = append(found, waiting[i].Key)
 	}

@@ -59,21 +59,21 @@ type Item struct {
 	Count int    `json:"count,omitempty"` // of a station's phones
 }
 
-// Group is the items of one kind that wait.
+// Group holds the items of one kind that await confirmation or review.
 type Group struct {
 	Kind      Kind   `json:"kind"`
-	Suspended bool   `json:"suspended"` // false: they work and wait for review
+	Suspended bool   `json:"suspended"` // false if the items still work and only need review
 	Items     []Item `json:"items"`
 }
 
-// Status is the latest restore and what waits since.
+// Status describes the latest restore and the items that still await confirmation or review.
 type Status struct {
 	Restored bool `json:"restored"`
 	hub.Restore
 	Waiting []Group `json:"waiting"`
 }
 
-// Office works on one node. All fields are required.
+// Service confirms and revokes access on one hub node. All fields are required.
 type Office struct {
 	Staff    func() (*staff.Office, error)
 	Agency   agency.Office
@@ -81,7 +81,7 @@ type Office struct {
 	Feed     pgfeed.Feed
 }
 
-// Status returns what waits as this node knows it, or nil if the hub was never restored.
+// Status returns the status according to this node, or nil if the hub was never restored.
 func (o *Office) Status() (*Status, error) {
 	d, err := hub.Restores.Read(o.Agency.Hub, hub.RestoreKey)
 	if err != nil || !d.Found() {

@@ -148,7 +148,7 @@ type Status struct {
 	Error       string    `json:"error,omitempty"`
 }
 
-// Status returns the state as of the last second.
+// Status returns the cached status, which is refreshed every second.
 func (m *Manager) Status() Status {
 	c := m.cache.Load()
 	s := Status{State: Off, Directory: c.request.Value.Directory, Names: c.request.Value.Names, Failures: c.failure.Count, Error: c.failure.Error}
@@ -169,7 +169,7 @@ func (m *Manager) Status() Status {
 	return s
 }
 
-// Wait returns the status once the current attempt has ended or should have.
+// Wait blocks until the current attempt ends or times out, and returns the status.
 func (m *Manager) Wait(ctx context.Context) Status {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout+time.Minute)
 	defer cancel()

@@ -26,7 +26,7 @@ var (
 	ErrOff = errors.New("ACME is off")
 )
 
-// Settings say which certificate to obtain from which CA.
+// Settings specifies which certificate to obtain from which CA.
 type Settings struct {
 	Directory string   `json:"directory"` // URL of the CA's ACME directory
 	Names     []string `json:"names"`

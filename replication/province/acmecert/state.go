@@ -9,7 +9,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// The documents share one shelf and differ by key.
+// The documents share one collection and differ by key.
 const (
 	requests     docstore.Shelf[request]     = "acme"
 	accountKeys  docstore.Shelf[[]byte]      = "acme" // SEC 1, DER

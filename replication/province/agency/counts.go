@@ -13,10 +13,10 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// Commune names one.
+// Commune is the code and name of a commune.
 type Commune = report.Commune
 
-// Communes lists today's communes of a grant, by code.
+// Communes returns the current communes that g covers, ordered by code.
 func (o Office) Communes(g Grant) ([]Commune, error) {
 	land, err := o.Map(o.Today())
 	if err != nil {
@@ -35,15 +35,15 @@ func (g Grant) within(land *borders.Map) []Commune {
 	return list
 }
 
-// Indicators are those that agencies get.
+// Indicators returns the indicators available to agencies: all except those about health.
 func Indicators() []indicator.Indicator {
 	return slices.DeleteFunc(slices.Clone(indicator.All), func(i indicator.Indicator) bool { return i.Health })
 }
 
-// Figures are the Indicators of a place, by their codes.
+// Figures maps indicator codes to their values.
 type Figures map[string]indicator.Figure
 
-// FiguresOf computes them.
+// FiguresOf computes each of [Indicators] from s.
 func FiguresOf(s *indicator.Sum) Figures {
 	all := make(Figures)
 	for _, i := range Indicators() {
@@ -52,27 +52,27 @@ func FiguresOf(s *indicator.Sum) Figures {
 	return all
 }
 
-// Ages are the persons at the end of a period by completed years, from 0 to 100 and over.
-// The last number counts those of unknown age.
+// Ages holds the population at the end of a period by age in completed years, from 0 to 100 and
+// over. The last element counts persons of unknown age.
 type Ages struct {
 	Male    []int32 `json:"male"`
 	Female  []int32 `json:"female"`
 	Unknown []int32 `json:"unknown_sex"`
 }
 
-// AgesOf takes them from the sums.
+// AgesOf returns the age distribution of s.
 func AgesOf(s *indicator.Sum) Ages {
 	p := s.End.Persons
 	return Ages{p[population.Male][:], p[population.Female][:], p[population.SexUnknown][:]}
 }
 
-// Query asks for the counts of a period, for Limit communes behind the code After.
+// Query selects the counts of a period for up to Limit communes whose codes follow After.
 type Query struct {
 	Period, Commune, After string
 	Limit                  int
 }
 
-// Counts is a page of communes, in today's borders.
+// Counts is one page of per-commune results, using the current borders.
 type Counts[T any] struct {
 	Period   string       `json:"period"`
 	Cover    report.Cover `json:"cover" doc:"Bao nhiêu xã đã khóa sổ kỳ này / how many communes have closed the period"`
@@ -81,14 +81,15 @@ type Counts[T any] struct {
 	Next     string       `json:"next,omitempty"`
 }
 
-// Counted is one commune of a page.
+// Counted holds the results for one commune.
 type Counted[T any] struct {
 	Commune
 	Complete bool `json:"complete"`
 	Values   T    `json:"values"`
 }
 
-// Count answers a query with FiguresOf or AgesOf. A commune outside the grant is ErrScope.
+// Count runs a query, computing each result with of, which is FiguresOf or AgesOf. It returns
+// ErrScope for a commune outside the grant.
 func Count[T Figures | Ages](ctx context.Context, o Office, g Grant, q Query, of func(*indicator.Sum) T) (c Counts[T], err error) {
 	m, err := o.Months(q.Period)
 	if err != nil {
@@ -121,7 +122,7 @@ func Count[T Figures | Ages](ctx context.Context, o Office, g Grant, q Query, of
 	return c, nil
 }
 
-// choose takes one commune of a grant, or all for "".
+// selectCommunes returns the commune of g with the given code, or all of them if code is "".
 func (o Office) choose(g Grant, code string, m report.Months) (list []Commune, cover report.Cover, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		land, err := borders.On(o.Hub, v, o.Today())

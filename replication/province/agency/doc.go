@@ -1,12 +1,14 @@
-// Package agency says what other agencies get of the province, and keeps their tokens.
+// Package agency manages the API tokens of other government agencies and serves the data that
+// the tokens allow.
 //
-// A token is for one agency and one purpose. It opens the counts of its communes. It opens
-// persons only on the lists that it names, and only with a legal ground. The province sets the
-// day on which ages count: an agency that chose it could walk a list of one age over everybody.
+// A token is issued to one agency for one purpose. It gives access to the counts of its
+// communes. It gives access to individual persons only on the lists that it names, and only
+// with a legal basis. The province fixes the reference date for ages; an agency that could vary
+// it could enumerate the whole population through a list of one age group.
 //
-// A token reads "txa1-", 8 characters that name it, "-" and 130 random bits. The desk keeps its
-// SHA-256 on the shelf "agency-token", so neither a server nor a copy can show it again.
+// A token consists of "txa1-", an 8-character id, "-" and 130 random bits. Only its SHA-256 is
+// stored, in the collection "agency-token", so it cannot be recovered from a server or a
+// backup.
 //
-// The package refuses to hand out anything about pregnancy, contraception or screening, as
-// persons or as counts.
+// The package never returns data about pregnancy, contraception or screening, not even counts.
 package agency

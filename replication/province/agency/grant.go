@@ -14,32 +14,33 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// Grant is what the province allows one agency for one purpose.
+// Grant describes the access given to one agency for one purpose.
 type Grant struct {
 	Agency    string          `json:"agency"`
 	Purpose   string          `json:"purpose"`
-	Until     population.Date `json:"until"`               // its last day; zero when asked for: in usualDays
-	Communes  []string        `json:"communes,omitempty"`  // codes, each in its borders of the day of a request; none: all
-	Lists     []string        `json:"lists,omitempty"`     // names of sector.Lists
-	Day       population.Date `json:"list_day,omitzero"`   // on which ages count for them; zero: that of the request
-	Persons   bool            `json:"persons"`             // the rows of the lists, beside their counts
-	Ground    string          `json:"ground,omitempty"`    // the legal text that allows Persons
-	Ethnicity bool            `json:"ethnicity,omitempty"` // the columns that tell it
+	Until     population.Date `json:"until"`               // last valid day; if zero when issued, 90 days later
+	Communes  []string        `json:"communes,omitempty"`  // commune codes, resolved with the borders at request time; empty for all
+	Lists     []string        `json:"lists,omitempty"`     // names from agencylist.Lists
+	Day       population.Date `json:"list_day,omitzero"`   // reference date for ages in the lists; zero for the day of the request
+	Persons   bool            `json:"persons"`             // allows reading the rows of the lists, not only their counts
+	Ground    string          `json:"ground,omitempty"`    // the legal basis for Persons
+	Ethnicity bool            `json:"ethnicity,omitempty"` // allows the columns that reveal ethnicity
 }
 
 const (
 	maxWords    = 200 // characters of a text
 	usualDays   = 90
-	personsDays = 366 // at most
+	personsDays = 366 // maximum validity with Persons
 	countsDays  = 3 * 366
 )
 
-// Covers reports whether a commune is in the grant.
+// Covers reports whether the grant includes the commune with the given code.
 func (g Grant) Covers(code string) bool {
 	return len(g.Communes) == 0 || slices.Contains(g.Communes, code)
 }
 
-// gains names the mergers and splits that have brought households to the grant's communes by a day.
+// bordersStamp returns a hash of the mergers and splits that added households to the grant's
+// communes up to day.
 func (g Grant) gains(v *fsm.View, day population.Date) (stamp string, err error) {
 	changes, err := borders.Changes(v)
 	for _, c := range changes {
@@ -50,7 +51,7 @@ func (g Grant) gains(v *fsm.View, day population.Date) (stamp string, err error)
 	return stamp, err
 }
 
-// tidy returns the grant as it is kept.
+// normalize returns the grant in its stored form, with defaults applied.
 func (g Grant) tidy(today population.Date) Grant {
 	for _, s := range []*string{&g.Agency, &g.Purpose, &g.Ground} {
 		*s = strings.Join(strings.FieldsFunc(*s, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) }), " ")
@@ -64,7 +65,7 @@ func (g Grant) tidy(today population.Date) Grant {
 	return g
 }
 
-// check judges a grant on the day of a map.
+// check validates the grant as of land.Day.
 func (g Grant) check(land *borders.Map) error {
 	last := land.Day.AddDays(countsDays)
 	if g.Persons {
@@ -74,18 +75,18 @@ func (g Grant) check(land *borders.Map) error {
 	case g.Agency == "" || g.Purpose == "":
 		return i18n.Errorf("Hãy ghi tên cơ quan và mục đích.", "name the agency and the purpose")
 	case max(n(g.Agency), n(g.Purpose), n(g.Ground)) > maxWords:
-		return i18n.Errorf("Cơ quan, mục đích, căn cứ: mỗi ô nhiều nhất %d ký tự.", "agency, purpose and ground have at most %d characters each", maxWords)
+		return i18n.Errorf("Cơ quan, mục đích, căn cứ: mỗi ô nhiều nhất %d ký tự.", "agency, purpose and legal ground must each have at most %d characters", maxWords)
 	case !g.Until.Exact() || g.Until.Days() < land.Day.Days() || g.Until.Days() > last.Days():
-		return i18n.Errorf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last day lies between today and %[2]s", last.Vi(), last)
+		return i18n.Errorf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last valid day must be between today and %[2]s", last.Vi(), last)
 	case !g.Day.IsZero() && !g.Day.Exact():
-		return i18n.Errorf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the day on which ages count needs day, month and year")
+		return i18n.Errorf("Ngày tính tuổi cần đủ ngày, tháng, năm.", "the reference date for ages needs a day, month and year")
 	case g.Persons && (g.Ground == "" || len(g.Lists) == 0):
-		return i18n.Errorf("Muốn cho xem họ tên, hãy chọn danh sách và ghi căn cứ pháp lý.", "persons need at least one list and the legal ground")
+		return i18n.Errorf("Muốn cho xem họ tên, hãy chọn danh sách và ghi căn cứ pháp lý.", "access to persons needs at least one list and a legal ground")
 	case g.Persons && !g.Ethnicity && slices.Contains(g.Lists, "support"):
 		return i18n.Errorf("Có tên trong danh sách phụ nữ được hỗ trợ có thể là do dân tộc. Hãy chọn cả cột dân tộc, hoặc bỏ danh sách này.",
-			"to be on the list support may tell a woman's ethnic group: grant that too, or leave the list out")
+			"the list support can reveal a woman's ethnic group: also grant ethnicity, or omit the list")
 	case g.Ethnicity && !g.Persons:
-		return i18n.Errorf("Cột dân tộc chỉ có khi cho xem họ tên.", "the ethnic group comes only with persons")
+		return i18n.Errorf("Cột dân tộc chỉ có khi cho xem họ tên.", "access to ethnicity requires access to persons")
 	}
 	for _, name := range g.Lists {
 		if _, ok := agencylist.Named(name); !ok {
@@ -100,7 +101,7 @@ func (g Grant) check(land *borders.Map) error {
 	return nil
 }
 
-// ListNames are the names of all lists.
+// ListNames returns the names of all lists that can be granted.
 func ListNames() (names []string) {
 	for _, l := range agencylist.Lists() {
 		names = append(names, l.Name)

@@ -19,7 +19,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// ListCount says how long a sector's list is in one commune.
+// ListCount is the number of persons on a list in one commune.
 type ListCount struct {
 	List     string          `json:"list"`
 	Commune  Commune         `json:"commune"`
@@ -29,28 +29,31 @@ type ListCount struct {
 	Unsure   int             `json:"unsure" doc:"Có thể thuộc danh sách, sổ còn thiếu thông tin / may belong too, but the book lacks a fact"`
 }
 
-// ListPage is some rows of a list, in the order of the books.
+// ListPage is one page of a list's rows, in register order.
 type ListPage struct {
 	ListCount
 	Columns []string        `json:"columns"`
 	Rows    [][]string      `json:"rows"`
 	Next    string          `json:"next,omitempty"`
-	Shown   []population.ID `json:"-"` // for the audit trail
+	Shown   []population.ID `json:"-"` // for the audit log
 }
 
-// ErrChanged means that the next page would skip or repeat somebody.
-var ErrChanged = i18n.Errorf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: begin again without after")
+// ErrListChanged means that the list changed during paging, so the next page would skip or
+// repeat a person.
+var ErrChanged = i18n.Errorf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: restart from the first page, without the after parameter")
 
-// ErrBorders keeps a token from opening persons whom nobody granted it.
+// ErrBordersChanged means that a token's communes gained households after it was issued, so it
+// may no longer read persons.
 var ErrBorders = i18n.Errorf("Địa giới xã đã đổi từ khi cấp mã. Hãy xin tỉnh cấp mã mới.", "borders have changed since the token was issued: ask the province for a new one")
 
-// member is somebody on a list.
+// member identifies a person on a list.
 type member struct {
 	station journal.Station
 	id      population.ID
 }
 
-// CountList counts a list of a grant in one of its communes; others are ErrScope.
+// CountList counts the persons on a list in one commune. It returns ErrScope if g does not
+// cover the list or the commune.
 func (o Office) CountList(g Grant, name, commune string) (c ListCount, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		c, _, err = o.find(v, g, name, commune)
@@ -59,8 +62,8 @@ func (o Office) CountList(g Grant, name, commune string) (c ListCount, err error
 	return c, err
 }
 
-// ReadList returns up to limit rows behind after, which is "" or the Next of the page before.
-// The caller must Note them before anybody sees them.
+// ReadList returns up to limit rows following the cursor after, which is "" or the Next of the
+// previous page. The caller must call RecordAccess before disclosing the rows.
 func (o Office) ReadList(t Token, name, commune, after string, limit int) (p ListPage, err error) {
 	if !t.Persons {
 		return p, ErrScope
@@ -98,7 +101,8 @@ func (o Office) ReadList(t Token, name, commune, after string, limit int) (p Lis
 	return p, err
 }
 
-// cursor names those who were handed out. It holds while the list begins with just them.
+// cursor encodes the count and hash of the members already returned. It stays valid while the
+// list starts with exactly those members.
 func cursor(done []member) string {
 	sum := sha256.New()
 	for _, m := range done {
@@ -115,7 +119,7 @@ func placeOf(after string, all []member) (int, error) {
 	n, err := strconv.Atoi(number)
 	switch {
 	case err != nil || !two:
-		return 0, i18n.Errorf("after là giá trị next của trang trước.", "after is the value of next on the page before")
+		return 0, i18n.Errorf("after là giá trị next của trang trước.", "after must be the value of next from the previous page")
 	case n > len(all) || cursor(all[:n]) != after:
 		return 0, ErrChanged
 	}
@@ -154,7 +158,7 @@ type listKey struct {
 	day                  population.Date
 }
 
-// findIn finds those of one book who live in the commune.
+// findIn returns the persons on a list in one station's register who live in the commune.
 func (o Office) findIn(v *fsm.View, s journal.Station, share borders.Share, list agencylist.List, c ListCount) (agencylist.Found, error) {
 	row, _, err := v.Station(s)
 	if err != nil {

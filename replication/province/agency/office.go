@@ -13,18 +13,18 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// Office is a node of the hub with its clock. It is safe for use by several goroutines.
+// Service manages tokens and serves agency requests on one hub node. It is safe for concurrent use.
 type Office struct {
 	Hub *hub.Hub
 	Now func() time.Time
 
-	Refused func(staff.Entry) // records a refused token; may be nil
+	Refused func(staff.Entry) // logs a rejected token; may be nil
 }
 
-// Today is the day in Vietnam.
+// Today returns the current date in Vietnam.
 func (o Office) Today() population.Date { return submissions.DayOf(o.Now()) }
 
-// Map returns the communes of a day.
+// Map returns the province's communes on a day.
 func (o Office) Map(day population.Date) (m *borders.Map, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		m, err = borders.On(o.Hub, v, day)
@@ -33,7 +33,7 @@ func (o Office) Map(day population.Date) (m *borders.Map, err error) {
 	return m, err
 }
 
-// Months reads a period that has begun; "" is the last month that is over.
+// Months parses a month, quarter or year, which must have started. "" means the last complete month.
 func (o Office) Months(period string) (report.Months, error) {
 	now := population.PeriodOf(o.Today())
 	if period == "" {

@@ -29,10 +29,10 @@ type Token struct {
 	By       string    `json:"issued_by"`
 	Issued   time.Time `json:"issued"`
 	Revoked  time.Time `json:"revoked,omitzero"`
-	Used     time.Time `json:"used,omitzero"` // last
+	Used     time.Time `json:"used,omitzero"` // time of the last request
 	Requests int       `json:"requests"`
-	Borders  string    `json:"borders,omitempty"` // names what its communes had gained when it was issued
-	State    string    `json:"state,omitempty"`   // when it was read: Valid, Suspended, "expired" or "revoked"
+	Borders  string    `json:"borders,omitempty"` // hash of the border changes that affected its communes before it was issued
+	State    string    `json:"state,omitempty"`   // computed on read: Valid, Suspended, "expired" or "revoked"
 }
 
 // States of a token.
@@ -41,30 +41,31 @@ const (
 	Suspended = "suspended" // by a restore of the hub, until it is confirmed
 )
 
-// kept is a token on the desk.
+// storedToken is a token as stored in the document store.
 type kept struct {
 	Token
 	Hash  []byte `json:"sha256"`
-	Shown int    `json:"shown,omitempty"` // persons, on the day of Used
+	Shown int    `json:"shown,omitempty"` // number of persons read on the day of Used
 
 	Suspended bool `json:"suspended,omitempty"`
 }
 
-// PersonsADay is what one token reads of all nodes together: the largest ward, and no province.
+// DailyPersonLimit is the number of persons that one token may read per day, across all nodes.
+// It covers the largest ward but not a province.
 const PersonsADay = 200_000
 
 const tokens docstore.Shelf[kept] = hub.TokenShelf
 
 var secretForm = regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
 
-// Why a request gets nothing.
+// Errors that deny a request.
 var (
 	ErrToken = i18n.Errorf("Mã truy cập không đúng, đã hết hạn hoặc đã bị thu hồi. Hãy hỏi cơ quan dân số của tỉnh.",
 		"the token is wrong, has expired or was revoked: ask the province's population office")
 	ErrSuspended = i18n.Errorf("Mã truy cập đang tạm ngưng vì máy chủ tỉnh vừa được khôi phục từ bản sao lưu. Hãy đề nghị cơ quan dân số của tỉnh xác nhận lại mã.",
 		"the token is suspended because the hub was restored from a backup: ask the province's population office to confirm it")
-	ErrSpent = i18n.Errorf("Hôm nay mã này đã xem hết số người được phép. Ngày mai hãy xem tiếp.", "the token has read all the persons that it may today: go on tomorrow")
-	ErrScope = i18n.Errorf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not open this: ask the province's population office")
+	ErrSpent = i18n.Errorf("Hôm nay mã này đã xem hết số người được phép. Ngày mai hãy xem tiếp.", "the token has reached its daily limit of persons: continue tomorrow")
+	ErrScope = i18n.Errorf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not grant access to this data: ask the province's population office")
 )
 
 func (k kept) on(day population.Date) Token {
@@ -84,16 +85,17 @@ func hash(secret string) []byte {
 	return sum[:]
 }
 
-// NewID names a token that is still to be issued, so that a form sent twice issues one.
+// NewID returns a random id for a token that is yet to be issued. Choosing the id in advance
+// makes a resubmitted form issue only one token.
 func NewID() string { return rand.Text()[:8] }
 
-// Issued is a new token with its secret, which nobody can read again.
+// Issued is a new token with its secret, which cannot be retrieved later.
 type Issued struct {
 	Token
 	Secret string `json:"token"`
 }
 
-// Issue makes a token, together with its line in the audit trail. A wrong grant is an *i18n.Error.
+// Issue creates a token and its audit log entry. It returns an *i18n.Error for an invalid grant.
 func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, error) {
 	land, err := o.Map(o.Today())
 	if err != nil {
@@ -124,7 +126,8 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 	return Issued{k.on(land.Day), secret}, nil
 }
 
-// Revoke ends a token for ever. When it returns, Note fails for it on every node.
+// Revoke permanently invalidates a token. Once it returns, RecordAccess fails for the token on
+// every node.
 func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) {
 	o.Hub.CatchUp(ctx)
 	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
@@ -142,7 +145,7 @@ func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) 
 	return t, err
 }
 
-// Tokens lists all: the valid ones first, the newest first.
+// Tokens returns all tokens, valid ones first, and newest first within each state.
 func (o Office) Tokens() ([]Token, error) {
 	list := []Token{}
 	err := o.Hub.View(func(v *fsm.View) error {
@@ -156,8 +159,9 @@ func (o Office) Tokens() ([]Token, error) {
 	return list, err
 }
 
-// Admit returns the valid token of a secret as this node knows it, or ErrToken. Only the right
-// secret gets ErrSuspended. Refusals go to o.Refused with the caller's address.
+// Authenticate returns the valid token that matches secret according to this node, or ErrToken.
+// It returns ErrSuspended only if the secret is correct. Failures are passed to o.OnDenied with
+// the client address from.
 func (o Office) Admit(secret, from string) (Token, error) {
 	refusal, err := staff.Entry{Who: staff.Unknown, What: "token.denied", From: from}, ErrToken
 	if m := secretForm.FindStringSubmatch(secret); m != nil {
@@ -181,13 +185,13 @@ func (o Office) Admit(secret, from string) (Token, error) {
 	return Token{}, err
 }
 
-// Who is the token's name in the audit trail.
+// Who returns the name that identifies the token in the audit log.
 func (t Token) Who() string { return "token:" + t.ID }
 
-// Note writes a request that shows so many persons to the audit trail; nothing may be answered
-// before it returns nil. The same command counts it on the token and fails if that has changed,
-// so a node that has not heard of a revocation hands out nothing. Errors are ErrToken, ErrSpent
-// or staff.ErrUnrecorded.
+// RecordAccess writes a request to the audit log and charges persons to the token's daily
+// limit. The caller must not respond unless it succeeds. The write is conditional on the
+// token's version, so a node that missed a revocation discloses nothing. It returns ErrToken,
+// ErrDailyLimit or staff.ErrUnrecorded.
 func (o Office) Note(ctx context.Context, t Token, e staff.Entry, persons int) error {
 	e.At, e.Who, e.Why = o.Now().UTC(), t.Who(), t.Agency+": "+t.Purpose
 	line := e.Edit()

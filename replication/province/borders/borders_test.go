@@ -40,7 +40,7 @@ func (w world) on(day string) (m *borders.Map) {
 	return m
 }
 
-// is wants the communes of a day as code and stations.
+// is checks the codes and stations of the communes on a day.
 func (w world) is(day, want string) *borders.Map {
 	w.t.Helper()
 	m, got := w.on(day), ""

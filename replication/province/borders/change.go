@@ -13,37 +13,38 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Kind says what a change does.
+// Kind is the type of a border change.
 type Kind string
 
-// The kinds.
+// The values of Kind.
 const (
-	Merge  Kind = "merge"  // the communes end and become To; a list says which households of a later book were theirs
-	Split  Kind = "split"  // the listed households go over to To
+	Merge  Kind = "merge"  // the From communes become To; a list identifies their households in a register opened later
+	Split  Kind = "split"  // the listed households move to To
 	Rename Kind = "rename" // the commune gets another kind or name
 )
 
-// Change is one decision about borders.
+// Change is a stored merger, split or renaming of communes.
 type Change struct {
 	ID     string          `json:"id"`
 	Number int             `json:"number"` // in the order entered
 	Kind   Kind            `json:"kind"`
-	Day    population.Date `json:"day"` // the first of the new state
+	Day    population.Date `json:"day"` // first day on which the change is in effect
 	From   []Unit          `json:"from"`
 	To     Unit            `json:"to"`
 	Founds bool            `json:"founds,omitempty"` // To did not exist before
-	Source string          `json:"source,omitempty"` // the resolution
+	Source string          `json:"source,omitempty"` // the legal resolution
 	By     string          `json:"by,omitempty"`
 
-	Station    journal.Station `json:"station,omitempty"`    // in whose book the list is; 0: there is none
-	Areas      []population.ID `json:"areas,omitempty"`      // with all households, also later ones
+	Station    journal.Station `json:"station,omitempty"`    // station whose register the list refers to; 0 without a list
+	Areas      []population.ID `json:"areas,omitempty"`      // listed areas, including households added later
 	Households []population.ID `json:"households,omitempty"` // ascending
 	Listed     int             `json:"listed,omitempty"`     // open households in the list when it was entered
 }
 
 const (
 	shelf docstore.Shelf[Change] = "border"
-	// counter has one document, the newest Number. Each edit writes it, so none is decided on an old state.
+	// counter holds the latest Number. Every edit writes it, so concurrent edits conflict and
+	// are retried.
 	counter docstore.Shelf[int] = "border-number"
 
 	counterKey = "last"
@@ -65,7 +66,7 @@ func Changes(v *fsm.View) ([]Change, error) {
 	return list, err
 }
 
-// doneBy counts the changes that are in force on a day.
+// doneBy returns the number of changes in effect on a day.
 func doneBy(changes []Change, day population.Date) (n int) {
 	for n < len(changes) && changes[n].Day.Days() <= day.Days() {
 		n++
@@ -73,7 +74,7 @@ func doneBy(changes []Change, day population.Date) (n int) {
 	return n
 }
 
-// id follows from what a change does, so that the same order twice is one change.
+// id hashes the content of the change, so that a repeated request yields the same id.
 func (c Change) id() string {
 	sum := sha256.Sum256(fmt.Appendln(nil, c.Kind, c.Day, c.From, c.To, c.Station, c.Areas, c.Households))
 	return fmt.Sprintf("%x", sum[:5])
@@ -83,7 +84,8 @@ func (c Change) leaves(code string) bool {
 	return slices.ContainsFunc(c.From, func(u Unit) bool { return u.Code == code })
 }
 
-// Enter checks an order and puts it in force. Repeating it changes nothing. What is wrong with it is a *Fault.
+// Apply validates a request and stores the resulting change. It is idempotent. An invalid
+// request returns an *Error.
 func Enter(ctx context.Context, h *hub.Hub, o Order) (c Change, err error) {
 	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		if c, err = Plan(h, v, o); err != nil || c.Number != 0 {
@@ -97,7 +99,7 @@ func Enter(ctx context.Context, h *hub.Hub, o Order) (c Change, err error) {
 	return c, err
 }
 
-// Remove takes a change back, unless a later one rests on the commune that it founded.
+// Remove deletes a change, unless a later change depends on the commune that it created.
 func Remove(ctx context.Context, h *hub.Hub, id string) error {
 	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := shelf.Get(v, id)

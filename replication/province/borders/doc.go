@@ -1,14 +1,14 @@
-// Package borders says which communes the province has on a day, and to which of them each
-// household counts. So any months can be counted in old or new borders, and several stations
-// of one commune add up to it.
+// Package borders tracks mergers, splits and renamings of communes, and assigns each household
+// to a commune for any date. Reports use it to count any period within old or new borders, and
+// to add up the stations of one commune.
 //
-// A household begins in the commune of its station. Changes lead it on, in the order of their
-// days: those that the province entered (Change, on the shelf "border") and those that its
-// station wrote (population.UnitChanged). A change also tells the past. A household that it
-// lists lay in the commune that it leaves; so did an area that bears the code of a merged commune.
-// Where nothing tells how a book was divided, it stays whole under its own code.
+// A household starts in the commune of its station. Changes then move it in date order: those
+// entered by the province ([Change], in the collection "border") and those recorded by its
+// station (population.UnitChanged). A change also applies backward: a listed household, or an
+// area that has the code of a merged commune, belonged to the source commune before the change.
+// Without such information, a station's whole register counts under the station's code.
 //
-// The package rewrites no record: a change that is taken back leaves no trace in any figure.
-// Events keep the meaning with which they were written. A move between two books stays a
-// departure and an arrival after a merger, and a move inside one book stays that after a split.
+// No record is rewritten, so removing a change restores all figures. Events keep their original
+// meaning: a move between two registers remains a departure and an arrival after a merger, and
+// a move within one register remains internal after a split.
 package borders

@@ -15,10 +15,10 @@ import (
 
 const (
 	maxList  = 10_000
-	maxWrong = 200 // lines that a Fault quotes
+	maxWrong = 200 // lines that an Error quotes
 )
 
-// readList finds the areas and households of an order in the book that has them.
+// readList resolves the areas and households that a request lists to their ids.
 func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
 	list, err := ReadList(strings.NewReader(o.List))
 	if _, ok := errors.AsType[*tablereader.Error](err); ok {
@@ -61,7 +61,7 @@ func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
 	return book.Err()
 }
 
-// take adds one item to the list and returns its open households.
+// addItem adds one item to the change's list and returns its open households.
 func (c *Change) take(book *register.View, areas []*population.Area, item string) (homes []population.ID, ok bool) {
 	if area, n, is := register.HouseholdNamed(item); is && area != 0 {
 		id := book.HouseholdAt(book.AreaByNumber(area), n)
@@ -99,7 +99,7 @@ func (c *Change) take(book *register.View, areas []*population.Area, item string
 	return homes, ok
 }
 
-// overlaps reports whether something that c lists is in the list of o.
+// overlaps reports whether o's list includes an area or household that c lists.
 func (c Change) overlaps(book *register.View, o Change) bool {
 	return slices.ContainsFunc(c.Areas, func(id population.ID) bool { return slices.Contains(o.Areas, id) }) ||
 		slices.ContainsFunc(c.Households, func(id population.ID) bool {

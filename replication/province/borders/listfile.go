@@ -19,7 +19,7 @@ type List struct {
 	Review tablereader.Review
 }
 
-// String returns the list in the form of Order.List.
+// String returns the list in the format of Request.List.
 func (l List) String() string { return strings.Join(l.Items, "\n") }
 
 // The fields of a list with headings.
@@ -55,10 +55,10 @@ var listLayout = tablereader.Layout{
 	Optional: true,
 }
 
-// ReadList reads a list from a file or from typed text. It has either one item on
-// each line, or headings over columns for hamlet, area and household number.
-// ReadList refuses a list that could mean either households or whole areas. An
-// error caused by the content is a *Fault or a *table.Error.
+// ReadList reads a list from a file or from typed text. The list has either one item per line,
+// or headed columns for hamlet, area and household number. ReadList rejects a list that could
+// mean either households or whole areas. An error caused by the content is an *Error or a
+// *tablereader.Error.
 func ReadList(r io.Reader) (List, error) {
 	t, err := tablereader.Read(r)
 	if e, ok := errors.AsType[*tablereader.Error](err); ok && e.Reason == tablereader.Empty {
@@ -94,7 +94,7 @@ type listParser struct {
 	oneRow     bool
 	wholeAreas bool // there are headings, but none for the household
 	sheets     []string
-	faults     map[string][]string // lines or columns by Fault.Key
+	faults     map[string][]string // lines or columns by Error.Key
 }
 
 func (p *listParser) fail(key string, where any) {
@@ -172,7 +172,7 @@ func oneLine(c tablereader.Cell) string {
 
 func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
-// quote joins the wrong lines or items for a Fault.
+// quote joins the invalid lines or items for an Error.
 func quote(wrong []string) string {
 	var b strings.Builder
 	for i, s := range wrong {

@@ -14,16 +14,16 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Unit names a commune.
+// Unit is the code, kind and name of a commune.
 type Unit struct {
 	Code string `json:"code"`           // five digits
 	Kind string `json:"kind,omitempty"` // "xa", "phuong", "dac-khu"; "" unknown
-	Name string `json:"name,omitempty"` // without the word of its kind; "" unknown
+	Name string `json:"name,omitempty"` // without the prefix for Kind; "" if unknown
 }
 
 var kinds = map[string]string{"xa": "Xã ", "phuong": "Phường ", "dac-khu": "Đặc khu "}
 
-// Title is what people call it: "Xã Ia Grai".
+// Title returns the display name of the commune, such as "Xã Ia Grai".
 func (u Unit) Title() string {
 	if u.Name == "" {
 		return "Xã " + u.Code
@@ -31,29 +31,31 @@ func (u Unit) Title() string {
 	return kinds[u.Kind] + u.Name
 }
 
-// Commune is a unit with the stations that keep its households now (hub.Books).
+// Commune is a unit with the stations that currently hold its households.
 type Commune struct {
 	Unit
 	Stations []journal.Station `json:"stations"`
 }
 
-// Province is that of most stations by the hub's list of units. What is unknown is "".
+// Province is the province to which most of the hub's stations belong. Unknown fields are empty.
 type Province struct {
 	Code string `json:"code"`
 	Name string `json:"name"` // without "tỉnh"
 }
 
-// Map is the province on a day. It never changes and outlives its view.
+// Map holds the province's communes on one day. It is immutable and remains valid after its
+// view is closed.
 type Map struct {
 	Day      population.Date `json:"day"`
 	Province Province        `json:"province"`
-	Communes []Commune       `json:"communes"` // by code; those without a station too
-	Stamp    string          `json:"stamp"`    // maps with the same stamp differ in Day alone
+	Communes []Commune       `json:"communes"` // ordered by code; includes communes without a station
+	Stamp    string          `json:"stamp"`    // maps with equal stamps differ only in Day
 
 	shares map[journal.Station]Share
 }
 
-// Of says where the households of a station count, also of one that has a successor.
+// Of returns the assignment of a station's households to communes. It also works for a station
+// that was replaced.
 func (m *Map) Of(s journal.Station) Share { return m.shares[s] }
 
 // Commune finds a commune by its code.
@@ -65,7 +67,8 @@ func (m *Map) Commune(code string) (Commune, bool) {
 	return m.Communes[i], true
 }
 
-// On returns the map of a day. It reads the households of divided books only, and those once.
+// MapOn returns the map of a day. It reads households only from registers that span several
+// communes, and caches the result.
 func On(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
 	l, err := readLand(v)
 	if err != nil {
@@ -100,7 +103,7 @@ func On(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
 	return m, nil
 }
 
-// land is what the hub knows of units at all times.
+// unitHistory holds the hub's data on administrative units for all dates.
 type land struct {
 	table    map[string][]fsm.UnitRow // by code, oldest first
 	changes  []Change
@@ -141,7 +144,8 @@ func (l land) province() (p Province) {
 	return p
 }
 
-// unitsOn takes the list of units for a day, undoes the changes after it and does those up to it.
+// unitsOn returns the communes on a day: the imported unit list, with later changes reverted
+// and earlier ones applied.
 func (l land) unitsOn(day population.Date, province string) map[string]Unit {
 	units, since, iso := make(map[string]Unit), make(map[string]string), day.String()
 	for code, rows := range l.table {
@@ -157,7 +161,7 @@ func (l land) unitsOn(day population.Date, province string) map[string]Unit {
 			delete(units, c.To.Code)
 		}
 		for _, u := range c.From {
-			if since[u.Code] == "" { // a dated row knows better
+			if since[u.Code] == "" { // a dated row takes precedence
 				units[u.Code] = u
 			}
 		}
@@ -175,7 +179,7 @@ func (l land) unitsOn(day population.Date, province string) map[string]Unit {
 	return units
 }
 
-// nameOf names a commune that has households on a day on which no list has it.
+// nameOf returns the best available name for a commune that has households but is missing from unitsOn.
 func (l land) nameOf(code string, s fsm.StationRow) Unit {
 	if rows := l.table[code]; len(rows) > 0 {
 		return Unit{code, rows[0].Kind, rows[0].Name}

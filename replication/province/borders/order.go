@@ -13,35 +13,35 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Order is a change as somebody typed it. A commune is its code, with kind and name where
-// they are new to the hub: "23764" or "23764 Phường Ia Grai".
+// Request is a border change as entered by a user. A commune is given by its code, followed by
+// its kind and name if it is new to the hub: "23764" or "23764 Phường Ia Grai".
 type Order struct {
 	Kind    Kind            `json:"kind"`
 	Day     string          `json:"day"` // 2026-07-01 or 01/07/2026
 	From    []string        `json:"from"`
 	To      string          `json:"to"`
 	List    string          `json:"list,omitempty"`    // text that ReadList accepts
-	Station journal.Station `json:"station,omitempty"` // of the list, where the commune has several
+	Station journal.Station `json:"station,omitempty"` // station that the list refers to, if the commune has several
 	Source  string          `json:"source,omitempty"`
 	By      string          `json:"by,omitempty"`
 }
 
-// Fault is what is wrong with an order. Pages word it by its Key.
+// Error describes an invalid request. Pages use Key to select a translated message.
 type Fault struct{ Key, What string }
 
 var faults = map[string]string{
-	"kind":       "a change is merge, split or rename, not “%”",
-	"day":        "“%” is no day: write it as 2026-07-01",
-	"unit":       "“%” is no commune: write its code of five digits, or code, kind and name as “23764 Xã Ia Grai”",
+	"kind":       "the kind of change must be merge, split or rename, not “%”",
+	"day":        "“%” is not a valid date: write it as 2026-07-01",
+	"unit":       "“%” is not a valid commune: write its five-digit code, or code, kind and name as “23764 Xã Ia Grai”",
 	"unknown":    "commune % is not known on that day: give kind and name after its code",
 	"absent":     "the province has no commune % on the day before",
 	"from":       "name the commune that changes; only a merger without a list takes several, at most 30",
 	"same":       "this would change nothing: name another commune, kind or name",
-	"code":       "a new name keeps the code %; for another code enter a merger",
-	"ended":      "commune % ends by another merger: take that back first",
-	"source":     "the source is one line of at most 200 characters",
-	"list":       "a split needs a list of at most 10,000 hamlets, areas or households; a new name takes none",
-	"station":    "name the station whose book has the list, one of: %",
+	"code":       "a renamed commune must keep the code %; to change the code, enter a merger",
+	"ended":      "commune % ends with another merger: remove that change first",
+	"source":     "the source must be one line of at most 200 characters",
+	"list":       "a split needs a list of at most 10,000 hamlets, areas or households; a rename must not have a list",
+	"station":    "specify the station that the list refers to, one of: %",
 	"line":       "the commune has no such hamlet, area or household on the day before: %",
 	"sheets":     "several sheets hold a list (%): save the one that moves as a file of its own",
 	"ambiguous":  "the numbers on line % may be areas or households: write one area (3) or household (3-12) on each line, or head the columns “Địa bàn” and “Hộ số”",
@@ -50,7 +50,7 @@ var faults = map[string]string{
 	"incomplete": "line % needs one area and one household number",
 	"twice":      "another change of that day lists these too: %",
 	"no_change":  "there is no change %",
-	"rests":      "the change of % rests on this one: take that back first",
+	"rests":      "the change of % relies on this one: remove it first",
 }
 
 func (f *Fault) Error() string { return strings.Replace(faults[f.Key], "%", f.What, 1) }
@@ -64,7 +64,7 @@ func isLine(s string) bool {
 	return utf8.ValidString(s) && utf8.RuneCountInString(s) <= maxText && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
-// ParseDay reads a whole day as 2026-07-01 or 01/07/2026. The error is a *Fault.
+// ParseDay parses a full date such as 2026-07-01 or 01/07/2026. Its error is an *Error.
 func ParseDay(s string) (population.Date, error) {
 	s = strings.TrimSpace(s)
 	d, err := population.ParseDate(s)
@@ -93,7 +93,8 @@ func parseUnit(s string) (Unit, error) {
 	return Unit{}, &Fault{"unit", s}
 }
 
-// named reads a commune and names it by the first map that has it, unless a name was typed.
+// resolveUnit parses a commune. If s has no name, it takes the name from the first map that has
+// the code.
 func named(s string, by ...*Map) (Unit, error) {
 	u, err := parseUnit(s)
 	if err != nil || u.Name != "" {
@@ -122,8 +123,8 @@ func (o Order) check() error {
 	return nil
 }
 
-// Plan returns the change that an order would make, and writes nothing. It has a Number when
-// it is in force already.
+// Plan is a dry run of Apply: it returns the change that a request would make. Its Number is
+// nonzero if the change is already stored.
 func Plan(h *hub.Hub, v *fsm.View, o Order) (c Change, err error) {
 	c = Change{Kind: o.Kind, Source: o.Source, By: o.By}
 	c.Day, err = ParseDay(o.Day)
@@ -173,7 +174,7 @@ func (c *Change) readUnits(o Order, before, after *Map) (err error) {
 		return err
 	}
 	to, was := before.Commune(c.To.Code)
-	// A list of units without dates has the merged commune at all times.
+	// An undated unit list contains the merged commune even before the merger.
 	c.Founds = !c.leaves(c.To.Code) && (!was || c.Kind == Merge && (len(to.Stations) == 0 || strings.TrimSpace(o.List) != ""))
 	switch {
 	case c.Kind == Rename && c.To.Code != first.Code:
@@ -184,7 +185,7 @@ func (c *Change) readUnits(o Order, before, after *Map) (err error) {
 	return nil
 }
 
-// agrees refuses a change that contradicts those in force.
+// checkConflicts returns an error if c contradicts a stored change.
 func (c Change) agrees(v *fsm.View, all []Change) error {
 	for _, o := range all {
 		if code := cmp.Or(o.ends(c), c.ends(o)); code != "" {
@@ -200,8 +201,8 @@ func (c Change) agrees(v *fsm.View, all []Change) error {
 	return nil
 }
 
-// ends returns a commune that c ends while o still needs it; "" none. On its last day a
-// commune may give lists of households to several others.
+// ends returns the code of a commune that c dissolves but o still uses, or "". On its last day
+// a commune may transfer households to several others.
 func (c Change) ends(o Change) string {
 	if c.Kind != Merge || o.Day.Days() < c.Day.Days() {
 		return ""

@@ -13,12 +13,12 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Share says to which communes the households of one station count.
+// Assignment maps the households of one station to communes.
 type Share struct {
-	Commune  string   // the one to which all count; "" when the book is divided
-	Communes []string // all of them, by code
-	Main     string   // the one that has what belongs to no household
-	Stamp    string   // changes when Household may answer otherwise
+	Commune  string   // the commune of all households; "" if there are several
+	Communes []string // codes of all the communes, sorted
+	Main     string   // the commune for figures that belong to no household
+	Stamp    string   // changes whenever the results of Household may change
 
 	others map[population.ID]string // the households outside Main
 }
@@ -30,7 +30,7 @@ func whole(code string) Share {
 	return Share{Commune: code, Communes: []string{code}, Main: code, Stamp: code}
 }
 
-// written is what a book itself says about units.
+// bookUnits holds the unit codes recorded in a station's own register.
 type written struct {
 	areas map[population.ID]string
 	homes map[population.ID]population.Upkeep
@@ -46,27 +46,28 @@ func readWritten(book *register.View) (written, error) {
 
 func codeOf(unit uint32) string { return fmt.Sprintf("%05d", unit) }
 
-// Keys of what is kept of a book.
+// Cache keys for hub.Keep.
 type (
 	writtenKey struct{}
 	shareKey   struct {
 		changes string // their ids
-		done    int    // how many changes and entries have happened
+		done    int    // number of changes and entries in effect
 	}
 )
 
-// step leads households from one commune to another.
+// step moves households from one commune to another.
 type step struct {
 	day      population.Date
 	from, to string // from may be unknown
-	listed   bool   // it names the household; else it takes all that lie in from
+	listed   bool   // the step lists the household; otherwise it applies to all households in from
 }
 
-// follow returns the commune on a day of a household that begins in one. steps are in order.
+// follow returns the commune on day of a household that starts in the commune code. steps must
+// be in date order.
 func follow(code string, steps []step, day population.Date) string {
 	if i := slices.IndexFunc(steps, func(s step) bool { return s.listed }); i >= 0 {
 		if s := steps[i]; s.from != "" && follow(code, steps[:i], s.day) != s.from {
-			code = s.from // its book was begun under a later code
+			code = s.from // the register was opened under a later code
 		}
 	}
 	for _, s := range steps {
@@ -77,7 +78,7 @@ func follow(code string, steps []step, day population.Date) string {
 	return code
 }
 
-// course is all that leads the households of one book.
+// route holds all changes that can move the households of one register.
 type course struct {
 	written
 	unit    string
@@ -115,7 +116,7 @@ func (l land) shareOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, day population.
 	})
 }
 
-// plain reports whether all households go the same way.
+// isUniform reports whether all households always belong to the same commune.
 func (c course) plain() bool {
 	for area := range c.areas {
 		if c.begins(area) != c.unit {
@@ -125,7 +126,7 @@ func (c course) plain() bool {
 	return len(c.lists)+len(c.homes) == 0
 }
 
-// key is the same for all days between two changes.
+// key returns a cache key that is equal for all days between two changes.
 func (c course) key(changes []Change, day population.Date) shareKey {
 	k := shareKey{done: doneBy(changes, day)}
 	for _, ch := range slices.Concat(changes, c.lists) {
@@ -141,7 +142,7 @@ func (c course) key(changes []Change, day population.Date) shareKey {
 	return k
 }
 
-// begins is the first commune of an area's households.
+// initialCommune returns the commune in which an area's households start.
 func (c course) begins(area population.ID) string {
 	if code := c.areas[area]; slices.ContainsFunc(c.mergers, func(s step) bool { return s.from == code }) {
 		return code
@@ -149,7 +150,7 @@ func (c course) begins(area population.ID) string {
 	return c.unit
 }
 
-// stepsOf lists what may lead one household. On one day lists go before mergers.
+// stepsOf returns the steps that may move h, in date order, with lists before mergers on the same day.
 func (c course) stepsOf(h *population.Household) []step {
 	var own []step
 	for _, ch := range c.lists {

@@ -9,7 +9,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// lineOf lists a station and all whose place it took.
+// withPredecessors returns s and all stations that it replaced.
 func (l land) lineOf(s journal.Station) []journal.Station {
 	line := []journal.Station{s}
 	for i := 0; i < len(line); i++ {
@@ -22,7 +22,8 @@ func (l land) lineOf(s journal.Station) []journal.Station {
 	return line
 }
 
-// carryTo finds the list in a successor's book, which has other ids, by the numbers of its areas and households.
+// translateList converts the ids in c's list to those of a successor station's register,
+// matching areas and households by number.
 func (c *Change) carryTo(v *fsm.View, book *register.View) error {
 	if c.Station == book.Station() {
 		return nil

@@ -32,7 +32,7 @@ var (
 	ofValue = strings.Fields("attributeOptionCombo categoryOptionCombo comment created dataElement lastUpdated orgUnit period storedBy value")
 )
 
-// bySchema returns the values of a set, and fails on what the schema has not.
+// bySchema returns the values of a set. It fails the test on a property that is not in the schema.
 func bySchema(t *testing.T, body []byte) (values []map[string]string) {
 	var set map[string]json.RawMessage
 	if err := errors.Join(json.Unmarshal(body, &set), json.Unmarshal(set["dataValues"], &values)); err != nil {
@@ -81,7 +81,8 @@ func TestThePublishedExample(t *testing.T) {
 	}
 }
 
-// standIn answers as the guide says that DHIS2 does. It knows the units whose codes begin with XA.
+// fakeServer responds as the DHIS2 developer guide describes. It accepts the units whose codes
+// start with XA.
 type standIn struct {
 	t     *testing.T
 	saved sync.Map
@@ -209,7 +210,7 @@ var offered = blank([]borders.Commune{{Unit: borders.Unit{Code: "00004"}}, {Unit
 func TestWrongLinesAreNamed(t *testing.T) {
 	for line, want := range map[string]string{
 		"unit,9,,Commune0002,":  "there is no",
-		"unit,4,,Commune0002,":  "00004 stands above",
+		"unit,4,,Commune0002,":  "00004 is a duplicate",
 		"unit,8,,Commune0001,":  "Commune0001 is used above",
 		"row,L 2,,Element0001,": "Element0001 is used above",
 		"row,L 2,,short,":       "a UID has",

@@ -1,10 +1,11 @@
-// Package dhis2 turns the communes' reports into a data value set of DHIS2, and sends it.
+// Package dhis2 exports the communes' reports to DHIS2, a health information system, as data
+// value sets.
 //
-// The province says in a mapping what its DHIS2 calls each commune and each row of a form. A
-// row is named with its layout, because a later circular may give its number another meaning.
-// The desk keeps the mapping on the shelf "dhis2". The set has the bulk form of
-// POST /api/dataValueSets, with the id schemes inside, so a file needs no settings at its import.
+// A [Mapping], stored in the collection "dhis2", gives the DHIS2 ids of the communes and of the
+// report rows. A row's key includes its layout, because a later circular may reuse the row
+// number. A set has the bulk format of POST /api/dataValueSets and includes its id schemes, so
+// it can be imported without further settings.
 //
-// The package refuses to keep a password, to send in the clear to another machine, to follow a
-// redirect, and to send a set of which a dry run found any value wrong.
+// The package stores no credentials, uses plain HTTP only for loopback addresses, follows no
+// redirects, and imports a set only after a dry run without errors.
 package dhis2

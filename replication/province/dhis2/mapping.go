@@ -14,12 +14,12 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 )
 
-// MaxFile bounds the file of a mapping, in bytes.
+// MaxFile is the maximum size of a mapping file in bytes.
 const MaxFile = 1 << 20
 
 // Kinds of lines.
 const (
-	kindScheme = "scheme"  // how the ids of units or of rows are meant: uid or code
+	kindScheme = "scheme"  // the id scheme of units or rows: uid or code
 	kindUnit   = "unit"    // a commune's organisation unit
 	kindSet    = "dataset" // a layout's data set; it may be left out
 	kindRow    = "row"     // a row's data element; its key is the layout, a space and the row
@@ -28,20 +28,20 @@ const (
 var (
 	heads   = []string{"kind", "key", "name", "dhis2_id", "category_option_combo"}
 	uidForm = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9]{10}$`)
-	// DHIS2 keeps 50 characters of a code.
+	// DHIS2 limits codes to 50 characters.
 	codeForm = regexp.MustCompile(`^\PC{1,50}$`)
 )
 
-// Line says what DHIS2 calls one thing.
+// Line maps a commune, layout or report row to its DHIS2 id, or sets an id scheme.
 type Line struct {
 	Kind  string `json:"kind"`
 	Key   string `json:"key"`
-	Name  string `json:"name,omitempty"` // for who fills in the table; it is not kept
+	Name  string `json:"name,omitempty"` // a label for the user; not stored
 	ID    string `json:"dhis2_id"`
 	Combo string `json:"category_option_combo,omitempty"`
 }
 
-// Mapping is the province's table.
+// Mapping is the province's table of DHIS2 ids.
 type Mapping []Line
 
 // find returns a line, or the zero Line.
@@ -54,7 +54,7 @@ func (m Mapping) find(kind, key string) Line {
 	return Line{}
 }
 
-// scheme is UID or CODE. Data sets and option combinations are named as rows are.
+// scheme returns UID or CODE. Data sets and option combinations use the scheme of rows.
 func (m Mapping) scheme(kind string) string {
 	if kind == kindSet {
 		kind = kindRow
@@ -62,7 +62,7 @@ func (m Mapping) scheme(kind string) string {
 	return strings.ToUpper(cmp.Or(m.find(kindScheme, kind).ID, "uid"))
 }
 
-// Filled counts the communes and the rows that have an id.
+// Filled returns the numbers of communes and rows that have an id.
 func (m Mapping) Filled() (units, rows int) {
 	n := make(map[string]int)
 	for _, l := range m {
@@ -73,7 +73,7 @@ func (m Mapping) Filled() (units, rows int) {
 	return n[kindUnit], n[kindRow]
 }
 
-// Write writes the table in one of sheet.Formats.
+// Write writes the mapping as a table in one of tablewriter.Formats.
 func (m Mapping) Write(w io.Writer, format string) error {
 	out, err := tablewriter.New(format, w, "DHIS2")
 	if err != nil {
@@ -90,15 +90,15 @@ func (m Mapping) Write(w io.Writer, format string) error {
 	return out.Close()
 }
 
-// parse reads the lines with an id from a file that Write wrote and somebody filled in.
-// Each must be one of those offered.
+// parse reads the lines that have an id from a mapping file that a user filled in. Each line
+// must be in offered.
 func parse(file []byte, offered Mapping) (Mapping, error) {
 	if len(file) > MaxFile {
 		return nil, ErrTooLarge
 	}
 	t, err := tablereader.Read(bytes.NewReader(file))
 	if e, ok := errors.AsType[*tablereader.Error](err); ok && e.Reason != tablereader.Empty {
-		return nil, i18n.Errorf("Không đọc được bảng mã: %[1]s.", "this file is no mapping: %[2]s", e.Text("vi"), e.Text("en"))
+		return nil, i18n.Errorf("Không đọc được bảng mã: %[1]s.", "cannot read the mapping: %[2]s", e.Text("vi"), e.Text("en"))
 	} else if err != nil {
 		return nil, errNoMapping
 	}
@@ -131,7 +131,7 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 var ErrTooLarge = i18n.Errorf("Tệp quá lớn: bảng mã tối đa %d MB.", "the file is too large: a mapping has at most %d MB", MaxFile>>20)
 
 var errNoMapping = i18n.Errorf("Tệp này không phải bảng mã. Hãy tải bảng mã về, điền cột dhis2_id và giữ nguyên dòng đầu.",
-	"this file is no mapping: download the mapping, fill in the column dhis2_id and keep the first line")
+	"this file is not a mapping: download the mapping, fill in the column dhis2_id and keep the first line")
 
 func lineOf(cells []string) Line {
 	l := Line{Kind: cells[0], Key: cells[1], ID: cells[3], Combo: cells[4]}
@@ -141,7 +141,7 @@ func lineOf(cells []string) Line {
 	return l
 }
 
-// check judges line i, also against those before it.
+// check validates line i, including conflicts with earlier lines.
 func (m Mapping) check(i int, offered Mapping) *i18n.Error {
 	l := m[i]
 	fits := func(form *regexp.Regexp) bool {
@@ -151,9 +151,9 @@ func (m Mapping) check(i int, offered Mapping) *i18n.Error {
 	case offered.find(l.Kind, l.Key).Kind == "":
 		return i18n.Errorf("không có %.20q %.40q. Hãy giữ nguyên hai cột đầu.", "there is no %.20q %.40q: keep the first two columns", l.Kind, l.Key)
 	case m[:i].find(l.Kind, l.Key).Kind != "":
-		return i18n.Errorf("%s đã có ở trên. Hãy xóa một dòng.", "%s stands above already: remove one line", l.Key)
+		return i18n.Errorf("%s đã có ở trên. Hãy xóa một dòng.", "%s is a duplicate: remove one line", l.Key)
 	case l.Combo != "" && l.Kind != kindRow:
-		return i18n.Errorf("cột cuối chỉ dành cho dòng row.", "the last column is for lines of kind row alone")
+		return i18n.Errorf("cột cuối chỉ dành cho dòng row.", "the last column is only for lines of kind row")
 	case l.Kind == kindScheme:
 		if s := m.scheme(l.Key); s != "UID" && s != "CODE" {
 			return i18n.Errorf("hãy ghi uid hoặc code.", "write uid or code")

@@ -22,11 +22,11 @@ import (
 const (
 	mappings  docstore.Shelf[Mapping] = "dhis2"
 	addresses docstore.Shelf[string]  = "dhis2-address"
-	only                              = "province" // the key on both
+	only                              = "province" // document key in both collections
 )
 
-// Table returns a line for each commune of today and of a year ago and for each row of a form,
-// with the ids that the province gave.
+// Table returns the mapping for a user to edit: a line for each commune that exists today or
+// existed a year ago and for each report row, with any stored ids.
 func Table(o agency.Office) (all Mapping, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		kept, err1 := mappings.Get(v, only)
@@ -68,13 +68,13 @@ func blank(communes []borders.Commune, forms []report.Layout) Mapping {
 
 type layoutsKey struct{}
 
-// layouts are the forms of this program and of the circulars that stations adopted, the newest first.
+// layouts returns the built-in report layouts and those that stations adopted, newest first.
 func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
 	all, err1 := report.Layouts()
 	books, err2 := hub.Books(v)
 	for _, s := range books {
 		known, err := hub.Keep(h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
-			known, _ := report.Known(book) // without those that cannot be read
+			known, _ := report.Known(book) // skip unreadable layouts
 			return known, nil
 		})
 		if err != nil {
@@ -91,7 +91,7 @@ func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
 	return list, cmp.Or(err1, err2)
 }
 
-// Import puts a filled Table in the place of the mapping. One wrong line refuses the file.
+// Import replaces the stored mapping with a filled-in [Table]. Any invalid line rejects the whole file.
 func Import(ctx context.Context, o agency.Office, by string, file []byte) (Mapping, error) {
 	offered, err := Table(o)
 	if err != nil {
@@ -107,8 +107,8 @@ func Import(ctx context.Context, o agency.Office, by string, file []byte) (Mappi
 	return m, docstore.Write(ctx, o.Hub, mappings.Set(only, m), staff.Entry{At: o.Now(), Who: by, What: "dhis2.mapping"}.Edit())
 }
 
-// Make returns the set of a month, a quarter or a year by its form; "" is last month. A set
-// without a value is a fault, which comes with the Export that tells why.
+// BuildExport returns the data value set for a month, quarter or year; "" means last month. If
+// the set is empty, it returns an error together with the Export, which lists the omissions.
 func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 	m, err1 := o.Months(period)
 	kept, err2 := mappings.Read(o.Hub, only)
@@ -134,14 +134,15 @@ func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 	return e, nil
 }
 
-// Address is that of the DHIS2 that answered last; "" when none has.
+// Address returns the address of the DHIS2 server that last responded, or "".
 func Address(h docstore.Hub) (string, error) {
 	d, err := addresses.Read(h, only)
 	return d.Value, err
 }
 
-// Push sends what Make makes, after the audit trail has it. A server without an address is the
-// one of last time. Sending twice does no harm. A refusal stands in the Outcome, and is no error.
+// Push writes an audit log entry and then sends the result of BuildExport to s. An empty
+// s.Address means the previous one. Push is idempotent. Values that DHIS2 rejects are reported
+// in the Outcome, not as an error.
 func Push(ctx context.Context, o agency.Office, by, period string, s Server, dryRun bool) (Export, error) {
 	before, err1 := Address(o.Hub)
 	s.Address = cmp.Or(s.Address, before)
@@ -162,7 +163,7 @@ func Push(ctx context.Context, o agency.Office, by, period string, s Server, dry
 		return e, err
 	}
 	if e.Outcome = &outcome; s.Address != before {
-		_ = docstore.Write(ctx, o.Hub, addresses.Set(only, s.Address)) // at worst it is typed again
+		_ = docstore.Write(ctx, o.Hub, addresses.Set(only, s.Address)) // on failure the user re-enters the address
 	}
 	return e, nil
 }

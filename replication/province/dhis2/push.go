@@ -17,36 +17,36 @@ import (
 )
 
 const (
-	patience     = 2 * time.Minute // for one request
+	patience     = 2 * time.Minute
 	maxAnswer    = 8 << 20
-	maxConflicts = 50 // that are handed on
+	maxConflicts = 50 // reported in an Outcome
 )
 
-// Server is a DHIS2 and the way into it.
+// Server holds the address and credentials of a DHIS2 instance.
 type Server struct {
-	Address string `json:"address"` // as a browser opens it
+	Address string `json:"address"` // base URL, as used in a browser
 	Secret  string `json:"secret"`  // a personal access token, or user:password
 }
 
-// Outcome is what DHIS2 answered. It also counts as ignored what it had already, and zeros
-// that it does not keep, so only Refused tells of trouble.
+// Outcome is the response of DHIS2 to an import. Ignored also counts unchanged values and zeros
+// that DHIS2 does not store, so only Refused indicates a problem.
 type Outcome struct {
 	DryRun    bool     `json:"dry_run"` // DHIS2 saved nothing
-	Refused   bool     `json:"refused"` // some or all values
+	Refused   bool     `json:"refused"` // DHIS2 rejected some or all values
 	Imported  int      `json:"imported"`
 	Updated   int      `json:"updated"`
 	Ignored   int      `json:"ignored"`
 	Deleted   int      `json:"deleted"`
-	Conflicts []string `json:"conflicts,omitempty"` // in the server's words
+	Conflicts []string `json:"conflicts,omitempty"` // messages from the server
 }
 
-// endpoint checks the server's address and secret, and says where sets go.
+// endpoint validates the address and secret and returns the import URL.
 func (s Server) endpoint() (*url.URL, error) {
 	u, err := url.Parse(strings.TrimSpace(s.Address))
 	if err != nil || len(s.Address) > 200 || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" ||
 		u.Scheme != "https" && (u.Scheme != "http" || !net.ParseIP(u.Hostname()).IsLoopback()) {
 		return nil, i18n.Errorf("Địa chỉ DHIS2 phải bắt đầu bằng https://, không kèm mật khẩu, dấu ? hay dấu #.",
-			"the address of DHIS2 begins with https:// and has no password, no ? and no #")
+			"the DHIS2 address must start with https:// and contain no password, ? or #")
 	}
 	if s.Secret == "" || strings.ContainsFunc(s.Secret, unicode.IsControl) {
 		return nil, i18n.Errorf("Hãy nhập mã truy cập cá nhân của DHIS2, hoặc tên:mật khẩu.", "give a personal access token of DHIS2, or user:password, on one line")
@@ -55,7 +55,7 @@ func (s Server) endpoint() (*url.URL, error) {
 	return u, nil
 }
 
-// send makes a dry run and then, unless that is all or it found a fault, the import.
+// send does a dry run and, if it succeeds and dryRun is false, the real import.
 func (s Server) send(ctx context.Context, set Set, dryRun bool) (Outcome, error) {
 	body, err := json.Marshal(set)
 	if err != nil {
@@ -86,7 +86,7 @@ func (s Server) post(ctx context.Context, body []byte, dryRun bool) (Outcome, er
 	resp, err := client.Do(req)
 	if err != nil {
 		return Outcome{}, Unreachable{i18n.Errorf("DHIS2 không trả lời. Hãy xem lại địa chỉ và mạng rồi gửi lại; gửi hai lần không sao. (%v)",
-			"DHIS2 does not answer; check address and line, and send again, which does no harm: %v", err)}
+			"DHIS2 does not answer; check the address and the connection, then retry, which is safe: %v", err)}
 	}
 	defer resp.Body.Close()
 	o, err := readOutcome(resp.StatusCode, resp.Body)
@@ -94,7 +94,7 @@ func (s Server) post(ctx context.Context, body []byte, dryRun bool) (Outcome, er
 	return o, err
 }
 
-// Unreachable says that no answer came.
+// UnreachableError means that the DHIS2 server did not respond.
 type Unreachable struct{ Err *i18n.Error }
 
 func (u Unreachable) Error() string { return u.Err.Error() }
@@ -135,7 +135,7 @@ func readOutcome(status int, body io.Reader) (Outcome, error) {
 	return o, nil
 }
 
-// plain makes another server's words one short line.
+// sanitize removes control characters from a server's message and truncates it.
 func plain(s string) string {
 	r := []rune(strings.Join(strings.FieldsFunc(s, unicode.IsControl), " "))
 	return string(r[:min(len(r), 300)])

@@ -8,7 +8,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// Set is a DataValueSet.
+// Set is a DHIS2 DataValueSet.
 type Set struct {
 	DataSet       string  `json:"dataSet,omitempty"`
 	IDScheme      string  `json:"idScheme"`
@@ -16,7 +16,7 @@ type Set struct {
 	Values        []Value `json:"dataValues"`
 }
 
-// Value is a DataValue.
+// Value is a DHIS2 DataValue.
 type Value struct {
 	Element string `json:"dataElement"`
 	Period  string `json:"period"`
@@ -25,7 +25,7 @@ type Value struct {
 	Value   string `json:"value"`
 }
 
-// Export is the set of one period, and what it leaves out.
+// Export holds the data value set of one period and lists the communes and rows that it omits.
 type Export struct {
 	Set      Set      `json:"-"`
 	Period   string   `json:"period"`
@@ -33,14 +33,14 @@ type Export struct {
 	Values   int      `json:"values"`
 	Communes int      `json:"communes"`
 	Taken    int      `json:"communes_taken"`
-	Open     []string `json:"communes_open,omitempty"` // they have not closed the period
+	Open     []string `json:"communes_open,omitempty"` // communes that have not closed the period
 	NoUnit   []string `json:"communes_unmapped,omitempty"`
 	NoRow    []string `json:"rows_unmapped,omitempty"`
 	Outcome  *Outcome `json:"dhis2,omitempty"` // of a push
 }
 
-// export takes the communes that have closed a month, a quarter or a year. Zeros go too: one
-// may correct a value that was sent before. Blank rows do not.
+// export builds the set from the communes that have closed the period. It omits blank rows but
+// includes zeros, which may correct values sent earlier.
 func (m Mapping) export(period report.Months, sum *submissions.Sum) Export {
 	e := Export{Period: period.String(), Layout: sum.Layout, Communes: len(sum.Lines),
 		Set: Set{DataSet: m.find(kindSet, sum.Layout).ID, IDScheme: m.scheme(kindRow), OrgUnitScheme: m.scheme(kindUnit)}}

@@ -1,8 +1,10 @@
-// Package figures keeps the monthly sums of every commune and the outlines of the province's map.
+// Package figures computes and caches the monthly totals of every commune, and stores the
+// outlines for the province's map.
 //
-// A book is counted once, for all its months, and again when its watermark has moved. Run does
-// that ahead of the pages. The sums lie in a node's memory and not in the replicated state: what
-// an indicator means can change with the program, without a new fold version. The package gives out no person.
+// A station's register is counted for all months at once, and again when its watermark
+// advances; [Run] does so in the background. The totals are cached in each node's memory, not
+// in the replicated state, so a release can change an indicator without a new fold version. The
+// package exposes no personal data.
 package figures
 
 import (
@@ -24,8 +26,8 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// Province returns the sums up to today of the province and of the communes that it has on a day.
-// The result is shared: nobody may change it.
+// Province returns the monthly totals up to today for the province and its communes, within the
+// borders of day. The result is shared and must not be modified.
 func Province(ctx context.Context, h *hub.Hub, today, day population.Date) (r *indicator.Region, err error) {
 	err = h.View(func(v *fsm.View) error {
 		land, err := borders.On(h, v, day)
@@ -37,15 +39,16 @@ func Province(ctx context.Context, h *hub.Hub, today, day population.Date) (r *i
 	return r, err
 }
 
-// Land is the province with what a page says beside its figures.
+// Snapshot holds the province's totals together with its map outlines and reporting coverage.
 type Land struct {
 	*indicator.Region
 	Shapes []geo.Shape
-	// Cover says how complete some months are, of a commune or of all ("").
+	// Cover returns the reporting coverage of m for one commune, or for all if code is "".
 	Cover func(m report.Months, code string) (report.Cover, error)
 }
 
-// Read calls fn with the province at one raft index, in the borders of a day; zero: today's.
+// Read calls fn with a consistent snapshot of the province, within the borders of day, or of
+// today if day is zero.
 func Read(ctx context.Context, h *hub.Hub, today, day population.Date, fn func(Land) error) error {
 	return h.View(func(v *fsm.View) error {
 		communes, err := borders.On(h, v, cmp.Or(day, today))
@@ -90,10 +93,12 @@ func regionOf(ctx context.Context, h *hub.Hub, v *fsm.View, land *borders.Map, t
 	return r, nil
 }
 
-// counting lets one book be counted at a time. Who wants the same book then finds it done.
+// counting serializes the counting of registers, so that concurrent requests for the same one
+// use the cached result.
 var counting sync.Mutex
 
-// seriesOf counts a book by commune. A book that is not divided is the part "" in any borders.
+// seriesOf returns a register's monthly totals by commune code. A register within a single
+// commune has the one key "".
 func seriesOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, share borders.Share, last population.Period) (map[string]indicator.Series, error) {
 	type key struct {
 		last    population.Period
@@ -110,8 +115,8 @@ func seriesOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, share borders.Share, la
 	})
 }
 
-// Run counts ahead until ctx ends. It rests longer after much work, so that loading books comes first.
-// A page counts the books that changed since.
+// Run precomputes the totals until ctx is canceled. It pauses longer after a slow pass, so that
+// ingesting batches has priority. Pages recount any register that changed since the last pass.
 func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slog.Logger) {
 	const every = 5 * time.Second
 	for rest := every; ; {
@@ -122,7 +127,7 @@ func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slo
 		}
 		began := time.Now()
 		if _, err := Province(ctx, h, today(), today()); err != nil && ctx.Err() == nil {
-			log.Debug("figures are not counted ahead", "error", err)
+			log.Debug("cannot precompute figures", "error", err)
 		}
 		rest = min(max(every, 9*time.Since(began)), 2*time.Minute)
 	}

@@ -13,7 +13,7 @@ import (
 	"tramxa/replication/province/provincetest"
 )
 
-// TestFiveYearsHeldBack forecasts the tenth year of an invented province from its first five.
+// TestForecastBacktest forecasts the tenth year of a synthetic province from its first five.
 func TestFiveYearsHeldBack(t *testing.T) {
 	o := synthetic.ProvinceOptions{Seed: 1, Communes: 3, Persons: 700, Months: 120, Signed: -1, Punctual: true, Clean: true}
 	if os.Getenv("TRAMXA_LONG") != "" {

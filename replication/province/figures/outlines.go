@@ -14,17 +14,17 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// outlines holds maps under a day on which the borders were as they show.
+// outlines stores maps, each keyed by a date on which its borders were valid.
 const outlines docstore.Shelf[[]geo.Shape] = "outlines"
 
-// Imported says what a file gave.
+// ImportResult is the result of ImportOutlines.
 type Imported struct {
 	Outlines int      `json:"outlines"`
-	Missing  []string `json:"missing"` // names of the communes without one
+	Missing  []string `json:"missing"` // names of the communes without an outline
 }
 
-// ImportOutlines keeps a map of the borders of a day, in the place of other maps of those borders.
-// What is wrong with the file is an error of package outline.
+// ImportOutlines stores a map of the borders on a day, replacing other maps of the same
+// borders. An invalid file returns an error from package geo.
 func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day population.Date) (Imported, error) {
 	var land *borders.Map
 	var edits []docstore.Edit
@@ -60,7 +60,7 @@ func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day populat
 	return done, docstore.Write(ctx, h, append(edits, outlines.Set(day.String(), shapes))...)
 }
 
-// keptMap is a map with the communes whose borders are others on the day asked for.
+// storedMap is a map with the codes of the communes whose borders differ on the requested day.
 type keptMap struct {
 	docstore.Doc[[]geo.Shape]
 	changed []string
@@ -87,8 +87,8 @@ func mapsFor(v *fsm.View, day population.Date) (maps []keptMap, err error) {
 	return maps, err
 }
 
-// outlinesOn returns the shapes of a day, from the map that is nearest to its borders. A commune
-// that was merged or split between the two has none.
+// outlinesOn returns the outlines for a day from the best-matching map. It omits communes that
+// were merged or split between the map's date and day.
 func outlinesOn(v *fsm.View, day population.Date) ([]geo.Shape, error) {
 	maps, err := mapsFor(v, day)
 	if err != nil || len(maps) == 0 {

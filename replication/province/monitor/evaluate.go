@@ -12,7 +12,7 @@ import (
 // A Status is the state of an alert.
 type Status string
 
-// The statuses.
+// The values of Status.
 const (
 	Pending  Status = "pending" // the threshold is crossed, but not yet for Rule.For
 	Firing   Status = "firing"

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// A ledger records what each receiver was told, by the receiver's ID. Nodes merge their ledgers
-// without raft. Other versions of the program read it, so fields are only ever added.
+// A ledger records the alerts sent to each receiver, by receiver ID. Nodes merge their ledgers
+// without raft. Other releases read it, so fields may only be added.
 type ledger map[string]*record
 
 type record struct {
@@ -46,7 +46,7 @@ func (a attempt) retryDelay() time.Duration {
 	return min(5*time.Second<<min(a.Failures, 6), 5*time.Minute)
 }
 
-// sent lists the series of one rule that a receiver believes to be firing.
+// sent lists the series of one rule that were last reported to a receiver as firing.
 type sent struct {
 	stamp
 	Keys []seriesKey `json:"keys,omitempty"`
@@ -85,8 +85,8 @@ func (r *record) merge(other *record) {
 	}
 }
 
-// plan returns the alerts that a receiver has yet to hear of, and the entries of r.Sent to
-// store once it has.
+// plan returns the alerts that are due for a receiver, and the entries to store in r.Sent after
+// delivery.
 func (r *record) plan(evaluations []evaluation, node string, now time.Time) (alerts []Alert, next map[string]sent) {
 	next = map[string]sent{}
 	for _, e := range evaluations {
@@ -94,7 +94,7 @@ func (r *record) plan(evaluations []evaluation, node string, now time.Time) (ale
 		s := sent{stamp: stamp{old.Version + 1, node, now}}
 		remind := old.elapsed(now, e.rule.reminder())
 		if len(old.Keys) > 0 && !remind {
-			s.Time = old.Time // news of one series must not postpone the reminder of the others
+			s.Time = old.Time // a change in one series must not postpone the reminder for the others
 		}
 		for _, key := range old.Keys {
 			a, active := e.active[key]

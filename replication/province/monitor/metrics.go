@@ -15,7 +15,7 @@ import (
 // A Scope says which nodes report a metric.
 type Scope int
 
-// The scopes.
+// The values of Scope.
 const (
 	Always  Scope = iota // every node reports its own view
 	PerNode              // describes the node in the first label

@@ -95,7 +95,7 @@ func (m *Monitor) update(s Snapshot, peers map[string]ledger) []Receiver {
 	receivers, err := Receivers(m.o.Hub)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err == nil { // otherwise the cached receivers hear of the failure
+	if err == nil { // otherwise alert the cached receivers
 		m.receivers = receivers
 	}
 	merged := ledger{}

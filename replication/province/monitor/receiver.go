@@ -21,7 +21,7 @@ var ErrInvalid = errors.New("invalid receiver")
 
 // A Receiver is a destination for alerts. Exactly one of Email and Webhook is set.
 type Receiver struct {
-	ID      string  `json:"id"` // changes with the settings, so that a new receiver hears of all firing alerts
+	ID      string  `json:"id"` // changes with the settings, so that a new receiver gets all firing alerts
 	Email   *Email  `json:"email,omitempty"`
 	Webhook Webhook `json:"webhook,omitempty"`
 }
@@ -61,7 +61,7 @@ func (r Receiver) send(ctx context.Context, m message) error {
 	return r.Webhook.send(ctx, m)
 }
 
-// Receivers returns the receivers of alerts as this node knows them.
+// Receivers returns the alert receivers from this node's state.
 func Receivers(h docstore.Hub) (list []Receiver, err error) {
 	err = h.View(func(v *fsm.View) error {
 		for _, channel := range []string{EmailChannel, WebhookChannel} {

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// stations are those that hear of a case at one end: the one that has the person, else all
-// of the commune.
+// stations returns the stations to notify for one side of a case: the one that has the person,
+// or else all of the commune's.
 func (r *Result) stations(e End) []journal.Station {
 	if e.Station != 0 {
 		return []journal.Station{e.Station}
@@ -17,14 +17,14 @@ func (r *Result) stations(e End) []journal.Station {
 	return c.Stations
 }
 
-// alone books a leg without its other side.
+// addUnpaired classifies a departure or arrival that has no counterpart.
 func (s *settlement) alone(x Line, g *leg) {
 	here, there := s.end(x), End{Commune: s.places.commune(g.place)}
 	c := Case{Kind: Arrival, From: there, To: here, Date: g.date(), seq: g.seq}
 	if g.out {
 		c.Kind, c.From, c.To = Departure, here, there
 	}
-	// Only a book that was open then can have the other side.
+	// Only a register that was already open can hold the counterpart.
 	if slices.ContainsFunc(s.stations(there), func(at journal.Station) bool {
 		b := s.books[at]
 		return at != x.Station && b != nil && b.opened != 0 && b.opened <= g.day
@@ -58,12 +58,12 @@ func (s *settlement) departure(c *Case, g *leg) {
 	}
 }
 
-// cameAfter reports whether a line has an arrival after a day.
+// cameAfter reports whether the person has an arrival on or after d.
 func (s *settlement) cameAfter(x Line, d day) bool {
 	return slices.ContainsFunc(s.legs(x), func(g leg) bool { return !g.out && g.day >= d })
 }
 
-// turnedUp reports whether somebody who left has arrived since, by another move.
+// arrivedElsewhere reports whether a departed person has since arrived somewhere by another move.
 func (s *settlement) turnedUp(x Line, g *leg) bool {
 	found, _ := s.elsewhere(x, g, func(y Line) bool { return s.cameAfter(y, g.day) })
 	return found.Station != 0
@@ -83,7 +83,7 @@ func (s *settlement) arrival(c *Case, g *leg) {
 	case s.said(c.To, c.From, c.number) != 0 || s.said(c.From, c.To, c.number) == unmatched.NotSo:
 		b.In++
 		c.From = End{}
-	case c.From.Station == 0: // one book alone is known to count the person
+	case c.From.Station == 0: // only one register is known to count the person
 		b.In++
 		b.Untraced++
 		s.Waiting = append(s.Waiting, *c)
@@ -95,8 +95,8 @@ func (s *settlement) arrival(c *Case, g *leg) {
 	}
 }
 
-// elsewhere returns the line of another book that surely is the person of a leg, among those
-// that will do; the zero Line when there is none.
+// findElsewhere returns the best certain match for x in another register among those that ok
+// accepts, or the zero PersonRef.
 func (s *settlement) elsewhere(x Line, g *leg, ok func(Line) bool) (best Line, proof Proof) {
 	most := sure
 	for _, y := range s.linked[x] {

@@ -29,19 +29,19 @@ func dayOf(d population.Date) day {
 
 func (d day) apart(o day) int { return int(max(d, o) - min(d, o)) }
 
-// line is what is kept of each person of a book: 24 bytes and no name.
+// line is the in-memory summary of a person: 24 bytes and no name.
 type line struct {
 	id      population.ID
 	keys    [3]uint32 // match.Prints.Narrow
-	until   day       // when the person left the book; 0: the line was struck as an error
-	entered int8      // first registrations and corrections, those that strike counted against
+	until   day       // day on which the person left the register; 0 if removed as an error
+	entered int8      // first registrations and added corrections, minus removals
 	marks   uint8
 }
 
-// The marks of a line.
+// The flags in line.marks.
 const (
-	born = 1 << iota // into this book
-	died             // out of it
+	born = 1 << iota // entered the register by birth
+	died             // left the register by death
 )
 
 // leg is one side of a move: a departure or an arrival of one person.
@@ -56,15 +56,15 @@ type leg struct {
 	over   bool // of a departure: the person came back or died
 }
 
-// book is what is kept of a station's register.
+// book is the in-memory summary of a station's register.
 type book struct {
 	station journal.Station
 	mark    fsm.Watermark
-	fenced  bool                       // it gets no letters
-	opened  day                        // 0: nobody is in it yet
+	fenced  bool                       // fenced stations get no messages
+	opened  day                        // 0 if the register is empty
 	lines   []line                     // by id
 	legs    []leg                      // by id, then in their order
-	answers map[uint64]population.Code // those that were looked up
+	answers map[uint64]population.Code // cache of the station's answers, by item number
 }
 
 func (b *book) line(id population.ID) line {
@@ -92,8 +92,8 @@ func (b *book) answer(r *register.View, number uint64) population.Code {
 	return a
 }
 
-// read brings the book up to the register. It returns the lines and legs that it read anew,
-// and who has changed; nil: everybody.
+// read updates the book from the register. It returns the lines and legs that it reread, and
+// the ids of the changed persons, which is nil after a full read.
 func (b *book) read(ctx context.Context, r *register.View) (fresh *book, changed map[population.ID]bool, err error) {
 	fresh = &book{station: b.station}
 	if r.Applied() <= b.mark.Seq || r.Applied() > 2*b.mark.Seq {
@@ -116,14 +116,15 @@ func (b *book) read(ctx context.Context, r *register.View) (fresh *book, changed
 	return fresh, changed, cmp.Or(err, r.Err(), ctx.Err())
 }
 
-// replace returns a list by id, no larger than it must be, with fresh in place of the changed.
+// replace returns list with its changed elements replaced by fresh, sorted by id.
 func replace[T any](list, fresh []T, changed map[population.ID]bool, id func(T) population.ID) []T {
 	list = slices.Concat(slices.DeleteFunc(list, func(x T) bool { return changed[id(x)] }), fresh)
 	slices.SortStableFunc(list, func(a, b T) int { return cmp.Compare(id(a), id(b)) })
 	return list
 }
 
-// changes lists whom the new records concern. A changed name is evidence about relatives too.
+// changes returns the persons affected by new records. It includes the relatives of a possibly
+// renamed person, because their matches use the name.
 func (b *book) changes(ctx context.Context, r *register.View) (map[population.ID]bool, error) {
 	changed := make(map[population.ID]bool)
 	return changed, r.ChangesSince(uint64(b.mark.Seq), func(c register.Change) bool {
@@ -188,7 +189,7 @@ func (b *book) add(r *register.View, p *population.Person) {
 	b.lines = append(b.lines, l)
 }
 
-// allKeys are the keys of a line and one of its id, which a hand-over keeps.
+// allKeys returns the match keys of a line, plus one for its id, which a handover preserves.
 func (l *line) allKeys() [4]uint32 {
 	return [4]uint32{l.keys[0], l.keys[1], l.keys[2], uint32(uint64(l.id) * 0x9E3779B97F4A7C15 >> 32)}
 }

@@ -1,7 +1,8 @@
-// Package movers counts each person of the province once. It pairs departures with arrivals,
-// keeps what has one side only in suspense, finds persons who stand in two books, and tells
-// the stations (package suspense). It writes no record of any station.
+// Package movers matches moves between the province's communes, so that each person is counted
+// once. It pairs departures with arrivals, lists unmatched moves, finds persons registered in
+// two communes, and notifies the stations (see package unmatched). It never writes to a
+// station's journal.
 //
-// A Result follows from the hub's state at one raft index. Each node works it out in memory,
-// in the background; only the leader sends letters. DESIGN.md has the rules.
+// A [Result] is derived from the hub's state at one raft index. Each node computes it in memory
+// in the background; only the leader notifies stations. DESIGN.md has the matching rules.
 package movers

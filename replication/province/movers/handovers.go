@@ -38,7 +38,7 @@ type Handover struct {
 }
 
 // Handovers matches issued slips with accepted slips by number and digest. Pending slips come
-// first, and each group is sorted oldest first. Unlike a [Ledger], it compares no persons and
+// first, and each group is sorted oldest first. Unlike a [Matcher], it compares no persons and
 // also reads stations that have a successor.
 func Handovers(h *hub.Hub) ([]Handover, error) {
 	slips := slipTable{}

@@ -14,14 +14,14 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// matter is the cases of one item, as one station is to hear of them.
+// itemCases holds the cases that form one item in a station's list.
 type matter struct {
 	kind        unmatched.Kind
 	here, there End
 	cases       []*Case
 }
 
-// matters returns what each station is to hear of, the newest first.
+// itemsByStation returns the items for each station, newest first.
 func (r *Result) matters() map[journal.Station][]*matter {
 	type key struct {
 		station journal.Station
@@ -48,7 +48,7 @@ func (r *Result) matters() map[journal.Station][]*matter {
 		for i := range list {
 			c := &list[i]
 			tell(c, ends[c.Kind][0], c.From, c.To)
-			if c.To.Said != unmatched.NotSo { // a commune to which they did not come keeps nothing of them
+			if c.To.Said != unmatched.NotSo { // a commune that denied the arrival must not retain the persons' data
 				tell(c, ends[c.Kind][1], c.To, c.From)
 			}
 		}
@@ -56,8 +56,8 @@ func (r *Result) matters() map[journal.Station][]*matter {
 	return all
 }
 
-// letter writes the whole list of a station. Each kind has its share of the room, and what the
-// station has answered gives way.
+// message builds a station's complete list. Each kind gets an equal share of the item limit,
+// and answered items are dropped first.
 func (r *Result) letter(regs registers, matters []*matter) (unmatched.Letter, error) {
 	l, count := unmatched.Letter{Pages: make(map[int][]unmatched.Item)}, make(map[unmatched.Kind]int)
 	for page := range unmatched.Pages {
@@ -106,7 +106,7 @@ func (r *Result) item(regs registers, m *matter) (unmatched.Item, error) {
 	return it, nil
 }
 
-// handOver adds what a moving slip would carry.
+// handOver adds the data that a handover document would carry.
 func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item, error) {
 	book, seq := regs.of(cases[0].From.Station), cases[0].seq
 	e, _ := book.Entry(seq)
@@ -126,7 +126,7 @@ func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item,
 	return it, err
 }
 
-// glimpse is enough of a person to tell who it is, and no more.
+// summary returns the minimum data needed to identify a person.
 func (r registers) glimpse(x Line) (g unmatched.Person) {
 	if x.Station == 0 {
 		return g
@@ -145,15 +145,16 @@ func (r registers) glimpse(x Line) (g unmatched.Person) {
 	return g
 }
 
-// Named is a case with the person as each end has it. Numbers are cut to their last digits.
+// NamedCase is a case with the person's details from each side. Identification numbers are
+// truncated to their last digits.
 type Named struct {
 	Case
 	AtFrom unmatched.Person `json:"at_from,omitzero"`
 	AtTo   unmatched.Person `json:"at_to,omitzero"`
 }
 
-// Name looks up the persons of cases. It first calls record with their ids, some at a time, and
-// names nobody unless each call succeeds.
+// Identify looks up the persons of the cases. It first passes their ids to record in chunks,
+// for the audit log, and returns no details unless every call succeeds.
 func (l *Ledger) Name(cases []Case, record func(ids string) error) ([]Named, error) {
 	var ids []string
 	for _, c := range cases {
@@ -174,5 +175,5 @@ func (l *Ledger) Name(cases []Case, record func(ids string) error) ([]Named, err
 	})
 }
 
-// idsAtOnce keep an entry of the audit trail below 4 KiB.
+// idsAtOnce keeps an audit log entry below 4 KiB.
 const idsAtOnce = 120

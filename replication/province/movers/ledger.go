@@ -19,37 +19,39 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// Ledger follows the books of a hub node. Its methods may be called from any goroutine.
+// Matcher incrementally matches moves across all registers on a hub node. It is safe for
+// concurrent use.
 type Ledger struct {
 	hub     *hub.Hub
 	now     func() time.Time
 	result  atomic.Pointer[Result]
-	posting sync.Mutex // letters go in the order in which they were drafted
+	posting sync.Mutex // keeps messages in the order in which they were drafted
 
 	mu      sync.Mutex // one pass at a time
 	fold    uint32
 	books   map[journal.Station]*book
 	pairs   map[pair]match.Weight
 	places  *gazetteer
-	settled bool                       // result is that of books and pairs
-	posted  map[journal.Station]posted // for what nothing more is to be sent
+	settled bool                       // result is up to date with books and pairs
+	posted  map[journal.Station]posted // state at which each station last needed no message
 }
 
-// New returns a ledger that has read nothing yet.
+// New returns a Matcher that has not read any register yet.
 func New(h *hub.Hub, now func() time.Time) *Ledger {
 	return &Ledger{hub: h, now: now, books: make(map[journal.Station]*book), pairs: make(map[pair]match.Weight), posted: make(map[journal.Station]posted)}
 }
 
-// Result returns what the last pass found, at once; nil before the first has ended.
+// Result returns the result of the last pass without blocking, or nil before the first pass ends.
 func (l *Ledger) Result() *Result { return l.result.Load() }
 
-// Run rests between two passes for ten times as long as the last took, within these bounds.
+// Between passes, Run pauses for ten times the duration of the last one, within these bounds.
 const (
 	shortestRest = 2 * time.Second
 	longestRest  = time.Minute
 )
 
-// Run keeps the result fresh, and on the leader the stations' lists, until ctx ends.
+// Run updates the result periodically until ctx is canceled. On the leader it also notifies the
+// stations.
 func (l *Ledger) Run(ctx context.Context, log *slog.Logger) {
 	var seen uint64
 	var last time.Time
@@ -71,12 +73,12 @@ func (l *Ledger) Run(ctx context.Context, log *slog.Logger) {
 			_, err = l.Post(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
-			log.Warn("movers wait for the next pass", "error", err)
+			log.Warn("matching moves failed; will retry", "error", err)
 		}
 	}
 }
 
-// Update reads what has changed and returns the province as this node has it now.
+// Update processes new records and returns the current result.
 func (l *Ledger) Update(ctx context.Context) (*Result, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,7 +108,7 @@ func (l *Ledger) update(ctx context.Context, v *fsm.View) error {
 	regs := registersOf(v)
 	r := l.settle(regs, m)
 	if err := regs.err(); err != nil {
-		l.fold = 0 // answers that could not be read are not to be remembered
+		l.fold = 0 // discard the cache, which may hold failed reads
 		return err
 	}
 	l.result.Store(r)
@@ -114,7 +116,7 @@ func (l *Ledger) update(ctx context.Context, v *fsm.View) error {
 	return nil
 }
 
-// readBooks follows the stations that count. A book that fails is read whole the next time.
+// readBooks updates the books of the counted stations. After an error, the register is reread in full.
 func (l *Ledger) readBooks(ctx context.Context, v *fsm.View) error {
 	rows, err := hub.Books(v)
 	fold, failed := v.Fold()

@@ -12,7 +12,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Line names a person in the book of a station.
+// PersonRef identifies a person in a station's register.
 type Line struct {
 	Station journal.Station `json:"station,omitempty"`
 	Person  population.ID   `json:"person,omitempty"`
@@ -22,7 +22,7 @@ func (l Line) compare(o Line) int {
 	return cmp.Or(cmp.Compare(l.Station, o.Station), cmp.Compare(l.Person, o.Person))
 }
 
-// pair is two lines of two books, the lower station first.
+// pair is two persons in different registers, the lower station first.
 type pair [2]Line
 
 func pairOf(a, b Line) pair {
@@ -32,7 +32,7 @@ func pairOf(a, b Line) pair {
 	return pair{a, b}
 }
 
-// registers are the books of one view.
+// registers caches the register views of one hub view.
 type registers struct {
 	view *fsm.View
 	open map[journal.Station]*register.View
@@ -56,11 +56,11 @@ func (r registers) err() (err error) {
 	return err
 }
 
-// crowd bounds the lines that one key brings together. A number that is typed for everybody
-// must not make the work grow with its square.
+// maxPerKey bounds the persons compared for one key, so that a placeholder number entered for
+// everybody does not cause quadratic work.
 const crowd = 32
 
-// sieve finds the few wanted keys among millions: most fail at one bit.
+// sieve is a key index with a bitmap filter that rejects most missing keys quickly.
 type sieve struct {
 	bits   [1 << 15]uint64
 	places map[uint32][]int
@@ -81,8 +81,8 @@ func (s *sieve) has(key uint32) bool { return s.bits[key>>17]&(1<<(key&63)) != 0
 // nearDays is how far apart a departure and an arrival may be to be compared by wide keys.
 const nearDays = 92
 
-// candidates returns who in other books shares a key with fresh lines. It looks through all
-// lines, which takes less than an index would take memory.
+// candidates returns the persons in other registers who share a key with those in fresh. It
+// scans all lines, because an index would use too much memory.
 func (l *Ledger) candidates(fresh *book) map[pair]bool {
 	found, lines, legs := make(map[pair]bool), newSieve(), newSieve()
 	for i := range fresh.lines {
@@ -135,13 +135,13 @@ func (s *sieve) siftLegs(fresh, others []leg, add func(a, b population.ID)) {
 	}
 }
 
-// forget drops the pairs of changed persons of a station; nil: of all.
+// forget drops the pairs of a station's changed persons, or of all its persons if changed is nil.
 func (l *Ledger) forget(s journal.Station, changed map[population.ID]bool) {
 	is := func(x Line) bool { return x.Station == s && (changed == nil || changed[x.Person]) }
 	maps.DeleteFunc(l.pairs, func(p pair, _ match.Weight) bool { return is(p[0]) || is(p[1]) })
 }
 
-// weigh keeps the candidates that may be one person under the kindest odds.
+// weigh stores the candidates that could match under the most favorable prior.
 func (l *Ledger) weigh(ctx context.Context, r registers, candidates map[pair]bool) error {
 	for p := range candidates {
 		if err := ctx.Err(); err != nil {

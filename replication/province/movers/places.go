@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// place is where an entry says that somebody went to or came from.
+// place is the origin or destination stated in an entry.
 type place struct {
 	unit uint32
 	text string
@@ -27,13 +27,13 @@ func placeOf(e population.Entry) place {
 	return place{}
 }
 
-// gazetteer reads places as communes of the province. The forms take a place as free text.
+// gazetteer resolves places, which forms accept as free text, to communes of the province.
 type gazetteer struct {
-	codes     map[string]string // of today, by that of any time
+	codes     map[string]string // current code by current or former code
 	names     map[string][]borders.Unit
-	provinces map[string]bool // by Key2, old ones too; true: this one or a part of it
+	provinces map[string]bool // current and former names by Key2; true if now part of this province
 	read      map[unique.Handle[place]]string
-	unnamed   bool // no list of this program names the province
+	unnamed   bool // the built-in code lists lack this province
 }
 
 func newGazetteer(m *borders.Map, changes []borders.Change) *gazetteer {
@@ -68,8 +68,8 @@ func newGazetteer(m *borders.Map, changes []borders.Change) *gazetteer {
 	return g
 }
 
-// commune returns the code of the commune that a place names; "": it lies outside the province
-// or cannot be told.
+// commune returns the code of the commune that a place names, or "" if it is outside the
+// province or unknown.
 func (g *gazetteer) commune(h unique.Handle[place]) string {
 	code, known := g.read[h]
 	if !known {
@@ -83,10 +83,10 @@ func (g *gazetteer) commune(h unique.Handle[place]) string {
 	return code
 }
 
-// part is a name in an address, with the word before it that says what it is.
+// part is one component of an address: a name and its kind of unit.
 type part struct{ kind, name string }
 
-// kindWords lead the parts of an address, the longer before the shorter.
+// kindWords are the prefixes that start an address component, longer ones first.
 var kindWords = []part{{"xa", "thi tran"}, {"xa", "dac khu"}, {"huyen", "thi xa"}, {"huyen", "thanh pho"}, {"xa", "xa"}, {"xa", "phuong"},
 	{"xa", "x"}, {"xa", "p"}, {"xa", "tt"}, {"huyen", "huyen"}, {"huyen", "tp"}, {"tinh", "tinh"}}
 
@@ -100,7 +100,7 @@ func (g *gazetteer) parts(text string) (list []part) {
 				words, kind, open = words[strings.Count(kindWords[i].name, " ")+1:], kindWords[i].kind, false
 				continue
 			}
-			if open { // a name that is not known goes on
+			if open { // continue an unknown name
 				list[len(list)-1].name, words = list[len(list)-1].name+" "+words[0], words[1:]
 				continue
 			}
@@ -140,7 +140,7 @@ func (g *gazetteer) parse(text string) string {
 		return ""
 	}
 	units := g.names[parts[at].name]
-	if len(units) > 1 { // the tones must tell
+	if len(units) > 1 { // disambiguate by tones
 		words := " " + population.Key1(strings.ReplaceAll(text, ",", " ")) + " "
 		units = slices.DeleteFunc(slices.Clone(units), func(u borders.Unit) bool { return !strings.Contains(words, " "+population.Key1(u.Name)+" ") })
 	}

@@ -77,7 +77,8 @@ func (s score) String() (text string) {
 	return text + fmt.Sprintf("\nfalse alarms: %d moves, %d departures, %d arrivals, %d doubts", s.wrong[Move], s.wrong[Departure], s.wrong[Arrival], s.wrong[Double])
 }
 
-// TestPlanted follows a province as it is sent. With TRAMXA_LONG it has the size of the demo's.
+// TestSyntheticMovesAreMatched compares the results with the generator's moves while batches
+// arrive. TRAMXA_LONG selects the size of the demo.
 func TestPlanted(t *testing.T) {
 	o := pt.ProvinceOptions{Seed: 1, Communes: 6, Persons: 700, Months: 24, Signed: -1}
 	if os.Getenv("TRAMXA_LONG") != "" {
@@ -123,7 +124,7 @@ func TestPlanted(t *testing.T) {
 	}
 }
 
-// sameAsAnew compares a ledger that followed the changes with one that reads everything now.
+// checkAgainstFullPass compares an incrementally updated Matcher with a new one.
 func sameAsAnew(t *testing.T, w *provincetest.World, l *Ledger) *Result {
 	t.Helper()
 	r, anew := must(l.Update(t.Context())), *must(New(w.Hub, w.Now).Update(t.Context()))
@@ -133,7 +134,7 @@ func sameAsAnew(t *testing.T, w *provincetest.World, l *Ledger) *Result {
 	return r
 }
 
-// trueBalance counts the hub's books, and the suspense by the planted truth, without any matching.
+// trueBalance computes the balance from the registers and the generator's moves, without matching.
 func trueBalance(t *testing.T, w *provincetest.World) (b [3]int) {
 	err := w.Hub.View(func(v *fsm.View) error {
 		regs, in := registersOf(v), make(map[uint32]int)
@@ -169,12 +170,12 @@ func trueBalance(t *testing.T, w *provincetest.World) (b [3]int) {
 	return b
 }
 
-// BenchmarkProvince measures a ledger over TRAMXA_COMMUNES communes of 11,112 persons with a year of
-// events; 135 make 1.5 million. An operation is the pass after one departure.
+// BenchmarkProvince measures the pass after one departure, with TRAMXA_COMMUNES communes of
+// 11,112 persons and a year of events. 135 communes make 1.5 million persons.
 func BenchmarkProvince(b *testing.B) {
 	communes, _ := strconv.Atoi(os.Getenv("TRAMXA_COMMUNES"))
 	p := pt.NewProvince(pt.ProvinceOptions{Seed: 2, Communes: max(communes, 2), Persons: 11_112, Months: 12, Signed: -1})
-	for _, place := range p.Places { // the ledger does not read them, and they are most of the records
+	for _, place := range p.Places { // health entries are numerous and irrelevant here
 		place.Acts = slices.DeleteFunc(place.Acts, func(a pt.Act) bool { return population.GroupOf(a.Entries[0]) == population.Health })
 	}
 	w := provincetest.Open(b, p)

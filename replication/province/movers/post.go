@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// sent is what a station has been told, by its number. It holds no person.
+// sent stores the sentState of each station by number. It holds no personal data.
 const sent docstore.Shelf[told] = "movers-sent"
 
 type told struct {
@@ -28,41 +28,41 @@ type told struct {
 	Whole int64                   `json:"whole"` // when all pages were last sent
 
 	Read   uint64 `json:"read"`   // how far the station had read its mailbox then
-	Unread int    `json:"unread"` // letters since that last moved
-	Life   int64  `json:"life"`   // its last contact plus its records: moves whenever it is heard of
+	Unread int    `json:"unread"` // messages sent since Read last changed
+	Life   int64  `json:"life"`   // last contact time plus record count; changes on any contact
 }
 
-// reader is who got the letters. Another one may have none of them: a restored station, a
-// program that dropped them, or the same station under a restored hub.
+// recipient identifies the installation that received the messages. A change means they may be
+// lost: the station or the hub was restored, or an older release dropped them.
 type reader struct {
 	Install string `json:"install"`
 	Program string `json:"program,omitempty"`
 }
 
-// posted says for which matters, reader and document a station needs no letter.
+// posted is a state in which a station needs no message.
 type posted struct {
-	matters uint64 // their sum
+	matters uint64 // hash of the items
 	to      reader
 	version uint64
 }
 
-// Letters must not fill the mailbox of a station that does not read them.
+// Limits that keep messages from filling the mailbox of a station that does not read them.
 const (
-	unreadIfSilent = 4  // then the next waits until the station is heard of
-	unreadAtMost   = 40 // then one goes in a week
+	unreadIfSilent = 4  // beyond this, wait until the station makes contact
+	unreadAtMost   = 40 // beyond this, send one message a week
 	week           = int64(7 * 24 * time.Hour / time.Second)
-	wholeAfter     = 4 * week // the next change brings all pages, which mends a lost list
+	wholeAfter     = 4 * week // after this, resend all pages to repair a lost list
 )
 
-// draft is a letter with what is to be noted when it has gone.
+// draft is a message with the state to store after sending it.
 type draft struct {
 	to     journal.Station
 	letter []byte
 	note   docstore.Doc[told]
 }
 
-// Post sends each station the pages of its list that have changed, and returns how many letters
-// that were. A hub without a desk sends none.
+// NotifyStations sends each station the changed pages of its list and returns the number of
+// messages sent. It does nothing on a hub without a document store.
 func (l *Ledger) Post(ctx context.Context) (letters int, err error) {
 	if !l.hub.HasDesk() {
 		return 0, nil
@@ -77,7 +77,7 @@ func (l *Ledger) Post(ctx context.Context) (letters int, err error) {
 			failed = docstore.Write(ctx, l.hub, sent.Put(d.note))
 		}
 		if err = errors.Join(err, failed); failed != nil && !errors.Is(failed, hub.ErrRefused) {
-			break // one station's full mailbox holds up nobody; all else concerns all
+			break // a full mailbox affects one station; other errors affect all
 		}
 	}
 	return letters, err
@@ -115,7 +115,7 @@ func (l *Ledger) drafts(ctx context.Context) (list []draft, err error) {
 	return list, nil
 }
 
-// draft writes what is due to a station; it has no letter when nothing is.
+// draft builds the message that is due for a station. d.letter is nil if none is due.
 func (l *Ledger) draft(v *fsm.View, station journal.Station, program string, matters []*matter) (d draft, err error) {
 	if d.note, err = sent.Get(v, fmt.Sprint(station)); err != nil {
 		return d, err
@@ -150,8 +150,7 @@ func (l *Ledger) draft(v *fsm.View, station journal.Station, program string, mat
 	return d, err
 }
 
-// sum changes whenever a letter about the matters might: with them, and with the books that they
-// are read from.
+// sum hashes the items and the watermarks of their registers, so it changes whenever the message might.
 func (l *Ledger) sum(matters []*matter) uint64 {
 	h := fnv.New64a()
 	fmt.Fprint(h, l.Result().Map.Stamp)
@@ -166,7 +165,7 @@ func (l *Ledger) sum(matters []*matter) uint64 {
 	return h.Sum64()
 }
 
-// next is the note of a whole letter that would go now, without its pages.
+// next returns the state after sending a complete message now, without the page hashes.
 func (t told) next(v *fsm.View, station journal.Station, program string, now int64) (told, error) {
 	s, _, err1 := v.Station(station)
 	box, _, err2 := v.Box(fsm.StationBox(station))

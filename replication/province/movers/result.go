@@ -10,41 +10,43 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// Result is the province at one raft index. Nobody changes it, and it holds no name of a person.
+// Result holds the province's moves and population balance at one raft index. It is immutable
+// and contains no names of persons.
 type Result struct {
 	Index   uint64 // of the last command that changed it, or a later one
 	Map     *borders.Map
-	Missing []string // communes that have sent no book
+	Missing []string // communes that have sent no register
 	Balance Balance
-	Moved   []Case // both sides are written; the newest first, as in the others
-	Waiting []Case // the suspense list
+	Moved   []Case // matched moves; all lists are newest first
+	Waiting []Case // unmatched moves
 	Doubts  []Case
 
 	flows map[route]int
 }
 
-// Balance counts the province in two ways: Total by who is in the books, ByEvents by what
-// changes the number of its people. A move inside the province changes neither.
+// Balance counts the province's population in two ways: Total from the persons in the
+// registers, and ByEvents from births, deaths and migration. A move within the province changes
+// neither.
 type Balance struct {
 	Communes int `json:"communes"`   // persons in all books
-	OnTheWay int `json:"on_the_way"` // left for a commune that has not written them
-	NotLetGo int `json:"not_let_go"` // came from a commune whose book still has them
-	Untraced int `json:"untraced"`   // wait too, but were not found in that book: they count as In
+	OnTheWay int `json:"on_the_way"` // left for a commune that has not recorded their arrival
+	NotLetGo int `json:"not_let_go"` // arrived from a commune that has not recorded their departure
+	Untraced int `json:"untraced"`   // arrived, but not found in the origin's register; included in In
 	Total    int `json:"total"`      // Communes + OnTheWay − NotLetGo
 
 	Entered  int `json:"entered"` // first registrations and corrections
 	Births   int `json:"births"`
 	Deaths   int `json:"deaths"`
 	In       int `json:"in"`      // from outside the province, or from an unknown place
-	Out      int `json:"out"`     // to there
-	Settled  int `json:"settled"` // arrivals less departures whose other side is a registration or a correction
+	Out      int `json:"out"`     // to outside the province, or to an unknown place
+	Settled  int `json:"settled"` // arrivals minus departures whose counterpart is a registration or a correction
 	ByEvents int `json:"by_events"`
 }
 
-// Kind says what a case is.
+// Kind is the type of a Case.
 type Kind string
 
-// The kinds.
+// The values of Kind.
 const (
 	Move      Kind = "move"
 	Departure Kind = "departure" // without an arrival
@@ -52,24 +54,25 @@ const (
 	Double    Kind = "double"
 )
 
-// Proof says by what two lines were found to be one person, the strongest first.
+// Evidence is the basis on which two records were matched to one person.
 type Proof string
 
-// The proofs.
+// The values of Evidence, strongest first.
 const (
 	ByID       Proof = "id"
 	ByNumber   Proof = "number"
 	ByLikeness Proof = "likeness"
 )
 
-// End is one commune of a case. Its Line is zero when its books do not have the person.
+// Side is one commune of a case. Its PersonRef is zero if the commune has no record of the person.
 type End struct {
 	Commune string `json:"commune"`
 	Line
-	Said population.Code `json:"said,omitempty"` // an answer of package suspense
+	Said population.Code `json:"said,omitempty"` // the station's answer; see package unmatched
 }
 
-// Case is one person between two communes. The ends of a double are in no order.
+// Case is a move or suspected duplicate of one person between two communes. The sides of a
+// duplicate are unordered.
 type Case struct {
 	Kind    Kind            `json:"kind"`
 	From    End             `json:"from"`
@@ -78,8 +81,8 @@ type Case struct {
 	By      Proof           `json:"by,omitempty"`
 	Reasons []match.Reason  `json:"reasons,omitempty"`
 
-	number uint64 // of the stations' item; those of one departure share it
-	seq    uint64 // of the entry that waits
+	number uint64 // item number in the stations' lists; shared by the persons of one departure
+	seq    uint64 // of the unmatched entry
 }
 
 func newestFirst(a, b Case) int {
@@ -89,10 +92,11 @@ func newestFirst(a, b Case) int {
 	return cmp.Or(a.From.compare(b.From.Line), a.To.compare(b.To.Line), cmp.Compare(a.seq, b.seq))
 }
 
-// Lists names the lists of a result.
+// Lists returns the list names that [Result.List] accepts.
 func Lists() []string { return []string{"waiting", "doubts", "moved"} }
 
-// List returns the cases of one of Lists that concern a commune; "": all.
+// List returns the cases in the named list that involve a commune, or all of them if commune is
+// "". ok is false for an unknown name.
 func (r *Result) List(name, commune string) (list []Case, ok bool) {
 	cases, ok := map[string][]Case{"waiting": r.Waiting, "doubts": r.Doubts, "moved": r.Moved}[name]
 	if commune == "" {
@@ -106,10 +110,10 @@ func (r *Result) List(name, commune string) (list []Case, ok bool) {
 	return list, ok
 }
 
-// Sending counts the communes that have sent a book.
+// Sending returns the number of communes that have sent a register.
 func (r *Result) Sending() int { return len(r.Map.Communes) - len(r.Missing) }
 
-// Tally counts the persons about whom a commune has not answered.
+// Tally counts the cases that a commune has not answered.
 type Tally struct {
 	Commune, Name           string
 	Coming, Claimed, Doubts int
@@ -117,7 +121,7 @@ type Tally struct {
 
 func (t Tally) all() int { return t.Coming + t.Claimed + t.Doubts }
 
-// Tallies lists the communes that have something to answer, those with most first.
+// Tallies returns the communes with unanswered cases, in descending order of their number.
 func (r *Result) Tallies() (list []Tally) {
 	open := map[Kind]map[string]int{Departure: {}, Arrival: {}, Double: {}}
 	for _, c := range slices.Concat(r.Waiting, r.Doubts) {
@@ -142,15 +146,15 @@ type route struct {
 	year     int
 }
 
-// Flow is a cell of the table of origins and destinations. A code of "" is outside the province,
-// or unknown. A move counts once, in the year of its departure if that is written.
+// Flow is one cell of the origin-destination table. An empty code means outside the province or
+// unknown. A move counts once, in the year of its departure if that is recorded.
 type Flow struct {
 	From    string `json:"from"`
 	To      string `json:"to"`
 	Persons int    `json:"persons"`
 }
 
-// Flows returns the cells of a year that are not empty, the largest first; 0: of all years.
+// Flows returns the nonzero flows of a year, or of all years if year is 0, largest first.
 func (r *Result) Flows(year int) []Flow {
 	sums := make(map[route]int)
 	for k, n := range r.flows {
@@ -168,7 +172,7 @@ func (r *Result) Flows(year int) []Flow {
 	return list
 }
 
-// Years lists the years in which somebody moved.
+// Years returns the years that have moves, in ascending order.
 func (r *Result) Years() []int {
 	years := make(map[int]bool)
 	for k := range r.flows {
@@ -177,7 +181,7 @@ func (r *Result) Years() []int {
 	return slices.Sorted(maps.Keys(years))
 }
 
-// Title names a commune.
+// Title returns the display name of a commune.
 func (r *Result) Title(code string) string {
 	c, _ := r.Map.Commune(code)
 	c.Code = code

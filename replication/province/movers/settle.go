@@ -15,31 +15,31 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// The odds before two lines are compared: one in so many pairs is of one person.
+// Prior odds: one in this many compared pairs is the same person.
 const (
 	amongNamed   = 1 << 8  // a departure and an arrival, of which one names the other's commune
 	amongMovers  = 1 << 18 // any departure and arrival of the province
 	amongCommune = 1 << 15 // a mover and anybody in the commune that the entry names
-	writtenTwice = 128     // one in so many persons stands in a second book
+	writtenTwice = 128     // one in this many persons is registered twice
 )
 
 const (
-	// sure is the likeness from which two lines are taken for one person without asking.
+	// matchThreshold is the similarity at which two records match without confirmation.
 	sure = 0.9
-	// longestWay is how many days may lie between the two sides of a move, unless the later
-	// one names the commune of the earlier.
+	// maxMoveDays is the longest gap between a departure and its arrival, unless the later one
+	// names the commune of the earlier.
 	longestWay = 366
 )
 
-// settlement works out a Result from the ledger.
+// settlement computes a Result from a Matcher's books and pairs.
 type settlement struct {
 	*Ledger
 	*Result
 	regs     registers
 	amongAll float64
 	paired   map[*leg]bool
-	linked   map[Line][]Line // of those with a leg that is not paired
-	asked    map[pair]bool   // as an arrival without a departure, so not as a doubt
+	linked   map[Line][]Line // candidate matches of the persons with an unpaired leg
+	asked    map[pair]bool   // already listed as an unmatched arrival, so not as a duplicate
 }
 
 func (l *Ledger) settle(regs registers, m *borders.Map) *Result {
@@ -49,7 +49,7 @@ func (l *Ledger) settle(regs registers, m *borders.Map) *Result {
 	for _, book := range l.books {
 		b.count(book.lines)
 	}
-	s.amongAll = writtenTwice * float64(int(1)<<bits.Len(uint(b.Communes))) // rounded, so that a birth changes no doubt
+	s.amongAll = writtenTwice * float64(int(1)<<bits.Len(uint(b.Communes))) // rounded, so that a single birth does not change the scores
 	s.pairLegs()
 	s.link()
 	for _, book := range l.books {
@@ -93,12 +93,12 @@ func (b *Balance) count(lines []line) {
 func (s *settlement) line(x Line) line  { return s.books[x.Station].line(x.Person) }
 func (s *settlement) legs(x Line) []leg { return s.books[x.Station].legsOf(x.Person) }
 
-// names reports whether a leg names a commune of which the book of x keeps households.
+// names reports whether the place of g is a commune of x's station.
 func (s *settlement) names(g *leg, x Line) bool {
 	return slices.Contains(s.Map.Of(x.Station).Communes, s.places.commune(g.place))
 }
 
-// end puts a line into its commune.
+// end returns the Side for x, with the commune of its household.
 func (s *settlement) end(x Line) End {
 	share := s.Map.Of(x.Station)
 	if share.Commune != "" {
@@ -111,9 +111,10 @@ func (s *settlement) end(x Line) End {
 	return End{Commune: share.Household(home), Line: x}
 }
 
-// prove says how sure it is that two lines are one person: above 1 by number, above 2 by id.
-// Neither proves anything when name and birth both differ. Two names without a common number
-// are at most a question: twins share all else.
+// matchScore scores how likely a and b are one person: 3 for the same id, 2 for the same
+// identification number, and otherwise their similarity. Ids and numbers are ignored if both
+// name and birth date differ. Different names without a common number never match
+// automatically, because twins share everything else.
 func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
 	w := s.pairs[pairOf(a, b)]
 	strangers := w.Has(match.NameDiffers) && w.Has(match.BornDiffers)
@@ -132,7 +133,7 @@ func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
 	return ByLikeness, w.Among(among)
 }
 
-// way is a departure and an arrival that may be one move.
+// moveCandidate is a departure and an arrival that may be one move.
 type way struct {
 	from, to Line
 	out, in  *leg
@@ -141,8 +142,8 @@ type way struct {
 	named    bool // one of the two names the other's commune
 }
 
-// pairLegs pairs each leg at most once. Somebody who moves often is one person in all of these
-// books, so the places named and the days decide before the kind of proof does.
+// pairLegs pairs each leg at most once. A frequent mover matches in many registers, so the
+// named places and the dates take priority over the score.
 func (s *settlement) pairLegs() {
 	var ways []way
 	for p := range s.pairs {
@@ -172,7 +173,7 @@ func (s *settlement) pairLegs() {
 
 func (g *leg) date() population.Date { return population.DateOfDays(int(g.day)) }
 
-// ways appends the moves that the person may have made from one book to the other.
+// ways appends the candidate moves from one record to the other.
 func (s *settlement) ways(list []way, from, to Line) []way {
 	outs, ins := s.legs(from), s.legs(to)
 	for i := range outs {
@@ -194,7 +195,7 @@ func (s *settlement) ways(list []way, from, to Line) []way {
 	return list
 }
 
-// link notes who else those may be whose legs stand alone.
+// link indexes the candidate matches of persons with unpaired legs.
 func (s *settlement) link() {
 	for p := range s.pairs {
 		for side, x := range p {
@@ -209,11 +210,12 @@ func (s *settlement) link() {
 	}
 }
 
-// doubt lists the pairs that stand in two books now, until one commune says that they are two persons.
+// findDuplicates lists the persons currently registered in two communes, unless either commune
+// has denied the match.
 func (s *settlement) doubt() {
 	for p, w := range s.pairs {
 		by, score := s.prove(p[0], p[1], s.amongAll)
-		if w.Has(match.NumberSame) && by == ByLikeness { // one number for two persons is wrong too
+		if w.Has(match.NumberSame) && by == ByLikeness { // two persons with one number also need attention
 			by, score = ByNumber, 1
 		}
 		if score < match.Likely || s.asked[p] || s.line(p[0]).until != stillHere || s.line(p[1]).until != stillHere {
@@ -228,13 +230,14 @@ func (s *settlement) doubt() {
 	}
 }
 
-// numberOf numbers an item by what it is about. Answers in journals name these numbers: frozen.
+// numberOf derives an item's number from its subject. It must not change, because answers in
+// journals refer to these numbers.
 func numberOf(kind Kind, a, b uint64, where string) uint64 {
 	sum := sha256.Sum256(fmt.Appendf(nil, "tramxa movers v1 %s %d %d %s", kind, a, b, where))
 	return max(binary.BigEndian.Uint64(sum[:])&unmatched.MaxNumber, 1)
 }
 
-// said is what an end answered. Where several stations were asked, all must say the same.
+// answerOf returns the answer of one side, or 0 until each of its open stations has answered.
 func (s *settlement) said(e, other End, number uint64) (answer population.Code) {
 	for _, station := range s.stations(e) {
 		b := s.books[station]

@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/province/provincetest"
 )
 
-// story is three small communes in which nothing waits, and their stations' lists.
+// scenario is three small communes without unmatched moves, and their stations' lists.
 type story struct {
 	*provincetest.World
 	t      *testing.T
@@ -43,7 +43,7 @@ func woman(name, number string) population.Facts {
 
 func home(at journal.Station) population.ID { return population.NewID(population.Mint(at), 2) }
 
-// enter registers somebody, or lets her arrive from a place.
+// enter registers a person, as an arrival if from is set.
 func (s *story) enter(at journal.Station, f population.Facts, from string) population.ID {
 	s.serial++
 	m := population.Member{ID: population.NewID(population.Mint(at), s.serial), Relation: population.RelOther, Facts: f}
@@ -64,7 +64,7 @@ func (s *story) takeBack(at journal.Station) {
 	s.Write(at, population.Annulment{First: uint64(seq), Last: uint64(seq)})
 }
 
-// expect makes a pass, and counts cases and letters.
+// expect runs a pass and checks the numbers of cases and messages.
 func (s *story) expect(waiting, doubts, letters int) *Result {
 	s.t.Helper()
 	r := sameAsAnew(s.t, s.World, s.l)

@@ -1,15 +1,15 @@
-// Package opendata makes the file that a province gives to everybody: one long CSV a year.
+// Package opendata publishes a province's public statistics as one long-format CSV file per year.
 //
-// Every number in it is exact or hidden. Counts from 1 to 4 are hidden, and with each of them the
-// other corners of a box in its table (the hypercube method), so that no total gives it away: not
-// that over communes, sexes or ages. Nor does the growth between the files of two years tell a
-// count of births, deaths or moves. The file does not say which hidden cells are the small ones.
+// Every number is either exact or suppressed. Counts from 1 to 4 are suppressed, along with
+// enough other cells (the hypercube method) that they cannot be derived from the totals over
+// communes, sexes or ages. Nor can small counts of births, deaths or moves be derived from the
+// growth between two years. The file does not reveal which suppressed cells are the small ones.
 //
-// A year is counted once, when it is published, and kept on the desk's shelf "open-data": a file
-// that followed the register would tell each late entry by its difference. Nothing protects
-// against somebody who knows hidden cells from elsewhere, or compares two editions of one year.
-// Where a commune's whole stock of a sex is hidden, as beside a few persons of unknown sex, the
-// year before and the flows may tell it.
+// A year is counted once, on publication, and stored in the collection "open-data"; a file that
+// tracked the register would reveal each late entry. There is no protection against a reader
+// who knows suppressed cells from another source or compares two editions of one year. If a
+// commune's total for one sex is suppressed, as happens with a few persons of unknown sex, the
+// previous year and the flows may reveal it.
 //
-// The package refuses to publish anything about health or ethnic group, or below a commune.
+// The package publishes nothing about health or ethnicity, and nothing below the commune level.
 package opendata

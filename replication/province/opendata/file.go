@@ -32,7 +32,7 @@ type unit struct {
 	complete   bool
 }
 
-// commune is what is counted of one in a year, by sex as in sexes.
+// commune holds a commune's counts for one year, by sex in the order of sexes.
 type commune struct {
 	unit
 	stock                         [ageGroups][3]int
@@ -40,7 +40,7 @@ type commune struct {
 	households, married, divorced int
 }
 
-// measure is a table, and what the indexes of its last axis mean.
+// measure is a table with labels for its last axis.
 type measure struct {
 	*cube
 	label func(int) (measure, age string)
@@ -79,7 +79,7 @@ type file struct {
 	cells, hidden int
 }
 
-// write makes the file of at least one commune. It leaves out zeros of unknown sex or age.
+// write builds the CSV file for one or more communes. It omits zero counts of unknown sex or age.
 func write(year int, province unit, list []commune) (f file, err error) {
 	rows := [][]string{{"year", "level", "unit_code", "unit_name", "complete", "measure", "sex", "age", "value", "status"}}
 	for _, m := range measures(list) {

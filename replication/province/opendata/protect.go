@@ -2,11 +2,11 @@ package opendata
 
 import "math"
 
-// Least is the smallest count above zero that is published. Arithmetic on the rest leaves a
-// smaller one at least so many possible values.
+// MinCount is the smallest nonzero count that is published. The published cells leave at least
+// this many possible values for each smaller count.
 const Least = 5
 
-// place is where a cell stands on the three axes of a cube. Index 0 of an axis is its total.
+// coord is the position of a cell in a cube. Index 0 of an axis is its total.
 type place [3]int
 
 // cube is a table of counts with all its totals. An axis of size 1 has only its total.
@@ -15,8 +15,9 @@ type cube struct {
 	counts []int
 	hidden []bool
 
-	// signs make the last axis a balance: each index adds to the population or takes from
-	// it. Its total is then no cell, and cannot be hidden: the stocks of two years tell it.
+	// signs, if set, makes the last axis a balance, in which each index adds to the population
+	// or subtracts from it. Its total is not a cell and cannot be suppressed, because the
+	// populations of two years reveal it.
 	signs []int
 }
 
@@ -27,7 +28,7 @@ func newCube(size place) *cube {
 
 func (c *cube) index(p place) int { return (p[0]*c.size[1]+p[1])*c.size[2] + p[2] }
 
-// cells yields the places of all cells in order.
+// cells yields the coordinates of all cells in order.
 func (c *cube) cells(yield func(place) bool) {
 	for i := range c.counts {
 		p := place{i / c.size[2] / c.size[1], i / c.size[2] % c.size[1], i % c.size[2]}
@@ -42,8 +43,8 @@ func (c *cube) add(p place, n int) {
 	c.corners(p, place{}, func(i, _ int) { c.counts[i] += n })
 }
 
-// corners visits the corners of the box between two places. If each changes by its sign
-// times any number, all sums still hold. The sign of p is 1.
+// corners visits the corners of the box between p and q. Adding sign*n to every corner, for any
+// n, preserves all sums. The sign of p is 1.
 func (c *cube) corners(p, q place, visit func(index, sign int)) {
 next:
 	for across := range 1 << len(p) {
@@ -67,7 +68,7 @@ next:
 	}
 }
 
-// protect hides every small cell, and for each the cheapest box in which it can move.
+// suppress hides every small cell and, for each, the cheapest box that leaves its value ambiguous.
 func (c *cube) protect() {
 	var small []place
 	for p := range c.cells {
@@ -88,16 +89,16 @@ func (c *cube) protect() {
 	}
 }
 
-// What a corner costs beside its count. A total may be known from elsewhere, and a zero is
-// easily guessed, so they are the last choices.
+// The costs of suppressing a corner, added to its count. Totals may be known from other sources
+// and zeros are easy to guess, so they cost the most.
 const (
 	costOfCell  = 1 << 10
 	costOfTotal = 1 << 30
 	costOfZero  = 1 << 40
 )
 
-// cost says what readers lose when the box between p and q is hidden, and whether that
-// leaves p enough values without any corner going below zero.
+// cost returns the information lost by hiding the box between p and q. ok reports whether the
+// box leaves p enough possible values with no corner negative.
 func (c *cube) cost(p, q place) (cost int, ok bool) {
 	for axis := range p {
 		switch {

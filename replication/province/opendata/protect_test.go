@@ -17,7 +17,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden file anew")
 
-// invent makes communes with up to most persons in a cell.
+// syntheticCommunes returns random communes with up to most persons in a cell.
 func invent(seed uint64, communes, most int) []commune {
 	r := rand.New(rand.NewPCG(seed, 1))
 	list := make([]commune, communes)
@@ -74,7 +74,7 @@ func truth(list []commune) map[cell]int {
 	return all
 }
 
-// reader knows every sum in a file, and each commune's growth by sex from the year before.
+// reader simulates a reader who knows every sum in a file and each commune's yearly growth by sex.
 type reader struct {
 	truth  map[cell]int
 	hidden map[cell]bool
@@ -114,8 +114,8 @@ func newReader(all map[cell]int, hidden []cell) *reader {
 	return r
 }
 
-// values counts up to Least values of a cell for which it finds a whole province without a negative
-// count that fits all that is published.
+// values counts, up to MinCount, the values of c that are consistent with the published cells
+// and leave no count negative.
 func (r *reader) values(c cell) int {
 	n := 1
 	for by := Least - 1; by >= -r.truth[c] && n < Least; by-- {
@@ -151,7 +151,7 @@ func (r *reader) mend(changed []cell, by map[cell]int) bool {
 	return true
 }
 
-// hiddenIn returns the hidden cells of a file, and wants all others true and not small.
+// hiddenIn returns the suppressed cells of a file and checks that all others are exact and not small.
 func hiddenIn(t *testing.T, f file, all map[cell]int) (hidden []cell) {
 	rows, err := csv.NewReader(bytes.NewReader(f.csv)).ReadAll()
 	if err != nil {

@@ -27,7 +27,7 @@ type Edition struct {
 	Counted  population.Date `json:"counted"`
 	Place    string          `json:"place"`
 	Communes int             `json:"communes"`
-	Complete int             `json:"complete"` // of them had closed the whole year
+	Complete int             `json:"complete"` // communes that had closed the whole year
 	Cells    int             `json:"cells"`
 	Hidden   int             `json:"hidden"`
 	SHA256   string          `json:"sha256"`
@@ -40,10 +40,10 @@ const (
 	files    docstore.Shelf[[]byte]  = "open-data-gzip"
 )
 
-// ErrUnpublished means that a year has no file.
+// ErrUnpublished means that the year has not been published.
 var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is not published")
 
-// Draft counts a year that is over, in the borders of its last day, and publishes nothing.
+// Draft builds the file of a past year, within the borders of its last day, without publishing it.
 func Draft(ctx context.Context, o agency.Office, year int) (Edition, []byte, error) {
 	if last := int(o.Today().Year) - 1; year < 2000 || year > last {
 		return Edition{}, nil, i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
@@ -80,7 +80,7 @@ func communeOf(l submissions.Line) commune {
 	for _, r := range l.Report.Rows {
 		switch r.Code {
 		case "married":
-			c.married = r.Value - r.Carried // the other flows are the book's alone too
+			c.married = r.Value - r.Carried // exclude carried totals, as the other flows do
 		case "divorced":
 			c.divorced = r.Value - r.Carried
 		}
@@ -88,8 +88,8 @@ func communeOf(l submissions.Line) commune {
 	return c
 }
 
-// Publish counts a year and shows it to everybody. It refuses a year that is published, and one
-// that some commune has not closed unless incomplete allows that.
+// Publish builds and publishes the file of a year. It fails if the year is already published
+// or, unless incomplete is set, if a commune has not closed it.
 func Publish(ctx context.Context, o agency.Office, by string, year int, incomplete bool) (Edition, error) {
 	e, csv, err := Draft(ctx, o, year)
 	if err != nil {
@@ -115,12 +115,12 @@ func Publish(ctx context.Context, o agency.Office, by string, year int, incomple
 func pack(csv []byte) []byte {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	_, _ = z.Write(csv) // a buffer takes all
+	_, _ = z.Write(csv) // a bytes.Buffer does not fail
 	_ = z.Close()
 	return b.Bytes()
 }
 
-// Withdraw takes a year's file away.
+// Withdraw removes the published file of a year.
 func Withdraw(ctx context.Context, o agency.Office, by string, year int) error {
 	key := strconv.Itoa(year)
 	o.Hub.CatchUp(ctx)
@@ -154,7 +154,7 @@ func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {
 	return list, err
 }
 
-// Packed returns the file of a published year in gzip.
+// Gzipped returns the gzip-compressed file of a published year, or ErrUnpublished.
 func Packed(h docstore.Hub, year int) ([]byte, error) {
 	e, err1 := editions.Read(h, strconv.Itoa(year))
 	d, err2 := files.Read(h, strconv.Itoa(year))

@@ -17,8 +17,8 @@ import (
 	"tramxa/replication/province/provincetest"
 )
 
-// knife is a socket before the test's database. It ends a connection at the last of so many
-// writes of the feed: in the middle of it, or after it and before its answer.
+// cutProxy is a proxy for the test's database. It closes a connection at a chosen write:
+// midway, or before the response.
 type knife struct {
 	writes atomic.Int64
 	whole  atomic.Bool
@@ -59,8 +59,8 @@ func (k *knife) carry(from net.Conn, socket string) {
 	}
 }
 
-// TestFeedCutFiftyTimes: while the stations go on writing. After each cut every station has
-// exactly the rows of its cursor. 'fieldsim size --kills 50' does it to real processes.
+// After each disconnect, every station's rows must match its cursor, while the stations keep
+// writing. 'fieldsim size --kills 50' tests this with real processes.
 func TestFeedCutFiftyTimes(t *testing.T) {
 	db := newCentre(t)
 	w := provincetest.Open(t, small(2))

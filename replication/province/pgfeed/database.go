@@ -21,20 +21,20 @@ var commonSchema string
 
 const (
 	format = 1
-	// locks names this program among PostgreSQL's advisory locks. The second number is the
-	// province, or 0 for making tables.
+	// locks is the first key of this program's PostgreSQL advisory locks. The second is the
+	// province, or 0 for creating tables.
 	locks = 0x74786664
-	// patience bounds each step of a pass, so that a server that hangs ends it.
+	// stepTimeout bounds each step of a pass, in case the server hangs.
 	patience = 20 * time.Minute
 )
 
-// ErrTaken means that another hub, or a newer program, feeds the province in that database.
-var ErrTaken = errors.New("this province is taken in the database")
+// ErrClaimed means that another hub, or a newer release, feeds the province in that database.
+var ErrTaken = errors.New("the province is already claimed in the database")
 
 func schemaOf(province int) string { return fmt.Sprintf("tramxa_%02d", province) }
 
-// Schema returns the SQL that makes the common tables and one province's partitions. These
-// have a schema of their own, and a hub needs rights in no other. It may be run again.
+// Schema returns idempotent SQL that creates the shared tables and one province's partitions.
+// The partitions have their own schema, the only one in which a hub needs privileges.
 func Schema(province int) (string, error) {
 	var sql strings.Builder
 	fmt.Fprintf(&sql, "%s\nCREATE SCHEMA IF NOT EXISTS %s;\n", commonSchema, schemaOf(province))
@@ -44,7 +44,7 @@ func Schema(province int) (string, error) {
 	return sql.String(), validProvince(province)
 }
 
-// cursor says what the rows of a station were made from. The zero cursor is of no rows.
+// cursor identifies the hub state that a station's rows reflect. The zero cursor means no rows.
 type cursor struct {
 	seq     int64
 	chain   string
@@ -52,15 +52,15 @@ type cursor struct {
 	tallied string
 }
 
-// database is a connection that has a province to itself until it is closed.
+// database is a connection that holds a province's advisory lock until it is closed.
 type database struct {
 	conn     *pgconn.PgConn
 	province int
 	cursors  map[journal.Station]cursor
 }
 
-// open waits for its turn and reads the cursors. With claim, a province that is not in the
-// database yet is made for this hub.
+// open connects, waits for the province's lock and reads the cursors. If claim is set, it
+// creates a missing province for this hub.
 func open(ctx context.Context, t Target, hub string, claim bool) (_ *database, err error) {
 	config, err := t.config()
 	if err != nil {
@@ -88,7 +88,7 @@ func open(ctx context.Context, t Target, hub string, claim bool) (_ *database, e
 func (db *database) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_ = db.conn.Close(ctx) // what counts is committed
+	_ = db.conn.Close(ctx) // all changes are already committed
 }
 
 func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
@@ -98,18 +98,18 @@ func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
 	}
 	made := len(rows) > 0
 	if !made && !claim {
-		return fmt.Errorf("the database has nothing of province %d yet", db.province)
+		return fmt.Errorf("the database has no tables for province %d yet", db.province)
 	}
 	if !made {
 		sql, _ := Schema(db.province) // the code is valid
 		if err := db.exec(ctx, fmt.Sprintf("SELECT pg_advisory_xact_lock(%d, 0);\n%s", locks, sql)); err != nil {
-			return fmt.Errorf("make the tables, which the database's owner can do with 'tramxa hub feed schema': %w", err)
+			return fmt.Errorf("create the tables (the database owner can use 'tramxa hub feed schema'): %w", err)
 		}
 	}
 	return db.own(ctx, hub, claim)
 }
 
-// own makes sure that the province is nobody else's.
+// checkOwner verifies that no other hub or format has claimed the province.
 func (db *database) own(ctx context.Context, hub string, claim bool) error {
 	rows, err := db.query(ctx, 2, "SELECT format, hub FROM source")
 	switch {
@@ -131,17 +131,17 @@ func (db *database) readCursors(ctx context.Context) error {
 		var station uint32
 		c := cursor{chain: row[3], tallied: row[4]}
 		if _, err := fmt.Sscan(strings.Join(row[:3], " "), &station, &c.seq, &c.fold); err != nil {
-			return fmt.Errorf("a cursor in the database: %w", err)
+			return fmt.Errorf("read cursor: %w", err)
 		}
 		db.cursors[journal.Station(station)] = c
 	}
 	return err
 }
 
-// errCounts means that the database would hold other numbers of rows than the hub.
-var errCounts = errors.New("the database counts other rows than the hub")
+// errCounts means that the database's row counts differ from the hub's.
+var errCounts = errors.New("row counts differ between the database and the hub")
 
-// apply puts a parcel in and moves the cursor, both or neither.
+// apply writes an update and advances the cursor in one transaction.
 func (db *database) apply(ctx context.Context, p *parcel) error {
 	return db.transact(ctx, func(ctx context.Context) error {
 		if err := db.move(ctx, p); err != nil {
@@ -162,21 +162,21 @@ func (db *database) apply(ctx context.Context, p *parcel) error {
 	})
 }
 
-// move sets the cursor, if it stands where it was read.
+// advanceCursor sets the cursor, provided that it has not changed since it was read.
 func (db *database) move(ctx context.Context, p *parcel) error {
 	was := db.cursors[p.station]
 	moved, err := db.query(ctx, 1, `INSERT INTO cursor AS c (province, station, seq, chain, fold, tallied) VALUES ($1, $2, $3, $4, $5, $6)
 		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6 WHERE c.seq = $7 AND c.chain = $8 RETURNING 1`,
 		db.province, int(p.station), p.to.seq, p.to.chain, p.to.fold, p.to.tallied, was.seq, was.chain)
 	if err == nil && len(moved) != 1 {
-		err = errors.New("somebody else has moved the cursor")
+		err = errors.New("the cursor was changed concurrently")
 	}
 	return err
 }
 
 const ofStation = " WHERE province = $1 AND station = $2"
 
-// replace takes the rows away for which a sheet stands, and copies its own in.
+// replace deletes the rows that s covers and inserts the new ones.
 func (db *database) replace(ctx context.Context, station journal.Station, s *sheet) error {
 	sql, args := "DELETE FROM "+s.name+ofStation, []any{db.province, int(station)}
 	if s.only != nil {
@@ -196,7 +196,7 @@ func (db *database) copyIn(ctx context.Context, s *sheet, leading string) error 
 	return err
 }
 
-// count counts a station's rows in the database, beside those of the hub.
+// count returns a station's row counts in the database and on the hub.
 func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
 	counts := []Count{{Of: "present", Hub: p.present}, {Of: "tallied", Hub: p.tallied}}
 	sql := "SELECT (SELECT count(*) FROM person" + ofStation + " AND present), (SELECT coalesce(sum(n), 0) FROM tally" + ofStation + ")"
@@ -216,8 +216,8 @@ func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
 	return counts, nil
 }
 
-// finish ends a pass. It says which stations count, all at once, so that a station and its
-// successor never both do; and it removes those that the hub does not have.
+// finish rewrites the station and unit tables in one transaction, so that a station and its
+// successor never both count. It deletes the rows of stations that the hub lacks.
 func (db *database) finish(ctx context.Context, r roll, now time.Time) error {
 	return db.transact(ctx, func(ctx context.Context) error {
 		sql := fmt.Sprintf("DELETE FROM station; DELETE FROM unit; UPDATE source SET fed_at = to_timestamp(%d);", now.Unix())

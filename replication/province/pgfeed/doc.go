@@ -1,11 +1,9 @@
-// Package pgfeed keeps a province's registers in PostgreSQL, where several provinces stand
-// side by side. DESIGN.md tells how; schema.sql is the format.
+// Package pgfeed replicates a province's registers one way to a PostgreSQL database, which
+// several provinces may share. schema.sql defines the tables; DESIGN.md describes the design.
 //
-// The rows of a station and its cursor change in one transaction, which commits only when
-// the database counts as many rows as the hub. So a feed may be cut anywhere and begun
-// again from any node.
+// A station's rows and its cursor change in one transaction, which commits only if the row
+// counts match the hub's. So a sync can be interrupted at any point and resumed from any node.
 //
-// It refuses to send a person's ethnic group, contraception, pregnancies, checks, insurance
-// number or any remark, and to send anything over a network to a server that has not proved
-// who it is. The hub takes nothing back from the database.
+// The feed never sends an individual's ethnicity, contraception, pregnancies, health checks,
+// insurance number or notes. Connections to other machines require TLS with a verified server.
 package pgfeed

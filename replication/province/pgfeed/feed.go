@@ -16,33 +16,34 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Feed is the feed of one node. Passes may run at the same time, also on several nodes:
-// the database lets them take turns.
+// Feed replicates the registers from one hub node. Syncs may run concurrently, even on several
+// nodes; an advisory lock serializes them.
 type Feed struct {
 	Hub *hub.Hub
-	Pin identity.Pin // of the hub's authority, which a restored hub keeps
+	Pin identity.Pin // of the hub's CA; identifies the hub, also after a restore
 	Now func() time.Time
 }
 
-// Fed is what a pass did.
+// SyncResult reports what a sync did.
 type Fed struct {
 	Stations int   `json:"stations"`
-	Changed  int   `json:"changed"` // of them, those whose rows were written
-	Anew     int   `json:"anew"`    // of these, those whose rows in the database were of no use
-	Removed  int   `json:"removed"` // stations that the database had and the hub has not
+	Changed  int   `json:"changed"` // stations whose rows were written
+	Anew     int   `json:"anew"`    // changed stations whose existing rows were all replaced
+	Removed  int   `json:"removed"` // stations deleted because the hub lacks them
 	Rows     int64 `json:"rows"`    // written
 }
 
-// pass goes once through all stations.
+// pass is one run over all stations.
 type pass struct {
 	Feed
 	db    *database
 	roll  roll
-	month population.Period // the last that is over: tallies that moved with each person who comes would tell of her
+	month population.Period // last complete month; live tallies would reveal data about each new person
 }
 
-// begin takes the province's lock first and catches up then. So this node has all that an
-// earlier pass saw, and a cursor that it does not know is of a history that the hub has lost.
+// begin takes the province's lock and then catches up with the leader. So this node has all
+// records that an earlier pass saw, and an unknown cursor belongs to a history that the hub has
+// lost.
 func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
 	db, err := open(ctx, t, f.Pin.String(), claim)
 	if err != nil {
@@ -62,8 +63,9 @@ func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
 	return p, nil
 }
 
-// Pass brings the database to hold at least what the hub had when it was called. With anew
-// it writes every station again. After an error each station stands at some cursor, whole.
+// Sync brings the database up to at least the hub's state at the time of the call. If rebuild
+// is set, it rewrites every station. After an error, each station's rows are still consistent
+// with its cursor.
 func (f Feed) Pass(ctx context.Context, t Target, anew bool) (Fed, error) {
 	p, err := f.begin(ctx, t, true)
 	if err != nil {
@@ -73,7 +75,7 @@ func (f Feed) Pass(ctx context.Context, t Target, anew bool) (Fed, error) {
 	fed := Fed{Stations: len(p.roll.numbers), Removed: len(p.roll.lacks(p.db.cursors))}
 	for _, s := range p.roll.numbers {
 		err := p.station(ctx, s, anew, &fed)
-		if errors.Is(err, errCounts) { // somebody has changed rows there
+		if errors.Is(err, errCounts) { // the rows were modified outside the feed
 			err = p.station(ctx, s, true, &fed)
 		}
 		if err != nil {
@@ -83,7 +85,7 @@ func (f Feed) Pass(ctx context.Context, t Target, anew bool) (Fed, error) {
 	return fed, p.db.finish(ctx, p.roll, f.Now())
 }
 
-// station feeds one station. It holds no view while it waits for the database.
+// station syncs one station. It holds no hub view while it waits for the database.
 func (p *pass) station(ctx context.Context, s journal.Station, anew bool, fed *Fed) error {
 	var out *parcel
 	err := p.Hub.View(func(v *fsm.View) error {
@@ -114,8 +116,8 @@ func (p *pass) station(ctx context.Context, s journal.Station, anew bool, fed *F
 	return nil
 }
 
-// place returns where the hub stands with a station, and the sequence up to which the
-// database has the same: 0 when its cursor is not on the hub's chain, or of another fold.
+// place returns the hub's cursor for a station and the sequence number up to which the database
+// agrees with it. common is 0 if the database's cursor has another history or fold version.
 func (p *pass) place(v *fsm.View, s journal.Station) (to cursor, common uint64, err error) {
 	row, _, err1 := v.Station(s)
 	fold, err2 := v.Fold()
@@ -131,22 +133,22 @@ func (p *pass) place(v *fsm.View, s journal.Station) (to cursor, common uint64, 
 	return to, common, err
 }
 
-// Count is one number as the hub and the database have it.
+// Count compares one count between the hub and the database.
 type Count struct {
-	Of       string `json:"of"` // the rows of a table; "present" persons; "tallied", the sum of the tallies
+	Of       string `json:"of"` // a table name, "present" (current residents) or "tallied" (sum of the tallies)
 	Hub      int64  `json:"hub"`
 	Database int64  `json:"database"`
 }
 
-// Checked is the hub beside the database.
+// CheckResult is the result of comparing the database with the hub.
 type Checked struct {
 	Equal  bool              `json:"equal"`
 	Counts []Count           `json:"counts"`
-	Behind []journal.Station `json:"behind"` // the next pass has something to do for them
-	Differ []journal.Station `json:"differ"` // the cursor is right and the counts are not
+	Behind []journal.Station `json:"behind"` // stations that the next sync will update
+	Differ []journal.Station `json:"differ"` // stations whose cursor is current but whose counts differ
 }
 
-// Check counts every station's rows on both sides. It changes nothing.
+// Check compares every station's row counts in the database with the hub's. It changes nothing.
 func (f Feed) Check(ctx context.Context, t Target) (Checked, error) {
 	p, err := f.begin(ctx, t, false)
 	if err != nil {

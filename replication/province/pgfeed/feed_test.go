@@ -21,8 +21,8 @@ import (
 	"tramxa/replication/province/provincetest"
 )
 
-// TestEachIndicatorIsACountInSQL: for the province and each commune, over several periods, and
-// when a station has taken another's place.
+// TestIndicatorsMatchSQL covers the province and each commune, several periods, and a successor
+// station.
 func TestEachIndicatorIsACountInSQL(t *testing.T) {
 	db := newCentre(t)
 	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 900, Months: 30, Signed: -1})
@@ -75,7 +75,7 @@ func (c centre) person(station int, where string) population.ID {
 	return population.ID(id)
 }
 
-// TestOnlyWhatChangedIsSent: with corrections, annulments and texts that mean something to COPY or SQL.
+// TestSyncIsIncremental includes amendments, annulments and text with COPY or SQL metacharacters.
 func TestOnlyWhatChangedIsSent(t *testing.T) {
 	db := newCentre(t)
 	w := played(t, small(2))
@@ -124,8 +124,7 @@ func TestOnlyWhatChangedIsSent(t *testing.T) {
 	}
 }
 
-// TestSensitiveDataLeaveAsCountsOnly: whatever is said of a woman's health, her row is not even
-// written again; and of her ethnic group only the tally tells.
+// A health entry must not even rewrite the person's row, and ethnicity may appear only in tallies.
 func TestSensitiveDataLeaveAsCountsOnly(t *testing.T) {
 	db := newCentre(t)
 	w := played(t, small(2))
@@ -156,7 +155,7 @@ func TestSensitiveDataLeaveAsCountsOnly(t *testing.T) {
 	}
 }
 
-// TestLostRowsAreFoundAndWrittenAgain: by a check at once, and by the next change of that station.
+// Check must detect lost rows, and the station's next change must rewrite them.
 func TestLostRowsAreFoundAndWrittenAgain(t *testing.T) {
 	db := newCentre(t)
 	w := played(t, small(2))
@@ -177,8 +176,7 @@ func TestLostRowsAreFoundAndWrittenAgain(t *testing.T) {
 	db.equal(f)
 }
 
-// TestAnotherHistoryReplacesTheRows: the hub is back at an older day, and one station goes on
-// otherwise and beyond the cursor.
+// The hub is rolled back, and one station then diverges and passes its old cursor.
 func TestAnotherHistoryReplacesTheRows(t *testing.T) {
 	db := newCentre(t)
 	lost := played(t, small(3))
@@ -196,8 +194,8 @@ func TestAnotherHistoryReplacesTheRows(t *testing.T) {
 	db.equal(feedOf(w))
 }
 
-// TestProvincesStandSideBySide: they begin at the same time, none takes another's place, and a
-// hub needs no right outside its own partitions.
+// Provinces may start concurrently, cannot claim each other's code, and need privileges only on
+// their own partitions.
 func TestProvincesStandSideBySide(t *testing.T) {
 	db := newCentre(t)
 	f := feedOf(played(t, small(2)))

@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// This file names everything that leaves the hub.
+// This file defines all data that the feed sends.
 
 const (
 	areas = iota
@@ -50,11 +50,11 @@ var checks = map[indicator.Event]string{
 	indicator.NewbornComplete: "newborn_complete", indicator.PremaritalChecked: "premarital_checked", indicator.ElderlyChecked: "elderly_checked",
 }
 
-// parcel takes the rows of one station to a cursor.
+// update holds the rows that bring one station to a cursor.
 type parcel struct {
 	station journal.Station
 	to      cursor
-	whole   bool // it stands for all rows
+	whole   bool // replaces all of the station's rows
 	sheets  [len(ofBook)]*sheet
 	present int64             // persons in the book
 	tallied int64             // sum of all tallies
@@ -63,7 +63,8 @@ type parcel struct {
 	counted *report.Counted
 }
 
-// pack counts all rows of a book, and writes those that changed after a sequence; after 0, all.
+// buildUpdate counts all rows of a register and encodes those that changed since the record
+// after, or all if after is 0.
 func pack(book *register.View, province int, after uint64, month population.Period) (*parcel, error) {
 	p := &parcel{station: book.Station(), whole: after == 0, month: month, groups: make(map[population.Code]int32)}
 	for i, t := range ofBook {
@@ -84,8 +85,8 @@ func pack(book *register.View, province int, after uint64, month population.Peri
 	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event), p.tally(book), book.Err())
 }
 
-// narrow lets the sheets stand for what changed. An entry about health refers to another type
-// than the person, so not even the keys tell whom it was about.
+// narrow restricts the update to the changed rows. Health entries refer to another entity type
+// than the person, so the rewritten keys do not reveal their subjects.
 func (p *parcel) narrow(book *register.View, after uint64) error {
 	ids := map[population.EntityType]map[uint64]bool{population.TypeArea: {}, population.TypeHousehold: {}, population.TypePerson: {}}
 	seqs := make(map[uint64]bool)
@@ -156,7 +157,7 @@ func (p *parcel) event(l population.Located) bool {
 	return true
 }
 
-// tally writes the counts of what is sensitive. The persons have been visited.
+// tally adds the aggregate counts of sensitive data. It must run after all persons have been visited.
 func (p *parcel) tally(book *register.View) error {
 	add := func(month population.Period, what string, code int, n int32) {
 		if n != 0 {
@@ -181,7 +182,7 @@ func (p *parcel) tally(book *register.View) error {
 	return err
 }
 
-// roll is the stations that count or once did, and the province's units.
+// stationList holds the current and former counted stations and the province's units.
 type roll struct {
 	numbers         []journal.Station
 	stations, units *sheet
@@ -197,7 +198,7 @@ func rollOf(v *fsm.View, province int) (roll, error) {
 	}
 	return r, errors.Join(err, v.Units(func(u fsm.UnitRow) error {
 		if u.Province == fmt.Sprintf("%02d", province) {
-			from, _ := population.ParseDate(u.From) // no day is an open end
+			from, _ := population.ParseDate(u.From) // an empty date is an open end
 			to, _ := population.ParseDate(u.To)
 			r.units.add(0, u.Code, u.Kind, u.Name, from, to)
 		}
@@ -205,7 +206,7 @@ func rollOf(v *fsm.View, province int) (roll, error) {
 	}))
 }
 
-// lacks lists the stations that have a cursor and are not on the roll.
+// lacks returns the stations that have a cursor but are not in the list.
 func (r roll) lacks(cursors map[journal.Station]cursor) []journal.Station {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(cursors)), func(s journal.Station) bool { return slices.Contains(r.numbers, s) })
 }

@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// table is one of schema.sql with the columns that a row gives.
+// table is a table of schema.sql and the columns that the feed writes.
 type table struct{ name, columns string }
 
 // key is the column by which changed rows are found.
@@ -19,18 +19,18 @@ func (t table) key() string {
 	return first
 }
 
-// sheet is rows of a table in the text form of COPY.
+// copyData holds rows of a table in the text format of COPY.
 type sheet struct {
 	table
-	leading   string          // what each row begins with
-	only      map[uint64]bool // the keys for which the sheet stands; nil: all
+	leading   string          // prefix of each row
+	only      map[uint64]bool // keys of the rows to replace; nil for all
 	all, sent int64           // rows that the hub has, and rows in text
 	text      []byte
 }
 
 func (s *sheet) reader() io.Reader { return bytes.NewReader(s.text) }
 
-// keys is an array in PostgreSQL's text.
+// keys returns s.only as a PostgreSQL array literal.
 func (s *sheet) keys() string {
 	var list []string
 	for key := range s.only {
@@ -39,7 +39,7 @@ func (s *sheet) keys() string {
 	return "{" + strings.Join(list, ",") + "}"
 }
 
-// add counts a row, and writes it if the sheet stands for its key.
+// add counts a row, and encodes it if its key is to be replaced.
 func (s *sheet) add(key uint64, values ...any) {
 	if s.all++; s.only != nil && !s.only[key] {
 		return
@@ -52,13 +52,14 @@ func (s *sheet) add(key uint64, values ...any) {
 	s.text = append(s.text, '\n')
 }
 
-// code is a number of which 0 means unknown.
+// code is a number that is written as NULL if 0.
 type code int64
 
-// PostgreSQL's text has no room for the byte 0.
+// escapes escapes text for COPY and replaces NUL bytes, which PostgreSQL text cannot contain.
 var escapes = strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`, "\r", `\r`, "\x00", "\uFFFD")
 
-// appendValue writes what PostgreSQL takes whatever a station wrote: no record holds a feed up.
+// appendValue encodes v for COPY. It sanitizes invalid text and dates, so that no record can
+// block the feed.
 func appendValue(b []byte, v any) []byte {
 	switch v := v.(type) {
 	case int64:
@@ -80,7 +81,7 @@ func appendValue(b []byte, v any) []byte {
 			return appendDay(b, v.First())
 		}
 	default:
-		panic("feed: internal error: a value of no column's type")
+		panic("pgfeed: internal error: unsupported column type")
 	}
 	return append(b, `\N`...)
 }

@@ -6,11 +6,12 @@ import (
 	"fmt"
 )
 
-// The feed speaks through pgconn alone, with values as text: pgx's types would add 3 MB to the program.
+// The feed uses only pgconn, with text values, because pgx's types would add 3 MB to the binary.
 
-var errAnswer = errors.New("the database answers what it was not asked")
+var errAnswer = errors.New("unexpected query result from the database")
 
-// query runs one statement and returns its rows, each of so many columns. NULL is the empty text.
+// query runs one statement and returns its rows, which must have the given number of columns.
+// NULL is returned as "".
 func (db *database) query(ctx context.Context, columns int, sql string, args ...any) (rows [][]string, err error) {
 	var values [][]byte
 	for _, a := range args {
@@ -32,7 +33,7 @@ func (db *database) query(ctx context.Context, columns int, sql string, args ...
 	return rows, err
 }
 
-// exec runs statements that have no parameters. Outside a transaction they are one.
+// exec runs statements without parameters. Outside a transaction they run as a single one.
 func (db *database) exec(ctx context.Context, sql string) error {
 	return db.conn.Exec(ctx, sql).Close()
 }
@@ -46,7 +47,7 @@ func (db *database) transact(ctx context.Context, fn func(context.Context) error
 	}
 	if err := fn(ctx); err != nil {
 		if db.exec(ctx, "ROLLBACK") != nil {
-			db.close() // that takes it back too
+			db.close() // closing also rolls back
 		}
 		return err
 	}

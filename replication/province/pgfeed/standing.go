@@ -14,13 +14,12 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// order is the standing order to feed. It holds the password, as the state holds the
-// stations' secrets.
+// schedule is the stored configuration of the periodic feed. It includes the password.
 type order struct {
 	Target
 	Every int `json:"every_seconds"`
-	// Incarnation is of the hub that was given the order. One that is restored from a copy
-	// waits for a new word: it may be a drill, and would set the database back.
+	// Incarnation identifies the hub that created the schedule. A restored hub pauses the feed,
+	// because the restore may be a drill and a sync would roll the database back.
 	Incarnation string    `json:"incarnation"`
 	State       State     `json:"state"`
 	Since       time.Time `json:"since"`
@@ -33,19 +32,19 @@ const (
 	orderKey = "postgresql"
 )
 
-// State is how the standing order is.
+// State is the state of the periodic feed.
 type State string
 
-// The states.
+// The values of State.
 const (
 	Off      State = "off"
 	Starting State = "starting" // no pass has ended yet
-	Running  State = "running"  // the last pass went through
+	Running  State = "running"  // the last pass succeeded
 	Failing  State = "failing"
-	Held     State = "held" // the hub was restored from a copy; Start lets it go on
+	Held     State = "held" // the hub was restored from a backup; Start resumes the feed
 )
 
-// Status is the standing order as every node knows it.
+// Status describes the periodic feed. It is the same on every node.
 type Status struct {
 	State    State     `json:"state"`
 	Since    time.Time `json:"since,omitzero"`
@@ -55,7 +54,7 @@ type Status struct {
 	Trouble  string    `json:"trouble,omitempty"`
 }
 
-// standing reads the order, and this hub's incarnation.
+// readSchedule returns the schedule and this hub's incarnation.
 func (f Feed) standing() (d docstore.Doc[order], incarnation string, err error) {
 	err = f.Hub.View(func(v *fsm.View) error {
 		own, err := v.Incarnation()
@@ -72,7 +71,7 @@ func (f Feed) standing() (d docstore.Doc[order], incarnation string, err error) 
 	return d, incarnation, err
 }
 
-// Status tells how the standing order is.
+// Status returns the status of the periodic feed.
 func (f Feed) Status() (Status, error) {
 	d, _, err := f.standing()
 	if o := d.Value; d.Found() {
@@ -81,7 +80,7 @@ func (f Feed) Status() (Status, error) {
 	return Status{State: Off}, err
 }
 
-// Complete fills in from the standing order what a target leaves out, and validates it.
+// ResolveTarget fills the empty fields of t from the periodic feed's target and validates the result.
 func (f Feed) Complete(t Target) (Target, error) {
 	d, _, err := f.standing()
 	if t.URL == "" {
@@ -97,10 +96,10 @@ func (f Feed) entry(who, what string, t Target) staff.Entry {
 	return staff.Entry{At: f.Now(), Who: who, What: what, About: fmt.Sprintf("%s (%02d)", t, t.Province), Person: what != "feed.stop"}
 }
 
-// ErrHeld means that the target is that of an order from before the hub was restored.
-var ErrHeld = errors.New("this hub was restored from a copy, and a pass would set the database back to it")
+// ErrPaused means that the feed to the target is paused because the hub was restored from a backup.
+var ErrHeld = errors.New("this hub was restored from a backup, and a sync would roll the database back to it")
 
-// Once makes a pass, after the audit trail has taken who wanted it.
+// SyncOnce writes an audit log entry for the user who and then runs one sync.
 func (f Feed) Once(ctx context.Context, who string, t Target, anew bool) (Fed, error) {
 	if err := t.Validate(); err != nil {
 		return Fed{}, err
@@ -114,8 +113,8 @@ func (f Feed) Once(ctx context.Context, who string, t Target, anew bool) (Fed, e
 	return f.Pass(ctx, t, anew)
 }
 
-// Start gives the standing order: the node that leads makes a pass now, and again after
-// each rest of so many seconds. It is refused unless this node reaches the database.
+// Start enables the periodic feed: the leader syncs now, and again every seconds after each
+// sync. Start fails if this node cannot reach the database.
 func (f Feed) Start(ctx context.Context, who string, t Target, every int) error {
 	db, err := open(ctx, t, f.Pin.String(), true)
 	if err != nil {
@@ -130,7 +129,7 @@ func (f Feed) Start(ctx context.Context, who string, t Target, every int) error 
 	return docstore.Write(ctx, f.Hub, orders.Set(orderKey, o), f.entry(who, "feed.start", t).Edit())
 }
 
-// Stop takes the standing order back, and so ends its pass. The database keeps its rows.
+// Stop disables the periodic feed and cancels its running sync. The database keeps its rows.
 func (f Feed) Stop(ctx context.Context, who string) error {
 	if err := f.Hub.Current(ctx); err != nil {
 		return err
@@ -144,10 +143,10 @@ func (f Feed) Stop(ctx context.Context, who string) error {
 	})
 }
 
-// Keep follows the standing order whenever this node leads, until ctx ends.
+// Run runs the periodic feed whenever this node is the leader, until ctx is canceled.
 func (f Feed) Keep(ctx context.Context, log *slog.Logger) {
 	var ended time.Time
-	var served uint64 // version of the order
+	var served uint64 // version of the schedule
 	for tick(ctx) {
 		d, _, err := f.standing()
 		o := d.Value
@@ -160,13 +159,13 @@ func (f Feed) Keep(ctx context.Context, log *slog.Logger) {
 			continue
 		}
 		if err := f.serve(ctx, d); err != nil {
-			log.Warn("the feed to PostgreSQL fails", "to", o.String(), "error", err)
+			log.Warn("PostgreSQL feed failed", "to", o.String(), "error", err)
 		}
 		ended, served = time.Now(), d.Version
 	}
 }
 
-// tick waits a second; false when ctx ends.
+// tick waits one second. It returns false if ctx is canceled.
 func tick(ctx context.Context) bool {
 	select {
 	case <-ctx.Done():
@@ -176,7 +175,7 @@ func tick(ctx context.Context) bool {
 	}
 }
 
-// serve makes a pass for as long as the order stands, and notes a change of its state.
+// runPass runs one sync, cancels it if the schedule changes, and stores the resulting state.
 func (f Feed) serve(ctx context.Context, d docstore.Doc[order]) error {
 	stands, cancel := context.WithCancel(ctx)
 	var err error
@@ -213,5 +212,5 @@ func (f Feed) note(ctx context.Context, d docstore.Doc[order], failure error) er
 	if err := docstore.Write(ctx, f.Hub, orders.Put(d)); !errors.Is(err, docstore.ErrStale) {
 		return err
 	}
-	return nil // there is a newer order
+	return nil // the schedule has changed
 }

@@ -21,7 +21,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// keepAll lets every node follow the standing order.
+// keepAll runs the periodic feed on every node.
 func keepAll(w *replicationtest.World) (stop func()) {
 	ctx, cancel := context.WithCancel(w.T.Context())
 	var all sync.WaitGroup
@@ -33,8 +33,7 @@ func keepAll(w *replicationtest.World) (stop func()) {
 	return func() { cancel(); all.Wait() }
 }
 
-// TestStandingOrder goes through a lost leader, a database in trouble, and a hub that is
-// restored from a copy.
+// TestSchedule covers a leader failure, a failing database and a restore of the hub.
 func TestStandingOrder(t *testing.T) {
 	db := newCentre(t)
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Tune: func(o *hub.Options) { o.RolloutEvery, o.Ballast = time.Second, 1<<20 }})

@@ -14,10 +14,10 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// ErrTarget means that a Target is not well written; the text says what to write.
-var ErrTarget = errors.New("the feed cannot go there")
+// ErrTarget is wrapped by errors about an invalid Target.
+var ErrTarget = errors.New("invalid feed target")
 
-// Target is a database and the province's place in it.
+// Target identifies a database and the province to feed in it.
 type Target struct {
 	// URL is postgres://user:password@host/database?sslmode=verify-full, or
 	// postgres://user@/database?host=/folder/of/the/socket.
@@ -27,7 +27,7 @@ type Target struct {
 
 const maxURL = 2000
 
-// String names the database, and never the password.
+// String returns the user, host and database, without the password.
 func (t Target) String() string {
 	u, err := url.Parse(t.URL)
 	if err != nil {
@@ -36,7 +36,7 @@ func (t Target) String() string {
 	return u.User.Username() + "@" + u.Host + u.Query().Get("host") + u.Path
 }
 
-// Validate says whether the target may be fed. It connects to nothing.
+// Validate checks the target without connecting.
 func (t Target) Validate() error {
 	_, err := t.config()
 	return err
@@ -49,8 +49,8 @@ func validProvince(code int) error {
 	return nil
 }
 
-// wellWritten wants server and database named, so that no default decides where persons go.
-// An @ behind the host shows a password that was cut in two.
+// validURL requires an explicit host and database, so that no default decides where personal
+// data goes. An @ after the host indicates an unescaped password.
 func wellWritten(address string) bool {
 	u, err := url.Parse(address)
 	return err == nil && len(address) <= maxURL && (strings.HasPrefix(address, "postgres://") || strings.HasPrefix(address, "postgresql://")) &&
@@ -62,15 +62,15 @@ func (t Target) config() (*pgconn.Config, error) {
 		return nil, err
 	}
 	if !wellWritten(t.URL) {
-		return nil, fmt.Errorf("%w: write postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, and signs in the password as %%2F, %%23, %%3F", ErrTarget)
+		return nil, fmt.Errorf("%w: write postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, and escape special characters in the password as %%2F, %%23, %%3F", ErrTarget)
 	}
 	c, err := pgconn.ParseConfig(t.URL)
-	if err != nil { // its own text repeats the address
-		return nil, errors.Join(fmt.Errorf("%w: a setting in the address is wrong", ErrTarget), errors.Unwrap(err))
+	if err != nil { // the error text contains the URL
+		return nil, errors.Join(fmt.Errorf("%w: invalid parameter in the URL", ErrTarget), errors.Unwrap(err))
 	}
 	for _, way := range append(c.Fallbacks, &pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
 		if !private(way) {
-			return nil, hint.Wrap(fmt.Errorf("%w: persons go to another machine only under TLS", ErrTarget), "add ?sslmode=verify-full, and &sslrootcert=FILE for an authority of its own")
+			return nil, hint.Wrap(fmt.Errorf("%w: personal data may be sent to another machine only over TLS", ErrTarget), "add ?sslmode=verify-full, and &sslrootcert=FILE for a private CA")
 		}
 	}
 	if c.ConnectTimeout == 0 {
@@ -82,12 +82,12 @@ func (t Target) config() (*pgconn.Config, error) {
 	c.RuntimeParams["enable_seqscan"] = "off" // during a first pass the statistics are old, and a plan might read the province for each station
 	c.RuntimeParams["jit"] = "off"
 	for _, idle := range []string{"idle_session_timeout", "idle_in_transaction_session_timeout"} {
-		c.RuntimeParams[idle] = strconv.FormatInt(patience.Milliseconds()/2, 10) // a node without power gives the lock up
+		c.RuntimeParams[idle] = strconv.FormatInt(patience.Milliseconds()/2, 10) // releases the lock of a crashed node
 	}
 	return c, nil
 }
 
-// private reports whether a connection stays on this machine or verifies the server.
+// isSecure reports whether a connection is local or verifies the server.
 func private(way *pgconn.FallbackConfig) bool {
 	network, _ := pgconn.NetworkAddress(way.Host, way.Port)
 	if network == "unix" || way.Host == "localhost" || net.ParseIP(way.Host).IsLoopback() {

@@ -48,7 +48,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// centre is an empty database of a real PostgreSQL.
+// testDB is an empty database on a real PostgreSQL server.
 type centre struct {
 	*pgx.Conn
 	t   *testing.T
@@ -99,7 +99,7 @@ func rows(province int) (sql string) {
 	return "(" + sql + ") r"
 }
 
-// digests has a word for each station that stands for its cursor and all its rows.
+// digests returns a digest of each station's cursor and rows.
 func (c centre) digests(province int) string {
 	c.t.Helper()
 	return c.ask("SELECT string_agg(d, ' ' ORDER BY d) FROM (SELECT station || ':' || md5(string_agg(line, '' ORDER BY line)) d FROM " + rows(province) + " GROUP BY station) s")
@@ -112,10 +112,10 @@ func (c centre) pass(f pgfeed.Feed, province int, anew bool) pgfeed.Fed {
 	return fed
 }
 
-// The tests feed the province 99, and for comparison write everything anew as 98.
+// The tests sync incrementally to province 99 and compare it with a full load into 98.
 const fed, fresh = 99, 98
 
-// equal wants the very rows that a first load gives, and counts that say so.
+// equal checks that the rows and counts equal those of a full load.
 func (c centre) equal(f pgfeed.Feed) {
 	c.t.Helper()
 	c.pass(f, fresh, true)

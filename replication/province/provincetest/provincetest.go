@@ -1,6 +1,6 @@
-// Package provincetest puts an invented province (populationtest.NewProvince) into a real hub
-// of one node, for tests. The stations keep their journals in memory and hand signed batches
-// to the hub without a wire. No rule looks at what they write.
+// Package provincetest loads a synthetic province (synthetic.NewProvince) into a real
+// single-node hub, for tests. The stations keep their journals in memory and pass signed
+// batches directly to the hub. Their entries are not validated.
 package provincetest
 
 import (
@@ -23,22 +23,22 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// World is a province and its hub. It ends with the test.
+// Fixture is a synthetic province and its hub. It is closed when the test ends.
 type World struct {
 	*synthetic.Province
 	Hub      *hub.Hub
-	Stations []*replicationtest.Station // as Places
+	Stations []*replicationtest.Station // in the order of Places
 
-	Batch int    // records in a batch at most; 0: what a batch holds
-	Taken func() // is called after each batch; may be nil
+	Batch int    // maximum records per batch; 0 for the default
+	Taken func() // called after each batch; may be nil
 
 	t    testing.TB
 	now  atomic.Int64
-	next []int         // act, by place
+	next []int         // index of the next act, by place
 	sent []journal.Seq // by place
 }
 
-// New returns a hub that has all that the stations of a province wrote.
+// New returns a fixture whose hub has received all records of a new synthetic province.
 func New(t testing.TB, o synthetic.ProvinceOptions) *World {
 	t.Helper()
 	w := Open(t, synthetic.NewProvince(o))
@@ -46,7 +46,8 @@ func New(t testing.TB, o synthetic.ProvinceOptions) *World {
 	return w
 }
 
-// Open returns a hub at the newest level that knows units and stations, and has no record.
+// Open returns a fixture whose hub runs at the highest data level and has the units and
+// stations of p, but no records.
 func Open(t testing.TB, p *synthetic.Province) *World {
 	t.Helper()
 	w := &World{Province: p, t: t, next: make([]int, len(p.Places)), sent: make([]journal.Seq, len(p.Places))}
@@ -79,7 +80,7 @@ func (w *World) openHub() {
 	w.must(err)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	w.must(err)
-	const quick = 50 * time.Millisecond // a node alone never loses its office
+	const quick = 50 * time.Millisecond // a single node never loses leadership
 	w.Hub, err = hub.Open(hub.Options{Dir: dir, Node: node, Listener: l, Peers: []hub.Peer{{ID: "n1", Raft: l.Addr().String(), Link: "127.0.0.1:1"}},
 		Bootstrap: true, Times: hub.Times{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond},
 		BlockCache: 16 << 20, IndexCache: 8 << 20, ValueLogFile: 32 << 20, LogSegment: 4 << 20, Reserve: 64 << 20, Ballast: 1 << 20,
@@ -96,14 +97,14 @@ func (w *World) openHub() {
 	}
 }
 
-// Now is the clock of hub and stations. It stands still.
+// Now returns the simulated time of the hub and stations. Only SetDay and Play change it.
 func (w *World) Now() time.Time { return time.Unix(w.now.Load(), 0) }
 
 // SetDay sets the clock to nine in the morning of a day in Vietnam.
 func (w *World) SetDay(d population.Date) { w.now.Store(int64(d.Days())*86400 + 2*3600) }
 
-// Play lets the stations write and send their acts up to a day, one station after the other.
-// On that day all but the silent ones say hello, and the clock stays there.
+// Play makes each station in turn write and send its acts up to the given day. All but the
+// silent stations then send a hello, and the clock stays on that day.
 func (w *World) Play(until population.Date) {
 	w.t.Helper()
 	for i, p := range w.Places {
@@ -130,14 +131,14 @@ func (w *World) Play(until population.Date) {
 	}
 }
 
-// Write lets a station write one more act and send it.
+// Write makes a station write entries and send them to the hub.
 func (w *World) Write(station journal.Station, entries ...population.Entry) {
 	w.t.Helper()
 	w.write(int(station)-1, entries)
 	w.send(int(station) - 1)
 }
 
-// Hello lets a station be heard of.
+// Hello makes a station contact the hub.
 func (w *World) Hello(station journal.Station) {
 	w.t.Helper()
 	s := w.Stations[station-1]

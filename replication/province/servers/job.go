@@ -8,18 +8,18 @@ import (
 	"tramxa/replication/hub"
 )
 
-// ErrUnderWay means that another change has not ended yet.
-var ErrUnderWay = errors.New("another change of the members is under way")
+// ErrInProgress means that another membership change has not finished.
+var ErrUnderWay = errors.New("another membership change is in progress")
 
-// Job is the newest change that was begun on this node.
+// Job is the latest membership change started on this node.
 type Job struct {
 	hub.Change
-	Began time.Time // zero: there was none
-	Ended time.Time // zero: it goes on
+	Began time.Time // zero if there was none
+	Ended time.Time // zero while running
 	Err   error     // see hub.WhyOf
 }
 
-// Running reports whether the change goes on.
+// Running reports whether the change is in progress.
 func (j Job) Running() bool { return !j.Began.IsZero() && j.Ended.IsZero() }
 
 type order struct {
@@ -27,15 +27,16 @@ type order struct {
 	done chan struct{}
 }
 
-// Job returns the newest change.
+// Job returns the latest membership change.
 func (w *Watch) Job() Job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.job
 }
 
-// Begin hands a change to Run, so that it goes on when the browser is closed. The channel
-// is closed at its end; Job then tells the outcome. ErrUnderWay.
+// StartChange starts a membership change in the background; Run must be running. The returned
+// channel is closed when it ends, and Job then has the result. StartChange returns
+// ErrInProgress if a change is already running.
 func (w *Watch) Begin(c hub.Change) (<-chan struct{}, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -44,7 +45,7 @@ func (w *Watch) Begin(c hub.Change) (<-chan struct{}, error) {
 	}
 	w.job = Job{Change: c, Began: time.Now()}
 	o := order{c, make(chan struct{})}
-	w.orders <- o // has room for the one job
+	w.orders <- o // never blocks: only one job runs at a time
 	return o.done, nil
 }
 
@@ -62,8 +63,8 @@ func (w *Watch) carryOut(ctx context.Context, o order) {
 	close(o.done)
 }
 
-// untilLost returns when a new node has been down for a minute: waiting for it any longer
-// would keep the operator from taking it out again.
+// untilLost returns once the new node has been down for a minute, so that the operator can
+// remove it again.
 func (w *Watch) untilLost(ctx context.Context, id string) {
 	for {
 		select {

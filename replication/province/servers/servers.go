@@ -1,10 +1,9 @@
-// Package servers watches the nodes of a hub from one of them: which answers since when, how
-// far behind it is, and how its disk, copies and certificates are. It also carries out a
-// change of the members that takes longer than a page may wait.
+// Package servers monitors the nodes of a hub: reachability, replication lag, disk space,
+// backups and certificates. It also runs membership changes in the background.
 //
-// It writes nothing and needs no leader, because it is wanted most when the hub stands
-// still. Nodes ask each other on the raft port (hub.Members). A node that has just started
-// learns from the others since when a third one is down; when none knows, it says "at least since".
+// Monitoring writes nothing and needs no leader, so it works without a quorum. Nodes poll each
+// other on the raft port (see hub.Hub.Members). A node that has just started learns from its
+// peers since when another node has been down; if none knows, it reports a lower bound.
 package servers
 
 import (
@@ -15,16 +14,17 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Machine is what a node tells of itself. Fields are only ever added: other programs read it.
+// Machine is the health that a node reports about itself. Other releases read it, so fields may
+// only be added.
 type Machine struct {
 	Version      string        `json:"version"`
 	Free         uint64        `json:"disk_free"`        // bytes
-	Reserve      uint64        `json:"disk_reserve"`     // with less free the node writes nothing
+	Reserve      uint64        `json:"disk_reserve"`     // the node stops writing below this much free space
 	Volume       string        `json:"volume,omitempty"` // encrypted, clear, unknown
 	Copies       []Copy        `json:"copies,omitempty"`
 	Certificates []Certificate `json:"certificates,omitempty"`
-	Problems     []string      `json:"problems,omitempty"` // as the engine says them
-	Starting     bool          `json:"starting,omitempty"` // Copies and Certificates are not complete yet
+	Problems     []string      `json:"problems,omitempty"` // storage and state errors
+	Starting     bool          `json:"starting,omitempty"` // Backups and Certificates are not complete yet
 }
 
 const (
@@ -34,7 +34,7 @@ const (
 	MaxBackupAge = 50 * time.Hour
 )
 
-// Copy is the newest copy of the hub in a place.
+// Backup describes the latest hub backup at one destination.
 type Copy struct {
 	Place  string    `json:"place"`
 	Made   time.Time `json:"made,omitzero"`
@@ -42,59 +42,59 @@ type Copy struct {
 	Failed bool      `json:"failed,omitempty"` // the last one failed, or the place is unreadable
 }
 
-// Certificate is one that a node shows.
+// Certificate describes a TLS certificate that a node serves.
 type Certificate struct {
 	Kind   string    `json:"kind"` // node, office, phones
 	Until  time.Time `json:"until,omitzero"`
-	Renews bool      `json:"renews,omitempty"` // by itself
-	Bad    bool      `json:"bad,omitempty"`    // it ends soon, or cannot be served
+	Renews bool      `json:"renews,omitempty"` // renewed automatically
+	Bad    bool      `json:"bad,omitempty"`    // it expires soon or cannot be served
 }
 
 // LowDisk reports whether the disk is near the point at which writing stops.
 func (m Machine) LowDisk() bool { return m.Free < LowDiskFactor*m.Reserve }
 
-// Troubled reports whether somebody has to see to the machine.
+// HasProblems reports whether the machine needs an operator's attention.
 func (m Machine) Troubled() bool {
 	return m.LowDisk() || len(m.Problems) > 0 || slices.ContainsFunc(m.Copies, func(c Copy) bool { return c.Bad }) ||
 		slices.ContainsFunc(m.Certificates, func(c Certificate) bool { return c.Bad })
 }
 
-// State is how a server stands, in a word.
+// State summarizes the health of a node.
 type State string
 
-// The states.
+// The values of State.
 const (
 	Up      State = "up"
-	Down    State = "down"    // it does not answer this node
-	Apart   State = "apart"   // it answers, and takes no part
-	Joining State = "joining" // it gets the state, and has no vote yet
+	Down    State = "down"    // it does not respond to this node
+	Apart   State = "apart"   // it responds but does not take part in replication
+	Joining State = "joining" // it is catching up and cannot vote yet
 	Stuck   State = "stuck"   // it is behind, and has applied nothing for stuckAfter
 )
 
-// Server is a node as this one sees it.
+// Server is the status of a hub node as observed by this node.
 type Server struct {
 	hub.Peer
 	State   State     `json:"state"`
-	Since   time.Time `json:"since,omitzero"`     // its start; when Down, its last answer
-	AtLeast bool      `json:"at_least,omitempty"` // it was down already when first asked, at Since
+	Since   time.Time `json:"since,omitzero"`     // start time; when Down, time of the last response
+	AtLeast bool      `json:"at_least,omitempty"` // it was already down at the first poll, at Since
 	Here    bool      `json:"here,omitempty"`
 	Leader  bool      `json:"leader,omitempty"`
 	Voter   bool      `json:"voter"`
-	Applied uint64    `json:"applied"` // when Down, the last that is known; 0: not known
-	Behind  uint64    `json:"behind"`  // commands, against the foremost node
+	Applied uint64    `json:"applied"` // last known raft index; 0 if unknown
+	Behind  uint64    `json:"behind"`  // raft commands behind the most advanced node
 	Problem string    `json:"problem,omitempty"`
-	Machine *Machine  `json:"machine,omitempty"` // nil: it is down, or its program does not tell
+	Machine *Machine  `json:"machine,omitempty"` // nil if the node is down or its release does not report it
 
-	Alerts json.RawMessage `json:"-"` // see Watch.ShareAlerts
+	Alerts json.RawMessage `json:"-"` // see Watcher.ShareAlerts
 
 	asked time.Time
-	moved time.Time // when it was last seen level, or applying
+	moved time.Time // when it was last seen up to date or making progress
 }
 
-// All are the servers of a hub, by name.
+// List holds the servers of a hub, ordered by ID.
 type All []Server
 
-// Working counts the voters that do their work, and all voters.
+// Working returns the number of voters that are Up and the number of all voters.
 func (all All) Working() (working, voters int) {
 	for _, s := range all {
 		if s.Voter {
@@ -107,13 +107,14 @@ func (all All) Working() (working, voters int) {
 	return working, voters
 }
 
-// Spare is how many more servers may fail. Below 0 the hub takes nothing.
+// Spare returns how many more servers may fail without losing the quorum. It is negative if
+// there is no quorum.
 func (all All) Spare() int {
 	working, voters := all.Working()
 	return working - (voters/2 + 1)
 }
 
-// Failing names the servers that do not do their work.
+// Failing returns the IDs of the servers that are neither Up nor Joining.
 func (all All) Failing() (ids []string) {
 	for _, s := range all {
 		if s.State != Up && s.State != Joining {
@@ -123,7 +124,7 @@ func (all All) Failing() (ids []string) {
 	return ids
 }
 
-// Troubled reports whether somebody has to see to one of the machines that run.
+// HasProblems reports whether any reachable machine needs an operator's attention.
 func (all All) Troubled() bool {
 	return slices.ContainsFunc(all, func(s Server) bool { return s.Machine != nil && s.Machine.Troubled() })
 }

@@ -12,12 +12,12 @@ import (
 )
 
 const (
-	every      = 5 * time.Second // the others are asked
-	patience   = 4 * time.Second // who has not answered then is down
+	every      = 5 * time.Second
+	patience   = 4 * time.Second // a node that takes longer counts as down
 	stuckAfter = 5 * time.Minute
 )
 
-// Watch looks at the servers from one node. It is safe for concurrent use.
+// Watcher polls the hub's nodes from one node. It is safe for concurrent use.
 type Watch struct {
 	hub     *hub.Hub
 	id      string
@@ -32,7 +32,7 @@ type Watch struct {
 	alerts json.RawMessage
 }
 
-// word is what nodes tell each other.
+// nodeReport is the status that nodes exchange.
 type word struct {
 	Started time.Time       `json:"started"`
 	Machine Machine         `json:"machine"`
@@ -40,12 +40,12 @@ type word struct {
 	Alerts  json.RawMessage `json:"alerts,omitempty"`
 }
 
-// New returns the watch of a node; machine says how that node's machine is now.
+// New returns a Watcher for a node. It calls machine to get the node's own health.
 func New(h *hub.Hub, machine func() Machine) *Watch {
 	return &Watch{hub: h, id: h.Status().Node, machine: machine, started: time.Now(), orders: make(chan order, 1)}
 }
 
-// Run keeps Last fresh and carries out changes, until ctx ends.
+// Run polls the nodes and executes membership changes until ctx is canceled.
 func (w *Watch) Run(ctx context.Context) {
 	var changes sync.WaitGroup
 	defer changes.Wait()
@@ -61,14 +61,14 @@ func (w *Watch) Run(ctx context.Context) {
 	}
 }
 
-// Last returns what the newest look found, at once. The caller does not change it.
+// Last returns the result of the latest poll without blocking. The caller must not modify it.
 func (w *Watch) Last() All {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.all
 }
 
-// Look asks every server now. It takes some seconds when one of them hangs.
+// Poll queries every node now. It takes a few seconds if one of them hangs.
 func (w *Watch) Look(ctx context.Context) All {
 	w.describe()
 	now := time.Now()
@@ -77,7 +77,7 @@ func (w *Watch) Look(ctx context.Context) All {
 	members := w.hub.Members(short)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if ctx.Err() == nil && !now.Before(w.asked) { // who gave up has not seen anybody down
+	if ctx.Err() == nil && !now.Before(w.asked) { // a canceled poll is no evidence that nodes are down
 		w.all, w.asked = judge(w.id, members, w.all, now), now
 	}
 	return w.all
@@ -102,7 +102,7 @@ func (w *Watch) describe() {
 	}
 }
 
-// judge makes the picture from the answers of now and the picture before.
+// mergeStatus combines the latest responses with the previous list.
 func judge(here string, members []hub.MemberStatus, before All, now time.Time) All {
 	var foremost uint64
 	var told All
@@ -149,7 +149,8 @@ func stateOf(m hub.MemberStatus) State {
 	return Up
 }
 
-// recall finds since when a server is down: by what this node saw, else by what others tell.
+// setDownSince determines since when s has been down, from this node's observations or else
+// from its peers'.
 func (s *Server) recall(was Server, told All) {
 	switch s.Applied = was.Applied; was.State {
 	case "":

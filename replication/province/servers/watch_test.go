@@ -12,7 +12,7 @@ import (
 
 var eight = time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)
 
-// answering makes three members that have applied so much; 0 does not answer.
+// answering returns three members with the given applied indexes; 0 means no response.
 func answering(applied ...uint64) (list []hub.MemberStatus) {
 	for i, id := range []string{"n1", "n2", "n3"} {
 		list = append(list, hub.MemberStatus{Peer: hub.Peer{ID: id}, Voter: true, Leader: id == "n3", Applied: applied[i], Silent: applied[i] == 0})

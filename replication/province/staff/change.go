@@ -11,15 +11,15 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Actor is who changes an account.
+// Actor identifies the user who makes a change, for the audit log.
 type Actor struct {
 	Login string // or Console
-	From  string // her address
+	From  string // client address
 	Why   string
 }
 
-// Add makes an account. While the hub has no desk it makes operators only, on this node
-// alone and without a second factor.
+// Add creates an account. On a hub without a document store it can create only local operators
+// without a second factor.
 func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) error {
 	p.Login = auth.Plain(p.Login)
 	p.Name = cmp.Or(oneLine(p.Name), p.Login)
@@ -35,7 +35,7 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 	if err := auth.CheckNewPassword(password, p.Login, p.Name); err != nil {
 		return err
 	}
-	if o.hub != nil && !o.Shared() && o.hub.Status().LogLast == 0 { // it may be about to join, and would bring nothing in
+	if o.hub != nil && !o.Shared() && o.hub.Status().LogLast == 0 { // a node that joins later would lose the account
 		return hub.ErrNotLeader
 	}
 	if !o.Shared() && p.Role == Operator && !p.MustFactor {
@@ -54,8 +54,8 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 	})
 }
 
-// Change edits somebody else's profile, but for its login. Disabling her ends her sessions
-// on every node.
+// Change applies edit to another user's profile; the login cannot change. Disabling an account
+// ends its sessions on every node.
 func (o *Office) Change(ctx context.Context, by Actor, login string, edit func(*Profile)) error {
 	if auth.Plain(login) == by.Login {
 		return ErrSelf
@@ -95,19 +95,19 @@ func (o *Office) Confirm(ctx context.Context, by Actor, login string) error {
 	})
 }
 
-// SetPassword gives somebody else a new password and ends her sessions. Her second factor stays.
+// SetPassword sets another user's password and ends the user's sessions. It keeps the second factor.
 func (o *Office) SetPassword(ctx context.Context, by Actor, login, password string) error {
 	return o.renew(ctx, by, login, password, false)
 }
 
-// Reset gives somebody else a new password, takes her second factor away and ends her sessions.
+// Reset is like SetPassword but also removes the second factor.
 func (o *Office) Reset(ctx context.Context, by Actor, login, password string) error {
 	return o.renew(ctx, by, login, password, true)
 }
 
 func (o *Office) renew(ctx context.Context, by Actor, login, password string, factorToo bool) error {
 	if auth.Plain(login) == by.Login {
-		return ErrSelf // OwnPassword asks for the old one
+		return ErrSelf // ChangeOwnPassword requires the old password
 	}
 	was, err := o.Account(login) // write reports an unknown login, after catching up
 	if err := auth.CheckNewPassword(password, login, was.Name); err != nil {
@@ -131,10 +131,11 @@ func (o *Office) renew(ctx context.Context, by Actor, login, password string, fa
 	})
 }
 
-// decision changes an account and names the act for the trail; "" if it only confirms the account.
+// decision modifies an account and returns the action name for the audit log, or "" if it only
+// confirms the account.
 type decision func(*Account) (what string, err error)
 
-// change is write for an account that is there.
+// change is like write but requires the account to exist.
 func (o *Office) change(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
 	return o.write(ctx, by, auth.Plain(login), func(a *Account) (string, error) {
 		if a.Login == "" {
@@ -144,7 +145,8 @@ func (o *Office) change(ctx context.Context, by Actor, login string, decide deci
 	}, more...)
 }
 
-// write commits an account with its line of the trail, if the actor still may and an operator is left.
+// write commits an account change with its audit log entry, provided that the actor is still
+// authorized and an operator remains.
 func (o *Office) write(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
 	if o.hub == nil {
 		return hub.ErrOldNodes
@@ -194,9 +196,9 @@ func allowed(v *fsm.View, by Actor, changed Account) error {
 	return nil
 }
 
-// catchUp lets this node see what was just decided on another.
+// catchUp briefly waits for this node to apply the latest committed changes.
 func (o *Office) catchUp(ctx context.Context) {
-	_ = o.briefly(ctx, func(ctx context.Context) error { // without a leader the node goes by what it has
+	_ = o.briefly(ctx, func(ctx context.Context) error { // without a leader, use the local state
 		o.hub.CatchUp(ctx)
 		return nil
 	})

@@ -1,32 +1,32 @@
-// Package staff keeps who may work at the province's hub, and the trail of what they looked
-// at and did. Both lie in the desk, so they are the same on every node and in every copy.
-// Sessions and the lockout stay with each node (package auth).
+// Package staff manages the hub's user accounts and its audit log. Both are in the replicated
+// document store, so they are the same on every node and in every backup. Sessions and lockouts
+// are local to each node (package auth).
 //
-// # Shelves
+// # Collections
 //
-//	staff-account/LOGIN    Account. It is never removed, so a login means one person for ever.
-//	staff-code/LOGIN       the time step of the last code that was taken
-//	staff-roster/all       the nodes whose own accounts may move in. Every change of an account
+//	staff-account/LOGIN    Account. Never deleted, so a login is never reused.
+//	staff-code/LOGIN       time step of the last accepted TOTP code
+//	staff-roster/all       nodes whose local accounts may be migrated. Every account change
 //	                       rewrites it, so two operators cannot disable each other at once.
-//	staff-trail/TIME-RAND  Entry. Nothing changes or removes one.
+//	staff-trail/TIME-RAND  Entry. Never modified or deleted.
 //
-// # Accounts of a node
+// # Local accounts
 //
-// Below fold version 4 there is no desk: each node has its own accounts, all operators without
-// a second factor. They move into the desk by themselves (Office.Tend) and leave the node's file.
-// A login that two nodes had keeps both passwords until it gets a new one. A node that joins
-// later brings no accounts in.
+// Below fold version 4 there is no document store, and each node has local accounts: operators
+// without a second factor. [Service.Maintain] migrates them to the store and removes them from
+// the node's file. A login that existed on two nodes accepts both passwords until it gets a new
+// one. The accounts of a node that joins later are not migrated.
 //
 // # After a restore
 //
-// Every account of a restored hub is suspended until Office.Confirm; see package access.
+// Every account of a restored hub is suspended until [Service.Confirm]; see package access.
 //
-// # Without a majority
+// # Without a quorum
 //
-// A node checks logins against the state that it has. It cannot tell the others that a code is
-// used, so a login with a second factor is narrow then: it opens the servers' page alone.
-// Record fails, so no person is shown. Logins wait in the node's memory for the trail.
+// A node checks logins against its own state. It cannot mark a TOTP code as used on other
+// nodes, so such a session is restricted to the servers page. Record fails, so no personal data
+// is shown. Audit entries for logins are queued in memory.
 //
-// The keys of the second factor lie in the state in clear, like the register. The trail is no
-// proof against somebody who controls the servers themselves.
+// TOTP keys are stored unencrypted in the replicated state, like the registers. The audit log
+// is not tamper-proof against an administrator of the servers.
 package staff

@@ -17,29 +17,29 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// The second factor is RFC 6238 as every authenticator app has it: SHA-1, six digits, 30 s.
+// The second factor is TOTP (RFC 6238) with the usual parameters: SHA-1, six digits, 30 seconds.
 const (
 	keySize     = 20
 	stepSeconds = 30
 )
 
-// ErrCodeUsed means that a code was right, and has opened a login before. It is an auth.ErrWrong.
+// ErrCodeUsed means that a valid TOTP code has already been used. It wraps auth.ErrWrong.
 var ErrCodeUsed = fmt.Errorf("%w: the code was used before", auth.ErrWrong)
 
-// NewKey returns a key for a second factor.
+// NewKey returns a random TOTP key in base32.
 func NewKey() string {
 	key := make([]byte, keySize)
 	_, _ = rand.Read(key) // never fails
 	return base32.StdEncoding.EncodeToString(key)
 }
 
-// IsKey reports whether a text has the form that NewKey gives.
+// IsKey reports whether key has the format that NewKey produces.
 func IsKey(key string) bool {
 	b, err := base32.StdEncoding.DecodeString(key)
 	return err == nil && len(b) == keySize && base32.StdEncoding.EncodeToString(b) == key
 }
 
-// KeyURL is the text of the QR code that gives a key to a phone.
+// KeyURL returns the otpauth URL that an authenticator app reads from a QR code.
 func KeyURL(login, key string) string {
 	return "otpauth://totp/tramxa:" + url.PathEscape(login) + "?secret=" + key + "&issuer=tramxa"
 }
@@ -65,9 +65,9 @@ func (o *Office) stepOf(key, code string) (int64, bool) {
 	return stepOf(key, code, time.Now())
 }
 
-// Enrol gives the actor's own account its second factor, when the code shows that her phone
-// has the key. It ends her sessions and returns the token of a new one. Only Reset takes a
-// factor away, and she owes a new one then.
+// Enroll sets the actor's own TOTP key after verifying the password and a code. It ends the
+// actor's sessions and returns a new session token. Only Reset removes a key, and the user must
+// then enroll again.
 func (o *Office) Enrol(ctx context.Context, by Actor, password, key, code string) (token string, err error) {
 	step, ok := o.stepOf(key, code)
 	if !ok || !IsKey(key) {
@@ -82,7 +82,8 @@ func (o *Office) Enrol(ctx context.Context, by Actor, password, key, code string
 	}, usedCodes.Set(by.Login, step))
 }
 
-// spend takes a code, once in the whole hub. narrow: the other nodes could not be told.
+// consumeCode verifies a TOTP code and marks it as used on all nodes. narrow is true if it
+// could be marked only on this node.
 func (o *Office) spend(ctx context.Context, a Account, code string) (narrow bool, err error) {
 	step, ok := o.stepOf(a.Factor, code)
 	if !ok {

@@ -13,8 +13,8 @@ import (
 // numberOf is the user number of a login's sessions.
 func numberOf(login string) uint32 { return crc32.ChecksumIEEE([]byte(login)) | 1<<31 }
 
-// Login checks password and, where the account has a second factor, the code. It returns the
-// token of a session on this node. auth.ErrWrong does not tell which of them was wrong.
+// Login verifies the password and, if the account has a second factor, the code. It returns a
+// session token for this node. A wrong password and a wrong code both return auth.ErrWrong.
 func (o *Office) Login(ctx context.Context, login, password, code, from string) (string, auth.Session, error) {
 	o.catchUp(ctx)
 	a, err := o.Account(login)
@@ -47,8 +47,8 @@ func (o *Office) Login(ctx context.Context, login, password, code, from string) 
 	return token, s, err
 }
 
-// Of returns whose a session is. It is auth.ErrEnded when the account was disabled or got
-// another password or factor since, on whichever node.
+// SessionAccount returns the account of a session. It returns auth.ErrEnded if the account has
+// since been disabled or suspended, or its password or second factor changed, on any node.
 func (o *Office) Of(s auth.Session) (Account, error) {
 	a, err := o.Account(s.Login)
 	if errors.Is(err, ErrUnknown) || err == nil && (a.Disabled || a.Suspended || a.Stamp != s.Stamp) {
@@ -57,8 +57,8 @@ func (o *Office) Of(s auth.Session) (Account, error) {
 	return a, err
 }
 
-// OwnPassword changes the actor's own password. It ends her sessions and returns the token
-// of a new one.
+// ChangeOwnPassword changes the actor's own password. It ends the actor's sessions and returns
+// a new session token.
 func (o *Office) OwnPassword(ctx context.Context, by Actor, old, password string) (token string, err error) {
 	was, err := o.Account(by.Login)
 	if err == nil {
@@ -86,8 +86,8 @@ func (o *Office) OwnPassword(ctx context.Context, by Actor, old, password string
 	})
 }
 
-// confirm changes the actor's own account if she knows its password. Guesses count towards
-// the lockout, as at the login.
+// changeOwn changes the actor's own account after verifying its password. Failures count toward
+// the login lockout.
 func (o *Office) confirm(ctx context.Context, by Actor, password string, decide decision, more ...docstore.Edit) (string, error) {
 	was, err := o.Account(by.Login)
 	if err != nil {

@@ -14,25 +14,25 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Office is the accounts as one node has them. It is safe for concurrent use.
+// Service manages accounts, logins and the audit log on one hub node. It is safe for concurrent use.
 type Office struct {
 	hub  *hub.Hub
 	node string
 	auth *auth.Auth
 	now  func() time.Time
 
-	moving sync.Mutex // the node's own accounts are changed, or moved
-	names  sync.Map   // login → name of those; their file has no names
+	moving sync.Mutex // held while local accounts are changed or migrated
+	names  sync.Map   // login → name for local accounts, whose file stores no names
 
 	flushing sync.Mutex // held while waiting entries are written
 
 	mu       sync.Mutex
-	steps    map[string]int64 // of the last code that this node took, by key
-	waiting  []docstore.Edit  // for the trail
+	steps    map[string]int64 // time step of the last code accepted on this node, by key
+	waiting  []docstore.Edit  // queued audit log entries
 	refusals refusals
 }
 
-// New returns the office of a node. With a nil hub it has the node's own accounts alone.
+// New returns the Service of a node. If h is nil, it uses only local accounts.
 func New(h *hub.Hub, a *auth.Auth, now func() time.Time) *Office {
 	o := &Office{hub: h, auth: a, now: now, steps: make(map[string]int64)}
 	if h != nil {
@@ -41,15 +41,16 @@ func New(h *hub.Hub, a *auth.Auth, now func() time.Time) *Office {
 	return o
 }
 
-// Auth returns the keeper of this node's sessions.
+// Auth returns this node's session manager.
 func (o *Office) Auth() *auth.Auth { return o.auth }
 
-// Shared reports whether the hub has the desk, and with it roles, second factor and trail.
+// Shared reports whether the hub has a document store, which roles, second factors and the
+// audit log require.
 func (o *Office) Shared() bool { return o.hub != nil && o.hub.HasDesk() }
 
-// Account returns the account of a login, or ErrUnknown.
+// Account returns the account with the given login, or ErrUnknownLogin.
 func (o *Office) Account(login string) (a Account, err error) {
-	own, _ := o.auth.Account(login) // first: it leaves the file after it has come into the desk
+	own, _ := o.auth.Account(login) // read first: migration deletes it after writing the shared account
 	if o.hub == nil {
 		a = o.merge(a, own)
 	} else {
@@ -65,7 +66,7 @@ func (o *Office) Account(login string) (a Account, err error) {
 	return a, err
 }
 
-// Accounts returns all, by login.
+// Accounts returns all accounts, ordered by login.
 func (o *Office) Accounts() ([]Account, error) {
 	all := make(map[string]Account)
 	for login := range o.auth.Logins() {
@@ -91,7 +92,7 @@ func (o *Office) shared(limit int) (list []docstore.Doc[Account], err error) {
 	return list, err
 }
 
-// Empty reports whether there is no account yet. A state that cannot be read is not empty.
+// Empty reports whether no account exists. It returns false if the state cannot be read.
 func (o *Office) Empty() bool {
 	if !o.auth.Empty() {
 		return false
@@ -105,8 +106,8 @@ const (
 	maxWaiting   = 10_000
 )
 
-// Note writes an entry about something that happens also when the trail cannot be written,
-// like a login. The entry then waits in memory. A look at a person wants Record.
+// Log writes an audit log entry, or queues it in memory if that fails. It is for events that
+// must proceed regardless, such as logins. Use Record for access to personal data.
 func (o *Office) Note(ctx context.Context, e Entry) {
 	e.At = o.now()
 	edit := e.Edit()
@@ -121,14 +122,14 @@ func (o *Office) later(edit docstore.Edit) {
 	o.queue(edit)
 }
 
-// queue keeps an entry for Tend. The caller holds mu.
+// queue buffers an entry for Maintain. The caller holds mu.
 func (o *Office) queue(edit docstore.Edit) {
 	if len(o.waiting) < maxWaiting {
 		o.waiting = append(o.waiting, edit)
 	}
 }
 
-// led reports whether writing is worth a try.
+// hasLeader reports whether the hub has a document store and a leader.
 func (o *Office) led() bool {
 	if !o.Shared() {
 		return false
@@ -137,7 +138,7 @@ func (o *Office) led() bool {
 	return ok
 }
 
-// briefly writes without keeping anybody waiting for an election.
+// tryWrite calls write with a short timeout, or fails at once if there is no leader.
 func (o *Office) briefly(ctx context.Context, write func(context.Context) error) error {
 	if !o.led() {
 		return hub.ErrNotLeader
@@ -147,8 +148,8 @@ func (o *Office) briefly(ctx context.Context, write func(context.Context) error)
 	return write(ctx)
 }
 
-// Tend moves the node's own accounts into the desk and writes the entries that wait, as far
-// as the hub takes them now. The node calls it every second or so.
+// Maintain migrates local accounts to the document store and writes the queued audit log
+// entries, if there is a leader. The node calls it about once a second.
 func (o *Office) Tend(ctx context.Context) error {
 	if !o.led() {
 		return nil
@@ -162,8 +163,8 @@ func (o *Office) Tend(ctx context.Context) error {
 	return o.writeWaiting(ctx)
 }
 
-// Flush writes the entries that wait and the counts of refusals so far. Call it before reading
-// the trail or stopping the node.
+// Flush writes the queued audit log entries and the counts of denied requests. Call it before
+// reading the audit log or stopping the node.
 func (o *Office) Flush(ctx context.Context) error {
 	o.mu.Lock()
 	o.summarizeRefusals(o.now())

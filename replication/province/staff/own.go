@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// roster returns the roster, or the one to write first.
+// roster returns the stored roster, or else a new one with the current nodes.
 func (o *Office) roster(v *fsm.View) (docstore.Doc[roster], error) {
 	r, err := rosters.Get(v, rosterKey)
 	if !r.Found() {
@@ -22,7 +22,7 @@ func (o *Office) roster(v *fsm.View) (docstore.Doc[roster], error) {
 	return r, err
 }
 
-// read returns an account as it is when this node's own one of that login has moved in.
+// read returns an account as it will be after this node's local account own is migrated.
 func (o *Office) read(v *fsm.View, login string, own auth.Account) (docstore.Doc[Account], error) {
 	d, err := accounts.Get(v, login)
 	if err != nil || own.Login == "" {
@@ -35,8 +35,8 @@ func (o *Office) read(v *fsm.View, login string, own auth.Account) (docstore.Doc
 	return d, err
 }
 
-// merge adds a node's own account to that of the desk. An old password does not open an
-// account that was made, reset or disabled in the desk.
+// merge adds the local account own to the shared account a. It ignores own if a was created or
+// changed in the document store.
 func (o *Office) merge(a Account, own auth.Account) Account {
 	if own.Login == "" || a.Stamp != 0 {
 		return a
@@ -45,7 +45,7 @@ func (o *Office) merge(a Account, own auth.Account) Account {
 		name, _ := o.names.LoadOrStore(own.Login, own.Login)
 		a = Account{Profile: Profile{Login: own.Login, Name: name.(string), Role: Operator}, Local: true, Suspended: own.Suspended}
 	}
-	switch { // of two nodes that were restored without a desk, the one that confirmed the account wins
+	switch { // if two nodes restored their local accounts, the confirmed one wins
 	case own.Suspended && !a.Suspended:
 		return a
 	case a.Suspended && !own.Suspended:
@@ -57,7 +57,7 @@ func (o *Office) merge(a Account, own auth.Account) Account {
 	return a
 }
 
-// moveIn brings the node's own accounts into the desk. It may be cut off anywhere.
+// migrateLocal moves the node's local accounts to the document store. It can safely be interrupted.
 func (o *Office) moveIn(ctx context.Context) error {
 	o.moving.Lock()
 	defer o.moving.Unlock()
@@ -84,7 +84,7 @@ func (o *Office) move(v *fsm.View, own auth.Account) ([]docstore.Edit, error) {
 	return []docstore.Edit{rosters.Put(r), accounts.Put(d), line.Edit()}, err
 }
 
-// setOwn gives an account of this node alone a password, and makes it if need be.
+// setLocal sets the password of a local account, creating the account if needed.
 func (o *Office) setOwn(ctx context.Context, p Profile, password string) error {
 	o.moving.Lock()
 	defer o.moving.Unlock()
@@ -96,7 +96,8 @@ func (o *Office) setOwn(ctx context.Context, p Profile, password string) error {
 	return o.auth.Set(ctx, number, p.Login, password)
 }
 
-// Found makes the first operator. It needs no other node, so she can see why they are missing.
+// CreateFirstOperator creates the first operator account. It needs no quorum, so the operator
+// can log in to diagnose missing nodes.
 func (o *Office) Found(ctx context.Context, login, name, password string) error {
 	p := Profile{Login: auth.Plain(login), Name: oneLine(name), Role: Operator}
 	if !plainLogin(p.Login) {
@@ -108,6 +109,6 @@ func (o *Office) Found(ctx context.Context, login, name, password string) error 
 	if err := o.setOwn(ctx, p, password); err != nil {
 		return err
 	}
-	_ = o.briefly(ctx, o.moveIn) // else Tend does
+	_ = o.briefly(ctx, o.moveIn) // Maintain retries on failure
 	return nil
 }

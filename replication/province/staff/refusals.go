@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Anybody can cause a refusal, so a node bounds the entries that they make. In each window it
-// writes the first refusalBurst of a kind and then one entry with the count of the rest. Once
-// the window has refusalKinds kinds, further addresses are counted together.
+// Unauthenticated clients can cause denials, so their audit log entries are rate-limited. In
+// each window a node writes the first refusalBurst entries of a kind and then one with the
+// count of the rest. After refusalKinds kinds, further addresses are counted together.
 const (
 	refusalWindow = time.Hour
 	refusalBurst  = 5
@@ -24,9 +24,9 @@ type refusals struct {
 	counts map[refusalKind]refusalCount
 }
 
-// Refused queues an entry about a refused access. It does not block, so the response time
-// reveals nothing. Who, What and About must not hold a caller's input: only From may take
-// any number of values.
+// LogDenied queues an audit log entry for a denied request. It does not block, so the response
+// time reveals nothing. Who, What and About must not contain client input; only From may have
+// unbounded values.
 func (o *Office) Refused(e Entry) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

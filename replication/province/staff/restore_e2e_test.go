@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// TestSuspendedAccountsWithoutADesk: below fold version 4 each node confirms its own accounts.
+// Below fold version 4, each node confirms its own accounts.
 func TestSuspendedAccountsWithoutADesk(t *testing.T) {
 	p, ctx := newProvince(t, fsm.DeskFold-1), t.Context()
 	for _, file := range p.files {

@@ -2,30 +2,30 @@ package staff
 
 import "slices"
 
-// Role is what somebody is at the hub.
+// Role determines a hub user's permissions.
 type Role string
 
-// The roles.
+// The values of Role.
 const (
-	Operator Role = "operator" // runs the hub; the only one who sees persons or changes anything
+	Operator Role = "operator" // runs the hub; the only role that sees persons or changes anything
 	Analyst  Role = "analyst"  // works with figures
-	Auditor  Role = "auditor"  // reads the trail
+	Auditor  Role = "auditor"  // reads the audit log
 	Agency   Role = "agency"   // of another office; reads figures
 )
 
-// Roles lists them all.
+// Roles lists all roles.
 var Roles = []Role{Operator, Analyst, Auditor, Agency}
 
-// Right is what a page asks of a role.
+// Permission is a capability that a page requires.
 type Right int
 
-// The rights.
+// The values of Permission.
 const (
 	SeeFigures Right = iota // counts of communes and of the province
 	SeeWork                 // stations, servers, boards
-	SeePersons              // names; every look is recorded
+	SeePersons              // personal data; every access is audited
 	Manage                  // change anything
-	Audit                   // the trail
+	Audit                   // read the audit log
 )
 
 var rights = map[Role][]Right{
@@ -35,5 +35,5 @@ var rights = map[Role][]Right{
 	Agency:   {SeeFigures},
 }
 
-// May reports whether the role has a right. A role of a later program has none.
+// May reports whether the role has a permission. An unknown role has none.
 func (r Role) May(right Right) bool { return slices.Contains(rights[r], right) }

@@ -18,7 +18,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// tend tends a node's office until something is so.
+// tend calls Maintain on a node until the condition holds.
 func (p *province) tend(node int, until func() bool) {
 	p.t.Helper()
 	for end := time.Now().Add(replicationtest.Patience); !until(); time.Sleep(20 * time.Millisecond) {

@@ -23,7 +23,7 @@ const password = "gạo trắng nước trong"
 
 var console = staff.Actor{Login: staff.Console}
 
-// province is a hub of three nodes with an office on each, and a clock that the test moves.
+// province is a three-node hub with a Service on each node and a simulated clock.
 type province struct {
 	*replicationtest.World
 	t     *testing.T
@@ -40,7 +40,7 @@ func newProvince(t *testing.T, level uint8) *province {
 	return p
 }
 
-// open gives every node its office; files outlive a restart.
+// open creates each node's Service. The account files survive a restart.
 func (p *province) open(level uint8) {
 	p.Leader()
 	p.at = nil
@@ -76,7 +76,7 @@ func (p *province) add(login string, role staff.Role) staff.Actor {
 	return staff.Actor{Login: login}
 }
 
-// nextCode moves the clock a step on and reads the phone.
+// nextCode advances the clock by one step and returns the TOTP code.
 func (p *province) nextCode(key string) string {
 	p.now = p.now.Add(30 * time.Second)
 	code, err := totp.GenerateCode(key, p.now)

@@ -14,35 +14,36 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Console is the Who of a verb that was typed on a server. No login can look like it.
+// Console is the Entry.Who of a command run on a server's command line. It is not a valid login.
 const Console = "(console)"
 
-// Unknown is the Who of a caller whose login or token the hub does not know.
+// Unknown is the Entry.Who of a client with an unknown login or token.
 const Unknown = "(unknown)"
 
-// Entry is a line of the trail. It names persons by their ids, never by name or number.
+// Entry is an entry in the audit log. It identifies persons only by id.
 type Entry struct {
 	At     time.Time `json:"at"`               // zero: now
 	Who    string    `json:"who"`              // a login, an agency's token, or Console
-	What   string    `json:"what"`             // a key like "operator.reset"; pages word it by "audit." + What
+	What   string    `json:"what"`             // action name such as "operator.reset"; pages translate "audit." + What
 	About  string    `json:"about,omitempty"`  // ids of the persons, a station, a list
 	Why    string    `json:"why,omitempty"`    // the purpose that was given
 	Person bool      `json:"person,omitempty"` // persons were shown
-	From   string    `json:"from,omitempty"`   // address of the asking machine
+	From   string    `json:"from,omitempty"`   // client address
 }
 
-// ErrUnrecorded means that the trail did not take an entry: the caller shows no person.
+// ErrUnrecorded means that an audit log entry could not be written. The caller must not show
+// personal data.
 var ErrUnrecorded = errors.New("the audit trail cannot be written")
 
 const (
 	trail docstore.Shelf[Entry] = "staff-trail"
 
 	keyTime = "20060102T150405.000000000"
-	maxText = 300 // runes of every text but About, which is never cut
+	maxText = 300 // maximum runes of each text except About, which is never truncated
 )
 
-// Record writes an entry, from any node, and returns when a majority has it. Call it before
-// a person is shown. Every error is an ErrUnrecorded.
+// Record writes an audit log entry from any node and returns once it is committed. Call it
+// before showing personal data. Every error wraps ErrUnrecorded.
 func Record(ctx context.Context, h docstore.Hub, e Entry) error {
 	if err := docstore.Write(ctx, h, e.Edit()); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnrecorded, err)
@@ -50,12 +51,12 @@ func Record(ctx context.Context, h docstore.Hub, e Entry) error {
 	return nil
 }
 
-// Edit is the entry for desk.Write, so that an act and its line are written both or neither.
-// The same Edit written twice makes one line.
+// Edit returns the entry as an edit for docstore.Write, so that it can be committed atomically
+// with the change it describes. Writing the same edit twice stores one entry.
 func (e Entry) Edit() docstore.Edit { return e.EditAs(rand.Text()[:10]) }
 
-// EditAs is Edit for an entry that may be written again after a restart: entries with the same
-// time and id make one line.
+// EditAs is like Edit but takes the entry's id, so that an entry with the same time and id is
+// stored only once, even across restarts.
 func (e Entry) EditAs(id string) docstore.Edit {
 	if e.At.IsZero() {
 		e.At = time.Now()
@@ -71,20 +72,21 @@ func short(s string) string {
 	return string(r[:min(len(r), maxText)])
 }
 
-// oneLine keeps a text from forging lines, or steering a terminal.
+// oneLine replaces control characters and white space, to prevent forged log lines and terminal
+// escapes.
 func oneLine(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsControl(r) || unicode.IsSpace(r) }), " ")
 }
 
-// Query picks entries. The zero Query picks all.
+// Query filters audit log entries. The zero Query matches all.
 type Query struct {
 	From, Until time.Time // From ≤ At < Until
 	Who         string
-	Text        string // a part of What, About or Why
-	Persons     bool   // looks at persons only
-	Before      string // a key that Walk gave: older entries only
+	Text        string // substring of What, About or Why
+	Persons     bool   // only accesses to personal data
+	Before      string // only entries older than this key from Walk
 
-	Words func(what string) string // how the reader sees a What; Text finds that too. May be nil.
+	Words func(what string) string // returns the display text of a What, which Text also searches; may be nil
 }
 
 func (q Query) picks(e Entry) bool {
@@ -99,8 +101,8 @@ func (q Query) picks(e Entry) bool {
 // walkStep is how many entries are read in one view.
 const walkStep = 200
 
-// Walk hands over entries with their keys, the newest first, until yield returns false.
-// It holds no view meanwhile, so yield may be slow.
+// Walk calls yield with the key and value of each entry that matches q, newest first, until
+// yield returns false. It holds no view during the calls, so yield may be slow.
 func Walk(ctx context.Context, h docstore.Hub, q Query, yield func(key string, e Entry) bool) error {
 	before := q.Before
 	if until := q.Until.UTC().Format(keyTime); !q.Until.IsZero() && (before == "" || until < before) {
@@ -128,8 +130,8 @@ func Walk(ctx context.Context, h docstore.Hub, q Query, yield func(key string, e
 	return ctx.Err()
 }
 
-// Days limits a query to calendar days of a zone, both included, written like 2027-01-31.
-// An empty one sets no limit.
+// SetDays limits q to the days from first to last, inclusive, in zone. Dates have the format
+// 2027-01-31; an empty one sets no limit.
 func (q *Query) Days(first, last string, zone *time.Location) (err error) {
 	if first != "" {
 		q.From, err = time.ParseInLocation(time.DateOnly, first, zone)
@@ -139,7 +141,7 @@ func (q *Query) Days(first, last string, zone *time.Location) (err error) {
 		q.Until = q.Until.AddDate(0, 0, 1)
 	}
 	if err != nil || last != "" && first > last {
-		return errors.New("days are written like 2027-01-31, the earlier one first")
+		return errors.New("dates must be written like 2027-01-31, the earlier one first")
 	}
 	return nil
 }

@@ -1,12 +1,12 @@
-// Package stations is the life of a station as the province decides it: invited, moved to
-// another PC, succeeded by a new station, closed. It keeps the hub's gate (package gate).
-// Everything works on any node.
+// Package stations manages the lifecycle of stations on the hub: inviting one, moving it to
+// another PC, replacing it with a successor, and closing it. It also serves the enrollment
+// endpoint (package enrolment). Every operation works on any node.
 //
-// Two shelves of the desk are its own, both by station number: "invitations" and
-// "sealed-keys". The hub never has an invitation's code or a recovery code.
+// It owns the collections "invitations" and "sealed-keys", both keyed by station number. The
+// hub never stores an invitation code or a recovery code.
 //
-// Sealed keys leave the hub only while no PC is bound to the station, or for the PC that is.
-// So a recovery sheet in the wrong hands opens nothing until an operator lets a new PC in.
+// The hub releases a station's encrypted keys only to the PC bound to the station, or while no
+// PC is bound. So a stolen recovery sheet is useless until an operator admits a new PC.
 package stations
 
 import (
@@ -20,7 +20,7 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Office does this work on one node. All fields are required.
+// Service manages stations on one hub node. All fields are required.
 type Office struct {
 	Hub *hub.Hub
 	Pin identity.Pin
@@ -32,7 +32,7 @@ func refusal(vi, en string) error {
 	return &i18n.Error{Text: i18n.Text{Vi: vi, En: en}, Err: hub.ErrRefused}
 }
 
-// ErrNoStation means that no station has the number.
+// ErrNoStation means that no station has the given number.
 var ErrNoStation = refusal("Tỉnh không có trạm mang số này. Xem lại danh sách trạm.", "the province has no station of this number; see the list of stations")
 
 func keyOf(s journal.Station) string { return strconv.FormatUint(uint64(s), 10) }
@@ -45,7 +45,7 @@ func rowOf(v *fsm.View, s journal.Station) (fsm.StationRow, error) {
 	return row, err
 }
 
-// Addresses are where stations reach the nodes.
+// Addresses returns the addresses at which stations connect to the nodes.
 func (o *Office) Addresses() (list []string) {
 	for _, p := range o.Hub.Peers() {
 		if p.Link != "" {

@@ -18,7 +18,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Life is how long an invitation can be used.
+// InvitationTTL is how long an invitation remains valid.
 const Life = 72 * time.Hour
 
 const (
@@ -27,15 +27,15 @@ const (
 	maxName = 120 // bytes
 )
 
-// Wish says whom to invite.
+// InviteRequest describes the station to invite.
 type Wish struct {
 	Station  journal.Station `json:"station"` // 0: the next free number
 	Unit     string          `json:"unit"`
 	Name     string          `json:"name,omitempty"`
-	Succeeds journal.Station `json:"succeeds,omitempty"` // gives unit and name
+	Succeeds journal.Station `json:"succeeds,omitempty"` // station to replace; supplies the unit and the default name
 }
 
-// Invited is an invitation that nobody has used.
+// PendingInvitation is an invitation that has not been used.
 type Invited struct {
 	Wish
 	Until time.Time `json:"until"`
@@ -43,14 +43,14 @@ type Invited struct {
 
 type invitation struct {
 	Invited
-	Key  []byte `json:"key,omitempty"`  // none: withdrawn
+	Key  []byte `json:"key,omitempty"`  // nil if withdrawn
 	Used []byte `json:"used,omitempty"` // hash of the genesis of the station that used it
 	Mint uint32 `json:"mint,omitempty"` // national; 0: the station number
 
 	Suspended bool `json:"suspended,omitempty"` // by a restore of the hub; it may have been used since, so only Invite replaces it
 }
 
-// Letter is a new invitation. Its code is told this once.
+// NewInvitation is a newly created invitation with its code, which cannot be retrieved later.
 type Letter struct {
 	Invited
 	Code string   `json:"code"`
@@ -62,15 +62,15 @@ var (
 	errUnit = refusal("Mã xã gồm năm chữ số, ví dụ 23764.", "the code of a commune has five digits, such as 23764")
 	errList = refusal("Danh mục xã của tỉnh không có mã này. Xem lại mã, hoặc nạp danh mục mới.",
 		"the province's list of communes has no such code; check it, or import a newer list")
-	errName  = refusal("Tên trạm quá dài hoặc có ký tự lạ. Viết ngắn lại, trên một dòng.", "the station's name is too long or has odd characters; write it shorter, on one line")
-	errTaken = refusal("Số trạm này không cấp được nữa. Để trống thì tỉnh tự cấp số.", "this station number cannot be given; leave it out and the hub picks one")
-	errNone  = refusal("Không có giấy mời nào đang chờ cho số trạm này.", "no invitation waits for this station number")
+	errName  = refusal("Tên trạm quá dài hoặc có ký tự lạ. Viết ngắn lại, trên một dòng.", "the station's name is too long or has invalid characters; use a shorter name on one line")
+	errTaken = refusal("Số trạm này không cấp được nữa. Để trống thì tỉnh tự cấp số.", "this station number is not available; omit it and the hub picks one")
+	errNone  = refusal("Không có giấy mời nào đang chờ cho số trạm này.", "there is no pending invitation for this station number")
 
 	unitCode = regexp.MustCompile(`^[0-9]{5}$`)
 )
 
-// Invite makes an invitation. One for a number that was invited before takes the place of
-// the first, and keeps what the wish leaves out.
+// Invite creates an invitation. It replaces any earlier invitation for the same station number,
+// whose values fill the empty fields of the request.
 func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
 	o.Hub.CatchUp(ctx)
 	var mint uint32
@@ -100,7 +100,7 @@ func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
 			return l, err
 		}
 	}
-	// This keeps the number from those who ask for one by hand. It is refused when that is so already.
+	// Reserve the number against manual registrations. The hub refuses if it is already reserved.
 	err = o.Hub.Order(ctx, fsm.GrantMint{At: o.Now().Unix(), Station: l.Station, Epoch: 1, Mint: uint32(l.Station)})
 	if errors.Is(err, hub.ErrRefused) {
 		return l, nil
@@ -108,7 +108,7 @@ func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
 	return l, err
 }
 
-// place finds the document for a wish and puts the completed wish into it.
+// resolveRequest validates a request and returns its invitation document with defaults filled in.
 func (o *Office) place(v *fsm.View, w Wish) (doc docstore.Doc[invitation], err error) {
 	if w.Station == 0 {
 		if w.Station, err = o.freeNumber(v); err != nil {
@@ -137,7 +137,8 @@ func (o *Office) place(v *fsm.View, w Wish) (doc docstore.Doc[invitation], err e
 	return doc, err
 }
 
-// checkUnit wants a code of the province's list, if it has a list.
+// checkUnit checks the format of a commune code and, if the province has a unit list, that the
+// code is in it.
 func checkUnit(v *fsm.View, code string) error {
 	if !unitCode.MatchString(code) || code == "00000" {
 		return errUnit
@@ -159,7 +160,7 @@ func (o *Office) freeNumber(v *fsm.View) (journal.Station, error) {
 	}
 }
 
-// Waiting lists the invitations that have brought no station yet, expired ones too.
+// Pending returns the unused invitations, including expired ones.
 func (o *Office) Waiting() ([]Invited, error) {
 	return o.waiting(func(invitation) bool { return true })
 }
@@ -185,8 +186,8 @@ func (o *Office) waiting(keep func(invitation) bool) ([]Invited, error) {
 	return list, err
 }
 
-// Withdraw makes an invitation worthless. Its number is given to no other. A station that has
-// joined as a successor and still waits counts on its own from now on.
+// Withdraw invalidates an invitation. Its station number is not reused. If the station has
+// joined as a pending successor, it counts independently from now on.
 func (o *Office) Withdraw(ctx context.Context, s journal.Station) error {
 	o.Hub.CatchUp(ctx)
 	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {

@@ -18,13 +18,13 @@ import (
 
 const sealedKeys docstore.Shelf[deposit] = "sealed-keys"
 
-// deposit is a station's keys under its recovery code.
+// deposit holds a station's keys, encrypted with its recovery code.
 type deposit struct {
 	Sealed []byte    `json:"sealed"`
 	At     time.Time `json:"at"`
 }
 
-// Gate answers a visit; see link.HubOptions.
+// ServeEnrollment handles one connection to the enrollment endpoint; see link.HubOptions.
 func (o *Office) Gate(ctx context.Context, c *tls.Conn) error {
 	return enrolment.Serve(ctx, c, o.Pin, o.admit)
 }
@@ -59,7 +59,7 @@ func (o *Office) admitInvited(ctx context.Context, v *fsm.View, k enrolment.Knoc
 		if k.Errand == enrolment.Look {
 			err := i.usable(o.Now())
 			if err == nil && o.Hub.Restored() && o.Hub.Claimed(i.Station) {
-				err = enrolment.ErrUsed // only a new station looks, and a forgotten one has this number
+				err = enrolment.ErrUsed // a station that the restore lost already has this number
 			}
 			return p, err
 		}
@@ -67,7 +67,7 @@ func (o *Office) admitInvited(ctx context.Context, v *fsm.View, k enrolment.Knoc
 	}}, err
 }
 
-// UnitName is the name of a commune with the word of its kind.
+// UnitName returns the display name of a commune, such as "Xã Ia Grai".
 func UnitName(u fsm.UnitRow) string {
 	return map[string]string{"xa": "Xã ", "phuong": "Phường ", "dac-khu": "Đặc khu "}[u.Kind] + u.Name
 }
@@ -87,8 +87,8 @@ func (i invitation) usable(now time.Time) error {
 	return nil
 }
 
-// join binds the invitation to one genesis and then registers that. Of two PCs one gets the
-// first step, and that one may repeat both after a cut.
+// join binds the invitation to one genesis and then registers the station. If two PCs race,
+// only one completes the first step, and it may retry both after a disconnect.
 func (o *Office) join(ctx context.Context, i invitation, load []byte) error {
 	r, err := identity.ParseRegistration(load)
 	if err != nil || r.Station != i.Station || r.Epoch != 1 || r.Unit != i.Unit { // a station that exists already keeps its mint
@@ -130,7 +130,7 @@ func (o *Office) admitStation(ctx context.Context, v *fsm.View, k enrolment.Knoc
 		return a, enrolment.ErrClosed
 	case returns && !kept.Found():
 		return a, enrolment.ErrNoKeys
-	case free && !returns, !free && !k.From(row.Install): // only the PC that is the station changes its keys
+	case free && !returns, !free && !k.From(row.Install): // only the bound PC may replace the keys
 		return a, enrolment.ErrWait
 	}
 	a.Secret = epoch.Secret[:]

@@ -14,38 +14,38 @@ import (
 // SilentAfter is the time without contact after which a station counts as silent.
 const SilentAfter = 7 * 24 * time.Hour
 
-// otherFor is how long a PC that was refused is told of.
+// otherFor is how long a rejected PC is reported.
 const otherFor = 48 * time.Hour
 
-// State is the one thing about a station that somebody should know first.
+// State is the most important condition of a station, as shown to operators.
 type State string
 
-// The states.
+// The values of State.
 const (
 	Works       State = "works"
-	Succeeded   State = "succeeded"   // another station counts in its place
-	Closed      State = "closed"      // for good, and nobody has its place
-	Free        State = "free"        // an operator has let a new PC in, and none has come
-	Other       State = "other"       // another PC asks to be the station
-	Behind      State = "behind"      // it takes its own records back
-	Rejected    State = "rejected"    // the hub cannot take what it sends
-	Quarantined State = "quarantined" // records of it are kept, and not in the book
-	Never       State = "never"       // registered, and not heard since
+	Succeeded   State = "succeeded"   // replaced by a successor
+	Closed      State = "closed"      // permanently closed, without a successor
+	Free        State = "free"        // an operator has allowed a new PC, and none has connected
+	Other       State = "other"       // another PC is trying to connect as this station
+	Behind      State = "behind"      // restoring its own records from the hub
+	Rejected    State = "rejected"    // the hub rejects its batches
+	Quarantined State = "quarantined" // some of its records are quarantined
+	Never       State = "never"       // registered but never connected
 	Waits       State = "waits"       // a successor that does not count yet
 	Silent      State = "silent"
-	NoKeys      State = "no_keys" // it works, but its sheet alone would not bring it back
+	NoKeys      State = "no_keys" // working, but the hub lacks the keys that a recovery needs
 )
 
-// Standing is how one station stands with the province.
+// Status is the status of one station on the hub.
 type Standing struct {
 	hub.StationStatus
 	State       State          `json:"state"`
-	KeysAt      time.Time      `json:"keys_at,omitzero"`     // when it left its sealed keys
+	KeysAt      time.Time      `json:"keys_at,omitzero"`     // when it deposited its encrypted keys
 	Successor   hub.Succession `json:"successor,omitzero"`   // the newest in which it is the old station
 	Predecessor hub.Succession `json:"predecessor,omitzero"` // in which it is the new one
 }
 
-// Standings returns all stations by number.
+// Statuses returns the status of every station, ordered by number.
 func (o *Office) Standings() ([]Standing, error) {
 	board, err := o.Hub.Stations()
 	if err != nil {
@@ -61,7 +61,7 @@ func (o *Office) Standings() ([]Standing, error) {
 	})
 }
 
-// Standing returns one station; ErrNoStation.
+// Status returns the status of one station, or ErrNoStation.
 func (o *Office) Standing(s journal.Station) (Standing, error) {
 	list, err := o.Standings()
 	i := slices.IndexFunc(list, func(x Standing) bool { return x.Station == s })
@@ -71,7 +71,7 @@ func (o *Office) Standing(s journal.Station) (Standing, error) {
 	return list[i], nil
 }
 
-// Persons counts who is in a station's book now.
+// Persons returns the current population in a station's register.
 func (o *Office) Persons(s journal.Station) (n int, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		n, err = persons(v, s, o.Month())

@@ -18,7 +18,7 @@ import (
 
 var (
 	errClosed    = refusal("Trạm này đã đóng hẳn. Hãy mời một trạm kế nhiệm.", "this station is closed for good; invite a successor")
-	errSuccessor = refusal("Trạm kế nhiệm phải là một trạm khác của cùng xã, chưa đóng.", "a successor is another station of the same commune that is not closed")
+	errSuccessor = refusal("Trạm kế nhiệm phải là một trạm khác của cùng xã, chưa đóng.", "the successor must be another open station of the same commune")
 	errEmpty     = refusal("Sổ của trạm kế nhiệm chưa có ai trong tháng ấy. Chờ trạm nhập sổ và gửi lên tỉnh, rồi chọn tháng nhập sổ.",
 		"the successor's book has nobody yet in that month; wait until it has imported and sent the book, and choose the month of the import")
 	errTwice = refusal("Một trong hai trạm đã có trạm kế nhiệm hoặc đang kế nhiệm trạm khác. Xem trang của hai trạm.",
@@ -26,13 +26,15 @@ var (
 	errOwnPast = refusal("Trạm ấy đã được tính với sổ riêng từ trước, nên không kế nhiệm được. Hãy mời một trạm mới.",
 		"that station has counted with a book of its own, so it cannot succeed another; invite a new one")
 	errMonth = refusal("Tháng bắt đầu không được sau tháng này, cũng không trước tháng trạm cũ bắt đầu được tính.",
-		"the first month is not after this month, and not before the old station began to count")
+		"the first month must be between the old station's first month and the current month")
 )
 
-// ErrLoss comes with an *i18n.Error that names what a succession would take out of the counts.
-var ErrLoss = errors.New("--anyway does it all the same")
+// ErrLoss means that a succession would drop persons or events from the counts. It is wrapped
+// together with an *i18n.Error that has the numbers.
+var ErrLoss = errors.New("use --anyway to proceed")
 
-// Replace lets the next PC that has the station's keys or its recovery code be the station.
+// Replace unbinds a station from its PC, so that the next PC with the station's keys or
+// recovery code can take over.
 func (o *Office) Replace(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil || row.Fenced {
@@ -50,8 +52,8 @@ func (o *Office) Readmit(ctx context.Context, s journal.Station) error {
 	return o.Hub.Readmit(ctx, s)
 }
 
-// Close takes nothing more from a station and gives it nothing, for ever. Its book counts
-// until it has a successor.
+// Close permanently stops all exchange with a station. Its register still counts until it has a
+// successor.
 func (o *Office) Close(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil {
@@ -72,14 +74,14 @@ func (o *Office) row(ctx context.Context, s journal.Station) (row fsm.StationRow
 	return row, err
 }
 
-// Month is this month in the country.
+// Month returns the current month in Vietnam.
 func (o *Office) Month() population.Period {
 	return population.PeriodOf(population.DateOf(o.Now().In(clock.Country)))
 }
 
-// Succeed counts the new station in place of the old from a month on, and closes the old
-// one. From 0 is this month. Doing it again changes the month. What would drop out of the
-// counts is refused with its numbers (ErrLoss), unless anyway is set.
+// SetSuccessor counts station s.New instead of s.Old from the month s.From (0 for the current
+// month), and closes s.Old. Calling it again changes the month. Unless force is set, it returns
+// ErrLoss if persons or events would drop out of the counts.
 func (o *Office) Succeed(ctx context.Context, s hub.Succession, anyway bool) error {
 	if s.From = cmp.Or(s.From, o.Month()); s.From > o.Month() {
 		return errMonth
@@ -134,8 +136,9 @@ func (o *Office) checkBooks(v *fsm.View, s hub.Succession, anyway bool) error {
 			"wait for the whole book and a later month", had, has, events, s.From)), ErrLoss)
 }
 
-// succession adds one or changes its month. Those in force form lines without branches or
-// circles; several stations may wait for the same place.
+// succession returns the edit that adds a succession or changes its month. Effective
+// successions form chains without branches or cycles; several pending successors may name the
+// same station.
 func succession(v *fsm.View, s hub.Succession) (docstore.Edit, error) {
 	doc, err := hub.Successions.Get(v, hub.SuccessionsKey)
 	doc.Value = slices.DeleteFunc(doc.Value, func(x hub.Succession) bool { return x.Old == s.Old && x.New == s.New })
@@ -151,7 +154,7 @@ func succession(v *fsm.View, s hub.Succession) (docstore.Edit, error) {
 	return hub.Successions.Put(doc), err
 }
 
-// persons counts who is in a station's book at the end of a month.
+// persons returns the population in a station's register at the end of a month.
 func persons(v *fsm.View, s journal.Station, month population.Period) (int, error) {
 	r, err := report.Compute(v.Register(s), report.Options{From: month})
 	if err != nil {

@@ -21,7 +21,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// TestEachMonthCountsOneBook: the successor has one person, so the sums show whose book counts.
+// The successor has one person, so the totals show which register is counted.
 func TestEachMonthCountsOneBook(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 2, Persons: 80, Months: 3, Signed: -1, Clean: true, Punctual: true})
 	o, ctx := &Office{Hub: w.Hub, Now: w.Now}, t.Context()

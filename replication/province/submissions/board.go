@@ -15,25 +15,25 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// State is how far a month has come.
+// State is the submission state of a month.
 type State string
 
-// The states.
+// The values of State.
 const (
 	Open   State = "open"
 	Closed State = "closed"
 	Signed State = "signed"
 )
 
-// Board is a month of the whole province.
+// Board shows the submission state of every commune for one month.
 type Board struct {
 	Deadline
 	Today population.Date `json:"today"`
 	Cover report.Cover    `json:"cover"`
-	Rows  []Row           `json:"communes"` // trouble first
+	Rows  []Row           `json:"communes"` // communes with problems first
 }
 
-// Row is the month of a commune.
+// Row is the submission state of one commune on a Board.
 type Row struct {
 	borders.Unit
 	State    State     `json:"state"`
@@ -42,7 +42,7 @@ type Row struct {
 	Stations []Station `json:"stations"`
 }
 
-// Station is the month of a station.
+// Station is the submission state of one station on a Board.
 type Station struct {
 	Station    journal.Station   `json:"station"`
 	Name       string            `json:"name,omitempty"`
@@ -51,33 +51,34 @@ type Station struct {
 	Closed     population.Period `json:"closed,omitempty"` // its newest closed month
 	SignedOn   population.Date   `json:"signed_on,omitzero"`
 	SignedLate bool              `json:"signed_late,omitempty"`
-	Differs    int               `json:"differs,omitempty"` // signed lines that the hub counts otherwise
+	Differs    int               `json:"differs,omitempty"` // signed lines that differ from the hub's count
 	Odd        []Odd             `json:"odd,omitempty"`
-	Reasons    []Reason          `json:"reasons"` // as it is today
+	Reasons    []Reason          `json:"reasons"` // based on the station's current health
 	Contact    time.Time         `json:"last_contact,omitzero"`
-	Reminded   time.Time         `json:"reminded,omitzero"` // of this month
+	Reminded   time.Time         `json:"reminded,omitzero"` // last reminder for this month
 }
 
-// Odd reports whether a commune's figures are worth a question.
+// Odd reports whether a station of the commune has outliers, or signed figures that differ from
+// the hub's count.
 func (r Row) Odd() bool {
 	return slices.ContainsFunc(r.Stations, func(s Station) bool { return s.Differs > 0 || len(s.Odd) > 0 })
 }
 
-// Ails reports whether a station of the commune needs help.
+// HasProblems reports whether a station of the commune has a technical problem.
 func (r Row) Ails() bool {
 	return slices.ContainsFunc(r.Reasons, func(why Reason) bool { return why != NoStation && why != NotStarted })
 }
 
-// rank puts first what a call can mend.
+// rank orders the rows so that those where a phone call can help come first.
 func (r Row) rank() int {
 	running := len(r.Stations) > 0
 	return slices.Index([]bool{r.Ails() && r.State != Signed, running && r.State == Open, r.State == Closed, r.Ails(), r.Odd(), !running, true}, true)
 }
 
-// DueMonth is the month whose reports are awaited at a moment: the one before.
+// DueMonth returns the month whose reports are due at now: the previous month.
 func DueMonth(now time.Time) population.Period { return population.PeriodOf(DayOf(now)).Prev() }
 
-// reading is what all rows of a board are read with.
+// boardReader holds the inputs for reading the rows of a Board.
 type reading struct {
 	*Board
 	h        *hub.Hub
@@ -146,7 +147,8 @@ func (r reading) row(c borders.Commune, books []keeper) (Row, error) {
 	return row, nil
 }
 
-// station reads one book. One that is not current has a successor, and nobody asks how it is.
+// station returns the state of one station. It omits the reasons if the station is not current,
+// that is, has a successor.
 func (r reading) station(k keeper, current bool) (Station, error) {
 	s := Station{Station: k.Station, Name: k.Name, State: Open, Closed: k.closed, Reasons: []Reason{}}
 	facts, err1 := factsOf(r.h, r.v, k)

@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/province/provincetest"
 )
 
-// troubles are planted by the station's number in each twelve.
+// troubles are the problems to plant, by station number modulo 12.
 var troubles = map[uint32]struct {
 	why   Reason
 	hello func(*link.Hello)
@@ -30,7 +30,7 @@ var troubles = map[uint32]struct {
 	11: {NoLine, func(h *link.Hello) { h.Heads[0].Seq += 40 }},
 }
 
-// TestPlantedTroubleIsFound prints its table with -v; TRAMXA_LONG takes 168 communes.
+// TestBoardFindsPlantedProblems prints its table with -v. TRAMXA_LONG selects 168 communes.
 func TestPlantedTroubleIsFound(t *testing.T) {
 	o := synthetic.ProvinceOptions{Communes: 12, Persons: 300, Months: 14, Signed: 2}
 	if os.Getenv("TRAMXA_LONG") != "" {

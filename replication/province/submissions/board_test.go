@@ -28,7 +28,7 @@ func board(t testing.TB, w *provincetest.World, month population.Period) *Board 
 	return b
 }
 
-// say lets a station say a hello, by its bytes.
+// say sends an encoded hello from a station.
 func say(t *testing.T, w *provincetest.World, station uint32, change func(*link.Hello)) {
 	s := w.Stations[station-1]
 	seq, hash := s.Head(journal.LaneRegister)

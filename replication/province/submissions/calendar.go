@@ -22,18 +22,18 @@ const (
 	calendarKey = hub.CalendarKey
 )
 
-// DayOf is the day of a moment in Vietnam.
+// DayOf returns the date of t in Vietnam.
 func DayOf(t time.Time) population.Date { return population.DateOf(t.In(clock.Country)) }
 
 func dayAt(unix int64) population.Date { return DayOf(time.Unix(unix, 0)) }
 
-// ReadCalendar returns the calendar; its lists are never nil.
+// ReadCalendar returns the province's working-day calendar. Its lists are never nil.
 func ReadCalendar(h *hub.Hub) (calendar.Calendar, error) {
 	d, err := calendars.Read(h, calendarKey)
 	return d.Value.Sorted(), err
 }
 
-// ChangeCalendar lets edit change the calendar. It may be called more than once.
+// ChangeCalendar applies edit to the calendar and stores the result. edit may be called more than once.
 func ChangeCalendar(ctx context.Context, h *hub.Hub, edit func(*calendar.Calendar)) error {
 	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := calendars.Get(v, calendarKey)
@@ -46,8 +46,8 @@ func ChangeCalendar(ctx context.Context, h *hub.Hub, edit func(*calendar.Calenda
 	})
 }
 
-// dueDays is how many working days a month's report may take. Until the province has set that, it
-// is what the stations' own pages say.
+// dueDays returns the number of working days allowed for a month's report: the province's
+// setting, or else that of the newest circular that a station has.
 func dueDays(c calendar.Calendar, v *fsm.View, month population.Period) (int, error) {
 	if days := c.Days(month); days > 0 {
 		return days, nil
@@ -66,7 +66,7 @@ func dueDays(c calendar.Calendar, v *fsm.View, month population.Period) (int, er
 type Deadline struct {
 	Month population.Period `json:"month"`
 	Days  int               `json:"working_days"`
-	Due   population.Date   `json:"due"` // the last day that is in time
+	Due   population.Date   `json:"due"` // last day for an on-time report
 }
 
 func deadline(c calendar.Calendar, v *fsm.View, month population.Period) (Deadline, error) {
@@ -74,7 +74,7 @@ func deadline(c calendar.Calendar, v *fsm.View, month population.Period) (Deadli
 	return Deadline{month, days, c.After(month.Last(), days)}, err
 }
 
-// Deadlines returns those of n months from one on.
+// Deadlines returns the deadlines of n consecutive months, starting with from.
 func Deadlines(h *hub.Hub, from population.Period, n int) ([]Deadline, error) {
 	list := make([]Deadline, n)
 	return list, h.View(func(v *fsm.View) error {
@@ -86,8 +86,8 @@ func Deadlines(h *hub.Hub, from population.Period, n int) ([]Deadline, error) {
 	})
 }
 
-// ParseDays reads days and spans of up to a month (16/02/2026 - 20/02/2026, or with two dots),
-// divided by lines or commas. The error is a *borders.Fault, or calendar.ErrInvalid.
+// ParseDays parses dates and date ranges of up to a month ("16/02/2026 - 20/02/2026", or with
+// ".."), separated by newlines or commas. The error is a *borders.Error or calendar.ErrInvalid.
 func ParseDays(text string) (days []population.Date, err error) {
 	const longest = 31
 	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune("\r\n,;", r) }) {

@@ -14,10 +14,10 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// ErrCommune means that the province has no such commune in the borders asked for.
+// ErrCommune means that the commune does not exist within the requested borders.
 var ErrCommune = errors.New("no such commune in these borders")
 
-// reach is the months that a book has.
+// monthRange holds the first and the last closed month of a register.
 type reach struct {
 	peopled       bool
 	first, closed population.Period
@@ -46,7 +46,7 @@ func reachOf(h *hub.Hub, v *fsm.View, s fsm.StationRow) (reach, error) {
 	})
 }
 
-// keeper is a book that answers for some months of a commune.
+// source is a register that supplies a commune's figures for some months.
 type keeper struct {
 	fsm.StationRow
 	reach
@@ -54,8 +54,8 @@ type keeper struct {
 	joined population.Period // when it was registered
 }
 
-// keepers lists the books of each commune for some months. A station that joined a commune
-// later does not answer for the months before, nor does one that was fenced before it began.
+// sourcesOf returns the registers of each commune for the months m. It omits stations that
+// joined later or were fenced before their first month, unless the commune has no other.
 func keepers(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map[string][]keeper, error) {
 	books, err := hub.AllBooks(v)
 	if err != nil {
@@ -89,14 +89,14 @@ func keepers(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map[s
 	return of, nil
 }
 
-// complete reports whether books have all the months, and closed. Where one has them from their
-// beginning, another may begin when its station joined.
+// complete reports whether the registers cover all months and have closed them. If one covers
+// the first month, others may start when their station joined.
 func complete(books []keeper) bool {
 	return slices.ContainsFunc(books, func(k keeper) bool { return k.begun(k.months.From) }) &&
 		!slices.ContainsFunc(books, func(k keeper) bool { return !k.begun(max(k.months.From, k.joined)) || k.closed < k.months.To })
 }
 
-// chosen returns the communes with some codes; none: all.
+// chosen returns the communes with the given codes, or all if there are none.
 func chosen(land *borders.Map, codes []string) ([]borders.Commune, error) {
 	for _, code := range codes {
 		if _, ok := land.Commune(code); !ok {
@@ -106,8 +106,8 @@ func chosen(land *borders.Map, codes []string) ([]borders.Commune, error) {
 	return slices.DeleteFunc(slices.Clone(land.Communes), func(c borders.Commune) bool { return len(codes) > 0 && !slices.Contains(codes, c.Code) }), nil
 }
 
-// Complete says how many of some communes (none: of all) have closed some months, and names
-// the others. It counts no person.
+// Coverage counts the communes that have closed the months m and lists the others. It considers
+// the communes with the given codes, or all if there are none. It does not scan the registers.
 func Complete(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months, codes ...string) (report.Cover, error) {
 	communes, err := chosen(land, codes)
 	if err != nil {

@@ -1,15 +1,16 @@
-// Package submissions tells the province which months are complete, which are late and why, and
-// adds up any form for any months and communes.
+// Package submissions tracks the communes' monthly reports: which are complete, which are late
+// and why. It also aggregates any report form over any months and communes.
 //
-// A station's month is open, closed or signed; a commune's is that of its slowest station. It
-// is complete when it is closed, for then no event can be added. It is late when it is not
-// signed after its deadline (Calendar). Every sum says how many communes are complete (report.Cover).
+// A station's month is open, closed or signed; a commune has the state of its slowest station.
+// A closed month is complete, because no event can be added to it. A month is late if it is
+// unsigned after its [Deadline]. Every aggregate states how many communes are complete
+// (report.Cover).
 //
-// Only the leader hears a station's hello. It writes what differs from the one before to the
-// shelf "word", so every node gives the same reasons. A hub cannot tell a dead line from a dead
-// PC: "no line" needs a sign (a courier's file, or records that were announced and never came),
-// and all else is "silent".
+// Only the leader receives the health information in a station's hello. It stores changes in
+// the collection "word", so every node reports the same reasons. The hub cannot distinguish a
+// broken connection from a broken PC, so it reports [NoConnection] only with evidence (a
+// courier file, or announced records that never arrived), and otherwise [Silent].
 //
-// Whatever is counted of a book is kept until its watermark moves (hub.Keep), and Run counts the
-// usual periods ahead. The package writes no record and changes no figure.
+// The counts of a register are cached until its watermark advances (hub.Keep), and [Run]
+// precomputes the common periods. The package never writes to a station's journal.
 package submissions

@@ -16,15 +16,15 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// Ask says what to add up.
+// Query selects the form, months and communes to aggregate.
 type Ask struct {
-	Form     string // "": the one for such months, or 01-DSX where there is none
+	Form     string // "" selects the form for the period, or else 01-DSX
 	Months   report.Months
 	Communes []string        // codes; none: all
-	Borders  population.Date // zero: those of the last day of the months
+	Borders  population.Date // date of the borders; zero for the last day of Months
 }
 
-// Sum is a form of several communes. Nobody may change its reports.
+// Sum is a report aggregated over several communes. Its reports are shared and must not be modified.
 type Sum struct {
 	*report.Report        // with a Cover
 	Lines          []Line `json:"-"` // by code
@@ -34,11 +34,11 @@ type Sum struct {
 type Line struct {
 	borders.Commune
 	Complete bool
-	Signed   []journal.Station // whose figures are the signed ones
-	Report   *report.Report    // nil: it has sent nothing
+	Signed   []journal.Station // stations whose signed figures were used
+	Report   *report.Report    // nil if the commune has sent nothing
 }
 
-// Office is who sends reminders and sums.
+// SenderName is the name of the provincial office shown on reminders and aggregate reports.
 const Office = "Chi cục Dân số"
 
 // WriteXLSX writes the form with a column for each commune.
@@ -54,9 +54,9 @@ func (s *Sum) WriteXLSX(w io.Writer) error {
 	return s.Report.WriteXLSX(w, beside...)
 }
 
-// Form adds up what the stations signed, and counts what they have not, all at one command.
-// Books that a border divides are always counted. Errors about the question wrap ErrCommune,
-// report.ErrOptions or report.ErrLayout.
+// Aggregate sums a report form over communes at one raft index. It uses a station's signed
+// figures where they exist, and counts its register otherwise or if the register spans several
+// communes. Errors caused by the query wrap ErrCommune, report.ErrOptions or report.ErrLayout.
 func Form(ctx context.Context, h *hub.Hub, a Ask) (sum *Sum, err error) {
 	err = h.View(func(v *fsm.View) error {
 		c, err := prepare(h, v, a)
@@ -68,14 +68,14 @@ func Form(ctx context.Context, h *hub.Hub, a Ask) (sum *Sum, err error) {
 	return sum, err
 }
 
-// counting is one form for some months in one map.
+// aggregator computes one form for a range of months within one set of borders.
 type counting struct {
 	h      *hub.Hub
 	land   *borders.Map
 	months report.Months
 	layout report.Layout
 	books  map[string][]keeper
-	blank  *report.Report // of no book
+	blank  *report.Report // the report of an empty register
 }
 
 func prepare(h *hub.Hub, v *fsm.View, a Ask) (c *counting, err error) {
@@ -107,7 +107,7 @@ type carriedKey struct {
 	months report.Months
 }
 
-// carryIn extends the reach of the books whose earlier totals complete the form.
+// carryIn extends the month range of the registers whose carried totals complete the form.
 func (c *counting) carryIn(v *fsm.View) error {
 	if c.layout.Form == report.Overview { // its readers use the balance, which has no carried totals
 		return nil
@@ -133,8 +133,8 @@ func (c *counting) carryIn(v *fsm.View) error {
 
 type layoutsKey struct{}
 
-// findLayout takes the newest layout that any station has adopted: one that a circular has not
-// reached yet must not keep the sum back.
+// findLayout selects the newest layout that any station has adopted, so that stations without
+// the latest circular do not hold back the sum.
 func (c *counting) findLayout(v *fsm.View, form string) error {
 	own, err1 := report.Layouts()
 	books, err2 := hub.Books(v)
@@ -144,7 +144,7 @@ func (c *counting) findLayout(v *fsm.View, form string) error {
 	all := append([]report.Layout{}, own...)
 	for _, s := range books {
 		known, err := hub.Keep(c.h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
-			list, _ := report.Known(book) // without the circulars that cannot be read
+			list, _ := report.Known(book) // skip unreadable circulars
 			return list, nil
 		})
 		if err != nil {
@@ -189,7 +189,7 @@ func (c *counting) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum, 
 	return sum, nil
 }
 
-// parts are the reports of a commune's books that have anything.
+// parts returns the reports of a commune's non-empty registers.
 func (c *counting) parts(v *fsm.View, code string) (list []*report.Report, err error) {
 	for _, k := range c.books[code] {
 		if k.Lane[0].Seq == 0 {
@@ -209,7 +209,7 @@ type partKey struct {
 	all, own            report.Months
 }
 
-// part is what one book adds to one commune.
+// part returns one register's contribution to one commune.
 func (c *counting) part(v *fsm.View, k keeper, code string) (*report.Report, error) {
 	share := c.land.Of(k.Station)
 	key := partKey{c.layout.ID, code, share.Stamp, c.months, k.months}
@@ -218,7 +218,7 @@ func (c *counting) part(v *fsm.View, k keeper, code string) (*report.Report, err
 		if share.Commune == "" {
 			piece = report.Piece{Main: code == share.Main, Holds: func(id population.ID) bool { return share.Household(id) == code }}
 		} else if signed := report.SignedReport(book, c.layout.Form, k.months); signed != nil && signed.Layout == c.layout.ID {
-			r, _ = report.AsSigned(book, signed) // rows that make no sense are counted anew, and the board tells
+			r, _ = report.AsSigned(book, signed) // invalid signed rows are recounted, and the board flags them
 		}
 		if r == nil {
 			if r, err = report.CountPiece(book, report.Options{From: k.months.From, To: k.months.To}, c.layout, piece); err != nil {

@@ -35,7 +35,7 @@ func form(t testing.TB, w *provincetest.World, a Ask) *Sum {
 	return sum
 }
 
-// living lists who is in a station's book, by area number.
+// living returns a station's current residents by area number.
 func living(t *testing.T, w *provincetest.World, s uint32) map[uint32][]population.ID {
 	all := make(map[uint32][]population.ID)
 	must(t, w.Hub.Register(w.Stations[s-1].Origin.Station, func(book *register.View) error {
@@ -125,7 +125,7 @@ func TestASecondStationAnswersFromWhenItJoined(t *testing.T) {
 	}
 }
 
-// BenchmarkKept measures sums and the board of 135 communes once they were counted. That reads no person.
+// BenchmarkCached measures aggregates and the board of 135 communes with a warm cache.
 func BenchmarkKept(b *testing.B) {
 	w := provincetest.New(b, synthetic.ProvinceOptions{Communes: 135, Persons: 200, Months: 2, Signed: -1})
 	for name, ask := range map[string]func(*testing.B){

@@ -7,28 +7,29 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// Odd is a figure of a month far from those of the same book before.
+// Outlier is a monthly count that deviates strongly from the register's earlier months.
 type Odd struct {
 	Term   string  `json:"term"` // births, deaths, arrivals, departures
 	Count  int     `json:"count"`
-	Usual  float64 `json:"usual"`  // the mean of the months before
-	Months int     `json:"months"` // how many those are
+	Usual  float64 `json:"usual"`  // mean of the earlier months
+	Months int     `json:"months"` // number of earlier months
 }
 
 const (
 	leastHistory, mostHistory = 6, 24
-	// farOff is in standard deviations. Chance passes it once in some thousand figures, and a
-	// province has 540 a month.
+	// outlierThreshold is in standard deviations. About one in a few thousand counts exceeds it
+	// by chance, and a province has 540 a month.
 	farOff = 3.5
 )
 
-// clumps is the least ratio of variance to mean: persons are born and die alone, and move in families.
+// minDispersion is the minimum ratio of variance to mean for each term. It is higher for moves,
+// because families move together.
 var clumps = [len(report.Turnover{})]float64{1, 1, 3, 3}
 
-// oddIn compares a month with the closed ones before. History begins with the first event, and after
-// the first month of the book: an import may be dated long before anything was written. Counts are
-// compared by their square roots (Anscombe 1948), whose spread hardly depends on their size.
-// Too few are odd only when the month is closed.
+// findOutliers compares a month with the earlier closed ones. The history starts at the first
+// event and excludes the register's first month, because an import may be backdated. Counts are
+// compared after the Anscombe transform, which stabilizes their variance. Low counts are
+// reported only for a closed month.
 func oddIn(all map[population.Period]report.Turnover, r reach, month population.Period) (list []Odd) {
 	first := month
 	for p := range all {

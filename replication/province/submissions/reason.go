@@ -7,26 +7,27 @@ import (
 	"tramxa/replication/link"
 )
 
-// Reason is why a month may not come. An open month without one waits for people alone.
+// Reason is a problem that may delay a station's report. An open month without one only awaits
+// the commune's staff.
 type Reason string
 
-// The reasons.
+// The values of Reason.
 const (
 	NoStation  Reason = "no_station"    // the commune has none
-	NotStarted Reason = "not_started"   // its book has nobody in that month
-	Stopped    Reason = "stopped"       // it may not send until somebody acts
-	Other      Reason = "other_machine" // another PC wants to be this station, and is refused
+	NotStarted Reason = "not_started"   // the register is empty in that month
+	Stopped    Reason = "stopped"       // the station cannot send until an operator intervenes
+	Other      Reason = "other_machine" // another PC is trying to connect as this station
 	Disk       Reason = "disk"          // full or failing: nothing can be written
-	DeadClock  Reason = "clock"         // a day or more wrong
+	DeadClock  Reason = "clock"         // wrong by a day or more
 	NoLine     Reason = "no_line"       // it sends by courier, or its records do not get through
-	Silent     Reason = "silent"        // not heard of for silentDays whole working days
+	Silent     Reason = "silent"        // no contact for silentDays full working days
 	Outside    Reason = "quarantined"   // the hub cannot count some of its records
 )
 
 const (
 	silentDays = 2
-	stuck      = time.Hour      // records that were announced so long ago do not get through
-	otherFor   = 48 * time.Hour // another machine that is silent so long is forgotten
+	stuck      = time.Hour      // announced records that have not arrived after this long indicate a connection problem
+	otherFor   = 48 * time.Hour // how long another machine is reported after its last attempt
 )
 
 func (r reading) reasons(k keeper, w hub.Word) []Reason {

@@ -14,7 +14,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// reminder is the newest that a station got.
+// reminder records the latest reminder sent to a station.
 type reminder struct {
 	Month population.Period `json:"month"`
 	At    time.Time         `json:"at"`
@@ -22,23 +22,24 @@ type reminder struct {
 
 const reminders docstore.Shelf[reminder] = "reminder"
 
-// shownDays is for how many working days a station shows a reminder that nobody reads.
+// shownDays is the number of working days for which a station shows an unread reminder.
 const shownDays = 10
 
-// Reminded says which stations got a letter, and whose mailbox took none: it is full, or the
-// station is fenced.
+// RemindResult lists the stations that were reminded, and those that could not be because their
+// mailbox is full or they are fenced.
 type Reminded struct {
 	Sent    []journal.Station `json:"sent"`
 	Refused []journal.Station `json:"refused"`
 }
 
-// Remindable reports whether a reminder would go to a station: its month is over and not
-// signed, and it got none today.
+// Remindable reports whether a station may be reminded: the month is over and unsigned, and no
+// reminder was sent today.
 func (b *Board) Remindable(s Station) bool {
 	return s.State != Signed && b.Month < population.PeriodOf(b.Today) && DayOf(s.Reminded) != b.Today
 }
 
-// Remind puts a reminder into the mailbox of each Remindable station of some communes (none: of all).
+// Remind sends a reminder to each Remindable station of the communes with the given codes, or
+// of all communes if there are none.
 func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, codes ...string) (Reminded, error) {
 	done := Reminded{[]journal.Station{}, []journal.Station{}}
 	b, err := ReadBoard(ctx, h, month, now)
@@ -62,16 +63,16 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 			done.Sent = append(done.Sent, s.Station)
 			err = docstore.Write(ctx, h, reminders.Set(keyOf(s.Station), reminder{month, now.UTC()}))
 		}
-		if err != nil && !errors.Is(err, hub.ErrOldNodes) { // a hub without a desk reminds all the same
+		if err != nil && !errors.Is(err, hub.ErrOldNodes) { // reminders also work without a document store
 			return done, err
 		}
 	}
 	return done, nil
 }
 
-// ToRemind counts the stations that are Remindable.
+// ToRemind returns the number of Remindable stations.
 func (b *Board) ToRemind() int {
-	list, _ := b.toRemind(nil) // only a code can be wrong
+	list, _ := b.toRemind(nil) // cannot fail without codes
 	return len(list)
 }
 
@@ -81,7 +82,7 @@ func (b *Board) toRemind(codes []string) (list []Station, err error) {
 			return nil, fmt.Errorf("%w: %q", ErrCommune, code)
 		}
 	}
-	seen := make(map[journal.Station]bool) // a divided book stands in several rows
+	seen := make(map[journal.Station]bool) // a station may appear in several communes
 	for _, row := range b.Rows {
 		for _, s := range row.Stations {
 			if (len(codes) == 0 || slices.Contains(codes, row.Code)) && b.Remindable(s) && !seen[s.Station] {

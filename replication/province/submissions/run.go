@@ -18,11 +18,12 @@ import (
 
 const (
 	every = 2 * time.Second
-	// turn bounds how long quarters and years are counted before the months are looked at again.
+	// turn bounds the time spent on quarters and years before the months are refreshed.
 	turn = time.Second
 )
 
-// Run spreads the stations' words and counts ahead until ctx ends. Every node runs it.
+// Run replicates the stations' health and precomputes reports until ctx is canceled. Every node
+// runs it.
 func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger) {
 	var jobs sync.WaitGroup
 	repeat := func(what string, job func() error) {
@@ -40,17 +41,17 @@ func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger
 	}
 	a := ahead{h: h}
 	jobs.Go(func() {
-		repeat("the other nodes do not know how the stations are", func() error { return Spread(ctx, h, now()) })
+		repeat("cannot replicate station health", func() error { return Spread(ctx, h, now()) })
 	})
-	repeat("reports are not counted ahead", func() error { return a.step(ctx, DueMonth(now())) })
+	repeat("cannot precompute reports", func() error { return a.step(ctx, DueMonth(now())) })
 	jobs.Wait()
 }
 
-// ahead counts the usual periods before anybody asks. It leaves out a station that is sending.
+// precomputer fills the cache for the common periods. It skips stations that are still sending.
 type ahead struct {
 	h     *hub.Hub
-	marks map[journal.Station]journal.Seq // at the step before
-	done  position                        // where nothing was left to count
+	marks map[journal.Station]journal.Seq // watermarks at the previous step
+	done  position                        // last position at which all was cached
 }
 
 type position struct {
@@ -58,7 +59,8 @@ type position struct {
 	month population.Period
 }
 
-// usual are the periods that people ask for while the reports of a month come in, the most wanted first.
+// commonPeriods returns the periods that users request while a month's reports arrive, most
+// frequent first.
 func usual(month population.Period) []report.Months {
 	now := month.Next()
 	return []report.Months{{From: month, To: month}, {From: now, To: now}, report.QuarterOf(now).Step(-1), report.QuarterOf(now), report.YearOf(month)}
@@ -95,7 +97,8 @@ func (a *ahead) step(ctx context.Context, month population.Period) error {
 	})
 }
 
-// count counts some months of the books that still stand at their marks, and what the board needs if asked.
+// count caches the months m for the registers whose watermarks equal marks and, if board is
+// set, their board data.
 func (a *ahead) count(ctx context.Context, v *fsm.View, m report.Months, marks map[journal.Station]journal.Seq, board bool) error {
 	c, err := prepare(a.h, v, Ask{Months: m})
 	if err != nil {

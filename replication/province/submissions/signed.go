@@ -14,16 +14,16 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Comparison is a signed report beside what the hub counts from the same station's records.
+// Comparison compares a station's signed report with the hub's count from the same records.
 type Comparison struct {
 	Form    string            `json:"form"`
 	Signed  *report.Signature `json:"signed"`
-	Unread  bool              `json:"unread,omitempty"` // the signed rows make no sense here; there are no Lines
+	Unread  bool              `json:"unread,omitempty"` // the signed rows cannot be interpreted; Lines is empty
 	Lines   []Pair            `json:"lines"`
 	Differs int               `json:"differs"`
 }
 
-// Pair is a row of the form, or a line of the balance ("balance.end").
+// Pair holds the signed and the recounted value of a form row or of a balance line ("balance.end").
 type Pair struct {
 	Code    string `json:"code"`
 	Vi      string `json:"vi"`
@@ -32,13 +32,13 @@ type Pair struct {
 	Counted int    `json:"counted"`
 }
 
-// OfBalance reports whether it is no row of the form.
+// OfBalance reports whether p is a balance line rather than a form row.
 func (p Pair) OfBalance() bool { return strings.HasPrefix(p.Code, "balance.") }
 
-// ErrUnsigned means that a station has signed no report for some months.
+// ErrUnsigned means that the station has signed no report for the requested months.
 var ErrUnsigned = errors.New("the station has signed no report for these months")
 
-// Compare puts the newest issue of a station's report beside the hub's count.
+// Compare compares the latest signed version of a station's report with the hub's count.
 func Compare(h *hub.Hub, s journal.Station, m report.Months) (c Comparison, err error) {
 	err = withSigned(h, s, m, func(book *register.View, k *population.KeptReport) error {
 		c, err = compare(book, k)
@@ -47,7 +47,8 @@ func Compare(h *hub.Hub, s journal.Station, m report.Months) (c Comparison, err 
 	return c, err
 }
 
-// WhoDiffers names the persons behind a Comparison, as report.WhoDiffers does. The caller records the look.
+// ChangedPersons returns the persons who cause the differences in a Comparison; see
+// report.WhoDiffers. The caller must write the access to the audit log.
 func WhoDiffers(h *hub.Hub, s journal.Station, m report.Months) (list []report.Differing, health int, err error) {
 	err = withSigned(h, s, m, func(book *register.View, k *population.KeptReport) error {
 		list, health, err = report.WhoDiffers(book, k)
@@ -98,8 +99,8 @@ func compare(book *register.View, k *population.KeptReport) (Comparison, error) 
 	return c, nil
 }
 
-// settled is a line of the balance with the corrections of the months before taken into the start.
-// When those months are signed again the corrections move there, and that is no difference.
+// settled returns a balance line with corrections to earlier months included in the start.
+// Signing those months again moves the corrections there, which must not count as a difference.
 func settled(r *report.Report, term string) int {
 	switch term {
 	case "start":
@@ -110,7 +111,7 @@ func settled(r *report.Report, term string) int {
 	return r.Line(term).Total
 }
 
-// facts is what the board counts of a book for one month.
+// facts holds a register's board data for one month.
 type facts struct {
 	signed  bool
 	on      population.Date // of the first issue

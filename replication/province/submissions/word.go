@@ -11,24 +11,24 @@ import (
 	"tramxa/replication/hub"
 )
 
-// words has for each station that ever had trouble the first hello that told how it is now.
+// words stores the last change of health of each station that has ever reported a problem.
 const words docstore.Shelf[hub.Word] = "word"
 
 const (
-	underWay   = 10 * time.Minute // announced records may take so long before they are worth a word
-	otherEvery = time.Hour        // how often the calls of another machine are written down
+	underWay   = 10 * time.Minute // announced records are not reported as missing before this
+	otherEvery = time.Hour        // interval for recording the connection attempts of another machine
 )
 
 func keyOf(s journal.Station) string { return fmt.Sprintf("%08d", s) }
 
-// WordOf returns how a station said it is, on any node; At is since when. It is zero for a
-// station that was always well.
+// StationHealth returns the replicated health of a station; its At field is the time of the
+// last change. It is zero for a station that never reported a problem.
 func WordOf(v *fsm.View, s journal.Station) (hub.Word, error) {
 	d, err := words.Get(v, keyOf(s))
 	return d.Value, err
 }
 
-// newer joins what is written down with what this node heard: the later counts.
+// newer merges the stored health with the health that this node received, preferring the later one.
 func newer(kept, heard hub.Word, now time.Time) hub.Word {
 	if inFuture(kept.At, now) && !heard.At.IsZero() {
 		kept = hub.Word{}
@@ -40,7 +40,7 @@ func newer(kept, heard hub.Word, now time.Time) hub.Word {
 	if w.Other = kept.Other; heard.Other.Sub(kept.Other) > otherEvery && !heard.Other.Before(kept.At) {
 		w.Other = heard.Other
 	}
-	if heard.Other.IsZero() && heard.At.After(w.Other) { // it was let in, or has given up
+	if heard.Other.IsZero() && heard.At.After(w.Other) { // the other machine was admitted or has stopped trying
 		w.Other = time.Time{}
 	}
 	return w
@@ -49,7 +49,7 @@ func newer(kept, heard hub.Word, now time.Time) hub.Word {
 // inFuture reports whether a stored time can only come from a clock that was ahead.
 func inFuture(t, now time.Time) bool { return t.Sub(now) > 24*time.Hour }
 
-// gist is a word without what changes with each hello.
+// stableHealth returns w without the fields that change with every hello.
 func gist(w hub.Word, s fsm.StationRow) hub.Word {
 	if w.At, w.Since = (time.Time{}), (time.Time{}); w.Head <= s.Lane[0].Seq {
 		w.Head, w.Mark = 0, 0
@@ -58,8 +58,8 @@ func gist(w hub.Word, s fsm.StationRow) hub.Word {
 	return w
 }
 
-// Spread writes down what this node heard and the others do not know. A hub whose stations are
-// well writes nothing.
+// ReplicateHealth stores the changes in station health that this node has received. It writes
+// nothing while all stations stay healthy.
 func Spread(ctx context.Context, h *hub.Hub, now time.Time) error {
 	return docstore.Change(ctx, h, func(v *fsm.View) (edits []docstore.Edit, _ error) {
 		for station, heard := range h.Words() {

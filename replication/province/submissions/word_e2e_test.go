@@ -18,7 +18,7 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// TestEveryNodeKnowsWhatAilsAStation: the disk fills and is emptied under a real link that stays open.
+// A station's disk fills up and is freed again while its link stays open.
 func TestEveryNodeKnowsWhatAilsAStation(t *testing.T) {
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Links: true})
 	ctx, cancel := context.WithTimeout(t.Context(), replicationtest.Patience)

@@ -8,9 +8,9 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// Export passes to put the encoded requests for a courier's file: every change that the hub
-// has not confirmed, small files first, and then a request for the hub's list. Changes
-// beyond limit bytes are left for a later file.
+// Export passes to put the encoded requests for a courier file: every change that the hub has
+// not confirmed, small files first, and then a request for the hub's list. Changes beyond limit
+// bytes are left for a later file.
 func (m *Mirror) Export(ctx context.Context, limit int, put func([]byte) error) error {
 	m.running.Lock()
 	defer m.running.Unlock()
@@ -32,8 +32,8 @@ func (m *Mirror) Export(ctx context.Context, limit int, put func([]byte) error) 
 	return put(stationfiles.Request{Op: stationfiles.OpList}.Marshal())
 }
 
-// Import reads the hub's list from the encoded replies in a courier's answer. An outdated
-// answer only causes files to be sent again.
+// Import reads the hub's file list from the encoded replies in a courier response. An outdated
+// response only causes files to be sent again.
 func (m *Mirror) Import(replies [][]byte) error {
 	var list []stationfiles.Entry
 	for _, b := range replies {

@@ -55,7 +55,7 @@ type Options struct {
 	// later wins a conflict with the hub's copy.
 	Installed time.Time
 	Metered   func() bool
-	// Leave returns when changes that have waited since a given time are sent.
+	// SendAt returns when to send changes that have been pending since the given time.
 	Leave func(since time.Time) time.Time
 	Now   func() time.Time
 	// OnChange is called when an exchange may have changed the status. It must not block.
@@ -66,7 +66,7 @@ type Options struct {
 const (
 	// largeSize is the most that one file may cost on a metered connection.
 	largeSize = 32 << 10
-	// holdTime is how long a file that could not be transferred is left alone.
+	// holdTime is the delay before a failed transfer of a file is retried.
 	holdTime = 6 * time.Hour
 	// scanAge is how long a list of the local files is reused unless one is saved.
 	scanAge = time.Minute
@@ -105,7 +105,7 @@ type Mirror struct {
 	exchanged         time.Time
 }
 
-// A hold says why a file was not transferred.
+// A hold records why a file was not transferred.
 type hold struct {
 	state State
 	stamp string // of the local file; empty if it is missing
@@ -176,8 +176,8 @@ func (m *Mirror) Flush() <-chan struct{} {
 	return done
 }
 
-// Welcomed records what the hub's welcome says about the station's files. ok is false if
-// the hub stores none.
+// Welcomed records the digest of the station's files from the hub's welcome. ok is false if the
+// hub stores no files.
 func (m *Mirror) Welcomed(digest uint32, ok bool) {
 	m.mu.Lock()
 	expected := m.digest()
@@ -188,7 +188,7 @@ func (m *Mirror) Welcomed(digest uint32, ok bool) {
 	}
 }
 
-// Due returns when the hub should be contacted for the files' sake, or the zero time.
+// Due returns when the hub should next be contacted to exchange files, or the zero time.
 func (m *Mirror) Due(ctx context.Context) time.Time {
 	watch := m.o.Store.Changed()
 	m.mu.Lock()
@@ -264,9 +264,9 @@ func (m *Mirror) noteChanges(ctx context.Context) {
 	note(&m.logSince, log)
 }
 
-// Exchange sends and fetches files over an open connection. On a metered connection it
-// does so only when they are due, because each exchange costs a round trip. It returns
-// more = true if it stopped early because yield returned true. An error is call's.
+// Exchange sends and fetches files over an open connection. On a metered connection it does so
+// only when they are due, because each exchange costs a round trip. more is true if it stopped
+// early because yield returned true. It returns only errors from call.
 func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (more bool, err error) {
 	m.running.Lock()
 	defer m.running.Unlock()
@@ -307,9 +307,9 @@ func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (
 	return false, nil
 }
 
-// Fetch writes to the station every file that is missing, damaged or older than the hub's
-// copy, whatever its size, and returns their names. It sends nothing. Status then lists
-// what did not come back.
+// Fetch restores every file that is missing, damaged or older than the hub's copy, whatever its
+// size, and returns their names. It sends nothing. Status then lists the files that could not
+// be restored.
 func (m *Mirror) Fetch(ctx context.Context, call Caller) (names []string, err error) {
 	m.running.Lock()
 	defer m.running.Unlock()

@@ -212,8 +212,8 @@ func (r *round) merge(ctx context.Context, f localFile, content []byte) error {
 	case !f.AppendOnly && r.has(f.id, r.record(f.id).base, content):
 		return r.replace(ctx, theirs, content, theirs.content)
 	}
-	// Both sides have changed. Content that came from a backup is the older one, because
-	// the lost PC went on from there.
+	// Both sides have changed. Content from a backup is the older version, because the lost PC
+	// continued from it.
 	restored := !r.modified(f.Name).After(r.o.Installed)
 	newer, older := content, theirs.content
 	if restored {
@@ -222,7 +222,7 @@ func (r *round) merge(ctx context.Context, f localFile, content []byte) error {
 	if merged, ok := r.o.Store.Merge(f.Name, newer, older); ok {
 		return r.replace(ctx, theirs, content, merged)
 	}
-	if r.repair { // a reading connection cannot set a version aside
+	if r.repair { // a read-only link cannot set a version aside
 		return nil
 	}
 	if err := r.setAside(ctx, f.Name, older); err != nil {

@@ -9,7 +9,7 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// A State says why a file needs attention.
+// A State is the reason that a file needs attention.
 type State string
 
 // The states.

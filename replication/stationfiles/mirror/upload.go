@@ -77,7 +77,7 @@ func (r *round) postpone(ctx context.Context, f localFile, why State) error {
 }
 
 // sendPlaceholder sends the name of a file that the hub has no copy of, so that a station
-// that returns from the hub can report it as lost.
+// recovered from the hub can report it as lost.
 func (r *round) sendPlaceholder(ctx context.Context, name string) error {
 	id := r.keys.id(name)
 	if r.update(id, func(rec *record) { rec.name = name }).hub.Exists() {

@@ -15,7 +15,7 @@ import (
 //go:embed indicators.sql
 var indicatorsSQL string
 
-// Counted is an indicator as SQL counts it.
+// Counted is an indicator computed by SQL.
 type Counted struct {
 	Count int      `json:"count"` // the numerator
 	Value *float64 `json:"value"` // nil: the denominator is 0
@@ -28,13 +28,13 @@ func (c Counted) String() string {
 	return fmt.Sprintf("%v (%d)", *c.Value, c.Count)
 }
 
-// Is reports whether a figure has the same numerator, and the same value to nine digits.
+// Is reports whether f has the same numerator, and the same value to nine digits.
 func (c Counted) Is(f indicator.Figure) bool {
 	return c.Count == f.Count && f.Known == (c.Value != nil) && (!f.Known || math.Abs(*c.Value-f.Value) <= 1e-9*math.Abs(f.Value))
 }
 
-// Indicators counts all indicators by their codes, for months that are over. commune "" is
-// the whole province.
+// Indicators computes all indicators in SQL for a range of complete months, keyed by code. An
+// empty commune means the whole province.
 func Indicators(ctx context.Context, db *pgx.Conn, province int, commune string, from, to population.Period) (map[string]Counted, error) {
 	all := make(map[string]Counted)
 	var code string

@@ -1,6 +1,6 @@
-// Package feedtest runs the machine's real PostgreSQL for tests and measurements of the feed,
-// and counts the indicators in SQL. A server has a temporary folder and a unix socket in it;
-// it opens no port and touches no other server.
+// Package feedtest starts a private PostgreSQL server for tests and benchmarks of package
+// pgfeed, and computes the indicators in SQL. A server runs in a temporary directory and
+// listens only on a Unix socket there.
 package feedtest
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// ErrAbsent means that this machine has no PostgreSQL to run.
+// ErrNotInstalled means that PostgreSQL is not installed on this machine.
 var ErrAbsent = errors.New("PostgreSQL is not installed (Debian: apt-get install postgresql)")
 
 // Server is a running PostgreSQL with its default settings.
@@ -28,7 +28,7 @@ type Server struct {
 	ended chan struct{}
 }
 
-// Start makes a server and waits until it answers.
+// Start creates and starts a server and waits until it accepts connections.
 func Start(ctx context.Context) (*Server, error) {
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is good
 	if len(found) == 0 {
@@ -64,7 +64,7 @@ func (s *Server) run(ctx context.Context, bin string) error {
 		err = s.serve(ctx, command("postgres", "-k", s.Dir, "-c", "listen_addresses=", "-c", "dynamic_shared_memory_type=mmap"))
 	}
 	if err != nil {
-		said, _ := os.ReadFile(log.Name()) // the error stands without it too
+		said, _ := os.ReadFile(log.Name()) // the log is optional
 		return fmt.Errorf("PostgreSQL: %w\n%s", err, said)
 	}
 	return nil
@@ -75,7 +75,7 @@ func (s *Server) serve(ctx context.Context, cmd *exec.Cmd) error {
 		return err
 	}
 	s.cmd, s.Pid, s.ended = cmd, cmd.Process.Pid, make(chan struct{})
-	go func() { defer close(s.ended); _ = cmd.Wait() }() // its log tells how it ended
+	go func() { defer close(s.ended); _ = cmd.Wait() }() // the log has the exit reason
 	for {
 		c, err := pgx.Connect(ctx, s.URL("postgres"))
 		if err == nil {
@@ -91,12 +91,13 @@ func (s *Server) serve(ctx context.Context, cmd *exec.Cmd) error {
 	}
 }
 
-// URL is the address of a database for its owner, "centre". A new server has "postgres".
+// URL returns the connection URL of a database for its owner, "centre". A new server has the
+// database "postgres".
 func (s *Server) URL(database string) string {
 	return "postgres://centre@/" + database + "?port=5432&host=" + url.QueryEscape(s.Dir)
 }
 
-// Stop ends the server and removes its folder.
+// Stop stops the server and removes its directory.
 func (s *Server) Stop() error {
 	if s.cmd != nil {
 		_ = s.cmd.Process.Signal(os.Interrupt) // it may have ended

@@ -5,8 +5,9 @@ import (
 	"syscall"
 )
 
-// unprivileged says how to run PostgreSQL in dir. It refuses to run as root, so root gives
-// the folder to nobody. The server ends with this process.
+// unprivileged returns the process attributes for running PostgreSQL in dir. PostgreSQL refuses
+// to run as root, so for root it selects the user nobody and gives it dir. The server exits
+// with this process.
 func unprivileged(dir string) (*syscall.SysProcAttr, error) {
 	const nobody = 65534
 	as := &syscall.SysProcAttr{Pdeathsig: syscall.SIGQUIT}
