@@ -17,10 +17,9 @@ import (
 	"time"
 )
 
-// lanCertYears is how long a LAN certificate lasts. It is trusted by its
-// fingerprint, shown on the station's own screen, so a short life would only
-// make people click through warnings more often; and it starts in 2020 because
-// the PC's clock may stand in the past.
+// lanCertYears is the lifetime of a LAN certificate. Users trust it by the fingerprint on the
+// station's screen, so a short lifetime would only cause more warnings. It starts in 2020
+// because the PC's clock may be behind.
 const lanCertYears = 30
 
 var errNotPair = errors.New("not a certificate and key")
@@ -51,7 +50,7 @@ func covers(leaf *x509.Certificate, names []string, ips []net.IP) bool {
 	return true
 }
 
-// certify makes a certificate of a key and returns both as lan.pem has them.
+// certify returns a self-signed certificate and its key in PEM form, as stored in lan.pem.
 func certify(key *ecdsa.PrivateKey, names []string, ips []net.IP) ([]byte, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
@@ -79,7 +78,7 @@ func certify(key *ecdsa.PrivateKey, names []string, ips []net.IP) ([]byte, error
 // fingerprint is the SHA-256 of the certificate in groups of four hex digits.
 func fingerprint(leaf *x509.Certificate) string { return Fingerprint(leaf.Raw) }
 
-// Fingerprint is the SHA-256 of something as people compare it.
+// Fingerprint returns the SHA-256 of its argument in groups of four hex digits.
 func Fingerprint(of []byte) string {
 	sum := sha256.Sum256(of)
 	var b strings.Builder

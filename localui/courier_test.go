@@ -25,7 +25,7 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// carrying is the courier of a station's pages.
+// stationCourier implements courier files for a station's pages.
 type carrying struct{ w *pagetest.Station }
 
 func (c carrying) open() (*spoke.Carrier, error) {
@@ -76,7 +76,7 @@ func TestLateFileCounts(t *testing.T) {
 	b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).Has("✓ Đã đọc tệp của máy cũ. Vừa ghi lại: 0 việc. Sổ đã có sẵn: 7 việc. Chưa ghi được: 0 việc.")
 }
 
-// taking is the courier of the hub's pages, at whichever node leads.
+// hubCourier implements courier files for the hub's pages, on the current leader.
 type taking struct{ w *replicationtest.World }
 
 func (c taking) Take(_ context.Context, file []byte) (got hubpages.Carried, refused error) {
@@ -92,8 +92,8 @@ func (c taking) Take(_ context.Context, file []byte) (got hubpages.Carried, refu
 	return got, refused
 }
 
-// TestRecordsGoByStick: an officer without a line saves a file, an operator of the province
-// chooses it and gives the answer back.
+// TestCourierFileRoundTrip saves a courier file at an offline station, uploads it to the hub
+// and returns the reply.
 func TestRecordsGoByStick(t *testing.T) {
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = carrying{w} }).WithUsers()
 	w.AddFamily()

@@ -11,8 +11,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestForgottenAndReplacedSayWhatToDo checks the pages of a station that the hub has forgotten,
-// with and without a line, and of a replaced PC.
+// TestForgottenAndReplacedStationsShowHints checks the pages of a station that the hub no
+// longer knows, online and offline, and of a replaced PC.
 func TestForgottenAndReplacedSayWhatToDo(t *testing.T) {
 	var state atomic.Value
 	state.Store([2]string{})

@@ -1,16 +1,18 @@
-// Package localui is what all pages have in common: the station's for the officer and
-// the LAN, the hub's for the province, and those of the first start. They are rendered
-// on the server and work without script; one small script of our own makes them
-// quicker. The pages themselves are in the packages below.
+// Package localui provides the framework shared by the station, hub and setup pages. Pages are
+// rendered on the server and work without JavaScript; one small script speeds them up. The
+// pages themselves are in the subpackages.
 //
-// It owns the frame: login, guard, languages, certificates, styles, the script, and the
-// shared templates and texts; a page package adds its own with Register (findings of
-// rules come worded from their pack). No page decides anything about the book: what may
-// be written is the registrar's and the rules' business, what is counted the report's.
+// It provides login, request checks, languages, certificates, styles, the script, and the
+// shared templates and texts. A page package adds its own with Register. The texts of findings
+// come from the rule pack. Pages contain no business logic: the registrar and the rules
+// validate writes, and package report does the counting.
 //
-// It refuses to know a page, to open a store (badger, raft and the store are not
-// imported below it either: data come through Book, Board and the registrar), to answer
-// in the clear anybody but this machine, and to let a name or number of a person reach a
-// log line or an address, but for what the officer herself typed into the search box.
-// Numbers are masked in lists. Drafts of forms lie in the browser's tab and go with it.
+// Invariants:
+//   - This package depends on no page package.
+//   - No page package imports badger, raft or the store. Data comes through Book, Board and the
+//     registrar.
+//   - Personal data is served over plain HTTP only to loopback clients.
+//   - Names and identity numbers never appear in logs or URLs, except for the user's own search
+//     query. Lists mask the numbers.
+//   - Form drafts are stored only in the browser tab.
 package localui

@@ -10,8 +10,8 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Failure returns what to tell the user about an error. Go's error texts are English, so it
-// names only the class of the error; the caller logs the error.
+// Failure returns a localized message for err. An i18n.Error is shown as is; other errors are
+// reduced to their class, because their text is English. The caller logs err.
 func (w Words) Failure(err error) string {
 	if refusal, ok := errors.AsType[*i18n.Error](err); ok {
 		return refusal.In(w.Lang)

@@ -10,15 +10,13 @@ import (
 	"tramxa/appliance/lib/tablereader"
 )
 
-// MaxBody bounds the body of every request, in bytes: a form of one household
-// with twenty persons has about six thousand.
+// MaxBody is the default size limit of a request body in bytes. The form of a household of
+// twenty has about 6 kB.
 const MaxBody = 64 << 10
 
-// Guard wraps pages in what holds for all of them: the Host allow-list (a name
-// of somebody else's that was pointed at this address is refused, so that a web
-// site cannot read the book through the browser), the same-origin check for
-// everything that changes something, the bound on bodies, and the headers.
-// In the clear it answers this machine alone, whatever the caller listens on.
+// Guard wraps next with the checks common to all pages. It rejects unknown Host names (against
+// DNS rebinding), cross-origin writes, and plain HTTP from other machines. It also limits the
+// body size and sets the security headers.
 func Guard(hosts []string, next http.Handler) http.Handler {
 	protection := http.NewCrossOriginProtection()
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -40,10 +38,9 @@ func Guard(hosts []string, next http.Handler) http.Handler {
 	})
 }
 
-// setHeaders sets what every answer carries. There is no
-// Strict-Transport-Security: it would hold for every port of the name, so the
-// help page in the clear could not be reached any more and a certificate made
-// anew not be accepted; what comes in the clear from elsewhere is refused.
+// setHeaders sets the headers of every response. It omits Strict-Transport-Security, which
+// applies to all ports of a host: that would block the plain HTTP help page and stop users from
+// accepting a reissued certificate.
 func setHeaders(h http.Header) {
 	h.Set("Content-Security-Policy", "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'")
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -66,7 +63,7 @@ func allowedHost(hosts []string, host string) bool {
 	return slices.Contains(hosts, name)
 }
 
-// hostOf is the name or address in a Host, lower case, without port.
+// hostOf returns a Host header in lower case, without the port.
 func hostOf(host string) string {
 	if h, _, err := net.SplitHostPort(host); err == nil {
 		host = h
@@ -74,10 +71,9 @@ func hostOf(host string) string {
 	return strings.ToLower(strings.Trim(host, "[]"))
 }
 
-// ownHost reports whether the Host of a request is the very address it came in
-// at, or this machine's own name, alone or below .local. A web site elsewhere
-// cannot take these on: an address is not looked up, and neither a name without
-// a dot nor one below .local is given to anybody by the DNS (RFC 6762).
+// ownHost reports whether the request's Host is the local address of its connection, or this
+// machine's name with or without .local. DNS rebinding cannot use these, because public DNS
+// resolves neither single-label nor .local names (RFC 6762).
 func ownHost(r *http.Request) bool {
 	name := hostOf(r.Host)
 	if ip := net.ParseIP(name); ip != nil {
@@ -87,7 +83,7 @@ func ownHost(r *http.Request) bool {
 	return slices.Contains(machineNames(), name)
 }
 
-// FromHere reports whether the request comes from this machine itself.
+// IsLoopback reports whether the request comes from a loopback address.
 func FromHere(r *http.Request) bool {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
@@ -97,48 +93,45 @@ func FromHere(r *http.Request) bool {
 	return ip != nil && ip.IsLoopback()
 }
 
-// The pages of a list that was handed in; each intake has its own path: /nhap/tep
-// takes the file, /nhap/cot what is corrected, /nhap/bo takes the list away.
-
-// uploads are the paths that take a file. Only they read more than a form has.
+// uploads are the paths that accept a file, and therefore a larger body.
 var uploads = []string{"/dia-gioi", "/nhap/tep", "/so-lieu-truoc/tep", "/so-danh-sach/tep", PaperAt, LettersAt, PictureAt, AnswerAt, CarriedAt, OutlinesAt, InvitationAt, VitalAt, MappingAt, StaffListAt, SignersAt}
 
-// Files that are carried because no line is there: letters of phones; the province's answer
-// to a station's records; at the hub, such records.
+// Upload paths for files carried by hand: messages from phones, the hub's reply to a courier
+// file, and, at the hub, a station's courier file.
 const (
 	LettersAt = "/dien-thoai/thu"
 	AnswerAt  = "/mang-di/tra-loi"
 	CarriedAt = "/mang-den"
 )
 
-// InvitationAt takes an invitation in the setup, also as a picture of its QR code.
+// InvitationPath is the setup's upload path for an invitation, as a file or a photo of its QR code.
 const InvitationAt = "/cai-dat/giay-moi"
 
-// VitalAt takes the XML files of birth and death certificates.
+// VitalPath is the upload path for birth and death certificates in XML.
 const VitalAt = "/giay-to/tep"
 
-// MappingAt takes the table of what DHIS2 calls communes and rows.
+// DHIS2MappingPath is the upload path for the table that maps communes and report rows to DHIS2 IDs.
 const MappingAt = "/co-quan/dhis2/bang-ma"
 
-// OutlinesAt takes the outlines of a province's communes.
+// OutlinesPath is the upload path for the map outlines of a province's communes.
 const OutlinesAt = "/ban-do/ranh-gioi"
 
-// SignersAt takes root certificates at the hub.
+// SignersPath is the hub's upload path for trusted root certificates.
 const SignersAt = "/goc-ky-so"
 
-// StaffListAt takes a list of collaborators.
+// StaffListPath is the upload path for a list of collaborators.
 const StaffListAt = "/cong-tac-vien/nhap"
 
-// PictureAt takes a picture of a camera and answers the text of the QR code in it.
+// ScanQRPath accepts a camera image and responds with the text of its QR code.
 const PictureAt = "/doc-ma"
 
-// PaperAt takes a report that was signed as a file, of MaxPaper at most.
+// SignedReportPath is the upload path for a signed report of at most MaxSignedReport bytes.
 const (
 	PaperAt  = "/thang/ban-ky"
 	MaxPaper = 4 << 20
 )
 
-// bodyLimit is how much of a request's body may be read.
+// bodyLimit returns the size limit for the request's body.
 func bodyLimit(r *http.Request) int64 {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err == nil && kind == "multipart/form-data" && slices.Contains(uploads, r.URL.Path) {

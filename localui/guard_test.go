@@ -14,8 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// request asks the handler directly, so that Host, address and headers are as a
-// stranger could make them.
+// request calls the handler directly, so that the test controls Host, address and headers.
 func request(w *pagetest.Station, method, target string, body string, set func(*http.Request)) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(method, target, strings.NewReader(body))
 	r.Host, r.RemoteAddr = "127.0.0.1:8480", "127.0.0.1:50000"
@@ -89,8 +88,7 @@ func TestBodiesAreBounded(t *testing.T) {
 	}
 }
 
-// TestEveryPage asks for every page in both languages: it is there, small, and
-// carries the headers.
+// TestEveryPage checks the status, size and headers of every page in both languages.
 func TestEveryPage(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

@@ -7,20 +7,20 @@ import (
 	"strings"
 )
 
-// HelpOptions are what the help page needs.
+// HelpOptions configures NewHelp.
 type HelpOptions struct {
 	Place       string
-	Addresses   []string // where the pages are on the LAN, e.g. "https://192.168.1.10:8443"
+	Addresses   []string // URLs of the pages on the LAN, e.g. "https://192.168.1.10:8443"
 	Fingerprint string   // of the certificate, as LANCert.Fingerprint returns it
-	Hosts       []string // further Host names that are this machine; none: any name is answered, the page is no secret
-	// Now tells addresses and fingerprint at each request, for a machine whose
-	// address comes from the LAN and may change; nil: those above.
+	Hosts       []string // allowed Host names besides loopback; empty allows all
+	// Now, if not nil, replaces Addresses and Fingerprint on each request, for machines whose
+	// address may change.
 	Now func() (addresses []string, fingerprint string)
 	Log *slog.Logger
 }
 
-// NewHelp returns the page for the plain-http port on the LAN: how to reach the
-// pages, and by which fingerprint to know the station.
+// NewHelp returns the handler for the LAN's plain HTTP port. Its page shows the station's HTTPS
+// addresses and certificate fingerprint.
 func NewHelp(o HelpOptions) (http.Handler, error) {
 	if o.Now == nil && (len(o.Addresses) == 0 || o.Fingerprint == "") {
 		return nil, errors.New("localui: Addresses and Fingerprint, or Now, are required")
@@ -46,17 +46,17 @@ func NewHelp(o HelpOptions) (http.Handler, error) {
 	}), nil
 }
 
-// Leaflet is a page for whoever comes, also in the clear. Beside it there is nothing but
-// its files; it sets no cookie and takes no form.
+// PublicPage is a single page with downloadable files that needs neither login nor TLS. It sets
+// no cookies and accepts no forms.
 type Leaflet struct {
-	Page  string // of the templates; the locale has its title as PAGE.title
+	Page  string // template name; the title is the locale key PAGE.title
 	Place string
 	Body  func() any
 	Files map[string][]byte // certificates, by name
 	Log   *slog.Logger
 }
 
-// Handler serves the page at / and the files beside it.
+// Handler returns a handler that serves the page at / and each file at /NAME.
 func (l Leaflet) Handler() (http.Handler, error) {
 	r, err := TheRenderer()
 	if err != nil {
@@ -92,7 +92,7 @@ func (l Leaflet) Handler() (http.Handler, error) {
 	}), nil
 }
 
-// Lower is the list in lower case.
+// Lower returns a copy of list in lower case.
 func Lower(list []string) []string {
 	out := make([]string, len(list))
 	for i, s := range list {

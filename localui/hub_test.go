@@ -44,7 +44,7 @@ func TestHubPages(t *testing.T) {
 	w.NewBrowser().Post("/dang-nhap", url.Values{"_login": {"van.hanh"}, "_password": {pagetest.Password}}).Is(http.StatusOK)
 }
 
-// TestHealthInAHub: the province's pages have the numbers of mục II and nobody's name.
+// TestHubShowsHealthCountsWithoutNames checks the hub's pages for mục II.
 func TestHealthInAHub(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -77,8 +77,8 @@ func TestHealthInAHub(t *testing.T) {
 	}
 }
 
-// TestTwoPlacesOnOneMachine: a browser does not tell the cookies of two ports
-// apart.
+// TestStationAndHubCookiesDoNotCollide runs both on one host, where browsers share cookies
+// between ports.
 func TestTwoPlacesOnOneMachine(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	a, err := auth.Open(auth.Options{File: t.TempDir() + "/accounts.json"})

@@ -16,7 +16,7 @@ import (
 	"tramxa/replication/province/movers"
 )
 
-// hubPages is the pages of a hub whose board is this station beside invented ones.
+// hubPages returns hub pages that show this station and some synthetic ones.
 func hubPages(w *pagetest.Station) (http.Handler, string) {
 	w.T.Helper()
 	a := w.Auth
@@ -31,8 +31,7 @@ func hubPages(w *pagetest.Station) (http.Handler, string) {
 	return h, token
 }
 
-// board counts this station's own register: there is no hub in this package's
-// tests, the command's tests have one.
+// board is a fake hub backed by this station's register. The tests of cmd/tramxa use a real hub.
 type board struct{ w *pagetest.Station }
 
 func (b *board) Stations(context.Context) ([]hubpages.StationLine, error) {

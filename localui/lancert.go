@@ -21,10 +21,8 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// LANCert is the certificate for a LAN whose addresses are not known beforehand.
-// It stands for the addresses this machine has now and had lately, and is made
-// again when a new one comes; its key is kept, so the fingerprint of the key
-// stays. It is safe for concurrent use.
+// LANCert is a self-signed certificate for this machine's current and recent LAN addresses. It
+// is reissued with the same key when a new address appears. It is safe for concurrent use.
 type LANCert struct {
 	file  string
 	names []string
@@ -39,14 +37,13 @@ type LANCert struct {
 }
 
 const (
-	lanLook   = 5 * time.Second // how old what is known of the addresses may be
-	maxLANIPs = 12              // addresses in a certificate; the oldest that are gone leave
+	lanLook   = 5 * time.Second // how often the addresses are checked
+	maxLANIPs = 12              // addresses per certificate; the oldest unused ones are dropped
 )
 
-// LANCertificate opens or makes the certificate kept in dir as lan.pem (0600), and
-// takes over the key of a pair that is there already. The key is P-256, because
-// browsers refuse Ed25519. names are further names of this machine; its own and
-// its addresses come by themselves. log may be nil.
+// LANCertificate loads or creates the certificate in dir/lan.pem (mode 0600), reusing an
+// existing key. The key is P-256 because browsers reject Ed25519. The certificate covers names
+// and this machine's own name and addresses. log may be nil.
 func LANCertificate(dir string, names []string, log *slog.Logger) (*LANCert, error) {
 	return openLANCert(dir, names, log, ownIPs, time.Now)
 }
@@ -79,9 +76,8 @@ func openLANCert(dir string, names []string, log *slog.Logger, own func() []net.
 	return c, nil
 }
 
-// fit makes the certificate again when it does not stand for a name or address of
-// this machine. A file that cannot be written costs the next start a new key and
-// is told to the log; the pages are served all the same.
+// refresh reissues the certificate if it lacks one of this machine's names or addresses.
+// Failure to save it is only logged; the next start may then use a new key.
 func (c *LANCert) fit() error {
 	c.looked = c.now()
 	names, ips := append(slices.Clone(c.names), machineNames()...), c.own()
@@ -104,12 +100,12 @@ func (c *LANCert) fit() error {
 		return err
 	}
 	if err := vfs.WriteFileAtomic(vfs.OS, c.file, b, 0o600); err != nil {
-		c.log.Error("localui: the LAN certificate is not kept", "error", err)
+		c.log.Error("localui: cannot save the LAN certificate", "error", err)
 	}
 	return nil
 }
 
-// GetCertificate is for tls.Config.
+// GetCertificate implements tls.Config.GetCertificate.
 func (c *LANCert) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	cert, err := c.current()
 	return &cert, err
@@ -126,20 +122,20 @@ func (c *LANCert) current() (tls.Certificate, error) {
 	return c.cert, nil
 }
 
-// Config is a server's TLS configuration with this certificate.
+// Config returns a server TLS configuration that uses the certificate.
 func (c *LANCert) Config() *tls.Config {
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: c.GetCertificate}
 }
 
-// Fingerprint is that of the certificate as it is now, which browsers show; it
-// changes with the addresses.
+// Fingerprint returns the fingerprint of the current certificate, as browsers show it. It
+// changes when the certificate is reissued.
 func (c *LANCert) Fingerprint() string {
-	cert, _ := c.current() // the one there was still serves
+	cert, _ := c.current() // on error, the previous certificate is returned
 	return fingerprint(cert.Leaf)
 }
 
-// KeyFingerprint is the SHA-256 of the public key (SubjectPublicKeyInfo), which
-// some browsers show beside the certificate's; it stays.
+// KeyFingerprint returns the SHA-256 of the public key (SubjectPublicKeyInfo), which does not
+// change when the certificate is reissued.
 func (c *LANCert) KeyFingerprint() string {
 	der, err := x509.MarshalPKIXPublicKey(c.key.Public())
 	if err != nil {
@@ -148,8 +144,8 @@ func (c *LANCert) KeyFingerprint() string {
 	return Fingerprint(der)
 }
 
-// LANAddresses are where the pages are on the LAN at a port: by address, and by
-// this machine's name last, because not every phone looks up .local.
+// LANAddresses returns this machine's HTTPS URLs on the LAN for port. IP addresses come first,
+// because some phones cannot resolve .local names.
 func LANAddresses(port string) []string {
 	var out []string
 	at := func(host string) {
@@ -169,9 +165,8 @@ func LANAddresses(port string) []string {
 	return out
 }
 
-// ownIPs are the IPv4 addresses by which others on the LAN reach this machine,
-// the one of the way out first, then those of private networks. IPv6 is left out: its addresses change by the
-// day, and nobody types them.
+// ownIPs returns this machine's IPv4 addresses: the outbound one first, then private ones, then
+// the rest. IPv6 addresses change daily and are too long to type.
 func ownIPs() []net.IP {
 	list, err := net.Interfaces()
 	if err != nil {
@@ -205,9 +200,8 @@ func ownIPs() []net.IP {
 	return all[:min(len(all), maxLANIPs)]
 }
 
-// wayOut is the address this machine would use towards the rest of the world,
-// which is the one on the LAN where it has several; nil without a route. Nothing
-// is sent: 192.0.2.1 is nobody's (RFC 5737).
+// outboundIP returns the source address of the default route, or nil. It sends no packet;
+// 192.0.2.1 is a documentation address (RFC 5737).
 func wayOut() net.IP {
 	conn, err := net.Dial("udp4", "192.0.2.1:9")
 	if err != nil {
@@ -228,9 +222,8 @@ func notFirst(ip, way net.IP) int {
 	return 1
 }
 
-// machineNames are this machine's own name, and the same below .local; none when
-// it has no usable name. Only the first label counts: a LAN may tell a machine
-// any domain.
+// machineNames returns the first label of the host name, with and without .local, or nil if it
+// is unusable. The domain is ignored because the LAN can assign any.
 func machineNames() []string {
 	name, err := os.Hostname()
 	if err != nil {

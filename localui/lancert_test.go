@@ -19,8 +19,8 @@ import (
 	"time"
 )
 
-// TestLANCertificateFollowsTheAddresses: a new address makes a new certificate
-// under the same key; one that goes and comes back makes none.
+// TestLANCertificateFollowsTheAddresses checks that a new address reissues the certificate with
+// the same key, and a returning address does not.
 func TestLANCertificateFollowsTheAddresses(t *testing.T) {
 	dir := t.TempDir()
 	now := time.Date(2027, 3, 20, 2, 0, 0, 0, time.UTC)
@@ -74,7 +74,7 @@ func TestLANCertificateFollowsTheAddresses(t *testing.T) {
 	}
 }
 
-// oldPair puts a lan.pem into dir that stands for one name alone.
+// oldPair writes a lan.pem that covers only name.
 func oldPair(t *testing.T, dir, name string) *x509.Certificate {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -96,8 +96,7 @@ func oldPair(t *testing.T, dir, name string) *x509.Certificate {
 	return pair.Leaf
 }
 
-// TestLANCertificateServesOverTLS: a real handshake, with the key of an older pair
-// whose certificate does not fit any more.
+// TestLANCertificateServesOverTLS does a handshake with the key of an outdated certificate.
 func TestLANCertificateServesOverTLS(t *testing.T) {
 	dir := t.TempDir()
 	old := oldPair(t, dir, "cu.lan")
@@ -133,8 +132,8 @@ func TestLANCertificateServesOverTLS(t *testing.T) {
 	}
 }
 
-// TestOwnAddressIsAnswered: the address a request came in at and the machine's
-// own name need not be configured; everybody else's are refused still.
+// TestGuardAcceptsOwnAddress checks that the local address and host name need no configuration,
+// and that other hosts are rejected.
 func TestOwnAddressIsAnswered(t *testing.T) {
 	h := Guard(nil, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	name, err := os.Hostname()

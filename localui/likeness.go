@@ -2,7 +2,7 @@ package localui
 
 import "tramxa/appliance/match"
 
-// Reasons words what speaks for two records being of one person, and what against.
+// Reasons returns the localized reasons for and against two records being the same person.
 func (w Words) Reasons(list []match.Reason) (pro, against []string) {
 	for _, why := range list {
 		if why.Against() {
@@ -14,7 +14,7 @@ func (w Words) Reasons(list []match.Reason) (pro, against []string) {
 	return pro, against
 }
 
-// MaskEnd is Mask for a number of which only the end may be at hand.
+// MaskEnd is like Mask for a number that may already be cut to its last digits.
 func MaskEnd(s string) string {
 	if s == "" {
 		return ""

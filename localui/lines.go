@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// PersonLine is a person in a list: numbers are masked there.
+// PersonLine is a person formatted for a list, with the identity number masked.
 type PersonLine struct {
 	ID       string
 	Href     string
@@ -19,19 +19,19 @@ type PersonLine struct {
 	Relation string
 	Number   string
 	Head     bool
-	State    string // "", or why not in the book
-	Home     string // hộ số with area
+	State    string // "", or why the person left the register
+	Home     string // area and household number
 	HomeHref string
-	First    bool // the caret stands here when the page comes
+	First    bool // has the initial focus
 }
 
-// PersonLine is a person as one line shows her.
+// PersonLine formats p for a list.
 func (w Words) PersonLine(p *population.Person, today population.Date) PersonLine {
 	return PersonLine{ID: p.ID.String(), Href: "/nguoi/" + p.ID.String(), Name: p.Name, Sex: w.Sex(p.Sex), Born: w.Date(p.Born),
 		Age: w.age(p, today), Relation: w.Code("relation", p.Relation), Number: Mask(p.Number), State: w.state(p)}
 }
 
-// state says in a word why somebody is not in the book any more.
+// state returns why p is no longer in the register, or "".
 func (w Words) state(p *population.Person) string {
 	switch {
 	case p.Dead:
@@ -71,7 +71,7 @@ func (w Words) age(p *population.Person, today population.Date) string {
 	return "~" + strconv.Itoa(max)
 }
 
-// ShortPerson names a person where there is little room.
+// ShortPerson returns p's name, year of birth and relation to the head.
 func (w Words) ShortPerson(p *population.Person) string {
 	s := p.Name
 	if p.Born.Year != 0 {
@@ -83,9 +83,9 @@ func (w Words) ShortPerson(p *population.Person) string {
 	return s
 }
 
-// AreaName is how an area is called: its number and its name.
+// AreaName returns an area's display name: its number and hamlet.
 func (w Words) AreaName(a *population.Area) string {
-	if a.Number == 0 && a.Hamlet != "" { // of a list that names hamlets only
+	if a.Number == 0 && a.Hamlet != "" { // imported from a list that names only hamlets
 		return a.Hamlet
 	}
 	s := w.Text("area.name", "n", a.Number)
@@ -95,10 +95,10 @@ func (w Words) AreaName(a *population.Area) string {
 	return s
 }
 
-// HouseholdLine is a household in a list or above a form.
+// HouseholdLine is a household formatted for a list or a form's heading.
 type HouseholdLine struct {
 	ID, Href string
-	Number   string // hộ số
+	Number   string // household number (hộ số)
 	Area     string
 	AreaNo   uint32
 	Address  string
@@ -107,7 +107,7 @@ type HouseholdLine struct {
 	Members  int
 }
 
-// HouseholdLine is a household as one line shows it.
+// HouseholdLine formats h for a list.
 func (w Words) HouseholdLine(v rules.View, h *population.Household) HouseholdLine {
 	l := HouseholdLine{ID: h.ID.String(), Href: "/ho/" + h.ID.String(), Number: h.Number.String(), Address: h.Address, Closed: h.Closed}
 	if a := v.Area(h.Area); a != nil {
@@ -119,7 +119,7 @@ func (w Words) HouseholdLine(v rules.View, h *population.Household) HouseholdLin
 	return l
 }
 
-// HomeName names a household in a few characters: "3-12".
+// HouseholdLabel returns a household's area number and its own, such as "3-12".
 func HomeName(v rules.View, h *population.Household) string {
 	if a := v.Area(h.Area); a != nil {
 		return strconv.FormatUint(uint64(a.Number), 10) + "-" + h.Number.String()
@@ -127,7 +127,7 @@ func HomeName(v rules.View, h *population.Household) string {
 	return h.Number.String()
 }
 
-// InHousehold is PersonLine with the number of the household she lives in.
+// InHousehold is like PersonLine but also fills in the person's household.
 func (w Words) InHousehold(v *register.View, p *population.Person, today population.Date) PersonLine {
 	l := w.PersonLine(p, today)
 	if h := v.Household(p.Household()); h != nil && p.Active() {

@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// Languages in the order in which they are offered; the first is the default.
+// Languages lists the supported languages. The first is the default.
 var Languages = []string{"vi", "en"}
 
-// Locale is the strings of one language by key.
+// Locale maps keys to the texts of one language.
 type Locale map[string]string
 
-// LoadLocales reads every language. A key that one language has and another
-// has not is an error: a page is never half translated.
+// LoadLocales reads the texts of every language. It returns an error if a key is missing in any
+// language.
 func LoadLocales() (map[string]Locale, error) {
 	all := make(map[string]Locale, len(Languages))
 	for _, lang := range Languages {
@@ -55,9 +55,8 @@ func (l Locale) add(_ string, data []byte) error {
 	return nil
 }
 
-// Text returns the string of key with {name} replaced from args, which are
-// name, value, name, value … A key that is missing is shown as itself, so that
-// a page never breaks over a word; a test keeps that from happening.
+// Text returns the text for key with each {name} replaced from args, which alternate names and
+// values. If key is missing it returns key.
 func (l Locale) Text(key string, args ...any) string {
 	s, ok := l[key]
 	if !ok {
@@ -69,12 +68,12 @@ func (l Locale) Text(key string, args ...any) string {
 	return s
 }
 
-// LangCookie remembers the language somebody chose.
+// LangCookie is the cookie that stores the user's language.
 const LangCookie = "lang"
 
-// Language returns the language asked for: the query wins and is remembered,
-// then the cookie, then Vietnamese. The browser's own preference is not asked:
-// PCs of a commune are often set to English by whoever installed them.
+// Language returns the request's language: from the lang query parameter, which it stores in a
+// cookie, else from the cookie, else Vietnamese. It ignores Accept-Language because commune PCs
+// are often set to English.
 func Language(w http.ResponseWriter, r *http.Request) string {
 	if lang := Known(r.URL.Query().Get("lang")); lang != "" {
 		http.SetCookie(w, &http.Cookie{Name: LangCookie, Value: lang, Path: "/", MaxAge: 365 * 24 * 3600,
@@ -89,7 +88,7 @@ func Language(w http.ResponseWriter, r *http.Request) string {
 	return Languages[0]
 }
 
-// Known is lang where the pages speak it, else "".
+// SupportedLanguage returns lang if it is in Languages, and "" otherwise.
 func Known(lang string) string {
 	for _, l := range Languages {
 		if l == lang {

@@ -13,10 +13,9 @@ import (
 	"tramxa/appliance/auth"
 )
 
-// CookieName: over TLS the browser itself keeps the cookie to this host and to
-// TLS by the prefix; on 127.0.0.1 in the clear there is none of that. Cookies do
-// not know of ports, so the name tells a station from a hub on the same machine:
-// a login to one must not end that to the other.
+// CookieName returns the name of the session cookie. Over TLS it has the __Host- prefix. Over
+// plain HTTP it includes the port, because browsers share cookies between ports and a station
+// and a hub may run on one machine.
 func CookieName(r *http.Request, practice bool) string {
 	name := "tramxa"
 	if r.TLS != nil {
@@ -24,16 +23,17 @@ func CookieName(r *http.Request, practice bool) string {
 	} else if _, port, err := net.SplitHostPort(r.Host); err == nil && port != "" {
 		name += "-" + port
 	}
-	if practice { // has a login of its own
+	if practice { // the practice commune has its own session
 		name += "-tap"
 	}
 	return name
 }
 
-// CookieName is that of this site's logins.
+// CookieName returns the name of the site's session cookie.
 func (s *Site) CookieName(r *http.Request) string { return CookieName(r, s.Entered) }
 
-// SetSession gives the browser its login for the real book or the practice commune; "" takes it away.
+// SetSession sets the session cookie for the real register or the practice commune. An empty
+// token deletes the cookie.
 func SetSession(w http.ResponseWriter, r *http.Request, practice bool, token string) {
 	c := &http.Cookie{Name: CookieName(r, practice), Value: token, Path: "/", HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode}
 	if token == "" {
@@ -42,7 +42,7 @@ func SetSession(w http.ResponseWriter, r *http.Request, practice bool, token str
 	http.SetCookie(w, c)
 }
 
-// session returns the login session of a request and counts as a sign of life.
+// session returns the request's session and resets its idle timer.
 func (s *Site) session(r *http.Request) (string, auth.Session, error) {
 	c, err := r.Cookie(s.CookieName(r))
 	if err != nil {
@@ -55,17 +55,17 @@ func (s *Site) session(r *http.Request) (string, auth.Session, error) {
 	return c.Value, sess, err
 }
 
-// firstLogin carries the head's login from the setup to the login page of the
-// same browser, for the few minutes that lie between.
+// firstLogin is a short-lived cookie that passes the head's login name from the setup to the
+// login page.
 const firstLogin = "tramxa-truong-tram"
 
-// SetFirstLogin lets the first login page know the name that was just chosen.
+// SetFirstLogin sets a cookie that prefills the login page with login.
 func SetFirstLogin(w http.ResponseWriter, r *http.Request, login string) {
 	http.SetCookie(w, &http.Cookie{Name: firstLogin, Value: login, Path: "/dang-nhap", MaxAge: 600, HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode})
 }
 
-// forgetFirstLogin ends what setFirstLogin set: who has logged in once needs it no
-// more, and it tells whoever uses the browser next a login.
+// forgetFirstLogin deletes the cookie of SetFirstLogin, so that the browser's next user does
+// not see the name.
 func forgetFirstLogin(w http.ResponseWriter, r *http.Request) {
 	if _, err := r.Cookie(firstLogin); err != nil {
 		return
@@ -73,7 +73,7 @@ func forgetFirstLogin(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, &http.Cookie{Name: firstLogin, Path: "/dang-nhap", MaxAge: -1, HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode})
 }
 
-// knownLogin is what the login page fills in: "" but after a setup.
+// knownLogin returns the name set by SetFirstLogin, or "".
 func knownLogin(r *http.Request) string {
 	if c, err := r.Cookie(firstLogin); err == nil && LoginFormed(c.Value) {
 		return c.Value
@@ -81,7 +81,7 @@ func knownLogin(r *http.Request) string {
 	return ""
 }
 
-// From is the address of the machine that asks.
+// ClientIP returns the client's address without the port.
 func From(r *http.Request) string {
 	from, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
@@ -106,9 +106,8 @@ func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (token string, s
 	return token, sess, nil
 }
 
-// doorBody is the login page. Kept are the fields of a form sent after the
-// login session had ended; they go along with the login and the form is then
-// handled as if nothing had happened.
+// loginBody is the data of the login page. Kept holds the fields of a form posted after its
+// session expired; they are posted again with the login.
 type doorBody struct {
 	Action string
 	Login  string
@@ -116,10 +115,10 @@ type doorBody struct {
 	Next   string
 	Kept   []KeptField
 	Ended  bool
-	Hub    bool // the code of a second factor is asked too
+	Hub    bool // also ask for the second factor
 }
 
-// KeptField is a field of a form that is sent again.
+// HiddenField is a form field that a page posts again unchanged.
 type KeptField struct{ Name, Value string }
 
 func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
@@ -149,8 +148,8 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, LocalPath(r.PostForm.Get("next")), http.StatusSeeOther)
 }
 
-// door writes the login page after a failure, or in answer to a form sent
-// without a login; kept are that form's fields.
+// writeLoginPage writes the login page after a failed login or a post without a session. kept
+// holds the posted fields.
 func (s *Site) door(w http.ResponseWriter, r *http.Request, lang string, cause error, kept url.Values) error {
 	l := Words{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
@@ -174,13 +173,13 @@ func (s *Site) door(w http.ResponseWriter, r *http.Request, lang string, cause e
 	return s.Write(w, status, "login", s.bare(r, lang, l.Text("login.title"), body))
 }
 
-// keepable: only what is written into the book is kept; forms with passwords in
-// them are filled in again.
+// isReplayable reports whether a form posted to path is reposted after login. Only register
+// forms are, never forms with passwords.
 func keepable(path string) bool {
 	return strings.HasPrefix(path, "/ghi/") || strings.HasPrefix(path, "/dinh-chinh/") || strings.HasPrefix(path, "/huy/")
 }
 
-// keptFields lists the fields of a form but for the login's own.
+// hiddenFields returns a form's fields except the credentials.
 func keptFields(form url.Values) []KeptField {
 	var out []KeptField
 	for name, values := range form {
@@ -200,15 +199,14 @@ func (s *Site) logout(w http.ResponseWriter, r *http.Request) {
 		s.Auth.Logout(c.Value)
 	}
 	SetSession(w, r, s.Entered, "")
-	if s.Entered { // and out of the real book: who logs out is gone from both
+	if s.Entered { // log out of the real register too
 		http.Redirect(w, r, "/dang-xuat", http.StatusTemporaryRedirect)
 		return
 	}
 	http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 }
 
-// LocalPath returns where to go after the login: a path of this site, never
-// another address.
+// LocalPath returns next if it is a safe redirect target within this site, and "/" otherwise.
 func LocalPath(next string) string {
 	u, err := url.Parse(next)
 	if err != nil || u.Scheme != "" || u.Host != "" || !strings.HasPrefix(u.Path, "/") || strings.HasPrefix(next, "//") ||
@@ -218,12 +216,12 @@ func LocalPath(next string) string {
 	return next
 }
 
-// FirstAccount is what the page of the first start asks for.
+// FirstAccount is the input of the form that creates the first account.
 type FirstAccount struct{ Name, Login, Password string }
 
 type firstBody struct {
 	FirstAccount
-	Far   bool // from another machine: the code on the station's screen is asked
+	Far   bool // remote client: ask for the code on the station's screen
 	Error string
 	Min   int
 	Key   func(string) string // see Site.key
@@ -297,8 +295,8 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, "/", http.StatusSeeOther)
 }
 
-// foundOnce makes the first account, one request at a time: of two sent at once
-// (a button pressed twice) the second finds it made, and goes on to the login.
+// createFirstAccountOnce creates the first account unless one exists. It serializes requests,
+// so that after a double click the second just logs in.
 func (s *Site) foundOnce(ctx context.Context, f FirstAccount) error {
 	s.founding.Lock()
 	defer s.founding.Unlock()
@@ -308,8 +306,8 @@ func (s *Site) foundOnce(ctx context.Context, f FirstAccount) error {
 	return s.Found(ctx, f)
 }
 
-// mayFound: the first account is made by somebody at this machine, or who reads
-// the code from its screen.
+// mayCreateFirstAccount reports whether the request is from loopback or has the code shown on
+// this machine's screen.
 func (s *Site) mayFound(r *http.Request) bool {
 	if FromHere(r) {
 		return true
@@ -318,7 +316,7 @@ func (s *Site) mayFound(r *http.Request) bool {
 	return s.code != "" && subtle.ConstantTimeCompare([]byte(given), []byte(s.code)) == 1
 }
 
-// SayError is an error that is said to the user in her language.
+// UserError is an error with a localized message for the user.
 type SayError struct{ In func(Words) string }
 
 func (*SayError) Error() string { return "refused" }

@@ -30,7 +30,8 @@ func TestFirstAccountIsMadeOnceHere(t *testing.T) {
 	}
 }
 
-// TestTheLoginOfTheSetupIsForgotten: the login page fills it in until it was used.
+// TestPrefilledLoginIsClearedAfterUse checks that the login from the setup is prefilled until
+// the first successful login.
 func TestTheLoginOfTheSetupIsForgotten(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddAccount("nam")
@@ -63,7 +64,7 @@ func TestTheLoginOfTheSetupIsForgotten(t *testing.T) {
 	}
 }
 
-// TestFirstAccountPressedTwice: both answers lead in, and there is one account.
+// TestFirstAccountPressedTwice checks that concurrent posts all succeed and create one account.
 func TestFirstAccountPressedTwice(t *testing.T) {
 	w := pagetest.New(t)
 	form := url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {pagetest.Password}, "again": {pagetest.Password}}

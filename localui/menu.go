@@ -2,7 +2,7 @@ package localui
 
 import "strings"
 
-// MenuItem is a page that the menu leads to, or a group of pages.
+// MenuItem is a menu entry for a page or a group of pages.
 type MenuItem struct {
 	Href, Label string
 	Here        bool

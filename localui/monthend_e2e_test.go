@@ -15,8 +15,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestFromTheLastSlipToTheLetter: when the slips are in, the signed report and its letter
-// are a few clicks away. The officer's own words in the letter are not counted.
+// TestMonthEndClickBudget limits the clicks from the last slip to the signed report and its
+// cover letter. Free text in the letter is not counted.
 func TestFromTheLastSlipToTheLetter(t *testing.T) {
 	const mostClicks, mostKeys = 7, 0
 	h := browsertest.Start(t, browsertest.Options{}).Open("")

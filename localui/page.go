@@ -43,21 +43,21 @@ func eachFile(pattern string, fn func(name string, data []byte) error) error {
 	return nil
 }
 
-// Page is what every template gets; Body is the page's own.
+// Page is the data passed to every template. Body holds the page-specific data.
 type Page struct {
 	Lang, OtherLang, LangHref string
 	Title                     string
 	Place                     string
 	Practice                  bool
-	Entered                   bool // the practice commune, with a way back to the real book
+	Entered                   bool // in the practice commune, with a link back to the real register
 	User                      userView
 	Menu                      []MenuItem
-	More                      bool // the phone has a page for the rest of the menu
+	More                      bool // phones need the page for the rest of the menu
 	Search                    bool
 	Query                     string
 	Pill                      Pill
 	Alert                     Link // a warning above the page; the zero value is none
-	Live                      bool // the pill is kept live
+	Live                      bool // the script keeps the pill up to date
 	Body                      any
 }
 
@@ -67,14 +67,14 @@ type userView struct {
 	Name   string
 }
 
-// Renderer holds the templates, once for each language.
+// Renderer holds the parsed templates of each language.
 type Renderer struct {
 	Locales map[string]Locale
 	Assets  *assets
 	sets    map[string]map[string]*template.Template // language → page → templates
 }
 
-// TheRenderer is the one for all pages of the process: what it holds never changes.
+// SharedRenderer returns the process's Renderer, which is immutable.
 var TheRenderer = sync.OnceValues(newRenderer)
 
 func newRenderer() (*Renderer, error) {
@@ -128,13 +128,12 @@ func parsePages(lang string, l Locale, a *assets) (map[string]*template.Template
 	return set, nil
 }
 
-// Write sends a page. It is made whole before the first byte goes out, so that
-// an error never leaves half a page.
+// Write renders a page and sends it. If rendering fails, nothing is sent.
 func (r *Renderer) Write(w http.ResponseWriter, status int, name string, p Page) error {
 	return r.WritePart(w, status, name, "layout", p.Lang, p)
 }
 
-// WritePart sends one named part of a page's templates.
+// WritePart is like Write but renders only the template named part.
 func (r *Renderer) WritePart(w http.ResponseWriter, status int, name, part, lang string, data any) error {
 	t := r.sets[lang][name]
 	if t == nil {

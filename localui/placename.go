@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// PlaceOf is what the pages call a place unless somebody types another name.
+// StationName returns the default name of the station of an administrative unit.
 func PlaceOf(unitName string) string {
 	if unitName == "" {
 		return ""
@@ -26,10 +26,9 @@ const placeBegin = "Trạm y tế "
 
 var unitKinds = []string{"Xã ", "Phường ", "Đặc khu "}
 
-// UnitOf is placeOf the other way: the name of the unit in that of a place; "" when
-// it is named another way.
+// UnitName is the inverse of StationName. It returns "" if the name has another form.
 func UnitOf(place string) string {
-	rest := strings.TrimPrefix(CleanLine(place), placeBegin) // or only the unit is named
+	rest := strings.TrimPrefix(CleanLine(place), placeBegin) // the prefix is optional
 	r, size := utf8.DecodeRuneInString(rest)
 	name := string(unicode.ToUpper(r)) + rest[size:]
 	for _, kind := range unitKinds {
@@ -40,13 +39,13 @@ func UnitOf(place string) string {
 	return ""
 }
 
-// IsDigits reports whether s is a number without a sign.
+// IsDigits reports whether s is a non-empty string of ASCII digits.
 func IsDigits(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
-// CleanLine is one line of text as it is kept: composed, spaces squeezed.
+// CleanLine converts s to NFC and collapses white space. For invalid UTF-8 it returns "\x00".
 func CleanLine(s string) string {
 	if !utf8.ValidString(s) {
-		return "\x00" // no place and no name is that
+		return "\x00" // fails every later validation
 	}
 	return strings.Join(strings.Fields(norm.NFC.String(s)), " ")
 }

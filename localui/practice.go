@@ -2,13 +2,13 @@ package localui
 
 import "net/http"
 
-// tapField marks the forms of the practice commune: which book a browser is in is
-// a matter of its cookies, which change for all its tabs at once, and a form
-// opened before must not be written into the other book.
+// practiceField marks forms of the practice commune. Cookies switch all tabs between the
+// practice and the real register at once, and a form opened before a switch must not be saved
+// in the wrong one.
 const tapField = "_tap"
 
-// ownForm reports whether what is sent was opened in this book. Suggestions and
-// checks write nothing.
+// ownForm reports whether a posted form was opened in this site's register. Suggestions and
+// checks write nothing and always pass.
 func (s *Site) ownForm(r *http.Request) bool {
 	if r.Method != http.MethodPost || r.URL.Path == "/goi-y" || r.URL.Path == "/kiem-tra" {
 		return true

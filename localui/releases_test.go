@@ -14,8 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// shelf is releases in memory: there is no hub in this package's tests, the
-// command's tests have one.
+// fakeReleases holds releases in memory. The tests of cmd/tramxa use a real hub.
 type shelf struct {
 	list []hubpages.ReleaseLine
 	set  []string
@@ -46,8 +45,7 @@ func invented() *shelf {
 	}}
 }
 
-// TestReleasesPage: what stands where, why one was stopped, and the buttons that
-// go with each state.
+// TestReleasesPage checks each release's ring, halt reason and buttons.
 func TestReleasesPage(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	s := invented()

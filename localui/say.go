@@ -2,20 +2,20 @@ package localui
 
 import "tramxa/appliance/lib/i18n"
 
-// Progress takes how far a long work has come; total 0: not known. It may be
-// called as often as one likes.
+// Progress is a callback that reports the progress of a long task. total is 0 if unknown. It is
+// cheap to call often.
 type Progress func(stage i18n.Text, done, total int64)
 
-// Section is a part of a list of facts about a machine, for page and paper.
+// Section is a titled group of rows in a machine's status report, on a page or in print.
 type Section struct {
 	Title i18n.Text
 	Rows  []Row
 }
 
-// Row is a fact with its judgement.
+// Row is one labeled value in a Section, with its rating.
 type Row struct {
 	Label, Value i18n.Text
-	State        string    // "good", "warn", "bad" or "": no judgement
+	State        string    // "good", "warn", "bad", or "" for no rating
 	Hint         i18n.Text // what to do; may be empty
 }
 
@@ -27,10 +27,10 @@ type SectionView struct {
 
 type rowView struct{ Label, Value, State, Sign, Hint string }
 
-// RowSigns stand beside a judgement, so that it is not told by colour alone.
+// RowSigns maps each Row.State to a symbol, so that color is not the only cue.
 var RowSigns = map[string]string{"good": "✓", "warn": "⚠", "bad": "✕"}
 
-// Sections words sections for a page; bad says that a row is judged so.
+// Sections localizes list. bad reports whether any row has the state "bad".
 func (w Words) Sections(list []Section) (out []SectionView, bad bool) {
 	for _, s := range list {
 		sv := SectionView{Title: s.Title.In(w.Lang)}

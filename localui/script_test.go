@@ -13,9 +13,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestScriptInABrowser: what script adds works in a real browser under the
-// page's own policy: findings on leaving a field, the draft after a reload, the
-// live pill, search while typing.
+// TestScriptInABrowser tests the script under the pages' Content-Security-Policy: validation on
+// blur, drafts after a reload, the live status and search suggestions.
 func TestScriptInABrowser(t *testing.T) {
 	b := browsertest.Start(t, browsertest.Options{})
 	part := func(name string, do func(*testing.T, *browsertest.Browser)) {
@@ -73,8 +72,8 @@ func TestScriptInABrowser(t *testing.T) {
 	h.Until(`document.querySelector("#hits").textContent`, "Trần Thị Bình")
 }
 
-// sheetInABrowser: a full group leads on, several pasted at once are
-// shared out, and one that is corrected keeps the caret.
+// sheetInABrowser checks that a full code group advances the focus, a pasted code fills all
+// groups, and a correction keeps the caret.
 func sheetInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("truong-tram")
@@ -101,8 +100,7 @@ func sheetInABrowser(t *testing.T, b *browsertest.Browser) {
 	h.Until(box("1")+" + '|' + "+box("2"), "AXBC12|D")
 }
 
-// heldKeyInABrowser: Enter held down does not run through pages; pressed again it
-// goes on.
+// heldKeyInABrowser checks that holding Enter submits only one page.
 func heldKeyInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("dong-ho")
@@ -121,7 +119,7 @@ func heldKeyInABrowser(t *testing.T, b *browsertest.Browser) {
 	h.At("/cai-dat/noi-tinh", "form")
 }
 
-// filledInABrowser: what is filled in and has the focus is typed over.
+// filledInABrowser checks that typing replaces a prefilled, focused value.
 func filledInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("don-vi")
@@ -133,8 +131,8 @@ func filledInABrowser(t *testing.T, b *browsertest.Browser) {
 	h.Until(`"|" + document.activeElement.value + "|"`, "|21/03/2027|")
 }
 
-// leftOutInABrowser: from the summary of a form that was refused a key leads into the
-// field that was left out, and a digit answers there.
+// leftOutInABrowser checks that a key leads from the error summary to the missing field, and
+// that a digit selects an option there.
 func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
 	_, _, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/sinh?ho=" + ids[0].String() })
 	h.At("/ghi/sinh", "#form")
@@ -163,8 +161,8 @@ func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
 	h.Until(`document.querySelector("[name='child.sex']:checked").value`, "female")
 }
 
-// deadHeadInABrowser: who follows a head who died is proposed and seen, and the death
-// is taken back by its reason and Enter.
+// deadHeadInABrowser checks that the page suggests a successor for a dead head, and that the
+// death can be annulled by keyboard.
 func deadHeadInABrowser(t *testing.T, b *browsertest.Browser) {
 	w, ids, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/chet?nguoi=" + ids[1].String() })
 	h.At("/ghi/chet", "#form")

@@ -81,8 +81,7 @@ func newFirstStart(t testing.TB, tune func(*setuppages.Options)) *firstStart {
 	return f
 }
 
-// restart begins the program anew: what is not kept is gone. The browser is new
-// too.
+// restart simulates a restart of the program and the browser.
 func (f *firstStart) restart() {
 	f.Station.T.Helper()
 	h, err := setuppages.New(f.o)
@@ -94,7 +93,7 @@ func (f *firstStart) restart() {
 	f.Browser = f.Station.NewBrowser()
 }
 
-// steps are right answers to every step.
+// goodAnswers returns valid input for every step.
 func goodAnswers() []struct {
 	slug string
 	form url.Values
@@ -114,7 +113,7 @@ func goodAnswers() []struct {
 	}
 }
 
-// proof types the two groups that the page asks for.
+// proof returns the two groups of the recovery code that the page asks for.
 func proof(page pagetest.Response) url.Values {
 	groups := strings.Split(recoveryCode, "-")
 	f := url.Values{}
@@ -130,7 +129,7 @@ func proof(page pagetest.Response) url.Values {
 	return f
 }
 
-// through takes the steps up to and with the one named.
+// through completes the steps up to and including last.
 func (f *firstStart) through(last string) pagetest.Response {
 	f.Station.T.Helper()
 	var page pagetest.Response
@@ -170,8 +169,8 @@ func TestSetupGoesThrough(t *testing.T) {
 	}
 }
 
-// TestSetupIsResumed: after each step the program may be started again, and the
-// way goes on where it stood; only the password is asked once more.
+// TestSetupIsResumed restarts after each step. The setup must resume there and ask again only
+// for the password.
 func TestSetupIsResumed(t *testing.T) {
 	f := newFirstStart(t, nil)
 	steps := goodAnswers()
@@ -207,7 +206,7 @@ func TestSetupIsResumed(t *testing.T) {
 	}
 }
 
-// TestSetupKeepsNoSecret: what is saved has neither password nor recovery code.
+// TestSetupKeepsNoSecret checks that the saved state contains neither password nor recovery code.
 func TestSetupKeepsNoSecret(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("phieu")
@@ -228,8 +227,7 @@ func TestSetupKeepsNoSecret(t *testing.T) {
 	}
 }
 
-// TestSetupStepsAreNotJumpedOver: pages beyond the open one lead back to it, and
-// answers to them are not taken.
+// TestSetupStepsCannotBeSkipped checks that later steps redirect to the current one and ignore posts.
 func TestSetupStepsAreNotJumpedOver(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("dong-ho")
@@ -251,8 +249,8 @@ func TestSetupStepsAreNotJumpedOver(t *testing.T) {
 	f.Post("/cai-dat/xong", nil)
 }
 
-// TestSetupFinishesOnce: two presses at once make one station; a failed one
-// keeps what was typed but the password.
+// TestSetupFinishesOnce checks that concurrent posts create one station, and that a failure
+// keeps all input except the password.
 func TestSetupFinishesOnce(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("phieu")
@@ -302,8 +300,7 @@ func TestSetupFinishesOnce(t *testing.T) {
 	}
 }
 
-// TestEverySetupPage: every page of the way in both languages is whole, small and
-// carries the headers.
+// TestEverySetupPage checks the markup, size and headers of every setup page in both languages.
 func TestEverySetupPage(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Machine = machineFacts
@@ -336,8 +333,7 @@ func TestEverySetupPage(t *testing.T) {
 	}
 }
 
-// TestATabLeftFromTheSetupGoesOn: the station that took the setup's place knows
-// its addresses.
+// TestSetupURLRedirectsAfterSetup checks that a tab left on a setup page reaches the login.
 func TestATabLeftFromTheSetupGoesOn(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	if page := w.NewBrowser().Get("/cai-dat/xong").Is(http.StatusOK); !strings.HasPrefix(page.Path, "/dang-nhap") {
@@ -345,8 +341,8 @@ func TestATabLeftFromTheSetupGoesOn(t *testing.T) {
 	}
 }
 
-// TestLoginIsFilledInAfterTheSetup: the browser that made the station need not
-// type the login again; another one knows nothing of it.
+// TestLoginIsFilledInAfterTheSetup checks that only the browser that ran the setup gets the
+// login prefilled.
 func TestLoginIsFilledInAfterTheSetup(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("du-lieu")

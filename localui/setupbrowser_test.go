@@ -18,10 +18,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestFromStickToFirstBirth goes through the setup with keys alone, in a real
-// browser, with what a stick knows beforehand; then a real station takes its
-// place and the first birth is recorded. It prints what had to be done. On the
-// booted image package boottest goes the same way.
+// TestSetupToFirstBirthByKeyboard completes a prefilled setup in a browser by keyboard, records
+// a birth and logs the keystrokes. Package boottest does the same on the booted image.
 func TestFromStickToFirstBirth(t *testing.T) {
 	var w *pagetest.Station
 	var serving atomic.Value // of handlers

@@ -9,8 +9,8 @@ import (
 	"tramxa/localui/setuppages"
 )
 
-// TestSetupFromAnotherMachine: only over TLS, only with the code; wrong codes
-// make the address wait and have a budget together.
+// TestSetupFromAnotherMachine checks that remote setup needs TLS and the code, and that wrong
+// codes are limited per address and in total.
 func TestSetupFromAnotherMachine(t *testing.T) {
 	f := newFirstStart(t, nil)
 	far := func(method, path, body, from string, cookies ...*http.Cookie) *httptest.ResponseRecorder {

@@ -9,8 +9,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestSetupRefusesNonsense: each wrong field gets its own sentence beside it and
-// keeps what was typed.
+// TestSetupRejectsInvalidInput checks that each invalid field shows its own message and keeps
+// its value.
 func TestSetupRefusesNonsense(t *testing.T) {
 	f := newFirstStart(t, nil)
 	long := strings.Repeat("dài ", 200)

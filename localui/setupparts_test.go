@@ -18,8 +18,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestClockIsConfirmedOrCorrected: as shown it is right; otherwise it is set or
-// remembered, and a day off is said once.
+// TestClockIsConfirmedOrCorrected checks that a corrected time sets the clock or is stored as
+// an offset, and that an error of a day causes one warning.
 func TestClockIsConfirmedOrCorrected(t *testing.T) {
 	var set []time.Time
 	for name, c := range map[string]struct {
@@ -97,8 +97,7 @@ func TestClockIsConfirmedOrCorrected(t *testing.T) {
 	}
 }
 
-// TestClockGoneBackIsAskedAgain: a PC that forgot the time between two starts of
-// the setup has no battery.
+// TestSetupAsksAgainAfterClockReset simulates a dead CMOS battery between two starts.
 func TestClockGoneBackIsAskedAgain(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("may")
@@ -122,8 +121,8 @@ func machineFacts() []localui.Section {
 	}}}
 }
 
-// TestDiskTestRunsBesideThePage: begun once, its progress is shown, its failure
-// said, and it holds nothing up.
+// TestDiskTestRunsInBackground checks that the disk test starts once, shows progress and
+// failure, and does not block the setup.
 func TestDiskTestRunsBesideThePage(t *testing.T) {
 	release, begun := make(chan error), 0
 	f := newFirstStart(t, func(o *setuppages.Options) {
@@ -158,7 +157,7 @@ func TestDiskTestRunsBesideThePage(t *testing.T) {
 	}
 }
 
-// until asks for a page until it has a text.
+// until reloads a page until it contains want.
 func (f *firstStart) until(path, want string) pagetest.Response {
 	f.Station.T.Helper()
 	var page pagetest.Response
@@ -170,8 +169,8 @@ func (f *firstStart) until(path, want string) pagetest.Response {
 	return page.Has(want)
 }
 
-// TestFilesOfTheProvince: a seed fills in the fields, a key is kept by the
-// caller, another commune's file and nonsense are refused.
+// TestSetupImportsSeedAndKeyFiles checks that a seed file prefills fields, a key file goes to
+// the caller, and other files are rejected.
 func TestFilesOfTheProvince(t *testing.T) {
 	var took [][]byte
 	f := newFirstStart(t, func(o *setuppages.Options) {
@@ -233,8 +232,7 @@ func (f *firstStart) upload(content string) pagetest.Response {
 	return f.Do(req)
 }
 
-// TestRestoreInsteadOfANewStation: chosen, with its code, shown while it runs;
-// failed it may be tried again, done the setup is over.
+// TestRestoreInsteadOfANewStation checks the progress, retry and completion of a restore.
 func TestRestoreInsteadOfANewStation(t *testing.T) {
 	release, got := make(chan error), ""
 	f := newFirstStart(t, func(o *setuppages.Options) {
@@ -266,7 +264,7 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 	}
 }
 
-// TestARestoreThatDiffersIsInPlaceAndSaysSo: the setup is over, with a warning.
+// TestSetupWarnsOfRestoreMismatch checks that the setup completes, with a warning.
 func TestARestoreThatDiffersIsInPlaceAndSaysSo(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Backups = func(context.Context) ([]setuppages.BackupChoice, error) {

@@ -17,8 +17,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// setupShots are the pages of the first start, each in a setup that has come that
-// far; those of a form sent wrongly are answers to it.
+// setupShots returns each setup page, including the responses to invalid input.
 func setupShots(t *testing.T) []shot {
 	var out []shot
 	add := func(name, after, path string, form url.Values, tune func(*setuppages.Options)) {
@@ -76,7 +75,7 @@ func setupShots(t *testing.T) []shot {
 	return out
 }
 
-// asSent answers /shot with a page, or with what a form sent gives.
+// asSent serves a page, or the response to posting form, at /shot.
 func asSent(f *firstStart, path string, form url.Values) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/shot" {

@@ -10,8 +10,7 @@ import (
 	"tramxa/localui/setuppages"
 )
 
-// TestUnitIsFoundAsPeopleType: without marks, by code, with the province, by
-// province alone; one that is found alone stands there to be agreed to.
+// TestUnitSearch searches without diacritics, by code and by province. A single match is preselected.
 func TestUnitIsFoundAsPeopleType(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("ngon-ngu")
@@ -49,7 +48,7 @@ func TestUnitIsFoundAsPeopleType(t *testing.T) {
 	f.Get("/cai-dat/don-vi?q=khong+co").Has("Không có đơn vị nào")
 }
 
-// TestUnitNotInTheList: code and name are typed, with a list and without one.
+// TestUnitNotInTheList enters code and name by hand, with and without a unit list.
 func TestUnitNotInTheList(t *testing.T) {
 	for name, tune := range map[string]func(*setuppages.Options){"list": nil, "no list": func(o *setuppages.Options) { o.Units = nil }} {
 		f := newFirstStart(t, tune)
@@ -62,7 +61,7 @@ func TestUnitNotInTheList(t *testing.T) {
 	}
 }
 
-// TestPrefillOnlyNeedsToBeAgreedTo: with a seed every step is one press.
+// TestPrefilledSetupNeedsOnlyConfirmation checks that with a seed file each step is one click.
 func TestPrefillOnlyNeedsToBeAgreedTo(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Prefill = setuppages.Prefill{Language: "en", Station: 135, Mint: 7, Unit: "23764", Place: "Trạm Ia Grai", Hub: []string{"hub1.example:8470"}, HubPin: "hub-0123456789abcdef"}
@@ -82,8 +81,7 @@ func TestPrefillOnlyNeedsToBeAgreedTo(t *testing.T) {
 	}
 }
 
-// TestUnitNameFromTheStick: a place as the stick names it tells the name of its
-// unit, so that nothing is left to type.
+// TestUnitNameFromSeed derives the unit's name from the station name in the seed file.
 func TestUnitNameFromTheStick(t *testing.T) {
 	for place, c := range map[string]struct{ name, focus string }{
 		"Trạm y tế xã Ia Grai":        {"Xã Ia Grai", `name="place"`},

@@ -27,8 +27,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestScreenshots takes pictures of the main pages of an invented commune, to be
-// looked at by people: TRAMXA_SHOTS names the folder they go to.
+// TestScreenshots saves screenshots of the main pages of a synthetic commune in the directory
+// TRAMXA_SHOTS, for manual review.
 func TestScreenshots(t *testing.T) {
 	dir := os.Getenv("TRAMXA_SHOTS")
 	if dir == "" {
@@ -126,10 +126,10 @@ func TestScreenshots(t *testing.T) {
 	}
 }
 
-// shot is a page to be taken a picture of.
+// shot is a page to capture.
 type shot struct{ name, url string }
 
-// badBirth is a birth with the wrong mother, a day to come and an odd weight.
+// badBirth returns a birth with the wrong mother, a future date and an implausible weight.
 func badBirth(w *pagetest.Station, mother, home population.ID) func() (string, url.Values) {
 	return func() (string, url.Values) {
 		return "/ghi/sinh", url.Values{"ho": {home.String()}, "child.name": {"Nguyễn Văn Dũng"}, "child.sex": {"male"}, "child.born": {"05/04/2027"},
@@ -137,8 +137,7 @@ func badBirth(w *pagetest.Station, mother, home population.ID) func() (string, u
 	}
 }
 
-// commune writes an invented commune and its first months into the station, and
-// returns a household with some of everything.
+// commune records a synthetic commune and its first months, and returns a household with varied data.
 func commune(w *pagetest.Station, persons int) *population.Household {
 	w.T.Helper()
 	c := synthetic.New(synthetic.Options{Seed: 4, Persons: persons, Mint: 12, Start: pagetest.Day(2027, 1, 1), Unit: 23764})
@@ -204,7 +203,7 @@ func commune(w *pagetest.Station, persons int) *population.Household {
 	return best
 }
 
-// followed is the woman of whom most is written in mục II.
+// followed returns the woman with the most entries in mục II.
 func followed(w *pagetest.Station) (who population.Person) {
 	most := 0
 	w.View(func(v *register.View) {
@@ -218,7 +217,7 @@ func followed(w *pagetest.Station) (who population.Person) {
 	return who
 }
 
-// movedAway lets a household leave, and returns where its moving slip is.
+// movedAway records a household's departure and returns the URL of its handover slip.
 func movedAway(w *pagetest.Station) (at string) {
 	w.T.Helper()
 	var gone *population.Household
@@ -236,7 +235,7 @@ func movedAway(w *pagetest.Station) (at string) {
 	return at
 }
 
-// signedMonth signs January and takes a death of it back, for the pictures.
+// signedMonth signs a month and then annuls one of its deaths.
 func signedMonth(w *pagetest.Station, p population.Period) {
 	w.T.Helper()
 	var e population.ReportSigned

@@ -17,18 +17,17 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// Errors handlers answer with; problem turns them into pages.
+// Errors that a Handler returns to select an error page.
 var (
 	ErrNotFound  = errors.New("no such page")
-	ErrForbidden = errors.New("not for this role")
+	ErrForbidden = errors.New("not allowed for this role")
 	ErrTooLarge  = errors.New("body is too large")
-	ErrBadInput  = errors.New("input is not understood")
+	ErrBadInput  = errors.New("invalid input")
 	// ErrNoStation is returned by a Board that does not know the station.
 	ErrNoStation = errors.New("no such station")
 )
 
-// Site is what the station's and the hub's pages have in common: looks,
-// languages, logins.
+// Site is the base of the station's and the hub's web interface: routing, layout, languages and login.
 type Site struct {
 	*Renderer
 	Auth     *auth.Auth
@@ -36,26 +35,26 @@ type Site struct {
 	place    string
 	code     string
 	Practice bool
-	Entered  bool // the practice commune of a station, entered from its real book
+	Entered  bool // a station's practice commune, entered from the real register
 	Log      *slog.Logger
 	Mux      *http.ServeMux
-	founding sync.Mutex // one first account
+	founding sync.Mutex // serializes the creation of the first account
 
-	User  func(ctx context.Context, number uint32, login string) (population.User, error) // who it is now; errForbidden when disabled
-	Found func(ctx context.Context, f FirstAccount) error                                 // makes the first account's user and account
-	Frame func(v *Visit) Frame                                                            // menu, pill
+	User  func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
+	Found func(ctx context.Context, f FirstAccount) error                                 // creates the first user and account
+	Frame func(v *Visit) Frame                                                            // returns the menu and status for a page
 
-	Keeper Keeper // of a hub; nil: the accounts are those of Auth, and User says who they are
+	Keeper Keeper // set on a hub; if nil, Auth and User are used
 }
 
-// Keeper has a hub's accounts. Their sessions are Auth's all the same.
+// Accounts authenticates a hub's operators. Their sessions are still stored in Site.Auth.
 type Keeper interface {
 	Empty() bool
 	Login(ctx context.Context, login, password, code, from string) (token string, s auth.Session, err error)
-	User(auth.Session) (population.User, error) // auth.ErrEnded: the account has changed since
+	User(auth.Session) (population.User, error) // auth.ErrEnded if the account changed after login
 }
 
-// empty reports whether the first account is still to be made.
+// hasNoAccounts reports whether the first account has yet to be created.
 func (s *Site) empty() bool {
 	if s.Keeper != nil {
 		return s.Keeper.Empty()
@@ -63,7 +62,7 @@ func (s *Site) empty() bool {
 	return s.Auth.Empty()
 }
 
-// key returns the hub's own key for words that speak of a station, where it has one.
+// key returns the hub's variant of a locale key if this is a hub and one exists.
 func (s *Site) key(key string) string {
 	if s.Keeper != nil && s.Locales[Languages[0]]["hub."+key] != "" {
 		return "hub." + key
@@ -71,7 +70,7 @@ func (s *Site) key(key string) string {
 	return key
 }
 
-// Frame is what a site puts around its pages.
+// Frame holds the parts of the layout around a page: menu, search box, status and alert.
 type Frame struct {
 	Menu   []MenuItem
 	Search bool
@@ -80,7 +79,7 @@ type Frame struct {
 	Live   bool
 }
 
-// Visit is one request of somebody who is logged in.
+// Visit is the context of one authenticated request.
 type Visit struct {
 	Words
 	r       *http.Request
@@ -89,10 +88,11 @@ type Visit struct {
 	User    population.User
 }
 
-// Handler answers a page; the error it returns becomes a page that says what to do.
+// Handler serves an authenticated request. A returned error is rendered as an error page with a hint.
 type Handler func(w http.ResponseWriter, r *http.Request, v *Visit) error
 
-// NewSite has the pages of the login and nothing else yet.
+// NewSite returns a Site with the login, first-account, health and static routes. Add pages
+// with Handle.
 func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, log *slog.Logger) (*Site, error) {
 	if a == nil {
 		return nil, errors.New("localui: Auth is required")
@@ -120,7 +120,8 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 	return s, nil
 }
 
-// Handler returns the site as it is served.
+// Handler returns the site's handler, wrapped in Guard. Until an account exists it redirects to
+// the first-account page.
 func (s *Site) Handler() http.Handler {
 	return Guard(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !openWithoutAccount(r.URL.Path) && s.empty() {
@@ -135,7 +136,7 @@ func openWithoutAccount(path string) bool {
 	return path == "/bat-dau" || path == "/healthz" || strings.HasPrefix(path, "/static/")
 }
 
-// Handle puts a page behind the login and, when roles are given, behind them.
+// Handle registers a page that requires login and, if roles is not nil, one of the roles.
 func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 	s.Mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		lang := Language(w, r)
@@ -170,7 +171,7 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 	})
 }
 
-// ParseForm reads the fields, telling a body too large from a wrong one.
+// ParseForm parses the request's form. It returns ErrTooLarge or ErrBadInput on failure.
 func ParseForm(r *http.Request) error {
 	err := r.ParseForm()
 	var large *http.MaxBytesError
@@ -193,14 +194,14 @@ func composeForm(form url.Values) {
 	}
 }
 
-// enter finds the login session of a request. Without one the request is
-// answered here (nil, nil): a page asked for sends to the login, a form sent
-// gets a login page that keeps its fields, so that nothing typed is lost.
+// authenticate returns the Visit for a request. Without a session it responds itself and
+// returns nil: a GET is redirected to the login, and a POST gets a login page that preserves
+// its fields.
 func (s *Site) enter(w http.ResponseWriter, r *http.Request, lang string) (*Visit, error) {
 	l := s.Locales[lang]
 	v := &Visit{Words: Words{l, lang}, r: r}
 	token, sess, err := s.session(r)
-	if err != nil && s.Entered { // there is no login here: back to the real book
+	if err != nil && s.Entered { // the practice commune has no login page
 		SetSession(w, r, true, "")
 		http.Redirect(w, r, "/", http.StatusSeeOther)
 		return nil, nil
@@ -234,12 +235,12 @@ func (s *Site) enter(w http.ResponseWriter, r *http.Request, lang string) (*Visi
 	return v, nil
 }
 
-// Show writes a page in the frame of the site.
+// Show renders the template name in the site's layout and sends it.
 func (s *Site) Show(w http.ResponseWriter, v *Visit, status int, name, title string, body any) error {
 	return s.Write(w, status, name, s.Page(v, title, body))
 }
 
-// Page is a page in the frame of the site, for who is logged in.
+// Page returns the template data for a logged-in user, including the site's Frame.
 func (s *Site) Page(v *Visit, title string, body any) Page {
 	p := s.bare(v.r, v.Lang, title, body)
 	p.User = userView{Number: v.User.Number, Login: v.User.Login, Name: v.User.Name}
@@ -250,7 +251,7 @@ func (s *Site) Page(v *Visit, title string, body any) Page {
 	return p
 }
 
-// bare is a page for somebody who is not logged in.
+// anonymousPage returns the template data for a user who is not logged in.
 func (s *Site) bare(r *http.Request, lang, title string, body any) Page {
 	other := Languages[0]
 	if lang == other {
@@ -265,7 +266,7 @@ func (s *Site) bare(r *http.Request, lang, title string, body any) Page {
 	return Page{Lang: lang, OtherLang: other, LangHref: href, Title: title, Place: s.place, Practice: s.Practice, Entered: s.Entered, Body: body}
 }
 
-// problem answers an error with a page that says what to do.
+// writeError sends the error page for err.
 func (s *Site) problem(w http.ResponseWriter, r *http.Request, v *Visit, lang string, err error) {
 	status, key := http.StatusInternalServerError, "internal"
 	switch {
@@ -287,8 +288,7 @@ func (s *Site) problem(w http.ResponseWriter, r *http.Request, v *Visit, lang st
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		status, key = http.StatusServiceUnavailable, "busy"
 	default:
-		// The error may come from deep below; it is told to the log, which never
-		// has personal data in it, and not to the page.
+		// Internal errors go to the log, not to the page. They must not contain personal data.
 		s.Log.Error("localui: page failed", "method", r.Method, "page", r.Pattern, "error", err)
 	}
 	l := s.Locales[lang]
@@ -302,20 +302,19 @@ func (s *Site) problem(w http.ResponseWriter, r *http.Request, v *Visit, lang st
 	}
 }
 
-// ProblemBody is the page of an error.
+// ProblemBody is the data of an error page.
 type ProblemBody struct{ Title, Hint string }
 
-// ErrOtherUser: a form opened by one user was sent by another.
+// ErrOtherUser means that a form opened by one user was posted by another.
 var ErrOtherUser = errors.New("the form was opened by another user")
 
-// errOtherBook: a form of the practice commune was sent to the real book, or the
-// other way.
-var errOtherBook = errors.New("the form is of the other book")
+// errOtherBook means that a practice form was posted to the real register, or the reverse.
+var errOtherBook = errors.New("the form was opened in the other register")
 
-// IsForbidden reports whether the registrar refused for the role.
+// IsForbidden reports whether err is registrar.ErrForbidden.
 func IsForbidden(err error) bool { return errors.Is(err, registrar.ErrForbidden) }
 
-// more is the menu of a phone, where the bottom has room for four tabs.
+// more serves the full menu on phones, which show only four tabs.
 func (s *Site) more(w http.ResponseWriter, _ *http.Request, v *Visit) error {
 	return s.Show(w, v, http.StatusOK, "more", v.Text("menu.all"), nil)
 }

@@ -13,9 +13,8 @@ import (
 //go:embed static
 var staticFiles embed.FS
 
-// assets serves the files of static/ under names that carry a part of their
-// hash, so that a browser keeps them for good and never shows an old one after
-// an update.
+// assets serves the files of static/ under URLs that include a content hash, so that browsers
+// can cache them forever.
 type assets struct {
 	byURL  map[string][]byte
 	byName map[string]string // file name → URL
@@ -55,7 +54,7 @@ func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(b)
 }
 
-// ServePDF sends a PDF that the browser shows; it is not kept in its cache.
+// ServePDF sends a PDF for display in the browser.
 func ServePDF(w http.ResponseWriter, name string, b []byte) {
 	h := w.Header()
 	h.Set("Content-Type", "application/pdf")

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Task is one long work in the background, told of on a page. The zero value is
-// ready.
+// Task runs one long job in the background and tracks its progress for a page. The zero value
+// is ready to use.
 type Task struct {
 	Mu      sync.Mutex
 	running bool
@@ -21,7 +21,7 @@ type Task struct {
 	err     error
 }
 
-// TaskView is how far a task has come.
+// TaskView is the progress of a Task, localized for a template.
 type TaskView struct {
 	Running, Ended bool
 	Failed         string // for technicians; see FailureDetail
@@ -31,7 +31,8 @@ type TaskView struct {
 	Left           int // seconds likely left; −1: not known
 }
 
-// Start runs work unless some is running. The work outlives the request.
+// Start runs work in the background, independent of any request, and then calls after if it is
+// not nil. It returns false if the task is already running.
 func (t *Task) Start(work func(ctx context.Context, say Progress) error, after func(error)) bool {
 	t.Mu.Lock()
 	defer t.Mu.Unlock()
@@ -57,14 +58,14 @@ func (t *Task) say(stage i18n.Text, done, total int64) {
 	t.stage, t.done, t.total = stage, done, total
 }
 
-// State says whether it runs, and why it ended.
+// State reports whether the task is running, and the error of its last run.
 func (t *Task) State() (running bool, err error) {
 	t.Mu.Lock()
 	defer t.Mu.Unlock()
 	return t.running, t.err
 }
 
-// View is how far it has come, for a page.
+// View returns the task's progress in the language of w.
 func (t *Task) View(w Words) TaskView {
 	t.Mu.Lock()
 	defer t.Mu.Unlock()

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/auth"
 )
 
-// UserLine is an account as the list of accounts shows it.
+// UserLine is a row in the list of accounts.
 type UserLine struct {
 	Number   uint32
 	Login    string
@@ -22,7 +22,8 @@ type UserLine struct {
 	Self     bool
 }
 
-// PasswordFault says why a user may not choose password, or returns "". known are her login and name.
+// PasswordError returns the localized reason why a new password is rejected, or "". known holds
+// the user's login and name.
 func (w Words) PasswordFault(password string, known ...string) string {
 	switch err := auth.CheckNewPassword(password, known...); {
 	case errors.Is(err, auth.ErrCommon):
@@ -38,8 +39,8 @@ func SortUsers(list []UserLine) {
 	slices.SortFunc(list, func(a, b UserLine) int { return int(a.Number) - int(b.Number) })
 }
 
-// LoginFormed: as the rules of the book want it, 1–32 of a–z, 0–9, dot, hyphen;
-// a letter first.
+// ValidLogin reports whether s has 1 to 32 characters from a–z, 0–9, dot and hyphen, and starts
+// with a letter.
 func LoginFormed(s string) bool {
 	if s == "" || len(s) > 32 || s[0] < 'a' || s[0] > 'z' {
 		return false

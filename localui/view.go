@@ -1,23 +1,23 @@
 package localui
 
-// OptionView is one choice of a list.
+// OptionView is one option of a select, radio or checkbox list.
 type OptionView struct {
 	Value, Label string
 	On           bool
 }
 
-// Link is a name with where it leads.
+// Link is a hyperlink.
 type Link struct{ Href, Label string }
 
-// Pill is the state of the station's data in one place: a sign, a text and a
-// colour, never one alone. Mere offline is grey: it is normal.
+// Pill is the badge that shows the sync state of a station's data, as symbol, text and color.
+// Offline is gray because it is normal.
 type Pill struct {
 	Class string `json:"class"` // good, wait, off, bad
 	Sign  string `json:"sign"`
 	Text  string `json:"text"`
 }
 
-// Check is one thing looked at, with a sign, a word and a colour.
+// Check is the result of one status check, as symbol, text and color.
 type Check struct {
 	Label string
 	Class string // good, warn, bad
@@ -26,5 +26,5 @@ type Check struct {
 	Href  string // "" if Text is no link
 }
 
-// ImportAt is the page where a book is taken in; the setup leads there.
+// ImportPath is the path of the register import page, to which the setup redirects.
 const ImportAt = "/nhap"

@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// funcs are what templates call, in one language.
+// funcs returns the template functions for one language.
 func (l Locale) funcs(lang string) template.FuncMap {
 	w := Words{l, lang}
 	return template.FuncMap{
@@ -20,13 +20,13 @@ func (l Locale) funcs(lang string) template.FuncMap {
 	}
 }
 
-// Words turns values into text of one language.
+// Words formats texts and values in one language.
 type Words struct {
 	Locale
 	Lang string
 }
 
-// Num writes a number with the separator of the language: 1.042 or 1,042.
+// Num formats an integer with the language's thousands separator: 1.042 or 1,042.
 func (w Words) Num(v any) string {
 	var n int64
 	switch v := v.(type) {
@@ -53,7 +53,7 @@ func (w Words) Num(v any) string {
 	return head
 }
 
-// signed writes a term of the balance with its sign.
+// signed formats a term of the population balance with its sign.
 func (w Words) signed(sign, n int) string {
 	switch {
 	case n == 0:
@@ -66,7 +66,7 @@ func (w Words) signed(sign, n int) string {
 	return w.Num(n)
 }
 
-// Date writes a date as the forms have it, in every language.
+// Date formats a date in Vietnamese order in every language, or returns a dash if it is zero.
 func (w Words) Date(d population.Date) string {
 	if d.IsZero() {
 		return "–"
@@ -74,7 +74,7 @@ func (w Words) Date(d population.Date) string {
 	return d.Vi()
 }
 
-// Period is a month in words.
+// Period formats a month as MM/YYYY.
 func (w Words) Period(p population.Period) string {
 	s := p.String()
 	if len(s) != 7 {
@@ -83,12 +83,12 @@ func (w Words) Period(p population.Period) string {
 	return s[5:] + "/" + s[:4]
 }
 
-// Code is the label of a code; "" for none.
+// Code returns the label of a code in a code list, or "".
 func (w Words) Code(list string, c population.Code) string {
 	return codelist.Label(codelist.List(list), c, w.Lang)
 }
 
-// Sex is the word for it; "" when it is not known.
+// Sex returns the label of s, or "" if it is unknown.
 func (w Words) Sex(s population.Sex) string {
 	switch s {
 	case population.Male:
@@ -99,7 +99,7 @@ func (w Words) Sex(s population.Sex) string {
 	return ""
 }
 
-// Clock writes a moment in local time, shortly when it is of the day of now.
+// Clock formats at in Vietnamese time. It omits the date if that is the date of now.
 func (w Words) Clock(at, now time.Time) string {
 	if at.IsZero() {
 		return w.Text("never")
@@ -111,14 +111,13 @@ func (w Words) Clock(at, now time.Time) string {
 	return at.Format("15:04 02/01/2006")
 }
 
-// MaskName leaves of a name what tells persons of a list apart for who knows them:
-// "Trần T. B.", "Ksor H'P.".
+// MaskName abbreviates all but the first word of a name: "Trần T. B.", "Ksor H'P.".
 func MaskName(name string) string {
 	words := strings.Fields(name)
 	for i, word := range words {
 		if letters := []rune(word); i > 0 || len(words) == 1 {
 			n := 1
-			if len(letters) > 2 && strings.ContainsRune("'’", letters[1]) { // H' is before every woman's name
+			if len(letters) > 2 && strings.ContainsRune("'’", letters[1]) { // H' prefixes every Jarai woman's name
 				n = 3
 			}
 			words[i] = string(letters[:n]) + "."
@@ -127,7 +126,7 @@ func MaskName(name string) string {
 	return strings.Join(words, " ")
 }
 
-// Mask hides a number but for its end.
+// Mask hides all but the last three digits of a number.
 func Mask(s string) string {
 	if len(s) <= 3 {
 		return s
@@ -135,7 +134,7 @@ func Mask(s string) string {
 	return "•••" + s[len(s)-3:]
 }
 
-// Bytes writes a size in the unit that reads best.
+// Bytes formats a size in KB, MB or GB.
 func (w Words) Bytes(n int64) string {
 	switch {
 	case n >= 10<<30:
@@ -146,7 +145,7 @@ func (w Words) Bytes(n int64) string {
 	return w.Num((n+1023)>>10) + " KB"
 }
 
-// First is a, or b when a is empty.
+// First returns a, or b if a is empty.
 func First(a, b string) string {
 	if a != "" {
 		return a

@@ -1,9 +1,9 @@
-// Package dashboard is the pages that show what the figures mean: dashboard, one indicator as chart,
-// table and map, forecast and yearbook. Hub and station serve the same pages, one of a province
-// and its communes, the other of a commune and its hamlets.
+// Package dashboard serves the statistics pages: the dashboard, one indicator as a chart, table
+// or map, the forecast and the yearbook. A hub serves them for a province and its communes, and
+// a station for a commune and its hamlets.
 //
-// A page is a list of panels. The same panels make its PDF and its workbook, so the three
-// cannot differ. The package counts nothing itself and refuses to know a person.
+// A page is a list of panels. The page's PDF and workbook are built from the same panels, so
+// the three cannot differ. The package receives aggregates only and never reads personal data.
 package dashboard
 
 import (
@@ -27,7 +27,7 @@ import (
 	"tramxa/localui"
 )
 
-// Where the pages are.
+// URL paths of the pages.
 const (
 	DashboardAt = "/thong-ke"
 	chartAt     = "/thong-ke/bieu-do"
@@ -37,32 +37,36 @@ const (
 	YearbookAt  = "/nien-giam"
 )
 
-// Land is what the pages show.
+// Data holds the statistics and geography that the pages show.
 type Land struct {
 	*indicator.Region
-	Shapes []geo.Shape          // of communes
-	Points map[string]orb.Point // of hamlets
-	// PartsIn, if set, returns the parts that existed in some months, under their names of
-	// that time, and the code of the part that was asked for by any of its names.
+	Shapes []geo.Shape          // commune outlines
+	Points map[string]orb.Point // hamlet locations
+	// PartsIn, if set, returns the subdivisions that existed during m, under their names at
+	// that time. It also resolves asked, any name of a subdivision, to its code.
 	PartsIn func(m report.Months, asked string) (parts []indicator.Place, code string)
-	// Cover says how complete some months are, of a part or of the whole ("").
+	// Coverage reports how complete the data for m are in the subdivision code, or in the whole
+	// region if code is "".
 	Cover func(m report.Months, code string) (report.Cover, error)
 }
 
-// Options say where the pages get their figures.
+// Options configures the pages and their data source.
 type Options struct {
 	Site    *localui.Site
-	Hamlets bool // the parts are hamlets, which have no dated borders
-	// Read calls show with the land in the borders of a day; the zero day is today.
+	Hamlets bool // the subdivisions are hamlets, which have no dated borders
+	// Read calls show with the data grouped by the borders in force on the given day. The zero
+	// day means today.
 	Read func(ctx context.Context, borders population.Date, show func(Land) error) error
-	// PlacesAt is the page on which outlines or points are changed, by those who may.
+	// PlacesPath is the path of the page that edits outlines or points. It is linked if
+	// CanEditPlaces returns true.
 	PlacesAt string
 	MayPlace func(*localui.Visit) bool
-	// Outsider reports whether a visitor is of another office, and sees nothing about health; nil: nobody is.
+	// IsExternal reports whether the user belongs to another agency and must not see health
+	// indicators. If it is nil, no user is external.
 	Outsider func(*localui.Visit) bool
 }
 
-// Pages returns the handlers by their patterns. The caller puts them behind the login.
+// Pages returns the handlers by route pattern. The caller must require a login for them.
 func Pages(o Options) map[string]localui.Handler {
 	return map[string]localui.Handler{
 		"GET " + DashboardAt: o.serve((*view).dashboard),
@@ -74,7 +78,7 @@ func Pages(o Options) map[string]localui.Handler {
 	}
 }
 
-// body is a page with what surrounds its panels.
+// body is the template data of a page: the document, its filter form and its navigation.
 type body struct {
 	*document
 	Filter      filter
@@ -82,7 +86,7 @@ type body struct {
 	Files       []link
 	Places      link
 	Wrong       []string
-	Pairs       bool // two drawings in a row, not three
+	Pairs       bool // two charts per row instead of three
 }
 
 func (o Options) serve(build func(*view) *document) localui.Handler {
@@ -127,7 +131,7 @@ func (v *view) send(w http.ResponseWriter, d *document, format string) error {
 	name := fmt.Sprintf("%s_%s_%s.%s", path.Base(v.path), strings.ReplaceAll(population.Key2(v.place.Name), " ", "-"), v.months, format)
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
-	_, _ = file.WriteTo(w) // the reader has gone
+	_, _ = file.WriteTo(w) // fails only if the client has disconnected
 	return nil
 }
 
@@ -141,8 +145,9 @@ func (d *document) write(w io.Writer, format string) error {
 	return localui.ErrNotFound
 }
 
-// Yearbook writes the Vietnamese yearbook of a part of a province, or of all of it (""), as "pdf"
-// or "xlsx". The year "" is the last one that is over. A year or code without figures is localui.ErrBadInput.
+// Yearbook writes the Vietnamese yearbook of the subdivision code, or of the whole province if
+// code is "". The format is "pdf" or "xlsx". An empty year means the last complete year.
+// Yearbook returns localui.ErrBadInput if the year or code has no data.
 func Yearbook(w io.Writer, land Land, code, year, format string) error {
 	r, err := localui.TheRenderer()
 	if err != nil {

@@ -35,14 +35,14 @@ import (
 
 const password = "mat-khau-thu-nghiem"
 
-// office is the pages of a hub with an invented province, and somebody who is logged in.
+// fixture serves a hub's pages for a synthetic province, with a logged-in user.
 type office struct {
 	*provincetest.World
 	client *http.Client
 	url    string
 }
 
-// corner gives the pages' corner something to say; these pages ask nothing else of a board.
+// stubBoard provides the status for the page frame, which is all that these pages need from a Board.
 type corner struct{ hubpages.Board }
 
 func (corner) Status() hubpages.Status { return hubpages.Status{Leader: "n1"} }

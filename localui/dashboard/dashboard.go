@@ -29,11 +29,11 @@ func (v *view) dashboard() *document {
 	return d
 }
 
-// empty reports whether nobody was in the place's book in the months asked for.
+// empty reports whether the place had no registered population in the selected months.
 func (v *view) empty() bool { return !v.current(named("population")).Known }
 
-// of returns a figure. A yearbook leaves the office, so it withholds one about health that
-// tells of a handful of persons.
+// of returns the value of i for p and m. Yearbooks are distributed outside the office, so they
+// suppress health figures that concern fewer than five persons.
 func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) indicator.Figure {
 	const handful = 5
 	f := i.Of(v.sum(p, m))
@@ -45,8 +45,9 @@ func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) ind
 
 func (v *view) current(i indicator.Indicator) indicator.Figure { return v.of(i, v.place, v.months) }
 
-// earlier is the figure of a year before. There is none where books were begun since: it would
-// show their growth and not the people's.
+// earlier returns the value for the same months a year before. The value is unknown if a
+// register was opened since then, because the change would reflect coverage and not population
+// growth.
 func (v *view) earlier(i indicator.Indicator, p indicator.Place) indicator.Figure {
 	before := v.yearBefore()
 	if before.From < p.First || v.sum(p, report.Months{From: before.From + 1, To: v.end()}).BooksBegun() {
@@ -65,7 +66,8 @@ func (v *view) tile(i indicator.Indicator) tile {
 	return t
 }
 
-// indicators lists all of them with formula, counts and interval, and the ranks of a part.
+// indicators lists all indicators with formula, counts and confidence interval, and a
+// subdivision's ranks.
 func (v *view) indicators() panel {
 	p := panel{Title: v.Text("atlas.indicators"), Note: v.Text("atlas.reading"),
 		Heads: v.texts("atlas.indicator", "atlas.value", "atlas.counts", "atlas.interval", "atlas.year_before")}
@@ -88,7 +90,7 @@ func (v *view) indicators() panel {
 	return p
 }
 
-// neighbours are the communes that border the place on the map.
+// neighbours returns the communes that border the selected place.
 func (v *view) neighbours() (list []indicator.Place) {
 	for _, code := range v.shape(v.place.Code).Neighbours {
 		if p, ok := v.land.Find(code); ok {

@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/chart"
 )
 
-// need is something that a forecast tells of each year.
+// series is a quantity that a forecast gives for each year.
 type need struct {
 	key string
 	of  func(forecast.Year) int
@@ -42,7 +42,7 @@ func (v *view) forecastPage() *document {
 	return d
 }
 
-// outlook says in words what the fifth year brings.
+// outlook summarizes the fifth year of the forecast in sentences.
 func (v *view) outlook(f forecast.Forecast) []string {
 	now, then := f.Years[0], f.Years[5]
 	return []string{
@@ -51,7 +51,7 @@ func (v *view) outlook(f forecast.Forecast) []string {
 	}
 }
 
-// fan shows the counted years and those ahead with their variants.
+// fan charts the past population and the forecast with its low and high variants.
 func (v *view) fan(f forecast.Forecast) panel {
 	p := panel{Title: v.Text(everybody.key), Heads: v.texts("atlas.end_of", "atlas.forecast", "atlas.low", "atlas.high"), plotted: 3}
 	c := chart.Lines{Title: p.Title, Whole: true, Band: v.Text("atlas.variants"),
@@ -86,7 +86,7 @@ func (v *view) needed(f forecast.Forecast, n need) panel {
 	return p
 }
 
-// years lists all needs, and says on what they rest.
+// years tabulates all series by year and notes the assumptions.
 func (v *view) years(f forecast.Forecast) panel {
 	men, women := f.Rates.Life()
 	prior := v.Text("atlas.nation")
@@ -108,7 +108,7 @@ func (v *view) years(f forecast.Forecast) panel {
 	return p
 }
 
-// trial shows how far off the same forecast would have been some years ago.
+// backtest shows the error that the forecast would have had if it had been made some years ago.
 func (v *view) trial(end population.Period) panel {
 	p := panel{Title: v.Text("atlas.trial"), Sentences: v.texts("atlas.no_trial")}
 	t, ok := forecast.HoldBack(v.land.Region, v.place, end)

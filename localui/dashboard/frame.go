@@ -18,7 +18,7 @@ type link struct {
 type filter struct {
 	Action            string
 	Choices           []choice
-	Range, Dated      bool // it has the fields for any months, and for the day of the borders
+	Range, Dated      bool // whether to show the month range fields and the border date field
 	From, To, Borders string
 }
 
@@ -27,7 +27,8 @@ type choice struct {
 	Options     []localui.OptionView
 }
 
-// href leads to a page with the same place, period and borders; more are names and values by turns.
+// href returns a link to path that keeps the selected place, period, borders and indicator.
+// more holds name, value pairs that override them.
 func (v *view) href(path string, more ...string) string {
 	q := url.Values{}
 	for _, name := range []string{"noi", "ky", "dia-gioi", "chi-so"} {
@@ -48,7 +49,7 @@ func (v *view) link(key, path string, more ...string) link {
 	return link{v.Text(key), v.href(path, more...), path == v.path}
 }
 
-// ways lead to an indicator as chart, table and map.
+// viewLinks returns the links to an indicator's chart, table and map.
 func (v *view) ways(code string) []link {
 	return []link{v.link("atlas.chart", chartAt, "chi-so", code), v.link("atlas.table", tableAt, "chi-so", code), v.link("atlas.map", MapAt, "chi-so", code)}
 }
@@ -63,7 +64,7 @@ func (v *view) frame(d *document) body {
 	return b
 }
 
-// ofOne reports whether the page is about one indicator.
+// isIndicatorPage reports whether the page shows a single indicator.
 func (v *view) ofOne() bool { return v.path == chartAt || v.path == tableAt || v.path == MapAt }
 
 func (v *view) filter() filter {
@@ -91,7 +92,7 @@ func (v *view) filter() filter {
 	return f
 }
 
-// periods offers the years, quarters and months that the books have, the newest first.
+// periods returns options for the years, quarters and months that have data, newest first.
 func (v *view) periods(chosen report.Months) (options []localui.OptionView) {
 	list, kinds := []report.Months{chosen}, []report.Months{report.YearOf(v.now())}
 	if v.path != YearbookAt {

@@ -10,23 +10,24 @@ import (
 	"tramxa/localui/chart"
 )
 
-// document is a page, a PDF or a workbook.
+// document is the content of a page, PDF or workbook.
 type document struct {
 	Title, Place, Period string
-	Notes                []string // how complete it is
+	Notes                []string // on the completeness of the data
 	Partial              bool
 	Source               string
 	Tiles                []tile
 	Panels               []panel
 }
 
-// tile is a figure in large letters.
+// tile is a headline figure.
 type tile struct {
 	link
 	Value, Unit, Note string
 }
 
-// panel is one thing shown. With a Drawing it takes half the width, and its table holds the drawing's numbers.
+// panel is one section of a document. A panel with a Drawing takes half the width, and its
+// table holds the plotted values.
 type panel struct {
 	Title     string
 	Sentences []string
@@ -36,14 +37,14 @@ type panel struct {
 	Note      string
 	Links     []link
 
-	plotted int  // so many columns after the first make its chart in a workbook
-	bars    bool // and not lines
+	plotted int  // number of columns after the first that a workbook charts
+	bars    bool // a bar chart instead of a line chart
 }
 
-// cell is a text, or a number as it is written.
+// cell is a table cell: text or a formatted number.
 type cell struct {
 	Text, Below, Href string
-	Pale              bool // it rests on few cases
+	Pale              bool // the value is based on few cases
 
 	number   bool
 	value    float64
@@ -52,7 +53,7 @@ type cell struct {
 
 const dash = "–"
 
-// number writes a value in the reader's way.
+// number formats a value in the user's locale.
 func (v *view) number(value float64, decimals int) string {
 	scale := int(math.Pow10(decimals))
 	n := int(math.Round(math.Abs(value) * float64(scale)))
@@ -72,7 +73,7 @@ func (v *view) cell(value float64, decimals int) cell {
 
 func (v *view) count(n int) cell { return v.cell(float64(n), 0) }
 
-// figure is a value with a star where it rests on few cases.
+// figure formats a value, with an asterisk if it is based on few cases.
 func (v *view) figure(i indicator.Indicator, f indicator.Figure) cell {
 	if !f.Known {
 		return cell{Text: dash}
@@ -84,7 +85,7 @@ func (v *view) figure(i indicator.Indicator, f indicator.Figure) cell {
 	return c
 }
 
-// detailed is a figure, its counts and, where that is wide, its interval.
+// detailed returns cells for a value, its counts and, if it is wide, its confidence interval.
 func (v *view) detailed(i indicator.Indicator, f indicator.Figure) []cell {
 	row := []cell{v.figure(i, f), {}, {}}
 	if f.Of > 0 {
@@ -103,7 +104,7 @@ func (v *view) texts(keys ...string) (list []string) {
 	return list
 }
 
-// either has the words for communes or those for hamlets.
+// either translates the key communes on a hub and the key hamlets on a station.
 func (v *view) either(communes, hamlets string) string {
 	if v.hamlets {
 		return v.Text(hamlets)
@@ -116,12 +117,12 @@ func named(code string) indicator.Indicator {
 	return i
 }
 
-// heading is an indicator's name with its unit.
+// heading returns an indicator's name with its unit.
 func (v *view) heading(i indicator.Indicator) string {
 	return i.Name.In(v.Lang) + " (" + i.Unit.In(v.Lang) + ")"
 }
 
-// amount is a value with its unit.
+// amount formats a value with its unit.
 func (v *view) amount(i indicator.Indicator, value float64) string {
 	unit := i.Unit.In(v.Lang)
 	if !strings.ContainsAny(unit, "%‰") {
@@ -142,7 +143,7 @@ func (v *view) period(m report.Months) string {
 	return m.From.Vi() + " – " + m.To.Vi()
 }
 
-// plottable is a value for a chart.
+// plottable returns value, or NaN if it is unknown.
 func plottable(known bool, value float64) float64 {
 	if !known {
 		return math.NaN()

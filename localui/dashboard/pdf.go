@@ -9,7 +9,7 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// A4, in millimetres.
+// A4, in millimeters.
 const (
 	pageWidth, pageHeight = 210.0, 297.0
 	margin                = 20.0
@@ -17,7 +17,7 @@ const (
 	halfWidth             = textWidth/2 - 4
 )
 
-// block is what stays on one page. draw gets its upper left corner.
+// block is content that is never split across pages. draw receives its upper left corner.
 type block struct {
 	height float64
 	draw   func(c *pdf.Canvas, x, y float64)
@@ -25,7 +25,7 @@ type block struct {
 
 func space(height float64) block { return block{height, func(*pdf.Canvas, float64, float64) {}} }
 
-// words are a wrapped text. align is the part of the spare room that lies left of each line.
+// textBlock returns wrapped text. align is 0 for left, 0.5 for centered and 1 for right alignment.
 func words(f pdf.Face, size, width, align float64, text string) block {
 	lines, step := pdf.Wrap(f, size, width, text), size*.45
 	return block{float64(len(lines)) * step, func(c *pdf.Canvas, x, y float64) {
@@ -48,7 +48,7 @@ func stack(blocks ...block) (all block) {
 	return all
 }
 
-// beside puts blocks side by side: the second at first from the left, each other a step further.
+// sideBySide places blocks in a row: the second at offset first, and each later one step further right.
 func beside(first, step float64, blocks ...block) (all block) {
 	for _, b := range blocks {
 		all.height = max(all.height, b.height)
@@ -68,7 +68,8 @@ type flow struct {
 	left  float64
 }
 
-// add puts a block on the page, or on a new one below the heads of its table.
+// add appends b to the current page. If b does not fit, add starts a new page and repeats the
+// table heads.
 func (f *flow) add(b block, heads ...block) {
 	if b.height > f.left || f.pages == nil {
 		b = stack(stack(heads...), b)
@@ -108,7 +109,7 @@ func (d *document) writePDF(w io.Writer) error {
 
 func (d *document) titlePage() block {
 	notes, size := strings.Join(d.Notes, " "), 11.0
-	if len(notes) > 2000 { // the names of most communes
+	if len(notes) > 2000 { // the notes list most communes
 		size = 7
 	}
 	return stack(space(15), words(pdf.Bold, 16, textWidth, .5, strings.ToUpper(d.Place)), space(55),
@@ -142,7 +143,7 @@ func (f *flow) panel(p panel) {
 	}
 	last := &rows[len(rows)-1]
 	*last = stack(*last, space(1), words(pdf.Regular, 8.5, textWidth, 0, p.Note))
-	together := min(len(rows), 15) // a short table is not broken
+	together := min(len(rows), 15) // keep a short table on one page
 	f.add(stack(slices.Concat(top, []block{heads}, rows[:together])...))
 	for _, row := range rows[together:] {
 		f.add(row, heads)

@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/chart"
 )
 
-// one is a page about the indicator that was asked for.
+// indicatorPage returns a page about the selected indicator.
 func (v *view) one(panels ...panel) *document {
 	d := &document{Title: v.asked.Name.In(v.Lang)}
 	if !v.empty() {
@@ -41,13 +41,13 @@ func (v *view) mapPage() *document {
 	return v.one(append(maps, v.parts())...)
 }
 
-// standing is a place with its figure.
+// placeFigure is a place with its value of an indicator.
 type standing struct {
 	indicator.Place
 	indicator.Figure
 }
 
-// ranked returns places by their value, the highest first and those without one last.
+// ranked sorts places by descending value. Places without a value come last.
 func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []standing) {
 	for _, p := range places {
 		list = append(list, standing{p, i.Of(v.sum(p, v.months))})
@@ -56,7 +56,8 @@ func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []s
 	return list
 }
 
-// league shows the place beside its neighbours, else the highest and the lowest parts.
+// ranking compares the place with its neighbors or, if it has none, shows the highest and
+// lowest subdivisions.
 func (v *view) league() panel {
 	const ends = 6
 	p, places := panel{Title: v.either("atlas.by_commune", "atlas.by_hamlet")}, v.land.Parts
@@ -76,7 +77,7 @@ func (v *view) league() panel {
 	return p
 }
 
-// parts lists the indicator for the whole and for each part.
+// parts tabulates the indicator for the region and each subdivision.
 func (v *view) parts() panel {
 	i, other := v.asked, cmp.Or(v.beside, v.yearBefore())
 	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ". " + v.Text("atlas.reading"),
@@ -95,7 +96,7 @@ func (v *view) placeCell(p indicator.Place) cell {
 	return cell{Text: v.named(p).Name, Href: v.href(DashboardAt, "noi", p.Code)}
 }
 
-// maps draws an indicator for each period that is given, in shades that mean the same on all.
+// maps draws a map of the indicator for each nonzero period. All maps share one color scale.
 func (v *view) maps(i indicator.Indicator, periods ...report.Months) (panels []panel) {
 	var maps []chart.Map
 	var values []float64

@@ -9,8 +9,8 @@ import (
 	"tramxa/localui/chart"
 )
 
-// pyramid shows the ages at the end against those of one and of ten years before, or of as
-// many as the book goes back.
+// pyramid charts the age structure at the end of the period against that of one year and ten
+// years before, or as far back as the data go.
 func (v *view) pyramid() panel {
 	years := min(10, (int(v.end())-int(v.place.First))/12)
 	var ages []chart.Ages
@@ -63,7 +63,7 @@ func (v *view) ages(title string, ages []chart.Ages) panel {
 	return p
 }
 
-// methods shows what couples use at the end.
+// methods charts the contraceptive methods in use at the end of the period.
 func (v *view) methods() panel {
 	couples := v.current(named("any_method")).Of
 	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", v.number(couples, 0)), Links: v.ways("modern_method"),
@@ -82,7 +82,8 @@ func (v *view) methods() panel {
 	return p
 }
 
-// checks shows screening against the nation's goals, and the year so far against the targets that were set.
+// checks charts screening rates against the national goals, and the year to date against the
+// local targets.
 func (v *view) checks() panel {
 	year := report.Months{From: report.YearOf(v.end()).From, To: v.end()}
 	p := panel{Title: v.Text("atlas.checks"), Note: v.Text("atlas.no_targets", "year", year.To.Year()), Links: v.ways("prenatal_screening"),

@@ -10,11 +10,11 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// mostTimes bounds the points of a chart.
+// maxPoints is the maximum number of points in a chart.
 const mostTimes = 41
 
-// windows returns spans of some months each, the oldest first. The newest ends with the months
-// asked for; the others lie wholly in the book.
+// windows returns rolling spans of the given number of months, oldest first. The newest ends
+// with the selected period; the others are fully covered by the data.
 func (v *view) windows(months int) []report.Months {
 	long, step := population.Period(months-1), population.Period(min(months, 3))
 	list := []report.Months{{From: v.end() - long, To: v.end()}}
@@ -48,7 +48,8 @@ func (v *view) events(key, first, second string) panel {
 	return p
 }
 
-// trend shows an indicator over time with its interval. Each point is of so many months.
+// trend charts an indicator and its confidence interval over time. Each point covers the given
+// number of months.
 func (v *view) trend(i indicator.Indicator, months int) panel {
 	windows := v.windows(months)
 	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ".", Links: v.ways(i.Code), plotted: 1,

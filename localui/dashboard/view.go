@@ -13,8 +13,8 @@ import (
 	"tramxa/localui"
 )
 
-// view is one request: what was asked for, in the reader's language. What makes no sense in it
-// is said in wrong, and the usual takes its place.
+// view holds the parameters and language of one request. An invalid parameter is reported in
+// problems and replaced by its default.
 type view struct {
 	localui.Words
 	path     string
@@ -24,11 +24,11 @@ type view struct {
 	wrong    []string
 
 	land    Land
-	borders population.Date // zero: today's
+	borders population.Date // zero means today
 	place   indicator.Place
 	months  report.Months
-	beside  report.Months // of a second map; zero: none
-	partial bool          // a commune has not closed these months
+	beside  report.Months // the period of a second map; zero if none
+	partial bool          // at least one commune has not closed these months
 	asked   indicator.Indicator
 	sums    map[sumKey]*indicator.Sum
 }
@@ -42,7 +42,8 @@ func (v *view) typed(name string) string { return strings.TrimSpace(v.query.Get(
 
 func (v *view) fault(key, typed string) { v.wrong = append(v.wrong, v.Text(key, "text", typed)) }
 
-// dateTyped reads a day, month or year as a clerk or a program writes it; zero for nonsense.
+// parseDate parses a day, month or year in ISO or Vietnamese format. It returns the zero date
+// for invalid input.
 func dateTyped(text string) population.Date {
 	for _, parse := range []func(string) (population.Date, error){population.ParseDate, population.ParseViDate} {
 		if d, err := parse(text); err == nil {
@@ -62,7 +63,7 @@ func (v *view) readBorders() {
 	}
 }
 
-// make builds the document that was asked for.
+// build builds the requested document.
 func (v *view) make(land Land, build func(*view) *document) (*document, error) {
 	v.land, v.sums = land, make(map[sumKey]*indicator.Sum)
 	code, ok := v.typed("noi"), false
@@ -111,18 +112,18 @@ func (v *view) readPeriods() {
 
 func (v *view) hidden(i indicator.Indicator) bool { return i.Health && v.outsider }
 
-// shown are the indicators that the reader may see.
+// shown returns the indicators that the user may see.
 func (v *view) shown() []indicator.Indicator {
 	return slices.DeleteFunc(slices.Clone(indicator.All), v.hidden)
 }
 
-// named gives a name to a province that has imported no list of units.
+// named supplies a default name for a province that has not imported a list of units.
 func (v *view) named(p indicator.Place) indicator.Place {
 	p.Name = cmp.Or(p.Name, v.Text("atlas.province"))
 	return p
 }
 
-// usual is the last twelve months that are over; for a yearbook the last such year.
+// defaultMonths returns the last twelve complete months or, for a yearbook, the last complete year.
 func (v *view) usual() report.Months {
 	last := v.land.LastFull()
 	if v.path == YearbookAt {
@@ -165,10 +166,10 @@ func (v *view) sensible(m report.Months) bool {
 	return m.From <= m.To && m.From.Year() >= 1950 && m.From <= v.now()
 }
 
-// end is the last month asked for that has begun.
+// end returns the last selected month that is not in the future.
 func (v *view) end() population.Period { return min(v.months.To, v.now()) }
 
-// yearBefore is the same months a year earlier, as far as they have begun this year.
+// yearBefore returns the elapsed part of the selected months, shifted back one year.
 func (v *view) yearBefore() report.Months {
 	return report.Months{From: v.months.From - 12, To: v.end() - 12}
 }
@@ -181,7 +182,7 @@ func (v *view) sum(p indicator.Place, m report.Months) *indicator.Sum {
 	return v.sums[key]
 }
 
-// notes say how complete the figures are.
+// notes returns sentences on the completeness of the data.
 func (v *view) notes() (notes []string, err error) {
 	for _, m := range []report.Months{v.months, v.beside} {
 		if m.From == 0 {

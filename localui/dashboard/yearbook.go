@@ -32,7 +32,8 @@ func (v *view) yearbook() *document {
 	return d
 }
 
-// health draws methods and checks, where couples are too many to be told apart.
+// health returns the contraception and screening panels, or nil if there are so few couples
+// that they could be identified.
 func (v *view) health() []panel {
 	if couples := v.current(named("any_method")); !couples.Known || couples.Small {
 		return nil
@@ -40,7 +41,8 @@ func (v *view) health() []panel {
 	return []panel{v.methods(), v.checks()}
 }
 
-// spread shows an indicator over the parts, or over time for a part.
+// spread maps an indicator across the subdivisions. For a single subdivision, or without
+// outlines, it charts the trend.
 func (v *view) spread(code string) panel {
 	if v.place.Code != "" || !v.hamlets && v.land.Shapes == nil {
 		return v.trend(named(code), 12)
@@ -48,7 +50,8 @@ func (v *view) spread(code string) panel {
 	return v.maps(named(code), v.months)[0]
 }
 
-// chapter is sentences about some indicators, two drawings, and a table of the parts.
+// chapter returns the panels of a yearbook chapter: sentences on the indicators, the drawings,
+// and a table of the subdivisions.
 func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
 	if v.hidden(named(codes[0])) {
 		return nil
@@ -75,7 +78,7 @@ func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
 	return append(panels, table)
 }
 
-// say tells an indicator in plain sentences. It calls nothing a change that chance explains.
+// describe describes an indicator in sentences. It does not report a change that chance can explain.
 func (v *view) say(i indicator.Indicator) string {
 	f := v.current(i)
 	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i, v.place)) + "."}
@@ -92,7 +95,8 @@ func (v *view) say(i indicator.Indicator) string {
 	return strings.TrimSpace(strings.Join(append(said, v.ends(i)), " "))
 }
 
-// ends names the highest and the lowest part, where all are complete and both stand out soundly.
+// extremes names the highest and lowest subdivision, provided that the data are complete and
+// neither value is tied or based on few cases.
 func (v *view) ends(i indicator.Indicator) string {
 	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s standing) bool { return !s.Known })
 	if v.place.Code != "" || v.partial || len(list) < 2 {

@@ -11,12 +11,12 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// accountBody is the visitor's own account.
+// accountBody is the template data of the user's own account page.
 type accountBody struct {
 	staff.Profile
 	Shared bool
-	Key    string   // of the second factor that she may set up; "": she has one
-	Groups []string // the key, for typing
+	Key    string   // proposed second-factor key; "" if the user has one
+	Groups []string // Key in groups of four, for typing
 	QR     template.HTML
 	Error  string
 	Done   bool
@@ -34,7 +34,7 @@ func (h *hubPages) ownAccountShow(w http.ResponseWriter, r *http.Request, v *loc
 	}
 	b := accountBody{Profile: a.Profile, Shared: h.o.Staff.Office.Shared(), Error: fault, Done: r.URL.Query().Has("xong"), Min: auth.MinPassword}
 	if a.Factor == "" {
-		if b.Key = r.PostForm.Get("key"); !staff.IsKey(b.Key) { // after a slip her phone has the key already
+		if b.Key = r.PostForm.Get("key"); !staff.IsKey(b.Key) { // reuse the key after a typo: the phone already has it
 			b.Key = staff.NewKey()
 		}
 		for group := range slices.Chunk([]byte(b.Key), 4) {

@@ -50,7 +50,7 @@ func cardOfAlerts(w localui.Words, m *monitor.Monitor, now time.Time) *alertsCar
 	return c
 }
 
-// alertsPill turns a pill that reports no problem red while an alert fires.
+// alertsPill turns a green status indicator red while an alert is firing.
 func alertsPill(w localui.Words, m *monitor.Monitor, pill localui.Pill) localui.Pill {
 	if pill.Class == "good" && slices.ContainsFunc(m.Alerts(), func(a monitor.Alert) bool { return a.Status == monitor.Firing }) {
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}

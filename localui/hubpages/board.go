@@ -7,16 +7,16 @@ import (
 	"tramxa/localui"
 )
 
-// After these times without a contact a station is worth a look.
+// Times without contact after which a station is shown as late or lost.
 const (
 	lateContact = 48 * time.Hour
 	lostContact = 7 * 24 * time.Hour
 )
 
-// boardBody is the board of stations.
+// boardBody is the template data of the station list.
 type boardBody struct {
 	Lines   []boardLine
-	Counts  []localui.Check // how many stand how
+	Counts  []localui.Check // number of stations in each state
 	Month   string
 	Filter  string
 	Total   int
@@ -24,15 +24,15 @@ type boardBody struct {
 	Waiting uint64
 }
 
-// boardLine is a station with its state as a sign, a word and a colour.
+// boardLine is a station with its state as an icon, a label and a color.
 type boardLine struct {
 	StationLine
 	Title   string
 	Contact string
 	Ago     string
 	localui.Check
-	Share int           // of its records the hub has, per cent
-	State localui.Check // of its update; no Text: nothing to tell
+	Share int           // percentage of its records that the hub has
+	State localui.Check // update state; Text is empty if there is none
 }
 
 func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -99,7 +99,8 @@ func lineOfBoard(w localui.Words, s StationLine, now time.Time) boardLine {
 	return l
 }
 
-// stationWord speaks of records. Whether a month is complete, the month board says.
+// stationLabel returns the label of a sync state. The label concerns records only; the month
+// board shows whether a month is complete.
 func stationWord(w localui.Words, key string) string {
 	if key == "good" {
 		key = "received"
@@ -107,7 +108,7 @@ func stationWord(w localui.Words, key string) string {
 	return w.Text("state.station." + key)
 }
 
-// stationState gives a state its sign and colour. Mere silence is no fault.
+// stationState returns the icon and color of a state. Lack of contact is not shown as an error.
 func stationState(key string) localui.Check {
 	switch key {
 	case "good":
@@ -122,7 +123,7 @@ func stationState(key string) localui.Check {
 	return localui.Check{Label: key, Class: "bad", Sign: "⚠"}
 }
 
-// ago words how long something is past.
+// ago formats the time elapsed since at.
 func ago(w localui.Words, at, now time.Time) string {
 	if at.IsZero() {
 		return w.Text("never")

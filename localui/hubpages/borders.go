@@ -17,12 +17,12 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// borderBody is the changes of borders, with the form for one more as typed.
+// borderBody is the template data of the border changes page, including the submitted form.
 type borderBody struct {
 	Order     borders.Order
 	Station   string
-	Plan      *borders.Change     // what the order would do; it waits for a yes
-	Review    *tablereader.Review // of the list
+	Plan      *borders.Change     // preview of the order, awaiting confirmation
+	Review    *tablereader.Review // result of reading the household list
 	Notes     []string            // Review in the user's language
 	Changes   []borders.Change
 	Map       *borders.Map
@@ -76,7 +76,7 @@ func (b *borderBody) readList(r *http.Request, lang string) error {
 	return nil
 }
 
-// borderPost shows what an order would do, enters it when that was agreed to, or takes a change back.
+// borderPost previews an order, enters it once it is confirmed, or removes a change.
 func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
 	// The limit keeps an uploaded list in memory instead of a temporary file.
 	if err := r.ParseMultipartForm(tablereader.MaxFile + localui.MaxBody); errors.As(err, new(*http.MaxBytesError)) {
@@ -87,7 +87,7 @@ func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui
 	f := r.PostForm
 	b := borderBody{Station: f.Get("tram"), Order: borders.Order{Kind: borders.Kind(f.Get("viec")), Day: f.Get("ngay"), To: f.Get("den"), List: f.Get("ho"),
 		From: slices.DeleteFunc(f["tu"], func(s string) bool { return strings.TrimSpace(s) == "" }), Source: strings.TrimSpace(f.Get("cancu")), By: v.User.Login}}
-	n, _ := strconv.ParseUint(strings.TrimSpace(b.Station), 10, 24) // a list that needs one asks for it
+	n, _ := strconv.ParseUint(strings.TrimSpace(b.Station), 10, 24) // a list that needs a station is rejected later
 	b.Order.Station = journal.Station(n)
 	if err := b.readList(r, v.Lang); err != nil {
 		status := http.StatusUnprocessableEntity

@@ -14,28 +14,29 @@ import (
 	"tramxa/localui"
 )
 
-// Carried is what came of a file that a station sent by stick or phone.
+// CourierResult is the result of importing a courier file that a station sent by USB drive or phone.
 type Carried struct {
 	Station uint32
 	Records uint64
-	Refused string // why the station may not send any more
-	Again   bool   // older records are wanted once more
-	Late    int    // records of a replaced PC that were not taken
-	Unknown bool   // the station is not registered; nothing was taken
-	Answer  []byte // for the station
+	Refused string // why the station may no longer send records
+	Again   bool   // the hub needs older records again
+	Late    int    // rejected records of a replaced PC
+	Unknown bool   // the station is not registered; nothing was imported
+	Answer  []byte // the file to return to the station
 }
 
-// Courier takes the files of stations without a line.
+// A Courier imports the courier files of stations that have no connection.
 type Courier interface {
-	// Take returns a *Elsewhere when another server leads, and an error that wraps
-	// localui.ErrBadInput, or an *i18n.Error that says why, when the file cannot be taken.
+	// Import imports a courier file. It returns a *NotLeaderError if another node is the
+	// leader. For an unacceptable file it returns an *i18n.Error or an error that wraps
+	// localui.ErrBadInput.
 	Take(ctx context.Context, file []byte) (Carried, error)
 }
 
-// Elsewhere: Node leads the hub now.
+// NotLeaderError reports that another node, Node, is the leader.
 type Elsewhere struct{ Node string }
 
-func (e *Elsewhere) Error() string { return "server " + e.Node + " leads now" }
+func (e *Elsewhere) Error() string { return "server " + e.Node + " is the leader" }
 
 type carriedBody struct {
 	Wrong, Detail string
@@ -95,7 +96,7 @@ func (h *hubPages) carriedPost(w http.ResponseWriter, r *http.Request, v *localu
 func carriedFile(r *http.Request) ([]byte, error) {
 	parts, err := r.MultipartReader()
 	if err != nil {
-		return nil, nil // a login was between the form and its answer
+		return nil, nil // the upload was interrupted by a login
 	}
 	for {
 		part, err := parts.NextPart()

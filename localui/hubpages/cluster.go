@@ -22,7 +22,7 @@ func hubPill(w localui.Words, s Status) localui.Pill {
 	return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("hub.works")}
 }
 
-// serversPill tells of the other servers, where that is worse than this node's own pill.
+// serversPill returns the status indicator for the cluster if it shows a problem, and own otherwise.
 func serversPill(w localui.Words, all servers.All, own localui.Pill) localui.Pill {
 	switch working, voters := all.Working(); {
 	case voters > 0 && all.Spare() < 0:
@@ -35,25 +35,25 @@ func serversPill(w localui.Words, all servers.All, own localui.Pill) localui.Pil
 	return own
 }
 
-// clusterBody is the page of the servers.
+// clusterBody is the template data of the servers page.
 type clusterBody struct {
 	Status
-	Trust  string // page of the hub's own authority; "": there is none
+	Trust  string // path of the hub CA's page; "" if there is none
 	Asked  string
 	Notes  []localui.Check
 	Cards  []serverCard
 	Alerts *alertsCard
 	Manage bool
-	Busy   bool // a change of the members goes on
+	Busy   bool // a membership change is in progress
 
-	Finalize bool // there is a page to finalize an update
+	Finalize bool // the finalize page is available
 }
 
-// jobShown is how long the page tells how a change of the members ended.
+// jobShown is how long the page shows the result of a membership change.
 const jobShown = time.Hour
 
 func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	now := time.Now() // the servers' times are those of their machines
+	now := time.Now() // the servers report system time, not hub time
 	b := clusterBody{Status: h.o.Board.Status(), Asked: v.Clock(now, now), Manage: h.may(v, manage) && !v.Session.Narrow}
 	if h.o.Trust != nil {
 		b.Trust = TrustAt
@@ -85,7 +85,8 @@ func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return h.Show(w, v, http.StatusOK, "cluster", v.Text("cluster.title"), b)
 }
 
-// serversVerdict says in a sentence whether the hub takes records, and how much more it stands.
+// serversSummary returns a sentence on whether the hub accepts records and how many more node
+// failures it tolerates.
 func serversVerdict(w localui.Words, all servers.All, led bool) localui.Check {
 	working, voters := all.Working()
 	say := func(class, sign, key string) localui.Check {
@@ -119,7 +120,7 @@ func jobNote(w localui.Words, job servers.Job, now time.Time) localui.Check {
 	return localui.Check{Class: "good", Sign: "✓", Text: what + w.Text("member.done")}
 }
 
-// serverCard is a server in words.
+// serverCard is the localized description of a server.
 type serverCard struct {
 	servers.Server
 	Head    localui.Check
@@ -132,7 +133,7 @@ type serverFact struct {
 	Lines []localui.Check
 }
 
-// say adds a line under a label.
+// addFact adds a line under a label.
 func (c *serverCard) say(label, text string, bad bool) {
 	if len(c.Facts) == 0 || c.Facts[len(c.Facts)-1].Label != label {
 		c.Facts = append(c.Facts, serverFact{Label: label})
@@ -162,7 +163,7 @@ func cardOfServer(w localui.Words, s servers.Server, now time.Time) serverCard {
 		c.say(since, when, false)
 	}
 	switch {
-	case s.State == servers.Down && (s.Applied == 0 || s.Behind == 0): // nothing is known, or nothing has happened
+	case s.State == servers.Down && (s.Applied == 0 || s.Behind == 0): // the position is unknown, or nothing was written since
 	case s.Behind == 0:
 		c.say(w.Text("servers.data"), w.Text("servers.level"), false)
 	default:

@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// deadlineBody is the province's calendar, with its form as typed.
+// deadlineBody is the template data of the reporting calendar, including the submitted form.
 type deadlineBody struct {
 	Days, From, Holidays, Workdays string
 	Coming                         []submissions.Deadline
@@ -54,7 +54,7 @@ func (h *hubPages) deadlineShow(w http.ResponseWriter, v *localui.Visit, status 
 func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	b := deadlineBody{Days: f.Get("ngay"), From: f.Get("tu"), Holidays: f.Get("nghi"), Workdays: f.Get("bu")}
-	days, _ := strconv.Atoi(strings.TrimSpace(b.Days)) // 0 is refused
+	days, _ := strconv.Atoi(strings.TrimSpace(b.Days)) // 0 is rejected below
 	holidays, err1 := submissions.ParseDays(b.Holidays)
 	workdays, err2 := submissions.ParseDays(b.Workdays)
 	err := cmp.Or(err1, err2)
@@ -78,11 +78,11 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 	return h.deadlineShow(w, v, status, b)
 }
 
-// notEntered words why a form was not taken, so that it can be shown again as typed.
+// formError returns the message and HTTP status for a form that could not be saved.
 func (h *hubPages) notEntered(v *localui.Visit, err error) (text string, status int) {
 	if f, ok := errors.AsType[*borders.Fault](err); ok {
 		return v.Text("problem.border."+f.Key, "what", f.What), http.StatusUnprocessableEntity
 	}
-	h.Log.Warn("a form was not taken", "err", err)
+	h.Log.Warn("cannot save a form", "err", err)
 	return v.Text("deadline.unsaved"), http.StatusServiceUnavailable
 }

@@ -35,7 +35,7 @@ func (h *hubPages) addFigures() {
 	h.offer(dashboard.DashboardAt, "menu.atlas", seeFigures)
 }
 
-// outlinesBody is the page that takes the province's map.
+// outlinesBody is the template data of the page that imports commune outlines.
 type outlinesBody struct {
 	Day, Wrong, Missing string
 	Done                int

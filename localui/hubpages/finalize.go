@@ -12,7 +12,7 @@ const finalizeAt = "/hoan-tat"
 
 // Errors of Staff.Finalize that the page explains.
 var (
-	ErrNoBackupKey  = errors.New("finalizing takes a backup, and this node has no backup key yet")
+	ErrNoBackupKey  = errors.New("finalizing requires a backup, and this node has no backup key yet")
 	ErrBackupFailed = errors.New("the backup failed, so the hub was not finalized")
 )
 
@@ -57,7 +57,7 @@ func (h *hubPages) finalizePost(w http.ResponseWriter, r *http.Request, v *local
 	case errors.Is(err, ErrNoBackupKey):
 		return h.finalizeShow(w, r, v, v.Text("finalize.hub.no_key"))
 	case errors.Is(err, ErrBackupFailed):
-		h.Log.Error("localui: finalize", "error", err)
+		h.Log.Error("hubpages: finalize", "error", err)
 		return h.finalizeShow(w, r, v, v.Text("finalize.hub.no_backup"))
 	case err != nil:
 		return err

@@ -9,17 +9,17 @@ import (
 	"tramxa/localui"
 )
 
-// hubPages is the pages of a hub node.
+// hubPages holds the handlers and menu of a hub node's pages.
 type hubPages struct {
 	*localui.Site
 	o    Options
 	menu []menuEntry
 }
 
-// New returns the pages of a hub node; see Options.
+// New returns the handler for a hub node's pages.
 func New(o Options) (http.Handler, error) {
 	if o.Board == nil {
-		return nil, errors.New("localui: Board is required")
+		return nil, errors.New("hubpages: Board is required")
 	}
 	if o.Now == nil {
 		o.Now = time.Now

@@ -15,16 +15,17 @@ import (
 	"tramxa/replication/province/servers"
 )
 
-// The ports of a server whose address is typed without any.
+// Default ports for an address that is entered without one.
 const (
 	raftPort = "8491"
 	linkPort = "8492"
 )
 
-// memberWait is how long the form waits for a change before the servers' page takes over.
+// memberWait is how long the form waits for a change before it redirects to the servers page.
 const memberWait = 8 * time.Second
 
-// What is typed goes into a command that the operator copies, so it has no sign that a shell reads.
+// The input becomes part of a command that the operator copies, so it must not contain shell
+// metacharacters.
 var (
 	memberName    = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,31}$`)
 	memberAddress = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\]):[0-9]+$`)
@@ -35,12 +36,12 @@ type memberBody struct {
 	Form     url.Values
 	Old      string
 	Removing bool
-	Left     int    // servers after a removal
-	Command  string // that makes the new server; "": the form is not filled in yet
+	Left     int    // number of servers after a removal
+	Command  string // initializes the new server; "" until the form is filled in
 	Error    string
 }
 
-// typedChange reads the form; fault is the key of what is wrong with it.
+// parseChange parses the form. If the form is invalid, fault is the message key of the error.
 func typedChange(f url.Values) (c hub.Change, fault string) {
 	get := func(name string) string { return strings.TrimSpace(f.Get(name)) }
 	if c.Remove = get("bo"); c.Remove != "" {
@@ -70,7 +71,7 @@ func withDefaultPort(address, port string) string {
 	return net.JoinHostPort(address, port)
 }
 
-// initCommand is what the operator types on the new machine. Its copies go where this one's do.
+// initCommand returns the command to run on the new machine. It uses this node's backup folder.
 func initCommand(c hub.Change, members []hub.Peer, all servers.All) string {
 	stay := slices.DeleteFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove || p.ID == c.Add.ID })
 	words := []string{"tramxa hub init --dir D --ca authority.key --id", c.Add.ID}
@@ -97,7 +98,7 @@ func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Val
 		b.Command = initCommand(c, members, h.o.Staff.Servers.Last())
 	case f.Has("ten"):
 		refused = fault
-	case old >= 0: // the stations know the old address
+	case old >= 0: // default to the old address, which the stations know
 		f.Set("dia-chi", members[old].Raft)
 		if usual, _ := typedChange(f); usual.Add.Link != members[old].Link {
 			f.Set("cho-tram", members[old].Link)
@@ -126,7 +127,7 @@ func (h *hubPages) memberPost(w http.ResponseWriter, r *http.Request, v *localui
 	if fault != "" {
 		return h.memberShow(w, v, r.PostForm, fault)
 	}
-	// The line comes first: a node that has removed itself writes nothing any more.
+	// Write the audit entry first: a node that has removed itself can no longer write.
 	h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, "member.change", c.String()))
 	done, err := h.o.Staff.Servers.Begin(c)
 	if err != nil {

@@ -7,18 +7,18 @@ import (
 	"tramxa/localui"
 )
 
-// menuEntry is a page in the menu, for those who have its right.
+// menuEntry is a menu item, shown to users who have its right.
 type menuEntry struct {
 	href, key string
 	right     right
 }
 
-// menuOrder is the order of the menu; other pages follow. A phone has tabs for the first.
+// menuOrder is the order of the menu; other pages follow. Phones show the first menuTabs items as tabs.
 var menuOrder = []string{"/", "/thong-ke", "/tong-hop", "/tram", "/di-den", "/co-quan", "/trang-thai"}
 
 const menuTabs = 4
 
-// offer puts a page into the menu under the words of a key.
+// addToMenu adds a page to the menu. key is the message key of its label.
 func (h *hubPages) offer(href, key string, r right) {
 	place := func(e menuEntry) uint { return uint(slices.Index(menuOrder, e.href)) } // −1 comes last
 	h.menu = append(h.menu, menuEntry{href, key, r})

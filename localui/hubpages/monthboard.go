@@ -15,13 +15,13 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// dueBody is the board of a month.
+// dueBody is the template data of the month board, which shows each commune's reporting state.
 type dueBody struct {
 	*submissions.Board
 	Query, Filter string
 	Chips         []dueChip
 	Lines         []dueLine
-	Remind        int // stations that one press reminds
+	Remind        int // number of stations that the remind button notifies
 	Sent, Refused int
 }
 
@@ -30,13 +30,14 @@ type dueChip struct {
 	N          int
 }
 
-// dueLine is a commune with its only station, or a commune or one of its several stations alone.
+// dueLine is a row of the month board. A commune with one station has one row; otherwise the
+// commune and each station have their own.
 type dueLine struct {
 	submissions.Station
 	Code, Title string
 	Sub, Remind bool
 	Tag         localui.Check
-	Why         []localui.Check // Label says what to do
+	Why         []localui.Check // Label holds the advice
 	Notes       []string
 	Ago         string
 }
@@ -54,7 +55,8 @@ var dueFilters = []struct {
 	{"signed", "state.station.month.signed", func(r submissions.Row) bool { return r.State == submissions.Signed }},
 }
 
-// askedMonth is the month of the address, or that whose reports are due.
+// requestedMonth returns the month named in the request. The default is the month whose reports
+// are due.
 func (h *hubPages) askedMonth(r *http.Request) (population.Period, error) {
 	p, err := population.ParsePeriod(cmp.Or(r.FormValue("ky"), submissions.DueMonth(h.o.Now()).String()))
 	if err != nil || p == 0 {
@@ -87,7 +89,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", v.Period(month)), b)
 }
 
-// filter counts the chips and returns the rows that were asked for.
+// filter counts the rows for each filter chip and returns the rows that match the request.
 func (b *dueBody) filter(w localui.Words) []submissions.Row {
 	shown := slices.Clone(b.Rows)
 	for _, f := range dueFilters {

@@ -1,12 +1,12 @@
 package hubpages
 
-// Months is what the pages of this part need beside Options.Hub.
+// Months holds the options of the monthly report pages. They currently need only Options.Hub.
 type Months struct{}
 
 func (h *hubPages) addMonths() {
 	h.handle("GET /bang-tram", seeWork, h.board)
 	h.offer("/tong-hop", "menu.rollup", seeWork)
-	if h.o.Hub == nil { // Options.Board knows stations, and no communes
+	if h.o.Hub == nil { // Options.Board has stations but no communes
 		h.handle("GET /{$}", seeWork, h.board)
 		h.handle("GET /tong-hop", seeWork, h.rollUp)
 		h.handle("GET /tong-hop.csv", seeWork, h.rollUpCSV)

@@ -30,7 +30,7 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// monthOfficer is logged in at the pages of an invented province.
+// monthOfficer is a logged-in user of the pages of a synthetic province.
 type monthOfficer struct {
 	*provincetest.World
 	t      *testing.T
@@ -38,7 +38,7 @@ type monthOfficer struct {
 	client *http.Client
 }
 
-// leadingNode is what the frame of a page asks about the node.
+// leadingNode provides the node status that the page frame needs.
 type leadingNode struct{ hubpages.Board }
 
 func (leadingNode) Status() hubpages.Status { return hubpages.Status{Leader: "n1"} }
@@ -67,7 +67,8 @@ func (o *monthOfficer) must(err error) {
 	}
 }
 
-// open gets a page, or posts a form, and wants some texts in the answer; none that begins with "!".
+// open gets a page or posts a form. The response must contain each text, except that a text
+// prefixed with "!" must be absent.
 func (o *monthOfficer) open(path string, form url.Values, status int, texts ...string) string {
 	o.t.Helper()
 	ask := o.client.Get

@@ -12,9 +12,9 @@ import (
 	"tramxa/replication/province/movers"
 )
 
-// Movers is what the pages of this part need.
+// Movers holds the options of the pages about persons who move between communes.
 type Movers struct {
-	Ledger *movers.Ledger // nil: only the moving slips are shown
+	Ledger *movers.Ledger // if nil, only household handovers are shown
 }
 
 const moversAt = "/di-den"
@@ -31,14 +31,14 @@ func (h *hubPages) addMovers() {
 	h.offer(moversAt, "menu.movers", seeWork)
 }
 
-// moversAsk is the newest result with the commune and the year that an address names.
+// moversQuery is the latest matching result with the commune and year named in the request.
 type moversAsk struct {
 	*movers.Result
-	Commune string // "": all
-	Year    int    // 0: all
+	Commune string // "" means all
+	Year    int    // 0 means all
 }
 
-// withMovers gives a page what the background has found. A page never waits for it.
+// withMovers passes the latest result of the background matching to page. It never waits for a result.
 func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *localui.Visit, moversAsk) error) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		q := r.URL.Query()
@@ -56,7 +56,7 @@ func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *loc
 
 type moversBody struct {
 	moversAsk
-	Names     bool // the visitor may open the lists
+	Names     bool // the user may open the lists of persons
 	NoLetters bool
 	Proofs    map[string]int
 	Lines     []movers.Tally
@@ -93,7 +93,7 @@ type moverEnd struct {
 	Commune, Name, Born, Number, Said string
 }
 
-// moversList names the persons of one list.
+// moversList shows the persons on one list and records the access in the audit log.
 func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversAsk) error {
 	b := moversListBody{moversAsk: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved"}[r.PathValue("list")]}
 	cases, ok := a.List(b.List, a.Commune)

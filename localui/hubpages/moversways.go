@@ -13,11 +13,12 @@ import (
 	"tramxa/localui"
 )
 
-// waysTable has origins as rows and destinations as columns, in the same order, then the sums.
+// moveMatrix has origins as rows and destinations as columns, in the same order, followed by
+// the totals.
 type waysTable struct {
 	Heads []string
 	Rows  [][]wayCell
-	Cut   bool // some communes stand together
+	Cut   bool // some communes are grouped as "others"
 }
 
 type wayCell struct {
@@ -25,10 +26,11 @@ type wayCell struct {
 	Class string
 }
 
-// widestWays is how many communes a page shows apart.
+// maxMatrixCommunes is the maximum number of commune rows on a page.
 const widestWays = 12
 
-// busiest orders the communes by their moves inside the province, or by those with the chosen one.
+// busiest sorts the communes by their moves within the province, or by their moves to and from
+// the selected commune.
 func (a moversAsk) busiest() (codes []string) {
 	moves := make(map[string]int)
 	for _, f := range a.Flows(a.Year) {
@@ -45,7 +47,7 @@ func (a moversAsk) busiest() (codes []string) {
 	return codes
 }
 
-// ways lays the table out, with every commune or with as many as a page holds.
+// matrix builds the origin-destination table, with every commune or with as many as fit on a page.
 func (a moversAsk) ways(w localui.Words, every bool) (t waysTable) {
 	codes := a.busiest()
 	if t.Cut = !every && len(codes) > widestWays; t.Cut {
@@ -88,7 +90,7 @@ func (a moversAsk) ways(w localui.Words, every bool) (t waysTable) {
 	return t
 }
 
-// waysFile gives the whole table as a sheet.
+// matrixFile serves the complete table as a spreadsheet.
 func (h *hubPages) waysFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversAsk) error {
 	var b bytes.Buffer
 	format, t, period, name := r.PathValue("format"), a.ways(v.Words, true), v.Text("movers.all_years"), "moi-nam"

@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/province/movers"
 )
 
-// moveLine is a household that moves, without a name.
+// moveLine is a household handover. It holds no personal names.
 type moveLine struct {
 	movers.Handover
 	FromName, ToName string
@@ -18,7 +18,7 @@ type moveLine struct {
 	localui.Check
 }
 
-// moves shows which households left with a slip and where they arrived.
+// moves shows the households that left with a moving slip and where they arrived.
 func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	list, err := h.o.Board.Moves(r.Context())
 	if err != nil {

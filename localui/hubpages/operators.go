@@ -10,13 +10,13 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// operatorsBody is who may use the hub's pages.
+// operatorsBody is the template data of the operator accounts page.
 type operatorsBody struct {
 	Lines  []operatorLine
 	New    staff.Profile
 	Roles  []staff.Role
-	Shared bool // the accounts hold on every node
-	Alone  bool // there is one operator only
+	Shared bool // the accounts are replicated to every node
+	Alone  bool // there is only one enabled operator
 	Error  string
 	Why    string
 	Done   bool
@@ -25,7 +25,7 @@ type operatorsBody struct {
 
 type operatorLine struct {
 	staff.Profile
-	Form               staff.Profile // as it was typed
+	Form               staff.Profile // as submitted
 	Factor, Self, Open bool
 	Suspended          bool
 }
@@ -34,7 +34,7 @@ func (h *hubPages) operators(w http.ResponseWriter, r *http.Request, v *localui.
 	return h.operatorsShow(w, r, v, "")
 }
 
-// operatorsShow shows the list; after a fault, with what was typed.
+// operatorsShow shows the accounts. After an error it also shows the submitted values.
 func (h *hubPages) operatorsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, fault string) error {
 	list, err := h.o.Staff.Office.Accounts()
 	if err != nil {
@@ -72,8 +72,8 @@ func typedProfile(f url.Values) staff.Profile {
 	return staff.Profile{Login: f.Get("login"), Name: f.Get("name"), Role: staff.Role(f.Get("role")), Disabled: f.Has("disabled"), MustFactor: f.Has("factor")}
 }
 
-// operatorAdd makes an account. A form without a role makes an operator, or gives a login
-// that is there a new password.
+// operatorAdd creates an account. If the form has no role, it creates an operator or resets the
+// password of an existing login.
 func (h *hubPages) operatorAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	p, password, short := typedProfile(r.PostForm), r.PostForm.Get("password"), !r.PostForm.Has("role")
 	if short {
@@ -91,7 +91,7 @@ func (h *hubPages) operatorChange(w http.ResponseWriter, r *http.Request, v *loc
 	return h.operatorDone(w, r, v, h.o.Staff.Office.Change(r.Context(), actorOf(r, v), typed.Login, func(p *staff.Profile) { *p = typed }))
 }
 
-// operatorReset sets a password. The operator's own needs the field "old".
+// operatorReset sets a password. Changing the user's own password requires the field "old".
 func (h *hubPages) operatorReset(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if f := r.PostForm; auth.Plain(f.Get("login")) == v.User.Login && !f.Has("phone") {
 		if !f.Has("old") {

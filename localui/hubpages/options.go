@@ -13,22 +13,22 @@ import (
 	"tramxa/replication/province/movers"
 )
 
-// Options are what a hub node's pages need; serve them as a station's.
+// Options configures a hub node's pages.
 type Options struct {
 	Board     Board      // required
-	Releases  Releases   // nil: no page of releases
-	Courier   Courier    // nil: no page for files that are carried
+	Releases  Releases   // nil disables the releases page
+	Courier   Courier    // nil disables the courier file page
 	Auth      *auth.Auth // required: the operators' accounts
 	Place     string     // e.g. "Tỉnh Gia Lai"
 	Hosts     []string
-	Trust     *Trust // nil: the office has a certificate that browsers know
+	Trust     *Trust // nil if the office site has a publicly trusted certificate
 	SetupCode string
 	Practice  bool
-	Now       func() time.Time // nil: time.Now
+	Now       func() time.Time // defaults to time.Now
 	Log       *slog.Logger
 
-	Hub      *hub.Hub         // nil: no pages that work with the replicated state
-	Monitor  *monitor.Monitor // nil: the servers' page lists no alerts
+	Hub      *hub.Hub         // nil disables the pages that use the replicated state
+	Monitor  *monitor.Monitor // if nil, the servers page lists no alerts
 	Staff    Staff
 	Months   Months
 	Movers   Movers
@@ -36,52 +36,53 @@ type Options struct {
 	Sharing  Sharing
 }
 
-// Board is what the hub's pages show. *hub.Hub has it all; the command adapts.
+// A Board provides the stations, reports and node status that the pages show. Package hubnode
+// implements it on a *hub.Hub.
 type Board interface {
-	Stations(ctx context.Context) ([]StationLine, error) // by station number
-	// Report counts one station, or all together when station is 0, by this
-	// node's own register. An unknown station is ErrNoStation.
+	Stations(ctx context.Context) ([]StationLine, error) // sorted by station number
+	// Report computes the report of one station, or of all if station is 0, from this node's
+	// registers. It returns localui.ErrNoStation for an unknown station.
 	Report(ctx context.Context, station uint32, o report.Options) (*report.Report, error)
 	Status() Status
-	Moves(ctx context.Context) ([]movers.Handover, error) // those that wait first
+	Moves(ctx context.Context) ([]movers.Handover, error) // pending handovers first
 }
 
-// StationLine is a line of the board.
+// StationLine is a station's row in the station list.
 type StationLine struct {
 	Station     uint32
 	Epoch       uint32
 	Name        string
 	Unit        string
 	UnitName    string
-	LastContact time.Time // zero: never
-	Watermark   uint64    // records the hub has
-	Waiting     uint64    // records the station had beyond it when last heard
+	LastContact time.Time // zero if never
+	Watermark   uint64    // number of records that the hub has
+	Waiting     uint64    // number of unsent records at the last contact
 	Batches     uint64
 	Fenced      bool
 	Quarantined uint64
-	Other       time.Time   // when another machine last wanted to be this station; zero: none lately
-	Version     string      // of its program; "" not known
-	Update      *UpdateLine // nil: it has said nothing
+	Other       time.Time   // when another machine last claimed to be this station; zero if not recently
+	Version     string      // software version; "" if unknown
+	Update      *UpdateLine // nil if the station has reported no update
 }
 
-// Status is this node and what it knows of its cluster.
+// Status is the state of this node and its view of the cluster.
 type Status struct {
 	Node     string
 	State    string // leader, follower, candidate, stopped
-	Leader   string // "" none known
+	Leader   string // "" if unknown
 	Term     uint64
 	Applied  uint64
 	Peers    []string // ids of all nodes
-	Problems []string // as the engine says them
+	Problems []string // untranslated error messages
 	Version  string
-	Sites    []Site // by which other machines reach pages of this node
+	Sites    []Site // the HTTPS sites that this node serves
 }
 
-// Site is a set of pages with its certificate.
+// Site describes an HTTPS site of the node and its certificate.
 type Site struct {
 	Kind      string // office, phones
 	Addresses []string
-	Until     time.Time   // end of the certificate; zero: there is none
-	Own       bool        // of the hub's own authority, which renews it
-	Faults    []i18n.Text // what is wrong and what to do
+	Until     time.Time   // certificate expiry; zero if there is no certificate
+	Own       bool        // the hub's own CA issues and renews the certificate
+	Faults    []i18n.Text // problems, each with advice
 }

@@ -10,21 +10,21 @@ import (
 	"tramxa/localui"
 )
 
-// Releases is what the hub's page of releases shows and does. *hub.Hub has it
-// all; the command adapts.
+// Releases lists software releases and controls their rollout. Package hubnode implements it on
+// a *hub.Hub.
 type Releases interface {
 	// List returns all releases, newest first.
 	List(ctx context.Context) ([]ReleaseLine, error)
-	// SetRing lets a release go out to ring 1, 2 or 3, also one that was stopped;
-	// ring 0 stops it. It returns when that is committed; ErrNotLeader when
-	// another node must be asked.
+	// SetRing rolls a release out to ring 1, 2 or 3, even if it was stopped; ring 0 stops it.
+	// SetRing returns once the change is committed, or ErrNotLeader if this node is not the
+	// leader.
 	SetRing(ctx context.Context, sequence uint64, ring int, by string) error
 }
 
-// ErrNotLeader: this node of the hub cannot change anything now.
-var ErrNotLeader = errors.New("this node does not lead the hub")
+// ErrNotLeader is returned when a change is requested on a node that is not the leader.
+var ErrNotLeader = errors.New("this node is not the hub's leader")
 
-// ReleaseLine is a release of the program.
+// ReleaseLine describes a software release and its rollout.
 type ReleaseLine struct {
 	Sequence  uint64
 	Version   string
@@ -32,35 +32,35 @@ type ReleaseLine struct {
 	Published time.Time
 	Ring      int // 1 to 3
 	Stopped   bool
-	Stop      ReleaseStop // when stopped
-	Retired   bool        // newer ones have replaced it everywhere
+	Stop      ReleaseStop // set if Stopped
+	Retired   bool        // newer releases have replaced it everywhere
 	Rings     [3]RingLine
-	Parts     int // files
-	Held      int // of them on this node
+	Parts     int // number of files
+	Held      int // number of files stored on this node
 	Bytes     int64
 }
 
-// ReleaseStop says why a release was stopped: by an operator, or by the reports
-// of a ring.
+// ReleaseStop records why a release was stopped: by an operator, or because stations in a ring
+// reported failures.
 type ReleaseStop struct {
 	By         string
 	Ring       int
 	Bad, Tried uint64
 	Station    uint32
-	Text       string // their own words
+	Text       string // the reason given by the operator or station
 }
 
-// RingLine counts the stations of one ring.
+// RingLine counts the stations of one release ring by update outcome.
 type RingLine struct{ Stations, Confirmed, Underway, Refused, Bad int }
 
-// UpdateLine is what a station said last about a release.
+// UpdateLine is a station's latest report on installing a release.
 type UpdateLine struct {
 	Sequence uint64
 	Outcome  string // staged, trying, confirmed, rolled_back, refused, failed
 	Reason   string
 }
 
-// releasesBody is the page.
+// releasesBody is the template data of the releases page.
 type releasesBody struct {
 	List  []releaseView
 	Error string
@@ -74,14 +74,14 @@ type releaseView struct {
 	Why   string
 	Size  string
 	Rows  []ringView
-	Next  int // ring to go on to; 0 none
+	Next  int // the next ring; 0 if none
 	Again bool
 }
 
 type ringView struct {
 	RingLine
 	Number int
-	On     bool // the release goes out to it
+	On     bool // the release is offered to this ring
 }
 
 func (h *hubPages) releases(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -119,7 +119,7 @@ func release(w localui.Words, l ReleaseLine, now time.Time) releaseView {
 	return view
 }
 
-// stop tells why a release was stopped.
+// stopReason returns a localized explanation of why a release was stopped.
 func stop(w localui.Words, s ReleaseStop) string {
 	text := w.Text("release.stop_reports", "ring", s.Ring, "bad", w.Num(s.Bad), "tried", w.Num(s.Tried), "station", s.Station)
 	if s.By != "" {
@@ -153,8 +153,7 @@ func (h *hubPages) releaseSet(w http.ResponseWriter, r *http.Request, v *localui
 	return h.releasesShow(w, r, v, http.StatusConflict, releasesBody{Error: said})
 }
 
-// updateState words what a station said about its update; "" when there is
-// nothing to look at.
+// updateState formats a station's update report. The Text is empty if there is nothing to show.
 func updateState(w localui.Words, u *UpdateLine) (c localui.Check) {
 	if u == nil {
 		return c

@@ -13,13 +13,13 @@ import (
 const restoredAt = "/sau-khoi-phuc"
 
 type restoredBody struct {
-	Status *access.Status // nil: the hub was never restored
-	When   string         // of the backup
+	Status *access.Status // nil if the hub was never restored
+	When   string         // time of the backup
 	Error  string
 	Done   bool
 }
 
-// accessWaits reports whether a restore has left something to confirm or review.
+// accessPending reports whether a restore has left access to confirm or review.
 func (h *hubPages) accessWaits() bool {
 	if h.o.Staff.Access == nil {
 		return false

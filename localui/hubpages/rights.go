@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// right is what a page asks of an operator's role.
+// right is the permission that a page requires of an operator's role.
 type right = staff.Right
 
 const (
@@ -22,10 +22,11 @@ const (
 	audit      = staff.Audit
 )
 
-// errNarrow: the visitor logged in while the hub could not note her code as used.
-var errNarrow = errors.New("this login opens the servers' page alone")
+// errNarrow is returned for a restricted session, which was opened while the hub could not
+// record the one-time code as used.
+var errNarrow = errors.New("this session can open only the servers page")
 
-// pageCall is one request behind a right, and what became of it.
+// pageCall tracks the required right, response status and audit state of one request.
 type pageCall struct {
 	http.ResponseWriter
 	right    right
@@ -49,8 +50,8 @@ func callOf(r *http.Request) *pageCall {
 	return new(pageCall)
 }
 
-// handle puts a page behind the login and a right. A change that does not call record is
-// noted in the trail by its path.
+// handle registers a page that requires a login and a right. A change that does not call record
+// is written to the audit log under its path.
 func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		elsewhere, err := h.admit(r, v, need)
@@ -73,7 +74,7 @@ func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, 
 	r := outer.WithContext(context.WithValue(outer.Context(), pageCallKey{}, c))
 	err := page(c, r, v)
 	if r.MultipartForm != nil {
-		_ = r.MultipartForm.RemoveAll() // the server does so for its own request only
+		_ = r.MultipartForm.RemoveAll() // net/http cleans up only the original request
 	}
 	if err == nil && r.Method == http.MethodPost && c.right == manage && !c.recorded && c.status < http.StatusBadRequest {
 		h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, "page", r.URL.Path))
@@ -81,13 +82,14 @@ func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, 
 	return err
 }
 
-// admit lets a visitor in, refuses her, or names the page where she belongs.
+// authorize checks that the user has the right. It returns an error to deny access, or a path
+// to redirect to.
 func (h *hubPages) admit(r *http.Request, v *localui.Visit, need right) (elsewhere string, err error) {
 	a, err := h.o.Staff.Office.Of(v.Session)
 	switch path := r.URL.Path; {
 	case err != nil:
 		return "", localui.ErrForbidden
-	case path == serversAt && a.Role.May(need): // it is wanted most when nothing else works
+	case path == serversAt && a.Role.May(need): // the servers page must work when nothing else does
 		return "", nil
 	case v.Session.Narrow && path == "/" && a.Role.May(seeWork):
 		return serversAt, nil
@@ -104,7 +106,8 @@ func (h *hubPages) admit(r *http.Request, v *localui.Visit, need right) (elsewhe
 	return "", localui.ErrForbidden
 }
 
-// hindrance names the words for an error that comes of the hub's state; "" of others.
+// hubErrorText returns the HTTP status and message key for an error caused by the hub's state.
+// The key is "" for other errors.
 func hindrance(err error) (status int, key string) {
 	switch {
 	case errors.Is(err, hub.ErrOldNodes):
@@ -121,14 +124,14 @@ func hindrance(err error) (status int, key string) {
 	return 0, ""
 }
 
-// may reports whether the visitor has a right.
+// may reports whether the user has a right.
 func (h *hubPages) may(v *localui.Visit, need right) bool {
 	a, err := h.o.Staff.Office.Of(v.Session)
 	return err == nil && a.Role.May(need)
 }
 
-// record writes to the audit trail what a visitor did or looked at, with the form's field
-// "why". After an error the page must not show the persons.
+// record writes an action or access to the audit log, with the form field "why". If record
+// fails, the page must not show personal data.
 func (h *hubPages) record(r *http.Request, v *localui.Visit, what, about string) error {
 	if h.o.Hub == nil {
 		return staff.ErrUnrecorded

@@ -12,7 +12,7 @@ import (
 	"tramxa/localui/reports"
 )
 
-// rollBody is the roll-up, or the report of one station.
+// rollBody is the template data of the combined report, or of one station's report.
 type rollBody struct {
 	reports.View
 	Scope   string

@@ -10,7 +10,8 @@ import (
 	"tramxa/replication/province/agency"
 )
 
-// Sharing is what the pages of tokens, open data and DHIS2 need. Without a hub there are none.
+// Sharing holds the options of the token, open data and DHIS2 pages. The pages are disabled if
+// Office.Hub is nil.
 type Sharing struct {
 	Office agency.Office
 	Public func() string // the address of the phones' site, or ""
@@ -40,7 +41,7 @@ func (h *hubPages) addSharing() {
 	h.handle("POST "+localui.MappingAt, manage, h.dhis2Import)
 }
 
-// sharingBody is what these pages have in common; Own is each one's own.
+// sharingBody is the template data common to the sharing pages. Own holds the page-specific data.
 type sharingBody struct {
 	Tabs                        []localui.MenuItem
 	Fault, Site                 string
@@ -48,7 +49,8 @@ type sharingBody struct {
 	Own                         any
 }
 
-// showSharing shows a page, with the words of what went wrong if that is an i18n.Error.
+// showSharing renders a sharing page. It displays wrong if that is an *i18n.Error and returns
+// any other error.
 func (h *hubPages) showSharing(w http.ResponseWriter, r *http.Request, v *localui.Visit, name, titleKey string, own any, wrong error) error {
 	b := sharingBody{Site: h.sharingSite(r), Done: r.URL.Query().Has("xong"), Manage: h.may(v, manage), Audit: h.may(v, audit), Public: h.o.Sharing.Public() != "", Own: own}
 	status := http.StatusOK
@@ -63,7 +65,8 @@ func (h *hubPages) showSharing(w http.ResponseWriter, r *http.Request, v *localu
 	return h.Show(w, v, status, name, v.Text(titleKey), b)
 }
 
-// sharingSite is where agencies reach this node: the public site, else where the visitor does.
+// sharingSite returns the base URL for agencies: the public site or, without one, the host of
+// the request.
 func (h *hubPages) sharingSite(r *http.Request) string {
 	switch public := h.o.Sharing.Public(); {
 	case public != "":

@@ -23,7 +23,7 @@ type dhis2Body struct {
 func (h *hubPages) dhis2Page(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	e, err := dhis2.Make(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
 	if e.Period != "" {
-		err = nil // the page tells what is left out
+		err = nil // the page lists the omissions
 	}
 	return h.dhis2Show(w, r, v, e, err)
 }

@@ -30,7 +30,7 @@ func (h *hubPages) openDataShow(w http.ResponseWriter, r *http.Request, v *local
 
 func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
 	o, by := h.o.Sharing.Office, actorOf(r, v).Login
-	year, _ := strconv.Atoi(strings.TrimSpace(r.PostForm.Get("year"))) // 0 is refused below
+	year, _ := strconv.Atoi(strings.TrimSpace(r.PostForm.Get("year"))) // 0 is rejected below
 	switch r.PostForm.Get("do") {
 	case "publish":
 		_, err = opendata.Publish(r.Context(), o, by, year, r.PostForm.Has("incomplete"))

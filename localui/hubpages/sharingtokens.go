@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// tokenLine is a token with the names of what it opens.
+// tokenLine is a token with the names of the communes and lists that it grants access to.
 type tokenLine struct {
 	agency.Token
 	Places, Titles []string
@@ -54,7 +54,7 @@ func appsOf(g agency.Grant) []sharesite.App {
 	return slices.DeleteFunc(sharesite.Apps(), func(a sharesite.App) bool { return a.List != "" && !slices.Contains(g.Lists, a.List) })
 }
 
-// tokenFormBody is the form of a new token, as it was filled in.
+// tokenFormBody is the template data of the new token form, including the submitted values.
 type tokenFormBody struct {
 	ID              string
 	Typed           url.Values
@@ -92,7 +92,7 @@ func grantOf(f url.Values, words localui.Words) (g agency.Grant, wrong error) {
 	return g, wrong
 }
 
-// issuedTokenBody shows a secret, once.
+// issuedTokenBody is the template data of the only page that shows a token's secret.
 type issuedTokenBody struct {
 	agency.Issued
 	Links []appLink

@@ -17,16 +17,16 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// signedBody is a station's signed report beside the hub's count.
+// signedBody compares a station's signed report with the hub's own count.
 type signedBody struct {
 	submissions.Comparison
 	Station     journal.Station
 	Months      report.Months
 	Title       string
-	May, Opened bool // the persons
+	May, Opened bool // whether the list of persons may be opened, and is open
 	Persons     []differingLine
 	Health      int
-	More        int // persons that are not shown
+	More        int // number of persons not shown
 }
 
 type differingLine struct {

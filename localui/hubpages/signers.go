@@ -41,7 +41,7 @@ func (h *hubPages) signersImport(w http.ResponseWriter, r *http.Request, v *loca
 	var file []byte
 	if parts, err := r.MultipartReader(); err == nil {
 		if part, err := parts.NextPart(); err == nil {
-			file, _ = io.ReadAll(io.LimitReader(part, signers.MaxRoots+1)) // a cut file does not parse
+			file, _ = io.ReadAll(io.LimitReader(part, signers.MaxRoots+1)) // a truncated file does not parse
 		}
 	}
 	roots, err := signers.ReadRoots(file)

@@ -13,13 +13,13 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// Staff is what the pages of accounts, trail and servers need.
+// Staff holds the options of the account, audit log and server pages.
 type Staff struct {
-	Office  *staff.Office  // nil: one of Options.Hub and Options.Auth, which nobody tends
-	Servers *servers.Watch // nil: the page tells of this node alone
-	Access  *access.Office // nil: no page for confirming access after a restore
+	Office  *staff.Office  // if nil, built from Options.Hub and Options.Auth, without background work
+	Servers *servers.Watch // if nil, the servers page shows only this node
+	Access  *access.Office // nil disables the page that confirms access after a restore
 
-	// Finalize backs up the hub and finalizes its update. Nil: there is no page for it.
+	// Finalize backs up the hub and finalizes its update. If it is nil, the finalize page is disabled.
 	Finalize func(context.Context) error
 }
 
@@ -62,7 +62,7 @@ func (h *hubPages) addStaff() {
 	}
 }
 
-// keeper lets the site's login ask the office.
+// officeAccounts adapts a staff.Office to the site's login.
 type keeper struct{ *staff.Office }
 
 func (k keeper) User(s auth.Session) (population.User, error) {
@@ -78,7 +78,7 @@ func (h *hubPages) foundOperator(ctx context.Context, f localui.FirstAccount) er
 	return err
 }
 
-// ownFrame ends the menu with the pages about accounts, and lets the pill tell of all servers.
+// ownFrame appends the account pages to the menu and extends the status indicator to all servers.
 func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	f := h.frameOf(v)
 	add := func(href, label string) { f.Menu = append(f.Menu, localui.MenuItem{Href: href, Label: label}) }
@@ -105,19 +105,20 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	return f
 }
 
-// lacksFactor reports whether the visitor should be reminded of her second factor.
+// lacksFactor reports whether the user should be reminded to set up a second factor.
 func (h *hubPages) lacksFactor(v *localui.Visit) bool {
 	a, err := h.o.Staff.Office.Of(v.Session)
 	return err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.Shared()
 }
 
-// actorOf is the visitor for a change that writes its own line of the trail.
+// actorOf returns the user as the actor of a change that writes its own audit entry, and marks
+// the request as recorded.
 func actorOf(r *http.Request, v *localui.Visit) staff.Actor {
 	callOf(r).recorded = true
 	return staff.Actor{Login: v.User.Login, From: localui.From(r), Why: r.Form.Get("why")}
 }
 
-// accountFault words why an account was not changed; "" of other errors.
+// accountFault returns a localized explanation of a rejected account change, or "" for other errors.
 func accountFault(w localui.Words, err error) string {
 	var refusal staff.Refusal
 	var locked *auth.LockedError

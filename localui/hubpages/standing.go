@@ -18,13 +18,13 @@ import (
 	"tramxa/replication/province/stations"
 )
 
-// standingWords is how a state is shown: colour, sign, the keys of its name and of its advice.
+// stateStyle holds the color, icon and message keys of a station state.
 type standingWords struct {
 	state                     stations.State
 	class, sign, name, advice string
 }
 
-// standings has every state, the most urgent first.
+// stateStyles lists every state, most urgent first.
 var standings = []standingWords{
 	{stations.Other, "bad", "⚠", "tram.other", "tram.other.do"},
 	{stations.Rejected, "bad", "⚠", "tram.rejected", "tram.rejected.do"},
@@ -44,7 +44,7 @@ func rankOfStanding(s stations.Standing) int {
 	return slices.IndexFunc(standings, func(w standingWords) bool { return w.state == s.State })
 }
 
-// StationAdvice says who must do what about a station.
+// StationAdvice returns localized advice on the action that a station's state requires.
 func StationAdvice(w localui.Words, s stations.Standing) string {
 	return w.Text(standings[rankOfStanding(s)].advice, "old", s.Predecessor.Old, "new", s.Successor.New, "month", s.Successor.From.Vi(), "n", s.Quarantined)
 }
@@ -67,14 +67,14 @@ func (h *hubPages) viewOfStanding(w localui.Words, s stations.Standing) standing
 	return view
 }
 
-// standingBody is the page of one station.
+// standingBody is the template data of a station's page.
 type standingBody struct {
 	standingView
 	Persons       int
-	Heirs, Months []localui.OptionView // who could succeed it, and from when
+	Heirs, Months []localui.OptionView // possible successors and starting months
 	Error, Tried  string
 	Done, Manages bool
-	Loses         bool // the succession that was tried would take something out of the counts
+	Loses         bool // the attempted succession would drop data from the counts
 }
 
 func (h *hubPages) standingOf(r *http.Request) (s stations.Standing, err error) {
@@ -108,7 +108,7 @@ func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *local
 	return h.Show(w, v, status, "standing", b.Title, b)
 }
 
-// heirsOf lists the other open stations of the commune, each with the size of its book.
+// successorOptions lists the commune's other open stations, each with its number of persons.
 func (h *hubPages) heirsOf(w localui.Words, s stations.Standing, chosen string) (heirs []localui.OptionView, _ error) {
 	all, err := h.o.Stations.Office.Standings()
 	for _, x := range all {
@@ -156,14 +156,14 @@ func (h *hubPages) decideAboutStation(r *http.Request, v *localui.Visit, s stati
 	default:
 		err = localui.ErrBadInput
 	}
-	if err != nil || !h.o.Hub.HasDesk() { // without a desk there is no trail yet
+	if err != nil || !h.o.Hub.HasDesk() { // the audit log needs the document store
 		return err
 	}
 	return h.record(r, v, "station."+do, about)
 }
 
-// bookForSuccessor gives mục I of a closed station's book as the table that a station imports.
-// The book of a station at work does not leave the hub this way.
+// bookForSuccessor exports section I (mục I) of a closed station's register as a table that
+// another station can import. It does not export the register of an active station.
 func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	s, err := h.standingOf(r)
 	if err != nil || s.State != stations.Closed || !h.may(v, manage) {
@@ -183,6 +183,6 @@ func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *l
 	}
 	w.Header().Set("Content-Type", tablewriter.Type("xlsx"))
 	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="so-a0-tram-%d.xlsx"`, s.Station))
-	_, _ = file.WriteTo(w) // the browser asks again
+	_, _ = file.WriteTo(w) // the user can repeat the download
 	return nil
 }

@@ -20,9 +20,9 @@ import (
 	"tramxa/replication/province/stations"
 )
 
-// Stations is what the pages of stations and invitations need.
+// Stations holds the options of the station and invitation pages.
 type Stations struct {
-	Office *stations.Office // nil: no such pages
+	Office *stations.Office // nil disables these pages
 }
 
 func (h *hubPages) addStations() {
@@ -42,13 +42,13 @@ func (h *hubPages) addStations() {
 	h.handle("POST /tram/{n}/so.xlsx", seePersons, h.bookForSuccessor)
 }
 
-// invitingBody is the list of stations with the form that invites one.
+// invitingBody is the template data of the station list and its invitation form.
 type invitingBody struct {
 	Lines               []standingView
 	Waiting             []invitedView
 	Unknown             []unknownView
 	Units               []string
-	Unit, Name, Station string // as typed
+	Unit, Name, Station string // as submitted
 	Error               string
 	Manages             bool
 }
@@ -68,7 +68,8 @@ func (h *hubPages) viewOfInvited(i stations.Invited) invitedView {
 	return invitedView{i, i.Until.In(clock.Country).Format("15:04 02/01/2006"), i.Expired(h.o.Stations.Office.Now())}
 }
 
-// stationFault words what an operator has got wrong. Other errors are returned.
+// stationFault returns the localized text and HTTP status for an *i18n.Error. It returns other
+// errors unchanged.
 func stationFault(v *localui.Visit, err error) (text string, status int, _ error) {
 	var fault *i18n.Error
 	if errors.As(err, &fault) {
@@ -107,7 +108,7 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 	return h.Show(w, v, status, "stations", v.Text("tram.title"), b)
 }
 
-// typedStation reads a station's number; none is 0.
+// parseStation parses a station number. Empty input yields 0.
 func typedStation(text string) (journal.Station, error) {
 	n, err := strconv.ParseUint(cmp.Or(strings.TrimSpace(text), "0"), 10, 32)
 	if err != nil {
@@ -116,7 +117,7 @@ func typedStation(text string) (journal.Station, error) {
 	return journal.Station(n), nil
 }
 
-// invitationBody is the paper that goes to the station.
+// invitationBody is the template data of a printed invitation.
 type invitationBody struct {
 	stations.Letter
 	Ends string

@@ -23,17 +23,17 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// sumBody is a form of some communes, with what can be asked instead.
+// sumBody is the template data of a report summed over communes, with the selection controls.
 type sumBody struct {
 	reports.View
 	Asked                    url.Values
 	Periods, Borders, Places []localui.OptionView
 	Forms                    []string
-	Sum                      *submissions.Sum // nil: Error says why
+	Sum                      *submissions.Sum // nil if Error is set
 	Error                    string
 }
 
-// At is the address of a page with the same question but for one parameter.
+// At returns the URL of page with the current query and one parameter replaced.
 func (b sumBody) At(page, key, value string) string {
 	q := maps.Clone(b.Asked)
 	q.Del("tu")
@@ -43,7 +43,8 @@ func (b sumBody) At(page, key, value string) string {
 	return page + "?" + q.Encode()
 }
 
-// sumOf adds up what the address asks for. The Ask is fit for the page also after an error.
+// sumOf computes the report that the request asks for. The returned query can be displayed even
+// after an error.
 func (h *hubPages) sumOf(r *http.Request) (submissions.Ask, *submissions.Sum, error) {
 	q := r.URL.Query()
 	m, err := reports.AskedMonths(q, submissions.DueMonth(h.o.Now()).Next())
@@ -142,7 +143,7 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	a, sum, err := h.sumOf(r)
 	if err != nil {
-		return h.sumPage(w, r, v) // it says what is wrong
+		return h.sumPage(w, r, v) // the page shows the error
 	}
 	place := "tinh"
 	if n := len(a.Communes); n == 1 {

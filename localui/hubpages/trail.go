@@ -18,7 +18,7 @@ const (
 	trailAbout = 160 // runes of About on the page; the file has all
 )
 
-// trailBody is a page of the audit trail.
+// auditBody is the template data of one page of the audit log.
 type trailBody struct {
 	Form        url.Values
 	Lines       []trailLine
@@ -104,8 +104,8 @@ func (h *hubPages) trailFile(w http.ResponseWriter, r *http.Request, v *localui.
 		return err == nil
 	})
 	if err = errors.Join(walked, err, out.Close()); err != nil {
-		h.Log.Warn("the file of the trail was cut off", "error", err)
-		panic(http.ErrAbortHandler) // half a trail must not look whole
+		h.Log.Warn("audit log export was truncated", "error", err)
+		panic(http.ErrAbortHandler) // a truncated export must not look complete
 	}
 	return nil
 }

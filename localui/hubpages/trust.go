@@ -10,29 +10,29 @@ import (
 	"tramxa/localui"
 )
 
-// Trust is what a device needs once, so that its browser knows the hub's pages by the
-// hub's own authority.
+// Trust configures the page from which a device installs the hub's CA certificate, so that its
+// browser trusts the hub's pages.
 type Trust struct {
 	Root      []byte // the certificate to install
 	Place     string
-	Addresses []string // where the pages are
+	Addresses []string // URLs of the hub's pages
 	Log       *slog.Logger
 }
 
-// TrustAt is where the office's pages have it; rootFile lies beside the page.
+// TrustPath is the path of the certificate page on the office site. rootFile is served below it.
 const (
 	TrustAt  = "/chung-thu/"
 	rootFile = "tramxa-tinh.crt"
 )
 
-// trustBody is the page.
+// trustBody is the template data of the certificate page.
 type trustBody struct {
 	File                 string
 	Windows, Fingerprint string
 	Addresses            []string
 }
 
-// Handler serves the page with the file beside it, also in the clear.
+// Handler returns a handler for the page and the certificate file. It may be served over plain HTTP.
 func (t Trust) Handler() (http.Handler, error) {
 	body := func() any {
 		return trustBody{rootFile, WindowsThumbprint(t.Root), localui.Fingerprint(t.Root), t.Addresses}
@@ -40,8 +40,8 @@ func (t Trust) Handler() (http.Handler, error) {
 	return localui.Leaflet{Page: "trust", Place: t.Place, Body: body, Files: map[string][]byte{rootFile: t.Root}, Log: t.Log}.Handler()
 }
 
-// WindowsThumbprint is the SHA-1 of a certificate as Windows shows it when it asks
-// whether to take an authority in.
+// WindowsThumbprint returns a certificate's SHA-1 hash in the format that Windows shows when it
+// asks whether to trust a CA.
 func WindowsThumbprint(der []byte) string {
 	sum := sha1.Sum(der)
 	text := strings.ToUpper(hex.EncodeToString(sum[:]))

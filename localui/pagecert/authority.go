@@ -16,9 +16,9 @@ import (
 	"time"
 )
 
-// Authority signs certificates for the pages of one hub. People install its root once,
-// on each of their devices; it is good for the hosts of the hub alone, so whoever steals
-// the key can pose as no other site. It is safe for concurrent use.
+// Authority is a CA that issues certificates for one hub's pages. Users install its root on
+// their devices. The root is name-constrained to the hub's hosts, so a stolen key cannot
+// impersonate other sites. It is safe for concurrent use.
 type Authority struct {
 	key   *ecdsa.PrivateKey
 	hosts []string
@@ -26,19 +26,19 @@ type Authority struct {
 	root  *x509.Certificate
 
 	mu     sync.Mutex
-	own    *ecdsa.PrivateKey // of the certificates below
+	own    *ecdsa.PrivateKey // key of the leaf certificates
 	leaves map[string]*tls.Certificate
 }
 
 const (
 	rootYears = 30
-	leafLife  = 390 * 24 * time.Hour // some browsers take no longer one
-	leafAgain = 300 * 24 * time.Hour // of its life are over when a new one is made
+	leafLife  = 390 * 24 * time.Hour // some browsers reject longer lifetimes
+	leafAgain = 300 * 24 * time.Hour // age at which a leaf is reissued
 	leafEarly = 30 * 24 * time.Hour  // for devices whose clock is behind
 )
 
-// NewAuthority has the key for pages of a hub; hosts are the names and addresses of all
-// its nodes. The root follows from both, to the byte, so that all nodes show the same.
+// NewAuthority returns the CA for key and hosts, the names and addresses of all hub nodes. The
+// root certificate is a deterministic function of both, so it is the same on every node.
 func NewAuthority(key *ecdsa.PrivateKey, hosts []string) (*Authority, error) {
 	a := &Authority{key: key, hosts: hosts, now: time.Now, leaves: make(map[string]*tls.Certificate)}
 	public, err := key.PublicKey.Bytes()
@@ -46,12 +46,12 @@ func NewAuthority(key *ecdsa.PrivateKey, hosts []string) (*Authority, error) {
 		return nil, err
 	}
 	id := sha256.Sum256(public)
-	// It begins in 2020 because the clock of a PC may stand in the past.
+	// Start in 2020 because a PC's clock may be behind.
 	begin := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 	tmpl := &x509.Certificate{
 		SerialNumber: new(big.Int).SetBytes(id[:8]), SubjectKeyId: id[:20],
-		// The name tells hubs apart and stays when a host is added: who has installed
-		// the root before goes on using the hosts of that time.
+		// The subject is unique per hub and independent of hosts, so an installed root stays
+		// valid for its hosts after more are added.
 		Subject:   pkix.Name{CommonName: fmt.Sprintf("tramxa, trang máy chủ tỉnh %X", id[:3])},
 		NotBefore: begin, NotAfter: begin.AddDate(rootYears, 0, 0),
 		KeyUsage: x509.KeyUsageCertSign, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
@@ -66,13 +66,13 @@ func NewAuthority(key *ecdsa.PrivateKey, hosts []string) (*Authority, error) {
 		a.own, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("authority for pages: %w", err)
+		return nil, fmt.Errorf("create CA for pages: %w", err)
 	}
 	return a, nil
 }
 
-// constrain allows the hosts and nothing else. A kind of name that is not allowed at
-// all is excluded: silence would allow all of it.
+// constrain restricts c to hosts. If there are no DNS names or no IP addresses, it excludes
+// that whole type, because an empty constraint permits everything.
 func constrain(c *x509.Certificate, hosts []string) {
 	for _, h := range hosts {
 		ip := net.ParseIP(h)
@@ -93,14 +93,14 @@ func constrain(c *x509.Certificate, hosts []string) {
 	}
 }
 
-// Root is the certificate that people install, as a .crt file holds it.
+// Root returns the root certificate in DER form.
 func (a *Authority) Root() []byte { return a.root.Raw }
 
-// State says how the certificates stand: they are renewed by themselves.
+// State returns the root's expiry. Leaf certificates are renewed automatically.
 func (a *Authority) State() State { return State{Until: a.root.NotAfter, Own: true} }
 
-// GetCertificate is for tls.Config. Each host has a certificate of its own, because one
-// with a host that was added since would be refused by who has an older root.
+// GetCertificate implements tls.Config.GetCertificate. Each host gets its own certificate,
+// because devices with an older root would reject one that also names a newer host.
 func (a *Authority) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 	host := a.asked(hello)
 	a.mu.Lock()
@@ -117,8 +117,8 @@ func (a *Authority) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate
 	return c, nil
 }
 
-// asked is the host that a browser wants. It does not say which address it typed, so
-// the one is taken at which it came in.
+// requestedHost returns the host that the client wants. Clients send no SNI for an IP address,
+// so it falls back to the connection's local address.
 func (a *Authority) asked(hello *tls.ClientHelloInfo) string {
 	at, _, err := net.SplitHostPort(hello.Conn.LocalAddr().String())
 	if err != nil {
@@ -129,7 +129,7 @@ func (a *Authority) asked(hello *tls.ClientHelloInfo) string {
 			return h
 		}
 	}
-	for _, h := range a.hosts { // behind a router
+	for _, h := range a.hosts { // behind NAT
 		if hello.ServerName == "" && net.ParseIP(h) != nil {
 			return h
 		}

@@ -19,7 +19,7 @@ import (
 // maxFile bounds a PEM file: a chain has about 6 kB.
 const maxFile = 256 << 10
 
-// read reads a pair; nil with what is wrong when the files are none.
+// read loads a certificate and its key. On failure it returns nil and the problem.
 func read(certFile, keyFile string) (*tls.Certificate, i18n.Text) {
 	cert, wrong := readPEM(certFile, "CERTIFICATE")
 	if wrong != (i18n.Text{}) {
@@ -31,18 +31,17 @@ func read(certFile, keyFile string) (*tls.Certificate, i18n.Text) {
 	}
 	if bytes.Contains(key, []byte("ENCRYPTED")) {
 		return nil, i18n.Sprintf("Khóa trong %s còn đặt mật khẩu. Bỏ mật khẩu: openssl pkey -in %[1]s -out khoa.pem",
-			"The key in %s is locked with a password. Take it off: openssl pkey -in %[1]s -out key.pem", keyFile)
+			"The key in %s is locked with a password. Remove it: openssl pkey -in %[1]s -out key.pem", keyFile)
 	}
 	pair, err := match(cert, key)
 	if err != nil {
 		return nil, i18n.Sprintf("Chứng thư %s và khóa %s không đi với nhau (%v). Lấy cả hai tệp của cùng một lần cấp.",
-			"The certificate %s and the key %s do not belong together (%v). Take both files of the same issue.", certFile, keyFile, err)
+			"The certificate %s and the key %s do not belong together (%v). Use the two files that were issued together.", certFile, keyFile, err)
 	}
 	return &pair, i18n.Text{}
 }
 
-// match finds the certificate of the key among those of a file: what was turned from a
-// .pfx file may begin with the issuers.
+// match finds the key's certificate in certs. A file converted from .pfx may list the issuers first.
 func match(certs, key []byte) (pair tls.Certificate, err error) {
 	if pair, err = tls.X509KeyPair(certs, key); err == nil {
 		return pair, nil
@@ -58,15 +57,15 @@ func match(certs, key []byte) (pair tls.Certificate, err error) {
 	}
 }
 
-// readPEM reads a file that has a block whose name ends with kind.
+// readPEM reads a file and checks that it has a PEM block whose type ends with kind.
 func readPEM(name, kind string) ([]byte, i18n.Text) {
 	b, err := vfs.ReadFile(vfs.OS, name, maxFile)
 	if errors.Is(err, os.ErrPermission) {
 		return nil, i18n.Sprintf("tramxa không được quyền đọc %s. Cho người dùng của dịch vụ (tramxa) đọc tệp này.",
-			"tramxa may not read %s. Let the user of the service (tramxa) read it.", name)
+			"tramxa may not read %s. Give the service's user (tramxa) read permission.", name)
 	}
 	if err != nil {
-		return nil, i18n.Sprintf("Không đọc được tệp chứng thư: %v", "A file of the certificate cannot be read: %v", err)
+		return nil, i18n.Sprintf("Không đọc được tệp chứng thư: %v", "A certificate file cannot be read: %v", err)
 	}
 	for rest := b; ; {
 		var block *pem.Block
@@ -78,10 +77,10 @@ func readPEM(name, kind string) ([]byte, i18n.Text) {
 		}
 	}
 	return nil, i18n.Sprintf("%s không có phần “%s” dạng PEM. Tệp .pfx thì gõ: openssl pkcs12 -nodes -in TỆP.pfx -out tat-ca.pem, rồi dùng tat-ca.pem cho cả chứng thư và khóa.",
-		"%s has no PEM part %q. For a .pfx file type: openssl pkcs12 -nodes -in FILE.pfx -out all.pem, and take all.pem for both certificate and key.", name, kind)
+		"%s has no PEM part %q. For a .pfx file run: openssl pkcs12 -nodes -in FILE.pfx -out all.pem, and use all.pem as both certificate and key.", name, kind)
 }
 
-// missing lists the hosts that a certificate does not stand for.
+// missing returns the hosts that leaf does not cover.
 func missing(leaf *x509.Certificate, hosts []string) (list []string) {
 	for _, h := range hosts {
 		if leaf.VerifyHostname(h) != nil {
@@ -91,19 +90,19 @@ func missing(leaf *x509.Certificate, hosts []string) (list []string) {
 	return list
 }
 
-// unsuited says what browsers, or people on this machine, would make of a pair.
+// checkPair returns the first problem with the pair's names, key type, key permissions or chain.
 func (f *Files) unsuited(pair *tls.Certificate) (none i18n.Text) {
 	if list := missing(pair.Leaf, f.o.Hosts); len(list) > 0 {
 		return i18n.Sprintf("Chứng thư không mang tên %s, trình duyệt sẽ báo lỗi. Nó mang tên: %s.",
-			"The certificate does not stand for %s, so browsers warn. It stands for: %s.", strings.Join(list, ", "), strings.Join(pair.Leaf.DNSNames, ", "))
+			"The certificate does not cover %s, so browsers will warn. It covers: %s.", strings.Join(list, ", "), strings.Join(pair.Leaf.DNSNames, ", "))
 	}
 	if !known(pair.Leaf.PublicKey) {
 		return i18n.Sprintf("Trình duyệt không nhận loại khóa của chứng thư này. Xin cấp lại với khóa RSA 2048 hoặc ECDSA P-256.",
-			"Browsers do not take this kind of key. Have the certificate issued for an RSA 2048 or ECDSA P-256 key.")
+			"Browsers do not support this key type. Have the certificate issued for an RSA 2048 or ECDSA P-256 key.")
 	}
 	if info, err := os.Stat(f.o.Key); err == nil && runtime.GOOS != "windows" && info.Mode().Perm()&0o007 != 0 {
 		return i18n.Sprintf("Ai dùng máy chủ này cũng đọc được khóa. Gõ: chmod o= %s",
-			"Everybody on this server can read the key. Type: chmod o= %s", f.o.Key)
+			"All users of this server can read the key. Run: chmod o= %s", f.o.Key)
 	}
 	return f.unknown(pair)
 }
@@ -118,11 +117,11 @@ func known(key any) bool {
 	return false
 }
 
-// unknown says when browsers find no way from a certificate to an authority they know.
-// An office may have one of its own: then the file must lead up to it.
+// checkChain returns a problem if the certificate does not chain to a known root. A private CA
+// is allowed if the file includes the issuers and Options.Public is not set.
 func (f *Files) unknown(pair *tls.Certificate) (none i18n.Text) {
 	roots, err := f.o.Roots()
-	if err != nil || roots.Equal(x509.NewCertPool()) { // this system cannot tell
+	if err != nil || roots.Equal(x509.NewCertPool()) { // no system roots to check against
 		return none
 	}
 	between := x509.NewCertPool()
@@ -138,16 +137,15 @@ func (f *Files) unknown(pair *tls.Certificate) (none i18n.Text) {
 		return none
 	case len(pair.Certificate) == 1:
 		return i18n.Sprintf("Tệp %s chỉ có một chứng thư, thiếu của nơi cấp. Dùng tệp đầy đủ (thường tên fullchain.pem).",
-			"%s holds one certificate and not those of its issuers. Take the whole chain (mostly named fullchain.pem).", f.o.Cert)
+			"%s lacks the issuers' certificates. Use the full chain (usually named fullchain.pem).", f.o.Cert)
 	case f.o.Public:
 		return NotPublic
 	}
 	return none
 }
 
-// NotPublic is what is wrong with a certificate of an office's own authority where
-// everybody's phone has to know it.
+// NotPublic is the problem reported when the phone site's certificate comes from a private CA.
 var NotPublic = i18n.Text{
 	Vi: "Điện thoại của cộng tác viên không biết nơi cấp chứng thư này. Cần chứng thư của một nơi cấp công khai.",
-	En: "The collaborators' phones do not know who issued this certificate. It takes one of a public authority.",
+	En: "The collaborators' phones do not trust this certificate's issuer. Use a certificate from a public authority.",
 }

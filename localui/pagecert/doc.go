@@ -1,4 +1,3 @@
-// Package pagecert is the certificates by which browsers know the pages of a hub: the
-// office's own, out of files that others renew, or one of the hub's own authority. It
-// refuses to open a port.
+// Package pagecert provides the TLS certificates for a hub's pages: from PEM files (Files),
+// from ACME (Managed), or from the hub's own CA (Authority). It does no networking.
 package pagecert

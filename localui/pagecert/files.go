@@ -11,34 +11,33 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Options say which files hold a certificate and what it is for.
+// Options configures Open.
 type Options struct {
 	Cert, Key string   // PEM files
 	Hosts     []string // names and addresses that browsers use
-	Public    bool     // for browsers of people whose devices nobody prepares
+	Public    bool     // require a publicly trusted CA
 	Log       *slog.Logger
 
 	Now   func() time.Time               // nil: time.Now
-	Roots func() (*x509.CertPool, error) // authorities that every browser knows; nil: those of this system
+	Roots func() (*x509.CertPool, error) // publicly trusted roots; nil means the system's
 }
 
-// Files is a certificate with its key in PEM files that somebody renews. They are read
-// again every few seconds while anybody asks; what fitted before serves until they fit.
-// It is safe for concurrent use.
+// Files serves a certificate from PEM files that are renewed externally. It reloads them on
+// use, at most every five seconds, and does not replace a usable certificate with an unusable
+// one. It is safe for concurrent use.
 type Files struct {
 	o Options
 
 	mu     sync.Mutex
 	looked time.Time
-	pair   *tls.Certificate // serves; nil: none has been there yet
-	fault  i18n.Text        // of the files as they are now, but for dates
+	pair   *tls.Certificate // the certificate in use; nil until one is loaded
+	fault  i18n.Text        // problem with the current files, other than dates
 }
 
-// lookEvery is how old what is known of the files may be.
+// reloadInterval is the minimum time between two reads of the files.
 const lookEvery = 5 * time.Second
 
-// Open reads the files. It does not fail: what is wrong with them stands in State, and
-// they can be mended while pages are served.
+// Open loads the files. It never fails: State reports problems, which can be fixed without a restart.
 func Open(o Options) *Files {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
@@ -54,10 +53,10 @@ func Open(o Options) *Files {
 	return f
 }
 
-// ErrNone is what a browser's handshake ends with while there is no certificate.
+// ErrNoCertificate fails the TLS handshake while no certificate is available.
 var ErrNone = errors.New("there is no certificate for these pages")
 
-// GetCertificate is for tls.Config.
+// GetCertificate implements tls.Config.GetCertificate.
 func (f *Files) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -68,7 +67,7 @@ func (f *Files) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return f.pair, nil
 }
 
-// State says how the certificate stands.
+// State returns the certificate's expiry and any problem with it.
 func (f *Files) State() State {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -83,7 +82,7 @@ func (f *Files) State() State {
 	return s
 }
 
-// look reads the files again when it is time.
+// reload reads the files again if reloadInterval has passed.
 func (f *Files) look() {
 	now := f.o.Now()
 	if d := now.Sub(f.looked); d >= 0 && d < lookEvery {
@@ -103,7 +102,7 @@ func (f *Files) look() {
 	}
 }
 
-// serves reports whether browsers take a certificate for all hosts today.
+// usable reports whether leaf covers all hosts and is currently valid.
 func (f *Files) serves(leaf *x509.Certificate) bool {
 	now := f.o.Now()
 	return len(missing(leaf, f.o.Hosts)) == 0 && !now.After(leaf.NotAfter) && !now.Before(leaf.NotBefore)

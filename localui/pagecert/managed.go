@@ -16,7 +16,7 @@ type Managed struct {
 	Hosts  []string
 }
 
-// pick returns the ACME certificate, or reports that the files serve instead.
+// pick returns the ACME certificate and whether to use the files instead.
 func (m Managed) pick() (pair *tls.Certificate, useFiles bool) {
 	pair, renewed := m.Source()
 	switch {
@@ -30,7 +30,7 @@ func (m Managed) pick() (pair *tls.Certificate, useFiles bool) {
 	return pair, m.Files.State().Until.After(time.Now())
 }
 
-// GetCertificate is for tls.Config.
+// GetCertificate implements tls.Config.GetCertificate.
 func (m Managed) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 	switch pair, useFiles := m.pick(); {
 	case useFiles:

@@ -26,8 +26,7 @@ import (
 
 var day0 = time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)
 
-// office is an authority as an office buys from: a root that browsers know, and an
-// issuer below it.
+// office simulates a public CA: a trusted root and an intermediate.
 type office struct {
 	t            *testing.T
 	dir          string
@@ -110,8 +109,8 @@ func (o *office) open(now *time.Time, hosts ...string) *Files {
 		Now: func() time.Time { return *now }, Roots: o.roots})
 }
 
-// TestRenewedFilesAreTakenAndBrokenOnesAreNot: a renewal needs no restart, and one that
-// went wrong ends nothing.
+// TestReloadIgnoresBrokenFiles checks that a renewal needs no restart and a failed one keeps
+// the old certificate.
 func TestRenewedFilesAreTakenAndBrokenOnesAreNot(t *testing.T) {
 	o, now := newOffice(t), day0
 	f := o.open(&now, "tinh.example")
@@ -134,7 +133,7 @@ func TestRenewedFilesAreTakenAndBrokenOnesAreNot(t *testing.T) {
 	ends := until()
 
 	now = now.AddDate(0, 0, 75)
-	state("ends on 30/05/2027")
+	state("expires on 30/05/2027")
 	second, secondKey := o.issue(now, 90, "tinh.example")
 	o.put(second, firstKey) // the key is written a moment later
 	state("do not belong together")
@@ -143,7 +142,7 @@ func TestRenewedFilesAreTakenAndBrokenOnesAreNot(t *testing.T) {
 	}
 	other, otherKey := o.issue(now, 90, "khac.example")
 	o.put(other, otherKey)
-	state("does not stand for tinh.example")
+	state("does not cover tinh.example")
 	if !until().Equal(ends) {
 		t.Error("the certificate of another site took the place of a good one")
 	}
@@ -153,13 +152,13 @@ func TestRenewedFilesAreTakenAndBrokenOnesAreNot(t *testing.T) {
 		t.Error("the renewal was not taken")
 	}
 	now = now.AddDate(0, 0, 91)
-	state("ended on")
+	state("expired on")
 	if _, err := f.GetCertificate(nil); err != nil {
 		t.Error("one that is over is better than none: ", err)
 	}
 }
 
-// TestWrongFilesAreExplained: what offices hand in by mistake is answered with what to do.
+// TestWrongFilesAreExplained checks the hints for common mistakes.
 func TestWrongFilesAreExplained(t *testing.T) {
 	o, now := newOffice(t), day0.AddDate(0, 0, 1)
 	cert, key := o.issue(day0, 90, "tinh.example")
@@ -173,7 +172,7 @@ func TestWrongFilesAreExplained(t *testing.T) {
 		"openssl pkcs12":                {[]byte("0\x82\x0a\x00"), key},
 		`has no PEM part "PRIVATE KEY"`: {cert, cert},
 		"openssl pkey":                  {cert, []byte(strings.ReplaceAll(string(key), "PRIVATE KEY", "ENCRYPTED PRIVATE KEY"))},
-		"do not take this kind of key":  {append(certPEM(ed), certPEM(o.issuer)...), keyPEM(t, edKey)},
+		"do not support this key type":  {append(certPEM(ed), certPEM(o.issuer)...), keyPEM(t, edKey)},
 		"fullchain.pem":                 {alone, key},
 	} {
 		o.put(files[0], files[1])
@@ -205,7 +204,7 @@ func TestWrongFilesAreExplained(t *testing.T) {
 	}
 }
 
-// hello is a handshake that came in at an address.
+// hello returns a ClientHello received at the local address at.
 func hello(name, at string) *tls.ClientHelloInfo {
 	return &tls.ClientHelloInfo{ServerName: name, Conn: arrived{at: &net.TCPAddr{IP: net.ParseIP(at), Port: 8443}}}
 }
@@ -230,8 +229,7 @@ func newAuthority(t *testing.T, hosts ...string) *Authority {
 	return a
 }
 
-// TestTheRootIsTheSameEverywhere: people compare its fingerprint, on any node and with
-// any release.
+// TestRootIsDeterministic pins the root's fingerprint, which users compare across nodes and releases.
 func TestTheRootIsTheSameEverywhere(t *testing.T) {
 	for i := range 3 {
 		sum := sha256.Sum256(newAuthority(t, "tinh.lan", "10.52.0.11").Root())
@@ -241,8 +239,7 @@ func TestTheRootIsTheSameEverywhere(t *testing.T) {
 	}
 }
 
-// TestTheAuthorityIsGoodForItsHostsAlone: browsers take every host of the hub and no
-// other, whoever has the key.
+// TestAuthorityNameConstraints checks that certificates verify for the hub's hosts only.
 func TestTheAuthorityIsGoodForItsHostsAlone(t *testing.T) {
 	trusts := func(root *Authority, leaf *tls.Certificate, host string, now time.Time) error {
 		pool := x509.NewCertPool()

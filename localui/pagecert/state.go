@@ -7,32 +7,32 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// State is how a certificate stands now.
+// State is the current status of a certificate.
 type State struct {
-	Until time.Time // when it ends; zero: there is none, and nobody is served
-	Own   bool      // of the hub's own authority, which renews it
-	Fault i18n.Text // what is wrong and what to do; none: nothing
+	Until time.Time // expiry; zero if there is no certificate
+	Own   bool      // issued and renewed by the hub's own CA
+	Fault i18n.Text // problem and remedy; zero if there is none
 }
 
-// soon is how long before its end somebody has to see to a certificate that nobody
-// has renewed: three weeks, less where its whole life is short.
+// warnBefore returns how long before expiry to warn: three weeks or a quarter of the lifetime,
+// whichever is less.
 func soon(leaf *x509.Certificate) time.Duration {
 	return min(21*24*time.Hour, leaf.NotAfter.Sub(leaf.NotBefore)/4)
 }
 
-// dates says what is wrong with the dates of a certificate.
+// checkDates returns a problem if leaf has expired, is not yet valid or expires soon.
 func dates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
 	day := leaf.NotAfter.Local().Format("02/01/2006")
 	switch {
 	case now.After(leaf.NotAfter):
 		return i18n.Sprintf("Chứng thư đã hết hạn ngày %s, trình duyệt không cho vào. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
-			"The certificate ended on %s and browsers let nobody in. Renew it and replace the files; no restart is needed.", day)
+			"The certificate expired on %s, so browsers reject it. Renew it and replace the files; no restart is needed.", day)
 	case now.Before(leaf.NotBefore):
 		return i18n.Sprintf("Chứng thư chỉ có hiệu lực từ %s. Đồng hồ máy chủ có đúng không?",
-			"The certificate begins on %s only. Is the clock of this server right?", leaf.NotBefore.Local().Format("15:04 02/01/2006"))
+			"The certificate is not valid until %s. Check this server's clock.", leaf.NotBefore.Local().Format("15:04 02/01/2006"))
 	case leaf.NotAfter.Sub(now) < soon(leaf):
 		return i18n.Sprintf("Chứng thư sẽ hết hạn ngày %s. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
-			"The certificate ends on %s. Renew it and replace the files; no restart is needed.", day)
+			"The certificate expires on %s. Renew it and replace the files; no restart is needed.", day)
 	}
 	return f
 }

@@ -17,7 +17,7 @@ import (
 	"tramxa/localui/phonesite"
 )
 
-// tab is what the drivers of all browsers can do.
+// tab is the interface common to all browser drivers.
 type tab interface {
 	Go(address string)
 	Eval(expression string) string
@@ -41,7 +41,7 @@ type thumb struct {
 	t       *testing.T
 }
 
-// start starts a browser; TRAMXA_PATIENCE shortens the wait for what does not come.
+// start starts a browser. TRAMXA_PATIENCE shortens its timeout.
 func start(t *testing.T, profile string) *browsertest.Browser {
 	t.Setenv("TZ", "Asia/Ho_Chi_Minh") // phone and station have the same day
 	patience, _ := time.ParseDuration(os.Getenv("TRAMXA_PATIENCE"))
@@ -60,12 +60,11 @@ func quote(s string) string {
 	return string(b)
 }
 
-// small lists what a thumb would miss, and a page that is wider than the phone.
+// small lists touch targets that are too small, and horizontal overflow.
 const small = `["looked", ...[...document.querySelectorAll("a, button, summary, select, input:not(.sr, .tile input), .tile")].filter((e) => e.offsetParent && e.getBoundingClientRect().height < 47.5)
 	.map((e) => e.outerHTML.slice(0, 120))].concat(document.documentElement.scrollWidth > innerWidth ? ["wider than the phone: " + document.documentElement.scrollWidth] : []).join("\n")`
 
-// looked checks a page as it stands at both sizes. TRAMXA_SHOTS names a folder for
-// pictures of it.
+// looked checks the current page's layout at both sizes. It saves screenshots in TRAMXA_SHOTS if set.
 func (h *thumb) looked(name string) {
 	h.t.Helper()
 	for _, size := range [][2]int{{320, 568}, {360, 740}} {
@@ -80,21 +79,21 @@ func (h *thumb) looked(name string) {
 	h.Accessible(name, "wcag2aaa", "best-practice")
 }
 
-// tap touches the link, button or choice with this text: best alone, else among other text.
+// tap touches the link, button or option with this text, preferring an exact match.
 func (h finger) tap(text string) {
 	h.t.Helper()
 	h.ClickOn(`((all) => all.find((e) => (e.querySelector("b, span:not(.sr)") || e).firstChild.textContent.trim() === ` + quote(text) + `) || all.find((e) => e.textContent.includes(` + quote(text) + `)))(
 		[...document.querySelectorAll("a, button:enabled, summary, label.tile, label.button")].filter((e) => e.offsetParent))`)
 }
 
-// choose takes a word of the list with this label.
+// choose selects word in the list with this label.
 func (h finger) choose(label, word string) {
 	h.t.Helper()
 	h.Until(`(() => { const l = [...document.querySelectorAll("label")].find((e) => e.offsetParent && e.textContent.startsWith(`+quote(label)+`)), el = l && document.getElementById(l.htmlFor), o = el && [...el.options].find((o) => o.text === `+quote(word)+`);
 		if (!o) return "no"; el.value = o.value; el.dispatchEvent(new Event("input", { bubbles: true })); return "there"; })()`, "there")
 }
 
-// calm fails the test when the browser complained of the script or its policy.
+// calm fails the test if the browser logged a script or policy error.
 func (h *thumb) calm() {
 	h.t.Helper()
 	for _, line := range h.Console() {
@@ -134,8 +133,8 @@ const refreshBeforeHashchange = `(async () => {
 	return document.querySelector("h1").textContent;
 })()`
 
-// TestPracticeTeaches: who has no invitation yet learns the app with an invented household,
-// and nothing of it stays.
+// TestPracticeMode checks that the app works with a synthetic household before pairing and
+// stores none of it.
 func TestPracticeTeaches(t *testing.T) {
 	site, err := phonesite.NewSite(nil)
 	if err != nil {

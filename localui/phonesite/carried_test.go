@@ -16,7 +16,7 @@ import (
 	"tramxa/localui/printout"
 )
 
-// receive hands letters to the station that came without the hub.
+// receive passes messages to the station, bypassing the hub.
 func (w *world) receive(letters [][]byte, err error) {
 	w.t.Helper()
 	if err != nil {
@@ -29,10 +29,10 @@ func (w *world) receive(letters [][]byte, err error) {
 	}
 }
 
-// nothingToCarry is what the app says when the station has answered every letter.
+// nothingToCarry is the app's text when the station has acknowledged every message.
 const nothingToCarry = "Trạm đã nhận hết"
 
-// byFile carries the phone's letters to the station as a file, and the book back.
+// byFile exchanges messages and the register through files.
 func (w *world) byFile(h *thumb) {
 	files := w.t.TempDir()
 	h.browser.Downloads(files)
@@ -61,7 +61,7 @@ func (w *world) giveFile(h *thumb) {
 	h.shows("Đã nhận sổ từ tệp")
 }
 
-// byCodes carries letters both ways as QR codes.
+// byCodes exchanges messages through QR codes.
 func (w *world) byCodes(h *thumb) {
 	h.tap("Gửi")
 	h.tap("Hiện mã QR")
@@ -87,18 +87,18 @@ func (w *world) byCodes(h *thumb) {
 	h.shows("Đã nhận thư của trạm")
 }
 
-// TestWithoutTheHub: with a typed code, then only by files and QR codes; the phone fills
-// up, and in the end the PIN is forgotten. The station has everything that was saved.
+// TestWithoutTheHub pairs by code and then uses only files and QR codes. The station must get
+// every saved row, although the phone's storage fills up and the PIN is forgotten.
 func TestWithoutTheHub(t *testing.T) {
 	w, files, profile := newWorld(t), t.TempDir(), browsertest.Profile(t)
 	i := w.invite()
-	w.exchange() // the invitation waits under its code
+	w.exchange() // publishes the invitation under its code
 	b := start(t, profile)
 	b.Downloads(files)
 	h := newThumb(t, b)
 	h.Go(w.url)
 	h.fill("Mã 16 chữ", strings.ToLower(i.Code.String()))
-	w.both(h, func() bool { // the phones' node may hear of it a moment later
+	w.both(h, func() bool { // the phones' node may lag behind
 		return h.Eval(`document.getElementById("code")?.form.querySelector("button").click(), document.title`) == "Xã Ia Grai"
 	})
 	h.title("Xã Ia Grai")
@@ -155,7 +155,7 @@ func TestWithoutTheHub(t *testing.T) {
 	}
 }
 
-// eye reads QR codes where the browser of this system has nothing for it: those in codes.
+// eye is a fake BarcodeDetector that returns the texts in codes.
 const eye = `globalThis.codes = []; globalThis.BarcodeDetector = class { async detect() { const text = codes.shift(); return text ? [{ rawValue: text }] : []; } };`
 
 // scan reads the QR codes on the screen, one after the other, as the station's camera does.
@@ -173,7 +173,7 @@ func (h *thumb) scan() ([][]byte, error) {
 	}
 }
 
-// code reads the code on the screen. As before a camera, it may take another distance.
+// code decodes the QR code on the screen, retrying at other scales.
 func (h *thumb) code() string {
 	h.t.Helper()
 	defer h.Size(360, 740)

@@ -13,17 +13,16 @@ import (
 	"strings"
 )
 
-// ErrOtherRelease: a site serves the app of another release, of which nothing is known here.
+// ErrOtherRelease means that the site serves another release of the app, which Compare cannot check.
 var ErrOtherRelease = errors.New("the site serves the app of another release")
 
-// AlteredError names a file that is served otherwise than this program has it.
+// AlteredError reports a served file that differs from the one embedded in this binary.
 type AlteredError struct{ File string }
 
-func (e *AlteredError) Error() string { return "the site serves another " + e.File }
+func (e *AlteredError) Error() string { return "the site serves a modified " + e.File }
 
-// Compare asks the site at an address for every file of the app and compares the bytes with
-// those in this program, which came with a signed release. nil: they are the same. Whoever
-// alters what phones get could read what is typed into them.
+// Compare downloads the app from address and returns nil if its files equal those of s. It
+// detects a tampered app, which could leak whatever collaborators enter.
 func (s *Site) Compare(ctx context.Context, client *http.Client, address string) error {
 	address = strings.TrimSuffix(address, "/")
 	var is struct {
@@ -40,7 +39,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 		return ErrOtherRelease
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.files)) {
-		if name == rulesFile { // rules_exec.js names its hash, and a browser runs no other
+		if name == rulesFile { // the browser checks it against the hash in rules_exec.js
 			continue
 		}
 		want := s.files[name].plain
@@ -55,7 +54,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 	return nil
 }
 
-// ask fetches a file packed, as a phone does, and returns it unpacked.
+// fetch returns up to most bytes of a file, after decompression.
 func ask(ctx context.Context, client *http.Client, address string, most int64) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {

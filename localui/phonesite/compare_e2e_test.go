@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestAPhoneRunsNoOtherRules: stations do not compare the rules, the browser does.
+// TestPhoneRejectsAlteredRules checks that the browser verifies rules.wasm, which Compare skips.
 func TestAPhoneRunsNoOtherRules(t *testing.T) {
 	site := newSite(t)
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

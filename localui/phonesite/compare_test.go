@@ -12,8 +12,7 @@ import (
 	"tramxa/localui/phonesite"
 )
 
-// TestAnAlteredAppIsFound: one line more in one file, served under the right release, is
-// found; the app as it was released is not suspected.
+// TestCompareDetectsAlteredApp alters one file but keeps the release hash. The unaltered app must pass.
 func TestAnAlteredAppIsFound(t *testing.T) {
 	site := newSite(t)
 	altered, release := "", site.Release()

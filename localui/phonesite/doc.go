@@ -1,8 +1,7 @@
-// Package phonesite is the public site of a province for the phones of its
-// collaborators: the app, which works without network once it is there, and the
-// way of its letters to the mailboxes at the hub.
+// Package phonesite is a province's public site for collaborators' phones. It serves the
+// offline-capable web app and relays its messages to and from the hub's mailboxes.
 //
-// The app is plain JavaScript in folder app, served as it stands; DESIGN.md tells
-// how it keeps what it was told. The site knows no person: letters are sealed,
-// and the part of an invitation that tells more is never sent.
+// The app is plain JavaScript in the directory app, served without a build step; DESIGN.md
+// describes its storage. The site sees no personal data: messages are end-to-end encrypted, and
+// the secret part of an invitation is never sent to it.
 package phonesite

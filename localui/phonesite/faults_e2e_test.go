@@ -234,7 +234,7 @@ func TestStorageFaultsLoseNoRow(t *testing.T) {
 	h.shows("CHƯA LƯU")
 }
 
-// TestThePhoneResendsALostSlip deletes the station's slip after the phone was told that it arrived.
+// TestThePhoneResendsALostSlip deletes the station's slip after it was acknowledged.
 func TestThePhoneResendsALostSlip(t *testing.T) {
 	w, h := pairedPhone(t)
 	h.birth(1, "Bé Một")

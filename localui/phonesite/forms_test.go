@@ -18,8 +18,8 @@ import (
 
 var update = flag.Bool("update", false, "write app/forms.json anew")
 
-// formsFile is what the phone knows of the slip without the rules: its tables, what can
-// be chosen in them, and the words for what is wrong.
+// formsFile is the slip definition that the app uses before the rules load: tables, options and
+// error texts.
 type formsFile struct {
 	words   localui.Locale
 	tables  []formTable
@@ -42,14 +42,13 @@ type formColumn struct {
 	By      map[string]formColumn `json:"by,omitempty"`      // how it is typed, by the choice before it
 }
 
-// choice is a list under its key: value and label, in the order in which it is offered.
+// choice is a keyed list of values and labels, in display order.
 type choice struct {
 	key  string
 	list [][2]string
 }
 
-// TestForms: the phone has the tables, choices and words of the station. -update writes
-// them anew.
+// TestForms checks that the app's tables, options and texts match the station's. -update rewrites them.
 func TestForms(t *testing.T) {
 	all, err := localui.LoadLocales()
 	if err != nil {
@@ -104,7 +103,7 @@ func (f *formsFile) column(t *testing.T, of slipentry.Table, c slipentry.Column)
 	return out
 }
 
-// choose keeps what a column offers, once for all columns that offer the same.
+// choose stores a column's options, shared between columns with the same ones.
 func (f *formsFile) choose(t *testing.T, c slipentry.Column) string {
 	var list [][2]string
 	for _, w := range c.Words {
@@ -141,7 +140,7 @@ func (f *formsFile) choose(t *testing.T, c slipentry.Column) string {
 	return key
 }
 
-// bytes writes a line for each table and list, so that a change is read as one.
+// bytes writes one line per table and list, for readable diffs.
 func (f *formsFile) bytes(t *testing.T) []byte {
 	var b bytes.Buffer
 	put := func(before string, v any) {

@@ -16,57 +16,57 @@ import (
 	"tramxa/replication/link"
 )
 
-// Requests of the phones, beside the files of the app:
+// The phones' API:
 //
-//	POST /hop/join            {"token", "access"}: opens the mailbox of an invitation
-//	POST /hop/letter          a sealed letter to the station; Tx-Number: its number
-//	GET  /hop/letters?after=N the letters for the phone after N, which it has
-//	GET  /hop/app             {"release"}: which app is served
+//	POST /hop/join            {"token", "access"}: opens an invitation's mailbox
+//	POST /hop/letter          an encrypted message to the station, numbered by Tx-Number
+//	GET  /hop/letters?after=N acknowledges messages up to N and returns later ones
+//	GET  /hop/app             {"release"}: the hash of the served app
 //
-// A mailbox is used with "Authorization: Bearer BOX.SECRET". Bytes stand in texts as
-// base64url without padding. DESIGN.md has the answers.
+// Mailbox requests need "Authorization: Bearer BOX.SECRET". Binary values are unpadded
+// base64url. DESIGN.md lists the responses.
 const (
 	hopPath   = "/hop/"
 	maxLetter = 64 << 10
 	maxJoin   = 1 << 10
-	// maxAnswer bounds the letters of one answer, in bytes, but for a single one.
+	// maxResponse limits the message bytes in one response, unless it has only one message.
 	maxAnswer = 256 << 10
-	// atOnce bounds the concurrent calls of Post. A request that waits for its phone holds
-	// no slot; see transfers.
+	// maxConcurrent limits concurrent calls of Mailboxes. A request that waits for its phone
+	// holds no slot; see transfers.
 	atOnce = 128
-	// slowest is how long a request or its answer may take on a bad line.
+	// transferTimeout limits a request and its response on a slow connection.
 	slowest = 3 * time.Minute
 )
 
-// Post is the province's mailboxes; a node of the hub is one. Errors are those of package
-// link, any other means that it cannot say now.
+// Mailboxes is the hub's store of messages between phones and stations. Errors other than those
+// of package link are treated as temporary.
 type Post interface {
 	Join(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error)
 	Send(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error)
 	Letters(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.Letter, error)
 }
 
-// Options of the site.
+// Options configures New.
 type Options struct {
 	Post Post         // required
-	Site *Site        // the app; nil: that of this program
-	Log  *slog.Logger // nil: discarded. No address, mailbox or letter is written there
+	Site *Site        // the app; nil means the embedded one
+	Log  *slog.Logger // nil discards; addresses, mailboxes and messages are never logged
 }
 
-// hop is the whole site.
+// handler serves the app and the API.
 type hop struct {
 	o         Options
 	slots     chan struct{}
 	transfers transfers
 	boxes     limits // requests by mailbox
-	wrongs    limits // requests by address that were refused
+	wrongs    limits // rejected requests by address
 	met       limits // mailboxes used with their secret in the last day
 }
 
-// New makes the site: the app and the requests of the phones.
+// New returns a handler that serves the app and the phones' API.
 func New(o Options) (http.Handler, error) {
 	if o.Post == nil {
-		return nil, errors.New("phonesite: the mailboxes are missing")
+		return nil, errors.New("phonesite: Options.Mailboxes is required")
 	}
 	if o.Site == nil {
 		var err error
@@ -110,18 +110,18 @@ func (h *hop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	until := time.Now().Add(slowest)
 	c := http.NewResponseController(w)
 	if err := errors.Join(c.SetReadDeadline(until), c.SetWriteDeadline(until)); err != nil && !errors.Is(err, http.ErrNotSupported) {
-		return // the line is gone
+		return // the connection is closed
 	}
 	err := serve(w, r)
 	if err == nil {
 		return
 	}
 	if refuse(w, err) >= http.StatusInternalServerError {
-		h.o.Log.Warn("a phone's request was not answered", "request", path, "error", err)
+		h.o.Log.Warn("phone request failed", "request", path, "error", err)
 	}
 }
 
-// call runs a call of Post, unless too many are running.
+// call runs fn, or returns errBusy if maxConcurrent calls are running.
 func (h *hop) call(fn func() error) error {
 	select {
 	case h.slots <- struct{}{}:
@@ -132,16 +132,15 @@ func (h *hop) call(fn func() error) error {
 	}
 }
 
-// Errors of requests that package link has none for.
+// Request errors in addition to those of package link.
 var (
-	errShape   = errors.New("not understood")
-	errLarge   = errors.New("too large")
-	errOften   = errors.New("too often")
-	errCrowded = errors.New("too many at once")
+	errShape   = errors.New("malformed request")
+	errLarge   = errors.New("request too large")
+	errOften   = errors.New("rate limit exceeded")
+	errCrowded = errors.New("too many concurrent requests")
 )
 
-// answers are the statuses of errors, with the words for who looks at them, and after how
-// many seconds it is worth trying again.
+// errorResponses maps errors to a status, a message for the user and Retry-After in seconds.
 var answers = []struct {
 	err    error
 	status int
@@ -160,7 +159,7 @@ var answers = []struct {
 	{link.ErrMailFull, http.StatusTooManyRequests, "Hòm thư đầy, chờ trạm nhận thư.", 6 * 60 * 60},
 }
 
-// refuse writes what an error means and returns the status.
+// writeError sends the response for err and returns its status.
 func refuse(w http.ResponseWriter, err error) int {
 	status, say, again := http.StatusServiceUnavailable, "Máy chủ chưa trả lời được, xin thử lại sau.", 30
 	for _, a := range answers {
@@ -182,7 +181,7 @@ func refuse(w http.ResponseWriter, err error) int {
 
 func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(v) // a line that broke tells the phone itself
+	_ = json.NewEncoder(w).Encode(v) // the phone detects a broken connection
 }
 
 func (h *hop) join(w http.ResponseWriter, r *http.Request) error {
@@ -270,14 +269,14 @@ func (h *hop) letters(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Content-Type", "application/octet-stream")
 		w.Header().Set("Content-Length", strconv.Itoa(len(b)))
 		defer h.transfers.begin(w, len(b))()
-		_, _ = w.Write(b) // a line that broke tells the phone itself
+		_, _ = w.Write(b) // the phone detects a broken connection
 		return nil
 	})
 }
 
-// known lets use do what a phone asks for with the key of its mailbox, unless it comes too
-// often. Who guesses keys spends what its address has for that; a phone that was met
-// lately is let through all the same, as thousands share the address of a carrier.
+// withMailbox calls use with the request's mailbox key, subject to rate limits. Wrong keys
+// count against the client's address. Recently authenticated mailboxes are exempt from that
+// limit, because thousands of phones share a carrier's address.
 func (h *hop) known(r *http.Request, use func(link.BoxKey) error) error {
 	k, ok := keyOf(r)
 	if !ok {
@@ -324,7 +323,7 @@ func (h *hop) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, e
 	b, err := io.ReadAll(io.LimitReader(r.Body, max+1))
 	switch {
 	case err != nil:
-		return nil, errShape // the line broke, nobody reads this
+		return nil, errShape // broken connection; the response is lost anyway
 	case int64(len(b)) > max:
 		return nil, errLarge
 	case len(b) == 0:

@@ -21,7 +21,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// province is a hub of three nodes, one of which serves the phones' site without leading.
+// province is a three-node hub in which a follower serves the phone site.
 type province struct {
 	t *testing.T
 	*replicationtest.World
@@ -98,7 +98,7 @@ func (p *province) is(r *http.Response, status int) *http.Response {
 	return r
 }
 
-// TestAPhoneAndItsMailbox goes through the answers that the app counts on.
+// TestMailboxAPI checks the responses that the app relies on.
 func TestAPhoneAndItsMailbox(t *testing.T) {
 	p := newProvince(t)
 	token := p.token(1, time.Hour)
@@ -163,8 +163,8 @@ func TestAPhoneAndItsMailbox(t *testing.T) {
 	p.is(p.ask("GET", "/", nil), http.StatusOK)
 }
 
-// TestWhoComesTooOften: one phone is held back and no other; who guesses keys spends what
-// the address has, and phones that were met lately go on from there.
+// TestRateLimits checks the limit per mailbox and the limit on wrong keys per address, which
+// exempts recently authenticated phones.
 func TestWhoComesTooOften(t *testing.T) {
 	p := newProvince(t)
 	for n := range byte(2) {

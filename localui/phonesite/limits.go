@@ -8,34 +8,33 @@ import (
 	"time"
 )
 
-// limits gives everybody so much at once, and some of it back as time goes by. What is
-// kept is in memory only. It is safe for use by several goroutines.
+// rateLimiter is an in-memory token bucket per key. It is safe for concurrent use.
 type limits struct {
-	most  int           // at once
-	every time.Duration // one is given back
+	most  int           // bucket size
+	every time.Duration // time to regain one token
 
 	mu   sync.Mutex
-	used map[string]time.Time // when all of it is given back
+	used map[string]time.Time // when each bucket is full again
 }
 
-// maxUsers bounds the memory; over it those who used least are forgotten first.
+// maxKeys bounds memory. Beyond it, the fullest buckets are evicted.
 const maxUsers = 50_000
 
-// there reports whether somebody took something lately.
+// recent reports whether key's bucket is not full.
 func (l *limits) there(who string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return time.Now().Before(l.used[who])
 }
 
-// has reports whether somebody may take one more.
+// allows reports whether key has a token left.
 func (l *limits) has(who string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return time.Until(l.used[who]) <= time.Duration(l.most-1)*l.every
 }
 
-// take takes one.
+// take consumes one of key's tokens.
 func (l *limits) take(who string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -53,7 +52,7 @@ func (l *limits) take(who string) {
 	l.used[who] = until.Add(l.every)
 }
 
-// forget makes room: first for those who have all back, then for those who soon have.
+// evict removes buckets, fullest first, until at most maxKeys/2 remain.
 func (l *limits) forget(now time.Time) {
 	for soon := now; len(l.used) > maxUsers/2; soon = soon.Add(max(l.every, time.Duration(l.most)*l.every/8)) {
 		for who, until := range l.used {
@@ -64,7 +63,7 @@ func (l *limits) forget(now time.Time) {
 	}
 }
 
-// place is the address a request comes from; of a long one the part that one customer has.
+// clientKey returns the client's IPv4 address or IPv6 /64 prefix.
 func place(r *http.Request) string {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// TestLimits: what was taken comes back with time, and memory is bounded.
+// TestRateLimiter checks that tokens return over time and memory is bounded.
 func TestLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := limits{most: 3, every: time.Second}
@@ -38,7 +38,7 @@ func TestLimits(t *testing.T) {
 	})
 }
 
-// TestPlace: of a long address the part that one customer has.
+// TestClientKey checks that IPv6 addresses are grouped by /64.
 func TestPlace(t *testing.T) {
 	of := func(address string) string {
 		r := httptest.NewRequest("GET", "/", nil)

@@ -17,13 +17,13 @@ import (
 	"tramxa/localui/browsertest"
 )
 
-// told finds households for the entries of a month; none is in two stories.
+// told picks a different household for each entry of a month.
 type told struct {
 	w    *world
 	seen map[population.ID]bool
 }
 
-// who finds a household with somebody who fits, and returns its number and the names.
+// who finds a person that fits and returns the household number and name.
 func (f *told) who(fits func(p *population.Person, all []*population.Person) bool) (no string, name string) {
 	f.w.t.Helper()
 	err := f.w.desk.View(context.Background(), func(v *register.View) error {
@@ -48,7 +48,7 @@ func (f *told) who(fits func(p *population.Person, all []*population.Person) boo
 
 func (f *told) age(p *population.Person) int { return int(f.w.desk.Today().Year) - int(p.Born.Year) }
 
-// wife is a married woman who may have a child now.
+// wife reports whether p is a married woman who can give birth now.
 func (f *told) wife(p *population.Person, all []*population.Person) bool {
 	baby := slices.ContainsFunc(all, func(c *population.Person) bool { return f.age(c) <= 2 })
 	return !baby && p.Sex == population.Female && p.Marital == population.Married && f.age(p) >= 21 && f.age(p) <= 40 && (p.Relation == population.RelSpouse || p.Relation == population.RelHead)
@@ -62,15 +62,14 @@ func (f *told) grown(p *population.Person, all []*population.Person) bool {
 	return f.age(p) >= 25 && f.age(p) <= 50 && p.Education != 7 && len(all) > 1
 }
 
-// entry is a row as she types it: fields by their label, "Họ và tên con=Bé Na", and what
-// she touches.
+// entry is a row's input: fields by label, as in "Họ và tên con=Bé Na", and texts to tap.
 type entry struct {
 	no    string // household; "": it is not in the book yet
 	table string
 	steps []string
 }
 
-// month is thirty entries over all eleven tables.
+// month returns thirty entries that cover all eleven tables.
 func month(w *world) (list []entry) {
 	f := &told{w: w, seen: make(map[population.ID]bool)}
 	add := func(no, table string, steps ...string) { list = append(list, entry{no, table, steps}) }
@@ -117,7 +116,7 @@ func month(w *world) (list []entry) {
 	return list
 }
 
-// write goes to the form of an entry by the search, and types it.
+// write opens an entry's form through the search and fills it in.
 func (h finger) write(e entry) {
 	h.t.Helper()
 	if e.no == "" {
@@ -154,7 +153,7 @@ func (h finger) write(e entry) {
 	}
 }
 
-// save saves, whatever the rules ask.
+// save saves the form and confirms all findings.
 func (h finger) save() {
 	h.t.Helper()
 	h.tap("Lưu")
@@ -165,13 +164,13 @@ func (h finger) save() {
 	h.shows("✓ Đã lưu trên máy")
 }
 
-// TestAMonthOnThePhone: from the invitation to the approved slip, through killed browsers,
-// a wrong clock, a new release in a form half filled, and one row returned. Nothing is
-// lost, nothing doubled, whichever way the letters go.
+// TestAMonthOnThePhone runs from invitation to approved slip, with killed browsers, a wrong
+// clock, an app update during input and a returned row. No row may be lost or duplicated on any
+// transport.
 func TestAMonthOnThePhone(t *testing.T) {
 	for name, carry := range map[string]func(*world, *thumb){"hub": (*world).byHub, "file": (*world).byFile, "codes": (*world).byCodes} {
 		if name != "hub" && os.Getenv("TRAMXA_LONG") == "" {
-			continue // TestWithoutTheHub goes these ways with fewer rows
+			continue // TestWithoutTheHub covers these transports with fewer rows
 		}
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
@@ -187,8 +186,8 @@ func TestAMonthOnThePhone(t *testing.T) {
 	}
 }
 
-// offline installs the app and writes a month without a network. It returns the phone, and
-// what the installation cost.
+// offline installs the app and enters a month offline. It returns the phone and the bytes used
+// to install.
 func (w *world) offline(list []entry) (h *thumb, installed int64) {
 	profile := browsertest.Profile(w.t)
 	h = newThumb(w.t, start(w.t, profile))
@@ -246,7 +245,7 @@ func (w *world) release(h *thumb) {
 	w.serve(nextRelease(w.t))
 }
 
-// appraise takes the slip to the station, returns one row, and approves all in the end.
+// appraise sends the slip to the station, returns one row, and finally approves all.
 func (w *world) appraise(h *thumb, rows int, carry func(*world, *thumb)) {
 	carry(w, h)
 	now := w.slip()
@@ -284,7 +283,7 @@ func (w *world) approve(k slip.Key) slip.Slip {
 	return now
 }
 
-// readable fails the test when the station does not understand a row or its rules refuse it.
+// readable fails the test if a row does not parse or the rules reject it.
 func (w *world) readable(now slip.Slip) {
 	w.t.Helper()
 	judged, _, err := w.desk.Judge(context.Background(), officer, now, slipentry.Found{})

@@ -18,13 +18,13 @@ func (h finger) open(w *world) {
 	h.title("Hộ dân")
 }
 
-// installed waits until the app can do without the site.
+// installed waits until the app works offline.
 func (h finger) installed() {
 	h.t.Helper()
 	h.Until(`navigator.serviceWorker.ready.then((r) => r.active && r.active.state + (navigator.serviceWorker.controller ? " here" : ""))`, "activated here")
 }
 
-// nextRelease is the app as it stands, with another release of the form's page.
+// nextRelease returns the app with a small change, as a new release.
 func nextRelease(t *testing.T) *phonesite.Site {
 	t.Helper()
 	files := make(fstest.MapFS)
@@ -51,12 +51,12 @@ func nextRelease(t *testing.T) *phonesite.Site {
 
 func (h finger) text() string { return h.Eval(`document.body.innerText`) }
 
-// kept is one of the numbers that the app keeps.
+// kept returns a field of a record that the app has stored.
 func (h *thumb) kept(record, field string) string {
 	return h.Eval(`import("/store.js").then(async (s) => String((await s.read(await s.openDB(), "meta", "` + record + `")).` + field + `))`)
 }
 
-// hasRules waits until the rules lie on the phone.
+// hasRules waits until the phone has cached the rules.
 func (h finger) hasRules() {
 	h.t.Helper()
 	h.Until(`caches.match("/rules.wasm").then((res) => res ? "there" : "")`, "there")

@@ -49,8 +49,7 @@ func (h *thumb) home(n int) {
 	h.title("Có việc gì?")
 }
 
-// TestFromInvitationToTheStation: a phone is paired, and what is saved there comes to the
-// slip of the month.
+// TestFromInvitationToTheStation pairs a phone and checks that its rows reach the month's slip.
 func TestFromInvitationToTheStation(t *testing.T) {
 	w := newWorld(t)
 	w.noRules.Store(true)
@@ -96,8 +95,8 @@ func TestFromInvitationToTheStation(t *testing.T) {
 	h.looked("20-lock")
 }
 
-// TestASlowPhone times the openings with the processor slowed six times. The times are held to
-// their bound when TRAMXA_QUIET says that nothing else runs.
+// TestASlowPhone times app startup with a six times slower CPU. The limit is enforced only if
+// TRAMXA_QUIET is set.
 func TestASlowPhone(t *testing.T) {
 	w := newWorld(t)
 	h := newThumb(t, start(t, ""))
@@ -121,8 +120,8 @@ func TestASlowPhone(t *testing.T) {
 	timed("from the PIN to the households", "a.home", func() { h.fill("Mã PIN 6 số", pin) })
 }
 
-// TestTheRulesSpeakOnThePhone: they come once, read what was saved before they came, and
-// ask before a save, offline.
+// TestRulesRunOffline checks that the rules are downloaded once, check rows saved earlier, and
+// run offline before a save.
 func TestTheRulesSpeakOnThePhone(t *testing.T) {
 	w := newWorld(t)
 	w.noRules.Store(true)
@@ -154,8 +153,8 @@ func TestTheRulesSpeakOnThePhone(t *testing.T) {
 	h.looked("24-asked")
 }
 
-// TestLettersThatWereLostGoAgain: the slips of two months were written out of their order,
-// and the province loses them. After a week without an answer the phone sends them anew.
+// TestLostMessagesAreResent writes two months' slips out of order and has the hub lose them.
+// The phone must resend them after a week without acknowledgment.
 func TestLettersThatWereLostGoAgain(t *testing.T) {
 	w := newWorld(t)
 	w.noRules.Store(true)
@@ -197,7 +196,7 @@ func TestLettersThatWereLostGoAgain(t *testing.T) {
 	h.Until(`document.querySelector(".places li:last-child b").textContent`, "2 dòng")
 }
 
-// losing is a mailbox whose letters never reach the station.
+// losing is a mailbox that drops all messages to the station.
 type losing struct {
 	phonesync.Mail
 	passed func(uint64) error
@@ -207,7 +206,7 @@ func (l losing) Take(ctx context.Context, after uint64, _ func(uint64, []byte) e
 	return l.Mail.Take(ctx, after, func(number uint64, _ []byte) error { return l.passed(number) })
 }
 
-// clockOff sets the clock of a page so many days ahead.
+// clockOff returns a script that advances a page's clock by days.
 func clockOff(days int) string {
 	return `{ const D = Date, off = ` + strconv.Itoa(days) + ` * 864e5; globalThis.Date = class extends D {
 		constructor(...a) { if (a.length) super(...a); else super(D.now() + off); } static now() { return D.now() + off; } }; }`

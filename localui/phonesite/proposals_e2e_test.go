@@ -17,7 +17,7 @@ import (
 	"tramxa/localui/phonesite"
 )
 
-// TestShortDates runs the station's cases (p0's TestShortDates) in the phone's script.
+// TestShortDates runs the cases of slipentry's TestShortDates in the phone's script.
 func TestShortDates(t *testing.T) {
 	cases, err := os.ReadFile(testfiles.Path(t, "appliance/fieldwork/slipentry/testdata/dates.json"))
 	if err != nil {

@@ -22,23 +22,23 @@ import (
 //go:embed app
 var embedded embed.FS
 
-// The page is told its release; the service worker that and the list of files.
+// NewSite inserts the release hash into both files, and the file list into the service worker.
 const (
 	index  = "index.html"
 	worker = "sw.js"
 )
 
-// rulesPrefix is how the files begin that a phone needs only after its first screen.
+// rulesPrefix is the name prefix of the files that load after the first screen.
 const rulesPrefix = "rules"
 
 // rulesFile is the largest of them by far.
 const rulesFile = "/rules.wasm"
 
-// policy lets a page load what is here, and nothing else; rules are compiled code.
+// policy is the Content-Security-Policy: same-origin resources only, and WebAssembly for the rules.
 const policy = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src 'self' blob: data:; connect-src 'self'; " +
 	"manifest-src 'self'; worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// Site serves the files of the app. It is safe for use by several goroutines.
+// Site serves the files of the app. It is safe for concurrent use.
 type Site struct {
 	release string
 	files   map[string]*file // by path of the URL
@@ -46,12 +46,12 @@ type Site struct {
 
 type file struct {
 	kind, tag string
-	plain     []byte // nil: only packed
+	plain     []byte // nil if only compressed forms exist
 	packed    map[string][]byte
 }
 
-// NewSite reads the files of an app; nil: those of this program. A file NAME.br or
-// NAME.gz is NAME, packed.
+// NewSite loads an app, or the embedded one if app is nil. NAME.br and NAME.gz are served as
+// compressed forms of NAME.
 func NewSite(app fs.FS) (*Site, error) {
 	if app == nil {
 		sub, err := fs.Sub(embedded, "app")
@@ -87,10 +87,10 @@ func NewSite(app fs.FS) (*Site, error) {
 	return s, s.pack()
 }
 
-// Release names the app that is served: the SHA-256 of its files.
+// Release returns the SHA-256 of the app's files in hex.
 func (s *Site) Release() string { return s.release }
 
-// release hashes name, length and bytes of all files, by name.
+// release hashes the name, length and content of each file, in name order.
 func release(files map[string][]byte) string {
 	names := make([]string, 0, len(files))
 	for name := range files {
@@ -107,7 +107,7 @@ func release(files map[string][]byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// kinds are what a system's own list may not know.
+// kinds are MIME types that the system's table may lack.
 var kinds = map[string]string{
 	".js": "text/javascript; charset=utf-8", ".wasm": "application/wasm", ".webmanifest": "application/manifest+json", ".json": "application/json",
 	".css": "text/css; charset=utf-8", ".html": "text/html; charset=utf-8",
@@ -131,14 +131,14 @@ func (s *Site) add(name string, b []byte) {
 	} else {
 		f.packed[encoding] = b
 	}
-	// The plain bytes name the file; where there are none, the best packed.
+	// The ETag hashes the plain content if there is any, else preferably the Brotli form.
 	if sum := sha256.Sum256(b); encoding == "" || f.plain == nil && (f.tag == "" || encoding == "br") {
 		f.tag = hex.EncodeToString(sum[:8])
 	}
 }
 
-// fill writes into the service worker which release it is, and its files: first those
-// of the first screen, then those that come later.
+// fill inserts the release hash and the lists of first-screen and deferred files into the
+// service worker.
 func (s *Site) fill(sw []byte) []byte {
 	first, later := make(map[string]string), make(map[string]string)
 	for name, f := range s.files {
@@ -149,13 +149,13 @@ func (s *Site) fill(sw []byte) []byte {
 		}
 	}
 	for mark, value := range map[string]any{"'%RELEASE%'": s.release, "'%FILES%'": first, "'%LATER%'": later} {
-		b, _ := json.Marshal(value) // texts always can be
+		b, _ := json.Marshal(value) // strings always marshal
 		sw = bytes.Replace(sw, []byte(mark), b, 1)
 	}
 	return sw
 }
 
-// pack packs what no file beside it has packed already, where that is smaller.
+// compress adds a gzip form of each file that has none, if that saves at least 10%.
 func (s *Site) pack() error {
 	for name, f := range s.files {
 		if f.plain == nil || f.packed["gzip"] != nil {
@@ -179,8 +179,8 @@ func (s *Site) pack() error {
 	return nil
 }
 
-// ServeHTTP serves a file. Every name keeps its address, so a browser asks whether it
-// has changed; the service worker keeps phones from asking.
+// ServeHTTP serves a file of the app. URLs are not versioned, so browsers revalidate by ETag;
+// installed apps use the service worker's cache instead.
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", policy)
@@ -217,7 +217,7 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
-// accepts reports whether a client takes an encoding; "q=0" refuses it.
+// accepts reports whether the client accepts an encoding.
 func accepts(r *http.Request, encoding string) bool {
 	for part := range strings.SplitSeq(r.Header.Get("Accept-Encoding"), ",") {
 		name, q, _ := strings.Cut(part, ";")

@@ -34,8 +34,7 @@ func get(h http.Handler, path string, head ...string) *http.Response {
 	return w.Result()
 }
 
-// TestSiteServesTheApp: packed where the client takes that, asked for again only when it
-// changed, under a policy that lets nothing else in.
+// TestSiteServesTheApp checks compression, revalidation and the Content-Security-Policy.
 func TestSiteServesTheApp(t *testing.T) {
 	site := newSite(t)
 	res := get(site, "/main.js", "Accept-Encoding", "br;q=0, gzip")
@@ -69,8 +68,8 @@ func TestSiteServesTheApp(t *testing.T) {
 	}
 }
 
-// TestReleaseNamesTheFiles: another byte is another release, which page and service
-// worker are told; the worker has every file of the first screen.
+// TestReleaseHashCoversFiles checks that any change alters the release hash, that page and
+// service worker contain it, and that the worker lists every first-screen file.
 func TestReleaseNamesTheFiles(t *testing.T) {
 	site := newSite(t)
 	sw, err := io.ReadAll(get(site, "/sw.js").Body)

@@ -19,8 +19,8 @@ func (noBoxes) Letters(context.Context, link.BoxKey, uint64, int) ([]link.Letter
 	return nil, link.ErrNoBox
 }
 
-// TestStalledBodiesBlockNobody stalls more uploads than there are slots and than fit in
-// memory. The oldest is aborted, and the next phone gets its answer.
+// TestStalledUploadsDoNotBlockOthers stalls more uploads than there are slots or memory for.
+// The oldest is aborted and the next phone gets a response.
 func TestStalledBodiesBlockNobody(t *testing.T) {
 	const room = atOnce + 20
 	h, err := New(Options{Post: noBoxes{}, Site: &Site{}})

@@ -33,7 +33,7 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// world is a real station with an invented area, mailboxes, and the phones' site.
+// fixture is a real station with a synthetic area, mailboxes and the phone site.
 type world struct {
 	t       *testing.T
 	url     string
@@ -58,14 +58,14 @@ type world struct {
 
 const officer = 2
 
-// newWorld has the mailboxes at a hub of three nodes.
+// newFixture returns a fixture whose mailboxes are on a three-node hub.
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	p := newProvince(t)
 	return (&world{t: t, hub: p.Follower().Hub(), mail: linked{p.Mail(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
 }
 
-// linked is the station's way to the hub.
+// linked is the station's connection to the hub's mailboxes.
 type linked struct{ *spoke.Mail }
 
 func (l linked) Open(ctx context.Context, id phonemsg.BoxID, access [32]byte, until time.Time) error {
@@ -100,7 +100,7 @@ func (w *world) begin() *world {
 	return w
 }
 
-// open makes the station, its book of some 500 persons, and its post.
+// open creates the station, a register of about 500 persons, and the phone sync.
 func (w *world) open() {
 	root, now := w.t.TempDir(), time.Now()
 	dir, key := filepath.Join(root, "station"), filepath.Join(root, "keys", "station.key")
@@ -199,7 +199,7 @@ func (w *world) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	site.ServeHTTP(rw, r)
 }
 
-// invite makes an invitation as the station prints it.
+// invite creates an invitation.
 func (w *world) invite() phonesync.Invitation {
 	w.t.Helper()
 	one, err := w.post.Invite(context.Background(), officer, w.user, true)
@@ -213,7 +213,7 @@ func (w *world) invite() phonesync.Invitation {
 	return i
 }
 
-// exchange has the station look into its mailbox and write.
+// exchange makes the station receive and send messages.
 func (w *world) exchange() {
 	w.t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) { // a busy machine has elections
@@ -237,8 +237,7 @@ func (w *world) slip() slip.Slip {
 	return s
 }
 
-// both has phone and station use the mailboxes until something is so. The phone shows a
-// page with the button that sends.
+// both syncs phone and station until so returns true. The phone must show a page with the send button.
 func (w *world) both(h interface{ Eval(string) string }, so func() bool) {
 	w.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(time.Second) {
@@ -250,8 +249,7 @@ func (w *world) both(h interface{ Eval(string) string }, so func() bool) {
 	w.t.Fatalf("it does not come to that: %+v\n%s", w.slip(), h.Eval(`document.body.innerText`))
 }
 
-// byHub goes on until the station has answered every letter of the phone, and the phone has
-// the station's newest.
+// byHub syncs until each side has all of the other's messages.
 func (w *world) byHub(h *thumb) {
 	w.t.Helper()
 	w.network(true)

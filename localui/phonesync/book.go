@@ -18,11 +18,11 @@ import (
 	"tramxa/localui"
 )
 
-// book cuts out what a collaborator has with her.
+// extractBook returns the part of the register that a phone gets.
 func (p *Post) book(ctx context.Context, one phones.Phone) (*phonemsg.Book, error) {
 	today := p.o.Today()
 	b := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Health: one.Health && p.o.Health()}
-	b.Areas = []phonemsg.Area{} // the app needs a list, also after she has handed over her last area
+	b.Areas = []phonemsg.Area{} // the app needs a list even if there are no areas
 	err := p.view(ctx, func(v *register.View) error {
 		if u := v.User(one.User); u != nil {
 			b.Who = u.Name
@@ -89,7 +89,7 @@ func (p *Post) visit(month population.Period, ask visits.Ask) phonemsg.Visit {
 	return out
 }
 
-// Outgoing is a letter to a phone, not sealed yet.
+// Outgoing is a message to a phone, before encryption.
 type Outgoing struct {
 	phonemsg.Down
 	sum, told, areas string
@@ -104,10 +104,10 @@ func sumOf(v any) string {
 	return hex.EncodeToString(h[:8])
 }
 
-// bookEvery is how often the book goes at most while its month lasts.
+// bookInterval is the minimum time between routine register updates within a month.
 const bookEvery = 7 * 24 * time.Hour
 
-// due is what is to be written to a phone; nil: nothing.
+// pending returns the next message for a phone, or nil.
 func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 	if one.Number == 0 || one.Closed {
 		return nil, nil
@@ -120,7 +120,7 @@ func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 		return nil, err
 	}
 	out := &Outgoing{Down: fates, told: sumOf(fates.Slips) + p.o.Copy}
-	var reassigned bool // goes out at once, also on a metered line
+	var reassigned bool // sent at once, even on a metered connection
 	err = p.view(ctx, func(v *register.View) error {
 		var ids []population.ID
 		for _, a := range Areas(v, one.User) {
@@ -143,7 +143,7 @@ func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 			return nil, err
 		}
 		stamped := *b
-		stamped.Made = "" // another day is no news
+		stamped.Made = "" // a new date alone is not a change
 		if out.sum = sumOf(stamped); one.Wants || out.sum != one.Book.Sum {
 			out.Kind, out.Book = phonemsg.KindBook, b
 			return out, nil
@@ -158,7 +158,8 @@ func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 	return out, nil
 }
 
-// looked keeps that the phone has the book as it is, so that it is not cut again today.
+// markBookCurrent records that the phone's register is up to date, so that it is not extracted
+// again until the next interval.
 func (p *Post) looked(id phonemsg.BoxID, areas string) error {
 	_, err := p.o.Phones.Change(id, func(f *phones.Phone) error {
 		f.Book.At, f.Book.Areas = p.o.Now().UTC().Truncate(time.Second), areas
@@ -167,7 +168,8 @@ func (p *Post) looked(id phonemsg.BoxID, areas string) error {
 	return err
 }
 
-// gone reports whether somebody is no collaborator any more: her phone gets nothing.
+// isFormerCollaborator reports whether user is no longer a collaborator. Such a user's phone
+// gets no messages.
 func (p *Post) gone(ctx context.Context, user uint32) (gone bool, err error) {
 	err = p.view(ctx, func(v *register.View) error {
 		gone = !collaborates(v.User(user))
@@ -176,8 +178,8 @@ func (p *Post) gone(ctx context.Context, user uint32) (gone bool, err error) {
 	return gone, err
 }
 
-// write seals a letter that is due, under the next number. Numbers follow the clock, so
-// that a station restored from a copy does not give one twice.
+// seal encrypts a message under the next number. Numbers follow the clock, so that a station
+// restored from a backup does not reuse one.
 func (p *Post) write(ctx context.Context, one phones.Phone, out *Outgoing, above uint64) (sealed []byte, number uint64, err error) {
 	f, keys, err := p.paired(ctx, one.ID())
 	if err != nil || f.Number == 0 || f.Closed {
@@ -198,12 +200,12 @@ func (p *Post) write(ctx context.Context, one phones.Phone, out *Outgoing, above
 		}
 	}
 	if err != nil {
-		err = fmt.Errorf("letter to phone %d: %w", one.Number, err)
+		err = fmt.Errorf("message to phone %d: %w", one.Number, err)
 	}
 	return sealed, number, err
 }
 
-// shorter leaves out of a book that does not fit what the phone can do without.
+// shrink drops one optional part of an oversized register and reports whether there was one.
 func shorter(b *phonemsg.Book) bool {
 	switch {
 	case b.Entries != nil:
@@ -216,7 +218,7 @@ func shorter(b *phonemsg.Book) bool {
 	return true
 }
 
-// sent keeps that a letter is on its way.
+// markSent records that a message was sent.
 func (p *Post) sent(id phonemsg.BoxID, out *Outgoing, number uint64) error {
 	_, err := p.o.Phones.Change(id, func(f *phones.Phone) error {
 		f.Down, f.Told = max(f.Down, number), out.told

@@ -1,11 +1,11 @@
-// Package phonesync is the station's end of the collaborators' phones: it invites them,
-// takes their letters into the slips of the month, and writes what goes back, the book of
-// their areas and what became of their slips.
+// Package phonesync is the station's side of syncing with collaborators' phones. It invites
+// phones and applies their messages to the monthly slips. It sends each phone the register of
+// its areas and the status of its slips.
 //
-// A letter is taken when all that it says is durable; taken twice it changes nothing. What
-// the office has changed is never written over, and what has no place in a slip any more
-// waits for the officer with the reason. Nothing of a phone reaches the book but through a
-// slip that the office approves.
+// A message is acknowledged only when its effects are durable, and applying it twice changes
+// nothing. The office's edits are never overwritten. Rows that no longer fit in a slip are held
+// for the officer, with the reason. Data from a phone reaches the register only through a slip
+// that the office approves.
 //
-// It refuses to know how letters travel (Mail) and how slips look.
+// The transport is behind the Mail interface.
 package phonesync

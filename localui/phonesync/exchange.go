@@ -12,42 +12,43 @@ import (
 	"tramxa/appliance/fieldwork/phones"
 )
 
-// Mail is the way to the province's mailboxes. spoke.Mail is one.
+// Mail is a client of the hub's mailboxes. The station implements it with spoke.Mail.
 type Mail interface {
-	// Open makes a box of the station's own until a moment; who knows the secret reads it.
+	// Open creates a mailbox that expires at until. Reading it needs the secret whose SHA-256
+	// is secretSum.
 	Open(ctx context.Context, id phonemsg.BoxID, secretSum [32]byte, until time.Time) error
-	// Shut closes the box of a phone for ever, and its invitation.
+	// Shut permanently closes a phone's mailbox and invitation.
 	Shut(ctx context.Context, id phonemsg.BoxID) error
-	// Put puts a letter into a box of the station's. A *NumberError says that a number was
-	// given before.
+	// Put adds a message to one of the station's phone mailboxes. It returns a *NumberError if
+	// number was already used.
 	Put(ctx context.Context, to phonemsg.BoxID, number uint64, sealed []byte) error
-	// Take calls fn for the letters in the station's own box after a number, in order; fn
-	// returns when the letter is durable.
+	// Take calls fn, in order, for each message in the station's inbox with a number above
+	// after. fn must not return before the message is durable.
 	Take(ctx context.Context, after uint64, fn func(number uint64, sealed []byte) error) error
 }
 
-// NumberError says that a letter needs a number above Last.
+// NumberError means that a message needs a number above Last.
 type NumberError struct{ Last uint64 }
 
 func (e *NumberError) Error() string {
-	return fmt.Sprintf("the number was given before; the last is %d", e.Last)
+	return fmt.Sprintf("message number already used; the last is %d", e.Last)
 }
 
-// Errors of a Mail that end the matter: the box takes no letter, now or ever.
+// Errors from Mail for a mailbox that does not accept the message. Deliver skips that phone.
 var (
 	ErrBoxFull   = errors.New("the mailbox of the phone is full")
 	ErrBoxClosed = errors.New("the mailbox of the phone is closed")
 	ErrNoBox     = errors.New("the province has no such mailbox yet")
 )
 
-// Exchanged is what one exchange moved.
+// ExchangeResult describes the messages received and sent by Exchange.
 type Exchanged struct {
 	Taken []Taken
-	Put   int // letters to phones
+	Put   int // messages sent to phones
 }
 
-// Exchange takes what the phones wrote and hands over what is for them. Broken off, it is
-// to be done again.
+// Exchange applies the phones' messages and then sends the pending ones. It is safe to retry
+// after an error.
 func (p *Post) Exchange(ctx context.Context, m Mail) (x Exchanged, err error) {
 	p.sends.Lock()
 	err = m.Take(ctx, p.o.Phones.Post().After, func(number uint64, sealed []byte) error {
@@ -65,9 +66,9 @@ func (p *Post) Exchange(ctx context.Context, m Mail) (x Exchanged, err error) {
 	return x, err
 }
 
-// Deliver hands over what is for the phones, and returns how many letters that were. It
-// asks the province for nothing when there is none. A letter that cannot be prepared does not
-// block the letters to other phones.
+// Deliver sends the pending messages to the phones and returns their number. If nothing is
+// pending it does not contact the hub. A message that cannot be prepared does not block the
+// others.
 func (p *Post) Deliver(ctx context.Context, m Mail) (put int, err error) {
 	p.sends.Lock()
 	defer p.sends.Unlock()
@@ -87,10 +88,10 @@ func (p *Post) Deliver(ctx context.Context, m Mail) (put int, err error) {
 	return put, errors.Join(errs...)
 }
 
-// errPrepare marks an error that concerns the letter to one phone.
-var errPrepare = errors.New("prepare a letter")
+// errPrepare marks an error that affects only one phone's message.
+var errPrepare = errors.New("prepare message")
 
-// Receive is Take, and keeps a word for the officer about a letter that changed nothing.
+// Receive is like Apply but also records a rejected message for the officer to see.
 func (p *Post) Receive(ctx context.Context, sealed []byte) (Taken, error) {
 	t, err := p.Take(ctx, sealed)
 	if err == nil && t.Harmless() {
@@ -99,7 +100,8 @@ func (p *Post) Receive(ctx context.Context, sealed []byte) (Taken, error) {
 	return t, err
 }
 
-// boxes lets the province know of invitations to be typed, and of phones that are closed.
+// syncMailbox publishes a phone's invitation under its short code, or closes the mailbox of a
+// closed phone.
 func (p *Post) boxes(ctx context.Context, m Mail, one phones.Phone) error {
 	id := one.ID()
 	switch {
@@ -124,7 +126,7 @@ func (p *Post) boxes(ctx context.Context, m Mail, one phones.Phone) error {
 	if err := m.Open(ctx, i.Code.Box, sha256.Sum256(i.Code.Access[:]), time.Unix(0, 0).Add(time.Duration(one.Until+1)*day)); err != nil {
 		return err
 	}
-	var given *NumberError // it came before the power went
+	var given *NumberError // already sent before a crash
 	if err := m.Put(ctx, i.Code.Box, 1, sealed); err != nil && !errors.As(err, &given) {
 		return err
 	}
@@ -132,7 +134,7 @@ func (p *Post) boxes(ctx context.Context, m Mail, one phones.Phone) error {
 	return err
 }
 
-// deliver puts what is due to a phone into its box.
+// deliver sends a phone's pending message, if any.
 func (p *Post) deliver(ctx context.Context, m Mail, one phones.Phone) (put bool, err error) {
 	out, err := p.due(ctx, one)
 	if err != nil {
@@ -157,21 +159,21 @@ func (p *Post) deliver(ctx context.Context, m Mail, one phones.Phone) (put bool,
 		case errors.As(err, &given) && given.Last >= number:
 			above = given.Last
 		case errors.Is(err, ErrBoxFull), errors.Is(err, ErrBoxClosed), errors.Is(err, ErrNoBox):
-			return false, nil // she has not come for long, or hands over files
+			return false, nil // the phone is long offline, or uses files
 		default:
 			return false, err
 		}
 	}
 }
 
-// File is what is for a phone, to be carried: the book, and what became of her slips.
-// Whether it arrives is known when she writes again, so the province's mailbox is used as
-// if there were no file. ErrNone: the phone has not been heard of.
+// ExportBook returns a message with a phone's register and slip statuses, for transfer as a
+// file. It is not marked as sent, so the mailbox is used as before. The error is
+// phones.ErrNotFound unless the phone is paired and open.
 func (p *Post) File(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
 	return p.carry(ctx, id, true)
 }
 
-// Note is File without the book: small enough for QR codes.
+// ExportStatus is like ExportBook without the register, so that the message fits in QR codes.
 func (p *Post) Note(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
 	return p.carry(ctx, id, false)
 }

@@ -13,11 +13,12 @@ import (
 	"tramxa/appliance/register"
 )
 
-// answerFor is how long a phone is told of a slip outside the months that the office looks at.
+// statusRetention is how long a phone gets the status of a slip older than monthsBack, counted
+// from the slip's arrival.
 const answerFor = 90 * 24 * time.Hour
 
-// fates is a letter of what became of what a collaborator handed in, by this phone or
-// another of hers: in the months that the office still looks at, and whatever came lately.
+// slipStatuses returns a message with the status of a collaborator's slips, from any of that
+// user's phones. It covers the last monthsBack months and all recently received slips.
 func (p *Post) fates(ctx context.Context, one phones.Phone) (phonemsg.Down, error) {
 	this := population.PeriodOf(p.o.Today())
 	out := phonemsg.Down{Kind: phonemsg.KindSlips, From: this - monthsBack}
@@ -47,8 +48,8 @@ func (p *Post) fates(ctx context.Context, one phones.Phone) (phonemsg.Down, erro
 	return out, nil
 }
 
-// fate returns the fate of one slip, and whether she has anything in it. The content of
-// rows from her other phones is included only for a slip that she still serves.
+// slipStatus returns the status of one slip, and whether the user has sent anything for it.
+// Rows from the user's other phones are included only if the user still serves the area.
 func (p *Post) fate(one phones.Phone, k slip.Key, served bool) (f phonemsg.Fate, any bool) {
 	sent := one.Slip(k)
 	now, err := p.o.Slips.Get(k)
@@ -99,7 +100,7 @@ func moved(s phones.Slip, ref string) bool {
 	return slices.ContainsFunc(s.Moved, func(m phones.Moved) bool { return m.Ref == ref })
 }
 
-// elsewhere is the fate of a row that is not in its slip.
+// missingRowStatus returns the status of a row that is not in its slip.
 func (p *Post) elsewhere(one phones.Phone, sent phones.Slip, ref string) phonemsg.RowFate {
 	out := phonemsg.RowFate{Ref: ref, State: phonemsg.Returned, Note: p.o.Words.Text("phone.row_out")}
 	for _, l := range one.Late {

@@ -14,24 +14,24 @@ import (
 	"tramxa/appliance/register"
 )
 
-// monthsBack is how many months before this one slips are still looked at by the office.
+// monthsBack is the number of past months whose slips still accept rows.
 const monthsBack = 3
 
-// filling is a phone's slip on its way into the station's.
+// slipMerge is the state of merging a phone's slip into the station's.
 type filling struct {
 	*Post
 	ctx    context.Context
 	one    phones.Phone
-	was    phones.Slip // what came of it before
+	was    phones.Slip // state before this message
 	now    phones.Slip
 	t      Taken
-	why    phones.Why // not "": the slip takes no rows
+	why    phones.Why // if not "", why the slip accepts no rows
 	late   []phones.Late
 	loss   loss
 	others []phones.Slip // the same slip as the user's other phones sent it
 }
 
-// fill puts what a letter says of a slip into the station's.
+// fill merges a slip message into the station's slip.
 func (p *Post) fill(ctx context.Context, t Taken, one phones.Phone, u phonemsg.Up, number uint64) (Taken, error) {
 	k := slip.Key{Area: u.Area, Month: u.Month}
 	t.Slip, t.Outcome = k, Filled
@@ -92,7 +92,7 @@ func (p *Post) fill(ctx context.Context, t Taken, one phones.Phone, u phonemsg.U
 	return f.t, err
 }
 
-// notePlaced records which of a letter's rows the station's slip has, for lossOf.
+// notePlaced records which of a message's rows are in the station's slip, for lossOf.
 func (f *filling) notePlaced(u phonemsg.Up) {
 	own, err := f.o.Slips.Get(f.was.Key())
 	if f.now.Unapplied = f.now.Unapplied || err != nil; err == nil {
@@ -116,7 +116,7 @@ func (f *filling) notePlaced(u phonemsg.Up) {
 	}
 }
 
-// again calls fn once more when somebody changed the row just then.
+// retryOnConflict calls fn up to three times while it returns slip.ErrChanged.
 func again(fn func() error) (err error) {
 	for range 3 {
 		if err = fn(); !errors.Is(err, slip.ErrChanged) {
@@ -126,7 +126,7 @@ func again(fn func() error) (err error) {
 	return err
 }
 
-// place finds out whether the office still looks at a slip.
+// checkOpen sets f.why if the slip does not accept rows from this phone.
 func (f *filling) place(k slip.Key) error {
 	this := population.PeriodOf(f.o.Today())
 	return f.view(f.ctx, func(v *register.View) error {
@@ -166,7 +166,7 @@ func (f *filling) wait(k slip.Key, r phonemsg.Row, why phones.Why) {
 	f.late = append(f.late, phones.Late{Area: k.Area, Month: k.Month, Row: r, Why: why, At: f.o.Now().UTC().Truncate(time.Second)})
 }
 
-// row puts a row in its slip. A row that came before is skipped, because the office may
+// row puts a row in its slip. A row that was received before is skipped, because the office may
 // have removed it since, unless the slip has lost it.
 func (f *filling) row(k slip.Key, r phonemsg.Row) error {
 	at, ref := f.home(r.Ref), slipentry.PhoneRef(f.one.User, r.Ref)
@@ -185,7 +185,7 @@ func (f *filling) row(k slip.Key, r phonemsg.Row) error {
 		}
 		return nil
 	}
-	placed := at != k || now.Taken[ref] || there && f.why == phones.NotHers // moved to this month, it would stand twice
+	placed := at != k || now.Taken[ref] || there && f.why == phones.NotHers // moving it to this month would duplicate it
 	if f.why != "" && !placed || f.one.Closed {
 		if fresh {
 			f.wait(k, r, f.why)
@@ -218,7 +218,8 @@ func (f *filling) row(k slip.Key, r phonemsg.Row) error {
 	return f.refused(k, r, err)
 }
 
-// refused lets a row wait for the officer when its slip does not take it.
+// holdIfRejected holds a row for the officer if err means that the slip rejected it. It returns
+// other errors.
 func (f *filling) refused(k slip.Key, r phonemsg.Row, err error) error {
 	switch {
 	case errors.Is(err, slip.ErrClosed):
@@ -242,7 +243,7 @@ func (f *filling) settle(k slip.Key, now slip.Slip, r slip.Row) (out slip.Row, e
 	return out, err
 }
 
-// gone takes a row out that she removed.
+// deleteRow removes a row that was deleted on the phone.
 func (f *filling) gone(k slip.Key, g phonemsg.Gone) error {
 	if g.N <= f.was.Last && !f.loss.resend {
 		return nil
@@ -263,7 +264,7 @@ func (f *filling) gone(k slip.Key, g phonemsg.Gone) error {
 		return nil
 	}
 	if slipentry.Touched(old) {
-		_, err = f.o.Slips.Put(at, f.one.User, slipentry.Return(old, slipentry.RemovedByHer)) // the office has put work into it and decides
+		_, err = f.o.Slips.Put(at, f.one.User, slipentry.Return(old, slipentry.RemovedByHer)) // the office edited the row, so the officer decides
 		if err == nil {
 			f.t.Differ++
 		}
@@ -276,22 +277,22 @@ func (f *filling) gone(k slip.Key, g phonemsg.Gone) error {
 	return f.refused(k, row, err)
 }
 
-// unwait forgets a row that waited for the officer.
+// release removes a row from those held for the officer.
 func (f *filling) unwait(ref string) error {
 	f.late = slices.DeleteFunc(f.late, func(l phones.Late) bool { return l.Row.Ref == ref })
 	_, err := f.o.Phones.Change(f.one.ID(), func(file *phones.Phone) error { file.TakeLate(ref); return nil })
 	return err
 }
 
-// handIn hands the slip in when she says so. One that was returned stays returned until
-// something of it changes: the phone may not have heard of it yet.
+// handIn submits the slip if the phone has marked it done. A returned slip stays returned until
+// it changes, because the phone may not know of the return yet.
 func (f *filling) handIn(k slip.Key, u phonemsg.Up) error {
 	if !u.Done || f.why != "" {
 		return nil
 	}
 	now, err := f.o.Slips.Get(k)
 	if err != nil {
-		return nil // notePlaced marks the letter as unapplied
+		return nil // notePlaced marks the message as unapplied
 	}
 	changed := !f.was.Done || f.was.Unapplied || u.Note != f.was.Note ||
 		slices.ContainsFunc(u.Rows, func(r phonemsg.Row) bool { return r.N > f.was.Last }) ||

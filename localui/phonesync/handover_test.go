@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/phonesync"
 )
 
-// directMail hands each letter to its phone at once.
+// directMail delivers each message to its phone immediately.
 type directMail struct {
 	phonesync.Mail
 	phones map[phonemsg.BoxID]*phonetest.Phone

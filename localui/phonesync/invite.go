@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// Days is how long an invitation is good.
+	// InvitationDays is the number of days that an invitation is valid.
 	Days = 7
 
-	maxWaiting = 200 // invitations that nobody used yet
+	maxWaiting = 200 // limit on unused invitations
 )
 
-// Invite makes an invitation for a collaborator's phone; by is who invites.
+// Invite creates an invitation for user's phone. by is the inviting user.
 func (p *Post) Invite(ctx context.Context, by, user uint32, health bool) (phones.Phone, error) {
 	gone, err := p.gone(ctx, user)
 	if err == nil && gone {
@@ -63,13 +63,13 @@ func (p *Post) Invite(ctx context.Context, by, user uint32, health bool) (phones
 	return one, p.o.Phones.Add(one)
 }
 
-// Invitation is what an invited phone is to read, by QR code or with the code.
+// Invitation is the data that a phone needs to pair, and the short code under which it can be fetched.
 type Invitation struct {
 	phonemsg.Invitation
 	Code phonemsg.Code
 }
 
-// Invitation makes the invitation of a phone once more; ErrOver.
+// Invitation returns a phone's invitation, or ErrInvitationExpired if it is used, withdrawn or expired.
 func (p *Post) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitation, err error) {
 	one, ok := p.o.Phones.Get(id)
 	switch {
@@ -98,8 +98,8 @@ func (p *Post) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitation,
 	return i, err
 }
 
-// Close closes a phone and withdraws its invitation. The phone gets no more letters, and
-// rows that still arrive from it wait for the officer. Close is idempotent.
+// Close closes a phone and withdraws its invitation. The phone gets no more messages, and rows
+// that still arrive from it are held for the officer. Close is idempotent.
 func (p *Post) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason population.Code) error {
 	p.closing.Lock()
 	defer p.closing.Unlock()
@@ -121,7 +121,7 @@ func (p *Post) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason p
 	return err
 }
 
-// record writes an entry of the office.
+// record records e in the register as user by.
 func (p *Post) record(ctx context.Context, by uint32, e population.Entry) error {
 	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: []population.Entry{population.Tidy(e)}, ConfirmAll: "phone"})
 	if err == nil && a.Status != registrar.StatusRecorded {
@@ -130,9 +130,9 @@ func (p *Post) record(ctx context.Context, by uint32, e population.Entry) error 
 	return err
 }
 
-var errRefused = errors.New("the book refuses it")
+var errRefused = errors.New("rejected by the register")
 
-// pair writes into the register that a phone is hers; asked twice it is written once.
+// pair records a phone's pairing in the register and returns its number. It is idempotent.
 func (p *Post) pair(ctx context.Context, one phones.Phone, keys phonemsg.Phone, device string) (number uint32, err error) {
 	var by uint32
 	err = p.view(ctx, func(v *register.View) error {
@@ -156,7 +156,7 @@ func (p *Post) pair(ctx context.Context, one phones.Phone, keys phonemsg.Phone, 
 	return number, p.record(ctx, by, population.PhonePaired{Number: number, User: one.User, Name: device, Keys: keys.Marshal(), Health: one.Health, Date: p.o.Today()})
 }
 
-// writer is who may write for the one who invited, if she is gone: a head of the station.
+// writer returns by if that user can still write, otherwise any active head or officer.
 func writer(v *register.View, by uint32) uint32 {
 	may := func(u *population.User) bool {
 		return u != nil && !u.Disabled && (u.Role == population.RoleHead || u.Role == population.RoleOfficer)

@@ -14,15 +14,15 @@ import (
 	"tramxa/appliance/register"
 )
 
-// ErrDecided: somebody else has decided on the row already.
-var ErrDecided = errors.New("the row does not wait any more")
+// ErrNotPending means that the row is no longer held for the officer, or cannot be moved.
+var ErrDecided = errors.New("the row is no longer pending")
 
-// Movable reports whether a row that came late can go into the slip of this month.
+// Movable reports whether a held row can be moved to the current month's slip.
 func Movable(l phones.Late) bool {
 	return slices.Contains([]phones.Why{phones.SlipClosed, phones.TooOld, phones.TooSoon, phones.NotHers, phones.Damaged, phones.ClosedNew}, l.Why)
 }
 
-// Settled is a row that came late as its slip would have it: with its days in full.
+// ResolveRow returns a held row as it would be stored in its slip, with short dates completed.
 func (p *Post) Settled(v *register.View, l phones.Late) slip.Row {
 	k := slip.Key{Area: l.Area, Month: l.Month}
 	if this := population.PeriodOf(p.o.Today()); l.Month > this { // the phone's clock was wrong
@@ -31,8 +31,7 @@ func (p *Post) Settled(v *register.View, l phones.Late) slip.Row {
 	return slipentry.Book{V: v, Today: p.o.Today()}.Settle(k, slip.Row{Table: l.Row.Table, Values: l.Row.Values})
 }
 
-// Move puts a row that came late into the slip of this month. Broken off, it is to be
-// done again; done twice it is one row.
+// Move moves a held row to the current month's slip. It is safe to retry and never duplicates the row.
 func (p *Post) Move(ctx context.Context, id phonemsg.BoxID, ref string) (slip.Key, error) {
 	p.taking.Lock()
 	defer p.taking.Unlock()
@@ -78,7 +77,7 @@ func (p *Post) Move(ctx context.Context, id phonemsg.BoxID, ref string) (slip.Ke
 	return to, err
 }
 
-// Drop takes a row off the list: the officer has seen to it.
+// Drop discards a held row.
 func (p *Post) Drop(id phonemsg.BoxID, ref string) error {
 	p.taking.Lock()
 	defer p.taking.Unlock()
@@ -112,5 +111,5 @@ func (p *Post) late(id phonemsg.BoxID, ref string) (phones.Phone, phones.Late, e
 	return one, phones.Late{}, ErrDecided
 }
 
-// Phones are what the post knows of its phones.
+// Phones returns the store of the station's phones.
 func (p *Post) Phones() *phones.Phones { return p.o.Phones }

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/fieldwork/slipentry"
 )
 
-// A loss is what the station's slip no longer has of a phone's letters, because its file
-// was deleted, cut short or replaced by an older one.
+// A loss describes the rows from a phone that the station's slip has lost, because its file was
+// deleted, truncated or replaced by an older one.
 type loss struct {
 	unreadable bool            // the slip cannot be read, so nothing is known
 	resend     bool            // the phone must send the slip again

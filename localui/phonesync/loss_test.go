@@ -37,7 +37,7 @@ func (o *office) readSlipFile() []byte {
 	return b
 }
 
-// replaceSlipFile replaces the slip's file, or deletes it for nil, and restarts the post.
+// replaceSlipFile replaces the slip's file, or deletes it for nil, and reopens the Syncer.
 func (o *office) replaceSlipFile(b []byte) {
 	if b == nil {
 		o.check(os.Remove(o.slipFile()))
@@ -61,8 +61,8 @@ func (o *office) file(p *phonetest.Phone) phones.Phone {
 	return one
 }
 
-// TestALostSlipIsRefilled: the station stops acknowledging a slip that it has lost in whole
-// or in part, and the phone's letter restores it.
+// TestALostSlipIsRefilled checks that the station stops acknowledging a wholly or partly lost
+// slip and that the phone's resend restores it.
 func TestALostSlipIsRefilled(t *testing.T) {
 	for _, fault := range []string{"deleted", "older", "older and then edited", "deleted, file of 97433b6"} {
 		t.Run(fault, func(t *testing.T) {

@@ -14,38 +14,38 @@ import (
 	"tramxa/localui"
 )
 
-// Options of a Post. Those that may be nil say so.
+// Options configures a Syncer. Fields are required unless they document a nil value.
 type Options struct {
 	slipentry.Desk
 	Phones  *phones.Phones
 	Keys    *phonemsg.Station
 	Station uint32
 	Epoch   uint32
-	Copy    string           // identifies this copy of the station; when it changes, phones are told again which slips it has
-	Commune string           // what the phone calls the station's place
+	Copy    string           // identifies this copy of the station; a change makes it resend all slip statuses
+	Commune string           // the commune's name, shown on the phone
 	Now     func() time.Time // the station's clock
-	Words   localui.Words    // of the collaborators' language
-	Health  func() bool      // whether the station keeps the tables about health; nil: it does not
-	Metered func() bool      // whether the station's line costs: then the book goes once a month; nil: it does not
-	// Given keeps in the access log that a collaborator's phone gets the book of an area,
-	// before it does; nil: not kept.
+	Words   localui.Words    // in the collaborators' language
+	Health  func() bool      // whether health tables are enabled; nil means no
+	Metered func() bool      // whether the connection is metered, which limits register updates to one a month; nil means no
+	// LogAccess, if not nil, is called before an area's register is sent to a phone, to write
+	// the access log.
 	Given func(ctx context.Context, user uint32, area population.ID) error
-	// Entries are what the rules on a phone read of some areas; nil: none.
+	// Entries, if not nil, returns the encoded entries of the areas for the rules on the phone.
 	Entries func(v *register.View, areas []population.ID, health bool) ([]byte, error)
 }
 
-// Post is a station's. Methods may be called from any goroutine.
+// Syncer exchanges messages with a station's phones. It is safe for concurrent use.
 type Post struct {
 	o       Options
-	taking  sync.Mutex // one letter at a time
+	taking  sync.Mutex // one message at a time
 	sends   sync.Mutex // one exchange at a time
 	closing sync.Mutex // one Close at a time
 }
 
-// New returns the post of a station.
+// New returns a Syncer.
 func New(o Options) (*Post, error) {
 	if o.Phones == nil || o.Keys == nil || o.Now == nil || o.Station == 0 || o.Slips == nil {
-		return nil, errors.New("phonepost: phones, keys, slips, clock and the station's number are required")
+		return nil, errors.New("phonesync: Phones, Keys, Slips, Now and Station are required")
 	}
 	if o.Health == nil {
 		o.Health = func() bool { return false }
@@ -56,12 +56,12 @@ func New(o Options) (*Post, error) {
 	return &Post{o: o}, nil
 }
 
-// Errors that a person can act on.
+// Errors of Invite and Invitation that are shown to the user.
 var (
-	ErrNoCollaborator = errors.New("this user is no collaborator")
+	ErrNoCollaborator = errors.New("the user is not a collaborator")
 	ErrNoAreas        = errors.New("the collaborator has no area")
-	ErrOver           = errors.New("the invitation is over")
-	ErrTooMany        = errors.New("too many invitations wait")
+	ErrOver           = errors.New("the invitation is no longer valid")
+	ErrTooMany        = errors.New("too many unused invitations")
 )
 
 func (p *Post) view(ctx context.Context, fn func(v *register.View) error) error {

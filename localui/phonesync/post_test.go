@@ -22,8 +22,7 @@ import (
 	"tramxa/localui/phonesync"
 )
 
-// office is a real station with an officer, a collaborator, her area with two households,
-// and its post.
+// office is a real station with a Syncer, an officer, a collaborator and an area of two households.
 type office struct {
 	t       testing.TB
 	now     time.Time
@@ -83,7 +82,7 @@ func newOffice(t testing.TB) *office {
 	return o
 }
 
-// open reads what lies beside the book, as a start of the station does.
+// open loads the slips and phones from disk, as at startup.
 func (o *office) open() {
 	o.t.Helper()
 	keys := o.station.Store().Keys()
@@ -120,7 +119,7 @@ func (o *office) must(actor uint32, es ...population.Entry) []population.ID {
 	return a.IDs
 }
 
-// invited is a phone that has read an invitation.
+// invited returns a phone that has read an invitation.
 func (o *office) invited(user uint32, health bool) *phonetest.Phone {
 	o.t.Helper()
 	one, err := o.post.Invite(context.Background(), officer, user, health)
@@ -138,7 +137,7 @@ func (o *office) invited(user uint32, health bool) *phonetest.Phone {
 	return p
 }
 
-// phone invites a collaborator; her phone has introduced itself.
+// phone returns a paired phone.
 func (o *office) phone(user uint32, health bool) *phonetest.Phone {
 	o.t.Helper()
 	p := o.invited(user, health)
@@ -160,7 +159,7 @@ func (o *office) take(sealed []byte, err error) phonesync.Taken {
 	return t
 }
 
-// tell carries to the phone what the station has for it.
+// tell delivers the station's message to the phone.
 func (o *office) tell(p *phonetest.Phone) {
 	o.t.Helper()
 	b, err := o.post.File(context.Background(), p.Invitation.Token.Box)
@@ -226,7 +225,7 @@ func fateOf(t testing.TB, p *phonetest.Phone, k slip.Key, ref string) phonemsg.R
 	return phonemsg.RowFate{}
 }
 
-// TestAMonthOnThePhone: from the invitation to the approved slip, with one row returned.
+// TestAMonthOnThePhone runs from invitation to approved slip, with one returned row.
 func TestAMonthOnThePhone(t *testing.T) {
 	o := newOffice(t)
 	p := o.phone(blin, true)
@@ -276,8 +275,7 @@ func TestAMonthOnThePhone(t *testing.T) {
 	}
 }
 
-// TestNothingIsDoubled: the same letter again, an older one after a newer, and after a
-// start of the station.
+// TestMessagesAreIdempotent applies messages twice, out of order and after a restart.
 func TestNothingIsDoubled(t *testing.T) {
 	o := newOffice(t)
 	p := o.phone(blin, false)
@@ -316,7 +314,8 @@ func TestNothingIsDoubled(t *testing.T) {
 	}
 }
 
-// TestWhatTheOfficeChangedStays until the officer has seen what the phone says.
+// TestOfficeEditsAreNotOverwritten checks that a conflicting row from the phone is left for the
+// officer to resolve.
 func TestWhatTheOfficeChangedStays(t *testing.T) {
 	o := newOffice(t)
 	p := o.phone(blin, false)
@@ -351,7 +350,6 @@ func TestWhatTheOfficeChangedStays(t *testing.T) {
 	}
 }
 
-// TestWhatComesTooLateWaits for the officer.
 func TestWhatComesTooLateWaits(t *testing.T) {
 	o := newOffice(t)
 	p := o.phone(blin, false)
@@ -390,7 +388,6 @@ func TestWhatComesTooLateWaits(t *testing.T) {
 	}
 }
 
-// TestForeignLettersAreHarmless, and said.
 func TestForeignLettersAreHarmless(t *testing.T) {
 	o, other := newOffice(t), newOffice(t)
 	p, foreign := o.phone(blin, false), other.phone(blin, false)
@@ -426,7 +423,7 @@ func TestForeignLettersAreHarmless(t *testing.T) {
 	}
 }
 
-// TestANewPhoneGoesOn where the lost one ended.
+// TestNewPhoneContinuesSlip checks that a replacement phone gets the rows of the lost one.
 func TestANewPhoneGoesOn(t *testing.T) {
 	o := newOffice(t)
 	p := o.phone(blin, false)
@@ -451,7 +448,6 @@ func TestANewPhoneGoesOn(t *testing.T) {
 	}
 }
 
-// TestAPhoneWritesOnlyHerAreas: rows for another's area wait for the officer.
 func TestAPhoneWritesOnlyHerAreas(t *testing.T) {
 	o := newOffice(t)
 	o.must(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
@@ -467,13 +463,14 @@ func TestAPhoneWritesOnlyHerAreas(t *testing.T) {
 	}
 }
 
-// TestNoLetterHoldsUpTheMailbox: a letter that fails is taken again for ever, so what
-// cannot get better is no failure.
+// TestBadMessageDoesNotBlockMailbox checks that permanent failures are outcomes, not errors,
+// which would be retried forever.
 func TestNoLetterHoldsUpTheMailbox(t *testing.T) {
 	o := newOffice(t)
 	lost, gone := o.invited(blin, false), o.invited(blin, false)
 	o.phone(blin, false)
-	// As after a restore: the file says paired, and the book has another phone under that number.
+	// As after a restore: the file is marked paired, but the register has another phone with
+	// that number.
 	if _, err := o.phones.Change(lost.Invitation.Token.Box, func(f *phones.Phone) error { f.Number = 1; return nil }); err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"tramxa/localui"
 )
 
-// Question words what there is to ask in a month.
+// Question returns the localized question for a collaborator to ask on a visit in month.
 func Question(w localui.Words, month population.Period, a visits.Ask) string {
 	switch a.Topic {
 	case visits.Unnamed:

@@ -13,9 +13,8 @@ import (
 // reasonRetired is "no longer a collaborator" in codelist.PhoneClosed.
 const reasonRetired population.Code = 3
 
-// CloseRetired closes the phones and invitations of users who were disabled or given
-// another role, even if that change has since been reverted. The hub is told at the next
-// exchange.
+// CloseRetired closes the phones and invitations of users who were disabled or given another
+// role, even if that change has since been reverted. The next exchange notifies the hub.
 func (p *Post) CloseRetired(ctx context.Context) error {
 	p.taking.Lock()
 	defer p.taking.Unlock()

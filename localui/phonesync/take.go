@@ -12,43 +12,43 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Outcome says what became of a letter.
+// Outcome is the result of applying a message.
 type Outcome string
 
-// The outcomes. Those after Asked name a letter that changed nothing.
+// The outcomes. Result.Rejected is true for those after Duplicate.
 const (
-	Met     Outcome = "met"     // a phone introduced itself
-	Filled  Outcome = "filled"  // the slip has what it says
-	Asked   Outcome = "asked"   // she gets the book anew
-	Known   Outcome = "known"   // it came before, or a newer one of the same slip did
-	Unknown Outcome = "unknown" // nobody invited this phone: it may be another station's
-	Closed  Outcome = "closed"  // the phone is closed; its rows wait for the officer
-	Over    Outcome = "over"    // the invitation was over when the phone used it
-	Strange Outcome = "strange" // not sealed for this station, or not signed by the phone
-	Newer   Outcome = "newer"   // of an app that says more than this program knows
-	NotUp   Outcome = "not_up"  // a letter to a phone, not from one
+	Met     Outcome = "met"     // an invited phone was paired
+	Filled  Outcome = "filled"  // the message was merged into the slip
+	Asked   Outcome = "asked"   // the phone will be sent its register again
+	Known   Outcome = "known"   // this or a newer message of the same slip was already applied
+	Unknown Outcome = "unknown" // the phone was not invited by this station
+	Closed  Outcome = "closed"  // the phone is closed; its rows are held for the officer
+	Over    Outcome = "over"    // the invitation is no longer valid
+	Strange Outcome = "strange" // not encrypted for this station, or not signed by the phone
+	Newer   Outcome = "newer"   // an unknown message kind, from a newer app
+	NotUp   Outcome = "not_up"  // a message to a phone, not from one
 )
 
-// Taken is what a letter brought.
+// Result describes the effects of one message.
 type Taken struct {
 	Outcome Outcome
 	Box     phonemsg.BoxID
-	User    uint32 // whose phone it is
+	User    uint32 // the phone's owner
 	Slip    slip.Key
-	New     int  // rows that were not there, or are as she corrected them
+	New     int  // rows added or corrected
 	Removed int  // rows
-	Differ  int  // rows that the office has changed too: both are kept
-	Late    int  // rows that wait for the officer
-	Done    bool // the slip was handed in with it
+	Differ  int  // rows that the office also edited; both versions are kept
+	Late    int  // rows held for the officer
+	Done    bool // the message submitted the slip
 }
 
-// Harmless reports whether a letter changed nothing and wants a word to the officer.
+// Rejected reports whether the message was not applied normally and the officer should be notified.
 func (t Taken) Harmless() bool {
 	return t.Outcome != Met && t.Outcome != Filled && t.Outcome != Asked && t.Outcome != Known
 }
 
-// Take reads a letter. When the error is nil, what it says is durable, or the outcome says
-// why it changed nothing; otherwise it is to be taken again.
+// Apply decrypts and applies a message. If the error is nil, the effects are durable or the
+// Outcome explains why there are none. Otherwise the caller must retry.
 func (p *Post) Take(ctx context.Context, sealed []byte) (Taken, error) {
 	p.taking.Lock()
 	defer p.taking.Unlock()
@@ -90,7 +90,7 @@ func (p *Post) Take(ctx context.Context, sealed []byte) (Taken, error) {
 		}
 		t.Outcome = Closed
 		return t, err
-	case one.Number == 0 || paired.Number == 0: // the second: a restored book has lost the pairing
+	case one.Number == 0 || paired.Number == 0: // the latter if a restore lost the pairing
 		return p.meet(ctx, t, one, sealed)
 	}
 	u, err := p.o.Keys.Open(sealed, keys)
@@ -115,7 +115,7 @@ func (p *Post) Take(ctx context.Context, sealed []byte) (Taken, error) {
 	}
 	_, err = p.o.Phones.Change(h.Box, func(f *phones.Phone) error {
 		f.Wants = f.Wants || t.Outcome == Asked && u.Want == phonemsg.WantBook
-		if u.Kind == phonemsg.KindHello && h.Number > f.Up && f.Got == 0 { // she says it again: no book has come
+		if u.Kind == phonemsg.KindHello && h.Number > f.Up && f.Got == 0 { // a repeated hello means that the register never arrived
 			f.Wants = true
 		}
 		p.heard(f, u, h.Number)
@@ -124,7 +124,7 @@ func (p *Post) Take(ctx context.Context, sealed []byte) (Taken, error) {
 	return t, err
 }
 
-// heard keeps that a phone wrote.
+// noteContact records that a message came from the phone.
 func (p *Post) heard(f *phones.Phone, u phonemsg.Up, number uint64) {
 	f.Heard, f.Got = p.o.Now().UTC().Truncate(time.Second), max(f.Got, u.Got)
 	if number > f.Up {
@@ -132,22 +132,22 @@ func (p *Post) heard(f *phones.Phone, u phonemsg.Up, number uint64) {
 	}
 }
 
-// meet takes the first letter of a phone that was invited.
+// applyHello applies an invited phone's first message and pairs it.
 func (p *Post) meet(ctx context.Context, t Taken, one phones.Phone, sealed []byte) (Taken, error) {
 	u, keys, err := p.o.Keys.Meet(sealed)
 	if err != nil {
 		t.Outcome = Strange
 		return t, nil
 	}
-	// The day counts on which the phone was admitted, which nobody here knows: what comes
-	// within a month of the invitation's end may have waited for a line.
+	// The station does not know when the hub admitted the phone. Allow a month after expiry,
+	// because the message may have waited for a connection.
 	const grace = 31
 	if phonemsg.Day(p.o.Now()) > one.Until+grace || one.InvitedAfter(p.o.Now()) {
 		t.Outcome = Over
 		return t, nil
 	}
 	number, err := p.pair(ctx, one, keys, u.Device)
-	if errors.Is(err, errRefused) { // she is no collaborator any more; the letters behind this one must go on
+	if errors.Is(err, errRefused) { // no longer a collaborator; do not block later messages
 		t.Outcome = Over
 		return t, nil
 	}
@@ -163,7 +163,7 @@ func (p *Post) meet(ctx context.Context, t Taken, one phones.Phone, sealed []byt
 	return t, err
 }
 
-// paired is the phone with a mailbox as the register has it; Number 0: it has none.
+// paired returns the register's record of the phone with mailbox id. Its Number is 0 if there is none.
 func (p *Post) paired(ctx context.Context, id phonemsg.BoxID) (found population.Phone, keys phonemsg.Phone, err error) {
 	err = p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
@@ -176,7 +176,7 @@ func (p *Post) paired(ctx context.Context, id phonemsg.BoxID) (found population.
 	return found, keys, err
 }
 
-// remember begins the file of a phone anew that the register knows.
+// recreatePhone recreates a phone's missing file from the register.
 func (p *Post) remember(ctx context.Context, id phonemsg.BoxID) (one phones.Phone, ok bool, err error) {
 	f, _, err := p.paired(ctx, id)
 	if err != nil || f.Number == 0 {

@@ -1,3 +1,4 @@
-// Package printout is the sheets that are printed: recovery sheet, health sheet, poster. It
-// refuses to know who asks for them. The A0 book is in package a0 below it.
+// Package printout renders the recovery sheet, the machine health sheet and the address poster
+// as PDFs, and draws and reads QR codes. It does not check permissions. The subpackages render
+// the official forms.
 package printout

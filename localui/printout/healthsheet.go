@@ -6,7 +6,7 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// HealthFacts are what a health sheet shows: facts about a PC, none of a person.
+// HealthData is the content of a PC's health sheet. It contains no personal data.
 type HealthFacts struct {
 	Place    string
 	Date     population.Date
@@ -14,7 +14,7 @@ type HealthFacts struct {
 	Sections []localui.Section
 }
 
-// HealthSheet returns the facts about a PC as PDF, for the file of the machine.
+// HealthSheet returns a PDF report on a PC's hardware.
 func HealthSheet(f HealthFacts) ([]byte, error) {
 	p, err := newPaper("Sức khỏe máy · "+f.Place, f.Place+" · tramxa "+f.Version)
 	if err != nil {
@@ -35,7 +35,7 @@ func HealthSheet(f HealthFacts) ([]byte, error) {
 	return p.bytes()
 }
 
-// healthRow writes one fact with its sign, and what to do about it.
+// healthRow adds one row with its status symbol and hint.
 func (p *paper) healthRow(r localui.Row) {
 	const labelX, valueX, right = margin + 7, margin + 62, margin + textWidth
 	p.reserve(rowHeight)

@@ -26,7 +26,7 @@ func healthFacts() HealthFacts {
 	return HealthFacts{Place: sheetFacts.Place, Date: sheetFacts.Date, Version: "test", Sections: []localui.Section{{Title: text("Máy"), Rows: rows}, {Title: text("Đĩa"), Rows: rows}}}
 }
 
-// papers are all that is printed.
+// papers returns one printout of each kind.
 func papers(t *testing.T) map[string][]byte {
 	out := make(map[string][]byte)
 	for name, do := range map[string]func() ([]byte, error){
@@ -45,7 +45,6 @@ func papers(t *testing.T) map[string][]byte {
 	return out
 }
 
-// TestPaperIsSmallAndTheSameAgain: a sheet printed twice is the same sheet.
 func TestPaperIsSmallAndTheSameAgain(t *testing.T) {
 	again := papers(t)
 	for name, b := range papers(t) {
@@ -67,8 +66,8 @@ func TestPaperIsSmallAndTheSameAgain(t *testing.T) {
 	}
 }
 
-// TestPaperReadsBack: other programs read the text, in Vietnamese, and the codes.
-// TRAMXA_SHOTS names the folder where the pictures are left to be looked at.
+// TestPrintoutsAreReadable reads the text and QR codes with external tools. It saves the images
+// in TRAMXA_SHOTS if that is set.
 func TestPaperReadsBack(t *testing.T) {
 	for _, tool := range []string{"pdftotext", "pdftoppm", "zbarimg"} {
 		if _, err := exec.LookPath(tool); err != nil {

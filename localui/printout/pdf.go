@@ -11,7 +11,7 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// paper lays out an A4 portrait document from top to bottom. Lengths are in millimetres.
+// document lays out A4 portrait pages from top to bottom. Lengths are in millimeters.
 type paper struct {
 	vi, en        localui.Locale
 	title, footer string
@@ -47,10 +47,10 @@ type cell struct {
 	text string
 }
 
-// PaperLocales are read once: paper has both languages on it.
+// Locales returns the texts of all languages, loaded once. Printouts are bilingual.
 var PaperLocales = sync.OnceValues(localui.LoadLocales)
 
-// newPaper starts a document that has footer on every page.
+// newDocument starts a document that has footer on every page.
 func newPaper(title, footer string) (*paper, error) {
 	all, err := PaperLocales()
 	if err != nil {

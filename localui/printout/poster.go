@@ -6,14 +6,14 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// PosterFacts are what the poster on the wall shows; none of it is secret.
+// PosterData is the content of the poster. None of it is secret.
 type PosterFacts struct {
 	Place       string
 	Address     string // e.g. "https://192.168.1.10:8443"; required
 	Fingerprint string // of the LAN certificate
 }
 
-// Poster returns the A4 sheet, as PDF, by which a phone finds the station.
+// Poster returns an A4 PDF with the station's LAN address as text and as a QR code.
 func Poster(f PosterFacts) ([]byte, error) {
 	if f.Address == "" {
 		return nil, errors.New("poster: no address")

@@ -9,8 +9,8 @@ import (
 	"github.com/boombuler/barcode/qr"
 )
 
-// These bound what is put into a code: more makes the squares too small for an old phone's
-// camera. Three digits need the room of about one letter, and three capitals that of two.
+// Length limits for QR codes, by character set. Longer texts make the modules too small for an
+// old phone's camera.
 const (
 	maxQR       = 420
 	maxCapitals = 1400
@@ -20,8 +20,7 @@ const (
 	capitals = digits + "ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:"
 )
 
-// qrSquares returns the dark squares of the code of a text, without the quiet
-// rim of four.
+// qrModules encodes text as a QR code without the quiet zone. True is dark.
 func qrSquares(text string) ([][]bool, error) {
 	most, packing := maxQR, qr.Unicode
 	switch {
@@ -31,7 +30,7 @@ func qrSquares(text string) ([][]bool, error) {
 		most, packing = maxCapitals, qr.AlphaNumeric
 	}
 	if text == "" || len(text) > most {
-		return nil, fmt.Errorf("text for a QR code has 1 to %d characters", most)
+		return nil, fmt.Errorf("text for a QR code must have 1 to %d characters", most)
 	}
 	code, err := qr.Encode(text, qr.M, packing)
 	if err != nil {
@@ -48,7 +47,7 @@ func qrSquares(text string) ([][]bool, error) {
 	return rows, nil
 }
 
-// QrSVG draws the code as one path, with the rim.
+// QRSVG returns text as a QR code in SVG, including the quiet zone.
 func QrSVG(text string) (template.HTML, error) {
 	rows, err := qrSquares(text)
 	if err != nil {

@@ -13,10 +13,10 @@ import (
 	"github.com/makiuchi-d/gozxing/qrcode"
 )
 
-// maxDots bounds a picture, and so the memory that reading it takes.
+// maxPixels limits the size of an image, and so the memory to decode it.
 const maxDots = 5_000_000
 
-// ErrNoQR says that no code in a picture can be read.
+// ErrNoQR means that an image contains no readable QR code.
 var ErrNoQR = errors.New("no QR code can be read in the picture")
 
 // ReadQR returns the text of a QR code in a JPEG or PNG.
@@ -26,7 +26,7 @@ func ReadQR(picture []byte) (string, error) {
 		return "", err
 	}
 	if int64(size.Width)*int64(size.Height) > maxDots {
-		return "", fmt.Errorf("a picture of %d × %d dots is too large", size.Width, size.Height)
+		return "", fmt.Errorf("image of %d × %d pixels is too large", size.Width, size.Height)
 	}
 	img, _, err := image.Decode(bytes.NewReader(picture))
 	if err != nil {
@@ -40,7 +40,7 @@ func ReadQR(picture []byte) (string, error) {
 	if found, err := qrcode.NewQRCodeReader().Decode(dots, hints); err == nil {
 		return found.GetText(), nil
 	}
-	// Data in a large code may look like one of its corners. This reader tries all of them.
+	// Data in a large code can resemble a finder pattern. This reader tries all candidates.
 	if found, _ := multiqr.NewQRCodeMultiReader().DecodeMultiple(dots, hints); len(found) > 0 {
 		return found[0].GetText(), nil
 	}

@@ -10,19 +10,19 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// SheetFacts are what a recovery sheet shows. Code is the only secret on it.
+// RecoveryData is the content of a recovery sheet. Code is the only secret on it.
 type SheetFacts struct {
 	Place, Unit, Province, UnitCode string
 	Station                         uint32
-	Hub                             []string // addresses; none: not known yet
+	Hub                             []string // hub addresses; empty if not yet known
 	Date                            population.Date
-	Code                            string // groups with hyphens between; required
-	Asked                           []int  // groups marked ▢, from 0
+	Code                            string // hyphen-separated groups; required
+	Asked                           []int  // zero-based indexes of the groups marked ▢
 	Fingerprint                     string // of the station's key
 }
 
-// RecoverySheet returns the A4 sheet, as PDF, that opens the backups of a station
-// when its PC is gone. It goes into the safe; equal facts give equal bytes.
+// RecoverySheet returns an A4 PDF with the recovery code, which decrypts a station's backups
+// after its PC is lost. The output is deterministic.
 func RecoverySheet(f SheetFacts) ([]byte, error) {
 	groups := CodeGroups(f.Code)
 	if len(groups) == 0 {
@@ -66,7 +66,7 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 	return p.bytes()
 }
 
-// codeBlock writes the groups, three a line, and the QR code beside them.
+// codeBlock draws the code's groups, three per line, next to its QR code.
 func (p *paper) codeBlock(f SheetFacts, groups []string) error {
 	const side, high, wide = 46, 18, 40
 	top := p.y
@@ -85,7 +85,7 @@ func (p *paper) codeBlock(f SheetFacts, groups []string) error {
 	return nil
 }
 
-// signatures leaves room for who made the sheet and who keeps it.
+// signatures draws signature lines for the head and the sheet's keeper.
 func (p *paper) signatures() {
 	p.reserve(37)
 	top, s := max(p.y+6, 235), style{size: 12, centered: true}

@@ -2,7 +2,7 @@ package printout
 
 import "strings"
 
-// CodeGroups are the groups of a recovery code as it was made.
+// CodeGroups splits a recovery code at hyphens and spaces.
 func CodeGroups(code string) []string {
 	return strings.FieldsFunc(code, func(r rune) bool { return r == '-' || r == ' ' })
 }

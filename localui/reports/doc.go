@@ -1,2 +1,4 @@
-// Package reports is how a report looks, on a page and as a file. It refuses to count.
+// Package reports formats computed reports as page data, CSV downloads and draft cover letters,
+// and reads carried-in totals from spreadsheets. It does not compute reports; package report
+// does.
 package reports

@@ -7,21 +7,21 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// Section is a part of the letter that goes with a report. It is drafted in Vietnamese,
-// the language of the paper, and the officer edits it.
+// Section is a section of a report's cover letter. It is drafted in Vietnamese, and the officer
+// edits it.
 type Section struct {
-	Name    string   // of its field in the form
-	Part    string   // the part of the letter it belongs to
-	Title   string   // "" when the part has no other
-	Text    string   // a paragraph a line; "" leaves the section out of the paper
-	Figures []Figure // in the text that open to the persons behind them
+	Name    string   // name of its form field
+	Part    string   // heading of the part that contains it
+	Title   string   // "" if it is the only section of its part
+	Text    string   // one paragraph per line; "" omits the section
+	Figures []Figure // numbers in Text that link to lists of persons
 }
 
-// Figure is a number of a draft.
+// Figure is a number quoted in a draft letter.
 type Figure struct {
 	Label string
 	N     int
-	Code  string // as the page of the report opens it
+	Code  string // selects the list of persons on the report page
 }
 
 // Parts of the letter with several sections.
@@ -30,14 +30,15 @@ const (
 	partView = "Đánh giá"
 )
 
-// Letter drafts the letter of a report. before is the period before, year the same one of
-// the year before; either may be nil. The same reports give the same letter.
+// DraftLetter drafts the cover letter of the report now. before is the report of the previous
+// period and year that of the same period a year earlier; either may be nil. The result is
+// deterministic.
 func Letter(now, before, year *report.Report) []Section {
 	return []Section{people(now), rows(now, before, year), {Name: "duoc", Part: partView, Title: "Ưu điểm"}, wanting(now),
 		{Name: "nguyen-nhan", Part: partView, Title: "Nguyên nhân"}, coming(now), {Name: "kien-nghi", Part: "Kiến nghị, đề xuất"}}
 }
 
-// people tells how many live in the commune and by what that changed.
+// people drafts the section on the population and its changes.
 func people(now *report.Report) Section {
 	s := Section{Name: "dan-so", Part: partDone, Title: "Dân số và biến động"}
 	if now.NoData {
@@ -80,8 +81,8 @@ func people(now *report.Report) Section {
 	return s
 }
 
-// rows tells the numbers of the form, each beside those of before. Where all are 0 nothing
-// is said.
+// rows drafts the section that compares the form's rows with earlier periods. It omits rows
+// that are 0 in all periods.
 func rows(now, before, year *report.Report) Section {
 	s := Section{Name: "chi-tieu", Part: partDone, Title: "Các chỉ tiêu của biểu " + now.Form}
 	var lines []string
@@ -139,7 +140,7 @@ func amount(row report.Row) string {
 	return report.Number(row.Value)
 }
 
-// wanting names what had to be put right in the period.
+// shortcomings drafts the section on the corrections made during the period.
 func wanting(now *report.Report) Section {
 	s := Section{Name: "chua-duoc", Part: partView, Title: "Tồn tại, hạn chế"}
 	late := 0
@@ -155,7 +156,7 @@ func wanting(now *report.Report) Section {
 	return s
 }
 
-// coming says what is to be done next, as far as the numbers tell.
+// nextTasks drafts the section on the tasks of the next period.
 func coming(now *report.Report) Section {
 	s := Section{Name: "toi", Part: "Nhiệm vụ kỳ tới"}
 	lines := []string{"- Thu phiếu của cộng tác viên, cập nhật sổ A0 và gửi báo cáo đúng hạn."}
@@ -168,7 +169,7 @@ func coming(now *report.Report) Section {
 	return s
 }
 
-// lower writes the name of a number inside a sentence.
+// lower converts the first letter of s to lower case.
 func lower(s string) string {
 	first := []rune(s)[:1]
 	return strings.ToLower(string(first)) + s[len(string(first)):]

@@ -12,7 +12,7 @@ import (
 	"tramxa/localui"
 )
 
-// MonthsName says of when a report is.
+// MonthsName returns the localized name of a reporting period.
 func MonthsName(w localui.Words, m report.Months) string {
 	year := strconv.Itoa(m.From.Year())
 	switch m.Form() {
@@ -26,7 +26,7 @@ func MonthsName(w localui.Words, m report.Months) string {
 	return w.Text("months.span", "from", w.Period(m.From), "to", w.Period(m.To))
 }
 
-// TypedMonth reads 3/2026, 03-2026 or 2026-03; 0 is none.
+// ParseMonth parses a month such as 3/2026, 03-2026 or 2026-03. It returns 0 for invalid input.
 func TypedMonth(s string) population.Period {
 	for _, layout := range []string{"1/2006", "1-2006", "1.2006", "2006-1"} {
 		if t, err := time.Parse(layout, strings.TrimSpace(s)); err == nil {
@@ -36,8 +36,9 @@ func TypedMonth(s string) population.Period {
 	return 0
 }
 
-// AskedMonths reads the months of an address: those typed (tu, den), else those chosen (ky),
-// else now. With an error, which wraps report.ErrOptions, it returns now.
+// MonthsFromQuery returns the period in a URL query: the range in "tu" and "den", or else "ky",
+// or else the month now. For invalid input it returns now and an error that wraps
+// report.ErrOptions.
 func AskedMonths(q url.Values, now population.Period) (report.Months, error) {
 	text := cmp.Or(q.Get("ky"), now.String())
 	if from, to := q.Get("tu"), q.Get("den"); from+to != "" {

@@ -22,8 +22,9 @@ type TotalRow struct {
 // Key identifies the row in the names of form fields.
 func (r TotalRow) Key() string { return cmp.Or(r.Quarterly, "t"+r.Monthly) }
 
-// Fits reports whether a total of the row can be carried in for a month or a quarter. A month
-// takes all events, because the quarter needs those that the monthly form lacks.
+// Fits reports whether a total for the row can be carried in for the month or quarter m. A
+// month accepts every event row, because the quarterly form needs events that the monthly form
+// lacks.
 func (r TotalRow) Fits(m report.Months) bool {
 	if m.From != m.To {
 		return r.Quarterly != ""
@@ -48,7 +49,7 @@ func TotalRows(monthly, quarterly report.Layout) (rows []TotalRow) {
 	return rows
 }
 
-// TotalCell is one row for one month or quarter.
+// TotalCell identifies the value of one row for one month or quarter.
 type TotalCell struct {
 	Months report.Months
 	Key    string // TotalRow.Key
@@ -62,23 +63,23 @@ type Skipped struct {
 	Why   SkipReason
 }
 
-// SkipReason says why a part of a file was not used.
+// SkipReason is the reason why ReadTotals skipped a part of a file.
 type SkipReason int
 
-// The reasons.
+// Reasons for skipping a part of a file.
 const (
 	SkipNoHeader SkipReason = iota // a sheet without a column of codes or names
 	SkipColumn                     // a column that names none of the periods
 	SkipRow                        // a line with values that is no row of the forms
-	SkipCell                       // a row that the period cannot take
+	SkipCell                       // a row that does not apply to the period
 	SkipRepeated                   // a second, different value for a cell
 )
 
-// TotalsFile says what ReadTotals looks for.
+// TotalsFile specifies the rows and periods that ReadTotals looks for.
 type TotalsFile struct {
 	Rows    []TotalRow
-	Periods []report.Months // of one year
-	Default report.Months   // of a column "Số lượng"; zero: the sheet's name or title must say
+	Periods []report.Months // all in one year
+	Default report.Months   // period of a "Số lượng" column; if zero, the sheet's name or title must give it
 }
 
 // ReadTotals reads a table with one line for each row of a form, and either a column for each

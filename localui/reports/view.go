@@ -10,9 +10,9 @@ import (
 	"tramxa/localui"
 )
 
-// View is how a report looks, of whatever place.
+// View is the template data of a report for a commune or a province.
 type View struct {
-	Ky, Period  string // as in the address, and in words
+	Ky, Period  string // the period as a URL parameter and as text
 	Prev, Next  string
 	CSV         string
 	Title       string
@@ -23,10 +23,10 @@ type View struct {
 	Ages        []ageRow
 	Households  int
 	Families    int
-	Opens       bool // its numbers lead to the persons behind them
-	Health      bool // those about health too
-	Changed     bool // the book counts other numbers now than were signed
-	Compared    bool // the same months of the year before stand beside
+	Opens       bool // the numbers link to lists of persons
+	Health      bool // health rows link to lists too
+	Changed     bool // the current counts differ from the signed ones
+	Compared    bool // the same months of the previous year are shown too
 	NoData      bool // the months are before the book opened
 	Caveats     []string
 }
@@ -37,9 +37,9 @@ type monthRow struct {
 	Blank, Incomplete      bool
 	Carried, Unclassified  int
 	LacksHref              string      // the list of the unclassified persons
-	Before                 *report.Row // of the year before
-	Changed                bool        // Now is to be shown
-	Now                    int         // of a signed report: what the book counts today
+	Before                 *report.Row // the row a year earlier
+	Changed                bool        // Now is shown
+	Now                    int         // the current count, for a signed report
 	Sub, Provisional       bool
 	Heading                bool // without a number
 }
@@ -47,22 +47,22 @@ type monthRow struct {
 type ageRow struct {
 	Label string
 	report.Count
-	Left, Right int // of the widest bar, per cent
+	Left, Right int // percentage of the widest bar
 }
 
-// Term is a line of the balance.
+// Term is a line of the population balance.
 type Term struct {
 	Label string
 	Sign  int
 	N     int
 	Href  string
 	Total bool
-	Blank bool // the start of months in which the book opened
+	Blank bool // the opening population is unknown: the book opened during the period
 	report.Count
 }
 
-// OfHealth reports whether who stands behind a row tells of somebody's health: such a row
-// opens only for who may know that.
+// IsHealthRow reports whether the list of persons behind a row reveals health data. Only users
+// with access to health data may open such a list.
 func OfHealth(r report.Row) bool {
 	for _, word := range strings.FieldsFunc(r.Formula, func(c rune) bool { return !unicode.IsLetter(c) && c != '_' }) {
 		kind, _ := population.ParseKind(word)
@@ -73,8 +73,8 @@ func OfHealth(r report.Row) bool {
 	return false
 }
 
-// Fill puts a report on the page; href is the page itself, "" when its numbers
-// do not open.
+// Fill fills the view from a report. href is the page's own URL, or "" if the numbers should
+// not link to lists of persons.
 func (b *View) Fill(w localui.Words, rep *report.Report, href string) {
 	b.Opens = href != ""
 	b.Title, b.Provisional = rep.TitleVi, rep.Provisional
@@ -117,7 +117,7 @@ func (b *View) Fill(w localui.Words, rep *report.Report, href string) {
 	}
 }
 
-// Beside puts the numbers of the year before beside those of the report; nil is none.
+// SetYearBefore adds the previous year's report for comparison. before may be nil.
 func (b *View) Beside(before *report.Report) {
 	if b.Compared = before != nil && len(before.Rows) == len(b.Rows); !b.Compared {
 		return
@@ -127,7 +127,7 @@ func (b *View) Beside(before *report.Report) {
 	}
 }
 
-// Today puts what the book counts now beside the numbers of a signed report.
+// Today adds the current counts to the rows of a signed report that have changed since signing.
 func (b *View) Today(changed []report.Difference) {
 	for _, d := range changed {
 		for i := range b.Rows {
@@ -138,8 +138,8 @@ func (b *View) Today(changed []report.Difference) {
 	}
 }
 
-// Terms are the lines of the balance; those of nobody are left out, but for the
-// common ones.
+// Terms returns the lines of the population balance. It omits zero lines, except for the
+// totals, births, deaths, arrivals and departures.
 func Terms(w localui.Words, rep *report.Report, href string) []Term {
 	always := map[string]bool{"start": true, "end": true, "births": true, "deaths": true, "arrivals": true, "departures": true}
 	var out []Term
@@ -160,7 +160,7 @@ func Terms(w localui.Words, rep *report.Report, href string) []Term {
 	return out
 }
 
-// RowName is what a row counts, in the language of the page.
+// RowName returns a row's name in the page's language.
 func RowName(w localui.Words, r report.Row) string {
 	if w.Lang == "en" {
 		return r.En
@@ -168,7 +168,7 @@ func RowName(w localui.Words, r report.Row) string {
 	return r.Vi
 }
 
-// SendCSV answers a report as a file for spreadsheets.
+// SendCSV sends a report as a CSV download with the given file name.
 func SendCSV(w http.ResponseWriter, rep *report.Report, name string) error {
 	w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)

@@ -11,22 +11,22 @@ import (
 	"tramxa/localui"
 )
 
-// clockView is the page of the clock. Shown goes along with the form, so that a
-// page that stood for a while does not look like a wrong clock.
+// clockView is the data of the clock step. Shown is posted back with the form, so that a page
+// left open is not mistaken for a clock correction.
 type clockView struct {
 	Weekday    string
 	Date, Time string
 	Shown      string
 	Trusted    bool
-	Off        string // not "": this is how far the PC was off; agree once more
+	Off        string // if not "", the PC's clock error, to be confirmed again
 	Battery    bool
 }
 
-// weekdays are the keys of their names.
+// weekdays are the locale keys of the days of the week.
 var weekdays = [7]string{"setup.sunday", "setup.monday", "setup.tuesday", "setup.wednesday", "setup.thursday", "setup.friday", "setup.saturday"}
 
-// batteryOff is how far off a clock is when the battery on the board is blamed:
-// a PC whose clock is set by hand is minutes off, one that forgot is years off.
+// batteryOff is the clock error that suggests a dead CMOS battery. A clock set by hand is off
+// by minutes, a reset one by years.
 const batteryOff = 24 * time.Hour
 
 func clockDone(s *setup, _ context.Context) bool {
@@ -45,14 +45,14 @@ func viewClock(s *setup, v *setupVisit) (any, error) {
 	return b, nil
 }
 
-// postClock takes date and time as typed. As the page showed them they confirm
-// the PC's clock; otherwise they say how far it is off.
+// postClock handles the clock step. Unchanged fields confirm the PC's clock; changed ones give
+// its offset.
 func postClock(s *setup, v *setupVisit) error {
 	pc, _ := s.o.Clock()
 	date, hour := v.sent("date"), v.sent("time")
 	at, c := s.now(), s.state.Clock
 	if _, ok := c.agreed(pc); !ok {
-		c = setupClock{Battery: c.Battery || c.At != 0} // it has gone back since
+		c = setupClock{Battery: c.Battery || c.At != 0} // the clock was reset since it was confirmed
 	}
 	if _, as, _ := strings.Cut(v.sent("shown"), " "); as != date+" "+hour {
 		var ok bool
@@ -72,14 +72,14 @@ func postClock(s *setup, v *setupVisit) error {
 	c.At = at.Unix()
 	if c.Off != 0 && !c.Set && s.o.SetClock != nil {
 		if err := s.o.SetClock(v.r.Context(), at); err != nil {
-			s.o.Log.Warn("localui: the PC's clock cannot be set", "error", err)
+			s.o.Log.Warn("setup: cannot set the PC's clock", "error", err)
 		} else {
 			c.Set = true
 		}
 	}
 	warn := c.Battery && !s.state.Clock.Battery
 	s.state.Clock = c
-	if warn { // said once, with the same page
+	if warn { // warn once, on the same page
 		if err := s.keep(); err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func postClock(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// readMoment reads date and time of day; what is wrong is noted.
+// parseDateTime parses a date and time of day and records field errors in v.
 func readMoment(v *setupVisit, date, hour string) (time.Time, bool) {
 	day, err := population.ParseViDate(date)
 	if err != nil || day.Day == 0 {
@@ -105,14 +105,13 @@ func readMoment(v *setupVisit, date, hour string) (time.Time, bool) {
 	return time.Date(int(day.Year), time.Month(day.Month), int(day.Day), h, minute, 0, 0, clock.Country), true
 }
 
-// Between these a date can be today's: the program was not there before, and a
-// later one is a slip of the finger.
+// The plausible range of today's date. Anything outside it is a typo.
 var (
 	earliest = time.Date(2026, 1, 1, 0, 0, 0, 0, clock.Country)
 	latest   = time.Date(2060, 1, 1, 0, 0, 0, 0, clock.Country)
 )
 
-// shownAgain answers a form with its own page, nothing being wrong.
+// showAgain shows a step again without field errors. It returns errShown on success.
 func (s *setup) shownAgain(v *setupVisit, slug string) error {
 	for i, st := range setupSteps() {
 		if st.slug == slug {

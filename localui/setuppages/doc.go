@@ -1,4 +1,4 @@
-// Package setuppages is the pages of the first start: nine steps that can be left and taken
-// up again, whose state the caller keeps. Passwords and the recovery code are not in it. It
-// refuses to know a book that exists.
+// Package setuppages serves the setup wizard that runs before a station exists. Its nine steps
+// can be resumed after a restart. The caller stores the state, which never contains a password
+// or the recovery code. The package never opens a register.
 package setuppages

@@ -12,7 +12,7 @@ import (
 
 var setupData = []string{DataEmpty, DataPractice, DataImport}
 
-// dataView is the page of what to begin with; it ends the setup.
+// dataView is the data of the last form, which selects the initial data.
 type dataView struct {
 	Choices []choiceView
 	CanBack bool
@@ -40,8 +40,7 @@ func viewData(s *setup, v *setupVisit) (any, error) {
 	}, nil
 }
 
-// postData takes the choice and makes the station. The password is forgotten
-// whatever comes of it.
+// postData stores the choice and creates the station. It clears the password even if that fails.
 func postData(s *setup, v *setupVisit) error {
 	switch d := v.sent("data"); d {
 	case DataEmpty, DataPractice, DataImport:
@@ -64,7 +63,7 @@ func postData(s *setup, v *setupVisit) error {
 	err := s.o.Finish(context.WithoutCancel(v.r.Context()), s.answers())
 	s.password = ""
 	if err != nil {
-		s.o.Log.Error("localui: setup did not finish", "error", err)
+		s.o.Log.Error("setup: cannot create the station", "error", err)
 		v.faultSaid("data", v.FailureDetail(err)+" "+v.Text("setup.data.again"))
 		return nil
 	}
@@ -81,7 +80,7 @@ func (s *setup) answers() Answers {
 		HeadName: st.Name, HeadLogin: st.Login, HeadPassword: s.password, Data: st.Data}
 }
 
-// doneView is the last page.
+// doneView is the data of the last page.
 type doneView struct {
 	Place       string
 	Login       string
@@ -89,8 +88,8 @@ type doneView struct {
 	Addresses   []addressView
 	Fingerprint string
 	Restored    bool
-	Returned    bool // from the province
-	Differs     bool // see ErrDiffers
+	Returned    bool // restored from the hub
+	Differs     bool // see ErrRegisterMismatch
 }
 
 type addressView struct {
@@ -107,8 +106,8 @@ func viewDone(s *setup, v *setupVisit) (any, error) {
 	return b, nil
 }
 
-// addressesOf are the first addresses with their QR codes; one that does not fit
-// into a code is shown without.
+// addressesOf returns up to most addresses with their QR codes. An address too long for a code
+// has none.
 func addressesOf(list func() []string, most int) (out []addressView) {
 	if list == nil {
 		return nil
@@ -126,7 +125,7 @@ func addressesOf(list func() []string, most int) (out []addressView) {
 	return out
 }
 
-// posterPDF is the sheet for the wall.
+// posterPDF serves the address poster.
 func (s *setup) posterPDF(v *setupVisit) error {
 	if s.o.Addresses == nil || len(s.o.Addresses()) == 0 {
 		return localui.ErrNotFound
@@ -143,17 +142,16 @@ func (s *setup) posterPDF(v *setupVisit) error {
 	return nil
 }
 
-// openAfter is how long the last page stands: a station that is made shall work,
-// also when nobody presses the last button.
+// openAfter is the time after which the station opens even if the user stays on the last page.
 const openAfter = 10 * time.Minute
 
-// end notes that there is a station now; the caller has the lock.
+// end marks the setup as done and opens the station after wait. The caller holds s.mu.
 func (s *setup) end(wait time.Duration) {
 	s.done = true
 	time.AfterFunc(wait, s.openOnce)
 }
 
-// openOnce lets the caller put the station in place of the setup.
+// openOnce calls Options.Opened at most once.
 func (s *setup) openOnce() {
 	s.opened.Do(func() {
 		if s.o.Opened != nil {
@@ -176,8 +174,7 @@ func (s *setup) openPost(v *setupVisit) error {
 	return s.opening(v)
 }
 
-// opening asks for the home page again and again until the station answers
-// there.
+// opening shows a page that polls the home page until the station serves it.
 func (s *setup) opening(v *setupVisit) error {
 	next := "/"
 	if s.state.Data == DataImport {

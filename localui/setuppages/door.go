@@ -14,9 +14,9 @@ import (
 	"tramxa/localui"
 )
 
-// setupDoor lets other machines use the setup: by the code on this machine's
-// screen, then by a cookie. Wrong codes make an address wait, and all addresses
-// together have a budget an hour, so that many of them guess no faster.
+// remoteAccess admits other machines to the setup, first by the code on this machine's screen
+// and then by a cookie. Wrong codes cause a backoff per address and count against an hourly
+// limit for all addresses.
 type setupDoor struct {
 	code string
 
@@ -26,15 +26,15 @@ type setupDoor struct {
 	hour   wrongCodes // of all addresses together
 }
 
-// wrongCodes counts wrong codes and says until when no more are heard.
+// wrongCodes is a count of wrong codes and the end of the resulting backoff.
 type wrongCodes struct {
 	n     int
 	until time.Time
 }
 
 const (
-	codeTries    = 5  // of an address, before it waits
-	codeBudget   = 60 // of all, an hour
+	codeTries    = 5  // per address, before the backoff starts
+	codeBudget   = 60 // per hour, for all addresses
 	codeWait     = time.Minute
 	codeMaxWait  = 15 * time.Minute
 	maxTokens    = 100
@@ -42,7 +42,7 @@ const (
 	doorCookie   = "__Host-tramxa-setup"
 )
 
-// knows reports whether the request's browser has given the code.
+// authorized reports whether the request has a cookie issued for a correct code.
 func (d *setupDoor) knows(r *http.Request) bool {
 	c, err := r.Cookie(doorCookie)
 	if err != nil {
@@ -53,8 +53,8 @@ func (d *setupDoor) knows(r *http.Request) bool {
 	return d.tokens[sha256.Sum256([]byte(c.Value))]
 }
 
-// try hears a code from an address at a moment. It returns a token for the
-// cookie, or how long to wait before the next try; both zero: wrong.
+// try checks a code. It returns a cookie token if the code is right, a wait if the client is
+// rate limited, and neither if the code is wrong.
 func (d *setupDoor) try(code, from string, now time.Time) (token string, wait time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -82,7 +82,7 @@ func (d *setupDoor) count(from string, w wrongCodes, now time.Time) {
 	if w.n++; w.n >= codeTries {
 		w.until = now.Add(min(codeWait<<min(w.n-codeTries, 10), codeMaxWait))
 	}
-	if len(d.wrong) >= maxAddresses { // they are forgotten; the budget of all holds
+	if len(d.wrong) >= maxAddresses { // the hourly limit still applies
 		clear(d.wrong)
 	}
 	d.wrong[from] = w
@@ -92,7 +92,7 @@ func (d *setupDoor) count(from string, w wrongCodes, now time.Time) {
 	d.hour.n++
 }
 
-// plainCode is a code without what people add or leave out when they type it.
+// normalizeCode converts a code to upper case and removes spaces and hyphens.
 func plainCode(code string) string {
 	return strings.Map(func(r rune) rune {
 		if r == ' ' || r == '-' || r == '\t' {
@@ -102,8 +102,8 @@ func plainCode(code string) string {
 	}, strings.ToUpper(strings.TrimSpace(code)))
 }
 
-// from is the address that wrong codes count for: of IPv6 the network, because a
-// machine has as many addresses there as it likes.
+// clientKey returns the client's IPv4 address, or its /64 prefix for IPv6, where one machine
+// can use many addresses.
 func from(r *http.Request) string {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
@@ -115,7 +115,7 @@ func from(r *http.Request) string {
 	return host
 }
 
-// codePage answers another machine until it has given the code.
+// codePage serves the code form to a remote client that is not yet authorized.
 func (s *setup) codePage(v *setupVisit) error {
 	if s.o.SetupCode == "" {
 		v.status = http.StatusForbidden

@@ -9,18 +9,18 @@ import (
 	"tramxa/localui/printout"
 )
 
-// Sheet is what was typed from a recovery sheet.
+// RecoveryInput is the input of the form that restores a station from the hub with its recovery sheet.
 type Sheet struct {
 	Station   uint32
 	Code, Hub string
 	Metered   bool
 }
 
-// gateView is the page of the invitation, and that of the recovery sheet.
+// enrollmentView is the data of the invitation page and the page that restores from the hub.
 type gateView struct {
 	Station, Code, Hub string
 	Metered            bool
-	Taken              *setupKnown // what the invitation said
+	Taken              *setupKnown // the values from the invitation
 	Failed             string
 	Test               localui.TaskView
 }
@@ -52,7 +52,7 @@ func (s *setup) invitationPage(v *setupVisit) error {
 	return s.show(v, "setup-invitation", v.Text("gate.invitation"), setupBody{Data: b})
 }
 
-// invitationPost fills the steps of the unit and of the hub with what the province says.
+// invitationPost looks up an invitation at the hub and prefills the unit and hub steps.
 func (s *setup) invitationPost(v *setupVisit) error {
 	text := v.sent("code")
 	if f, _, err := v.r.FormFile("picture"); err == nil {
@@ -75,7 +75,7 @@ func (s *setup) invitationPost(v *setupVisit) error {
 	if st.Unit != p.Unit {
 		st.Unit, st.UnitName, st.Province, st.Place, st.Known.Place = "", "", "", "", ""
 	}
-	if st.Station != p.Station { // a sheet that was printed has another number
+	if st.Station != p.Station { // a printed recovery sheet has the old number
 		st.Sheet = ""
 	}
 	st.Known.merge(p)
@@ -100,7 +100,7 @@ func (s *setup) returnPage(v *setupVisit) error {
 	return s.show(v, "setup-return", v.Text("gate.return"), setupBody{Data: b})
 }
 
-// returnPost begins to take keys and records back from the province.
+// returnPost starts to restore keys and records from the hub.
 func (s *setup) returnPost(v *setupVisit) error {
 	n, ok := readNumber(v.sent("station"))
 	if !ok || n == 0 {
@@ -113,7 +113,7 @@ func (s *setup) returnPost(v *setupVisit) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if err != nil {
-			s.o.Log.Warn("localui: the station has not come back from the province", "error", err)
+			s.o.Log.Warn("setup: restore from the hub failed", "error", err)
 			return
 		}
 		s.restored, s.returned, s.sheet = true, true, Sheet{}

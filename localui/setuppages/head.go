@@ -8,11 +8,11 @@ import (
 	"tramxa/localui"
 )
 
-// headView is the page of the head's account.
+// headView is the data of the step that creates the head's account.
 type headView struct {
 	Name, Login string
 	Min         int
-	Again       bool // only the password is missing: the program was started again
+	Again       bool // only the password is missing, after a restart
 }
 
 func viewHead(s *setup, v *setupVisit) (any, error) {
@@ -38,7 +38,7 @@ func postHead(s *setup, v *setupVisit) error {
 	password := v.r.PostForm.Get("password")
 	switch {
 	case password == "" && s.password != "" && login == s.state.Login && v.r.PostForm.Get("again") == "":
-		password = s.password // typed before; the page was only passed through
+		password = s.password // keep the password entered earlier
 	case password == "":
 		v.fault("password", "setup.head.password_missing")
 	case auth.CheckPassword(password) != nil:
@@ -54,8 +54,7 @@ func postHead(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// loginOf makes a login of a name: the given name without marks. "" when that
-// has no letter.
+// loginOf derives a login from the given name, without diacritics. It may return "".
 func loginOf(name string) string {
 	login := strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' {

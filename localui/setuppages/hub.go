@@ -15,19 +15,19 @@ import (
 // maxStation is the largest number a hub grants.
 const maxStation = 1 << 31
 
-// maxHubs bounds the servers of a hub.
+// maxHubs limits the number of hub addresses.
 const maxHubs = 9
 
-// hubView is the page of the province's hub and the station's key.
+// hubView is the data of the hub step.
 type hubView struct {
 	Station, Mint, Hub, Pin string
-	PinShort                string // of the key that is known
+	PinShort                string // abbreviated Pin
 	Later, Metered          bool
 	KeyFile                 bool
 	CanBack                 bool
 	CanUpload               bool
 	Sticks                  []stickLine
-	Taken                   string // what a file just gave
+	Taken                   string // describes the file just imported
 }
 
 type stickLine struct{ ID, Label string }
@@ -65,7 +65,7 @@ func number(n uint32) string {
 	return strconv.FormatUint(uint64(n), 10)
 }
 
-// shortPin is the beginning and end of a key, enough to compare by eye.
+// shortPin abbreviates a pin for comparison by eye.
 func shortPin(pin string) string {
 	pin = strings.Join(strings.Fields(pin), "")
 	if len(pin) < 16 {
@@ -99,7 +99,7 @@ func postHub(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// checkHub notes what is wrong with the servers and their key.
+// checkHub validates the hub addresses and pin and records field errors in v.
 func (s *setup) checkHub(v *setupVisit, hub []string, pin string) {
 	if len(hub) == 0 {
 		v.fault("hub", "setup.hub.missing")
@@ -121,7 +121,7 @@ func (s *setup) checkHub(v *setupVisit, hub []string, pin string) {
 	}
 }
 
-// readNumber reads a number the hub grants; "" is 0.
+// readNumber parses a station or mint number. The empty string is 0.
 func readNumber(s string) (uint32, bool) {
 	if s == "" {
 		return 0, true
@@ -145,7 +145,7 @@ func isHostName(s string) bool {
 	})
 }
 
-// filePost takes the file the technician has chosen.
+// filePost imports an uploaded file.
 func (s *setup) filePost(v *setupVisit) error {
 	if s.o.Take == nil {
 		return localui.ErrNotFound
@@ -167,7 +167,7 @@ func (s *setup) filePost(v *setupVisit) error {
 	return s.took(v, taken, err)
 }
 
-// stickPost takes a file found on a stick.
+// usbPost imports a file from a USB drive.
 func (s *setup) stickPost(v *setupVisit) error {
 	if s.o.Sticks == nil || s.o.TakeFrom == nil {
 		return localui.ErrNotFound
@@ -181,8 +181,7 @@ func (s *setup) stickPost(v *setupVisit) error {
 	return s.took(v, taken, err)
 }
 
-// took puts what a file said into the fields of the page. A file of another
-// commune is not this station's.
+// applyFile prefills the hub step from an imported file. It rejects a file for another commune.
 func (s *setup) took(v *setupVisit, t Taken, err error) error {
 	switch {
 	case err != nil:
@@ -197,7 +196,7 @@ func (s *setup) took(v *setupVisit, t Taken, err error) error {
 	if t.KeyFile {
 		what, s.state.KeyFile = "khoa", true
 	}
-	st := &s.state // the page offers what was agreed to before, and the file's own words over it
+	st := &s.state // the file's values override earlier input
 	st.Known.merge(Prefill{Station: st.Station, Mint: st.Mint, Hub: st.Hub, HubPin: st.HubPin})
 	st.Known.merge(t.Prefill)
 	st.Station, st.Mint, st.Hub, st.HubPin = 0, 0, nil, ""

@@ -5,12 +5,12 @@ import (
 	"tramxa/localui/printout"
 )
 
-// machineView is the page about this PC.
+// machineView is the data of the hardware step.
 type machineView struct {
 	Sections []localui.SectionView
 	CanTest  bool
 	Test     localui.TaskView
-	Bad      bool // something is bad: said at the top
+	Bad      bool // show a warning at the top
 }
 
 func (s *setup) machine() []localui.Section {
@@ -34,21 +34,21 @@ func postMachine(s *setup, _ *setupVisit) error {
 	return nil
 }
 
-// testPost begins the disk test; pressed again while it runs it does nothing.
+// testPost starts the disk test unless it is running.
 func (s *setup) testPost(v *setupVisit) error {
 	if s.o.DiskTest == nil {
 		return localui.ErrNotFound
 	}
 	s.test.Start(s.o.DiskTest, func(err error) {
 		if err != nil {
-			s.o.Log.Warn("localui: disk test failed", "error", err)
+			s.o.Log.Warn("setup: disk test failed", "error", err)
 		}
 	})
 	v.goTo("may")
 	return nil
 }
 
-// machinePDF is the health sheet.
+// machinePDF serves the machine health sheet.
 func (s *setup) machinePDF(v *setupVisit) error {
 	b, err := printout.HealthSheet(printout.HealthFacts{Place: s.state.Place, Date: s.today(), Version: s.o.Version, Sections: s.machine()})
 	if err != nil {

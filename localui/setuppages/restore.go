@@ -8,15 +8,15 @@ import (
 	"tramxa/localui"
 )
 
-// ErrDiffers is answered by Restore when the station is in place as its whole
-// journal has it, and the copy states another register.
-var ErrDiffers = errors.New("the restored register is not the one the copy states")
+// ErrRegisterMismatch is returned by Restore if the station was restored from an intact
+// journal, but the rebuilt register differs from the hash in the backup's manifest.
+var ErrDiffers = errors.New("the restored register does not match the backup's manifest")
 
-// restoreView is the page for a backup in place of a new station.
+// restoreView is the data of the page that restores a backup.
 type restoreView struct {
 	Can    bool
 	List   []restoreLine
-	Failed string // the list could not be made
+	Failed string // error from listing the backups
 	Code   string
 	ID     string
 	Test   localui.TaskView
@@ -48,7 +48,7 @@ func (s *setup) restorePage(v *setupVisit) error {
 	return s.show(v, "setup-restore", v.Text("setup.restore.title"), setupBody{Data: b})
 }
 
-// restorePost begins to restore the backup chosen.
+// restorePost starts to restore the chosen backup.
 func (s *setup) restorePost(v *setupVisit) error {
 	if s.o.Restore == nil || s.o.Backups == nil || s.done {
 		return localui.ErrNotFound
@@ -79,7 +79,7 @@ func (s *setup) restorePost(v *setupVisit) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if err != nil {
-			s.o.Log.Error("localui: restore failed", "error", err)
+			s.o.Log.Error("setup: restore failed", "error", err)
 			return
 		}
 		s.restored, s.differs = true, differs

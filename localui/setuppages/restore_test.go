@@ -10,15 +10,15 @@ import (
 	"tramxa/localui"
 )
 
-// TestTheLastPageKnowsOfTheRestore: from the moment the setup is over its last
-// page says that a copy was restored, also before the work has noted its own end.
+// TestLastPageReportsRestore checks that the last page reports the restore as soon as the setup
+// is done, even before the task has recorded its end.
 func TestTheLastPageKnowsOfTheRestore(t *testing.T) {
 	s := &setup{}
 	s.o = Options{
 		Log:     discard(),
 		Backups: func(context.Context) ([]BackupChoice, error) { return []BackupChoice{{ID: "a"}}, nil },
 		Restore: func(context.Context, string, string, localui.Progress) error {
-			s.back.Mu.Lock() // the work cannot note its end
+			s.back.Mu.Lock() // keep the task from recording its end
 			return nil
 		},
 	}

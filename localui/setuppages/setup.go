@@ -15,7 +15,7 @@ import (
 	"tramxa/localui"
 )
 
-// setup is the pages of the first start, before there is a station.
+// setup is the handler and state of the setup wizard.
 type setup struct {
 	*localui.Renderer
 	o      Options
@@ -25,15 +25,15 @@ type setup struct {
 	back   localui.Task // restore of a backup
 	opened sync.Once
 
-	mu       sync.Mutex // over all below, and while Finish runs
+	mu       sync.Mutex // guards the fields below; held while Finish runs
 	state    setupState
-	password string // of the head, until Finish; never kept on disk
+	password string // the head's, until Finish; never saved
 	done     bool
-	restored bool  // a backup took the place of a new station
-	returned bool  // or the province's records did
-	sheet    Sheet // as typed last, while the province is called; never kept on disk
-	differs  bool  // from what the backup states, see ErrDiffers
-	left     bool  // the last page was left for the home page
+	restored bool  // the station was restored, not created
+	returned bool  // it was restored from the hub
+	sheet    Sheet // last input of the restore from the hub; never saved
+	differs  bool  // see ErrRegisterMismatch
+	left     bool  // the user has left the last page
 }
 
 // setupVisit is one request for a page of the setup.
@@ -41,12 +41,12 @@ type setupVisit struct {
 	localui.Words
 	w          http.ResponseWriter
 	r          *http.Request
-	faults     map[string]string // field → what is wrong with it
+	faults     map[string]string // error message by field
 	firstFault string            // the field that gets the focus
-	status     int               // 0: 200, or 422 with faults
+	status     int               // 0 means 200, or 422 with field errors
 }
 
-// fault notes what is wrong with a field; the first word on it counts.
+// fieldError records an error for a field. Only the first per field is shown.
 func (v *setupVisit) fault(field, key string, args ...any) { v.faultSaid(field, v.Text(key, args...)) }
 
 func (v *setupVisit) faultSaid(field, text string) {
@@ -58,7 +58,7 @@ func (v *setupVisit) faultSaid(field, text string) {
 	}
 }
 
-// typed is what stands in a field: what was sent just now, else was.
+// fieldValue returns the posted value of a field, or was if it was not posted.
 func (v *setupVisit) typed(field, was string) string {
 	if v.r.PostForm.Has(field) {
 		return v.r.PostForm.Get(field)
@@ -68,27 +68,26 @@ func (v *setupVisit) typed(field, was string) string {
 
 func (v *setupVisit) sent(field string) string { return strings.TrimSpace(v.r.PostForm.Get(field)) }
 
-// New returns the pages of the first start, at /cai-dat/STEP:
+// New returns the setup's handler. Each step is at /cai-dat/STEP:
 //
 //	ngon-ngu     POST language
 //	don-vi       GET tinh, q, ma · POST unit, unit_name (not in the list), place
 //	dong-ho      POST date (dd/mm/yyyy), time (hh:mm), shown (as the page gave it)
-//	may          POST; /cai-dat/may/thu POST begins the disk test
-//	noi-tinh     POST station, mint, hub (commas between), pin, later; /cai-dat/noi-tinh/tep POST file (multipart), /cai-dat/noi-tinh/usb POST id
+//	may          POST; /cai-dat/may/thu POST starts the disk test
+//	noi-tinh     POST station, mint, hub (comma-separated), pin, later; /cai-dat/noi-tinh/tep POST file (multipart), /cai-dat/noi-tinh/usb POST id
 //	truong-tram  POST name, login, password, again
 //	phieu        POST group1, group2; the sheet is /cai-dat/phieu.pdf
 //	du-lieu      POST data (empty, practice, import): calls Finish
-//	xong         POST /cai-dat/mo leaves for the station's home page
-//	khoi-phuc    POST id, code: a backup instead of a new station
+//	xong         POST /cai-dat/mo opens the station's home page
+//	khoi-phuc    POST id, code: restores a backup
 //	giay-moi     POST code, hub or picture (multipart): an invitation fills don-vi and noi-tinh
-//	tu-tinh      POST station, code, hub, metered: a lost station comes back from the province
+//	tu-tinh      POST station, code, hub, metered: restores a station from the hub
 //
-// A step that is taken is answered with 303 to the next, one that is not with
-// 422 and sentences beside the fields. From another machine /cai-dat/ma takes
-// POST code first.
+// Valid input gets a 303 to the next step, invalid input a 422 with messages next to the
+// fields. Remote clients must first POST code to /cai-dat/ma.
 func New(o Options) (http.Handler, error) {
 	if o.Load == nil || o.Save == nil || o.Finish == nil || o.Recovery == nil {
-		return nil, errors.New("localui: Load, Save, Finish and Recovery are required")
+		return nil, errors.New("setuppages: Load, Save, Finish and Recovery are required")
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
@@ -108,15 +107,14 @@ func New(o Options) (http.Handler, error) {
 	return localui.Guard(localui.Lower(o.Hosts), http.HandlerFunc(s.serve)), nil
 }
 
-// load reads the kept state. One that is not understood is passed over: a setup
-// that cannot go on would be worse than typing a few fields again.
+// load reads the saved state. It discards an invalid one, so that the setup can always proceed.
 func (s *setup) load() error {
 	b, err := s.o.Load()
 	if err != nil {
 		return err
 	}
 	if s.state, err = parseSetup(b); err != nil {
-		s.o.Log.Warn("localui: kept setup is not understood, beginning anew", "error", err)
+		s.o.Log.Warn("setup: discarding invalid saved state", "error", err)
 		s.state = setupState{Version: setupVersion}
 	}
 	if len(b) == 0 || err != nil {
@@ -125,7 +123,7 @@ func (s *setup) load() error {
 	return nil
 }
 
-// keep saves the state as it is now.
+// save stores the current state.
 func (s *setup) keep() error {
 	b, err := json.Marshal(s.state)
 	if err != nil {
@@ -139,7 +137,7 @@ func (s *setup) routes() {
 	s.mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("setup\n")) })
 	s.handle("GET /{$}", s.toOpenStep)
 	s.handle("GET /cai-dat", s.toOpenStep)
-	s.handle("GET "+localui.ImportAt, s.toOpenStep) // asked for while the station opens
+	s.handle("GET "+localui.ImportAt, s.toOpenStep) // requested while the station opens
 	s.handle("GET /cai-dat/{$}", s.toOpenStep)
 	s.handle("GET /cai-dat/{buoc}", s.stepPage)
 	s.handle("POST /cai-dat/{buoc}", s.stepPost)
@@ -156,11 +154,11 @@ func (s *setup) routes() {
 	s.handle("/", func(*setupVisit) error { return localui.ErrNotFound })
 }
 
-// handle puts a page under the lock of the setup: one request at a time, so that
-// of two presses of a button the second finds what the first has done.
+// handle registers a page that runs under s.mu, so that the second post of a double click sees
+// the effects of the first.
 func (s *setup) handle(pattern string, h func(v *setupVisit) error) {
 	s.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-		err := parseSetupForm(r) // before the lock: a slow line must not hold up others
+		err := parseSetupForm(r) // before locking, so that a slow client blocks no others
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		v := &setupVisit{w: w, r: r, Words: s.wordsFor(w, r)}
@@ -173,7 +171,7 @@ func (s *setup) handle(pattern string, h func(v *setupVisit) error) {
 	})
 }
 
-// parseSetupForm reads the fields of a form, also of one that carries a file.
+// parseSetupForm parses a URL-encoded or multipart form.
 func parseSetupForm(r *http.Request) error {
 	if !strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data") {
 		return localui.ParseForm(r)
@@ -189,7 +187,7 @@ func parseSetupForm(r *http.Request) error {
 	return nil
 }
 
-// wordsFor: the language chosen in this browser, else the one of the setup.
+// wordsFor uses the language chosen in the browser, or else the setup's.
 func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 	lang := localui.Language(w, r)
 	if _, err := r.Cookie(localui.LangCookie); err != nil && localui.Known(r.URL.Query().Get("lang")) == "" {
@@ -198,7 +196,7 @@ func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 	return localui.Words{Locale: s.Locales[lang], Lang: lang}
 }
 
-// serve lets in who is at this machine or has given the code.
+// serve admits loopback and authorized clients and asks all others for the code.
 func (s *setup) serve(w http.ResponseWriter, r *http.Request) {
 	open := r.URL.Path == "/healthz" || strings.HasPrefix(r.URL.Path, "/static/")
 	if open || localui.FromHere(r) || s.door.knows(r) {
@@ -213,7 +211,7 @@ func (s *setup) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// toOpenStep leads to where the setup stands.
+// toOpenStep redirects to the current step.
 func (s *setup) toOpenStep(v *setupVisit) error {
 	if s.left {
 		return s.opening(v)
@@ -222,13 +220,11 @@ func (s *setup) toOpenStep(v *setupVisit) error {
 	return nil
 }
 
-// goTo leads to a step.
 func (v *setupVisit) goTo(slug string) {
 	http.Redirect(v.w, v.r, "/cai-dat/"+slug, http.StatusSeeOther)
 }
 
-// now is the PC's clock with what the officer said of it, in the time of the
-// country.
+// now returns the PC's time with the user's correction, in Vietnamese time.
 func (s *setup) now() time.Time {
 	now, _ := s.o.Clock()
 	at, ok := s.state.Clock.agreed(now)
@@ -255,7 +251,7 @@ func (s *setup) show(v *setupVisit, name, title string, b setupBody) error {
 	return s.Write(v.w, status, name, s.page(v, title, b))
 }
 
-// page is the frame: nobody is logged in, so there is no menu.
+// page returns the template data, which has no user and no menu.
 func (s *setup) page(v *setupVisit, title string, body any) localui.Page {
 	other := localui.Languages[0]
 	if v.Lang == other {
@@ -270,7 +266,7 @@ func (s *setup) page(v *setupVisit, title string, body any) localui.Page {
 	return localui.Page{Lang: v.Lang, OtherLang: other, LangHref: href, Title: title, Place: localui.First(s.state.Place, v.Text("setup.title")), Body: body}
 }
 
-// problem answers what no field can be blamed for.
+// writeError sends the error page for an error that belongs to no field.
 func (s *setup) problem(v *setupVisit, err error) {
 	status, title, hint := http.StatusInternalServerError, "setup.failed", "setup.failed.hint"
 	switch {
@@ -283,7 +279,7 @@ func (s *setup) problem(v *setupVisit, err error) {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		status, title, hint = http.StatusServiceUnavailable, "problem.busy", "problem.busy.hint"
 	default:
-		s.o.Log.Error("localui: setup page failed", "method", v.r.Method, "page", v.r.Pattern, "error", err)
+		s.o.Log.Error("setup: page failed", "method", v.r.Method, "page", v.r.Pattern, "error", err)
 	}
 	body := localui.ProblemBody{Title: v.Text(title), Hint: v.Text(hint)}
 	if err := s.Write(v.w, status, "problem", s.page(v, body.Title, body)); err != nil {

@@ -9,10 +9,10 @@ import (
 	"tramxa/localui/printout"
 )
 
-// sheetView is the page of the recovery sheet.
+// sheetView is the data of the recovery sheet step.
 type sheetView struct {
 	Groups []groupView
-	First  int // numbers of the two groups asked for
+	First  int // numbers of the two groups to retype
 	Second int
 	Length int // characters of a group
 	Proved bool
@@ -23,8 +23,8 @@ type groupView struct {
 	Asked  bool
 }
 
-// askedGroups picks two groups of a code that are typed from the paper. Which
-// ones follows from the code, so that sheet and page agree without keeping it.
+// askedGroups picks the two groups of a code that the user must retype. They derive from the
+// code, so the sheet and the page agree without stored state.
 func askedGroups(code string) (a, b int) {
 	n := len(printout.CodeGroups(code))
 	if n < 2 {
@@ -59,8 +59,7 @@ func viewSheet(s *setup, v *setupVisit) (any, error) {
 	return b, nil
 }
 
-// postSheet asks for two groups that only the paper shows: a sheet nobody has
-// printed is found out now and not on the day it is needed.
+// postSheet checks two groups that appear only on the recovery sheet, to verify that it was printed.
 func postSheet(s *setup, v *setupVisit) error {
 	r, err := s.o.Recovery(v.r.Context())
 	if err != nil {
@@ -69,7 +68,7 @@ func postSheet(s *setup, v *setupVisit) error {
 	groups := printout.CodeGroups(r.Code)
 	one, two := askedGroups(r.Code)
 	if v.sent("group1") == "" && v.sent("group2") == "" && sheetDone(s, v.r.Context()) {
-		return nil // shown before; the page was only passed through
+		return nil // verified earlier
 	}
 	for _, g := range []struct{ field, want string }{{"group1", groups[one]}, {"group2", groups[two]}} {
 		switch got := v.sent(g.field); {
@@ -85,14 +84,13 @@ func postSheet(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// sameGroup compares as people read: case does not count, nor O for 0 and I or L
-// for 1.
+// sameGroup compares code groups, ignoring case and reading O as 0 and I or L as 1.
 func sameGroup(a, b string) bool {
 	read := strings.NewReplacer("O", "0", "I", "1", "L", "1")
 	return read.Replace(plainCode(a)) == read.Replace(plainCode(b))
 }
 
-// sheetPDF is the recovery sheet. Only here the code is shown.
+// sheetPDF serves the recovery sheet, the only place where the code appears.
 func (s *setup) sheetPDF(v *setupVisit) error {
 	r, err := s.o.Recovery(v.r.Context())
 	if err != nil {

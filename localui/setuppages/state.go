@@ -15,26 +15,24 @@ import (
 	"tramxa/localui"
 )
 
-// setupVersion is the version of the kept state that this program reads and
-// writes. Another version is not read: the setup begins anew, nothing but some
-// typing is lost.
+// setupVersion is the format version of the saved state. Any other version restarts the setup.
 const setupVersion = 1
 
-// maxSetupState bounds the kept state, in bytes.
+// maxSetupState limits the saved state, in bytes.
 const maxSetupState = 64 << 10
 
-// setupState is what is kept of the setup between two requests and over a
-// restart: what was typed, never a password and never the recovery code.
+// setupState is the user's input, saved across requests and restarts. It never holds a password
+// or the recovery code.
 type setupState struct {
 	Version  int        `json:"version"`
-	Known    setupKnown `json:"known"` // offered, not yet agreed to
+	Known    setupKnown `json:"known"` // defaults that the user has not confirmed
 	Language string     `json:"language,omitempty"`
 	Unit     string     `json:"unit,omitempty"`
 	UnitName string     `json:"unit_name,omitempty"`
 	Province string     `json:"province,omitempty"`
 	Place    string     `json:"place,omitempty"`
 	Clock    setupClock `json:"clock"`
-	Machine  bool       `json:"machine,omitempty"` // the page about this PC was left
+	Machine  bool       `json:"machine,omitempty"` // the hardware step is done
 	Station  uint32     `json:"station,omitempty"`
 	Mint     uint32     `json:"mint,omitempty"`
 	Hub      []string   `json:"hub,omitempty"`
@@ -43,11 +41,11 @@ type setupState struct {
 	KeyFile  bool       `json:"key_file,omitempty"`
 	Name     string     `json:"name,omitempty"` // of the head
 	Login    string     `json:"login,omitempty"`
-	Sheet    string     `json:"sheet,omitempty"` // mark of the recovery code that was shown to be on paper
+	Sheet    string     `json:"sheet,omitempty"` // codeHash of the verified recovery code
 	Data     string     `json:"data,omitempty"`
 }
 
-// setupKnown is Prefill as it is kept.
+// setupKnown is the saved form of Prefill.
 type setupKnown struct {
 	Language string   `json:"language,omitempty"`
 	Station  uint32   `json:"station,omitempty"`
@@ -58,8 +56,8 @@ type setupKnown struct {
 	HubPin   string   `json:"hub_pin,omitempty"`
 }
 
-// setupClock is the answer about the clock: the moment agreed on in Unix
-// seconds, how far the PC was off in seconds, and whether it was set then.
+// setupClock is the saved result of the clock step: the confirmed Unix time, the PC's offset in
+// seconds, and whether the PC's clock was set.
 type setupClock struct {
 	At      int64 `json:"at,omitempty"`
 	Off     int64 `json:"off,omitempty"`
@@ -67,9 +65,9 @@ type setupClock struct {
 	Battery bool  `json:"battery,omitempty"`
 }
 
-var errSetupState = errors.New("kept setup is not understood")
+var errSetupState = errors.New("invalid setup state")
 
-// parseSetup reads a kept state; nothing kept is a new state.
+// parseSetup decodes a saved state. Empty input gives a new state.
 func parseSetup(b []byte) (setupState, error) {
 	if len(b) == 0 {
 		return setupState{Version: setupVersion}, nil
@@ -84,13 +82,12 @@ func parseSetup(b []byte) (setupState, error) {
 		return setupState{}, fmt.Errorf("%w: %w", errSetupState, err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return setupState{}, fmt.Errorf("%w: something follows it", errSetupState)
+		return setupState{}, fmt.Errorf("%w: trailing data", errSetupState)
 	}
 	if err := st.check(); err != nil {
 		return setupState{}, err
 	}
-	// What is read must be readable when it is kept again, where a sign can take
-	// more bytes than it had.
+	// JSON escaping can make the state grow, and it must still be readable once saved again.
 	if out, err := json.Marshal(st); err != nil || len(out) > maxSetupState {
 		return setupState{}, fmt.Errorf("%w: %d bytes when written, at most %d", errSetupState, len(out), maxSetupState)
 	}
@@ -107,7 +104,7 @@ func (st *setupState) check() error {
 	case st.Unit != "" && (!isUnitCode(st.Unit) || st.UnitName == "" || st.Place == ""):
 		return bad("unit")
 	case (len(st.Hub) == 0) != (st.HubPin == ""):
-		return bad("hub and its key belong together")
+		return bad("hub and pin must be set together")
 	case st.Station > maxStation || st.Mint > maxStation:
 		return bad("station number")
 	case st.Login != "" && !localui.LoginFormed(st.Login):
@@ -125,7 +122,7 @@ func (st *setupState) check() error {
 	return nil
 }
 
-// merge takes over what a file says; its zero fields leave what was there.
+// merge copies the non-zero fields of p into k.
 func (k *setupKnown) merge(p Prefill) {
 	k.Language = localui.First(localui.Known(p.Language), k.Language)
 	k.Unit = localui.First(p.Unit, k.Unit)
@@ -139,10 +136,8 @@ func (k *setupKnown) merge(p Prefill) {
 	}
 }
 
-// agreed is the moment agreed on, counted on by the PC's clock; ok is false when
-// none was, or when that clock has since gone back (a PC without battery that was
-// switched off forgets); a network that sets it straight by minutes is no such
-// thing.
+// corrected applies the user's correction to the PC's time. It returns false if the clock was
+// never confirmed or has since gone back by more than ten minutes, as with a dead battery.
 func (c setupClock) agreed(now time.Time) (time.Time, bool) {
 	if !c.Set {
 		now = now.Add(time.Duration(c.Off) * time.Second)
@@ -150,8 +145,8 @@ func (c setupClock) agreed(now time.Time) (time.Time, bool) {
 	return now, c.At != 0 && now.Unix() > c.At-600
 }
 
-// sheetMark tells recovery codes apart without telling anything of them: forty
-// bits of a hash of a hundred and more.
+// codeHash returns 40 bits of a recovery code's hash: enough to tell codes apart, too few to
+// reveal one.
 func sheetMark(code string) string {
 	sum := sha256.Sum256([]byte("tramxa setup sheet\x00" + code))
 	return hex.EncodeToString(sum[:5])

@@ -21,7 +21,7 @@ var fullState = setupState{
 	Hub: []string{"hub1.example:8470", "hub2.example:8470"}, HubPin: "pin", KeyFile: true, Name: "Nguyễn Thị Hương", Login: "huong", Sheet: "0123456789", Data: DataPractice,
 }
 
-// TestSetupStateOfVersion1StillReads: a setup begun by version 1 goes on.
+// TestSetupStateOfVersion1StillReads pins the saved format.
 func TestSetupStateOfVersion1StillReads(t *testing.T) {
 	b, err := os.ReadFile("testdata/setup1.json")
 	if err != nil {
@@ -50,8 +50,6 @@ func TestSetupStateRefuses(t *testing.T) {
 	}
 }
 
-// TestDamagedSetupBeginsAnew: a kept state that is not understood costs some
-// typing and nothing else.
 func TestDamagedSetupBeginsAnew(t *testing.T) {
 	h, err := New(Options{Load: func() ([]byte, error) { return []byte("\x00nonsense"), nil }, Save: func([]byte) error { return nil },
 		Finish: nil, Recovery: nil})
@@ -65,8 +63,8 @@ func TestDamagedSetupBeginsAnew(t *testing.T) {
 	}
 }
 
-// TestStationOpensByItself: nobody presses the last button, and the station is
-// opened all the same, once.
+// TestStationOpensAfterTimeout checks that Opened is called once even if the user stays on the
+// last page.
 func TestStationOpensByItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var opened atomic.Int32

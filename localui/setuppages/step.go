@@ -9,17 +9,17 @@ import (
 	"tramxa/localui"
 )
 
-// setupStep is one page of the way through the setup. post takes what was sent
-// into the state; with faults noted in the visit nothing is taken.
+// setupStep is one step of the wizard. post stores the input in the state, or records field
+// errors and stores nothing.
 type setupStep struct {
 	slug string
-	name string // key of its name in the row of steps
+	name string // locale key of the step's name
 	done func(s *setup, ctx context.Context) bool
 	view func(s *setup, v *setupVisit) (any, error)
 	post func(s *setup, v *setupVisit) error
 }
 
-// setupSteps in their order.
+// setupSteps returns the steps in order.
 func setupSteps() []setupStep {
 	return []setupStep{
 		{"ngon-ngu", "setup.step.language", func(s *setup, _ context.Context) bool { return s.state.Language != "" }, viewLanguage, postLanguage},
@@ -53,8 +53,8 @@ func (s *setup) open(ctx context.Context) (string, int) {
 	return steps[len(steps)-1].slug, len(steps) - 1
 }
 
-// find returns the step asked for, or sends to the open one when it lies
-// beyond; after the end there is only the last.
+// find returns the requested step. It redirects to the current step instead if the requested
+// one is later, or if the setup is done.
 func (s *setup) find(v *setupVisit) (step setupStep, index int, ok bool) {
 	slug, open := s.open(v.r.Context())
 	for i, st := range setupSteps() {
@@ -93,8 +93,8 @@ func (s *setup) showStep(v *setupVisit, st setupStep, i int) error {
 var pageOf = map[string]string{"ngon-ngu": "language", "don-vi": "unit", "dong-ho": "clock", "may": "machine", "noi-tinh": "hub",
 	"truong-tram": "head", "phieu": "sheet", "du-lieu": "data", "xong": "done"}
 
-// stepPost takes a step and leads to the next; with faults the page comes again
-// with what was typed.
+// stepPost handles a step's form. It redirects to the next step, or shows the form again with
+// its errors.
 func (s *setup) stepPost(v *setupVisit) error {
 	st, i, ok := s.find(v)
 	if !ok {
@@ -119,17 +119,17 @@ func (s *setup) stepPost(v *setupVisit) error {
 	return nil
 }
 
-// errShown: the request was answered already.
-var errShown = errors.New("answered already")
+// errShown means that the response has already been written.
+var errShown = errors.New("response already written")
 
-// setupBody is what every page of the setup gets; Data is the page's own.
+// setupBody is the data of every setup page. Data is specific to the page.
 type setupBody struct {
 	Steps      []stepView
-	At, Of     int // number of this step from 1, 0: beside the way
+	At, Of     int // step number from 1; 0 for pages outside the steps
 	Back       string
 	Finished   bool
 	Invites    bool // there is a page for an invitation
-	Returns    bool // and one for a recovery sheet
+	Returns    bool // there is a page to restore from the hub
 	Faults     map[string]string
 	FirstFault string
 	Data       any
@@ -138,7 +138,7 @@ type setupBody struct {
 type stepView struct {
 	Number             int
 	Slug, Name         string
-	Here, Before, Open bool // Open: it can be gone back to
+	Here, Before, Open bool // Open: the user can go back to it
 }
 
 // fill adds the row of steps.
@@ -153,11 +153,11 @@ func (b *setupBody) fill(v *setupVisit) {
 	}
 }
 
-// Fault is what is wrong with a field; templates call it.
+// Fault returns a field's error message, for templates.
 func (b setupBody) Fault(field string) string { return b.Faults[field] }
 
-// Auto reports whether a field has the focus when the page comes: the first that
-// is wrong, else the one that is meant to have it.
+// Auto reports whether a field gets the initial focus: the first invalid field if there is one,
+// otherwise the field for which meant is true.
 func (b setupBody) Auto(field string, meant bool) bool {
 	if len(b.Faults) > 0 {
 		return field == b.FirstFault

@@ -17,8 +17,7 @@ const (
 	maxUnitFound = 30  // units shown at once, when they are not those of one province
 )
 
-// unitView is the page of the unit: a search, what it found, and the unit to
-// agree to.
+// unitView is the data of the step that selects the administrative unit.
 type unitView struct {
 	HasList   bool
 	Provinces []localui.OptionView
@@ -31,13 +30,13 @@ type unitView struct {
 	Code      string
 	Name      string
 	Place     string
-	Focus     string // the field that is typed next
+	Focus     string // the field with the initial focus
 	CanBack   bool
 }
 
 type unitLine struct{ Code, Name, Province string }
 
-// unitFullName is the name with the word of its kind.
+// unitFullName returns a unit's name prefixed with its kind.
 func unitFullName(u codelist.Unit) string {
 	switch u.Kind {
 	case "xa":
@@ -77,10 +76,10 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 			line := lineOfUnit(u)
 			b.Chosen, b.Name = &line, line.Name
 		} else if code != "" && !b.Asked {
-			b.Manual = true // of the seed, newer than the list
+			b.Manual = true // from a seed file that is newer than the list
 		}
 	}
-	b.Manual = b.Manual || b.Chosen == nil && len(v.faults) > 0 // what is wrong stands beside its field
+	b.Manual = b.Manual || b.Chosen == nil && len(v.faults) > 0 // show the fields that have errors
 	if b.Manual && b.Name == "" && code == s.state.Unit {
 		b.Name = s.state.UnitName
 	}
@@ -132,10 +131,9 @@ func postUnit(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// findUnits returns the units of today whose code begins with the query, or in
-// whose name (with the province's, and the kind's word) every word of it begins a
-// word, whatever marks were typed. A province narrows it; without a query it
-// gives them all.
+// findUnits searches the current units by code prefix, or by word prefixes of kind, name and
+// province, ignoring diacritics. If province is set it searches only that province, and an
+// empty query matches all its units.
 func findUnits(list *codelist.Units, query, province string) (found []unitLine, more bool) {
 	asked := strings.Fields(population.Key2(query))
 	whole := strings.Join(asked, " ")
@@ -176,7 +174,7 @@ func findUnits(list *codelist.Units, query, province string) (found []unitLine, 
 	return found, more
 }
 
-// allBegin reports whether each word begins one of the others.
+// allArePrefixes reports whether each word is a prefix of a string in the second list.
 func allBegin(words, of []string) bool {
 	for _, w := range words {
 		if !slices.ContainsFunc(of, func(o string) bool { return strings.HasPrefix(o, w) }) {

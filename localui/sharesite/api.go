@@ -15,12 +15,12 @@ import (
 
 const apiAt = At + "api/v1"
 
-// operation is a request of the API, as the first page lists it.
+// operation is an API operation as listed on the index page.
 type operation struct{ Path, Key string }
 
 func (s *site) addAPI() {
 	c := huma.DefaultConfig("tramxa", "1")
-	c.OpenAPIPath, c.DocsPath, c.SchemasPath, c.CreateHooks = "", "", "", nil // the library's own page loads from another host
+	c.OpenAPIPath, c.DocsPath, c.SchemasPath, c.CreateHooks = "", "", "", nil // the library's docs page loads from another host
 	c.RejectUnknownQueryParameters = true
 	c.Info.Description = s.both("agency.api_rules")
 	c.Servers = []*huma.Server{{URL: apiAt}}
@@ -56,7 +56,7 @@ func get[In, Out any](s *site, id, path string, answer func(context.Context, *ca
 	})
 }
 
-// scope is what a token opens.
+// scope describes the data that a token grants access to.
 type scope struct {
 	ID       string           `json:"id"`
 	Grant    agency.Grant     `json:"grant"`
@@ -64,7 +64,7 @@ type scope struct {
 }
 
 func (s *site) token(_ context.Context, c *call, _ *struct{}) (scope, error) {
-	if _, led := s.office.Hub.Leader(); !led { // it may have missed a revocation
+	if _, led := s.office.Hub.Leader(); !led { // this node may have missed a revocation
 		return scope{}, hub.ErrNotLeader
 	}
 	communes, err := s.office.Communes(c.Grant)

@@ -85,7 +85,7 @@ type rows [][]string
 
 func (r *rows) Row(cells ...string) error { *r = append(*r, cells); return nil }
 
-// atStation is a list as the first station makes it.
+// atStation returns a list as the first station computes it.
 func (w *world) atStation(t *testing.T, name string, day population.Date) (table rows, found agencylist.Found) {
 	list, _ := agencylist.Named(name)
 	must(t, w.Hub.Register(1, func(v *register.View) (err error) {
@@ -194,7 +194,8 @@ func (w *world) limit(t *testing.T) {
 	w.want(t, http.StatusOK, two, greedy.Secret)
 }
 
-// description holds the API still: programs of others are written against it.
+// description checks that the OpenAPI description is unchanged, because other agencies'
+// programs depend on it.
 func (w *world) description(t *testing.T) {
 	const name = "testdata/openapi.json"
 	got := w.get("api/v1/openapi.json", "").Body.Bytes()

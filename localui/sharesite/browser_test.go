@@ -20,12 +20,13 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// quietBoard is all that the frame of the office's pages asks of a board.
+// stubBoard provides the part of a Board that the page frame needs.
 type quietBoard struct{ hubpages.Board }
 
 func (quietBoard) Status() hubpages.Status { return hubpages.Status{Leader: "n1"} }
 
-// serve opens the office's site and the public one, which fails the test on a token in an address.
+// serve starts the office site and the public site. The public site fails the test if a URL
+// contains a token.
 func (w *world) serve(t *testing.T) (office, public *httptest.Server) {
 	phones, err := phonesite.New(phonesite.Options{Post: w.Hub})
 	must(t, err)
@@ -62,11 +63,12 @@ func (h tab) reads(text string) {
 	h.Until("document.body.innerText", text)
 }
 
-// expected are the refusals that the test asks for, and the browser's advice. Chromium notes at
-// a moment of its own that the app has replaced the install banner with its button.
+// expected matches the console messages to ignore: the errors that the test provokes, browser
+// recommendations, and Chromium's asynchronous notice that the app has replaced the install
+// banner.
 var expected = regexp.MustCompile(`status of (401|422)|"source":"recommendation"|Banner not shown: beforeinstallpromptevent`)
 
-// look wants a page to fit a PC and a phone. TRAMXA_SHOTS names a folder for its pictures.
+// checkLayout checks that the page fits a PC and a phone. TRAMXA_SHOTS names a folder for screenshots.
 func (h tab) look(name string) {
 	h.Loaded()
 	for _, s := range []struct {
@@ -129,7 +131,8 @@ func TestFromTheOfficeToAnAgencysPhone(t *testing.T) {
 	phone.reads("Không có mạng")
 }
 
-// issues a token, forgets its ground at first, and returns the link to the voters.
+// issueToken issues a token, omitting the legal ground on the first attempt, and returns the
+// link to the voter list.
 func (h tab) issues() string {
 	h.fill("#agency", "Sở Nội vụ <b>")
 	h.fill("#purpose", "Lập danh sách cử tri")

@@ -1,16 +1,16 @@
-// Package sharesite is what other agencies and the public reach of a hub, all below /chia-se/:
+// Package sharesite serves a hub's data to other agencies and the public, below /chia-se/:
 //
-//	api/v1/…           the API, for a bearer token; api/v1/openapi.json describes it
-//	danh-sach/NAME/    a sector's list, as a page that a phone installs
-//	so-lieu/           the indicators, as such a page
-//	du-lieu-mo         the published years, for everybody; none: there is no such page
+//	api/v1/…           the API, which needs a bearer token; see api/v1/openapi.json
+//	danh-sach/NAME/    a sector's list, as an installable web app
+//	so-lieu/           the indicators, as an installable web app
+//	du-lieu-mo         open data, without a token; 404 if no year is published
 //
-// A node serves it on the phones' site, because agencies are outside the office's network and a
-// phone installs only what has a public certificate. It serves it on the office's site too, for a
-// province without a public one. A login of the office counts for nothing here.
+// A node mounts it on the phones' site, because agencies are outside the office network and
+// phones install only apps with a publicly trusted certificate. It is also mounted on the
+// office site, for provinces without a public site. An office login grants no access here.
 //
-// A token travels in the header Authorization alone. A link carries it behind "#", which no
-// browser sends. A phone keeps the token and nothing else: persons stay in the open page, which
-// asks every half minute whether the token holds, and drops them after ten minutes without an
-// answer or a touch. The site refuses to load anything from another host.
+// A token is sent only in the Authorization header. Links carry it in the URL fragment, which
+// browsers do not send. A phone stores only the token. Personal data stay in the open page,
+// which revalidates the token every 30 seconds and discards the data after ten minutes without
+// a response or user input. The pages load nothing from other hosts.
 package sharesite

@@ -18,18 +18,18 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// What one token may ask of one node: reads, which take room in the audit trail, and requests
-// of any kind, among them those by which the open pages of a whole agency check the token.
+// Rate limits per token and node. Reads are limited because each one adds an audit entry. The
+// limit on all requests allows for the token checks of a whole agency's open pages.
 const (
 	atOnce       = 200
 	readEvery    = 2 * time.Second
 	requestEvery = 20 * time.Millisecond
 )
 
-// allowance is what a token has left. Only issued tokens get one.
+// tokenLimits holds a token's rate limiters. They are created only for valid tokens.
 type allowance struct {
 	requests, reads *rate.Limiter
-	turn            chan struct{} // one request is counted at a time
+	turn            chan struct{} // allows one read at a time
 }
 
 func (s *site) allowanceOf(id string) *allowance {
@@ -42,7 +42,7 @@ func (s *site) allowanceOf(id string) *allowance {
 	return s.left[id]
 }
 
-// tooSoon is how long a caller must wait.
+// rateLimitError holds the time that the client must wait.
 type tooSoon time.Duration
 
 func (t tooSoon) Error() string { return "too many requests" }
@@ -62,13 +62,13 @@ type call struct {
 	agency.Token
 	*allowance
 	lang  string
-	line  staff.Entry // for the audit trail
-	shown int         // persons
+	line  staff.Entry // for the audit log
+	shown int         // number of persons returned
 }
 
 type callKey struct{}
 
-// admit lets only valid tokens through, before a parameter is looked at.
+// authenticate rejects requests without a valid token, before any parameter is parsed.
 func (s *site) admit(ctx huma.Context, next func(huma.Context)) {
 	c := &call{lang: "vi"}
 	if strings.HasPrefix(ctx.Header("Accept-Language"), "en") {
@@ -95,7 +95,8 @@ func (s *site) admit(ctx huma.Context, next func(huma.Context)) {
 	next(huma.WithValue(ctx, callKey{}, c))
 }
 
-// recorded reads in the token's turn. It writes the read, or its refusal, to the audit trail.
+// auditedRead calls read, one call at a time per token, and writes the read or its denial to
+// the audit log.
 func recorded[T any](ctx context.Context, s *site, c *call, about string, read func() (T, error)) (none T, err error) {
 	if err := s.take(c.reads); err != nil {
 		return none, err
@@ -119,7 +120,8 @@ func recorded[T any](ctx context.Context, s *site, c *call, about string, read f
 	return answer, err
 }
 
-// explain turns an error into an answer. What comes from deep below goes to the log alone.
+// errorResponse converts an error to an HTTP response. Internal errors are logged and not
+// revealed to the client.
 func (s *site) explain(err error, lang string) (status int, words string, header http.Header) {
 	text := s.pages.Locales[lang].Text
 	if wait, ok := errors.AsType[tooSoon](err); ok {

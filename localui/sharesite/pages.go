@@ -19,16 +19,16 @@ import (
 	"tramxa/replication/province/opendata"
 )
 
-// OpenAt is the page of the open data.
+// OpenDataPath is the URL path of the open data page.
 const OpenAt = At + "du-lieu-mo"
 
-// App is a page that a phone installs.
+// App describes a page that can be installed on a phone as a web app.
 type App struct {
 	Path, List string // List is "" for the indicators
 	Title      i18n.Text
 }
 
-// Apps are the indicators and then the lists.
+// Apps returns the indicators app followed by an app for each sector list.
 func Apps() []App {
 	all := []App{{Path: At + "so-lieu/", Title: i18n.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
 	for _, l := range agencylist.Lists() {
@@ -37,7 +37,7 @@ func Apps() []App {
 	return all
 }
 
-// page is what the templates get; each takes its part.
+// page is the template data of all pages; each uses some of the fields.
 type page struct {
 	Lang, Title string
 	App         App
@@ -77,7 +77,7 @@ func (s *site) show(w http.ResponseWriter, name string, p page) error {
 	return s.pages.WritePart(w, http.StatusOK, name, "agency", p.Lang, p)
 }
 
-// Periods offers the months, quarters and years that ended lately, last month first.
+// Periods returns options for the recently ended months, quarters and years, starting with last month.
 func Periods(words localui.Words, today population.Date) (list []localui.OptionView) {
 	now := population.PeriodOf(today)
 	for p := now - 1; p >= now-15; p-- {
@@ -137,6 +137,6 @@ func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Words)
 	w.Header().Set("Content-Type", tablewriter.Type("csv"))
 	w.Header().Set("Content-Disposition", `attachment; filename="dan-so-`+strconv.Itoa(year)+`.csv"`)
 	w.Header().Set("Access-Control-Allow-Origin", "*")
-	_, _ = io.Copy(w, body) // the reader left
+	_, _ = io.Copy(w, body) // fails only if the client has disconnected
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 	"tramxa/replication/province/agency"
 )
 
-// At is the path below which the site lies.
+// Path is the URL path prefix of the site.
 const At = "/chia-se/"
 
 //go:embed app
@@ -32,8 +32,8 @@ type site struct {
 	left map[string]*allowance // by token
 }
 
-// New returns the site. One serves all addresses of a node, so that they share the limits.
-// The log gets no token and no person.
+// New returns the site's handler. A node should use one handler on all its addresses, so that
+// they share the rate limits. Tokens and personal data are never written to log.
 func New(o agency.Office, log *slog.Logger) (http.Handler, error) {
 	pages, err := localui.TheRenderer()
 	if err != nil {
@@ -63,7 +63,7 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mux.ServeHTTP(w, r)
 }
 
-// Beside gives the site what lies below At, and all else to other pages.
+// Mount returns a handler that routes requests below Path to site and all other requests to others.
 func Beside(site, others http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path+"/", At) {

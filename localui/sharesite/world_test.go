@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// world is an invented province with the site. Its fourth commune has not closed last month.
+// fixture is a synthetic province with the site. Its fourth commune has not closed last month.
 type world struct {
 	*provincetest.World
 	office agency.Office
@@ -53,7 +53,7 @@ func (w *world) get(path, secret string) *httptest.ResponseRecorder {
 	return answer
 }
 
-// want asks the API and wants a status.
+// want calls the API and checks the response status.
 func (w *world) want(t *testing.T, status int, path, secret string) io.Reader {
 	t.Helper()
 	a := w.get("api/v1/"+path, secret)
@@ -69,7 +69,7 @@ func ask[T any](t *testing.T, w *world, path string, token agency.Issued) (v T) 
 	return v
 }
 
-// trail is what was recorded of a token, the newest first.
+// trail returns a token's audit entries, newest first.
 func (w *world) trail(t *testing.T, token agency.Issued, text string) (list []staff.Entry) {
 	must(t, staff.Walk(t.Context(), w.Hub, staff.Query{Who: token.Who(), Text: text}, func(_ string, e staff.Entry) bool {
 		list = append(list, e)

@@ -9,8 +9,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestFirstPageShowsAMonthWithSomething: while nothing is written of this month
-// the one before is shown, and what waits stands beside it.
+// The home page shows the previous month, with its pending tasks, until the current month has events.
 func TestFirstPageShowsAMonthWithSomething(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

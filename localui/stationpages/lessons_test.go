@@ -13,11 +13,11 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// aside is a practice commune that nobody enters or resets.
+// stubPractice is a Practice whose methods must not be called.
 type aside struct{ stationpages.Practice }
 
-// TestLessonsOfTheFirstMonth: in the practice commune the first page says what to do next,
-// and sees by the book what was done on the pages.
+// In the practice commune, the home page shows the next lesson and detects completed lessons
+// from the book.
 func TestLessonsOfTheFirstMonth(t *testing.T) {
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, aside{} }).WithUsers()
 	ids := w.AddFamily()

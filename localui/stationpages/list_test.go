@@ -13,8 +13,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// numbered is a list of households 1-1 to 1-n; every tenth has no number, and the odd
-// ones are in Làng Kép.
+// numbered returns a list of households 1-1 to 1-n. Every tenth has no number, and the odd ones
+// are in Làng Kép.
 func numbered(n int) *pagekit.List {
 	home := func(i int) string {
 		if i%10 == 9 {

@@ -11,9 +11,9 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// userNow is who a login is now: the book says, not the session. The number and
-// the login must be of the same user: accounts outlive a book that is put back to
-// an older state, and there the number may be given to somebody else.
+// currentUser reads a session's user from the book. The number and the login must both match,
+// because accounts survive a restore of an older book, in which the number may belong to
+// another user.
 func (s *station) userNow(ctx context.Context, number uint32, login string) (u population.User, err error) {
 	err = s.View(ctx, func(v *register.View) error {
 		p := v.User(number)
@@ -29,9 +29,9 @@ func (s *station) userNow(ctx context.Context, number uint32, login string) (u p
 	return u, err
 }
 
-// foundHead makes the first account: the head of the station. A book that has
-// users already (restored, or its accounts were lost) gives a password to one of
-// its heads instead.
+// createFirstAccount creates the account of the station's head. If the book already has users
+// (it was restored, or the accounts were lost), it sets the password of an existing head
+// instead.
 func (s *station) foundHead(ctx context.Context, f localui.FirstAccount) error {
 	var number uint32
 	var known bool

@@ -10,8 +10,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestAProvinceHasSomethingToSay: its notice stands on the first page until somebody who
-// works with the book has read it.
+// A notice from the province stays on the home page until a user with write access marks it as read.
 func TestAProvinceHasSomethingToSay(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithNotice).WithUsers()
 	page := w.Login("kiem").Get("/").Is(http.StatusOK).Has("Tập huấn &lt;mới&gt;", "<p>Mang theo sổ.</p>", "Chi cục Dân số")

@@ -22,64 +22,64 @@ import (
 	"tramxa/localui/stationpages/slippages"
 )
 
-// Options are what a station's pages need.
+// Options configures a station's pages.
 //
-// The caller serves the handler on 127.0.0.1 in the clear and on the LAN with
-// TLS (LANCertificate); a request in the clear from another machine is refused.
-// Its http.Server should have ReadHeaderTimeout 10 s, ReadTimeout 30 s,
-// IdleTimeout 2 min and MaxHeaderBytes 16 KiB; no WriteTimeout, because of the
-// websocket. Shutdown does not end websockets: cancel the server's BaseContext.
+// The caller serves the handler over plain HTTP on 127.0.0.1 and over TLS on the LAN; plain
+// requests from other machines are rejected. The http.Server should have ReadHeaderTimeout 10
+// s, ReadTimeout 30 s, IdleTimeout 2 min and MaxHeaderBytes 16 KiB, and no WriteTimeout,
+// because of the websocket. Shutdown does not close websockets: cancel the server's
+// BaseContext.
 type Options struct {
-	Province adminpages.Province // nil: no invitation is taken, and nothing is said of the keys
+	Province adminpages.Province // if nil, invitations and the key backup status are hidden
 
 	Book      pagekit.Book           // required
 	Registrar *registrar.Registrar   // required
 	Auth      *auth.Auth             // required
 	Status    func() pagekit.Status  // required; called for every page
-	Changed   func() <-chan struct{} // a channel closed at the next change of Status; nil: the pill is not live
-	SyncNow   func()                 // exchange with the hub now; nil: no button
-	// SetMetered says whether the line costs by volume; nil: it cannot be changed here.
+	Changed   func() <-chan struct{} // returns a channel closed at the next change of Status; if nil, no live updates
+	SyncNow   func()                 // starts an exchange with the hub; if nil, no button
+	// SetMetered sets whether the connection is metered. If nil, the pages cannot change it.
 	SetMetered func(metered bool) error
-	// Access keeps a look at personal data (one of pagekit's Look constants) in the
-	// access log; ref is the person or household, 0 for lists. An error refuses
-	// the page. nil: not kept.
+	// Access records an access to personal data in the access log. The kind is one of pagekit's
+	// Access constants, and ref is the person or household, or 0 for a list. If it fails, the
+	// page is not served. If nil, accesses are not logged.
 	Access func(ctx context.Context, actor uint32, look string, ref population.ID) error
-	// Seen reads who looked at persons and households out of the access log, oldest first;
-	// nil: an extract does not say.
+	// Accesses returns the logged accesses to the given persons and households, oldest first.
+	// If nil, extracts list none.
 	Seen func(ctx context.Context, of ...population.ID) ([]bookpages.Seen, error)
-	// HeadCode is the code by which paper names the book as it was at a record
-	// (journal.HeadCode); nil: paper has none.
+	// HeadCode returns the code that identifies the book as of record seq on printouts
+	// (journal.HeadCode). If nil, printouts have none.
 	HeadCode  func(seq uint64) (string, error)
-	Place     string   // what the pages call this place, e.g. "Xã Ia Grai"
-	Hosts     []string // further Host names and addresses that are this machine, lower case, without port
-	SetupCode string   // lets the first account be made from another machine; "": from this machine only
-	Practice  bool     // an invented book: every page says so
-	// PracticeOf: in the real book's pages the practice commune that can be
-	// entered, in the commune's own (Practice) itself; nil: there is none.
+	Place     string   // display name of the commune, such as "Xã Ia Grai"
+	Hosts     []string // additional host names and addresses of this machine, in lower case, without port
+	SetupCode string   // allows creating the first account from another machine; if "", only from this one
+	Practice  bool     // the book is synthetic, which every page states
+	// PracticeOf controls the practice commune. It is set for both the real book's pages and
+	// the practice commune's own, and is nil if there is no practice commune.
 	PracticeOf Practice
 	Care       adminpages.Care
-	// Lists: books are imported and lists compared on the pages; nil: they are not.
+	// Lists enables importing and comparing lists. It may be nil.
 	Lists *importpages.ListOptions
-	// Papers holds signed papers that are too large for an entry; it is never swept. nil:
-	// none are taken back.
+	// Documents stores signed documents that are too large for an entry; its files never
+	// expire. If nil, signed documents cannot be uploaded.
 	Papers *cryptfile.Drawer
-	// SignerRoots returns the certificate authorities that the province trusts; nil: none.
+	// SignerRoots returns the certificate authorities that the province trusts. If nil, none
+	// are trusted.
 	SignerRoots func() signers.Roots
-	Slips       *slip.Slips          // what collaborators hand in is typed here; nil: it is not
-	Left        adminpages.Leftovers // nil: nothing can be left over
-	Phones      *slippages.Phones    // of the collaborators; nil: none are invited
-	// SignSlip signs the slips that families take to another commune; nil: there are none,
-	// for an invented book must not reach a real one.
+	Slips       *slip.Slips          // collaborators' monthly slips; if nil, slips are disabled
+	Left        adminpages.Leftovers // may be nil
+	Phones      *slippages.Phones    // collaborators' phones; if nil, phones are disabled
+	// SignSlip signs the moving slips that families take to another commune. If nil, moving
+	// slips are disabled, as they must be for a synthetic book.
 	SignSlip func(handover.Slip) ([]byte, error)
-	Notices  *notice.Board   // of the province, for the first page; nil: none come
-	Suspense *unmatched.List // movers and doubles between communes; nil: there is no province
-	// Courier carries records and receipts as files; nil: it does not.
+	Notices  *notice.Board   // the province's notices for the home page; may be nil
+	Suspense *unmatched.List // unmatched moves and duplicates between communes; nil without a hub
+	// Courier exchanges records and receipts with the hub as files. It may be nil.
 	Courier adminpages.Courier
-	Files   adminpages.Files // nil: no files are replicated
-	// Circulars: forms and code lists that the province signed can be adopted; nil: there
-	// is no province.
+	Files   adminpages.Files // nil if no files are replicated
+	// Circulars adopts forms and code lists signed by the province. It is nil without a hub.
 	Circulars reportpages.Circulars
-	Clock     *adminpages.Clock        // nil: the time cannot be confirmed here
-	Calendar  func() calendar.Calendar // the province's deadlines and holidays; nil: none
+	Clock     *adminpages.Clock        // if nil, the pages cannot confirm the time
+	Calendar  func() calendar.Calendar // the province's deadlines and holidays; may be nil
 	Log       *slog.Logger
 }

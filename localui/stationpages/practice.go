@@ -9,19 +9,19 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Practice is the commune of invented persons beside the real book: a station of
-// its own, with the same pages, where everybody may try everything.
+// Practice controls the practice commune: a separate station with a synthetic book and the same
+// pages, in which users can try every function.
 type Practice interface {
-	// Enter lets a user of the real book in, with the same role, and returns the
-	// token of a login session there.
+	// Enter logs a user of the real book into the practice commune, with the same role, and
+	// returns the session token.
 	Enter(ctx context.Context, u population.User) (token string, err error)
-	// Reset makes the commune anew, as it was at the beginning; everybody's
-	// session there ends.
+	// Reset rebuilds the practice commune in its initial state and ends all its sessions.
 	Reset(ctx context.Context) error
 }
 
-// WithPractice serves the real book, and the practice commune to browsers that
-// have entered it. practice returns its pages, or nil while there are none.
+// WithPractice returns a handler that serves the practice commune to browsers that have entered
+// it, and book to all others. practice returns the practice commune's handler, or nil while it
+// is not running.
 func WithPractice(book http.Handler, practice func() http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, err := r.Cookie(localui.CookieName(r, true)); err == nil {
@@ -30,7 +30,7 @@ func WithPractice(book http.Handler, practice func() http.Handler) http.Handler 
 				return
 			}
 			localui.SetSession(w, r, true, "")
-			if r.Method != http.MethodGet && r.URL.Path != "/dang-xuat" { // it was meant for the practice commune
+			if r.Method != http.MethodGet && r.URL.Path != "/dang-xuat" { // do not apply a practice request to the real book
 				http.Redirect(w, r, "/", http.StatusSeeOther)
 				return
 			}
@@ -39,7 +39,7 @@ func WithPractice(book http.Handler, practice func() http.Handler) http.Handler 
 	})
 }
 
-// enterPractice leads from the real book into the practice commune.
+// enterPractice switches the browser to the practice commune.
 func (s *station) enterPractice(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	token, err := s.o.PracticeOf.Enter(r.Context(), v.User)
 	if err != nil {
@@ -50,7 +50,7 @@ func (s *station) enterPractice(w http.ResponseWriter, r *http.Request, v *local
 	return nil
 }
 
-// resetPractice makes the commune anew and leads into it again.
+// resetPractice rebuilds the practice commune and enters it again.
 func (s *station) resetPractice(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if err := s.o.PracticeOf.Reset(r.Context()); err != nil {
 		return err
@@ -58,8 +58,7 @@ func (s *station) resetPractice(w http.ResponseWriter, r *http.Request, v *local
 	return s.enterPractice(w, r, v)
 }
 
-// leavePractice leads back to the real book, where the login is still what it
-// was.
+// leavePractice switches the browser back to the real book, whose session is unchanged.
 func (s *station) leavePractice(w http.ResponseWriter, r *http.Request) {
 	if c, err := r.Cookie(s.CookieName(r)); err == nil {
 		s.Auth.Logout(c.Value)

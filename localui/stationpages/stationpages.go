@@ -81,7 +81,7 @@ func New(o Options) (http.Handler, error) {
 	if o.Phones != nil {
 		admin.PhonePost = o.Phones.Post
 	}
-	// These two calls go against the direction of the imports.
+	// These two callbacks avoid import cycles.
 	kit.LevelErrorPage, moves.ShowArrivalForm = admin.BlockedPage, entry.ArrivalForm
 	for _, pages := range []interface{ Routes() }{book, imports, territory, moves, checks, entry, admin, slips, reports, home} {
 		pages.Routes()
@@ -89,7 +89,7 @@ func New(o Options) (http.Handler, error) {
 
 	s := &station{Station: kit, o: o, admin: admin}
 	site.User, site.Found, site.Frame = s.userNow, s.foundHead, s.frameOf
-	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left from the setup
+	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left open from the setup
 	s.practiceRoutes()
 	return site.Handler(), nil
 }

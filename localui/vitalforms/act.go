@@ -1,8 +1,8 @@
-// Package vitalforms turns birth and death certificates (package vital) into the forms of the
-// station, for somebody to confirm. Page and verb share it.
+// Package vitalforms turns birth and death certificates (package vitalcert) into filled-in
+// forms for a user to confirm. Both the page and the command use it.
 //
-// Nothing is written twice. The key of a command follows from the paper, and a birth or death
-// that came into the book another way is recognised by the person and the day.
+// No event is recorded twice. The command's idempotency key derives from the certificate, and a
+// birth or death that was entered another way is recognized by person and date.
 package vitalforms
 
 import (
@@ -20,40 +20,40 @@ import (
 	"tramxa/localui"
 )
 
-// The states of an act.
+// Values of Proposal.State.
 const (
-	Ready    = "ready"    // nothing speaks against it
-	Check    = "check"    // somebody must look: Doubts say at what
-	Known    = "known"    // the book has it
-	Stranger = "stranger" // the person is not found, or is not in the commune now
-	Altered  = "altered"  // the paper is not what was signed
-	Recorded = "recorded" // just now
+	Ready    = "ready"    // can be recorded as is
+	Check    = "check"    // a user must review the Doubts
+	Known    = "known"    // the register already has the event
+	Stranger = "stranger" // the person is not found or has left the commune
+	Altered  = "altered"  // the certificate does not match its signature
+	Recorded = "recorded" // recorded by this call
 )
 
-// Act is a paper held against the book.
+// Proposal is the result of matching a certificate against the register.
 type Act struct {
 	ID     string          `json:"id"`
 	State  string          `json:"state"`
 	Paper  vitalcert.Paper `json:"paper"`
-	Person population.ID   `json:"person,omitempty"` // the mother or who died; of a known birth the child
+	Person population.ID   `json:"person,omitempty"` // the mother or the deceased; the child if the birth is already recorded
 	Doubts []string        `json:"doubts,omitempty"`
-	Seq    uint64          `json:"seq,omitempty"` // of the entry that was written from this paper
+	Seq    uint64          `json:"seq,omitempty"` // of the entry recorded from this certificate
 
-	Form    *forms.Form `json:"-"` // nil unless Ready or Check
+	Form    *forms.Form `json:"-"` // nil unless Ready or NeedsReview
 	Values  url.Values  `json:"-"` // of the form, with the command's key
 	command registrar.Command
 }
 
-// Open reports whether the act can be written.
+// Open reports whether the proposal can be recorded.
 func (a Act) Open() bool { return a.State == Ready || a.State == Check }
 
-// Registrar is *registrar.Registrar.
+// Registrar is the subset of *registrar.Registrar that Clerk uses.
 type Registrar interface {
 	Check(context.Context, uint32, registrar.Command) (registrar.Answer, error)
 	Record(context.Context, uint32, registrar.Command) (registrar.Answer, error)
 }
 
-// Clerk is a user at the book. All fields are required.
+// Clerk checks and records certificates on behalf of a user. All fields except Roots are required.
 type Clerk struct {
 	localui.Words
 	View      func(context.Context, func(*register.View) error) error
@@ -63,7 +63,7 @@ type Clerk struct {
 	Roots     signers.Roots // may be empty
 }
 
-// Look says what would become of a paper. It writes nothing.
+// Preview matches a certificate against the register and runs the rules. It writes nothing.
 func (c Clerk) Look(ctx context.Context, p vitalcert.Paper) (a Act, err error) {
 	err = c.View(ctx, func(v *register.View) error {
 		a = c.Propose(v, p)
@@ -81,8 +81,8 @@ func (c Clerk) Look(ctx context.Context, p vitalcert.Paper) (a Act, err error) {
 	return a, err
 }
 
-// Confirm writes a paper that is Ready. With a reason it also writes one that wanted a look,
-// unless a rule forbids it.
+// Confirm records a certificate that is Ready. Given a reason, it also records one that needs
+// review, unless a rule forbids it.
 func (c Clerk) Confirm(ctx context.Context, p vitalcert.Paper, reason string) (Act, error) {
 	a, err := c.Look(ctx, p)
 	if err != nil || a.command.Entries == nil || a.State == Check && reason == "" {
@@ -111,7 +111,7 @@ func (a *Act) doubt(text string) {
 	}
 }
 
-// Propose is Look without the rules.
+// Propose is like Preview but does not run the rules.
 func (c Clerk) Propose(v *register.View, p vitalcert.Paper) Act {
 	p.CheckSigner(c.Roots, c.Today)
 	a := Act{ID: p.ID(), State: Ready, Paper: p}
@@ -144,7 +144,7 @@ func (c Clerk) Propose(v *register.View, p vitalcert.Paper) Act {
 	return a
 }
 
-// inBook looks whether the book has the birth or the death.
+// checkRecorded updates a if the register already has the birth or death.
 func (c Clerk) inBook(v *register.View, a *Act, who *population.Person) {
 	if a.Paper.Kind == vitalcert.Birth {
 		if child, doubt := a.Paper.FindChild(v, who); child != nil {
@@ -180,13 +180,15 @@ func (c Clerk) doubts(a *Act, who *population.Person, sure bool) {
 	}
 }
 
-// A paper's commands have this device, and its mark with a running number below tries.
+// A certificate's command key is this device and Mark()*tries+n, where n counts the attempts
+// after annulments.
 const (
 	device = 1<<31 - 1
 	tries  = 256
 )
 
-// keyOf returns the entry that was written from a paper and stands, or else the key for one.
+// keyOf returns the key and sequence number of the live entry recorded from a certificate, or
+// else an unused key and 0.
 func keyOf(v *register.View, p vitalcert.Paper) (key registrar.Key, written uint64) {
 	for try := uint64(1); try < tries; try++ {
 		key = registrar.Key{Device: device, Seq: p.Mark()*tries + try}

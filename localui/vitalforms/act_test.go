@@ -26,7 +26,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// day is recent in any year, so no rule finds a paper late.
+// day is always recent, so that no rule reports a certificate as late.
 var day = population.DateOf(time.Now()).AddDays(-5)
 
 func sample(name string) vitalcert.Paper {
@@ -81,7 +81,7 @@ func TestAPaperIsWrittenOnce(t *testing.T) {
 	}
 	all.Wait()
 	a := b.confirm(sample("birth"), "again", vitalforms.Known, "")
-	b.confirm(sample("claim"), "again", vitalforms.Known, "") // the same child on another paper
+	b.confirm(sample("claim"), "again", vitalforms.Known, "") // the same child on another certificate
 	must(0, b.View(t.Context(), func(v *register.View) error {
 		e := v.Written(a.Seq).(population.Birth)
 		if v.Newest() != 4 || e.Child.Name != "Siu Ánh" || e.Child.Born != day || e.Weight != 3100 || e.Order != 1 || e.Place != 4 ||

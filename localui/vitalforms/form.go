@@ -13,7 +13,7 @@ import (
 	"tramxa/localui"
 )
 
-// fill fills the form as an officer would from the paper, and reads it.
+// fill fills in the form from the certificate and parses it into entries.
 func (c Clerk) fill(v *register.View, a *Act, who *population.Person) {
 	p, slug, note := a.Paper, "chet", "Theo giấy báo tử điện tử"
 	if p.Kind == vitalcert.Birth {
@@ -37,7 +37,7 @@ func (c Clerk) fill(v *register.View, a *Act, who *population.Person) {
 }
 
 func fillBirth(values url.Values, p vitalcert.Paper, sub *forms.Subject, mother *population.Person) {
-	if values.Get("child.mother") != mother.ID.String() { // what the form proposed is of another woman
+	if values.Get("child.mother") != mother.ID.String() { // the form's defaults are for another woman
 		values.Set("order", "")
 		values.Set("child.relation", "")
 	}
@@ -50,14 +50,14 @@ func fillBirth(values url.Values, p vitalcert.Paper, sub *forms.Subject, mother 
 			values.Set(path, strconv.Itoa(n))
 		}
 	}
-	// The form proposes her husband. He stays only if the paper names him.
+	// The form defaults to the mother's husband. Keep him only if the certificate names him.
 	id, _ := population.ParseID(values.Get("child.father"))
 	if father := sub.V.Person(id); father == nil || !vitalcert.SameName(father.Name, p.Child.Father) {
 		values.Set("child.father", "")
 	}
 }
 
-// Signed says what is known of a signature, and no more.
+// SignatureText returns a localized description of a certificate's signature status.
 func Signed(w localui.Words, s vitalcert.Signature) string {
 	key := map[string]string{vitalcert.Intact: "vital.intact", vitalcert.Unsigned: "vital.unsigned", vitalcert.Unchecked: "vital.unchecked", vitalcert.Altered: "vital.changed"}[s.State]
 	text := w.Text(key, "print", s.Fingerprint[:min(len(s.Fingerprint), 16)], "signer", s.Signer, "issuer", s.Issuer)
@@ -67,7 +67,7 @@ func Signed(w localui.Words, s vitalcert.Signature) string {
 	return text
 }
 
-// Unreadable says what to do about a file that vital.Read has refused.
+// FileErrorText returns a localized message for an error from vitalcert.Read.
 func Unreadable(w localui.Words, name string, err error) string {
 	var inner vitalcert.FileError
 	if errors.As(err, &inner) {

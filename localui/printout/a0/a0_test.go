@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "write the golden text anew")
 
 var place = a0.Place{Commune: "Xã Ia Grai", Hamlet: "Làng Blang 2", Area: "12", Collaborator: "Rơ Châm H'Blơ̆"}
 
-// households are one of each kind that looks different.
+// households returns one household for each layout variant.
 func households() []a0.Household {
 	kpa := func(n int, name, relation, sex, born string) a0.Person {
 		return a0.Person{Number: "DN46464123456" + string(rune('0'+n)) + "8", Name: name, Relation: relation, Sex: sex, Born: born, Ethnicity: "Gia Rai",
@@ -73,8 +73,7 @@ func TestSameBookSameBytes(t *testing.T) {
 	}
 }
 
-// TestSheetsSayWhatTheBookSays compares the text of the sheets with the golden one.
-// TRAMXA_SHOTS names the folder where they are left to be looked at.
+// TestSheetTextMatchesGolden saves the PDF in TRAMXA_SHOTS if that is set.
 func TestSheetsSayWhatTheBookSays(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")

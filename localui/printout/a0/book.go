@@ -8,14 +8,14 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Options are the same on all sheets.
+// Options holds the settings common to all sheets.
 type Options struct {
-	Year  int    // a year of the book; its five years stand in part II
-	Foot  string // stands at the foot of each sheet
-	Since string // lines marked as new are so since this day; "" none is
+	Year  int    // any year of the five that part II covers
+	Foot  string // text at the bottom of each sheet
+	Since string // date since which marked rows are new; "" if none are marked
 }
 
-// Book is the document being written.
+// Book writes one PDF document.
 type Book struct {
 	o      Options
 	doc    *pdf.Document
@@ -23,17 +23,17 @@ type Book struct {
 	sheets int
 }
 
-// New begins a document in w.
+// New starts a document that is written to w.
 func New(w io.Writer, o Options) *Book {
 	b := &Book{o: o, doc: pdf.New(w, "Sổ A0")}
 	b.form = b.doc.Stamp(pageWidth, pageHeight, func(c *pdf.Canvas) { drawForm(c, FirstYear(o.Year)) })
 	return b
 }
 
-// Sheets is how many sheets are drawn.
+// Sheets returns the number of pages drawn so far.
 func (b *Book) Sheets() int { return b.sheets }
 
-// Close ends the document; without a sheet it is an error.
+// Close finishes the document. It returns an error if no page was drawn.
 func (b *Book) Close() error { return b.doc.Close() }
 
 // Add draws the sheets of a household.
@@ -55,7 +55,7 @@ func (b *Book) Add(h Household) error {
 	return nil
 }
 
-// page draws a sheet with its foot.
+// page draws a page and its footer.
 func (b *Book) page(draw func(*pdf.Canvas)) error {
 	b.sheets++
 	return b.doc.Page(pageWidth, pageHeight, func(c *pdf.Canvas) {
@@ -73,20 +73,20 @@ func (b *Book) foot(c *pdf.Canvas) {
 	c.Right(pdf.Regular, 8, right, footLine, "Trang "+strconv.Itoa(b.sheets))
 }
 
-// Lines of one sheet.
+// Rows per sheet.
 const (
 	people  = 7
 	births  = 3
 	changes = 7
 )
 
-// sheets is how many the household needs; one at least.
+// sheets returns the number of sheets that h needs, at least one.
 func (h *Household) sheets() int {
 	need := func(n, room int) int { return (n + room - 1) / room }
 	return max(1, need(len(h.People), people), len(h.Wives), need(len(h.Births), births), need(len(h.Changes), changes))
 }
 
-// part is what of a list stands on sheet i.
+// part returns the elements of list that go on sheet i.
 func part[T any](list []T, i, room int) []T {
 	from := min(i*room, len(list))
 	return list[from:min(from+room, len(list))]

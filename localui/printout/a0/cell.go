@@ -10,12 +10,12 @@ const (
 )
 
 const (
-	smallest = 6.0  // points; below it an old printer makes grey of it
-	leading  = 0.38 // millimetres from line to line, for each point
+	smallest = 6.0  // points; smaller type is illegible on old printers
+	leading  = 0.38 // line spacing in millimeters per point
 )
 
-// cell sets a text within a rectangle: in as many lines as have room, in smaller
-// letters where it must be. What has no room even so ends in "…".
+// cell draws text in a rectangle, wrapping it and shrinking the font as needed. Text that still
+// does not fit is truncated with "…".
 func cell(c *pdf.Canvas, f pdf.Face, size, x, y, w, h float64, a align, text string) {
 	if text == "" {
 		return

@@ -6,26 +6,25 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Cover is what stands before the households of an area (địa bàn): the cover of the
-// book, and the list of its streets.
+// Cover is the data for an area's cover page and list of streets.
 type Cover struct {
 	Place
-	From, To string // hộ số of the first and the last household
+	From, To string // first and last household number
 	Homes    int
 	Streets  []Street
 }
 
-// Street is a line of the list: households one after the other at one place.
+// Street is a row of the street list: consecutive households at one location.
 type Street struct {
 	Parts    [4]string // thôn or phố, xóm or ngõ, ngách, hẻm
-	From, To string    // hộ số
+	From, To string    // household numbers
 	Homes    int
 }
 
 const (
 	streetsTop = 31
 	streetsRow = 7.5
-	streets    = 21 // lines of one sheet
+	streets    = 21 // rows per sheet
 )
 
 var streetColumns = []column{{"TT", 12}, {"Thôn, phố", 70}, {"Xóm, ngõ", 54}, {"Ngách", 40}, {"Hẻm", 40}, {"Số hộ", 19}, {"Từ hộ số", 20}, {"Đến hộ số", 20}}
@@ -55,7 +54,7 @@ func (o *Cover) title(c *pdf.Canvas, firstYear int) {
 	}
 }
 
-// large is a field in the letters of the cover.
+// large draws a labeled field in the cover's font size.
 func large(c *pdf.Canvas, x, y, w float64, label, value string) {
 	const size = 13
 	c.Text(pdf.Regular, size, x, y, label)
@@ -67,7 +66,7 @@ func large(c *pdf.Canvas, x, y, w float64, label, value string) {
 	cell(c, pdf.Bold, size, at, y-5, x+w-at, 7, start, value)
 }
 
-// list draws a sheet of the list, from the line i on.
+// list draws one page of the street list, starting at row i.
 func (o *Cover) list(c *pdf.Canvas, i int) {
 	c.Text(pdf.Bold, 11, left, 11, "BẢNG KÊ ĐỊA BÀN")
 	o.Place.draw(c)

@@ -1,9 +1,7 @@
-// Package a0 draws the sheets of the A0 book (Sổ ghi chép ban đầu về dân số) as a
-// PDF, one household after the other, into a stream.
+// Package a0 streams the A0 household register (Sổ ghi chép ban đầu về dân số) as a PDF.
 //
-// It gets words and draws them: who may see them, and from which register they
-// come, is known to those who ask. A sheet is a landscape A4 page with the three
-// parts of the paper book: I who lives there, II contraception month by month, III
-// what changed. Before the households of an area may stand its cover and the list of
-// its streets. A household that needs more room goes on, on sheets 100.1, 100.2 …
+// It only draws the text that it is given; callers read the register and check permissions. A
+// sheet is a landscape A4 page with three parts: I members, II contraception by month, III
+// changes. An area's households may be preceded by a cover and a list of streets. A household
+// that does not fit continues on sheets numbered 100.1, 100.2 and so on.
 package a0

@@ -6,8 +6,7 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// A landscape A4 page, in millimetres. There is more room on the left, where the
-// book is bound.
+// A landscape A4 page in millimeters, with a wider left margin for binding.
 const (
 	pageWidth, pageHeight = 297, 210
 	left, right           = 15, 290
@@ -33,7 +32,7 @@ const (
 	changesRow  = 6.8
 )
 
-// column is a column of a table: its head and its width.
+// column is a table column's heading and width.
 type column struct {
 	head  string
 	width float64
@@ -51,7 +50,7 @@ const (
 	thick = 0.35
 )
 
-// drawForm draws what is printed on the empty sheet.
+// drawForm draws the blank form.
 func drawForm(c *pdf.Canvas, firstYear int) {
 	c.Text(pdf.Bold, 11, left, 11, "SỔ GHI CHÉP BAN ĐẦU VỀ DÂN SỐ (SỔ A0/CTV) "+strconv.Itoa(firstYear)+"–"+strconv.Itoa(firstYear+years-1))
 	c.Right(pdf.Regular, 11, right-34, 11.5, "Hộ số:")
@@ -97,7 +96,7 @@ func drawForm(c *pdf.Canvas, firstYear int) {
 
 func title(c *pdf.Canvas, x, y float64, text string) { c.Text(pdf.Bold, 9.5, x, y, text) }
 
-// table draws the heads and the lines of an empty table.
+// table draws the headings and rules of an empty table.
 func table(c *pdf.Canvas, x, y, head, row float64, rows int, columns []column) {
 	width, bottom := 0.0, y+head+float64(rows)*row
 	for i, col := range columns {
@@ -106,7 +105,7 @@ func table(c *pdf.Canvas, x, y, head, row float64, rows int, columns []column) {
 		}
 		room := head
 		if head == peopleHead {
-			room -= 2.5 // the number of the column stands below
+			room -= 2.5 // leave space for the column number
 		}
 		cell(c, pdf.Bold, 8, x+width, y, col.width, room, middle, col.head)
 		width += col.width

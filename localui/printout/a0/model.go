@@ -2,7 +2,8 @@ package a0
 
 import "tramxa/appliance/population"
 
-// Place is where a household belongs; what is empty is left open for the pen.
+// Place is a household's location and collaborator. Empty fields are printed as blanks to fill
+// in by hand.
 type Place struct {
 	Commune      string
 	Hamlet       string
@@ -10,21 +11,21 @@ type Place struct {
 	Collaborator string
 }
 
-// Household is what stands on its sheets. The zero Household is a blank sheet.
+// Household is the content of a household's sheets. The zero Household is a blank sheet.
 type Household struct {
 	Place
 	Number  population.HouseholdNumber
-	Taken   uint8  // sheets up to this one with the same number are other households'
-	Old     string // the number in the book before
+	Taken   uint8  // sheet suffixes up to this one belong to other households with the same number
+	Old     string // number in the previous register
 	Address string
-	Closed  bool // it has left as a whole: a stroke goes over the sheet
+	Closed  bool // the whole household has left; the sheet is struck through
 	People  []Person
 	Wives   []Wife
 	Births  []Birth
 	Changes []Change
 }
 
-// Person is a line of part I.
+// Person is a row of part I.
 type Person struct {
 	Line      int    // column 1; 0 means the position in Household.People
 	Number    string // column 2: mã đối tượng
@@ -37,39 +38,39 @@ type Person struct {
 	Marital   string
 	Residence string
 	Left      bool // has left or died: the line is struck through
-	New       bool // changed since the day asked for
+	New       bool // changed since Options.Since
 }
 
-// Wife is a woman of whom part II keeps the methods; each has a sheet.
+// Wife is a woman whose contraception is tracked in part II. Each needs her own sheet.
 type Wife struct {
 	Name  string
 	Born  string // year
 	Since string // month and year in which the method began
-	// Methods has the code of each month of the book's five years, January of the
-	// first year first. What is empty is left open for the pen.
+	// Methods holds the method code for each year and month of the book's five years. Empty
+	// codes are left blank.
 	Methods [years][12]string
 }
 
-// Birth is a line of the children born, in part III.
+// Birth is a row of the table of births in part III.
 type Birth struct {
 	Name     string
 	Born     string
 	Place    string
-	Order    string // con thứ mấy
+	Order    string // birth order
 	Screened string // day of the newborn screening
 	New      bool
 }
 
-// Change is a line of what else changed, in part III.
+// Change is a row of the table of other changes in part III.
 type Change struct {
 	Date string
 	What string
 	New  bool
 }
 
-// years is how long a book lasts.
+// years is the number of years that a book covers.
 const years = 5
 
-// FirstYear is the first year of the book in which a year stands: books begin in
-// 2021, 2026, 2031 …
+// FirstYear returns the first year of the five-year book that covers year. Books start in 2021,
+// 2026, 2031 and so on.
 func FirstYear(year int) int { return year - (year-1)%years }

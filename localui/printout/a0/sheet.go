@@ -11,14 +11,14 @@ import (
 type sheet struct {
 	*Household
 	number  string
-	first   int // lines of part I on the sheets before
+	first   int // rows of part I on earlier sheets
 	people  []Person
 	wife    []Wife // one, or none
 	births  []Birth
 	changes []Change
 }
 
-// draw writes on the printed form.
+// draw fills in the form.
 func (s *sheet) draw(c *pdf.Canvas) {
 	cell(c, pdf.Bold, 15, right-32, 5.5, 32, 8.5, middle, s.number)
 	s.Place.draw(c)
@@ -51,7 +51,7 @@ func (s *sheet) draw(c *pdf.Canvas) {
 	}
 }
 
-// draw says where a sheet belongs.
+// draw draws the location line.
 func (p *Place) draw(c *pdf.Canvas) {
 	x := float64(left)
 	for _, f := range []struct {
@@ -80,8 +80,7 @@ func (s *sheet) drawMethods(c *pdf.Canvas) {
 	}
 }
 
-// field writes a label and its value on a line, which stands open for the pen
-// where nothing is known.
+// field draws a label and its value, or a blank line if value is empty.
 func field(c *pdf.Canvas, x, y, w float64, label, value string) {
 	const size = 9
 	c.Text(pdf.Regular, size, x, y, label)
@@ -93,7 +92,7 @@ func field(c *pdf.Canvas, x, y, w float64, label, value string) {
 	cell(c, pdf.Bold, size, from-0.8, y-3.6, x+w-from+1.6, 5, start, value)
 }
 
-// row fills a line of a table.
+// row fills in a table row.
 func row(c *pdf.Canvas, x, y, h float64, columns []column, values ...string) {
 	for i, v := range values {
 		a := start
@@ -105,7 +104,7 @@ func row(c *pdf.Canvas, x, y, h float64, columns []column, values ...string) {
 	}
 }
 
-// mark shows beside a line that it is new.
+// mark draws a dot next to a new row.
 func mark(c *pdf.Canvas, x, y, h float64, isNew bool) {
 	if isNew {
 		c.Right(pdf.Bold, 14, x-0.6, y+h/2+1.7, "•")

@@ -16,7 +16,7 @@ import (
 	"tramxa/localui/printout/dsx"
 )
 
-// paper is a report whose numbers are all different.
+// paper returns a report in which all numbers differ.
 func paper(t *testing.T, form string, from, to population.Period) *dsx.Paper {
 	t.Helper()
 	layouts, err := report.Layouts()
@@ -38,9 +38,8 @@ func paper(t *testing.T, form string, from, to population.Period) *dsx.Paper {
 		Foot: "Sổ đến bản ghi 1042, mã 135-1042-7KQ2MA3X"}
 }
 
-// TestPapersHaveEveryLine: each line of a form stands on the paper once, with its number,
-// and the signatures on the last page. TRAMXA_SHOTS names the folder where the papers are
-// left to be looked at.
+// TestDocumentsHaveEveryRow checks that each row is printed once with its number, and the
+// signatures on the last page. It saves the PDFs in TRAMXA_SHOTS if that is set.
 func TestPapersHaveEveryLine(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")

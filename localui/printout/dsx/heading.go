@@ -7,11 +7,10 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// heading draws what stands above the table and returns where that ends. Without a
-// canvas it only measures.
+// heading draws everything above the table and returns its bottom. If c is nil it only measures.
 func (p *Paper) heading(c *pdf.Canvas) float64 {
 	title := p.title()
-	const after = top + 25 // of office, state and date
+	const after = top + 25 // bottom of the office, national heading and date
 	y := float64(after)
 	if c != nil {
 		p.office(c)
@@ -35,11 +34,11 @@ func (p *Paper) heading(c *pdf.Canvas) float64 {
 	return p.notes(c, y) + 4
 }
 
-// notes draws place and completeness below y and returns where that ends. The names of 168
-// communes, twice, fit the first page.
+// notes draws the report's notes on scope and completeness below y and returns their bottom.
+// The names of 168 communes fit the first page twice.
 func (p *Paper) notes(c *pdf.Canvas, y float64) float64 {
 	for _, n := range p.Report.Notes() {
-		if n.Key == "period" { // the title has it
+		if n.Key == "period" { // already in the title
 			continue
 		}
 		size := 11.0
@@ -71,7 +70,7 @@ func (p *Paper) title() []string {
 	return lines
 }
 
-// office is who writes, with a line below that is shorter than the name.
+// office draws the issuing office and the document number.
 func (p *Paper) office(c *pdf.Canvas) {
 	y := float64(top)
 	if p.Parent != "" {
@@ -94,7 +93,7 @@ func (p *Paper) office(c *pdf.Canvas) {
 	c.Center(pdf.Regular, 13, leftMiddle, max(y+2, top+17), "Số: "+number)
 }
 
-// state is the name of the state with its motto, which is underlined.
+// nationalHeading draws the country's name and motto.
 func state(c *pdf.Canvas) {
 	const motto = "Độc lập - Tự do - Hạnh phúc"
 	c.Center(pdf.Bold, 12, rightMiddle, top, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM")
@@ -103,12 +102,12 @@ func state(c *pdf.Canvas) {
 	c.Line(rightMiddle-half, top+7.3, rightMiddle+half, top+7.3, thin)
 }
 
-// day is where and when it is signed; by hand when that is not known.
+// day returns the place and date of signing, with blanks for unknown parts.
 func (p *Paper) day() string {
 	day := "ngày ..... tháng ..... năm ........."
 	if p.Date.Exact() {
 		month := fmt.Sprintf("%d", p.Date.Month)
-		if p.Date.Month < 3 { // so that nobody makes 11 or 12 of it
+		if p.Date.Month < 3 { // so that it cannot be altered to 11 or 12
 			month = "0" + month
 		}
 		day = fmt.Sprintf("ngày %02d tháng %s năm %d", p.Date.Day, month, p.Date.Year)
@@ -119,8 +118,8 @@ func (p *Paper) day() string {
 	return p.Town + ", " + day
 }
 
-// signatures draws who signs and who gets the report, and returns its height. Without a
-// canvas it only measures.
+// signatures draws the signature blocks and recipients and returns their height. If c is nil it
+// only measures.
 func (p *Paper) signatures(c *pdf.Canvas, y float64) float64 {
 	height := 42 + titleLeading*float64(len(p.headTitle())-1)
 	receivers := float64(5 + 5*len(p.To))
@@ -161,7 +160,7 @@ func (p *Paper) headSignature(c *pdf.Canvas, y float64) {
 	c.Center(pdf.Bold, 13, rightMiddle, y+27+titleLeading*float64(len(lines)-1), p.Head)
 }
 
-// receivers draws who gets the paper.
+// recipients draws the list of recipients.
 func (p *Paper) receivers(c *pdf.Canvas, y float64) {
 	if len(p.To) == 0 {
 		return

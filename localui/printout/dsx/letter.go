@@ -8,19 +8,19 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Letter is the text that goes with a report: an office's paper by Nghị định 30 with
-// sections instead of a table. Heading, receivers and foot are those of the Paper.
+// Letter is a report's cover letter: an official document with text sections instead of a
+// table. Heading, recipients and footer come from the Document.
 type Letter struct {
 	Paper
 	Sections []Section
 }
 
-// Section belongs to a part of the letter, and has a title if the part has several. Its
-// text is a paragraph a line; without any it is left out. Parts and sections are numbered
-// as they come.
+// Section is a section of a Letter. Part is the heading of the part that it belongs to, and
+// Title is set if that part has several sections. Text has one paragraph per line. Empty
+// sections are omitted, and the rest are numbered in order.
 type Section struct{ Part, Title, Text string }
 
-// A letter is set in 13 points. Lines are 6 mm apart, and a paragraph begins 10 mm in.
+// Letters use 13-point type, 6 mm line spacing and a 10 mm paragraph indent.
 const (
 	letterSize, letterLeading = 13, 6.0
 	indent                    = 10
@@ -30,10 +30,10 @@ type textLine struct {
 	x    float64
 	face pdf.Face
 	text string
-	keep bool // with the next one, on one page
+	keep bool // keep on the same page as the next line
 }
 
-// Write writes the PDF.
+// Write writes the letter to w as a PDF.
 func (l *Letter) Write(w io.Writer) error {
 	doc := pdf.New(w, "Báo cáo "+l.months())
 	lines := l.lines()
@@ -61,7 +61,7 @@ func (l *Letter) Write(w io.Writer) error {
 	return doc.Close()
 }
 
-// heading draws what stands above the text and returns where it ends.
+// heading draws everything above the text and returns its bottom.
 func (l *Letter) heading(c *pdf.Canvas) float64 {
 	l.office(c)
 	state(c)
@@ -102,7 +102,7 @@ func (l *Letter) lines() (list []textLine) {
 	return list
 }
 
-// wrapIndented breaks a paragraph whose first line begins further in.
+// wrapIndented wraps a paragraph and indents its first line.
 func wrapIndented(text string) (list []textLine) {
 	words := strings.Fields(text)
 	x := float64(left + indent)
@@ -111,7 +111,7 @@ func wrapIndented(text string) (list []textLine) {
 		for n < len(words) && pdf.Regular.Width(letterSize, strings.Join(words[:n+1], " ")) <= right-x {
 			n++
 		}
-		for _, part := range pdf.Wrap(pdf.Regular, letterSize, right-x, strings.Join(words[:n], " ")) { // more than one of a word that is too long
+		for _, part := range pdf.Wrap(pdf.Regular, letterSize, right-x, strings.Join(words[:n], " ")) { // splits an overlong word
 			list = append(list, textLine{x: x, text: part})
 		}
 		words, x = words[n:], left
@@ -119,8 +119,8 @@ func wrapIndented(text string) (list []textLine) {
 	return list
 }
 
-// pages divides the lines. A title stands above some of its text, and the signature below
-// at least two lines.
+// pages splits the lines into pages. It keeps titles with their text, and the signature with at
+// least two lines.
 func (l *Letter) pages(lines []textLine) (pages [][]textLine) {
 	y, from := float64(top+letterTop), 0
 	for i := range lines {
@@ -141,7 +141,7 @@ func (l *Letter) pages(lines []textLine) (pages [][]textLine) {
 	return append(pages, lines[from:])
 }
 
-// signature draws who gets the letter, and who signs it.
+// signature draws the signature block and recipients.
 func (l *Letter) signature(c *pdf.Canvas, y float64) {
 	y += 10
 	l.headSignature(c, y)

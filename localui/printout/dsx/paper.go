@@ -9,17 +9,17 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Paper is a report with what stands around it on paper.
+// Document is a report with the heading and signature details for printing.
 type Paper struct {
 	Report *report.Report
-	Parent string // the office above, "" is left out
-	Office string // whose report it is
-	Number string // of the paper in the office's book; "": written in by hand
-	Town   string // where it is signed, "Ia Grai"
+	Parent string // parent office; omitted if ""
+	Office string // issuing office
+	Number string // document number; "" leaves a blank
+	Town   string // place of signing, such as "Ia Grai"
 	Date   population.Date
-	Issue  int    // 2 and more are said
-	Draft  bool   // it may still change, and says so
-	Maker  string // name of who made it; "" room for it
+	Issue  int    // issue number; printed if above 1
+	Draft  bool   // marks the figures as provisional
+	Maker  string // name of the preparer; "" leaves a blank
 	Head   string // name of the head of the station
 	Title  string // of the head; "" is DefaultTitle, and a slash starts a new line
 	To     []string
@@ -28,10 +28,10 @@ type Paper struct {
 	province bool
 }
 
-// DefaultTitle is the title of who signs a station's reports unless the station sets another.
+// DefaultTitle is the signer's title unless the station sets another.
 const DefaultTitle = "Trưởng trạm y tế"
 
-// OfProvince is the paper of a sum of communes, which has a Cover.
+// ProvinceDocument returns the Document for a report that sums several communes. r.Cover must be set.
 func OfProvince(r *report.Report, office string) *Paper {
 	return &Paper{Report: r, Office: office, Draft: len(r.Cover.Missing) > 0, province: true}
 }
@@ -42,11 +42,11 @@ const (
 	left, right           = 30, 195
 	top, bottom           = 20, 275
 	footLine              = 287
-	leftMiddle            = left + 34  // of the half with the office's name
-	rightMiddle           = right - 47 // of the half with the name of the state
+	leftMiddle            = left + 34  // center of the office heading
+	rightMiddle           = right - 47 // center of the national heading
 )
 
-// Write writes the PDF.
+// Write writes the report to w as a PDF.
 func (p *Paper) Write(w io.Writer) error {
 	doc := pdf.New(w, p.Report.Form+" "+p.months())
 	doc.Verbatim = p.Report.Signed != nil && p.Report.Signed.Legacy
@@ -74,7 +74,7 @@ func (p *Paper) Write(w io.Writer) error {
 	return doc.Close()
 }
 
-// pages divides the lines. The signatures stand below at least two of them.
+// pages splits the rows into pages. It keeps the signatures with at least two rows.
 func (p *Paper) pages(lines []line) (pages [][]line) {
 	y, from := p.heading(nil)+headHeight, 0
 	for i, l := range lines {
@@ -90,7 +90,7 @@ func (p *Paper) pages(lines []line) (pages [][]line) {
 	return append(pages, lines[from:])
 }
 
-// months says of when the report is, as offices do.
+// months returns the report's period in official Vietnamese wording.
 func (p *Paper) months() string {
 	m := report.Months{From: p.Report.From, To: p.Report.To}
 	switch m.Form() {

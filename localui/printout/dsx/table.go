@@ -10,13 +10,13 @@ import (
 const (
 	thin, thick = 0.15, 0.3
 	headHeight  = 11
-	size        = 12  // of the letters
-	leading     = 4.9 // from line to line
+	size        = 12  // font size
+	leading     = 4.9 // line spacing
 
 	remarkSize, remarkLeading = 8, 3.2
 )
 
-// columns are those of the form, as wide as a page.
+// columns are the form's columns. They fill the page width.
 var columns = []struct {
 	head  string
 	width float64
@@ -25,13 +25,13 @@ var columns = []struct {
 // line is one line of the form.
 type line struct {
 	cells  [4]string // all columns but the remarks
-	text   []string  // of the second, as it is wrapped
+	text   []string  // the second column, wrapped
 	remark []string  // wrapped
 	face   pdf.Face
 	height float64
 }
 
-// section begins a part of the form: "IV. NÂNG CAO …".
+// section matches the heading of a part of the form, such as "IV. NÂNG CAO …".
 var section = regexp.MustCompile(`^([IVX]+)\. (.+)`)
 
 func (p *Paper) lines() []line {
@@ -52,12 +52,12 @@ func (p *Paper) lines() []line {
 	return list
 }
 
-// table draws lines with the heads above them, and returns where it ends.
+// table draws the column headings and rows and returns the table's bottom.
 func (p *Paper) table(c *pdf.Canvas, y float64, lines []line) float64 {
 	from := y
 	x := float64(left)
 	for i, col := range columns {
-		if p.Report.Cover != nil { // it names the place
+		if p.Report.Cover != nil { // the notes name the scope instead
 			col.head = strings.TrimSuffix(col.head, " (toàn xã)")
 		}
 		head := pdf.Wrap(pdf.Bold, 11, col.width-2, col.head)

@@ -1,4 +1,4 @@
-// Package p0form draws the collaborators' monthly slip (phiếu thu tin, P0/CTV) as a PDF:
-// eleven tables on landscape pages, with what was typed or with lines to write on. It gets
-// texts and draws them; it refuses to know what a column means.
+// Package p0form renders the collaborators' monthly slip (phiếu thu tin, P0/CTV) as a PDF:
+// eleven tables on landscape pages, filled in or blank. Callers supply all titles, columns and
+// rows as text.
 package p0form

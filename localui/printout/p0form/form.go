@@ -7,14 +7,14 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// Slip is one collaborator's month.
+// Slip is the content of one collaborator's slip for one month.
 type Slip struct {
 	Commune, Area, Collaborator string
 	Month                       string
 	Tables                      []Table
 }
 
-// Table is one table of the slip. Rows are written first, then Blank lines to write on.
+// Table is one table of a slip. Its Rows are followed by Blank empty rows.
 type Table struct {
 	Title   string
 	Columns []Column
@@ -22,7 +22,7 @@ type Table struct {
 	Blank   int
 }
 
-// Column is as wide as its share of all.
+// Column is a table column. Its width is proportional to Share.
 type Column struct {
 	Head  string
 	Share float64
@@ -40,8 +40,8 @@ const (
 	titleHeight           = 8
 )
 
-// Write draws slips one after the other; each begins on a page of its own. foot stands on
-// every page.
+// Write writes the slips to w as one PDF. Each slip starts on a new page, and foot is the
+// footer of every page.
 func Write(w io.Writer, foot string, slips ...Slip) error {
 	doc := pdf.New(w, "P0/CTV")
 	for _, s := range slips {
@@ -80,14 +80,13 @@ func (s *Slip) heading(c *pdf.Canvas) {
 	c.Text(pdf.Regular, 11, left, top+18, s.Area+"     Cộng tác viên: "+who)
 }
 
-// block is a piece of a page: the heads of a table, a line of it, or the place for
-// signatures.
+// block is an unbreakable part of a page: a table heading, a row, or the signatures.
 type block struct {
 	height, y float64
 	paint     func(c *pdf.Canvas, y float64)
 }
 
-// pages divides the tables. One that goes on gets its heads again.
+// pages splits the tables into pages, repeating the heading of a continued table.
 func (s *Slip) pages() (pages [][]block) {
 	y := float64(top + headingHeight)
 	var page []block

@@ -14,8 +14,8 @@ import (
 	"tramxa/localui/printout/p0form"
 )
 
-// TestSlipOnPaper: every row stands on the paper once, a table that goes on has its heads
-// on each page, and the same slip is the same paper.
+// TestSlipPDF checks that each row is printed once, continued tables repeat their headings, and
+// the output is deterministic.
 func TestSlipOnPaper(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")

@@ -9,7 +9,7 @@ import (
 
 const thin = 0.15
 
-// widths shares the page among the columns.
+// widths divides the page width among the columns.
 func (t *Table) widths() []float64 {
 	sum := 0.0
 	for _, c := range t.Columns {
@@ -22,7 +22,7 @@ func (t *Table) widths() []float64 {
 	return widths
 }
 
-// head is the title of a table with the heads of its columns.
+// head returns a table's title and column headings.
 func (t *Table) head(no int, widths []float64) block {
 	wrapped := make([][]string, len(t.Columns))
 	most := 1
@@ -47,8 +47,7 @@ func (t *Table) head(no int, widths []float64) block {
 	}}
 }
 
-// lines are the rows of a table and the empty ones behind them; at least one, so that the
-// table is closed.
+// lines returns a table's filled and blank rows, at least one.
 func (t *Table) lines(widths []float64) (lines []block) {
 	for i, row := range t.Rows {
 		lines = append(lines, written(i+1, row, widths))
@@ -84,7 +83,7 @@ func cells(no int, high float64, texts [][]string, widths []float64) block {
 	}}
 }
 
-// signatures are those of who made the slip and of who checked it.
+// signatures returns the signature block for the collaborator and the officer.
 func signatures() block {
 	return block{height: 36, paint: func(c *pdf.Canvas, y float64) {
 		c.Slanted(pdf.Regular, 10, right-75, y+6, "Ngày ..... tháng ..... năm .........")

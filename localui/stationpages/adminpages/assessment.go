@@ -11,16 +11,16 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// assessmentBody is the sheet that the law on personal data asks for: what is processed,
-// for what, and how it is guarded. The program fills in what it knows; people tick the rest
-// on paper once a year.
+// assessmentBody is the data of the yearly assessment that the personal data law requires:
+// which data is processed, why, and how it is protected. The station fills in Facts; the staff
+// tick the rest on paper.
 type assessmentBody struct {
 	Date  string
 	Facts []pagekit.Fact
-	Asks  []string // what only people can say
+	Asks  []string // checklist items for the staff
 }
 
-// assessmentAsks are the keys of what people look after.
+// assessmentChecklist holds the locale keys of the checklist items.
 var assessmentAsks = [...]string{"assess.ask.room", "assess.ask.password", "assess.ask.paper", "assess.ask.stick", "assess.ask.left", "assess.ask.phone", "assess.ask.lists", "assess.ask.told"}
 
 func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -83,7 +83,7 @@ func usersByRole(w localui.Words, book *register.View) string {
 	return strings.Join(parts, " · ")
 }
 
-// casesOfTheYear counts the requests and incidents of the last twelve months.
+// casesOfTheYear summarizes the data requests and incidents of the last twelve months.
 func (s *Pages) casesOfTheYear(w localui.Words, book *register.View) string {
 	requests, incidents, late := 0, 0, 0
 	for _, c := range book.Cases() {

@@ -24,7 +24,7 @@ func (s *Pages) caseRoutes() {
 	s.Handle("GET "+pagekit.CasesPath+"/kiem-tra", pagekit.RolesWrite, s.assessment)
 }
 
-// Codes of what a case is (codelist.Case) and of the step that begins and ends it
+// Codes of the kinds of case (codelist.Case) and of the steps that open and close a case
 // (codelist.CaseStep).
 const (
 	caseRequest  population.Code = 1
@@ -35,8 +35,9 @@ const (
 	stepClosed   population.Code = 5
 )
 
-// dueAfter is by when a step must be followed by the next: a request is answered within
-// two working days, and the ministry hears of an incident within 72 hours.
+// dueAfter returns the deadline for the next step of a case, or the zero date if there is none.
+// A request must be answered within two working days, and an incident reported to the ministry
+// within 72 hours.
 func dueAfter(what, step population.Code, date population.Date, province calendar.Calendar) population.Date {
 	if step != stepReceived {
 		return population.Date{}
@@ -50,16 +51,17 @@ func dueAfter(what, step population.Code, date population.Date, province calenda
 	return population.Date{}
 }
 
-// casesBody is the page of the registers that the law on personal data asks for.
+// casesBody is the data of the page that lists data requests and incidents, as the personal
+// data law requires.
 type casesBody struct {
 	Cases  []caseLine
 	Whats  []localui.OptionView
 	Steps  []localui.OptionView
 	Today  string
 	Key    string
-	Person population.ID // whom a new case is about; 0: nobody of the book
+	Person population.ID // subject of a new case; 0 if not in the book
 	Name   string
-	Text   string // as typed
+	Text   string // the user's input
 	Wrong  string
 }
 
@@ -67,7 +69,7 @@ type caseLine struct {
 	Number uint32
 	What   population.Code
 	Person *localui.Link
-	Sheet  string // the extract for the person
+	Sheet  string // URL of the person's data extract
 	Due    population.Date
 	Late   bool
 	Open   bool
@@ -87,7 +89,7 @@ func (s *Pages) casesShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	b.Today = s.Today().Vi()
 	b.Whats = pagekit.CodeOptions(v.Words, codelist.Case)
-	b.Steps = pagekit.CodeOptions(v.Words, codelist.CaseStep)[1:] // it was received already
+	b.Steps = pagekit.CodeOptions(v.Words, codelist.CaseStep)[1:] // omit "received", which opens a case
 	err = s.View(r.Context(), func(book *register.View) error {
 		for _, c := range book.Cases() {
 			b.Cases = append(b.Cases, s.caseLine(book, c))
@@ -131,7 +133,7 @@ func (s *Pages) caseLine(book *register.View, c population.Case) caseLine {
 	return l
 }
 
-// caseNote writes a step of a case; without a number it opens one.
+// caseNote records a step of a case. If the form has no case number, it opens a new case.
 func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	key, err := registrar.ParseKey(r.PostForm.Get("key"))
 	if err != nil {
@@ -149,7 +151,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return s.casesShow(w, r, v, b)
 	}
 	number, _ := strconv.ParseUint(r.PostForm.Get("so"), 10, 32)
-	written := false // by the first of two clicks
+	written := false // set if the form was submitted twice
 	err = s.View(r.Context(), func(book *register.View) error {
 		if _, written = book.Repeat(key.Device, key.Seq); written {
 			return nil
@@ -182,7 +184,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	if a.Status != registrar.StatusRecorded {
-		return localui.ErrBadInput // a list of the form was left out
+		return localui.ErrBadInput // the form lacks a required choice
 	}
 	http.Redirect(w, r, pagekit.CasesPath, http.StatusSeeOther)
 	return nil
@@ -193,7 +195,7 @@ func codeIn(r *http.Request, name string) population.Code {
 	return population.Code(n)
 }
 
-// CaseTodos are the requests and incidents whose time is running.
+// CaseTodos returns the home page's to-do line for open requests and incidents that have a deadline.
 func (s *Pages) CaseTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	n, late := 0, false
 	for _, c := range book.Cases() {

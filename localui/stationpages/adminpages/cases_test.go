@@ -13,13 +13,13 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestWhoAsksForHerData: a request is written down with the day by which it is answered,
-// the extract has what the book says and who looked, and a step closes the case.
+// A data request is recorded with its deadline, the extract shows the person's data and access
+// history, and a step closes the case.
 func TestWhoAsksForHerData(t *testing.T) {
 	var w *pagetest.Station
 	w = pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
 		o.Seen = func(_ context.Context, of ...population.ID) (list []bookpages.Seen, err error) {
-			for _, look := range w.AccessLog { // as the access log of the world keeps them
+			for _, look := range w.AccessLog { // the format of the fixture's access log
 				what, id, _ := strings.Cut(look, " ")
 				for _, wanted := range of {
 					if id == wanted.String() {

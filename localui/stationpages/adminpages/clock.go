@@ -17,7 +17,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Clock is the station's clock as the pages need it.
+// Clock holds the functions with which the pages read and confirm the station's time.
 type Clock struct {
 	Status  func() clock.Status
 	Confirm func(time.Time) error
@@ -34,7 +34,8 @@ func (s *Pages) clockRoutes() {
 
 func formatTime(t time.Time) string { return t.In(clock.Country).Format("15:04 02/01/2006") }
 
-// ClockAlert is the line above every page while the clock is doubted or differs from the hub's.
+// ClockAlert returns the banner that every page shows while the clock is untrusted or differs
+// from the hub's.
 func (s *Pages) ClockAlert(v *localui.Visit) localui.Link {
 	if s.Clock == nil {
 		return localui.Link{}
@@ -121,7 +122,7 @@ func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return nil
 }
 
-// datedEntry is an entry with the first day on which it has happened and counts.
+// datedEntry identifies an entry and its earliest possible date.
 type datedEntry struct {
 	seq  uint64
 	kind population.Kind
@@ -160,8 +161,8 @@ func (s *Pages) inFuture(latest []datedEntry) []datedEntry {
 	return latest
 }
 
-// ClockTodos is the to-do line for what was entered under a clock that was ahead.
-// Such entries are missing from the month in which they happened.
+// ClockTodos returns the to-do lines for entries and closed months dated in the future because
+// the clock was ahead. Such entries are missing from the month in which they happened.
 func (s *Pages) ClockTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
 	st := s.Status()
 	if s.Clock == nil || !st.Trusted {

@@ -16,22 +16,24 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// Courier writes what waits for the province in a file, and takes the province's answer.
+// Courier exports unsent records as a courier file for the province and imports the province's
+// response file.
 type Courier interface {
 	Export(ctx context.Context, to io.Writer) (records uint64, err error)
-	// Import also takes a file that a replaced PC wrote for the province, and then returns a LateFile.
+	// Import also accepts a file that a replaced PC wrote for the province, and then returns a
+	// LateFile.
 	Import(ctx context.Context, file []byte) (*LateFile, error)
 }
 
 // LateFile is the result of importing a replaced PC's file.
 type LateFile struct {
-	Records int `json:"records"` // that this journal lacked
-	Left    int `json:"left"`    // commands that wait in Options.Left
+	Records int `json:"records"` // records that this journal lacked
+	Left    int `json:"left"`    // commands pending in Pages.Leftovers
 
 	// Each command in those records is counted in one of these fields.
 	Recorded    int `json:"recorded"`     // recorded again by this import
 	Present     int `json:"present"`      // already in the book
-	NotRecorded int `json:"not_recorded"` // listed in Options.Left
+	NotRecorded int `json:"not_recorded"` // listed in Pages.Leftovers
 }
 
 // lateCounts formats Recorded, Present and NotRecorded for the redirect after an import.
@@ -68,7 +70,7 @@ func (s *Pages) courierShow(w http.ResponseWriter, v *localui.Visit, status int,
 	return s.Show(w, v, status, "courier", v.Text("courier.title"), b)
 }
 
-// courierFile sends the file that is carried to the province.
+// courierFile serves the courier file for the province as a download.
 func (s *Pages) courierFile(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	var b bytes.Buffer
 	if _, err := s.Courier.Export(r.Context(), &b); err != nil {
@@ -105,8 +107,8 @@ func (s *Pages) courierAnswer(w http.ResponseWriter, r *http.Request, v *localui
 	return s.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text(key)})
 }
 
-// courierProblem says why an answer is not taken, if that lies in the file or in what the
-// province said; "" otherwise.
+// courierProblem returns the locale key that explains an import error caused by the file or by
+// the province's response. It returns "" for other errors.
 func courierProblem(err error) string {
 	for _, known := range []struct {
 		err error

@@ -18,7 +18,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// damagedAt is the page that lists the stored items that are damaged or missing.
+// damagedPath is the path of the page that lists damaged and missing stored items.
 const damagedAt = "/tep-hong"
 
 // maxDamagedLines bounds the page when a whole folder is lost.
@@ -46,7 +46,7 @@ func (s *Pages) damagedRoutes() {
 	s.Handle("POST "+damagedAt, rolesLine, s.damagedPost)
 }
 
-// problems returns the items that are known not to be whole.
+// problems returns the stored items known to be damaged, missing or incomplete.
 func (s *Pages) problems() inventory.Problems {
 	if s.Care.Inventory == nil {
 		return nil
@@ -54,7 +54,7 @@ func (s *Pages) problems() inventory.Problems {
 	return s.Care.Inventory.Problems()
 }
 
-// IsDamaged verifies the named item and reports whether it is a problem.
+// IsDamaged verifies the named stored item and reports whether the inventory lists a problem with it.
 func (s *Pages) IsDamaged(name string) bool {
 	if s.Care.Inventory != nil {
 		s.Care.Inventory.Suspect(name)
@@ -62,7 +62,7 @@ func (s *Pages) IsDamaged(name string) bool {
 	return slices.ContainsFunc(s.problems(), func(p inventory.Problem) bool { return p.Name == name })
 }
 
-// itemsCheck is the inventory's row in the table of checks.
+// itemsCheck returns the inventory's row in the table of checks.
 func (s *Pages) itemsCheck(v *localui.Visit) []localui.Check {
 	if s.Care.Inventory == nil {
 		return nil
@@ -84,15 +84,15 @@ func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 	return nil, nil
 }
 
-// OrDamaged wraps a handler of a slip, so that a slip that cannot be read leads to the page
-// that says what to do.
+// OrDamaged wraps a slip handler so that slip.ErrDamaged shows the damaged-files page, which
+// has recovery advice.
 func (s *Pages) OrDamaged(h localui.Handler) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		err := h(w, r, v)
 		if !errors.Is(err, slip.ErrDamaged) || s.Care.Inventory == nil {
 			return err
 		}
-		s.Log.Error("localui: a slip cannot be read", "error", err)
+		s.Log.Error("localui: cannot read a slip", "error", err)
 		b := damagedBody{Note: v.Text("damaged.slip"), NoteClass: "bad"}
 		if r.Method == http.MethodPost {
 			b.Note = v.Text("damaged.slip_post")
@@ -124,7 +124,7 @@ func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		if err := s.Care.Inventory.Accept(name); err != nil {
 			return err
 		}
-		s.Log.Warn("localui: the loss of a stored item is accepted", "item", name, "user", v.User.Number)
+		s.Log.Warn("localui: user accepted the loss of a stored item", "item", name, "user", v.User.Number)
 		to := damagedAt
 		if k, ok := slip.ParseName(path.Base(name)); ok {
 			to = pagekit.SlipURL(k)
@@ -151,8 +151,8 @@ func (s *Pages) showDamaged(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, status, "damaged", v.Text("damaged.title"), b)
 }
 
-// damagedKinds maps the ID of a durable kind to the keys of its name and of the advice for
-// a loss that no copy repairs.
+// damagedKinds maps an inventory kind ID to the locale keys of its name and of the advice for a
+// loss that no backup can repair.
 var damagedKinds = map[string][2]string{
 	inventory.Slip:         {"damaged.kind.slip", "damaged.advice.slip"},
 	inventory.SignedPDF:    {"damaged.kind.pdf", "damaged.advice.pdf"},
@@ -169,7 +169,7 @@ var damagedFaults = map[inventory.Fault]string{
 	inventory.Damaged: "damaged.fault.damaged", inventory.Missing: "damaged.fault.missing", inventory.Incomplete: "damaged.fault.incomplete",
 }
 
-// damagedLine describes a problem in the officer's words.
+// damagedLine describes a problem in the user's language.
 func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.Problem) damagedLine {
 	keys, ok := damagedKinds[p.Kind]
 	if !ok {
@@ -208,7 +208,7 @@ func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.P
 	return l
 }
 
-// documentOf finds the kept document with the given digest in the thirty years up to now.
+// documentOf finds the stored document with the given digest in the thirty years up to now.
 func documentOf(book *register.View, digest string, now population.Period) (population.KeptDocument, bool) {
 	for p := now; p > now-30*12; p-- {
 		for _, d := range book.Month(p).Documents {
@@ -220,7 +220,7 @@ func documentOf(book *register.View, digest string, now population.Period) (popu
 	return population.KeptDocument{}, false
 }
 
-// ShowDamagedPDF answers a request for a signed PDF that is damaged.
+// ShowDamagedPDF responds to a request for a damaged signed PDF with the damaged-files page.
 func (s *Pages) ShowDamagedPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.showDamaged(w, r, v, http.StatusConflict, damagedBody{Note: v.Text("damaged.pdf"), NoteClass: "bad"})
 }

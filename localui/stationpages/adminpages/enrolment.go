@@ -10,30 +10,30 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Province is how the station stands with its province, beside the line.
+// Enrollment reports the station's enrollment and key backup state at the hub, and enrolls the station.
 type Province interface {
-	Keys() string   // one of the Keys… constants
-	Refused() error // why the invitation of the setup is worthless; nil: it is not
-	// Join makes the station known by an invitation. restart: it had no hub, and sends from
-	// its next start on.
+	Keys() string   // returns one of the Keys… constants
+	Refused() error // why the hub rejected the invitation given at setup, or nil
+	// Join enrolls the station with an invitation. restart is true if the station had no hub
+	// before and must restart to begin sending.
 	Join(ctx context.Context, text, addresses string) (restart bool, err error)
 }
 
-// Where the station's keys lie under the recovery code.
+// Results of Enrollment.Keys: where the station's keys, encrypted with the recovery code, are stored.
 const (
 	KeysNoCode = "no_code" // there is no recovery code
 	KeysHere   = "here"
 	KeysAtHub  = "at_hub"
 )
 
-// joinView is the form for an invitation on the page of the line.
+// joinView is the data of the invitation form on the sync status page.
 type joinView struct {
 	Code, Hub, Failed string
 	Restart           bool
 }
 
-// rolesJoin may give the station an invitation. One without a hub sends its whole book to
-// whoever invited it, so there the head alone decides.
+// rolesJoin returns the roles that may enter an invitation. A station without a hub sends its
+// whole book to the inviting hub, so in that case only the head may.
 func rolesJoin(st pagekit.Status) []population.Role {
 	if st.Line == pagekit.LineNone {
 		return pagekit.RolesHead
@@ -41,7 +41,7 @@ func rolesJoin(st pagekit.Status) []population.Role {
 	return rolesLine
 }
 
-// showProvince adds the keys to the checks, and the form where an invitation would help.
+// showProvince adds the key backup check to b, and the invitation form if the station needs to enroll.
 func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 	p := s.Province
 	if p == nil {
@@ -76,7 +76,7 @@ func (s *Pages) joinPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	restart, err := s.Province.Join(r.Context(), r.PostForm.Get("code"), r.PostForm.Get("hub"))
 	switch {
 	case err != nil:
-		s.Log.Warn("localui: joining the province", "error", err)
+		s.Log.Warn("localui: cannot enroll at the hub", "error", err)
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, v.Failure(err))
 	case restart:
 		http.Redirect(w, r, "/trang-thai?mo-lai=1#giay-moi", http.StatusSeeOther)

@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// FinalizeTodos is the home page's reminder.
+// FinalizeTodos returns the home page's reminder to finalize an update, if one is due.
 func (s *Pages) FinalizeTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	if s.FinalizeState() == pagekit.FinalizeDone {
 		return nil, nil
@@ -19,10 +19,10 @@ func (s *Pages) FinalizeTodos(v *localui.Visit, _ *register.View) ([]pagekit.Tod
 }
 
 type finalizeBody struct {
-	Blocked  bool     // the user asked for a feature above the level
-	Unsaved  bool     // and submitted a form
-	Wait     string   // "" when the update is finalized
-	Features []string // unavailable until then
+	Blocked  bool     // the user requested a feature above the data level
+	Unsaved  bool     // the blocked request was a form submission
+	Wait     string   // reason for the wait; "" if the update is finalized
+	Features []string // unavailable until the update is finalized
 	Button   string   // label; "" if the user cannot finalize
 	Ready    bool
 	Error    string
@@ -64,7 +64,7 @@ func (s *Pages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.
 	return nil
 }
 
-// BlockedPage answers a request for a feature above the station's data level.
+// BlockedPage responds to a request for a feature above the station's data level.
 func (s *Pages) BlockedPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.finalizeShow(w, v, http.StatusConflict, finalizeBody{Blocked: true, Unsaved: r.Method == http.MethodPost})
 }

@@ -13,14 +13,15 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Left is a command that was recorded on this machine before it took a lost one's place,
-// and that the book does not take: it knows it already, or people must decide.
+// Leftover describes a command that this machine recorded before it replaced a lost station,
+// and that could not be recorded again in the restored book: it duplicates an entry there, or
+// needs a user's decision.
 type Left struct {
 	At     time.Time
-	Unsure bool // the clock could not be trusted
+	Unsure bool // the clock was untrusted
 	Actor  uint32
-	Entry  population.Entry // the first that it wrote
-	Why    []rules.Finding  // none: only people can decide it
+	Entry  population.Entry // the command's first entry
+	Why    []rules.Finding  // empty if only a user can decide
 	Slip   bool             // a row of a slip, which can be approved again
 
 	Imported bool   // written by an import, which can be repeated
@@ -28,7 +29,8 @@ type Left struct {
 	Area     uint32 // number of the area in which Entry opens a household; the book may lack that area
 }
 
-// Leftovers are kept by the station until somebody has seen to all of them.
+// Leftovers lists the commands that could not be recorded again after a station was replaced.
+// The station retains them until a user has handled them all and Done is called.
 type Leftovers interface {
 	Left() []Left
 	Done() error
@@ -48,7 +50,7 @@ func (s *Pages) leftRoutes() {
 	})
 }
 
-// leftLine is an entry with the reason why it is not in the book.
+// leftLine is an entry and the reason why it is not in the book.
 type leftLine struct {
 	Entry    pagekit.EntryLine
 	Why      string

@@ -14,7 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// left is what a station could not write again by itself.
+// left is a fake Leftovers.
 type left struct {
 	list atomic.Value // the pages also ask in the background
 }
@@ -29,8 +29,8 @@ func (l *left) Done() error {
 	return nil
 }
 
-// TestWhatIsLeftIsShownUntilSeen: a machine that takes another's place says what it waits
-// for, then what people have to look at, with the reason, to who may write.
+// A replacement station shows what it is waiting for, and then shows users with write access
+// the leftover commands and their reasons.
 func TestWhatIsLeftIsShownUntilSeen(t *testing.T) {
 	l := &left{}
 	var stopped atomic.Value

@@ -9,16 +9,15 @@ import (
 	"tramxa/localui"
 )
 
-// Times of the websocket that keeps the pill live.
+// Intervals and timeouts of the websocket that updates the sync status.
 const (
 	livePing  = 30 * time.Second
 	liveWrite = 10 * time.Second
-	liveLast  = time.Hour // then the page asks again, with the login it has then
+	liveLast  = time.Hour // then the page reconnects with its current session
 )
 
-// live sends the pill and its numbers whenever the station's state changes, and nothing else:
-// counts and times, nothing of a person. It does not count as a sign of life of
-// the login.
+// live serves a websocket that sends the sync status whenever it changes. Messages hold only
+// counts and times, no personal data. The connection does not extend the session.
 func (s *Pages) live(w http.ResponseWriter, r *http.Request) {
 	lang := localui.Language(w, r)
 	c, err := r.Cookie(s.CookieName(r))
@@ -27,14 +26,14 @@ func (s *Pages) live(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	up := websocket.Upgrader{HandshakeTimeout: liveWrite, WriteBufferSize: 512, ReadBufferSize: 512}
-	conn, err := up.Upgrade(w, r, nil) // it checks the Origin against the Host
+	conn, err := up.Upgrade(w, r, nil) // Upgrade checks the Origin against the Host
 	if err != nil {
-		return // answered already
+		return // Upgrade has written the error response
 	}
 	defer conn.Close()
 	conn.SetReadLimit(512)
 	gone := make(chan struct{})
-	go func() { // the browser says nothing; reading notices that it left
+	go func() { // the browser sends nothing; reading detects a closed connection
 		defer close(gone)
 		for {
 			if _, _, err := conn.ReadMessage(); err != nil {
@@ -62,7 +61,7 @@ func (s *Pages) push(conn *websocket.Conn, w localui.Words, token string, gone <
 		}
 		select {
 		case <-changed:
-			// Many saves at once are one message.
+			// Coalesce a burst of changes into one message.
 			select {
 			case <-time.After(200 * time.Millisecond):
 			case <-gone:

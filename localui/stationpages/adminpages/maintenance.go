@@ -13,10 +13,10 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// rolesCare may look after the machine.
+// rolesMaintenance lists the roles that may maintain the machine.
 var rolesCare = []population.Role{population.RoleHead, population.RoleTechnician}
 
-// careBody is the technician's page.
+// maintenanceBody is the data of the maintenance page.
 type careBody struct {
 	Checks    []localui.Check
 	Warnings  []WarningLine
@@ -25,7 +25,7 @@ type careBody struct {
 	Backups   *BackupView
 	CanBackup bool
 	Updates   *updateView
-	Finalize  string // what the update waits for; "" if it is finalized
+	Finalize  string // reason why the update is not finalized; "" if it is
 	Diagnosis bool
 	Moved     bool
 	Machine   bool
@@ -53,8 +53,8 @@ type backupLine struct {
 
 type updateView struct {
 	UpdateStatus
-	Short string // beginning of the build's hash
-	Left  string // why Refused did not stay
+	Short string // prefix of the build's hash
+	Left  string // why the Refused version was rolled back
 	Stage string
 	Check bool
 	Apply bool
@@ -111,11 +111,11 @@ func Warnings(w localui.Words, c Care) []WarningLine {
 	return out
 }
 
-// backupProblems are the sentences for BackupPlace.Problem.
+// backupProblems maps BackupPlace.Problem to locale keys.
 var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
 	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete"}
 
-// Backups turns the copies into lines; now is the station's clock.
+// Backups formats the backup status for display. now is the station's time.
 func Backups(w localui.Words, st BackupStatus, now time.Time) *BackupView {
 	b := &BackupView{Running: st.Running}
 	for _, p := range st.Places {
@@ -176,8 +176,8 @@ func (s *Pages) moveMeant(w http.ResponseWriter, r *http.Request, _ *localui.Vis
 	return nil
 }
 
-// updatePost does one thing about the program. What is refused is said on the
-// page, and nothing has changed.
+// updatePost checks for, applies or rolls back an update. If the action fails, the page shows
+// the reason and nothing has changed.
 func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	do := map[string]func() error{}
 	c := s.Care
@@ -203,8 +203,7 @@ func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return nil
 }
 
-// sentence is what an error says to people: of a Refusal the text meant for
-// them; the words of another are the log's.
+// userMessage returns the user-facing text of an i18n.Error, and a generic message for any other error.
 func sentence(w localui.Words, err error) string {
 	var r *i18n.Error
 	if errors.As(err, &r) {
@@ -213,8 +212,8 @@ func sentence(w localui.Words, err error) string {
 	return w.Text("update.failed")
 }
 
-// diagnosis is written into memory of its own by the caller, a few hundred
-// kilobytes; an error after the first byte leaves a broken zip, which says so.
+// diagnosis streams the diagnostics archive, a few hundred kilobytes. An error after the first
+// byte leaves a visibly invalid zip file.
 func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if s.Care.Diagnosis == nil {
 		return localui.ErrNotFound
@@ -225,7 +224,7 @@ func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Care.Diagnosis(r.Context(), w)
 }
 
-// machineBody is the health sheet.
+// machineBody is the data of the machine health page.
 type machineBody struct {
 	Sections []localui.SectionView
 	Warnings []WarningLine

@@ -36,8 +36,8 @@ func TestTechnicianLooksAfterTheMachine(t *testing.T) {
 	w.Login("kiem").Post("/ky-thuat/sao-luu", nil).Is(http.StatusForbidden)
 }
 
-// TestARestartThatWaitsIsSaid: the page says what for and how long at most,
-// promises no moment, and offers nothing about the program.
+// While a restart is pending, the page shows the reason and the longest wait, and offers no
+// update actions.
 func TestARestartThatWaitsIsSaid(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.Server.Config.Handler = w.Updating("waiting")
@@ -55,7 +55,7 @@ func TestARestartThatWaitsIsSaid(t *testing.T) {
 	}
 }
 
-// TestCareIsNotNeeded: a station opened without any of it has the page still.
+// The maintenance page works with a zero Maintenance.
 func TestCareIsNotNeeded(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	tech := w.Login("tho")

@@ -11,76 +11,76 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Care is what the pages know of the machine, of the copies and of the program,
-// and what a technician can do there. Every function may be nil: then its part
-// is not shown. None of it is of a person.
+// Maintenance holds the functions with which the pages inspect and manage the machine, its
+// backups and its updates. Any function may be nil, which hides its section. None returns
+// personal data.
 type Care struct {
-	// Inventory knows which stored items are damaged. If it is set, RepairItems must
-	// restore them from the backups.
+	// Inventory tracks damaged stored items. If it is set, RepairItems must restore them from
+	// the backups.
 	Inventory   *inventory.Inventory
 	RepairItems func(ctx context.Context) error
-	// Warnings are what somebody should do something about, the worst first.
+	// Warnings returns the problems that need attention, the most serious first.
 	Warnings func() []Warning
 	// Machine describes the PC; it may take a second.
 	Machine func(ctx context.Context) []localui.Section
-	// Moved says that the book was on another machine before; MoveMeant notes that
-	// this was meant, so that nobody is warned any more.
+	// Moved reports whether the book was on another machine before. ConfirmMove confirms that
+	// the move was intended and clears the warning.
 	Moved     func() bool
 	MoveMeant func() error
-	// Addresses are where other machines reach these pages, with the print of
-	// the certificate they will see.
+	// Addresses returns the URLs at which other machines reach these pages, and the fingerprint
+	// of the TLS certificate.
 	Addresses func() (urls []string, print string)
 
 	Backups   func() BackupStatus
-	BackupNow func() // begins one; while one runs nothing happens
+	BackupNow func() // starts a backup unless one is running
 
 	Updates     func() UpdateStatus
-	UpdateCheck func(ctx context.Context) error // look on sticks and ask the province
-	UpdateApply func(ctx context.Context) error // take the one offered: the station starts again
-	UpdateBack  func(ctx context.Context) error // return to the program before
+	UpdateCheck func(ctx context.Context) error // looks for a release on USB drives and at the hub
+	UpdateApply func(ctx context.Context) error // installs the offered release and restarts the station
+	UpdateBack  func(ctx context.Context) error // rolls back to the previous version
 
-	// FinalizeState says what the newest data level waits for. Finalize takes a verified
-	// backup, gives up rollback and raises the level.
+	// FinalizeState reports which condition blocks the newest data level. Finalize takes a
+	// verified backup, gives up rollback and raises the level.
 	FinalizeState func() pagekit.FinalizeState
 	Finalize      func(ctx context.Context) error
 
-	// Diagnosis writes a zip for a technician elsewhere: logs, status, facts of
-	// the machine; nothing of a person.
+	// Diagnosis writes a zip file for remote support with logs, status and machine details, and
+	// no personal data.
 	Diagnosis func(ctx context.Context, w io.Writer) error
 }
 
-// Warning is one thing that somebody should do something about.
+// Warning describes a problem of the machine that needs attention.
 type Warning struct {
 	Text i18n.Text
-	Bad  bool // it is urgent
+	Bad  bool // urgent
 }
 
-// BackupStatus is what is known of the copies.
+// BackupStatus describes the station's backups.
 type BackupStatus struct {
 	Running bool
-	Places  []BackupPlace // the newest copy of each place
+	Places  []BackupPlace // the newest backup in each location
 }
 
-// BackupPlace is the newest copy in one place.
+// BackupPlace describes the newest backup in one location.
 type BackupPlace struct {
-	Name    string // as people know it: this disk, the stick's label
+	Name    string // display name, such as a USB drive's label; "" for this disk
 	At      time.Time
 	Bytes   int64
-	Proven  bool   // it was restored and compared
-	Problem string // why there is no good copy of the last run: "", no_room, damaged, read_only, gone, unproven, failed
-	Other   bool   // on another disk than the book
+	Proven  bool   // verified by restoring and comparing
+	Problem string // why the last run left no good backup: "", no_room, damaged, read_only, gone, unproven, incomplete, failed
+	Other   bool   // on a different disk from the book
 }
 
-// UpdateStatus is which program runs and what may follow it.
+// UpdateStatus describes the running version and the available update and rollback.
 type UpdateStatus struct {
 	Version, Commit string
-	Build           string    // SHA-256 of the running program, hexadecimal
-	Development     bool      // built without release keys: takes no updates
+	Build           string    // SHA-256 of the running binary, in hexadecimal
+	Development     bool      // built without release keys, so it accepts no updates
 	Trial           bool      // not confirmed yet
-	Previous        string    // version it can return to; "" none
-	Offered         string    // version that is ready to be taken; "" none
-	Stage           string    // what is being done: "", checking, fetching, trying; waiting: for what runs to end, then the station starts again
-	Percent         int       // of fetching
-	Refused         string    // version that was tried and did not stay; "" none
-	Why             i18n.Text // why
+	Previous        string    // version to roll back to, or ""
+	Offered         string    // version ready to install, or ""
+	Stage           string    // "", checking, fetching, trying, or waiting (for running tasks to end before the restart)
+	Percent         int       // download progress
+	Refused         string    // version that was tried and rolled back, or ""
+	Why             i18n.Text // reason for that rollback
 }

@@ -30,7 +30,7 @@ func (s *Pages) passwordPost(w http.ResponseWriter, r *http.Request, v *localui.
 
 // changeOwnPassword checks the field "old", sets the field "password" and ends the user's sessions.
 func (s *Pages) changeOwnPassword(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Entered { // the practice commune has no passwords that a user knows
+	if s.Entered { // users do not know the passwords of the practice commune
 		return localui.ErrForbidden
 	}
 	password := r.PostForm.Get("password")

@@ -7,7 +7,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Pill returns the sync status that every page shows.
+// Pill returns the sync status badge that every page shows.
 func Pill(w localui.Words, s pagekit.Status) localui.Pill {
 	waiting := s.Unsent()
 	switch {

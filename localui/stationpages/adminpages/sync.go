@@ -14,22 +14,22 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// syncBody is where the data is: at the station, on the way, at the province.
+// syncBody is the data of the sync status page: how many records are stored, unsent and acknowledged.
 type syncBody struct {
 	pagekit.Status
 	Now       liveState
 	CanMeter  bool
-	Refused   string // why the line stays as it was
+	Refused   string // why a change of settings was rejected
 	Checks    []localui.Check
 	CanSync   bool
 	Asked     bool
 	Technical bool
 	Areas     int
 	Persons   string
-	Join      *joinView  // nil: no invitation is asked for
-	Joined    bool       // one was just taken
-	Files     *filesView // nil: no files are replicated
-	Carries   bool       // records can go to the province as a file
+	Join      *joinView  // nil if no invitation is needed
+	Joined    bool       // an invitation was just accepted
+	Files     *filesView // nil if no files are replicated
+	Carries   bool       // records can be sent by courier file
 }
 
 func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -52,7 +52,7 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.Show(w, v, status, "sync", v.Text("sync.title"), b)
 }
 
-// unread counts the records that the book could not take in.
+// countUnapplied counts the quarantined and pending records, which the book could not apply.
 func (s *Pages) unread(r *http.Request) (quarantined, pending int, err error) {
 	err = s.View(r.Context(), func(book *register.View) error {
 		quarantined, pending = book.Quarantined()
@@ -61,16 +61,16 @@ func (s *Pages) unread(r *http.Request) (quarantined, pending int, err error) {
 	return quarantined, pending, err
 }
 
-// liveState is what the pages keep live: the corner, and the numbers that say the same.
+// liveState is the websocket message: the sync status badge and the figures of the sync status page.
 type liveState struct {
 	localui.Pill
 	Here    string `json:"here"`
 	Waiting string `json:"waiting"`
-	Way     string `json:"way"` // what the line does about what waits
+	Way     string `json:"way"` // result of ConnectionText
 	There   string `json:"there"`
 	Got     string `json:"got"`
-	Ask     string `json:"ask"` // of the button
-	All     bool   `json:"all"` // nothing waits
+	Ask     string `json:"ask"` // label of the sync button
+	All     bool   `json:"all"` // no records are unsent
 }
 
 func liveOf(w localui.Words, st pagekit.Status) liveState {
@@ -87,7 +87,7 @@ func liveOf(w localui.Words, st pagekit.Status) liveState {
 	return l
 }
 
-// LineText says what the line does about what waits.
+// ConnectionText describes the state of the connection to the hub and when unsent records will be sent.
 func LineText(w localui.Words, st pagekit.Status) string {
 	soon, waits := st.Leaves.Sub(st.Now) < 2*time.Minute, st.Unsent() > 0
 	switch {
@@ -111,7 +111,7 @@ func LineText(w localui.Words, st pagekit.Status) string {
 	return w.Text("line." + st.Line)
 }
 
-// leftText is a time as people estimate it.
+// remainingText formats a remaining duration, rounded to ten seconds or to minutes.
 func leftText(w localui.Words, d time.Duration) string {
 	if d < 90*time.Second {
 		return w.Text("left.seconds", "n", 10*(int(d/(10*time.Second))+1))
@@ -119,10 +119,10 @@ func leftText(w localui.Words, d time.Duration) string {
 	return w.Text("left.minutes", "n", int((d+30*time.Second)/time.Minute))
 }
 
-// rolesLine may say what the line costs.
+// rolesOperate lists the roles that may change the connection settings and the clock, and repair files.
 var rolesLine = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
 
-// meteredPost takes in whether the line costs by volume; it counts from now on.
+// meteredPost sets whether the connection is metered. The setting applies immediately.
 func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if s.SetMetered == nil {
 		return localui.ErrNotFound
@@ -139,7 +139,7 @@ func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	return nil
 }
 
-// checks are what a technician asks first.
+// checks returns the basic health checks: journal, disk, clock, book and checkpoint.
 func checks(w localui.Words, st pagekit.Status, quarantined, pending int) []localui.Check {
 	var out []localui.Check
 	add := func(key string, level string, text string) {
@@ -173,7 +173,7 @@ func checks(w localui.Words, st pagekit.Status, quarantined, pending int) []loca
 	return out
 }
 
-// syncNow asks for an exchange; pressing it again is always safe.
+// syncNow requests an exchange with the hub. Repeating the request is safe.
 func (s *Pages) syncNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	if s.SyncNow != nil {
 		s.SyncNow()

@@ -16,10 +16,10 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestThePagesSayWhatTheLineDoes: when what waits will leave, how long sending takes, and
-// what the line costs, which people change there.
+// The pages show when unsent records will be sent and how long that takes, and let users mark
+// the connection as metered.
 func TestThePagesSayWhatTheLineDoes(t *testing.T) {
-	var line atomic.Pointer[pagekit.Status] // the pages also ask in the background
+	var line atomic.Pointer[pagekit.Status] // also read by background goroutines
 	var metered, fixed atomic.Bool
 	line.Store(new(pagekit.Status))
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {

@@ -14,14 +14,15 @@ import (
 	"tramxa/replication/stationfiles/mirror"
 )
 
-// Files is the replication of the station's files and access log to the province.
+// Files reports on the replication of the station's files and access log to the hub, and
+// resolves its conflicts.
 type Files interface {
 	Status(context.Context) (FileStatus, error)
 	// Resolve is mirror.Mirror.Resolve.
 	Resolve(key string, use bool) error
 }
 
-// FileStatus says what the province has of the station's files.
+// FileStatus describes which of the station's files the hub has.
 type FileStatus struct {
 	mirror.Status
 	HubTooOld bool `json:"hub_not_finalized,omitempty"` // the hub stores no files yet
@@ -29,11 +30,11 @@ type FileStatus struct {
 
 const (
 	filesAt = "/trang-thai/tep"
-	// maxFileLines bounds the list after an upgrade, when every file waits.
+	// maxFileLines bounds the list after an upgrade, when every file is unsent.
 	maxFileLines = 30
 )
 
-// filesView is the files' card on the page of the connection.
+// filesView is the data of the files card on the sync status page.
 type filesView struct {
 	Summary, Class string
 	Log            string
@@ -65,7 +66,7 @@ func (s *Pages) filesCard(r *http.Request, v *localui.Visit) (*filesView, error)
 	}
 	st, err := s.Files.Status(r.Context())
 	if err != nil {
-		s.Log.Error("localui: cannot list the files for the province", "error", err)
+		s.Log.Error("localui: cannot get the file replication status", "error", err)
 		return &filesView{Summary: v.Text("files.unknown"), Class: "warn"}, nil
 	}
 	card := &filesView{HubTooOld: st.HubTooOld, Class: "good", Summary: v.Text("files.all"), Log: v.Text("files.log_sent")}
@@ -104,7 +105,7 @@ func (s *Pages) filesCard(r *http.Request, v *localui.Visit) (*filesView, error)
 	})
 }
 
-// filesPost takes the user's decision about a lost file or a set-aside version.
+// filesPost applies the user's decision about a lost file or a set-aside version.
 func (s *Pages) filesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if s.Files == nil {
 		return localui.ErrNotFound

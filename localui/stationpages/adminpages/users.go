@@ -16,7 +16,7 @@ import (
 	"tramxa/localui/stationpages/territorypages"
 )
 
-// usersBody is who may use the station.
+// usersBody is the data of the user administration page.
 type usersBody struct {
 	Users []localui.UserLine
 	Roles []localui.OptionView
@@ -26,10 +26,10 @@ type usersBody struct {
 	New   localui.UserLine
 	Key   string
 	Min   int
-	For   territory.Collaborator // whom the new login is for; Number is 0 for nobody
+	For   territory.Collaborator // collaborator who gets the new login; Number is 0 if none
 }
 
-// roleNames are the roles as forms send them.
+// roleNames maps form values to roles.
 var roleNames = map[string]population.Role{"1": population.RoleCollaborator, "2": population.RoleOfficer,
 	"3": population.RoleHead, "4": population.RoleTechnician, "5": population.RoleAuditor}
 
@@ -90,8 +90,8 @@ func readAreas(r *http.Request) []population.ID {
 	return out
 }
 
-// userAdd writes a user into the book and gives the first password. When only
-// the first of the two succeeded, setting a password does the second.
+// userAdd records a new user in the book and sets the first password. If only the first step
+// succeeds, userPassword can complete the second.
 func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	b := usersBody{New: localui.UserLine{Login: strings.ToLower(strings.TrimSpace(f.Get("login"))), Name: strings.TrimSpace(f.Get("name")), RoleCode: f.Get("role")}}
@@ -119,8 +119,8 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		return nil
 	})
 	if _, has := s.Auth.Logins()[b.New.Login]; err == nil && !(has && a.Repeat) {
-		// An account that is there already is left from a user whom the book does
-		// not know any more; its password must not open this one.
+		// An existing account belongs to a user who is no longer in the book. Overwrite it, so
+		// that the old password does not work for the new user.
 		err = s.Auth.Set(r.Context(), number, b.New.Login, f.Get("password"))
 	}
 	if err != nil {
@@ -130,8 +130,8 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	return nil
 }
 
-// userChange gives name, role, areas and state anew, and ends the user's logins
-// so that the change holds at once.
+// userChange updates a user's name, role, areas and disabled flag, and ends the user's sessions
+// so that the change applies immediately.
 func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	number, err := strconv.ParseUint(r.PathValue("so"), 10, 32)
 	role, ok := roleNames[r.PostForm.Get("role")]
@@ -141,7 +141,7 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	a, err := s.TerritoryPages.RecordFrom(r, v, func(book *register.View) []population.Entry {
 		e := population.UserChanged{Number: uint32(number), Name: r.PostForm.Get("name"), Role: role, Areas: readAreas(r), Disabled: r.PostForm.Get("disabled") != ""}
 		if u := book.User(e.Number); u != nil && u.Role == population.RoleCollaborator && role != u.Role {
-			e.Areas = nil // she gives up her areas with the role
+			e.Areas = nil // a former collaborator has no areas
 		}
 		return s.TerritoryPages.UserEntries(book, e)
 	})
@@ -163,8 +163,8 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return nil
 }
 
-// userPassword sets a new password, or the first one of a user of the book who
-// has none here (after a restore). The head's own needs the old one.
+// userPassword sets a user's password, also for a user who has no account on this machine
+// (after a restore). The head must give the old password to change their own.
 func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	number, err := strconv.ParseUint(r.PathValue("so"), 10, 32)
 	if err != nil {
@@ -192,7 +192,7 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if err := s.Auth.Set(r.Context(), uint32(number), login, r.PostForm.Get("password")); err != nil {
 		return err
 	}
-	if uint32(number) == v.User.Number { // her own logins have ended with it
+	if uint32(number) == v.User.Number { // Auth.Set has ended this user's sessions
 		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 		return nil
 	}

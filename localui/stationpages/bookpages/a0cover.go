@@ -9,7 +9,7 @@ import (
 	"tramxa/localui/printout/a0"
 )
 
-// cover is what stands before the households of an area, which are all of it.
+// cover returns the cover page of an area. homes must be all the area's households.
 func (s *a0Source) cover(homes []*population.Household) a0.Cover {
 	out := a0.Cover{Place: s.place(homes[0].Area), From: homes[0].Number.String(), To: homes[len(homes)-1].Number.String(), Homes: len(homes)}
 	for _, h := range homes {
@@ -27,15 +27,14 @@ func (s *a0Source) cover(homes []*population.Household) a0.Cover {
 	return out
 }
 
-// streetWords begin the parts of an address that have a column of their own in the
-// list of an area; all others are a hamlet or a street.
+// streetWords holds the first words of the address parts that have their own column in an
+// area's street list. Any other part is a hamlet or a street.
 var streetWords = [4][]string{1: {"xóm", "ngõ", "tổ", "kiệt", "đội"}, 2: {"ngách"}, 3: {"hẻm"}}
 
-// houseNumber is what an address says of the one house.
+// houseNumber matches the house number at the start of an address part.
 var houseNumber = regexp.MustCompile(`(?i)^(số nhà|nhà số|số)\s+[0-9]+[a-z]?(/[0-9a-z]+)*\s*`)
 
-// streetOf sorts an address into thôn or phố, xóm or ngõ, ngách and hẻm, without the
-// number of the house.
+// streetOf splits an address into thôn or phố, xóm or ngõ, ngách and hẻm, and drops the house number.
 func streetOf(address string) (parts [4]string) {
 	for part := range strings.SplitSeq(address, ",") {
 		part = strings.TrimSpace(houseNumber.ReplaceAllString(strings.TrimSpace(part), ""))

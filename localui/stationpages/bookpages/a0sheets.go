@@ -21,26 +21,26 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// A0Options say which sheets of the A0 book are wanted. The zero Scope is the whole
-// commune.
+// A0Options selects the sheets of the A0 book (the printed household register) to write. The
+// zero Scope is the whole commune.
 type A0Options struct {
 	Scope     report.Scope
-	Household population.ID   // only this one
-	Since     population.Date // only households of which something was written since
-	Blank     int             // so many empty sheets instead
-	Covers    bool            // each area begins with its cover and the list of its streets
+	Household population.ID   // only this household
+	Since     population.Date // only households changed since this date
+	Blank     int             // write this many blank sheets instead
+	Covers    bool            // start each area with its cover and street list
 
 	Today    population.Date                  // required
-	Place    string                           // as Options.Place
-	Mark     func(seq uint64) (string, error) // the journal's head code; nil: none is printed
-	Progress func(done, total int)            // households; nil: nobody looks
+	Place    string                           // as stationpages.Options.Place
+	Mark     func(seq uint64) (string, error) // returns the journal's head code; if nil, none is printed
+	Progress func(done, total int)            // counts households; may be nil
 }
 
-// ErrNoSheets is returned when nothing in the book fits the options.
-var ErrNoSheets = errors.New("no household fits")
+// ErrNoSheets is returned when no household matches the options.
+var ErrNoSheets = errors.New("no household matches the options")
 
-// WriteA0 writes the sheets as a PDF and returns how many. Numbers of persons are
-// in full: whoever asks keeps the look in the access log.
+// WriteA0 writes the selected sheets as a PDF and returns their number. Personal numbers are
+// not masked, so the caller must record the access in the access log.
 func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options) (sheets int, err error) {
 	all, err := printout.PaperLocales()
 	if err != nil {
@@ -90,15 +90,15 @@ func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options)
 	return out.Sheets(), errors.Join(book.Err(), out.Close())
 }
 
-// a0Source reads sheets out of a book.
+// a0Source builds A0 sheets from the book.
 type a0Source struct {
 	A0Options
 	localui.Words
 	book   *register.View
 	known  written
-	first  int              // year of the paper book
-	area   *population.Area // looked up last, with
-	sheets map[uint32]uint8 // the last sheet of each number in it
+	first  int              // first year of the paper book
+	area   *population.Area // the area looked up last
+	sheets map[uint32]uint8 // highest sheet of each household number in area
 }
 
 func (s *a0Source) foot() (string, error) {
@@ -110,7 +110,7 @@ func (s *a0Source) foot() (string, error) {
 	return foot + " · Mã sổ " + code, err
 }
 
-// homes are the households that are wanted, in the order of the book.
+// homes returns the selected households in book order.
 func (s *a0Source) homes() (out []*population.Household) {
 	switch {
 	case s.Blank > 0:
@@ -126,7 +126,7 @@ func (s *a0Source) homes() (out []*population.Household) {
 		}
 		return out
 	}
-	number := make(map[population.ID]uint32) // of the areas wanted
+	number := make(map[population.ID]uint32) // numbers of the selected areas
 	for _, a := range s.Scope.Areas(s.book, territory.Now) {
 		number[a.ID] = a.Number
 	}
@@ -144,7 +144,7 @@ func (s *a0Source) homes() (out []*population.Household) {
 	return out
 }
 
-// commune is how the sheets name the commune.
+// commune returns the commune name printed on the sheets.
 func (s *a0Source) commune() string { return cmp.Or(localui.UnitOf(s.Place), s.Place) }
 
 func (s *a0Source) blankPlace() a0.Place {
@@ -154,7 +154,7 @@ func (s *a0Source) blankPlace() a0.Place {
 	return a0.Place{Commune: s.commune(), Hamlet: s.Scope.Named(s.book, territory.Now).Hamlet}
 }
 
-// place says where an area is, and looks through its numbers.
+// place returns the sheet heading for an area and loads s.sheets for it.
 func (s *a0Source) place(area population.ID) a0.Place {
 	if s.area == nil || s.area.ID != area {
 		s.area, s.sheets = s.book.Area(area), make(map[uint32]uint8)
@@ -174,7 +174,7 @@ func (s *a0Source) place(area population.ID) a0.Place {
 	return p
 }
 
-// household reads what stands on the sheets of one household.
+// household returns the content of one household's sheets.
 func (s *a0Source) household(h *population.Household) a0.Household {
 	out := a0.Household{Place: s.place(h.Area), Number: h.Number, Address: h.Address, Closed: h.Closed, Old: review.OldNumber(s.book, h.ID).String()}
 	out.Taken = s.sheets[h.Number.Number]
@@ -229,14 +229,14 @@ func (s *a0Source) person(p *population.Person, home population.ID) a0.Person {
 	return line
 }
 
-// inPartTwo reports whether the methods of a woman are followed: she is married and
-// may be 15 to 49 years old.
+// inPartTwo reports whether p is listed in part II (contraception): a married woman who may be
+// 15 to 49 years old.
 func (s *a0Source) inPartTwo(p *population.Person) bool {
 	least, most := p.Born.AgeOn(s.Today)
 	return p.Sex == population.Female && p.Marital == population.Married && !p.Born.IsZero() && most >= 15 && least < 50
 }
 
-// changes are the entries of part III, in the order in which they were written.
+// changes returns the entries of part III in journal order.
 func (s *a0Source) changes(id population.ID, people []*population.Person) []population.Located {
 	list := s.book.Live(population.Ref{Type: population.TypeHousehold, ID: id})
 	for _, p := range people {
@@ -257,7 +257,7 @@ func (s *a0Source) changes(id population.ID, people []*population.Person) []popu
 
 func (s *a0Source) birth(seq uint64, e population.Birth) a0.Birth {
 	b := a0.Birth{Name: e.Child.Name, Born: e.Child.Born.Vi(), Place: codelist.Label(codelist.BirthPlace, e.Place, "vi"), New: s.known.seqs[seq]}
-	if p := s.book.Person(e.Child.ID); p != nil && p.Name != "" { // a name that came later
+	if p := s.book.Person(e.Child.ID); p != nil && p.Name != "" { // the child may have been named later
 		b.Name, b.Born = p.Name, p.Born.Vi()
 	}
 	if e.Order != 0 {

@@ -14,7 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// a0 writes sheets of the world's book.
+// a0 renders A0 sheets from the fixture's book.
 func a0(w *pagetest.Station, o bookpages.A0Options) (pdf []byte, sheets int, err error) {
 	w.T.Helper()
 	o.Today, o.Place = w.App.Status().Today, "Trạm y tế xã Ia Grai"
@@ -23,7 +23,7 @@ func a0(w *pagetest.Station, o bookpages.A0Options) (pdf []byte, sheets int, err
 	return out.Bytes(), sheets, err
 }
 
-// TestA0SheetsOfTheBook: who is asked for comes, and nobody else.
+// WriteA0 prints exactly the selected households.
 func TestA0SheetsOfTheBook(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	home, other := w.AddTwoHouseholds()

@@ -7,17 +7,15 @@ import (
 	"tramxa/appliance/register"
 )
 
-// written is what was written in the book since a day: the records, and whom and
-// what they changed.
+// changeSet holds the records written since a date and the entities that they changed.
 type written struct {
 	seqs map[uint64]bool
 	refs map[population.Ref]bool
 }
 
-// writtenSince goes back through the book to the last record that was certainly
-// written before the day; the zero day gives nothing. What was written by a clock
-// that nobody could trust counts as new: a sheet too many costs paper, one that is
-// missing costs the change.
+// changesSince scans the journal backward to the last record that was certainly written before
+// day. The zero day yields an empty set. Records written under an untrusted clock count as new,
+// because an extra sheet is better than a missed change.
 func writtenSince(book *register.View, day population.Date) (written, error) {
 	w := written{make(map[uint64]bool), make(map[population.Ref]bool)}
 	if day.IsZero() {
@@ -35,13 +33,13 @@ func writtenSince(book *register.View, day population.Date) (written, error) {
 	return w, book.Err()
 }
 
-// add takes in a record, and those that it corrected or took back.
+// add adds a record and the records that it amends or annuls.
 func (w written) add(book *register.View, seq uint64) error {
 	if w.seqs[seq] {
 		return nil
 	}
 	if e, _ := book.Entry(seq); e == nil {
-		return book.Err() // kept without being understood: it changed nothing
+		return book.Err() // an unsupported record changes nothing
 	}
 	past, err := book.Past(seq)
 	if err != nil {
@@ -72,7 +70,7 @@ func (w written) of(t population.EntityType, id population.ID) bool {
 	return w.refs[population.Ref{Type: t, ID: id}]
 }
 
-// homes are the households on whose sheets something of it stands.
+// homes returns the households whose sheets are affected by the changes.
 func (w written) homes(book *register.View) map[population.ID]bool {
 	out := make(map[population.ID]bool)
 	for r := range w.refs {

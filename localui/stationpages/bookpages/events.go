@@ -15,7 +15,7 @@ import (
 
 const entriesPerPage = 100
 
-// eventsBody is what counts in a month, entry by entry.
+// eventsBody is the data of the page that lists the entries counted in a month.
 type eventsBody struct {
 	Ky, Period string
 	Prev, Next string
@@ -58,7 +58,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 				return true
 			}
 			counts[l.Entry.Kind()]++
-			if only == 0 && !health || l.Entry.Kind() == only { // what is sensitive only for who asks for it
+			if only == 0 && !health || l.Entry.Kind() == only { // list health entries only on request
 				list = append(list, l)
 			}
 			return true
@@ -109,7 +109,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	return s.Show(w, v, http.StatusOK, "events", v.Text("events.title", "period", b.Period), b)
 }
 
-// areasBody are the areas; opened, one shows its households.
+// areasBody is the data of the areas page, with the households of the opened area.
 type areasBody struct {
 	Areas    []areaLine
 	Open     *areaLine
@@ -123,7 +123,7 @@ type areaLine struct {
 	Closed                       bool
 }
 
-// homesList are the households of an area.
+// homesList returns the table of an area's households.
 func homesList(w localui.Words, book *register.View, homes []*population.Household) *pagekit.List {
 	return &pagekit.List{Count: len(homes), Columns: []pagekit.Column{
 		{Label: "f.household_number", Class: "lead mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(homes[i].Number.String()) }},

@@ -13,15 +13,15 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// exportRoutes are the downloads. They are posted: what somebody searched for
-// stands in no address, and a page fetched ahead writes nothing into the access log.
+// exportRoutes registers the downloads. They use POST so that search text never appears in a
+// URL and prefetching adds nothing to the access log.
 func (s *Pages) exportRoutes() {
 	s.Handle("POST /tai-ve/so", pagekit.RolesWrite, s.Download("register", "export.register", s.writeRegister))
 	s.Handle("POST /tai-ve/tim", pagekit.RolesRead, s.Download("search", "export.search", s.writeSearch))
 }
 
-// writeRegister writes the whole book. Mục II goes with it only for the station's own work and
-// for a move to another machine, and is then logged as a reading of health data.
+// writeRegister exports the whole book. It includes part II (health) only if the purpose is the
+// station's own work or a move to another machine, and then logs an access to health data.
 func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	health := slices.Contains([]string{"work", "move"}, r.PostForm.Get("muc-dich"))
 	err := s.View(r.Context(), func(book *register.View) (err error) {
@@ -38,7 +38,7 @@ func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter
 	return "so-a0-" + s.Status().Today.String(), err
 }
 
-// writeSearch writes all that a search finds, not only the page that is shown.
+// writeSearch exports all results of a search, not only the displayed page.
 func (s *Pages) writeSearch(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	text := strings.TrimSpace(r.PostForm.Get("q"))
 	areas := []population.ID{0}

@@ -11,9 +11,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestListsAreDownloaded: the persons behind a number, a search and the whole book
-// come as files, masked where the page masks, and stand in the access log with
-// their purpose.
+// The persons behind a figure, a search result and the whole book can be downloaded. Files are
+// masked like the pages, and each download is logged with its purpose.
 func TestListsAreDownloaded(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: w.AreaID(1), Number: population.HouseholdNumber{Number: 12}, Date: pagetest.Day(2027, 1, 1), Address: "=1+1",

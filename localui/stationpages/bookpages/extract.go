@@ -15,15 +15,15 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Seen is a look at a person's data, as the access log has it.
+// Access is an access log entry about a person's data.
 type Seen struct {
 	At    time.Time
-	Actor uint32 // 0: a technician at the command line
-	Look  string // one of the Look… constants, which may be followed by a colon and more
+	Actor uint32 // 0 for a technician at the command line
+	Look  string // one of the pagekit.Access… constants, optionally followed by a colon and details
 }
 
-// extractBody is the sheet that a person gets who asks what is kept of her: what stands in
-// the book, and who looked at it.
+// extractBody is the data of the extract given to a person on request: the person's data in the
+// book and the accesses to it.
 type extractBody struct {
 	personBody
 	OfHealth []healthLine
@@ -78,7 +78,7 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	return s.Show(w, v, http.StatusOK, "extract", v.Text("extract.title"), b)
 }
 
-// seen lists who looked at a person or at the households she was in, the last first.
+// accessLines lists the accesses to the given persons and households, newest first.
 func (s *Pages) seen(ctx context.Context, w localui.Words, of []population.ID, names map[uint32]string) ([]seenLine, error) {
 	if s.Seen == nil {
 		return nil, nil

@@ -14,34 +14,34 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// healthBody is mục II of the A0 book: the grid of the couples, and below it what was
-// written about the health of each.
+// healthBody is the data of part II of the A0 book: the grid of couples, followed by each
+// person's health entries.
 type healthBody struct {
 	Home     localui.HouseholdLine
 	Back     localui.Link
 	Couples  []coupleView
-	Months   [12]int // the heads of the grid
+	Months   [12]int // column headings of the grid
 	Legend   []localui.OptionView
 	People   []healthPerson
-	Years    string // of the book that is shown
-	Before   string // leads to the book before
+	Years    string // years of the displayed book
+	Before   string // URL of the previous book
 	After    string
 	CanWrite bool
 }
 
-// coupleView is a wife with her husband in the grid.
+// coupleView is a couple's section of the grid.
 type coupleView struct {
 	localui.PersonLine
-	Year    uint16 // of her birth
+	Year    uint16 // the wife's year of birth
 	Husband string
-	Since   string // month in which the method in use was begun
+	Since   string // month in which the current method began
 	Grid    []gridYear
 }
 
-// healthPerson is somebody with what was written, and the forms that may be needed.
+// healthPerson holds a person's health entries and the applicable forms.
 type healthPerson struct {
 	localui.PersonLine
-	Now      string // the method in use, a pregnancy under way
+	Now      string // current method or pregnancy
 	Children string
 	Entries  []pagekit.EntryLine
 	Forms    []localui.Link
@@ -69,7 +69,7 @@ func (s *Pages) householdHealth(w http.ResponseWriter, r *http.Request, v *local
 	})
 }
 
-// personHealth is mục II of one person, also of who lives here no more.
+// personHealth serves part II for one person, who may have left the commune.
 func (s *Pages) personHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil || !s.HasHealth() {
@@ -88,8 +88,8 @@ func (s *Pages) personHealth(w http.ResponseWriter, r *http.Request, v *localui.
 	})
 }
 
-// showHealth writes the page about a household or a person (of), when the user may look
-// at the area and it is kept that she did.
+// showHealth checks that the user may view the area, logs the access, and renders the health
+// page of the household or person with ID of.
 func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit, book *register.View, area, of population.ID, b healthBody, people []*population.Person) error {
 	if !pagekit.MayViewArea(v, area) {
 		return localui.ErrForbidden
@@ -115,7 +115,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	for _, p := range people {
 		g, status := grid{timelines, p, timelines.Timeline(p), today}, timelines.On(p, today)
 		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: now(v.Words, status), Forms: s.healthForms(v.Words, p, today)}
-		// A husband's method is in his wife's line.
+		// A husband's method appears in his wife's row.
 		if (len(g.own.Spells) > 0 || s.Forms["tranh-thai"].Fits(p, today)) && (p.Sex != population.Male || book.Person(book.SpouseOf(p)) == nil) {
 			b.Couples = append(b.Couples, couple(v.Words, book, g, status, first))
 		}
@@ -133,7 +133,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "health", v.Text("two.title"), b)
 }
 
-// healthHistory lists what was written about the health of a person and the person's duplicates, newest first.
+// healthHistory lists the health entries of a person and the person's duplicates, newest first.
 func healthHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	var past []register.Past
 	for _, record := range timeline.Records(book, id) {
@@ -160,7 +160,7 @@ func couple(w localui.Words, book *register.View, g grid, now timeline.Status, f
 	return c
 }
 
-// now describes today's status.
+// statusText describes the current pregnancy or contraceptive method.
 func now(w localui.Words, s timeline.Status) string {
 	switch {
 	case s.Pregnancy != nil && s.Pregnancy.Due.IsZero():
@@ -173,7 +173,7 @@ func now(w localui.Words, s timeline.Status) string {
 	return ""
 }
 
-// healthForms are the forms about health that may be needed for a person.
+// healthForms returns links to the health forms that apply to a person.
 func (s *Pages) healthForms(w localui.Words, p *population.Person, today population.Date) (out []localui.Link) {
 	if !p.Active() {
 		return nil
@@ -186,14 +186,13 @@ func (s *Pages) healthForms(w localui.Words, p *population.Person, today populat
 	return out
 }
 
-// healthOffer is what the page of a household or person has of mục II: ways into it, and
-// nothing that is written there.
+// healthLinks holds the links to part II on a household or person page. It contains no health data.
 type healthOffer struct {
 	Href   string
 	People []healthPerson // without entries
 }
 
-// offerHealth returns nil for who may not read mục II, and where there is none.
+// healthLinksFor returns nil if the user may not read part II or the station records no health data.
 func (s *Pages) offerHealth(v *localui.Visit, page string, people ...*population.Person) *healthOffer {
 	if v.User.Role == population.RoleAuditor || !s.HasHealth() {
 		return nil
@@ -208,6 +207,6 @@ func (s *Pages) offerHealth(v *localui.Visit, page string, people ...*population
 	return o
 }
 
-// What is known of somebody's health is for who works with it: head and officer, and a
-// collaborator for her own areas. Each reading is kept in the access log.
+// rolesHealth lists the roles that may read health data; a collaborator only for her own areas.
+// Every access is logged.
 var rolesHealth = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleCollaborator}

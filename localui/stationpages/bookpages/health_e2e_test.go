@@ -17,8 +17,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestTenWomenOfASlip: table 7 of a paper slip, by keyboard alone: beyond the number of the
-// household and the date four keys a woman.
+// Table 7 of a paper slip can be entered by keyboard, with four keys per woman besides the
+// household number and the date.
 func TestTenWomenOfASlip(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	var area population.ID
@@ -79,7 +79,7 @@ func TestTenWomenOfASlip(t *testing.T) {
 	}
 }
 
-// TestAScreeningByKeyboard: a digit answers for all diseases, another for one of them.
+// One digit sets the result for all diseases, and another sets it for a single disease.
 func TestAScreeningByKeyboard(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -104,7 +104,7 @@ func TestAScreeningByKeyboard(t *testing.T) {
 	h.Until(`document.querySelector("main").innerText`, "sổ chưa ghi đang mang thai vào ngày này – đã hỏi lại, vẫn đúng")
 }
 
-// TestPartTwoOnPaper: Ctrl+P gives the grid of the book on one page.
+// Printing the health page puts the grid on one page.
 func TestPartTwoOnPaper(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")

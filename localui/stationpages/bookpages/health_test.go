@@ -17,8 +17,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestHealthIsForWhoNeedsIt: mục II is read by head, officer and the collaborator of the
-// area, each reading is kept, and nothing of it stands anywhere else.
+// Only the head, officers and the area's collaborator can read part II. Every access is logged,
+// and no other page shows health data.
 func TestHealthIsForWhoNeedsIt(t *testing.T) {
 	var log bytes.Buffer
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Log = slog.New(slog.NewTextHandler(&log, nil)) }).WithUsers()
@@ -105,8 +105,8 @@ func TestHealthIsForWhoNeedsIt(t *testing.T) {
 	}
 }
 
-// TestAnOverduePregnancyIsAsked: until a birth or another end is written, and by a list
-// that masks her name and is kept as looked at.
+// An overdue pregnancy is listed until its outcome is recorded. The list masks names, and
+// access to it is logged.
 func TestAnOverduePregnancyIsAsked(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -137,8 +137,7 @@ func TestAnOverduePregnancyIsAsked(t *testing.T) {
 	}
 }
 
-// TestHealthWaitsForItsLevel: a station that does not write these entries yet has neither
-// the forms nor the page.
+// Below the required data level, the health forms and page are unavailable.
 func TestHealthWaitsForItsLevel(t *testing.T) {
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Status = func() pagekit.Status {
@@ -159,8 +158,7 @@ func TestHealthWaitsForItsLevel(t *testing.T) {
 	}
 }
 
-// TestHealthKeepsNoWords: a doubt is ticked, a reason is chosen; what somebody sends all
-// the same is not kept.
+// Health forms offer only check boxes and fixed reasons. Submitted free text is not stored.
 func TestHealthKeepsNoWords(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -195,8 +193,8 @@ func TestHealthKeepsNoWords(t *testing.T) {
 	})
 }
 
-// TestHealthFormsKnowWhoIsMeant: what is opened for the husband is the wife's, and the
-// screening of a newborn that is opened for the mother is the child's.
+// A form opened for the husband applies to the wife, and a newborn screening opened for a
+// parent applies to the child.
 func TestHealthFormsKnowWhoIsMeant(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

@@ -11,23 +11,22 @@ import (
 	"tramxa/localui"
 )
 
-// bookYears is for how many years a book is made: 2026–2030.
+// bookYears is the number of years that a paper book covers, for example 2026–2030.
 const bookYears = 5
 
-// firstYear is the first year of the book that a year is in.
+// firstYear returns the first year of the paper book that covers year.
 func firstYear(year int) int { return (year-1)/bookYears*bookYears + 1 }
 
-// gridYear is a line of the grid of mục II.
+// gridYear is a row of the part II grid.
 type gridYear struct {
 	Year   int
 	Months [12]gridCell
 }
 
-// gridCell is what the book says of a month: the code of the method, or a letter. An
-// empty one says that the book does not know.
+// gridCell is one month of the grid: a method code or a letter. The zero value means unknown.
 type gridCell struct{ Code, Class string }
 
-// The letters of the grid, beside the codes of methods; 0 is no method.
+// Cells other than method codes. 0 means no method.
 var (
 	cellNone     = gridCell{"0", "none"}
 	cellPregnant = gridCell{"T", "pregnant"}
@@ -43,7 +42,7 @@ type grid struct {
 	today population.Date
 }
 
-// cell returns the state at the end of a month, as the paper book has it.
+// cell returns the state at the end of a month, in the notation of the paper book.
 func (g grid) cell(month population.Period) gridCell {
 	day := month.Last()
 	switch now := population.PeriodOf(g.today); {
@@ -72,7 +71,7 @@ func (g grid) cell(month population.Period) gridCell {
 	return gridCell{}
 }
 
-// years returns the lines of the book that begins with a year.
+// years returns the rows of the paper book that begins in year first.
 func (g grid) years(first int) (out []gridYear) {
 	for y := first; y < first+bookYears; y++ {
 		line := gridYear{Year: y}
@@ -84,7 +83,7 @@ func (g grid) years(first int) (out []gridYear) {
 	return out
 }
 
-// legend says what the codes of the grid mean.
+// legend returns the codes of the grid with their labels.
 func legend(w localui.Words, today population.Date) (out []localui.OptionView) {
 	add := func(c gridCell, key string) { out = append(out, localui.OptionView{Value: c.Code, Label: w.Text(key)}) }
 	add(cellNone, "two.none")

@@ -13,27 +13,27 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// HouseholdBody is a household as the sheet of the A0 book.
+// HouseholdBody is the template data of a household, laid out like its sheet in the A0 book.
 type HouseholdBody struct {
 	localui.HouseholdLine
 	Kind     string
 	Opened   string
 	Rows     []sheetRow
-	Gone     []goneRow // mục III: who has left, and how
+	Gone     []goneRow // part III: former members and why they left
 	History  []pagekit.EntryLine
 	Prev     *localui.Link
 	Next     *localui.Link
-	Forms    []localui.Link // what happens often
+	Forms    []localui.Link // frequently used forms
 	Others   []localui.Link
 	CanWrite bool
-	Paper    bool           // to be printed, with numbers in full
-	Old      string         // hộ số before the last change of book
-	Had      []localui.Link // who had this one's number then
+	Paper    bool           // for printing, with unmasked numbers
+	Old      string         // household number before the last renumbering
+	Had      []localui.Link // households that had this number before the renumbering
 	Review   any            // set by the review pages; nil elsewhere
-	Health   *healthOffer   // mục II; nil: not for who looks
+	Health   *healthOffer   // part II; nil if hidden from this user
 }
 
-// sheetRow is one line of mục I.
+// sheetRow is one row of part I.
 type sheetRow struct {
 	localui.PersonLine
 	No                                       int
@@ -53,8 +53,7 @@ func (s *Pages) household(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.showHousehold(w, r, v, pagekit.LookHousehold)
 }
 
-// householdPaper is the household as it goes to the printer: the sheet of the A0
-// book has the numbers in full.
+// householdPaper serves the printable household page, with unmasked numbers.
 func (s *Pages) householdPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.showHousehold(w, r, v, pagekit.LookPrint)
 }
@@ -134,8 +133,8 @@ func rowOfSheet(w localui.Words, p *population.Person, no int, head population.I
 	return row
 }
 
-// subjectNumber is column 2 of the sheet: the insurance number, or the personal
-// number where there is none.
+// subjectNumber returns column 2 of the sheet: the insurance number, or else the personal
+// number. It is masked unless whole is set.
 func subjectNumber(p *population.Person, whole bool) string {
 	n := cmp.Or(p.Insurance, p.Facts.Number)
 	if whole {
@@ -144,8 +143,8 @@ func subjectNumber(p *population.Person, whole bool) string {
 	return localui.Mask(n)
 }
 
-// formerMembers are who lived in a household and live there no more, in the
-// order of the entries that name them.
+// formerMembers returns the persons who have left a household, in the order of the entries that
+// name them.
 func formerMembers(book *register.View, id population.ID) []*population.Person {
 	var out []*population.Person
 	seen := make(map[population.ID]bool)
@@ -164,9 +163,9 @@ func formerMembers(book *register.View, id population.ID) []*population.Person {
 	return out
 }
 
-// sheetHistory is mục III: what was written about the household, and about its
-// people while they belonged to it (deaths, marriages, divorces and changes name
-// persons only), newest first.
+// sheetHistory returns part III, newest first: the entries about the household, and about its
+// members while they belonged to it (deaths, marriages, divorces and changes name only
+// persons).
 func sheetHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	out, err := pagekit.History(w, book, population.Ref{Type: population.TypeHousehold, ID: id}, 0)
 	if err != nil {
@@ -202,7 +201,7 @@ func livedHere(p *population.Person, household population.ID, seq uint64) bool {
 	})
 }
 
-// LastStay is the last time a person lived in a household.
+// LastStay returns the person's most recent stay in the household, or nil.
 func LastStay(p *population.Person, household population.ID) *population.Stay {
 	for i := len(p.Stays) - 1; i >= 0; i-- {
 		if p.Stays[i].Household == household {
@@ -226,7 +225,7 @@ func causeKey(c population.Cause) string {
 	return "out"
 }
 
-// neighbours are the sheets before and after in the area's book.
+// neighbors returns links to the previous and next households of the area.
 func neighbours(w localui.Words, book *register.View, h *population.Household) (prev, next *localui.Link) {
 	list := book.HouseholdsOf(h.Area)
 	i := slices.IndexFunc(list, func(o *population.Household) bool { return o.ID == h.ID })

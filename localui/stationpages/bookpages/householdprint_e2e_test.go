@@ -16,8 +16,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestHouseholdOnPaper: a household printed on A4 has the head and every column
-// of the A0 sheet with numbers in full, on one page, and nothing of the screen.
+// A household printed on A4 fits one page and has the heading and all columns of the A0 sheet,
+// with unmasked numbers and no screen controls.
 func TestHouseholdOnPaper(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")

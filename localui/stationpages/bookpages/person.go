@@ -13,7 +13,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// personBody is a person with the life line.
+// personBody is the data of the person page, including the person's history.
 type personBody struct {
 	localui.PersonLine
 	Facts    []pagekit.Fact
@@ -22,7 +22,7 @@ type personBody struct {
 	House    *localui.HouseholdLine
 	Same     *localui.Link
 	Died     string
-	Forms    []localui.Link // what happens often
+	Forms    []localui.Link // frequently used forms
 	Others   []localui.Link
 	CanWrite bool
 	Health   *healthOffer
@@ -109,7 +109,7 @@ func (s *Pages) portrait(book *register.View, v *localui.Visit, p *population.Pe
 	if forms.Gone(p) {
 		slug := "chuyen-den"
 		if (&forms.Subject{V: book, Person: p}).LastHome() == 0 {
-			slug = "ho-den" // the old household is no more
+			slug = "ho-den" // the old household no longer exists
 		}
 		b.Forms = []localui.Link{{Href: "/ghi/" + slug + "?nguoi=" + b.ID, Label: v.Text("person.returns")}}
 	}
@@ -125,7 +125,8 @@ func (s *Pages) portrait(book *register.View, v *localui.Visit, p *population.Pe
 	return b, err
 }
 
-// life is the history of a person, with that of the records joined to it.
+// personHistory returns the entries about a person and the duplicates merged into that person,
+// newest first.
 func life(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	out, err := pagekit.History(w, book, population.Ref{Type: population.TypePerson, ID: id}, id)
 	if err != nil {
@@ -153,10 +154,11 @@ func life(w localui.Words, book *register.View, id population.ID) ([]pagekit.Ent
 	return out, nil
 }
 
-// formLinks are the forms about a person or household: those named, and the rest.
+// formLinks returns links to the forms about a person or household: those whose slugs are in
+// often, and the rest.
 func formLinks(w localui.Words, about forms.About, id string, often ...string) (first, rest []localui.Link) {
 	for _, f := range forms.All() {
-		if f.About != about || f.Group == "" || f.Kind.Group() == population.Health { // those have a place of their own
+		if f.About != about || f.Group == "" || f.Kind.Group() == population.Health { // health forms are listed separately
 			continue
 		}
 		l := localui.Link{Href: "/ghi/" + f.Slug + "?" + string(about) + "=" + id, Label: w.Text(f.Label)}
@@ -169,8 +171,8 @@ func formLinks(w localui.Words, about forms.About, id string, often ...string) (
 	return first, rest
 }
 
-// leavingLinks are the forms about a household that a person can be the reason
-// for; opened so, they have the person ticked.
+// leavingLinks returns links to the household forms for departure, move and split, with the
+// person preselected.
 func leavingLinks(w localui.Words, person string) (out []localui.Link) {
 	for _, l := range [][2]string{{"chuyen-di", "form.departure"}, {"chuyen-trong-xa", "form.move"}, {"tach-ho", "form.split"}} {
 		out = append(out, localui.Link{Href: "/ghi/" + l[0] + "?nguoi=" + person, Label: w.Text(l[1])})

@@ -20,33 +20,32 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// soon is how long somebody who prints waits for the sheets before a page says how
-// far they are. heldFor is how long sheets that are ready wait for her.
+// printWait is how long a print request waits for the PDF before showing a progress page.
+// printRetention is how long a finished PDF is retained.
 var (
 	soon    = 2 * time.Second
 	heldFor = 10 * time.Minute
 )
 
-// printing is the one job of sheets at a time. They stay in memory: they show
-// persons, and the disk has those only encrypted.
+// printJob runs one PDF job at a time. The result stays in memory, because personal data must
+// not be written to disk unencrypted.
 type printing struct {
 	mu      sync.Mutex
 	running bool
-	task    *localui.Task // the job now or last, for how far it is; nil: none yet
-	by      uint32        // who asked
+	task    *localui.Task // current or last job; nil if none
+	by      uint32        // user who started the job
 	made    printed
 	drop    *time.Timer
 }
 
-// printed is what came of a job.
+// printResult is the result of a print job.
 type printed struct {
 	pdf    []byte
 	sheets int
 	err    error
 }
 
-// start has sheets made beside everything else, unless others are being made. The
-// channel is closed when they are ready, or cannot be made.
+// start runs work in the background unless a job is running. The channel is closed when the job ends.
 func (p *printing) start(by uint32, work func(context.Context, localui.Progress) printed) (over <-chan struct{}, started bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -67,7 +66,7 @@ func (p *printing) start(by uint32, work func(context.Context, localui.Progress)
 	}, nil)
 }
 
-// hold keeps what was made for a while; p.mu is held.
+// hold stores a result and discards it after printRetention. The caller must hold p.mu.
 func (p *printing) hold(by uint32, made printed) {
 	if p.drop != nil {
 		p.drop.Stop()
@@ -81,14 +80,14 @@ func (p *printing) hold(by uint32, made printed) {
 	drop = time.AfterFunc(heldFor, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if p.drop == drop { // else it was late, and others are held by now
+		if p.drop == drop { // otherwise a newer result has replaced this one
 			p.hold(0, printed{})
 		}
 	})
 	p.drop = drop
 }
 
-// view is how far the job is; not running when there is none.
+// view returns the progress of the running job, or the zero value.
 func (p *printing) view(w localui.Words) localui.TaskView {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -100,7 +99,7 @@ func (p *printing) view(w localui.Words) localui.TaskView {
 	return v
 }
 
-// ready returns what came of the job that by asked for. An error is told once.
+// ready returns the result of the job that user by started. An error is returned only once.
 func (p *printing) ready(by uint32) printed {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -112,16 +111,16 @@ func (p *printing) ready(by uint32) printed {
 	return made
 }
 
-// printBody is the page on which sheets are asked for.
+// printBody is the data of the print page.
 type printBody struct {
 	Task     localui.TaskView
 	Fault    string
 	Places   []localui.OptionView // the commune, its hamlets and areas
 	Purposes []localui.OptionView
-	Kind     string // of sheets: one of the print… constants
+	Kind     string // one of the print… constants
 	Since    string
 	Blank    int
-	Sheets   int // that are ready
+	Sheets   int // number of finished sheets
 }
 
 // Kinds of sheets that the page offers.
@@ -131,7 +130,7 @@ const (
 	printBlank = "trong"
 )
 
-// maxBlankSheets bounds the empty sheets of one file.
+// maxBlankSheets bounds the blank sheets in one file.
 const maxBlankSheets = 1000
 
 func (s *Pages) printPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -170,7 +169,8 @@ func printFault(w localui.Words, err error) string {
 	return w.Text("print.broken")
 }
 
-// printPlaces are what sheets can be of: all, a hamlet with several areas, an area.
+// printPlaces returns the scopes that can be printed: the commune, each hamlet with several
+// areas, and each area.
 func printPlaces(w localui.Words, book *register.View, chosen string) []localui.OptionView {
 	out := []localui.OptionView{{Value: "", Label: w.Text("print.commune"), On: chosen == ""}}
 	areas := slices.DeleteFunc(book.Areas(), func(a *population.Area) bool { return a.Closed })
@@ -187,8 +187,8 @@ func printPlaces(w localui.Words, book *register.View, chosen string) []localui.
 	return out
 }
 
-// printPost makes what the form asks for. What is ready soon comes at once, else
-// the page says how far it is.
+// printPost starts a print job. It serves the PDF if the job ends within printWait, and
+// otherwise redirects to the progress page.
 func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f, purpose := r.PostForm, r.PostForm.Get("muc-dich")
 	o, fault, err := s.printOptions(v, f)
@@ -230,7 +230,7 @@ func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return nil
 }
 
-// printOptions reads the form; fault is what somebody should type anew.
+// printOptions parses the form. fault is a message about invalid input.
 func (s *Pages) printOptions(v *localui.Visit, f url.Values) (o A0Options, fault string, err error) {
 	if hamlet, is := strings.CutPrefix(f.Get("noi"), "thon:"); is {
 		o.Scope.Hamlet = hamlet
@@ -256,7 +256,7 @@ func (s *Pages) printOptions(v *localui.Visit, f url.Values) (o A0Options, fault
 	return o, fault, nil
 }
 
-// sheetsOf makes a PDF of the book as it is now.
+// sheetsOf renders a PDF from the current book.
 func (s *Pages) sheetsOf(ctx context.Context, o A0Options) (made printed) {
 	o.Today, o.Place, o.Mark = s.Status().Today, s.Place, s.HeadCode
 	var out bytes.Buffer
@@ -270,7 +270,7 @@ func (s *Pages) sheetsOf(ctx context.Context, o A0Options) (made printed) {
 	return made
 }
 
-// printHousehold answers the sheets of one household.
+// printHousehold serves the sheets of one household.
 func (s *Pages) printHousehold(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil {
@@ -289,7 +289,7 @@ func (s *Pages) printHousehold(w http.ResponseWriter, r *http.Request, v *localu
 	return made.err
 }
 
-// printedFile answers the sheets that were not ready soon.
+// printedFile serves the PDF of a job that outlasted printWait.
 func (s *Pages) printedFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if made := s.prints.ready(v.User.Number); made.pdf != nil {
 		localui.ServePDF(w, "so-a0.pdf", made.pdf)
@@ -299,7 +299,7 @@ func (s *Pages) printedFile(w http.ResponseWriter, r *http.Request, v *localui.V
 	return nil
 }
 
-// sheetsPrinted completes the last step to go live.
+// sheetsPrinted marks the last step of the go-live checklist as done.
 func (s *Pages) sheetsPrinted(ctx context.Context, user uint32) {
 	var live bool
 	err := s.View(ctx, func(book *register.View) error { live = book.LastClosed() != 0; return nil })

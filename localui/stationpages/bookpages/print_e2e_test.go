@@ -14,8 +14,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestPrintingThatTakesLong: the page says that it is under way, goes on without
-// anybody looking, and gives the sheets to who asked and to nobody else.
+// A slow print job shows progress, continues in the background, and serves the PDF only to the
+// user who started it.
 func TestPrintingThatTakesLong(t *testing.T) {
 	going := make(chan struct{})
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {

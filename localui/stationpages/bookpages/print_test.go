@@ -10,8 +10,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestPrintTheA0Book: the officer gets paper by a button, of what she asked for;
-// the access log has who printed persons and for what.
+// An officer can print the selected sheets, and the access log records the user and purpose.
 func TestPrintTheA0Book(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	home, _ := w.AddTwoHouseholds()

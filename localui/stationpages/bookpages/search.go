@@ -17,21 +17,21 @@ import (
 
 const hitsPerPage = 50
 
-// searchBody is what was found.
+// searchBody is the data of the search page.
 type searchBody struct {
 	Text   string
 	Hits   []localui.PersonLine
 	Found  *pagekit.ListView // the hits as a table
-	Homes  []localui.Link    // the households with the number asked for
-	Whole  bool              // a page of its own, whose first link has the caret
-	Form   string            // the form for which somebody is chosen, "" none
+	Homes  []localui.Link    // households whose number matches the query
+	Whole  bool              // a full page, whose first link gets the focus
+	Form   string            // form for which a subject is being chosen, or ""
 	About  forms.About
 	Title  string
 	Prev   string
 	Next   string
 	From   int
 	Active bool
-	All    string // link to look at those not in the book too
+	All    string // URL that also finds persons who have left the book
 	Save   *pagekit.DownloadButton
 }
 
@@ -45,7 +45,7 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	}
 	page, _ := strconv.Atoi(q.Get("trang"))
 	page = min(max(page, 0), 100)
-	part := q.Get("phan") != "" // for the script, while somebody types
+	part := q.Get("phan") != "" // a fragment for search-as-you-type
 	body.Whole = !part
 	if page == 0 {
 		to, err := s.straight(r, v, &body)
@@ -99,9 +99,9 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	return s.Write(w, http.StatusOK, "search", p)
 }
 
-// straight is where a text leads by itself: to the household that it numbers, or
-// to the only person whom it fits, those who left the book counted. It is "" when
-// there is a choice; households to choose from go into the body.
+// directMatch returns the URL of the only household or person that matches the query, counting
+// persons who have left the book. It returns "" if there is no unique match, and adds matching
+// households to body.
 func (s *Pages) straight(r *http.Request, v *localui.Visit, body *searchBody) (to string, err error) {
 	if body.Text == "" || utf8.RuneCountInString(body.Text) > pagekit.MaxSearchText {
 		return "", nil
@@ -137,8 +137,8 @@ func (s *Pages) straight(r *http.Request, v *localui.Visit, body *searchBody) (t
 	return person + hits[0].ID, err
 }
 
-// onlyOne is the only person of a household, or of a name, whom a form about health fits:
-// a slip has the number of the household first. 0: there is none, or a choice.
+// onlyCandidate returns the only person who matches text (a household number, as on a slip, or
+// a name) and to whom the health form applies. It returns 0 if there is none or several.
 func (s *Pages) onlyOne(r *http.Request, text string, f *forms.Form) (found population.ID, err error) {
 	today := s.Status().Today
 	err = s.View(r.Context(), func(book *register.View) error {
@@ -152,7 +152,7 @@ func (s *Pages) onlyOne(r *http.Request, text string, f *forms.Form) (found popu
 				fit = append(fit, h.Person)
 			}
 		}
-		if len(fit) > 1 { // the wife rather than a grown daughter
+		if len(fit) > 1 { // prefer the wife to an adult daughter
 			fit = slices.DeleteFunc(fit, func(p *population.Person) bool { return p.Marital != population.Married })
 		}
 		if len(fit) == 1 {
@@ -163,8 +163,8 @@ func (s *Pages) onlyOne(r *http.Request, text string, f *forms.Form) (found popu
 	return found, err
 }
 
-// numbered lists the households that a text names by their number or, when none has
-// it now, by the one before the last change of book.
+// numbered returns the households whose number is text or, if there are none, those that had
+// that number before the last renumbering.
 func (s *Pages) numbered(book *register.View, text string) ([]population.ID, error) {
 	ids, err := book.Numbered(text)
 	ids = slices.DeleteFunc(ids, func(id population.ID) bool { h := book.Household(id); return h == nil || h.Closed })

@@ -11,8 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestSearchOpensWhatIsMeant: a household by its number and the only person found
-// open themselves; where there is a choice, the first has the caret.
+// A search with a unique match redirects to it. With several matches, the first gets the focus.
 func TestSearchOpensWhatIsMeant(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddVillage()
@@ -64,8 +63,8 @@ func TestCollaboratorSeesOwnAreasOnly(t *testing.T) {
 	}
 }
 
-// TestSheetTellsOfItsPeople: mục III holds what names a person only (a death, a
-// divorce), while the person belonged to the household.
+// Part III includes entries that name only a person (a death, a divorce) while the person
+// belonged to the household.
 func TestSheetTellsOfItsPeople(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

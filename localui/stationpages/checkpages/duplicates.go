@@ -21,47 +21,47 @@ const doublesPerPage = 10
 // lessSureList is the value of the parameter muc that selects the less sure pairs.
 const lessSureList = "chua-chac"
 
-// doublesBody is the page of who may stand in the book twice.
+// duplicatesBody is the data of the duplicates page.
 type doublesBody struct {
 	Pairs    []doubleCard
 	Total    int
 	LessSure bool // the page lists the less sure pairs
-	Others   int  // questions in the list that is not shown
+	Others   int  // number of pairs in the other list
 	Page     int
 	Prev     string
 	Next     string
-	Looking  bool // the book is being looked through
-	Unknown  bool // for the first time
+	Looking  bool // a search is running
+	Unknown  bool // no search has finished yet
 	CanWrite bool
 	By       uint32
-	Said     *answeredLine // the answer given last, to be taken back
+	Said     *answeredLine // the last decision, which can be undone
 	Refused  string
 }
 
-// doubleCard is a pair side by side.
+// duplicateCard shows a pair of records side by side.
 type doubleCard struct {
 	A, B    string // ids
-	Key     string // of the command that answers
-	Sure    string // the likeness in words
+	Key     string // idempotency key of the decision
+	Sure    string // the similarity in words
 	Percent int
 	For     []string
 	Against []string
 	Rows    []doubleRow
-	House   bool         // the two households are one
-	With    []doubleWith // who else stands in both
+	House   bool         // the two households are duplicates
+	With    []doubleWith // other pairs in the two households
 	Choices [2]doubleChoice
 }
 
-// doubleChoice offers one record of a pair, with its household, as the one that stays.
+// duplicateChoice offers one record of a pair, with its household, as the one to keep.
 type doubleChoice struct {
 	ID       string
 	Home     string
 	Since    string   // when the record entered the household
-	Members  []string // the others, with their relations
+	Members  []string // the other members, with their relations
 	More     int      // members beyond those listed
-	Learns   []string // what it would take over from the other record
+	Learns   []string // values that it would inherit from the other record
 	Proposed bool
-	Why      string // why it is proposed, or why it cannot stay
+	Why      string // why it is proposed, or why it cannot be kept
 	Disabled bool
 }
 
@@ -136,7 +136,7 @@ func (s *Pages) doublesPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, http.StatusOK, "doubles", v.Text("doubles.title"), b)
 }
 
-// DuplicateTodos is the line of the first page, as far as it is known.
+// DuplicateTodos returns the home page's to-do line for duplicates, from the cached count.
 func (s *Pages) DuplicateTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	n := s.doubles.Peek(s.Status().Head).left
 	if n == 0 {
@@ -172,7 +172,8 @@ func (s *Pages) doubleCard(book *register.View, v *localui.Visit, d doubleGroup)
 	return c, err
 }
 
-// choiceOf describes a record as the one that stays. es are the entries that would join the pair, nil if it cannot stay.
+// choiceOf describes p as the record to keep. es holds the entries that would merge the pair,
+// or nil if p cannot be kept.
 func choiceOf(w localui.Words, book *register.View, p *population.Person, es []population.Entry) doubleChoice {
 	c := doubleChoice{ID: p.ID.String(), Learns: learns(w, book, es), Disabled: es == nil}
 	if c.Disabled {
@@ -193,8 +194,8 @@ func choiceOf(w localui.Words, book *register.View, p *population.Person, es []p
 	return c
 }
 
-// learns words what the records that stay take over; of several persons each with
-// the name.
+// inheritedValues describes the values that the kept records would inherit. With several
+// persons, each line starts with the name.
 func learns(w localui.Words, book *register.View, es []population.Entry) []string {
 	var out []string
 	for _, e := range es {
@@ -213,7 +214,7 @@ func learns(w localui.Words, book *register.View, es []population.Entry) []strin
 	return out
 }
 
-// sureness words a likeness.
+// similarityKey returns the locale key that describes a similarity.
 func sureness(p float64) string {
 	switch {
 	case p >= 0.99:
@@ -226,8 +227,7 @@ func sureness(p float64) string {
 	return "doubles.maybe"
 }
 
-// sideBySide are what the book says of two persons; numbers are masked, as in
-// every list.
+// sideBySide returns the rows that compare two persons. Numbers are masked, as in every list.
 func sideBySide(w localui.Words, book *register.View, a, b *population.Person) []doubleRow {
 	var rows []doubleRow
 	add := func(key, x, y, hrefA, hrefB string) {
@@ -263,7 +263,7 @@ func sideBySide(w localui.Words, book *register.View, a, b *population.Person) [
 	return rows
 }
 
-// doublesPost keeps an answer: one person, or two.
+// duplicatesPost records whether a pair is one person or two.
 func (s *Pages) doublesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	if err := pagekit.CheckFormUser(v, f); err != nil {
@@ -285,7 +285,7 @@ func (s *Pages) doublesPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	case ans.Status != registrar.StatusRecorded:
 		q.Set("loi", pagekit.FindingsText(ans.Findings, v.Lang))
 	case f.Get("la") == "rut":
-		q.Set("moi", "1") // who was joined is in no list yet
+		q.Set("moi", "1") // the unmerged pair is not in the cached list
 	default:
 		q.Set("ghi", strconv.FormatUint(ans.Seqs[len(ans.Seqs)-1], 10))
 	}
@@ -293,8 +293,8 @@ func (s *Pages) doublesPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	return nil
 }
 
-// answerDouble records an answer about the records a and b, or takes back the
-// one that stands at "so".
+// decideDuplicate records a decision about the records a and b, or undoes the decision at
+// sequence number "so".
 func (s *Pages) answerDouble(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
 	key, err := registrar.ParseKey(f.Get("key"))
 	if err != nil {
@@ -335,7 +335,7 @@ func (s *Pages) answerDouble(ctx context.Context, actor uint32, f url.Values) (r
 	return registrar.Answer{}, localui.ErrBadInput
 }
 
-// pairsOf reads the pair a and b, and those that go with it.
+// pairsOf parses the pair a, b and the accompanying pairs from the form.
 func pairsOf(f url.Values) ([]match.Double, error) {
 	var out []match.Double
 	for _, s := range append([]string{f.Get("a") + " " + f.Get("b")}, f["cung"]...) {
@@ -350,5 +350,5 @@ func pairsOf(f url.Values) ([]match.Double, error) {
 	return out, nil
 }
 
-// CachedDuplicates returns the likely duplicates that were found last, without waiting.
+// CachedDuplicates returns the likely duplicates from the last search. It does not block.
 func (s *Pages) CachedDuplicates() []match.Double { return s.doubles.Peek(s.Status().Head).list }

@@ -13,15 +13,14 @@ import (
 
 const doubles = "/nguoi-trung"
 
-// answerDouble presses a button of the first question on the page.
+// answerDuplicate presses a button of the first pair on the page.
 func answerDouble(b *pagetest.Browser, page pagetest.Response, button string) pagetest.Response {
 	f := page.Hidden()
 	f.Set("la", button)
 	return b.Post(doubles, f)
 }
 
-// A pair is asked about until somebody answers. Either answer is kept, can be
-// taken back, and then the pair is asked about again.
+// A pair is listed until it is decided. Either decision can be undone, which lists the pair again.
 func TestDoublesAreAnsweredOnce(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
@@ -47,8 +46,7 @@ func TestDoublesAreAnsweredOnce(t *testing.T) {
 	}
 }
 
-// A household written twice is one question; the answer leaves one household,
-// with who stood in one of the two only.
+// A household recorded twice is one decision, which leaves one household with the members of both.
 func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
@@ -73,7 +71,7 @@ func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 	}
 }
 
-// Who may not write sees no buttons, and collaborators and technicians no page.
+// Read-only users get no buttons, and collaborators and technicians get no page.
 func TestDoublesAreForWhoSeesTheWholeBook(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
@@ -91,8 +89,8 @@ func TestDoublesAreForWhoSeesTheWholeBook(t *testing.T) {
 	}
 }
 
-// What only one of two records knows is shown before they are joined, and kept;
-// the button pressed twice is one answer.
+// Values that only one record has are shown before the merge and preserved by it. A double
+// click records one decision.
 func TestJoiningShowsWhatItKeeps(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

@@ -11,8 +11,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// answeredMonths is how far back answers are listed; older ones stand on the
-// persons' own pages.
+// answeredMonths is the number of months for which decisions are listed. Older ones appear only
+// on the person pages.
 const answeredMonths = 24
 
 type answeredBody struct {
@@ -21,17 +21,17 @@ type answeredBody struct {
 	By       uint32
 }
 
-// answeredLine is an answer that can be taken back.
+// answeredLine is a decision about a pair, which the user can undo.
 type answeredLine struct {
 	Seq   uint64
-	Key   string // of the command that takes it back
+	Key   string // idempotency key of the undo command
 	Text  string
 	A, B  localui.Link
 	Actor string
 	At    string
 }
 
-// answeredPage lists what was said about pairs, the newest first.
+// answeredPage lists the decisions about pairs, newest first.
 func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := answeredBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number}
 	err := s.View(r.Context(), func(book *register.View) error {
@@ -41,7 +41,7 @@ func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.
 			var month []answeredLine
 			err := book.EntriesOfPeriod(p, func(l population.Located) bool {
 				if line := answered(v.Words, book, l); line != nil && !seen[book.ActOf(l.Seq)[0]] {
-					seen[book.ActOf(l.Seq)[0]] = true // a household joined is one answer
+					seen[book.ActOf(l.Seq)[0]] = true // merging two households is one decision
 					month = append(month, *line)
 				}
 				return true
@@ -66,8 +66,8 @@ func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.Show(w, v, http.StatusOK, "doubles-answered", v.Text("doubles.answered"), b)
 }
 
-// saidIn finds the answer in the act of seq; nil when there is none, or it was
-// taken back.
+// decisionAt returns the decision made by the command that wrote record seq, or nil if there is
+// none or it was undone.
 func saidIn(w localui.Words, book *register.View, seq uint64) *answeredLine {
 	for _, n := range book.ActOf(seq) {
 		if e, live := book.Entry(n); e != nil && live {
@@ -79,7 +79,8 @@ func saidIn(w localui.Words, book *register.View, seq uint64) *answeredLine {
 	return nil
 }
 
-// answered words one answer: a link that holds, or one undone in the same act.
+// describeDecision describes a merge that is still in force, or a pair marked as distinct. It
+// returns nil for any other entry.
 func answered(w localui.Words, book *register.View, l population.Located) *answeredLine {
 	var a, b population.ID
 	text := "doubles.said_same"

@@ -8,11 +8,11 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// doublesFound is who may stand in the book twice.
+// duplicateSet is the result of a search for duplicates.
 type doublesFound struct {
 	list     []match.Double
-	lessSure []match.Double // shown on request, and counted nowhere else
-	left     int            // questions still open when somebody looked last
+	lessSure []match.Double // shown on request and not counted elsewhere
+	left     int            // undecided groups at the last count
 }
 
 func findDoubles(book pagekit.Book) func(context.Context) (doublesFound, uint64, error) {

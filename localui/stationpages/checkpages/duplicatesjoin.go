@@ -9,15 +9,15 @@ import (
 	"tramxa/appliance/registrar"
 )
 
-// doubleGroup is a question of the page: a pair, or two households that seem to
-// be one, with all who stand in both.
+// duplicateGroup is one decision on the page: a pair of persons, or two households that appear
+// to be duplicates, with all their pairs.
 type doubleGroup struct {
 	match.Double
-	With []match.Double // the other pairs of the two households; not nil: the households are one
+	With []match.Double // the other pairs; non-nil if the households are duplicates
 }
 
-// groupDoubles puts the pairs of a household written twice together: where the
-// heads of two households are one person, neither can leave its household alone.
+// groupDuplicates groups the pairs of a household that was recorded twice. If the heads of two
+// households are the same person, the households must be merged as a whole.
 func groupDoubles(book *register.View, open []match.Double) []doubleGroup {
 	type homes [2]population.ID
 	of := func(d match.Double) (h homes, heads bool) {
@@ -29,7 +29,7 @@ func groupDoubles(book *register.View, open []match.Double) []doubleGroup {
 		}
 		return h, heads
 	}
-	at := make(map[homes]int) // group of two households
+	at := make(map[homes]int) // index of the pair of heads
 	for i, d := range open {
 		if h, heads := of(d); heads {
 			at[h] = i
@@ -55,20 +55,20 @@ func groupDoubles(book *register.View, open []match.Double) []doubleGroup {
 	return out
 }
 
-// mayLeave reports whether the household does without p: p is not its head, or
-// lives alone.
+// mayLeave reports whether p can be removed from its household: p is not the head, or lives alone.
 func mayLeave(book *register.View, p *population.Person) bool {
 	h := book.Household(p.Household())
 	return h == nil || h.Head != p.ID || len(book.Members(h.ID)) == 1
 }
 
-// mayStay reports whether the record keep can stay when it is joined with other. The head of a household cannot
-// leave it, unless both are heads: then the two households become one.
+// mayStay reports whether keep can be the surviving record of a merge with other. A head cannot
+// be removed from a household, unless both are heads, in which case the households are merged.
 func mayStay(book *register.View, keep, other *population.Person) bool {
 	return mayLeave(book, other) || keep.Household() != other.Household() && !mayLeave(book, keep)
 }
 
-// proposeKept returns the record that should stay, and the locale key of the reason, or "" if nothing speaks for either.
+// proposeKept returns the record that should survive a merge and the locale key of the reason,
+// or "" if neither is preferable.
 func proposeKept(book *register.View, a, b *population.Person) (keep *population.Person, why string) {
 	if canA, canB := mayStay(book, a, b), mayStay(book, b, a); canA != canB {
 		if canA {
@@ -107,10 +107,9 @@ func proposeKept(book *register.View, a, b *population.Person) (keep *population
 	return a, ""
 }
 
-// joinDay returns the day on which two records are joined. They were one person all along,
-// so the join counts in the first month that is still open, unless an entry about either
-// record or its household is later. Otherwise a report that is signed after the join would
-// still count the person twice.
+// joinDay returns the date of a merge: the start of the first open month, or the date of the
+// latest entry about either record or its household if that is later. With a later date, a
+// report signed after the merge would still count the person twice.
 func joinDay(book *register.View, today population.Date, a, b *population.Person) population.Date {
 	day := registrar.FirstOpen(book).First()
 	refs := []population.Ref{{Type: population.TypePerson, ID: a.ID}, {Type: population.TypeHealth, ID: b.ID}}
@@ -131,8 +130,9 @@ func joinDay(book *register.View, today population.Date, a, b *population.Person
 	return day
 }
 
-// joinEntries writes that the pairs are one person each. keep is the record of the first pair that stays, or 0 for the proposed one.
-// If two households are one, that of keep stays and the other's members move there. It returns nil if keep cannot stay.
+// joinEntries returns the entries that merge each pair. keep is the surviving record of the
+// first pair, or 0 for the proposed one. If two households are merged, the members move into
+// that of keep. joinEntries returns nil if keep cannot survive.
 func joinEntries(book *register.View, today population.Date, pairs []match.Double, keep population.ID) []population.Entry {
 	a, b := book.Person(pairs[0].A), book.Person(pairs[0].B)
 	if a == nil || b == nil {

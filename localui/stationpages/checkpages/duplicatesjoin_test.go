@@ -15,7 +15,8 @@ import (
 
 var checkedKeep = regexp.MustCompile(`name="giu" value="([^"]+)" checked`)
 
-// withDaughter writes the wife of family once more, as an unmarried daughter in her father's household, and returns that record.
+// withDaughter records the fixture family's wife again, as an unmarried daughter in her
+// father's household, and returns the new ID.
 func withDaughter(w *pagetest.Station) population.ID {
 	daughter := pagetest.Member("Trần Thị Bình", population.RelChild, population.Female, pagetest.Day(1984, 6, 3))
 	daughter.Marital = population.NeverMarried
@@ -51,7 +52,8 @@ func TestJoinKeepsTheChosenHousehold(t *testing.T) {
 	}
 }
 
-// Annulling the strike alone also takes back what the record that stays gained by it.
+// Annulling only the removal of a duplicate also reverts the values that the surviving record
+// inherited.
 func TestStruckLineIsRestored(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	wife, daughter := w.AddFamily()[2], withDaughter(w)

@@ -18,7 +18,7 @@ import (
 
 const kinPerPage = 20
 
-// kinFields names the questions in forms.
+// kinFields maps form values to the fields in question.
 var kinFields = map[string]population.Field{"me": population.FieldMother, "vo-chong": population.FieldSpouse, "hon-nhan": population.FieldMarital}
 
 type kinBody struct {
@@ -28,7 +28,7 @@ type kinBody struct {
 	Page       int
 	Prev, Next string
 	By         uint32
-	Saved      string // address of the answer given last
+	Saved      string // URL of the last saved answer
 	Refused    string
 }
 
@@ -39,7 +39,7 @@ type kinCard struct {
 	ID, Key  string
 	Field    string
 	Question string
-	Answers  []localui.OptionView // On marks the present link
+	Answers  []localui.OptionView // On marks the current link
 }
 
 // questionsOf returns the open questions of one household.
@@ -71,7 +71,7 @@ func (s *Pages) countKinQuestions(ctx context.Context) (n int, at uint64, err er
 	return n, at, err
 }
 
-// KinTodos is the line of the home page.
+// KinTodos returns the home page's to-do line for uncertain family links, from the cached count.
 func (s *Pages) KinTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	n := s.kinOpen.Peek(s.Status().Head)
 	if n == 0 {
@@ -125,7 +125,7 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	return s.Show(w, v, http.StatusOK, "kin", v.Text("kin.title"), b)
 }
 
-// linksOf returns a person's links as questions, whether they are in doubt or not.
+// linksOf returns all of a person's family links as questions, including the certain ones.
 func linksOf(book *register.View, p *population.Person) []kin.Question {
 	with := book.WithKin(p)
 	list := []kin.Question{{Link: kin.Link{Person: p.ID, Field: population.FieldMother, Other: with.Mother}}}
@@ -167,7 +167,7 @@ func kinCardOf(w localui.Words, book *register.View, q kin.Question) kinCard {
 	return c
 }
 
-// endText says how a marriage ended that the book still shows.
+// endText describes the end of a marriage that the book still shows as current.
 func endText(w localui.Words, book *register.View, end kin.End) string {
 	key := "kin.spouse_died"
 	if end.Status == population.Divorced {
@@ -204,7 +204,7 @@ func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	return nil
 }
 
-// errKinSettled means that the book already says what the answer says.
+// errKinSettled means that the answer would not change the book.
 var errKinSettled = errors.New("question is already answered")
 
 // answerKin records the answer "la" to the question "hoi" about the person "ai".

@@ -12,7 +12,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// late is a woman with a pregnancy that is overdue.
+// overduePregnancy is a woman and her overdue pregnancy.
 type late struct {
 	who *population.Person
 	timeline.Pregnancy
@@ -46,7 +46,7 @@ func (s *Pages) countOverdue(ctx context.Context) (n int, at uint64, err error) 
 	return n, at, err
 }
 
-// OverdueTodos is the line of the first page.
+// OverdueTodos returns the home page's to-do line for overdue pregnancies, from the cached count.
 func (s *Pages) OverdueTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	n := s.overdue.Peek(s.Status().Head)
 	if n == 0 {

@@ -22,9 +22,9 @@ type Pages struct {
 	BookPages *bookpages.Pages
 
 	doubles   pagekit.Cache[doublesFound]
-	kinOpen   pagekit.Cache[int] // doubtful mothers and spouses
+	kinOpen   pagekit.Cache[int] // uncertain mothers and spouses
 	visitors  pagekit.Cache[int] // temporary residents with an unknown length of stay
-	overdue   pagekit.Cache[int] // pregnancies without an end
+	overdue   pagekit.Cache[int] // pregnancies without a recorded outcome
 	reviewing sync.Map           // user number → id of the household that the user is reviewing
 }
 

@@ -15,20 +15,21 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// reviewBody is the review under way, or the offer to begin one.
+// reviewBody is the data of the review page: the progress of the current review, or the buttons
+// that start one.
 type reviewBody struct {
-	Title   string // "" none is under way
+	Title   string // "" if no review is in progress
 	Since   string
 	Hamlets []reviewHamlet
 	reviewCount
-	Next    string // where she goes on; "" all are gone through
-	Renewal string // years of the book that can be begun
+	Next    string // URL of the next household; "" if all are reviewed
+	Renewal string // years of the next paper book
 	Year    string
 }
 
 type reviewCount struct{ Seen, Total, Share int }
 
-// count takes in a household.
+// count adds one household to the totals.
 func (c *reviewCount) count(seen bool) {
 	one := reviewCount{Total: 1}
 	if seen {
@@ -60,8 +61,8 @@ func reviewTitle(w localui.Words, r *review.Review) string {
 	return w.Text("review.yearly", "years", r.Years)
 }
 
-// booksYears are the years of the A0 book that is begun now: in autumn, the next
-// year's.
+// booksYears returns the years covered by an A0 book started today. From October on, it uses
+// the next year.
 func booksYears(today population.Date) string {
 	year := int(today.Year)
 	if today.Month >= 10 {
@@ -96,7 +97,7 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "review", v.Text("review.title"), b)
 }
 
-// areas counts what is gone through, by hamlet.
+// areas counts the reviewed households by hamlet and area.
 func (b *reviewBody) areas(book *register.View, v *localui.Visit, seen review.Seen) {
 	for _, a := range book.Areas() {
 		l := reviewLine{ID: a.ID.String(), Name: v.AreaName(a)}
@@ -120,7 +121,7 @@ func (b *reviewBody) areas(book *register.View, v *localui.Visit, seen review.Se
 	}
 }
 
-// reviewPost begins a review, or ends the one under way.
+// reviewPost starts a review or ends the current one.
 func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var now *review.Review
 	seen := 0
@@ -151,7 +152,7 @@ func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		err = review.Begin(r.Context(), s.Registrar, v.User.Number, review.Review{Years: strconv.Itoa(int(today.Year))})
 	case !slices.Contains([]string{"xong", "doi-so", "ra-soat"}, what):
 		err = localui.ErrBadInput
-	} // else somebody else was quicker
+	} // otherwise another user has already done it
 	if err != nil {
 		return err
 	}
@@ -159,7 +160,7 @@ func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return nil
 }
 
-// ReviewTodos is the line of the first page.
+// ReviewTodos returns the home page's to-do line for a review in progress.
 func (s *Pages) ReviewTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	now := review.Under(book)
 	if now == nil {

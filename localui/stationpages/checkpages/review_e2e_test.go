@@ -12,8 +12,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestReviewByKeyboard: what is right costs one key a household, and what is not
-// leads from its form back to the sheet.
+// Confirming a household takes one key, and a correction form leads back to the sheet.
 func TestReviewByKeyboard(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	first, second := w.AddTwoHouseholds()

@@ -15,16 +15,15 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestGoThroughTheBook: a change of book from the button that begins it to the new
-// numbers, with Enter for what is right and a form for what is not.
+// A review for a new paper book runs from start to renumbering, with confirmations and corrections.
 func TestGoThroughTheBook(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	first, second := w.AddTwoHouseholds()
-	w.ClockOffset.Store(int64(264 * time.Hour)) // a day on which nothing else is written
+	w.ClockOffset.Store(int64(264 * time.Hour)) // a day without other entries
 	nam := w.Login("nam")
 	nam.Get("/dia-ban").Has(`href="/ra-soat"`)
 	nam.Get("/ra-soat").Is(http.StatusOK).Has("Đổi sổ 2026–2030", "Rà soát năm 2027")
-	nam.Get("/ra-soat/ho/" + first.String()).Is(http.StatusOK) // nothing is under way: the page of the household
+	nam.Get("/ra-soat/ho/" + first.String()).Is(http.StatusOK) // without a review, this redirects to the household page
 	page := nam.Post("/ra-soat", url.Values{"viec": {"doi-so"}}).Is(http.StatusOK).Has("đã soát 0 / 2 hộ", "Thôn 1")
 	nam.Get("/").Has("Đổi sổ 2026–2030 đang làm dở")
 	area := between(page.Body, "/ra-soat/dia-ban/", "/tiep")
@@ -94,9 +93,8 @@ func TestGoThroughTheBook(t *testing.T) {
 	w.Login("kiem").Get("/ra-soat").Is(http.StatusForbidden)
 }
 
-// TestWholeHouseholdsOfAReview: a household that the book lacked, and one that it
-// should not have had, are corrections of scope: nobody came, left or was registered
-// for the first time.
+// Adding an omitted household or removing a spurious one is a scope correction, not an arrival,
+// departure or first registration.
 func TestWholeHouseholdsOfAReview(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -136,7 +134,7 @@ func TestWholeHouseholdsOfAReview(t *testing.T) {
 	})
 }
 
-// between cuts out what stands between two texts.
+// between returns the part of s between before and after.
 func between(s, before, after string) string {
 	_, s, _ = strings.Cut(s, before)
 	s, _, _ = strings.Cut(s, after)

@@ -14,20 +14,20 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// reviewBar stands above the sheet of a household that is gone through: Enter says
-// that it is right, and the forms that put it right are on the sheet's own page.
+// reviewBar is the toolbar above a household's sheet during a review. Enter confirms the
+// household; the sheet itself links to the correction forms.
 type reviewBar struct {
 	Title string
-	Tap   bool // in the practice commune
+	Tap   bool // set in the practice commune
 	ID    string
 	Area  localui.Link
 	reviewCount
-	Done  bool   // this one is gone through
-	Later string // the next one, this one left for later
+	Done  bool   // this household is reviewed
+	Later string // URL that skips to the next household
 }
 
-// nextUnseen is the household after the one given that a review has not gone
-// through, in the order of the book and from its start again; nil when all are.
+// nextUnseen returns the first unreviewed household following after, in book order and wrapping
+// around. It returns nil if there is none.
 func nextUnseen(homes []*population.Household, seen review.Seen, after population.ID) *population.Household {
 	var first *population.Household
 	passed := after == 0
@@ -45,14 +45,13 @@ func nextUnseen(homes []*population.Household, seen review.Seen, after populatio
 	return first
 }
 
-// reviewNext leads to the next household of an area that is to be gone through, or
-// to the area's list when there is none.
+// reviewNext redirects to the area's next unreviewed household, or to the area's list if there is none.
 func (s *Pages) reviewNext(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	area, err := population.ParseID(r.PathValue("id"))
 	if err != nil {
 		return localui.ErrNotFound
 	}
-	after, _ := population.ParseID(r.URL.Query().Get("sau")) // none: from the start
+	after, _ := population.ParseID(r.URL.Query().Get("sau")) // 0 starts at the first household
 	to := pagekit.ReviewPath + "/dia-ban/" + area.String()
 	err = s.View(r.Context(), func(book *register.View) error {
 		now := review.Under(book)
@@ -73,7 +72,7 @@ func (s *Pages) reviewNext(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return nil
 }
 
-// reviewHousehold is the sheet of a household, to be held beside the paper.
+// reviewHousehold shows a household's sheet for comparison with the paper book.
 func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil {
@@ -88,7 +87,7 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 			http.Redirect(w, r, "/ho/"+id.String(), http.StatusSeeOther)
 			return nil
 		}
-		if h.Closed { // it has been put right by its leaving
+		if h.Closed { // a closed household needs no review
 			http.Redirect(w, r, nextAfter(h), http.StatusSeeOther)
 			return nil
 		}
@@ -122,7 +121,7 @@ func nextAfter(h *population.Household) string {
 	return pagekit.ReviewPath + "/dia-ban/" + h.Area.String() + "/tiep?sau=" + h.ID.String()
 }
 
-// reviewRight says that a household is right, and leads to the next.
+// reviewConfirm records that a household is correct and redirects to the next.
 func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil {
@@ -146,13 +145,13 @@ func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
-	if now != nil && !done && !h.Closed { // else it was sent twice, or somebody else was quicker
+	if now != nil && !done && !h.Closed { // otherwise the form was sent twice, or another user has confirmed it
 		a, err := now.Right(r.Context(), s.Registrar, v.User.Number, id, s.Status().Today)
 		if err != nil {
 			return err
 		}
 		if a.Status != registrar.StatusRecorded {
-			return fmt.Errorf("review: a household that is right was refused: %v", a.Findings)
+			return fmt.Errorf("review: confirmation of a household was rejected: %v", a.Findings)
 		}
 	}
 	s.reviewing.Delete(v.User.Number)
@@ -160,8 +159,8 @@ func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.V
 	return nil
 }
 
-// ReviewLink leads from a form that was saved to the household that its writer
-// goes through; nil when the form was about another.
+// ReviewLink returns a link from a saved entry back to the household that the user is
+// reviewing, or nil if the entry is not about that household.
 func (s *Pages) ReviewLink(v *localui.Visit, book *register.View, e population.Entry) *localui.Link {
 	at, _ := s.reviewing.Load(v.User.Number)
 	home, _ := at.(population.ID)

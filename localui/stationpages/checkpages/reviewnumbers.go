@@ -12,33 +12,34 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// reviewAreaBody is the list of an area's households, house by house. When all are
-// gone through, a change of book gives them new numbers here.
+// reviewAreaBody is the data of the page that lists an area's households during a review. If
+// the review starts a new paper book, the page assigns new numbers once all households are
+// reviewed.
 type reviewAreaBody struct {
 	Title string
 	ID    string
 	Name  string
 	reviewCount
 	Homes    []reviewHome
-	Next     string // "" all are gone through
-	Numbers  bool   // to be given
-	Numbered bool   // they are as proposed
+	Next     string // "" if all are reviewed
+	Numbers  bool   // new numbers can be assigned
+	Numbered bool   // the numbers already match the proposal
 	Fault    string
 }
 
 type reviewHome struct {
 	localui.HouseholdLine
-	Old  string // number in the book before
-	New  string // number proposed, or typed
+	Old  string // number in the previous book
+	New  string // proposed or entered number
 	Seen bool
-	Bad  bool // the number typed does not fit
+	Bad  bool // the entered number is invalid
 }
 
 func (s *Pages) reviewArea(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.showReviewArea(w, r, v, nil)
 }
 
-// showReviewArea shows the list, with the numbers that were typed and do not fit.
+// showReviewArea renders the list. If typed is not nil, it holds rejected numbers to show again.
 func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localui.Visit, typed map[population.ID]string) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil {
@@ -82,7 +83,7 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 	})
 }
 
-// typed puts back what was typed, and marks what is no number or there twice.
+// showInput restores the entered numbers and marks those that are invalid or duplicates.
 func (b *reviewAreaBody) typed(homes []*population.Household, typed map[population.ID]string) {
 	times := make(map[population.HouseholdNumber]int)
 	for _, text := range typed {
@@ -96,7 +97,7 @@ func (b *reviewAreaBody) typed(homes []*population.Household, typed map[populati
 	}
 }
 
-// reviewNumbers gives the households of an area their new numbers.
+// reviewNumbers assigns new numbers to the households of an area.
 func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil {
@@ -115,7 +116,7 @@ func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui
 		http.Redirect(w, r, pagekit.ReviewPath, http.StatusSeeOther)
 		return nil
 	}
-	// A number that was changed stands; the other households go around it.
+	// Numbers that the user changed are fixed; the others are assigned around them.
 	typed, fixed := make(map[population.ID]string), make(map[population.ID]population.HouseholdNumber)
 	for _, p := range review.Propose(homes, nil) {
 		text := strings.TrimSpace(r.PostForm.Get("so." + p.Household.String()))
@@ -123,7 +124,7 @@ func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui
 		if text == p.Number.String() {
 			continue
 		}
-		fixed[p.Household], _ = population.ParseHouseholdNumber(text) // none when it cannot be read, which is refused
+		fixed[p.Household], _ = population.ParseHouseholdNumber(text) // zero if invalid, which Renumber rejects
 	}
 	wanted := review.Propose(homes, fixed)
 	err = now.Renumber(r.Context(), s.Registrar, v.User.Number, homes, wanted, s.Status().Today)

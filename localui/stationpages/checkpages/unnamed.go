@@ -10,11 +10,12 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// unnamedAge is how many days a child may be written "Trai" or "Gái": a birth is
-// registered, with a name, within 60 days.
+// unnamedAge is the number of days for which a child may have the placeholder name "Trai" or
+// "Gái". A birth must be registered, with a name, within 60 days.
 const unnamedAge = 60
 
-// UnnamedTodos counts who is still written as a newborn without a name.
+// UnnamedTodos returns the to-do line for children older than 60 days who still have a
+// placeholder name.
 func (s *Pages) UnnamedTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	today, n, first := s.Status().Today, 0, ""
 	for _, name := range [...]string{"Gái", "Trai"} {

@@ -21,8 +21,9 @@ import (
 // visitorsPerPage bounds the persons on one page.
 const visitorsPerPage = 200
 
-// undecidedVisitors lists them by household. It includes those who died or left in this year or
-// the last, because the reports of those years depend on the answer.
+// undecidedVisitors returns the temporary residents whose length of stay is unknown, sorted by
+// household. It includes those who died or left this year or last year, because the reports of
+// those years depend on the answer.
 func (s *Pages) undecidedVisitors(book *register.View) (list []*population.Person, err error) {
 	since := report.YearOf(s.ThisMonth()).Step(-1).From
 	err = book.Lives(func(p *population.Person) bool {
@@ -53,12 +54,13 @@ func (s *Pages) countVisitors(ctx context.Context) (n int, at uint64, err error)
 	return n, at, err
 }
 
-// VisitorTodos is the home page's reminder, from a cached count.
+// VisitorTodos returns the home page's to-do line for temporary residents with an unknown
+// length of stay, from the cached count.
 func (s *Pages) VisitorTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	return visitorsLine(v.Words, s.visitors.Peek(s.Status().Head)), nil
 }
 
-// RecountVisitorTodos is the signing page's warning. It counts anew.
+// RecountVisitorTodos is like VisitorTodos but bypasses the cache. The signing page uses it.
 func (s *Pages) RecountVisitorTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	list, err := s.undecidedVisitors(book)
 	return visitorsLine(v.Words, len(list)), err
@@ -127,7 +129,7 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 
 var visitorAnswers = map[string]population.Code{"lau-dai": population.ResLongTerm, "khach": population.ResVisitor}
 
-// visitorsPost records one answer for the persons ticked, or for all on the list.
+// visitorsPost records the same answer for the selected persons, or for the whole list.
 func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	code, ok := visitorAnswers[r.PostForm.Get("la")]
 	if !ok {
@@ -146,7 +148,7 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	var b visitorsBody
 	saved := 0
-	for batch := range slices.Chunk(list, 32) { // concurrent commands share one sync
+	for batch := range slices.Chunk(list, 32) { // concurrent commands share one fsync
 		answers, errs := make([]registrar.Answer, len(batch)), make([]error, len(batch))
 		var wg sync.WaitGroup
 		for i, p := range batch {
@@ -179,8 +181,8 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.visitorsShow(w, r, v, http.StatusUnprocessableEntity, b)
 }
 
-// residenceAnswer is the entry that sets a person's residence code. For a person who has left
-// it is dated within the last stay.
+// residenceAnswer returns the entry that sets a person's residence code. For a person who has
+// left, the entry is dated within the last stay.
 func (s *Pages) residenceAnswer(p *population.Person, code population.Code) population.Entry {
 	e := population.InformationChanged{Person: p.ID, Changed: []population.Field{population.FieldResidence}, Date: s.Today()}
 	e.To.Residence = code

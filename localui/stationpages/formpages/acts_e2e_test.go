@@ -13,8 +13,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestADormitoryLeaves: more persons than one entry takes leave by one form, and
-// come back by one annulment.
+// One form records the departure of more persons than fit in one entry, and one annulment reverts it.
 func TestADormitoryLeaves(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	var area population.ID

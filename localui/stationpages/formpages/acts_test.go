@@ -37,8 +37,7 @@ func deaths(w *pagetest.Station, p population.Period) (n int) {
 	return n
 }
 
-// TestADeathOnTheWrongPerson: what one form wrote is shown as one, taken back as
-// one, comes back as one, and is corrected in one step.
+// The entries of one form are shown, annulled, restored and amended as a unit.
 func TestADeathOnTheWrongPerson(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -78,8 +77,7 @@ func TestADeathOnTheWrongPerson(t *testing.T) {
 	}
 }
 
-// TestHalfUndone: an older version took back the death alone; the page says so,
-// and takes back the rest.
+// If an older version annulled only the death, the page reports that and annuls the remaining entries.
 func TestHalfUndone(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -102,8 +100,7 @@ func TestHalfUndone(t *testing.T) {
 	}
 }
 
-// TestWhatWasBuiltOnItIsNamed: taking back a household in which somebody was born
-// since says so, and leads there.
+// Annulling a household with a later birth reports the dependent entry and links to it.
 func TestWhatWasBuiltOnItIsNamed(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -120,8 +117,8 @@ func TestWhatWasBuiltOnItIsNamed(t *testing.T) {
 	page.Has(saved.Path, "Nguyễn Văn Dũng")
 }
 
-// TestWhoLeftComesBack: the arrival form finds the one who left, by number or by
-// name and year, and goes on with the old record; so does the person's page.
+// The arrival form finds a former resident by number, or by name and year, and reuses the
+// record. So does the person page.
 func TestWhoLeftComesBack(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -158,7 +155,7 @@ func TestWhoLeftComesBack(t *testing.T) {
 	})
 }
 
-// TestNoteOfSeveralLines: a browser ends lines with CR LF.
+// Browsers end lines with CR LF.
 func TestNoteOfSeveralLines(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -169,8 +166,7 @@ func TestNoteOfSeveralLines(t *testing.T) {
 	b.Post("/ghi/sinh", f).Is(http.StatusOK).Has("đẻ thường\nmẹ khỏe")
 }
 
-// TestJoinedRecordsHaveOneLife: the page of who stays tells what was written on
-// the other record too.
+// The surviving record's page includes the history of the merged record.
 func TestJoinedRecordsHaveOneLife(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

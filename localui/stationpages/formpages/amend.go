@@ -17,8 +17,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// target reads the sequence in the path and the entry it names: the form it is
-// amended with, nil when there is none, and whether it is in force.
+// target parses the sequence number in the path. It returns the number, its entry, the form
+// that amends the entry (nil if none), and whether the entry is in force.
 func (s *Pages) target(r *http.Request, book *register.View) (uint64, population.Entry, *forms.Form, bool) {
 	seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64)
 	if err != nil {
@@ -33,12 +33,12 @@ func (s *Pages) target(r *http.Request, book *register.View) (uint64, population
 		f = s.Forms[f.Slug]
 	}
 	if e.Kind() == population.KindHouseholdOpened {
-		f = s.Forms["mo-ho"] // "ho-den" opens it with arrivals of their own
+		f = s.Forms["mo-ho"] // "ho-den" would add separate arrivals
 	}
 	return seq, e, f, live
 }
 
-// amendPage shows an entry in its form, to put another in its place.
+// amendPage shows an entry in its form so that the user can amend it.
 func (s *Pages) amendPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.View(r.Context(), func(book *register.View) error {
 		seq, e, f, live := s.target(r, book)
@@ -84,15 +84,15 @@ func (s *Pages) amendPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.take(w, r, v, f, seq)
 }
 
-// annulBody asks for the reason to take an act back, or to bring one back.
+// annulBody is the data of the page that asks for the reason to annul or restore a command's entries.
 type annulBody struct {
 	Seq      uint64
-	Restore  bool // an annulment is taken back
+	Restore  bool // the target is an annulment
 	Entry    pagekit.EntryLine
 	Key      string
-	By       uint32 // who opened it
+	By       uint32 // user who opened the form
 	Reason   string
-	Reasons  []localui.OptionView // to choose from, where no words may be typed
+	Reasons  []localui.OptionView // fixed choices, where free text is not allowed
 	Findings []pagekit.Finding
 	Error    string
 }
@@ -140,8 +140,8 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	})
 }
 
-// annulReasons are why something about somebody's health is taken back, and whyRestored
-// why it is brought back: what is typed there could say more than the book may know.
+// annulReasons and restoreReasons hold the locale keys of the fixed reasons for annulling and
+// restoring a health entry. Free text could reveal data that the book must not store.
 var (
 	annulReasons = []string{"annul.other_person", "annul.twice", "annul.wrong", "annul.untrue"}
 	whyRestored  = []string{"annul.by_mistake"}
@@ -158,8 +158,8 @@ func reasons(w localui.Words, restore bool, chosen string) (out []localui.Option
 	return out
 }
 
-// reasonFor is the reason as the book keeps it: what was typed, or of a sensitive entry
-// the one chosen, in words; "" for any other.
+// reasonFor returns the reason to record: the user's input or, for a sensitive entry, the text
+// of the chosen fixed reason. It returns "" if the choice is invalid.
 func (s *Pages) reasonFor(ctx context.Context, seq uint64, given string) (reason string, err error) {
 	err = s.View(ctx, func(book *register.View) error {
 		if _, yes := pagekit.IsSensitive(book, seq); !yes {
@@ -197,12 +197,12 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		body.Error = v.Text("form.bad")
 		if saved, err := s.KeySeq(r.Context(), key); err != nil {
 			return err
-		} else if saved != 0 { // the form was opened again with "back" and another reason
+		} else if saved != 0 { // the user went back and resubmitted with another reason
 			body.Error, body.Key = v.Text("form.used", "n", saved), ""
 		}
 		return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, nil)
 	case err != nil:
-		s.Log.Error("localui: an annulment was not recorded", "error", err)
+		s.Log.Error("localui: cannot record an annulment", "error", err)
 		body.Error = v.Text("form.not_saved")
 		return s.annulShow(w, r, v, http.StatusServiceUnavailable, body, nil)
 	case a.Status == registrar.StatusRecorded:
@@ -212,8 +212,8 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, a.Findings)
 }
 
-// readsEntry lets somebody read an entry by its number; what is sensitive only who may,
-// and it is kept that she did.
+// authorizeEntry checks that the user may read entry seq. A sensitive entry requires write
+// access, and reading it is logged.
 func (s *Pages) readsEntry(ctx context.Context, v *localui.Visit, book *register.View, seq uint64) error {
 	who, yes := pagekit.IsSensitive(book, seq)
 	if !yes {

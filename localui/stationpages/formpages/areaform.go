@@ -13,7 +13,8 @@ import (
 	"tramxa/localui"
 )
 
-// fillArea shows an area as it is, or proposes the next number.
+// fillArea fills the area form with an existing area's values, or proposes the next number for
+// a new area.
 func fillArea(sub *forms.Subject, m *territory.Map, id, unit string, set func(string, string)) {
 	a := sub.Area
 	if id == "" || a == nil {
@@ -39,12 +40,13 @@ func fillArea(sub *forms.Subject, m *territory.Map, id, unit string, set func(st
 	}
 }
 
-// collaboratorValue is how the area form names a collaborator: by her user number if she has one.
+// collaboratorValue returns a collaborator's value in the area form: the user number if there
+// is one, or else the collaborator number.
 func collaboratorValue(c territory.Collaborator) string {
 	return strconv.FormatUint(uint64(cmp.Or(c.User, c.Number)), 10)
 }
 
-// collaboratorOptions lists whom the area form offers.
+// collaboratorOptions returns the collaborators that the area form offers.
 func collaboratorOptions(v forms.Book, chosen string) (out []localui.OptionView) {
 	book, ok := v.(*register.View)
 	if !ok {
@@ -64,7 +66,7 @@ func collaboratorOptions(v forms.Book, chosen string) (out []localui.OptionView)
 func (s *Pages) areaEntries(m *territory.Map, e population.AreaDefined) []population.Entry {
 	chosen := m.Collaborator(e.Collaborator, territory.Now)
 	if chosen.Number == 0 && e.Collaborator != 0 {
-		return []population.Entry{e} // the rules refuse it
+		return []population.Entry{e} // the rules reject it
 	}
 	e.Collaborator = chosen.User
 	assign := population.AreasAssigned{Collaborator: chosen.Number, Areas: []population.ID{cmp.Or(e.ID, registrar.NewID(1))}, Date: cmp.Or(e.Date, s.Today())}

@@ -41,7 +41,7 @@ func TestRelationsFollowTheNewHead(t *testing.T) {
 	}
 }
 
-// TestFormsAreWhole: every definition has what renderer and reader need.
+// Every form definition has the fields that the renderer and the parser need.
 func TestFormsAreWhole(t *testing.T) {
 	seen := make(map[string]bool)
 	for _, f := range forms.All() {

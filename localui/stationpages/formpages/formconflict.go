@@ -14,8 +14,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// seenField is the hidden input with the newest record whose changes the user was told of.
-// The input "base" has the newest record when the form was opened.
+// seenField is the hidden input that holds the newest record whose changes were shown to the
+// user. The input "base" holds the newest record at the time the form was opened.
 const seenField = "seen"
 
 // overwriting serializes the forms that replace values, so that no other such form is
@@ -31,7 +31,7 @@ func overwrites(f *forms.Form, target uint64) bool {
 // A conflict is a change made while the form was open that saving it would overwrite.
 type conflict struct {
 	input, value string           // the field and its current value, or
-	entry        population.Entry // the current version of an entry that the form replaces whole
+	entry        population.Entry // the current version of an entry that the form replaces entirely
 }
 
 // postedSubject is like subject for a posted form. The subject of an amendment is read
@@ -53,7 +53,7 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 	if _, resent := book.Repeat(key.Device, key.Seq); since == 0 || resent {
 		return nil, nil
 	}
-	var inputs []string // that e sets
+	var inputs []string // inputs that e sets
 	var then, now population.Entry
 	switch e := e.(type) {
 	case population.Amendment:
@@ -117,7 +117,7 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 	return list, nil
 }
 
-// showConflicts puts the conflicts beside their fields.
+// showConflicts adds a finding for each conflict to its field.
 func (sh *shower) showConflicts(book *register.View, list []conflict) {
 	for _, c := range list {
 		fv := pagekit.Finding{Name: c.input, ID: pagekit.ElementID(c.input), Label: sh.labels()[c.input]}

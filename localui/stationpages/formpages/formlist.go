@@ -8,7 +8,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// formList offers every form.
+// formGroup is a titled group of links on the page that lists all forms.
 type formGroup struct {
 	Title string
 	Forms []localui.Link

@@ -12,8 +12,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestFormsForSomebody: a form opened for a person has the person in the right
-// place, and what can be known is filled in; no script runs here.
+// A form opened for a person has that person in the right field and known values prefilled,
+// without script.
 func TestFormsForSomebody(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddVillage()
@@ -80,8 +80,7 @@ func TestFormsForSomebody(t *testing.T) {
 	beside(t, page, "b", "Lê Văn Tám")
 }
 
-// TestPickerKnowsWhoFits: the persons offered for a field are those who can be
-// meant, the likeliest first, with names.
+// The picker offers only plausible persons, the likeliest first.
 func TestPickerKnowsWhoFits(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddVillage()

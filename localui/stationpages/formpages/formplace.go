@@ -11,7 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// at are the findings that stand beside an input.
+// findingsAt returns the findings for the named input.
 func (sh *shower) at(name string) []pagekit.Finding {
 	var out []pagekit.Finding
 	for _, f := range sh.findings {
@@ -22,7 +22,7 @@ func (sh *shower) at(name string) []pagekit.Finding {
 	return out
 }
 
-// findings places what rules and the reading found.
+// placeFindings assigns parse errors and rule findings to their inputs.
 func (sh *shower) place(book *register.View, rd *forms.Reading, list []rules.Finding, n int) {
 	labels := sh.labels()
 	asked := make(map[string]bool)
@@ -37,7 +37,7 @@ func (sh *shower) place(book *register.View, rd *forms.Reading, list []rules.Fin
 		name := rd.InputOf(f.Field, n)
 		fv := pagekit.DescribeFinding(sh.Words, book, f, name, home, sh.sub.Today)
 		fv.Label = labels[name]
-		if sh.form.Kind == population.KindPersonRegistered { // who comes back arrives
+		if sh.form.Kind == population.KindPersonRegistered { // a returning person needs the arrival form
 			for _, r := range fv.Returns {
 				fv.Ways = append(fv.Ways, localui.Link{Href: "/ghi/chuyen-den?nguoi=" + r.Value, Label: r.Label})
 			}
@@ -52,7 +52,7 @@ func (sh *shower) place(book *register.View, rd *forms.Reading, list []rules.Fin
 	}
 }
 
-// labels are the labels of the inputs by name.
+// labels returns the labels of the inputs by name.
 func (sh *shower) labels() map[string]string {
 	out := make(map[string]string)
 	for _, fd := range sh.form.Fields {

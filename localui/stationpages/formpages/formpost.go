@@ -19,7 +19,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// formPage shows an empty form, or asks first whom it is about.
+// formPage shows a new form, or first asks for the person or household that it is about.
 func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := s.Forms[r.PathValue("phieu")]
 	if !s.OffersForm(f) {
@@ -32,7 +32,7 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		}
 		saved := uint64(0)
 		if n, err := strconv.ParseUint(r.URL.Query().Get("saved"), 10, 64); err == nil {
-			if e, _ := book.Entry(n); e != nil { // never "saved" of what is not in the book
+			if e, _ := book.Entry(n); e != nil { // report only entries that exist as saved
 				saved = n
 			}
 		}
@@ -44,7 +44,7 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		if f.Fill != nil {
 			f.Fill(sub, func(path, value string) {
 				values.Set(path, value)
-				proposed[path] = value != "" && path != "type" && f.Kind != population.KindInformationChanged // those are as they are
+				proposed[path] = value != "" && path != "type" && f.Kind != population.KindInformationChanged // that form shows current values, not proposals
 			})
 		}
 		if day := dayBefore(book, v.User.Number, f, r.URL.Query().Get("nguoi")); !day.IsZero() {
@@ -59,15 +59,15 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		if err := s.lookedAtForm(r.Context(), v, f, sub, values, 0); err != nil {
 			return err
 		}
-		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows")) // of a draft that is taken up again
+		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows")) // set when a draft is resumed
 		forms.KeepRows(f, values, rows)
 		st := &shower{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
 		return s.showForm(w, v, http.StatusOK, st, formBody{Action: "/ghi/" + f.Slug, Saved: saved})
 	})
 }
 
-// dayBefore is the day of the entry about health that the user has just written with the
-// same form: on the days of a mobile team many have the same. Zero: there is none.
+// previousDate returns the date of the health entry that the user has just recorded with the
+// same form, or the zero date. Entries from a mobile team's visit often share a date.
 func dayBefore(book *register.View, user uint32, f *forms.Form, who string) population.Date {
 	if f.Kind.Group() != population.Health || who == "" {
 		return population.Date{}
@@ -81,15 +81,15 @@ func dayBefore(book *register.View, user uint32, f *forms.Form, who string) popu
 	return e.When()
 }
 
-// pickBody asks whom a form is about.
+// pickBody is the data of the page that asks for a form's subject.
 type pickBody struct {
 	Form, Title string
 	Person      bool
-	Health      bool   // a household number leads to her whom the form fits
-	Saved       uint64 // the entry written just before
+	Health      bool   // a household number selects the member to whom the form applies
+	Saved       uint64 // the entry just saved
 }
 
-// subject is what a form is about today.
+// subject loads the person, household or area that a form is about.
 func (s *Pages) subject(book *register.View, f *forms.Form, values url.Values) (*forms.Subject, error) {
 	sub, err := forms.LoadSubject(book, f, values, s.Status().Today)
 	if errors.Is(err, forms.ErrNoSubject) {
@@ -98,8 +98,8 @@ func (s *Pages) subject(book *register.View, f *forms.Form, values url.Values) (
 	return sub, err
 }
 
-// showForm completes and writes the page of a form. The command key is granted
-// here and stays the same until something is recorded.
+// showForm completes body and renders the form. It issues the idempotency key, which stays the
+// same until an entry is recorded.
 func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh *shower, body formBody) error {
 	body.Fields, body.Year = sh.fields(), sh.sub.Today.Year
 	for _, fv := range body.Fields {
@@ -130,7 +130,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	}
 	hide("key", key)
 	hide("_by", strconv.FormatUint(uint64(v.User.Number), 10))
-	if sh.amends { // its subject is older than the form
+	if sh.amends { // the subject is read as of an earlier record
 		hide("base", sh.values.Get("base"))
 	} else {
 		hide("base", strconv.FormatUint(sh.sub.Base, 10))
@@ -146,7 +146,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	}
 	if sh.sub.Person != nil && sh.form.About != forms.AboutNothing {
 		l := v.PersonLine(sh.sub.Person, sh.sub.Today)
-		hide("nguoi", l.ID) // the one it was opened for, also when it is about the household
+		hide("nguoi", l.ID) // also set for a household form opened for a person
 		if body.Cancel = l.Href; sh.form.About == forms.AboutPerson {
 			body.About.Person = &l
 		}
@@ -154,7 +154,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	if sh.sub.Area != nil && sh.form.About == forms.AboutNothing && sh.form.Slug != "dia-ban" {
 		hide("diaban", sh.sub.Area.ID.String())
 	}
-	if id := sh.values.Get(vitalField); id != "" { // of a certificate: the next one is on their page
+	if id := sh.values.Get(vitalField); id != "" { // opened from a certificate, so return to their list
 		hide(vitalField, id)
 		body.Cancel, body.Next = pagekit.VitalPath, false
 	}
@@ -169,7 +169,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	return s.Show(w, v, status, "form", body.Title, body)
 }
 
-// formPost records a form, or shows it again with what is wrong.
+// formPost records a form, or shows it again with its errors.
 func (s *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := s.Forms[r.PathValue("phieu")]
 	if !s.OffersForm(f) {
@@ -178,7 +178,7 @@ func (s *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.take(w, r, v, f, 0)
 }
 
-// attempt is one passage of a posted form.
+// attempt is the result of recording or checking a posted form.
 type attempt struct {
 	cmd    registrar.Command
 	answer registrar.Answer
@@ -186,16 +186,16 @@ type attempt struct {
 	err    error
 
 	conflicts []conflict // if there are any, the command was not tried
-	newest    uint64     // the newest record when they were found
+	newest    uint64     // the newest record when the conflicts were found
 }
 
-// take reads and records a posted form; target is the entry it amends, or 0.
+// submit parses and records a posted form. target is the entry to amend, or 0.
 func (s *Pages) take(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64) error {
 	values := r.PostForm
 	if err := pagekit.CheckFormUser(v, values); err != nil {
 		return err
 	}
-	values.Del("_form") // only a check may leave things out
+	values.Del("_form") // only a check may omit required fields
 	if target == 0 {
 		if scanned, ok := fillFromCards(f, values); !ok {
 			return s.again(w, r, v, f, target, http.StatusUnprocessableEntity, &attempt{err: errCard})
@@ -227,7 +227,7 @@ func (s *Pages) take(w http.ResponseWriter, r *http.Request, v *localui.Visit, f
 	return s.again(w, r, v, f, target, status, at)
 }
 
-// attempt reads a form and gives its command to do (Record or Check).
+// attempt parses a form and passes its command to do (Record or Check).
 func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, target uint64, values url.Values,
 	do func(context.Context, uint32, registrar.Command) (registrar.Answer, error)) (*attempt, error) {
 	at := &attempt{}
@@ -272,7 +272,7 @@ func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, ta
 	return at, nil
 }
 
-// again shows a posted form with everything typed and what was found.
+// redisplay shows a posted form again with the user's input and the findings.
 func (s *Pages) again(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64, status int, at *attempt) error {
 	values := r.PostForm
 	return s.View(r.Context(), func(book *register.View) error {
@@ -301,7 +301,7 @@ func (s *Pages) again(w http.ResponseWriter, r *http.Request, v *localui.Visit, 
 	})
 }
 
-// explain says what an error that is not about a field means for the form.
+// explain sets body.Message for an error that concerns no single field.
 func (s *Pages) explain(book *register.View, sh *shower, at *attempt, body *formBody) {
 	switch {
 	case at.err == nil:
@@ -309,15 +309,15 @@ func (s *Pages) explain(book *register.View, sh *shower, at *attempt, body *form
 		body.Message = sh.Text("form.bad")
 		if seqs, used := book.Repeat(at.cmd.Key.Device, at.cmd.Key.Seq); used && len(seqs) > 0 {
 			body.Message = sh.Text("form.used", "n", seqs[len(seqs)-1])
-			sh.values.Del("key") // another form now
+			sh.values.Del("key") // issue a new key
 		}
 	default:
 		body.Message = sh.Text("form.not_saved")
-		s.Log.Error("localui: a form was not recorded", "form", sh.form.Slug, "error", at.err)
+		s.Log.Error("localui: cannot record a form", "form", sh.form.Slug, "error", at.err)
 	}
 }
 
-// saved goes on after a form was recorded.
+// redirectSaved redirects to the next page after a form was recorded.
 func (s *Pages) saved(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, a registrar.Answer) error {
 	seq := strconv.FormatUint(a.Seqs[len(a.Seqs)-1], 10)
 	to := "/da-luu/" + seq
@@ -329,7 +329,7 @@ func (s *Pages) saved(w http.ResponseWriter, r *http.Request, v *localui.Visit, 
 			}
 		}
 		if area := r.PostForm.Get("area"); area != "" && f.About == forms.AboutNothing {
-			q.Set("diaban", area) // the next household is of the same area
+			q.Set("diaban", area) // stay in the same area
 		}
 		to = "/ghi/" + f.Slug + "?" + q.Encode()
 	}
@@ -341,8 +341,8 @@ func (s *Pages) saved(w http.ResponseWriter, r *http.Request, v *localui.Visit, 
 	return nil
 }
 
-// checkPost answers what is wrong with a form so far, for the script: nothing
-// is written.
+// checkPost validates a partly filled form for the page's script and responds with the findings
+// as JSON. It records nothing.
 func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := s.Forms[r.PostForm.Get("_form")]
 	if f == nil {
@@ -388,9 +388,9 @@ func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return json.NewEncoder(w).Encode(out)
 }
 
-// lookedAtForm keeps the look at a form that shows a personal or insurance number
-// in full, as the page of the person does, or that is about somebody's health.
-// A form that is about nobody is about the household house.
+// logFormAccess writes to the access log if the form shows health data or an unmasked personal
+// or insurance number. If the form is not about a person, the access is logged for the
+// household house.
 func (s *Pages) lookedAtForm(ctx context.Context, v *localui.Visit, f *forms.Form, sub *forms.Subject, values url.Values, house population.ID) error {
 	bare := false
 	for _, fd := range f.Fields {
@@ -399,7 +399,7 @@ func (s *Pages) lookedAtForm(ctx context.Context, v *localui.Visit, f *forms.For
 			bare = bare || fd.Type == forms.TypeRows && values.Get(fmt.Sprintf("%s[%d].number", fd.Path, row)) != ""
 		}
 	}
-	if f.Kind.Group() == population.Health && sub.Person != nil { // it proposes what is known
+	if f.Kind.Group() == population.Health && sub.Person != nil { // the form is prefilled with health data
 		return s.LogAccess(ctx, v, pagekit.LookHealth, sub.Person.ID)
 	}
 	if !bare {

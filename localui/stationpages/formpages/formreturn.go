@@ -5,8 +5,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// returning is who comes back by this form, for the box that says so; nil when
-// the form is about somebody new.
+// returning describes the former resident who returns by this form, or returns nil if the form
+// adds a new person.
 func (sh *shower) returning() *pagekit.AnswerButton {
 	if sh.amends || sh.form.Kind != population.KindArrival && sh.form.Kind != population.KindScopeCorrection {
 		return nil

@@ -19,8 +19,7 @@ func birth() map[string]string {
 	return map[string]string{"child.name": "Nguyễn Văn Dũng", "child.sex": "male", "child.born": "05/03/2027", "child.relation": "3", "order": "2", "place": "1", "weight": "3200"}
 }
 
-// TestForms: the forms as an officer meets them, with a plain HTTP client: no
-// script runs anywhere here.
+// TestForms submits forms with a plain HTTP client, without script.
 func TestForms(t *testing.T) {
 	t.Run("sent twice records once", func(t *testing.T) {
 		w := pagetest.New(t).WithUsers()
@@ -210,7 +209,7 @@ func TestForms(t *testing.T) {
 	})
 }
 
-// beside wants a text inside the box of a field.
+// checkFieldText checks that text appears inside a field's container.
 func beside(t *testing.T, page pagetest.Response, field, text string) {
 	t.Helper()
 	_, after, ok := strings.Cut(page.Body, `data-field="`+field+`"`)
@@ -223,8 +222,7 @@ func beside(t *testing.T, page pagetest.Response, field, text string) {
 	}
 }
 
-// TestEveryFormRecords fills every form once with what makes sense, so that no
-// definition is without an entry behind it.
+// TestEveryFormRecords submits every form once with valid values and checks that it records an entry.
 func TestEveryFormRecords(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	if err := w.App.Store().Raise(register.Newest()); err != nil {

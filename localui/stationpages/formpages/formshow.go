@@ -14,7 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// formBody is a form on the page.
+// formBody is the template data of a form.
 type formBody struct {
 	Action  string
 	Title   string
@@ -25,24 +25,24 @@ type formBody struct {
 	Summary []pagekit.Finding // all findings, with links to their fields
 	Refused bool
 	Ask     bool
-	Message string // instead of findings
-	Saved   uint64 // the entry written just before, when the form is opened for the next
+	Message string // an error that concerns no field
+	Saved   uint64 // the entry just saved, after "save and next"
 	Amends  uint64
-	Returns *pagekit.AnswerButton // who comes back, nil: somebody new
+	Returns *pagekit.AnswerButton // the returning resident; nil for a new person
 	Brought string                // number of the moving slip that filled the form
 	Signer  string                // whether the hub has confirmed that slip
-	Take    bool                  // offers to read one
-	Card    bool                  // an identity card can be scanned into it
+	Take    bool                  // offer to read a moving slip
+	Card    bool                  // an identity card can be scanned into the form
 	Cancel  string
-	Again   bool // answers a form that was sent, with all that was
-	Next    bool // offers to save and open the next
-	// Proposes: some fields hold what the station thinks likely.
+	Again   bool // the page redisplays a submitted form
+	Next    bool // offer "save and next"
+	// Proposes is set if some fields hold values proposed by the station.
 	Proposes bool
-	Year     uint16 // this one, for the script
-	HeadID   string // of the household
+	Year     uint16 // current year, for the script
+	HeadID   string // head of the household
 }
 
-// aboutView says whom a form is about.
+// aboutView describes the subject of a form.
 type aboutView struct {
 	Household *localui.HouseholdLine
 	Person    *localui.PersonLine
@@ -57,48 +57,48 @@ type fieldView struct {
 	Must     bool
 	Span     int
 	Value    string
-	Blank    string // what no choice means
-	Other    string // typePerson: what stands in the input beside the list
+	Blank    string // label of the empty choice
+	Other    string // for TypePerson, the text of the search input
 	Options  []localui.OptionView
 	Chosen   []chosenView // members to choose from
-	Lines    []lineView   // persons, a line each
-	Tests    []testView   // diseases, a line each
+	Lines    []lineView   // one row per person
+	Tests    []testView   // one row per disease
 	CanAdd   bool
 	Findings []pagekit.Finding
-	Focus    bool // the caret stands here when the page comes
-	Proposed bool // filled in by the station, for the officer to judge
+	Focus    bool // the field gets the initial focus
+	Proposed bool // prefilled by the station for the officer to check
 }
 
-// testView is a disease with the results it can have.
+// testView is a disease and its possible screening results.
 type testView struct {
 	Name, Label string
 	Options     []localui.OptionView
 }
 
-// chosenView is a member in a list to choose from.
+// chosenView is a household member in a selection list.
 type chosenView struct {
-	No       int // as on the sheet
+	No       int // line number on the sheet
 	ID       string
 	Line     localui.PersonLine
 	On       bool
-	Relation *fieldView // nil: not asked
+	Relation *fieldView // nil if the form does not ask for it
 }
 
 type lineView struct {
 	Number int
-	ID     string // of somebody already in the book (amendments)
+	ID     string // set in amendments, for a person already in the book
 	Name   string // prefix of the inputs
 	Fields []fieldView
 }
 
-// shower makes the view of a form.
+// formRenderer builds the template data of a form.
 type shower struct {
 	localui.Words
 	sub      *forms.Subject
 	form     *forms.Form
 	values   url.Values
 	amends   bool
-	proposed map[string]bool // paths that the station filled in by itself
+	proposed map[string]bool // paths that the station prefilled
 	findings []pagekit.Finding
 }
 
@@ -150,7 +150,7 @@ func (sh *shower) view(fd forms.Field, name string) fieldView {
 	return fv
 }
 
-// field makes the view of one field; ok is false when it is not shown here.
+// field returns the view of a field, and false if the field is not shown.
 func (sh *shower) field(fd forms.Field) (fieldView, bool) {
 	if strings.HasPrefix(fd.Path, "hc.") && (sh.amends || !sh.headMayGo()) || fd.Aside && fd.Path == "id" {
 		return fieldView{}, false
@@ -160,7 +160,7 @@ func (sh *shower) field(fd forms.Field) (fieldView, bool) {
 	}
 	fv := sh.view(fd, fd.Path)
 	fv.Focus = sh.form.Slug == "ho-den" && fd.Path == "date" && sh.homeKnown() && !sh.values.Has("_more") ||
-		fv.Proposed && fd.Path == "date" && sh.form.Kind.Group() == population.Health // each line of a slip has its day
+		fv.Proposed && fd.Path == "date" && sh.form.Kind.Group() == population.Health // each row of a slip has its own date
 	switch fd.Type {
 	case forms.TypePeople, forms.TypePlaced, forms.TypeRelation:
 		fv.Chosen = sh.choose(fd)
@@ -176,7 +176,8 @@ func (sh *shower) field(fd forms.Field) (fieldView, bool) {
 	return fv, true
 }
 
-// tests are the diseases of a check; of several one line answers for all.
+// tests returns a row for each disease of a screening. With several diseases, a first row sets
+// all results at once.
 func (sh *shower) tests(fd forms.Field) (out []testView) {
 	add := func(end, label string) {
 		t := testView{Name: fd.Path + "." + end, Label: label}
@@ -195,8 +196,8 @@ func (sh *shower) tests(fd forms.Field) (out []testView) {
 	return out
 }
 
-// headMayGo: another head can only be wanted where the head may be among those
-// who leave, and somebody stays.
+// headMayGo reports whether the form may need a new head: the head may be among those who
+// leave, and another member stays.
 func (sh *shower) headMayGo() bool {
 	if sh.sub.Household == nil || len(sh.sub.Members) < 2 {
 		return false
@@ -228,13 +229,13 @@ func (sh *shower) line(fd forms.Field, row int) lineView {
 			fv.Span = 3
 		}
 		if fv.Must, fv.Help = false, ""; c.Type == forms.TypeWord {
-			fv.Type = forms.TypeCode // a list is narrower than two buttons
+			fv.Type = forms.TypeCode // a select is narrower than two buttons
 			for i := range fv.Options {
-				fv.Options[i].Label = fmt.Sprint(i+1, " ", fv.Options[i].Label) // chosen by its digit, as the codes are
+				fv.Options[i].Label = fmt.Sprint(i+1, " ", fv.Options[i].Label) // selectable by digit, like the codes
 			}
 		}
 		if sh.values.Has("_more") {
-			fv.Focus = row == forms.RowsShown(sh.values)-1 && c.Path == "name" // the line that was asked for
+			fv.Focus = row == forms.RowsShown(sh.values)-1 && c.Path == "name" // the row just added
 		} else {
 			fv.Focus = row == 0 && c.Path == "name" && sh.homeKnown() && sh.form.Assemble == nil
 		}
@@ -243,8 +244,8 @@ func (sh *shower) line(fd forms.Field, row int) lineView {
 	return l
 }
 
-// homeKnown: of a household to be opened the station has filled in what it must;
-// what is typed next is the day it came, or its first person.
+// homeKnown reports whether the area and number of a new household are prefilled, so that the
+// focus can start at the date or the first member.
 func (sh *shower) homeKnown() bool {
 	return !sh.amends && len(sh.findings) == 0 && sh.values.Get("area") != "" && sh.values.Get("number") != ""
 }
@@ -262,11 +263,11 @@ func (sh *shower) codes(list codelist.List, value string) []localui.OptionView {
 	return out
 }
 
-// persons are who may be named here without script: the likely ones, who was
-// found by the name typed beside the list, and who is named already.
+// persons returns the options of a person field for use without script: the likely candidates,
+// the matches of the search input, and the current value.
 func (sh *shower) persons(name, value string) []localui.OptionView {
 	c := forms.Choice{Sub: sh.sub, Form: sh.form, Field: name, Values: sh.values}
-	list, _ := c.Find("") // the view keeps its error
+	list, _ := c.Find("") // the view retains the error
 	if other := strings.TrimSpace(sh.values.Get(name + "~")); other != "" {
 		more, _ := c.Find(other)
 		list = append(list, more[:min(len(more), suggestions)]...)
@@ -286,7 +287,7 @@ func (sh *shower) persons(name, value string) []localui.OptionView {
 	return out
 }
 
-// namesakes returns the persons whom the spouse's name in a new marriage may mean.
+// namesakes returns the persons who match the spouse's name in a new marriage.
 func (sh *shower) namesakes() []*population.Person {
 	if sh.amends || sh.form.Kind != population.KindMarriage || sh.sub.Person == nil {
 		return nil
@@ -308,7 +309,7 @@ func (sh *shower) memberOptions(value string) []localui.OptionView {
 	return out
 }
 
-// choose lists the members, and who is named already though a member no more.
+// choose lists the household's members, and any selected person who is no longer a member.
 func (sh *shower) choose(fd forms.Field) []chosenView {
 	name := fd.Path
 	if fd.Type == forms.TypeRelation {

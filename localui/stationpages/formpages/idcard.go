@@ -49,7 +49,7 @@ func parseCard(text string) (values map[string]string, ok bool) {
 	if _, err := population.ParseViDate(born); err != nil {
 		return nil, false
 	}
-	// A scanner may drop the marks of "Nữ"; the number tells the sex too.
+	// A scanner may drop the diacritics of "Nữ"; the number also encodes the sex.
 	sex := "female"
 	if word := strings.ToLower(fields[2]); word == "nam" || word != "nữ" && facts.Sex == population.Male {
 		sex = "male"

@@ -14,15 +14,12 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// everydayAct is what an officer does dozens of times a month, by keyboard alone:
-// from the first page until the page that says "Đã lưu", or that shows who was
-// looked for.
+// everydayAct is a frequent task done by keyboard alone, from the home page to the "Đã lưu"
+// page or the search result.
 //
-// beyond counts the keys that are neither letters nor digits of a name, a date or
-// a number: Tab, Enter, arrows, codes, Ctrl+Enter; a letter or digit more or less
-// in a name changes nothing. It was measured with the same values on the pages of
-// 529ec1a, going the shortest way that they had; whole is all keys of the first
-// measurement there, names and dates included.
+// beyond and whole are the baseline, measured at commit 529ec1a with the same values and the
+// shortest path. beyond counts the keys other than the letters and digits of names, dates and
+// numbers (Tab, Enter, arrows, codes, Ctrl+Enter); whole counts all keys.
 type everydayAct struct {
 	name          string
 	whole, beyond int
@@ -135,8 +132,7 @@ func everydayActs() []everydayAct {
 	}
 }
 
-// TestEverydayActsByKeyboard holds what the eleven acts cost: at most a third of
-// the keys that they cost on the pages of 529ec1a.
+// The eleven everyday tasks take at most a third of the baseline's keys.
 func TestEverydayActsByKeyboard(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddVillage()
@@ -173,8 +169,7 @@ func TestEverydayActsByKeyboard(t *testing.T) {
 	theActsAreRight(w)
 }
 
-// theActsAreRight: few keys are worth nothing when what they write is not what
-// was meant, proposals included.
+// checkEverydayEntries checks that the tasks recorded the intended values, including the proposed ones.
 func theActsAreRight(w *pagetest.Station) {
 	w.T.Helper()
 	w.View(func(v *register.View) {

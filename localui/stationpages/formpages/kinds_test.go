@@ -22,7 +22,7 @@ var (
 	options    = regexp.MustCompile(`<option value="([^"]+)"`)
 )
 
-// fillEmpty answers the questions that fillFrom has left open.
+// fillEmpty fills the fields that FillFrom left empty.
 func fillEmpty(page pagetest.Response, f url.Values) {
 	for _, m := range emptyText.FindAllStringSubmatch(page.Body, -1) {
 		switch {
@@ -45,8 +45,7 @@ func fillEmpty(page pagetest.Response, f url.Values) {
 	}
 }
 
-// recordOthers records one entry by each form that is not among done, about the first
-// person for whom it can be true.
+// recordOthers records one entry with each form that is not in done, about the first eligible person.
 func recordOthers(w *pagetest.Station, b *pagetest.Browser, done map[string]bool, people []population.ID) {
 	w.T.Helper()
 	for _, m := range formLink.FindAllStringSubmatch(b.Get("/ghi").Is(http.StatusOK).Body, -1) {
@@ -75,9 +74,8 @@ func recordOthers(w *pagetest.Station, b *pagetest.Browser, done map[string]bool
 	}
 }
 
-// everyKindShows wants each kind that counts in a month to have been recorded, to
-// have its month, its person or household, and its words on their page and among the
-// events of the month.
+// everyKindShows checks that each kind that counts in a month was recorded with a month and a
+// subject, and appears on the subject's page and among the month's events.
 func everyKindShows(w *pagetest.Station, t *testing.T, b *pagetest.Browser) {
 	t.Helper()
 	locales, err := localui.LoadLocales()
@@ -124,7 +122,7 @@ func everyKindShows(w *pagetest.Station, t *testing.T, b *pagetest.Browser) {
 	}
 }
 
-// pagesAbout are the pages of the persons that an entry is about, or of its households.
+// pagesAbout returns the paths of the persons or households that an entry is about.
 func pagesAbout(e population.Entry) (paths []string) {
 	for _, id := range population.About(e) {
 		paths = append(paths, "/nguoi/"+id.String())

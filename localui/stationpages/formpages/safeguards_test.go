@@ -22,7 +22,7 @@ func TestAnnulmentIsOfWhoOpenedIt(t *testing.T) {
 	f.Set("reason", "nhập nhầm")
 	w.Login("nam").Post(path, f).Is(http.StatusConflict).Has("Phiếu này do người khác mở")
 	b.Post(path, f).Is(http.StatusOK).Has("Đã lưu tại trạm")
-	b.Post(path, f).Is(http.StatusOK).Has("Đã lưu tại trạm") // the same again
+	b.Post(path, f).Is(http.StatusOK).Has("Đã lưu tại trạm") // resubmitted unchanged
 	f.Set("reason", "lý do khác")
 	page := b.Post(path, f).Is(http.StatusUnprocessableEntity).Has("Phiếu này đã lưu trước đó")
 	if page.Hidden().Get("key") == f.Get("key") {
@@ -51,8 +51,7 @@ func TestWhoHasLeftIsFoundForAFormOfAHousehold(t *testing.T) {
 	}
 }
 
-// TestAnAccountOpensItsOwnUserOnly: accounts are not part of the book; when that
-// is put back to an older state, a number may come to be another user's.
+// Accounts are stored outside the book, so after a restore a user number may belong to another user.
 func TestAnAccountOpensItsOwnUserOnly(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	if err := w.Auth.Add(context.Background(), 1, "cu", pagetest.Password); err != nil { // 1 is the head's number

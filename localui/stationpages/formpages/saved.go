@@ -14,12 +14,12 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// savedBody says that an entry is durable, with all that was written with it, and
-// what is usually done next. The first of Next has the focus, so that Enter goes
-// on.
+// savedBody is the data of the page that confirms a durable entry and its related entries, and
+// links to the usual next steps. The first link of Next has the focus, so that Enter follows
+// it.
 type savedBody struct {
 	Seq      uint64
-	What     string // "" or: amended, annulled, brought back
+	What     string // "", or a message for an amendment, annulment or restore
 	Entry    pagekit.EntryLine
 	Counting *countingNote
 	Next     []localui.Link
@@ -48,7 +48,7 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.Counting = countingNoteOf(v.Words, book, at)
 		switch {
 		case at == seq:
-			b.Seq = b.Entry.Seq // the number that the act has in lists
+			b.Seq = b.Entry.Seq // the number under which lists show the command
 			if pagekit.MayWrite(v.User) {
 				b.Next = nextForms(v.Words, book, b.Entry.Seq, b.Entry.House != nil)
 				if b.Entry.Annulled == 0 {
@@ -68,7 +68,7 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if home := b.Entry.House; home != nil {
 			first := 0
 			if e.Kind() == population.KindHouseholdOpened {
-				first = min(1, len(b.Next)) // who opens households opens the next one
+				first = min(1, len(b.Next)) // opening the next household stays first
 			}
 			b.Next = slices.Insert(b.Next, first, localui.Link{Href: home.Href, Label: v.Text("saved.household")})
 		}
@@ -82,8 +82,8 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	})
 }
 
-// nextForms are the forms that usually follow an entry, the likeliest first.
-// inBook: its household is in the book.
+// nextForms returns links to the forms that usually follow an entry, the likeliest first.
+// inBook is true if the entry's household is in the book.
 func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []localui.Link {
 	e, _ := book.Entry(seq)
 	home := "?ho=" + pagekit.HouseholdOf(e).String()
@@ -124,8 +124,8 @@ func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []
 	return out
 }
 
-// together offers what mostly follows a marriage: one of the two moves to the
-// other.
+// spouseMoveLinks returns links for the usual step after a marriage: one spouse moves to the
+// other's household.
 func together(w localui.Words, book *register.View, e population.Marriage) []localui.Link {
 	a, b := book.Person(e.A), book.Person(e.B)
 	switch {
@@ -137,7 +137,7 @@ func together(w localui.Words, book *register.View, e population.Marriage) []loc
 		return nil
 	}
 	if a.Sex == population.Female && b.Sex != population.Female {
-		a, b = b, a // mostly she moves; the other way stands beside it
+		a, b = b, a // list the wife's move first, as the more common
 	}
 	return []localui.Link{{Href: "/ghi/chuyen-trong-xa?nguoi=" + b.ID.String(), Label: w.Text("saved.moves", "name", b.Name)},
 		{Href: "/ghi/chuyen-trong-xa?nguoi=" + a.ID.String(), Label: w.Text("saved.moves", "name", a.Name)}}
@@ -146,7 +146,7 @@ func together(w localui.Words, book *register.View, e population.Marriage) []loc
 // countingNote tells the user that an entry does not count in the month of its date.
 type countingNote struct {
 	Text    string
-	Opening string // label of a link to the opening date; "" none
+	Opening string // label of a link to the opening date, or ""
 }
 
 // countingNoteOf returns nil for an entry that counts in the month of its date.

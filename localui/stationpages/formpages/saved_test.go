@@ -11,8 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestEnterGoesOn: from the empty book to the first birth, what comes next has
-// the focus or stands on the page, also without script.
+// From the empty book to the first birth, each page focuses or links to the next step, without script.
 func TestEnterGoesOn(t *testing.T) {
 	w := pagetest.New(t)
 	w.MustRecord(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
@@ -79,7 +78,7 @@ func TestEnterGoesOn(t *testing.T) {
 
 var mother = regexp.MustCompile(`name="child.mother"[^>]*>.*?<option value="([^"]+)" selected`)
 
-// motherOf is the mother whom the form of a birth proposes.
+// motherOf returns the mother proposed by the birth form.
 func motherOf(page pagetest.Response) string {
 	page.T.Helper()
 	m := mother.FindStringSubmatch(strings.ReplaceAll(page.Body, "\n", " "))
@@ -89,8 +88,7 @@ func motherOf(page pagetest.Response) string {
 	return m[1]
 }
 
-// TestNextHouseholdStaysInItsArea: "save and next" keeps the area that was chosen
-// in the form, where a station has several.
+// "Save and next" preserves the area chosen in the form.
 func TestNextHouseholdStaysInItsArea(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Date: pagetest.Day(2025, 1, 1)})
@@ -108,8 +106,7 @@ func TestNextHouseholdStaysInItsArea(t *testing.T) {
 	}
 }
 
-// TestReadersAreNotOfferedForms: the page of an entry leads an auditor to the
-// household and to no form.
+// An entry's page links an auditor to the household but to no form.
 func TestReadersAreNotOfferedForms(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()

@@ -12,19 +12,19 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// suggestions are offered at most at once: more than fit beside a field help nobody.
+// maxSuggestions bounds the suggestions shown for a field.
 const suggestions = 8
 
-// suggestion is what the picker of a form offers: Value is sent, Name is shown,
-// About tells persons of one name apart.
+// suggestion is an option of a form's picker. Value is submitted, Name is displayed, and About
+// distinguishes persons with the same name.
 type suggestion struct {
 	Value string `json:"v"`
 	Name  string `json:"t"`
 	About string `json:"s"`
 }
 
-// suggest answers whom or which household a field may name, the likeliest first,
-// for the script. The form so far comes with the question.
+// suggest responds with the persons or households that match a field, the likeliest first, as
+// JSON for the script. The request includes the form's current values.
 func (s *Pages) suggest(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	values := r.PostForm
 	text := strings.TrimSpace(values.Get("_q"))
@@ -67,7 +67,7 @@ func (s *Pages) suggestPersons(r *http.Request, v *localui.Visit, f *forms.Form,
 	return out, err
 }
 
-// suggestHomes lists households by number or by who lives there.
+// suggestHomes returns the households that match text by number or by a member's name.
 func (s *Pages) suggestHomes(r *http.Request, v *localui.Visit, text string) ([]suggestion, error) {
 	out := []suggestion{}
 	seen := make(map[string]bool)

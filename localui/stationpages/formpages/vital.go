@@ -22,8 +22,8 @@ import (
 	"tramxa/localui/vitalforms"
 )
 
-// The certificates that were handed in last lie in the drawer, sealed, for a day. The files
-// themselves are not kept.
+// vitalFile names the encrypted file in Uploads that holds the parsed certificates for a day.
+// The uploaded files are not stored.
 const vitalFile = "certificates-1"
 
 func (s *Pages) takesVital() bool { return s.Uploads != nil && !s.Entered }
@@ -42,7 +42,8 @@ func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
 	return vitalforms.Clerk{Words: v.Words, View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: s.Status().Today, Roots: s.SignerRoots()}
 }
 
-// vitalPapers are those in the drawer. What cannot be read there is handed in again.
+// storedCertificates returns the uploaded certificates. If they cannot be read, it returns nil
+// and the user must upload them again.
 func (s *Pages) vitalPapers() (papers []vitalcert.Paper) {
 	f, err := s.Uploads.Get(vitalFile)
 	if err == nil {
@@ -50,14 +51,14 @@ func (s *Pages) vitalPapers() (papers []vitalcert.Paper) {
 		err = json.NewDecoder(f).Decode(&papers)
 	}
 	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
-		s.Log.Warn("localui: the certificates that were handed in cannot be read", "error", err)
+		s.Log.Warn("localui: cannot read the uploaded certificates", "error", err)
 		return nil
 	}
 	return papers
 }
 
-// vitalTake adds the papers of some files to those in the drawer. A file that cannot be read
-// does not keep the others out.
+// vitalUpload adds the certificates in the uploaded files to the stored ones. An unreadable
+// file does not affect the others.
 func (s *Pages) vitalTake(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	parts, err := r.MultipartReader()
 	if err != nil {
@@ -116,7 +117,7 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		b.Lines = append(b.Lines, vitalLine{a, vitalforms.Signed(v.Words, a.Paper.Signature)})
 	}
 	saved, _ := strconv.Atoi(r.Form.Get("saved"))
-	b.Saved = min(max(saved, 0), written) // never "saved" of what is not in the book
+	b.Saved = min(max(saved, 0), written) // report only entries that exist as saved
 	order := []string{vitalforms.Ready, vitalforms.Check, vitalforms.Altered, vitalforms.Stranger, vitalforms.Known}
 	slices.SortStableFunc(b.Lines, func(x, y vitalLine) int {
 		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
@@ -132,7 +133,7 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, "vital", v.Text("vital.title"), b)
 }
 
-// vitalConfirm writes the papers that were ticked and are ready still.
+// vitalConfirm records the selected certificates that are still ready.
 func (s *Pages) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	saved := 0
 	for _, p := range s.vitalPapers() {
@@ -176,5 +177,5 @@ func (s *Pages) fillFromVital(book *register.View, v *localui.Visit, q url.Value
 	}
 }
 
-// vitalField names a certificate in an address or a form.
+// vitalField is the URL or form parameter that identifies a certificate.
 const vitalField = "chung-nhan"

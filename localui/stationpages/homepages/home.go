@@ -16,10 +16,10 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// homeBody is the first page of the day.
+// homeBody is the data of the home page.
 type homeBody struct {
 	Period   string
-	Href     string // of the month's page
+	Href     string // URL of the month's report
 	Tiles    []tile
 	Balance  []reports.Term
 	Stock    int
@@ -31,7 +31,7 @@ type homeBody struct {
 	Empty    bool
 	CanWrite bool
 	Today    string
-	Last     string // month closed last
+	Last     string // last closed month
 	CanTry   bool   // there is a practice commune to enter
 	Notices  []noticeView
 	Warnings []adminpages.WarningLine
@@ -39,19 +39,18 @@ type homeBody struct {
 	Tasks    []*taskList // the steps to go live, then those of the month
 	Todo     []pagekit.Todo
 	Lessons  []lessonLine // in the practice commune
-	Learned  string       // how many of them are done
-	Import   string       // where a book that exists already is taken in; "" nowhere
+	Learned  string       // progress of the lessons
+	Import   string       // URL of the import page; "" if imports are disabled
 }
 
-// tile is a count with what it leads to.
+// tile is a count on the home page and its link.
 type tile struct {
 	Label string
 	N     int
 	Href  string
 }
 
-// counted keeps the report computed last: the first page asks for the same one
-// again and again, and it changes only with the book.
+// reportCache holds the last computed report until the book changes.
 type counted struct {
 	mu   sync.Mutex
 	at   journal.Seq
@@ -73,11 +72,11 @@ func (c *counted) get(book *register.View, p population.Period) (*report.Report,
 	return rep, nil
 }
 
-// tileNames are the counts on the first page, by formula of the report's rows.
+// tileNames maps the formulas of report rows to the locale keys of the home page's tiles.
 var tileNames = map[string]string{"births": "kind.birth", "deaths": "kind.death", "arrivals": "kind.arrival",
 	"departures": "kind.departure", "married": "tile.married", "divorced": "tile.divorced"}
 
-// quickForms are the forms on the first page, the most frequent first.
+// quickForms lists the forms on the home page, the most frequent first.
 var quickForms = []string{"sinh", "chet", "chuyen-den", "chuyen-di", "ket-hon", "doi-thong-tin", "ho-den"}
 
 func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -121,7 +120,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		if s.ImportPages.Enabled() {
 			b.Import = localui.ImportAt
 		}
-		b.Empty = true // until a household is met: the month's report may be of before the first, by a wrong clock
+		b.Empty = true // check the households, because with a wrong clock the report may predate them all
 		if err := book.Households(func(*population.Household) bool { b.Empty = false; return false }); err != nil {
 			return err
 		}
@@ -170,8 +169,8 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 	return nil
 }
 
-// monthShown is the month on the first page: this one, or the one before as long as
-// nothing of this one is written. The slips of a month come in after its end.
+// monthShown returns the month for the home page and its report: the current month or, while
+// that has no events, the previous one. A month's slips arrive after it ends.
 func (s *Pages) monthShown(book *register.View, now population.Period) (population.Period, *report.Report, error) {
 	rep, err := s.month.get(book, now)
 	if err != nil || happened(rep) {
@@ -184,17 +183,17 @@ func (s *Pages) monthShown(book *register.View, now population.Period) (populati
 	return now, rep, nil
 }
 
-// happened reports whether a month has anything on the tiles.
+// hasEvents reports whether any tile of the report is nonzero.
 func happened(rep *report.Report) bool {
 	return slices.ContainsFunc(rep.Rows, func(r report.Row) bool { return tileNames[r.Formula] != "" && r.Value > 0 })
 }
 
-// recent are the newest entries about persons and households.
+// recent returns the n newest entries about persons and households.
 func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.EntryLine {
 	var out []pagekit.EntryLine
 	for seq := uint64(book.Applied()); seq > 0 && len(out) < n && seq+200 > uint64(book.Applied()); seq-- {
 		if len(out) > 0 && slices.Contains(book.ActOf(out[len(out)-1].Seq), seq) {
-			continue // written together: one line
+			continue // one line per command
 		}
 		e, live := book.Entry(seq)
 		if _, yes := pagekit.IsSensitive(book, seq); yes {
@@ -220,7 +219,7 @@ func endOf(rep *report.Report) int {
 }
 
 // todo returns the to-do lines of the home page, in order. The sources run on every view, so
-// each must answer in milliseconds, from cached counts, and must name no person.
+// each must return in milliseconds, from cached counts, and must name no person.
 func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	return pagekit.CollectTodos(v, book,
 		s.AdminPages.DamageTodos, s.AdminPages.FinalizeTodos, s.AdminPages.ClockTodos, s.AdminPages.CaseTodos,

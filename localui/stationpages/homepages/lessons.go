@@ -11,17 +11,16 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// lesson is a task of the first month in the practice commune. The program sees by the
-// book whether it is done.
+// lesson is a training task in the practice commune. It is done when the book has a matching entry.
 type lesson struct {
-	name string // "lesson." and this is the key of its words, with ".help" of what to do
-	href string // "": the month that is to be closed
+	name string // the locale keys are "lesson.NAME" and "lesson.NAME.help"
+	href string // "" links to the month to close
 	kind population.Kind
-	next population.Kind // does as well; 0: none
-	what string          // of KindOperationBegun
+	next population.Kind // another kind that completes the lesson, or 0
+	what string          // required operation, for KindOperationBegun
 }
 
-// lessons are what an officer does in a month, in that order.
+// lessons lists an officer's monthly tasks in order.
 var lessons = []lesson{
 	{name: "birth", href: "/ghi/sinh", kind: population.KindBirth},
 	{name: "arrival", href: "/ghi/chuyen-den", kind: population.KindArrival, next: population.KindHouseholdOpened},
@@ -40,13 +39,13 @@ type lessonLine struct {
 	Done, Next bool
 }
 
-// lessonsDone says which lessons are done in the practice commune, and which is the next.
+// lessonsDone returns the state of each lesson and the number completed.
 func (s *Pages) lessonsDone(book *register.View) (list []lessonLine, done int) {
 	found := make([]bool, len(lessons))
 	for seq := uint64(book.Applied()); seq > 0; seq-- {
 		m, ok := book.Meta(seq)
 		kind := population.Kind(m.Envelope.Kind)
-		if !ok || m.Envelope.Device == 0 && kind != population.KindOperationBegun { // not written on a page
+		if !ok || m.Envelope.Device == 0 && kind != population.KindOperationBegun { // not recorded through a form
 			continue
 		}
 		for i, l := range lessons {
@@ -79,7 +78,7 @@ func saysWhat(book *register.View, seq uint64, what string) bool {
 	return ok && begun.What == what
 }
 
-// lessonsTitle says how far somebody is.
+// lessonsTitle returns the heading that shows the progress of the lessons.
 func lessonsTitle(w localui.Words, list []lessonLine, done int) string {
 	return w.Text("lesson.title", "done", strconv.Itoa(done), "all", strconv.Itoa(len(list)))
 }

@@ -10,7 +10,7 @@ import (
 
 const noticesAt = "/thong-bao"
 
-// noticeView is what the province has to say, on the first page.
+// noticeView is a notice from the province on the home page.
 type noticeView struct {
 	ID, Title, From string
 	Lines           []string
@@ -22,7 +22,7 @@ func (s *Pages) noticeRoutes() {
 	}
 }
 
-// notices are those that nobody has read yet, newest first.
+// notices returns the unread notices, newest first.
 func (s *Pages) notices(w localui.Words) (out []noticeView) {
 	if s.Notices == nil {
 		return nil

@@ -28,7 +28,7 @@ type taskStep struct {
 	Details  []pagekit.Todo
 	Optional bool   // never the next step
 	Next     bool   // has the page's main button
-	Mark     string // the state that the user can set by hand; "" none
+	Mark     string // the state that the user can set manually, or ""
 }
 
 func doneIf(done bool) string {
@@ -47,7 +47,7 @@ func (l *taskList) markNext() bool {
 	return i >= 0
 }
 
-// stepsAt takes the user's mark on a step whose state the book cannot tell.
+// stepsPath is the path at which users mark a step whose state cannot be derived from the book.
 const stepsAt = "/viec"
 
 // goLive returns the steps before the first signed month. It moves the to-do lines that belong
@@ -123,8 +123,8 @@ func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return nil
 }
 
-// monthTasks returns the steps of the month to work on: the next one to sign or, until that
-// is over, the signed one that the province has yet to receive.
+// monthTasks returns the steps for the next month to sign or, until that month ends, for the
+// signed month that the province has not yet received.
 func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[string]bool) (*taskList, error) {
 	now, last := s.ThisMonth(), book.LastClosed()
 	month := max(last.Next(), book.Opening().Period)

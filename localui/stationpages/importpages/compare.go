@@ -15,19 +15,19 @@ import (
 	"tramxa/localui"
 )
 
-// compared is a list held against the book. Nothing of it is written anywhere.
+// comparison is the result of comparing a list with the book. It is held only in memory.
 type compared struct {
 	lines []listLine
 	only  []onlyHere
-	met   map[population.ID]bool // who is in a line
-	from  population.Date        // the span of the list's dates of birth
+	met   map[population.ID]bool // persons matched by a line
+	from  population.Date        // range of the list's birth dates
 	to    population.Date
 
 	mu     sync.Mutex
-	others *others // see writtenSince
+	others *others // see addedSince
 }
 
-// others are those in the book who are in no line, as it was at one record.
+// unlisted indexes the persons in the book who match no line, as of record at.
 type others struct {
 	at      journal.Seq
 	people  map[namedBorn]bool
@@ -42,19 +42,18 @@ type namedBorn struct {
 // listLine is one line of the list.
 type listLine struct {
 	columnmap.Person
-	who  population.ID      // who it is; 0: nobody in the book
-	gone bool               // who was in the book, and is not any more
-	says []population.Field // what the list says otherwise than the book, or in addition
+	who  population.ID      // the matching person, or 0
+	gone bool               // the person has left the book
+	says []population.Field // fields that differ from the book or that the book lacks
 }
 
-// onlyHere is somebody in the book who is in no line.
+// bookOnly is a person in the book who matches no line.
 type onlyHere struct {
 	id   population.ID
 	born population.Date
 }
 
-// compare finds for each line who in the book it is: first among those who are in
-// it, then among those who were.
+// compare matches each line with a person, first among current residents and then among former ones.
 func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress) (any, error) {
 	c := &compared{met: make(map[population.ID]bool)}
 	var list []match.Person
@@ -78,7 +77,7 @@ func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress)
 	here := slices.DeleteFunc(slices.Clone(book), func(p match.Person) bool { return p.Gone })
 	gone := slices.DeleteFunc(book, func(p match.Person) bool { return !p.Gone })
 	met := make([]bool, len(here))
-	var open []match.Person // lines of nobody who is in the book
+	var open []match.Person // lines that match no current resident
 	for i, l := range match.NewIndex(here).Compare(list) {
 		if l.Person < 0 {
 			open = append(open, list[i])
@@ -104,7 +103,7 @@ func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress)
 	return c, ctx.Err()
 }
 
-// span finds of which years the list is. One date in two hundred may be mistyped.
+// span sets the range of the list's birth dates, ignoring the outer 0.5% at each end as possible typos.
 func (c *compared) span() {
 	var days []population.Date
 	for _, l := range c.lines {
@@ -120,7 +119,7 @@ func (c *compared) span() {
 	c.from, c.to = days[off].First(), days[len(days)-1-off].Last()
 }
 
-// within lists who is in the book only and was born in a span.
+// within returns the persons who are only in the book and were born between from and to.
 func (c *compared) within(from, to population.Date) []population.ID {
 	var out []population.ID
 	for _, o := range c.only {
@@ -131,7 +130,7 @@ func (c *compared) within(from, to population.Date) []population.ID {
 	return out
 }
 
-// standing is what is still to be done about a line.
+// lineState classifies a line by the action that it needs.
 type standing uint8
 
 const (
@@ -139,11 +138,11 @@ const (
 	lineMissing
 	lineDiffers
 	lineGone
-	lineDone // it was worked off since, or put aside
+	lineDone // resolved since the comparison, or dismissed
 )
 
-// stands looks a line up in the book as it is now: a form that was written since
-// the list was compared has settled it.
+// state returns a line's state in the current book and the fields that still differ. Entries
+// recorded since the comparison may have resolved the line.
 func (c *compared) stands(book *register.View, l *listLine) (standing, []population.Field) {
 	switch {
 	case l.who == 0 && c.writtenSince(book, l):
@@ -171,15 +170,15 @@ func (c *compared) stands(book *register.View, l *listLine) (standing, []populat
 	return lineSame, nil
 }
 
-// writtenSince reports whether somebody of that name and date, or that number, is in
-// the book who is in no line.
+// addedSince reports whether the book has an unmatched person with the line's name and birth
+// date, or with its personal number.
 func (c *compared) writtenSince(book *register.View, l *listLine) bool {
 	o, m := c.othersIn(book), l.Member
 	return o.people[namedBorn{population.Key1(m.Name), m.Born}] || m.Number != "" && o.numbers[m.Number]
 }
 
-// othersIn goes through the book once after each record: a lookup for every line at
-// every view of the page would take seconds.
+// unlistedIn returns the index of unmatched persons, which it rebuilds when the book has
+// changed. Looking up every line on every page view would take seconds.
 func (c *compared) othersIn(book *register.View) *others {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -197,7 +196,7 @@ func (c *compared) othersIn(book *register.View) *others {
 		}
 		return true
 	})
-	if err == nil { // else the next view tries again
+	if err == nil { // otherwise the next view retries
 		c.others = o
 	}
 	return o
@@ -219,8 +218,8 @@ func agrees(f population.Field, book, list population.Facts) bool {
 	return true
 }
 
-// home finds the household a line belongs to, by the mother, the father, or the
-// number of the household; 0 when it is not certain. parent is who told.
+// home finds a line's household by the mother, the father or the household number. It returns 0
+// if the household is uncertain. parent is the parent who identified it, if any.
 func (l *listLine) home(book *register.View) (home population.ID, parent *population.Person) {
 	for _, name := range []string{l.Kin.Mother.Name, l.Kin.Father.Name} {
 		if p := l.parent(book, name); p != nil {
@@ -233,7 +232,7 @@ func (l *listLine) home(book *register.View) (home population.ID, parent *popula
 	return home, nil
 }
 
-// parent finds the only person of that name who can be a parent.
+// parent returns the only resident with the given name who is of an age to be the parent, or nil.
 func (l *listLine) parent(book *register.View, name string) *population.Person {
 	var found *population.Person
 	if strings.TrimSpace(name) == "" {

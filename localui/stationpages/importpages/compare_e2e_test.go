@@ -13,8 +13,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestCompareAWholeCommune holds lists of 5,000 and of 27,000 persons against a book
-// of 27,000, and says what it takes to get the answer and to see the page again.
+// TestCompareAWholeCommune compares lists of 5,000 and 27,000 persons with a book of 27,000,
+// and measures the comparison and a page reload.
 func TestCompareAWholeCommune(t *testing.T) {
 	const persons, most = 27_000, 15 * time.Second
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
@@ -52,7 +52,7 @@ func TestCompareAWholeCommune(t *testing.T) {
 	}
 }
 
-// spent is the CPU time of the whole process while fn runs.
+// cpuTime returns the CPU time that the process uses while fn runs.
 func spent(fn func()) time.Duration {
 	cpu := func() time.Duration {
 		var u syscall.Rusage

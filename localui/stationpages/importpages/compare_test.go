@@ -13,10 +13,9 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestWhoIsMissing compares a list of births with the book: the child that is
-// missing opens the birth form filled in, a wrong date the form that corrects it,
-// and what was written since is done with. Nothing of the list is in the book
-// before somebody saves it.
+// In a compared list of births, a missing child links to a prefilled birth form and a wrong
+// date to the correction form. Saving a form resolves its line; the comparison itself records
+// nothing.
 func TestWhoIsMissing(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	ids := w.AddFamily()
@@ -58,7 +57,7 @@ func TestWhoIsMissing(t *testing.T) {
 	w.Login("kiem").Get("/so-danh-sach").Is(403)
 }
 
-// TestCompareADormitory: who lives in a dormitory is in the book like everybody else.
+// Residents of a collective household are matched like any others.
 func TestCompareADormitory(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	var area population.ID
@@ -73,7 +72,7 @@ func TestCompareADormitory(t *testing.T) {
 	b.SendList("/so-danh-sach", "xuong may.csv", "Họ và tên;Giới tính;Ngày sinh\nLê Văn Tám;Nam;23/2/2001\n").Is(200).Has("Khớp <b>1</b>", "Đã xử lý <b>0</b>")
 }
 
-// TestOnlyInTheBook: who was born in the years of the list and is in no line.
+// The page lists unmatched persons born in the list's range of years.
 func TestOnlyInTheBook(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	w.AddFamily()
@@ -84,7 +83,7 @@ func TestOnlyInTheBook(t *testing.T) {
 	b.Get("/so-danh-sach?xem=trong-so&tu=1980&den=2027").Has("Trần Thị Bình", "Chỉ có trong sổ <b>3</b>")
 }
 
-// TestWhatIsNoList says what is wrong with a file, and what to do.
+// For a file that is not a list, the page explains the problem and what to do.
 func TestWhatIsNoList(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
@@ -103,8 +102,7 @@ func hrefOf(t *testing.T, a pagetest.Response, pattern string) string {
 	return strings.ReplaceAll(m[1], "&amp;", "&")
 }
 
-// TestNoListLiesInClear: who is in a list that was handed in stands in no file of the
-// station and in none for a while, before or after the list was read.
+// No file of the station, even a temporary one, holds an uploaded list unencrypted.
 func TestNoListLiesInClear(t *testing.T) {
 	dir := filepath.Dir(t.TempDir())
 	t.Setenv("TMPDIR", dir)

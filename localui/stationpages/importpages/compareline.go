@@ -14,7 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// lineBody is one line for which the household is to be found.
+// lineBody is the data of the page on which the user chooses a line's household.
 type lineBody struct {
 	compareRow
 	At    string
@@ -23,7 +23,7 @@ type lineBody struct {
 	New   []localui.Link
 }
 
-// homeChoice is a household the person may belong to, with the forms for it.
+// homeChoice is a candidate household, with links to the forms that add the person to it.
 type homeChoice struct {
 	localui.PersonLine
 	Forms []localui.Link
@@ -35,7 +35,7 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 		return localui.ErrNotFound
 	}
 	b := lineBody{At: pagekit.ComparePath, Text: strings.TrimSpace(r.URL.Query().Get("q"))}
-	if !r.URL.Query().Has("q") { // those of the parents' names, else of the surname and hamlet
+	if !r.URL.Query().Has("q") { // search for a parent's name by default
 		b.Text = localui.First(c.lines[i].Kin.Mother.Name, c.lines[i].Kin.Father.Name)
 	}
 	hits, _, err := s.SearchPersons(r, v, b.Text, 0, 20, true)
@@ -72,7 +72,8 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.Show(w, v, http.StatusOK, "compareline", v.Text("compare.title"), b)
 }
 
-// lineOf finds a line of the list being compared; nil when there is none.
+// lineOf returns the current comparison and the index of line no. The comparison is nil if
+// there is no such line.
 func (s *Pages) lineOf(no string) (*compared, int) {
 	if s.compares == nil {
 		return nil, 0
@@ -85,8 +86,8 @@ func (s *Pages) lineOf(no string) (*compared, int) {
 	return c, i
 }
 
-// FillForm fills a form with what a line of the list says. The address of the
-// form has the line's place in the list, nothing of the person.
+// FillForm prefills a form from line no of the compared list. The form's URL holds only the
+// line index, no personal data.
 func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	c, i := s.lineOf(no)
 	if no == "" || c == nil {
@@ -98,7 +99,7 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 		prefix = "member."
 	}
 	m := l.Member
-	m.Relation = 0 // to another list's head
+	m.Relation = 0 // the list's relation refers to another head
 	for path, value := range forms.Flatten(population.PersonRegistered{Member: m}) {
 		if name, ok := strings.CutPrefix(path, "member."); ok {
 			values.Set(prefix+name, value)
@@ -109,7 +110,7 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	}
 }
 
-// lineAside puts a line aside, or takes it up again.
+// dismissLine dismisses a line or restores it.
 func (s *Pages) lineAside(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	c, i := s.lineOf(r.PostForm.Get("dong"))
 	if c == nil {

@@ -25,7 +25,7 @@ func (s *Pages) compareRoutes() {
 	s.Handle("POST /tai-ve/so-danh-sach", pagekit.RolesWrite, s.Download("compare", "export.compare", s.writeCompared))
 }
 
-// compareTab is one part of a comparison, by its word in the address.
+// compareTab is a tab of the comparison page. Word is its value in the URL.
 type compareTab struct {
 	Word, Label string
 	Of          standing
@@ -38,17 +38,17 @@ var compareTabs = []compareTab{
 
 const onlyTab = "trong-so"
 
-// compareBody is a list held against the book.
+// compareBody is the data of the comparison page.
 type compareBody struct {
 	At       string
 	Task     localui.TaskView
 	Fault    string
-	NoFile   bool // the form was sent without one
+	NoFile   bool // the form was submitted without a file
 	Plan     *planView
 	Tabs     []pagekit.CountTab
 	Tab      string
 	Rows     []compareRow
-	People   *pagekit.ListView // in the book only
+	People   *pagekit.ListView // persons only in the book
 	From, To string
 	More     int
 	Save     *pagekit.DownloadButton
@@ -61,7 +61,7 @@ type compareRow struct {
 	Parents, Where    string
 	Person            *localui.PersonLine
 	Differences       []difference
-	Main              *localui.Link // the form that settles it
+	Main              *localui.Link // the form that resolves the line
 	Aside, CanBeAside bool
 }
 
@@ -108,7 +108,7 @@ func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeVie
 	var shown standing
 	for _, t := range compareTabs {
 		if b.Tab == "" && counts[t.Of] > 0 && t.Of != lineSame {
-			b.Tab = t.Word // the first with something to do
+			b.Tab = t.Word // the first tab with open lines
 		}
 	}
 	if b.Tab == "" {
@@ -143,7 +143,7 @@ func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeVie
 	return nil
 }
 
-// span1 is the span asked for, or the list's own.
+// requestedSpan returns the range of birth dates in the query, by default that of the list.
 func (c *compared) span1(q url.Values) (from, to population.Date) {
 	from, to = c.from, c.to
 	if d, err := population.ParseViDate(q.Get("tu")); err == nil && !d.IsZero() {
@@ -200,8 +200,8 @@ func rowOfCompare(w localui.Words, book *register.View, c *compared, i int, toda
 	return row
 }
 
-// form is how somebody who is missing usually comes into the book: a small child
-// by birth, others as left out.
+// form returns the usual form for adding a missing person: a birth for a child under two, and
+// otherwise an omission.
 func (l *listLine) form(today population.Date) (slug, label string) {
 	if _, most := l.Member.Born.AgeOn(today); !l.Member.Born.IsZero() && most < 2 {
 		return "sinh", "form.birth"
@@ -209,7 +209,7 @@ func (l *listLine) form(today population.Date) (slug, label string) {
 	return "bo-sot", "form.missed"
 }
 
-// fact words one column of a person as lists show it.
+// factLine formats one field of a person, with numbers masked.
 func factLine(w localui.Words, f population.Field, p population.Facts) string {
 	s := map[population.Field]string{population.FieldName: p.Name, population.FieldSex: w.Sex(p.Sex), population.FieldBorn: p.Born.Vi(),
 		population.FieldNumber: localui.Mask(p.Number), population.FieldInsurance: localui.Mask(p.Insurance)}[f]

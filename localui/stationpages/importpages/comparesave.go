@@ -12,7 +12,7 @@ import (
 	"tramxa/localui"
 )
 
-// writeCompared writes one part of the comparison.
+// writeCompared exports one tab of the comparison.
 func (s *Pages) writeCompared(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	now := s.compares.look()
 	c, _ := now.Found.(*compared)

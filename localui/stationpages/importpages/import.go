@@ -17,25 +17,25 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// foreseen is a list as it would stand in the book.
+// preview is the result of a trial import.
 type foreseen struct {
 	book   *importer.Book
-	left   map[int]bool // lines that do not get in
+	left   map[int]bool // rejected lines
 	doubts []listDoubt
-	first  bool // the book is empty: the file opens it
+	first  bool // the book is empty, so the import opens it
 	outcome
 }
 
-// outcome is what an import would do, or did.
+// outcome is the expected or actual result of an import.
 type outcome struct {
-	Op         uint64                `json:"op,omitempty"` // 0: nothing is written yet
+	Op         uint64                `json:"op,omitempty"` // 0 for a preview
 	Lines      int                   `json:"lines"`
 	Taken      int                   `json:"taken"`
 	Known      int                   `json:"known,omitempty"`
 	Changed    int                   `json:"changed,omitempty"`
 	Households int                   `json:"households"`
 	Refused    held                  `json:"refused"`
-	Counted    held                  `json:"counted"` // refused lines whose persons the book still counts
+	Counted    held                  `json:"counted"` // rejected lines whose persons the book still counts
 	Lost       held                  `json:"lost"`
 	Doubles    held                  `json:"doubles"`
 	Aside      held                  `json:"aside"`
@@ -45,17 +45,17 @@ type outcome struct {
 	TakenBack  uint64                `json:"taken_back,omitempty"` // the operation that undid it
 }
 
-// held are lines that somebody should look at; of very many the first.
+// issueList counts the lines that need attention and holds the first maxIssues of them.
 type held struct {
 	N     int        `json:"n"`
 	Lines []heldLine `json:"lines,omitempty"`
 }
 
-// heldLine is a line of the file with what is the matter.
+// issueLine is a line of the file and its problem.
 type heldLine struct {
 	Sheet   string     `json:"sheet,omitempty"`
 	Line    int        `json:"line"`
-	Rows    int        `json:"rows,omitempty"` // of a whole sheet; Line is then 0
+	Rows    int        `json:"rows,omitempty"` // set for a whole sheet; Line is then 0
 	Name    string     `json:"name,omitempty"`
 	Href    string     `json:"href,omitempty"` // the person's page
 	Column  storedText `json:"column"`
@@ -69,12 +69,12 @@ type storedText struct{ Vi, En string }
 // In returns the text in the given language.
 func (t storedText) In(lang string) string { return i18n.Text(t).In(lang) }
 
-// HasHealth reports whether the file says anything about mục II.
+// HasHealth reports whether the file has data for part II (health).
 func (o outcome) HasHealth() bool { return o.Health != importer.HealthCounts{} }
 
 const maxHeld = 5000
 
-// First are the lines a page shows.
+// First returns the lines that the page shows.
 func (h held) First() []heldLine { return h.Lines[:min(len(h.Lines), 50)] }
 
 func (h *held) add(l heldLine) {
@@ -83,8 +83,8 @@ func (h *held) add(l heldLine) {
 	}
 }
 
-// importOptions are those of an import by who handed the list in; stage tells the
-// page what is being done.
+// importOptions returns the options for an import by the user who uploaded the list. stage
+// labels its progress.
 func (s *Pages) importOptions(v intakeView, stage i18n.Text, say localui.Progress) importer.Options {
 	o := s.Lists.Import()
 	o.Actor, o.Source = v.By, v.File
@@ -92,7 +92,8 @@ func (s *Pages) importOptions(v intakeView, stage i18n.Text, say localui.Progres
 	return o
 }
 
-// readingOptions says that households are wanted, whether there is a book, and the date that was given.
+// readingOptions sets the parsing options for an import: households are required, whether a
+// book exists, and the date that the user gave.
 func (s *Pages) readingOptions(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error {
 	o.House, o.Date = true, answeredDate(said)
 	return s.View(ctx, func(b *register.View) error {
@@ -106,7 +107,7 @@ func answeredDate(m columnmap.Mapping) population.Date {
 	return d
 }
 
-// foresee finds out what would become of the list.
+// previewImport computes the result of importing the list, without recording anything.
 func (s *Pages) foresee(ctx context.Context, v intakeView, say localui.Progress) (any, error) {
 	o, first := columnmap.Options{Today: s.Today()}, false
 	err := s.View(ctx, func(b *register.View) error {
@@ -117,7 +118,7 @@ func (s *Pages) foresee(ctx context.Context, v intakeView, say localui.Progress)
 		return nil, err
 	}
 	book := importer.Assemble(v.Plan, o)
-	res, err := importer.Foresee(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "looking ahead"}, say))
+	res, err := importer.Foresee(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, say))
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +133,7 @@ func (s *Pages) foresee(ctx context.Context, v intakeView, say localui.Progress)
 	})
 }
 
-// outcomeOf puts a result into words that stay when the file is gone.
+// outcomeOf converts a result to a form that can be displayed after the file is deleted.
 func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
 		Aside: asideOf(p), Unused: unusedOf(p), Health: res.Health}
@@ -186,8 +187,7 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 	return o
 }
 
-// ImportTodos tells on the first page how far an import is, or that it was broken
-// off.
+// ImportTodos returns the home page's to-do line for a running or interrupted import.
 func (s *Pages) ImportTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	if s.imports == nil {
 		return nil, nil
@@ -205,9 +205,9 @@ func (s *Pages) ImportTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 	return []pagekit.Todo{{Text: v.Text("import.unfinished"), Href: localui.ImportAt, Warn: true}}, nil
 }
 
-// bring writes the list into the book. Broken off by a power cut, it goes on when it
-// is begun again. A zero date is the one that the preview showed. Another date that
-// changes what is read of the file leads to a new preview instead.
+// startImport imports the list in the background. Calling it again resumes an interrupted
+// import. A zero date selects the preview's date. If another date changes how the file is
+// parsed, startImport builds a new preview instead.
 func (s *Pages) bring(by uint32, date population.Date) error {
 	now := s.imports.look()
 	f, _ := now.Found.(*foreseen)
@@ -230,7 +230,7 @@ func (s *Pages) bring(by uint32, date population.Date) error {
 	now.By = by
 	s.imports.work(func(ctx context.Context, say localui.Progress) error {
 		f.book.SetDate(date)
-		res, err := importer.Run(ctx, f.book, s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "writing into the book"}, say))
+		res, err := importer.Run(ctx, f.book, s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, say))
 		if err != nil {
 			return err
 		}
@@ -248,14 +248,15 @@ func (s *Pages) bring(by uint32, date population.Date) error {
 	return nil
 }
 
-// takeBack undoes an import, or an undoing; both take as long as the import did.
+// startUndo undoes an import, or an earlier undo, in the background. It takes as long as the
+// import did.
 func (s *Pages) takeBack(by uint32, op uint64) {
 	s.imports.work(func(ctx context.Context, say localui.Progress) error {
 		if err := s.breakOff(ctx, by, op); err != nil {
 			return err
 		}
 		u, err := s.Registrar.Undo(ctx, by, journal.Seq(op), func(done, total int) {
-			say(i18n.Text{Vi: "Đang lấy lại", En: "taking back"}, int64(done), int64(total))
+			say(i18n.Text{Vi: "Đang lấy lại", En: "undoing the import"}, int64(done), int64(total))
 		})
 		if err != nil {
 			return err
@@ -278,7 +279,7 @@ func (s *Pages) takeBack(by uint32, op uint64) {
 	})
 }
 
-// breakOff ends an import that nobody goes on with, so that it can be undone.
+// abortImport ends an interrupted import so that it can be undone.
 func (s *Pages) breakOff(ctx context.Context, by uint32, op uint64) error {
 	var open bool
 	err := s.View(ctx, func(b *register.View) error {
@@ -292,7 +293,7 @@ func (s *Pages) breakOff(ctx context.Context, by uint32, op uint64) error {
 	return s.Registrar.End(ctx, by, population.OperationEnded{Operation: op, Broken: true})
 }
 
-// earlier are the imports in the book, the newest first.
+// pastImport describes an import recorded in the book.
 type earlier struct {
 	Op      uint64
 	File    string

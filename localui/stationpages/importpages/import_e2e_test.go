@@ -16,9 +16,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestImportByHand brings a workbook in as an officer does, and counts: the first
-// page offers it, the file is read as soon as it is chosen, one button writes it.
-// TRAMXA_SHOTS names a folder for pictures.
+// TestImportByHand imports a workbook in a browser and counts the clicks. If TRAMXA_SHOTS names
+// a directory, it saves screenshots there.
 func TestImportByHand(t *testing.T) {
 	const mostClicks = 5
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
@@ -66,7 +65,7 @@ func TestImportByHand(t *testing.T) {
 	}
 }
 
-// writeBook writes the book of an invented commune as a workbook.
+// writeBook writes a synthetic commune's book as a workbook.
 func writeBook(t *testing.T, file string, persons int) (rows int) {
 	t.Helper()
 	var text bytes.Buffer

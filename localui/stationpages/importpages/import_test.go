@@ -12,9 +12,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestImportInTheBrowser brings a book in: the columns as understood, a value said
-// once, a preview that writes nothing, the import, what is left to be filled in, and
-// all of it taken back and done again.
+// TestImportInTheBrowser covers column mapping, a value mapping, the preview, the import,
+// missing values, undo and redo.
 func TestImportInTheBrowser(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
@@ -68,8 +67,7 @@ func TestImportInTheBrowser(t *testing.T) {
 	}
 }
 
-// TestImportSaysThatAFileIsIn: a file handed in twice is no second book, and the way
-// to import it again stands on the page.
+// A file that was already imported is rejected, and the page offers to undo the earlier import.
 func TestImportSaysThatAFileIsIn(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
@@ -83,7 +81,7 @@ func TestImportSaysThatAFileIsIn(t *testing.T) {
 	b.WaitSettled(b.Get("/nhap")).Is(200).Has("Nhập 3 người vào sổ")
 }
 
-// TestImportAsksOnce: what the file does not tell is asked before anything else.
+// The page asks for information that the file lacks before it offers the import.
 func TestImportAsksOnce(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
@@ -95,7 +93,7 @@ func TestImportAsksOnce(t *testing.T) {
 	b.WaitSettled(b.Post("/nhap/cot", url.Values{"hoi.hamlet": {"Thôn 3"}})).Is(200).Has("Nhập 2 người vào sổ", "Thôn 3")
 }
 
-// people counts who is in the book.
+// people counts the persons in the book.
 func people(w *pagetest.Station) (n int) {
 	w.T.Helper()
 	w.View(func(v *register.View) {
@@ -111,8 +109,7 @@ func people(w *pagetest.Station) (n int) {
 	return n
 }
 
-// TestImportGoesOnAfterACut: an import that was broken off is found again when the
-// station is back, and one button brings the rest in.
+// An interrupted import is found after a restart, and one button resumes it.
 func TestImportGoesOnAfterACut(t *testing.T) {
 	var o stationpages.Options
 	w := pagetest.New(t, pagetest.WithLists, func(_ *pagetest.Station, made *stationpages.Options) { o = *made }).WithUsers()
@@ -121,7 +118,7 @@ func TestImportGoesOnAfterACut(t *testing.T) {
 	w.StopWork()
 	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("ngắt giữa chừng")
 
-	lists := *o.Lists // the next start
+	lists := *o.Lists // simulate a restart
 	lists.Work = func(_ string, fn func(context.Context)) error { fn(t.Context()); return nil }
 	o.Lists = &lists
 	pages, err := stationpages.New(o)

@@ -10,7 +10,7 @@ import (
 	"tramxa/localui"
 )
 
-// listDoubt is a row of a list of mục II whose person is not certain, with what the row says.
+// uncertainRow is a row of a health list (part II) that matches no person with certainty.
 type listDoubt struct {
 	importer.Doubt
 	Sheet  string
@@ -19,7 +19,7 @@ type listDoubt struct {
 	Listed string // the other facts of the row that identify the person
 }
 
-// doubtsOf describes the rows, those that nobody gets first and those that were answered last.
+// uncertainRows describes the rows, the unmatched ones first and the decided ones last.
 func doubtsOf(p *columnmap.Plan, list []importer.Doubt) []listDoubt {
 	out := make([]listDoubt, 0, len(list))
 	for x := range p.People() {
@@ -42,16 +42,17 @@ func joinFilled(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 }
 
-// listDoubtView is a listDoubt as a row of a form.
+// uncertainRowView is an uncertainRow as a row of a form.
 type listDoubtView struct {
 	listDoubt
 	Field   string
 	Why     string
-	Open    bool // nobody gets the row, and no answer says so
+	Open    bool // the row is neither matched nor skipped
 	Options []localui.OptionView
 }
 
-// maxListDoubts bounds the rows of the form. Answered rows make room for the next.
+// maxUncertainRows bounds the rows of the form. Decided rows move to the end, which reveals the
+// next ones.
 const maxListDoubts = 100
 
 func listDoubtViews(w localui.Words, list []listDoubt) []listDoubtView {

@@ -32,32 +32,32 @@ func (s *Pages) importRoutes() {
 	s.Handle("POST /tai-ve/nhap", pagekit.RolesWrite, s.Download("import", "export.import", s.writeHeld))
 }
 
-// importBody is the page of a book that is brought in.
+// importBody is the data of the import page.
 type importBody struct {
 	At      string
 	Task    localui.TaskView
 	Fault   string
 	NoFile  bool
 	Plan    *planView
-	Coming  *outcome // what would happen
-	Begun   bool     // it was broken off
+	Coming  *outcome // the preview
+	Begun   bool     // the import was interrupted
 	First   bool     // the file opens the book
 	BadDate bool
 	Titled  bool   // the date comes from the title of the file
-	Month   string // the first one that the file counts in
+	Month   string // the first month in which the file counts
 	Doubts  []listDoubtView
 	Doubted int
 	Areas   []importer.Area
 	Sample  []sampleHome
 	Done    *outcome
 	File    string
-	Missing int // values still to be filled in, of all imports
+	Missing int // values still missing from all imports
 	Before  []earlier
 	Save    *pagekit.DownloadButton
-	Out     *pagekit.DownloadButton // the whole book
+	Out     *pagekit.DownloadButton // exports the whole book
 }
 
-// sampleHome shows a household as it will stand in the book.
+// sampleHome shows a household as it will be imported.
 type sampleHome struct {
 	Number, Area, Address string
 	People                []samplePerson
@@ -111,13 +111,12 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "import", v.Text("import.title"), b)
 }
 
-// sample are the first households, for the eye: who sees them knows whether the
-// file was understood.
+// sample returns the first households, so that the user can see whether the file was parsed correctly.
 func sample(w localui.Words, f *foreseen) []sampleHome {
 	var out []sampleHome
 	b := f.book
 	for _, h := range b.Households {
-		if f.left[h.Lines[0]] { // its head
+		if f.left[h.Lines[0]] { // the head's line was rejected
 			continue
 		}
 		if len(out) == sampleHomes {
@@ -158,7 +157,7 @@ func (s *Pages) takeBackPost(w http.ResponseWriter, r *http.Request, v *localui.
 	return nil
 }
 
-// writeHeld writes the lines of the file that somebody should look at.
+// writeIssues exports the lines of the file that need attention.
 func (s *Pages) writeHeld(_ *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	now := s.imports.look()
 	var o outcome
@@ -188,7 +187,7 @@ func (s *Pages) writeHeld(_ *http.Request, v *localui.Visit, out tablewriter.Wri
 	return "nhap-so-" + s.Today().String(), nil
 }
 
-// countMissing counts them for the pages that lead there.
+// countMissing counts the values that imports left out.
 func (s *Pages) countMissing(ctx context.Context) (n int, at uint64, err error) {
 	err = s.View(ctx, func(book *register.View) error {
 		at = uint64(book.Applied())
@@ -199,7 +198,7 @@ func (s *Pages) countMissing(ctx context.Context) (n int, at uint64, err error) 
 	return n, at, err
 }
 
-// MissingValueTodos is the line of the first page.
+// MissingValueTodos returns the home page's to-do line for values that imports left out.
 func (s *Pages) MissingValueTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	if s.imports == nil {
 		return nil, nil
@@ -211,8 +210,7 @@ func (s *Pages) MissingValueTodos(v *localui.Visit, _ *register.View) ([]pagekit
 	return []pagekit.Todo{{Text: v.Text("todo.missing", "n", v.Num(n)), Href: localui.ImportAt + "/bo-sung"}}, nil
 }
 
-// missingList are the values that imports could not take and that nobody has filled in
-// since.
+// missingList returns the values that imports rejected and that are still missing.
 func (s *Pages) missingList(book *register.View, w localui.Words) (*pagekit.List, error) {
 	found, err := importer.ListMissing(book)
 	if err != nil {

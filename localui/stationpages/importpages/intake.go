@@ -18,41 +18,40 @@ import (
 	"tramxa/localui"
 )
 
-// intake is a list of persons that somebody handed in. A station works on one book
-// to be imported and on one list to be compared at a time, whoever looks at the
-// page. The file lies in the drawer; what was read of it is kept in memory while it
-// is looked at, and read again when it is wanted later, after a power cut too.
+// intake holds an uploaded list of persons. A station has one intake for imports and one for
+// comparisons, shared by all users. The file is stored encrypted. Its parsed form is cached in
+// memory while in use, and parsed again on demand, also after a restart.
 type intake struct {
-	kind  string // names it in the drawer
+	kind  string // name of the stored file
 	o     *ListOptions
 	today func() population.Date
 	log   *slog.Logger
-	// options adds to the options of reading what the book and the answers say; nil adds nothing.
+	// options adjusts the parsing options using the book and the user's answers. It may be nil.
 	options func(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error
-	// study finds out what the page shows beside the plan, once nothing must be asked.
+	// analyze computes the preview or comparison once the plan has no open questions.
 	study func(ctx context.Context, v intakeView, say localui.Progress) (any, error)
 
-	task localui.Task // what is being done beside the pages; one thing at a time
+	task localui.Task // the background task; one at a time
 
 	mu     sync.Mutex
-	loaded bool // kept was read from the drawer
+	loaded bool // state has been loaded
 	kept   kept
 	plan   *columnmap.Plan
-	found  any // by study
+	found  any // result of analyze
 	seen   time.Time
 }
 
-// kept is what the drawer has beside the file.
+// intakeState is the persistent state stored with the uploaded file.
 type kept struct {
-	File    string            `json:"file,omitempty"` // its name; "" when there is none
-	By      uint32            `json:"by,omitempty"`   // who handed it in
-	Mapping columnmap.Mapping `json:"mapping"`        // what was said of it on the page
+	File    string            `json:"file,omitempty"` // name of the file; "" if there is none
+	By      uint32            `json:"by,omitempty"`   // user who uploaded it
+	Mapping columnmap.Mapping `json:"mapping"`        // the user's corrections
 	Begun   bool              `json:"begun,omitempty"`
-	Aside   []int             `json:"aside,omitempty"`  // lines that need nothing more
-	Result  json.RawMessage   `json:"result,omitempty"` // then the file is gone
+	Aside   []int             `json:"aside,omitempty"`  // dismissed lines
+	Result  json.RawMessage   `json:"result,omitempty"` // if set, the file has been deleted
 }
 
-// intakeView is an intake at one moment.
+// intakeView is a snapshot of an intake.
 type intakeView struct {
 	kept
 	Plan  *columnmap.Plan
@@ -61,13 +60,13 @@ type intakeView struct {
 
 const (
 	maxKept    = 16 << 20
-	idleIntake = 30 * time.Minute // then what was read is dropped from memory
+	idleIntake = 30 * time.Minute // the parsed list is then evicted from memory
 )
 
-// errBusy: something is being done with the list that must end first.
-var errBusy = errors.New("a list is being worked on")
+// errBusy means that a background task on the list must end first.
+var errBusy = errors.New("a list is being processed")
 
-// look returns how it stands, and begins to read what is not in memory.
+// snapshot returns the current state, and starts parsing the file if it is not in memory.
 func (in *intake) look() intakeView {
 	in.mu.Lock()
 	in.load()
@@ -80,14 +79,14 @@ func (in *intake) look() intakeView {
 	return v
 }
 
-// load reads what was kept before the last start. The lock is held.
+// load reads the persistent state once. The caller must hold in.mu.
 func (in *intake) load() {
 	if in.loaded {
 		return
 	}
 	in.loaded = true
 	if err := fromDrawer(in.o.Drawer, in.kind+"-state", &in.kept); err != nil {
-		in.kept = kept{} // there is nothing, or a day has gone
+		in.kept = kept{} // missing or expired
 	}
 }
 
@@ -110,7 +109,7 @@ func fromDrawer(d *cryptfile.Drawer, name string, v any) error {
 	return json.NewDecoder(r).Decode(v)
 }
 
-// take keeps a file in the place of the one before, and begins to read it.
+// upload replaces the stored file and starts parsing it.
 func (in *intake) take(name string, r io.Reader, by uint32) error {
 	if running, _ := in.task.State(); running {
 		return errBusy
@@ -125,7 +124,7 @@ func (in *intake) take(name string, r io.Reader, by uint32) error {
 	return nil
 }
 
-// correct reads the list again with what a person has said of it.
+// correct adds the user's corrections and parses the list again.
 func (in *intake) correct(said columnmap.Mapping) error {
 	if err := in.change(func(k *kept) { k.Mapping = k.Mapping.With(said) }); err != nil {
 		return err
@@ -134,7 +133,7 @@ func (in *intake) correct(said columnmap.Mapping) error {
 	return nil
 }
 
-// change changes what is kept; what was read is read again.
+// change updates the persistent state and discards the parsed list.
 func (in *intake) change(fn func(k *kept)) error {
 	if running, _ := in.task.State(); running {
 		return errBusy
@@ -147,7 +146,7 @@ func (in *intake) change(fn func(k *kept)) error {
 	return in.keep()
 }
 
-// note changes what is kept; what was read stays.
+// update updates the persistent state and retains the parsed list.
 func (in *intake) note(fn func(k *kept)) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -156,7 +155,7 @@ func (in *intake) note(fn func(k *kept)) error {
 	return in.keep()
 }
 
-// putAside notes that a line needs nothing more, or that it does.
+// setDismissed dismisses a line or restores it.
 func (in *intake) putAside(line int, aside bool) error {
 	return in.note(func(k *kept) {
 		k.Aside = slices.DeleteFunc(slices.Clone(k.Aside), func(n int) bool { return n == line })
@@ -166,7 +165,7 @@ func (in *intake) putAside(line int, aside bool) error {
 	})
 }
 
-// end keeps what came of the list and removes the file.
+// finish stores the result and deletes the file.
 func (in *intake) end(result any) error {
 	b, err := json.Marshal(result)
 	if err != nil {
@@ -179,7 +178,7 @@ func (in *intake) end(result any) error {
 	return errors.Join(err, in.o.Drawer.Remove(in.kind))
 }
 
-// drop takes the list away.
+// drop deletes the list and its state.
 func (in *intake) drop() error {
 	if err := in.change(func(k *kept) { *k = kept{} }); err != nil {
 		return err
@@ -187,7 +186,7 @@ func (in *intake) drop() error {
 	return errors.Join(in.o.Drawer.Remove(in.kind), in.o.Drawer.Remove(in.kind+"-state"))
 }
 
-// read begins to read the file.
+// read starts parsing the file in the background.
 func (in *intake) read() {
 	in.work(func(ctx context.Context, say localui.Progress) error {
 		in.mu.Lock()
@@ -211,12 +210,12 @@ func (in *intake) read() {
 		if v.Plan, _, err = in.o.Memory.Understand(t, v.Mapping, o); err != nil {
 			return err
 		}
-		if len(v.Plan.Questions) == 0 { // else there is nothing yet to be looked at
+		if len(v.Plan.Questions) == 0 { // otherwise the user must answer first
 			if v.Found, err = in.study(ctx, v, say); err != nil {
 				return err
 			}
 			if err := in.o.Memory.Keep(v.Plan.Shape, v.Plan.Mapping()); err != nil {
-				in.log.Warn("localui: what was said of a list is not remembered", "error", err)
+				in.log.Warn("localui: cannot save the column mapping", "error", err)
 			}
 		}
 		in.mu.Lock()
@@ -227,7 +226,7 @@ func (in *intake) read() {
 	})
 }
 
-// work does fn beside the pages; false: something is being done already.
+// work runs fn in the background. It returns false if a task is already running.
 func (in *intake) work(fn func(ctx context.Context, say localui.Progress) error) bool {
 	return in.task.Start(func(_ context.Context, say localui.Progress) error {
 		ended := make(chan error, 1)
@@ -236,13 +235,13 @@ func (in *intake) work(fn func(ctx context.Context, say localui.Progress) error)
 			err = <-ended
 		}
 		if err != nil && !saidOfFile(err) {
-			in.log.Error("localui: a list was not taken", "what", in.kind, "error", err)
+			in.log.Error("localui: cannot process a list", "what", in.kind, "error", err)
 		}
 		return err
 	}, nil)
 }
 
-// tidy drops from memory what nobody has looked at for a while.
+// evictIdle drops the parsed list from memory once it has been unused for idleIntake.
 func (in *intake) tidy() {
 	running, _ := in.task.State()
 	in.mu.Lock()

@@ -17,19 +17,19 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// uploadPatience bounds the sending of a file; over a slow network that is minutes.
+// uploadTimeout bounds an upload, which can take minutes on a slow network.
 const uploadPatience = 15 * time.Minute
 
 func (s *Pages) intakeRoutes(at string, in *intake) {
 	back := func(w http.ResponseWriter, r *http.Request, err error) error {
-		if errors.Is(err, errBusy) || err == nil { // the page tells what is being done
+		if errors.Is(err, errBusy) || err == nil { // the page shows the running task
 			http.Redirect(w, r, at, http.StatusSeeOther)
 			return nil
 		}
 		return err
 	}
 	s.Handle("POST "+at+"/tep", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadPatience)) // where it cannot be set, the server's holds
+		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadPatience)) // on failure, the server's deadline applies
 		name, err := takeFile(r, in, v.User.Number)
 		if errors.Is(err, cryptfile.ErrTooLarge) {
 			return localui.ErrTooLarge
@@ -50,12 +50,12 @@ func (s *Pages) intakeRoutes(at string, in *intake) {
 	s.Handle("POST "+at+"/bo", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error { return back(w, r, in.drop()) })
 }
 
-// takeFile hands the file of a form on as it comes; it is never whole in memory
-// and on no disk in clear. name is "" when the form had none.
+// receiveFile streams the uploaded file into the intake, so that it is never fully in memory
+// nor on disk unencrypted. name is "" if the form has no file.
 func takeFile(r *http.Request, in *intake, by uint32) (name string, err error) {
 	parts, err := r.MultipartReader()
 	if err != nil {
-		return "", nil // a login was between the form and its answer
+		return "", nil // an intervening login dropped the file
 	}
 	for {
 		part, err := parts.NextPart()
@@ -78,14 +78,14 @@ func takeFile(r *http.Request, in *intake, by uint32) (name string, err error) {
 	}
 }
 
-// planView is how a list was understood, to be looked at and corrected.
+// planView shows how a list was parsed, for the user to check and correct.
 type planView struct {
 	At, File  string
 	Lines     int
 	Shape     string
 	Questions []questionView
 	Columns   []columnView
-	Doubtful  int // columns with values that are not understood
+	Doubtful  int // columns with unrecognized values
 	Defaults  []questionView
 	Unused    []string // headings of the columns that have values and are not read
 	Warnings  []string
@@ -98,10 +98,10 @@ type planView struct {
 type questionView struct {
 	ID, Text string
 	Choices  []localui.OptionView
-	Headers  []string // one of these is the answer
+	Headers  []string // the possible answers
 	Examples string
 	Rows     int
-	Values   []valueView // those left without a meaning are the only choice there is
+	Values   []valueView // unrecognized values for the user to map
 }
 
 type columnView struct {
@@ -115,17 +115,17 @@ type columnView struct {
 	Values       []valueView
 }
 
-// valueView is a written value and what it may mean.
+// valueView is a value from the file and its possible meanings.
 type valueView struct {
 	Name, Written string
 	Count         int
 	Options       []localui.OptionView
 }
 
-// nameColumn is the question that is answered by a column.
+// nameColumn is the ID of the question that asks which column holds the names.
 const nameColumn = "name-column"
 
-// maxValues bounds the values of one column that are asked about.
+// maxValues bounds the values of one column that the user is asked to map.
 const maxValues = 12
 
 func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
@@ -192,7 +192,7 @@ func unusedOf(p *columnmap.Plan) (headings []string) {
 	return headings
 }
 
-// asideOf lists the rows that are no persons, the doubtful ones first.
+// skippedRows lists the rows that were not read as persons, the doubtful ones first.
 func asideOf(p *columnmap.Plan) (list held) {
 	places := p.Places()
 	for _, doubtful := range []bool{true, false} {
@@ -228,7 +228,7 @@ func valueViews(w localui.Words, c columnmap.Column, values []columnmap.Value) [
 	return out
 }
 
-// corrections are what a form says differently from the plan it was made of.
+// corrections returns the choices in a submitted form that differ from the plan.
 func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping {
 	var m columnmap.Mapping
 	for name, values := range form {
@@ -241,7 +241,7 @@ func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping 
 		case "cot":
 			for _, c := range p.Columns {
 				if c.Header == rest && string(c.Means) != said && !(c.Means == "" && said == string(columnmap.ColSkip)) {
-					_ = m.SetColumn(rest, columnmap.Column(said)) // one that is none changes nothing
+					_ = m.SetColumn(rest, columnmap.Column(said)) // an unknown column is ignored
 				}
 			}
 		case "tu":
@@ -250,7 +250,7 @@ func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping 
 			}
 		case "hoi":
 			if rest == nameColumn {
-				_ = m.SetColumn(said, columnmap.ColName) // it is a column
+				_ = m.SetColumn(said, columnmap.ColName) // the answer is a column heading
 				continue
 			}
 			if columnmap.ValidAnswer(rest, said) && rest != columnmap.AskDate {
@@ -261,14 +261,14 @@ func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping 
 	return m
 }
 
-// saidOfFile reports that an error says something of the file, which the page tells
-// and no log.
+// isFileError reports whether err describes a problem with the file's content. Such errors are
+// shown to the user and not logged.
 func saidOfFile(err error) bool {
 	var said interface{ Text(lang string) string }
 	return errors.As(err, &said)
 }
 
-// fileProblem words an error about a file; the hint says what to do.
+// fileProblem returns the user-facing message for an error in processing a file.
 func fileProblem(w localui.Words, err error) string {
 	var said interface{ Text(lang string) string }
 	switch {

@@ -9,22 +9,21 @@ import (
 	"tramxa/appliance/lib/tablereader"
 )
 
-// ListOptions are what the pages need that take in lists of persons: a book to be
-// imported, a list to be compared with the book.
+// ListOptions holds the dependencies of the import and comparison pages.
 type ListOptions struct {
-	// Drawer keeps what was handed in until it is done with.
+	// Uploads stores uploaded files, encrypted, until they are processed.
 	Drawer *cryptfile.Drawer
-	// Memory remembers what was said of lists with the same header.
+	// Memory reuses the user's corrections for lists with the same header.
 	Memory ListMemory
-	// Work does fn beside the pages: a restart for another version waits for it, the
-	// stop of the station ends its ctx and then waits. An error: nothing may begin now.
+	// Work runs fn in the background. A restart for an update waits for fn; a shutdown cancels
+	// ctx and then waits. Work returns an error if no task may start now.
 	Work func(name string, fn func(ctx context.Context)) error
-	// Import names the book an import writes to: its registrar, store and unit.
+	// Import returns the options that identify the target book: its registrar, store and unit.
 	Import func() importer.Options
 }
 
-// ListMemory understands lists, with what was said of earlier ones. *importer.Memory
-// is one.
+// ListMemory analyzes lists using the column mappings saved for earlier ones.
+// *importer.MappingStore implements it.
 type ListMemory interface {
 	Understand(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error)
 	Keep(shape string, what columnmap.Mapping) error

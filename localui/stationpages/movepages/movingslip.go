@@ -23,7 +23,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// levelOfSlips is the level of entries that tell of moving slips.
+// levelOfSlips is the data level that moving slips require.
 const levelOfSlips = 2
 
 func (s *Pages) handoverRoutes() {
@@ -38,26 +38,26 @@ func (s *Pages) handoverRoutes() {
 	s.Handle("POST "+pagekit.TakeSlipPath, pagekit.RolesWrite, s.takePost)
 }
 
-// movesBySlip: the station may write of moving slips.
+// MovesBySlip reports whether the station can issue and accept moving slips.
 func (s *Pages) MovesBySlip() bool {
 	return s.SignSlip != nil && s.Status().Level >= levelOfSlips
 }
 
-// giveBody is the slip that a family takes along.
+// giveBody is the data of the moving slip that a departing family carries.
 type giveBody struct {
 	Seq     uint64 // of the departure
-	Number  string // of the slip; "" it is not made yet
+	Number  string // "" until the slip is issued
 	Date    string
 	To      string
 	People  []localui.PersonLine
 	Code    template.HTML
-	Lines   []string // the code for typing
+	Lines   []string // the QR code's text, for manual entry
 	Key     string
-	Changed bool // the book says something else now than the slip
-	TooMany int  // persons a slip has room for, when more leave
+	Changed bool // the book has changed since the slip was issued
+	TooMany int  // capacity of a slip; set only if it is exceeded
 }
 
-// leaving reads a departure that is in force.
+// loadDeparture returns the departure with sequence number raw, which must be in force.
 func leaving(book *register.View, raw string) (seq uint64, d population.Departure, err error) {
 	if seq, err = strconv.ParseUint(raw, 10, 64); err != nil {
 		return 0, d, localui.ErrNotFound
@@ -70,7 +70,7 @@ func leaving(book *register.View, raw string) (seq uint64, d population.Departur
 	return seq, d, nil
 }
 
-// slipOf is the slip of a departure as the book says it now, under a number.
+// slipOf builds the slip with the given number for a departure, from the current book.
 func (s *Pages) slipOf(book *register.View, d population.Departure, number population.ID) (handover.Slip, error) {
 	st := s.Status()
 	unit, _ := strconv.ParseUint(st.Unit, 10, 32)
@@ -120,8 +120,7 @@ func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	})
 }
 
-// drawSlip puts the code of a slip that was given on the page, when the book still says
-// the same.
+// drawSlip adds the QR code of an issued slip to b, unless the book has changed since.
 func (s *Pages) drawSlip(book *register.View, d population.Departure, given population.HandoverGiven, b *giveBody) error {
 	of, err := s.slipOf(book, d, given.ID)
 	if err != nil {
@@ -139,7 +138,7 @@ func (s *Pages) drawSlip(book *register.View, d population.Departure, given popu
 	return err
 }
 
-// givePost makes the slip: it gets a number, and the book says that it was given.
+// givePost issues the slip: it assigns a number and records the handover.
 func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if !s.MovesBySlip() {
 		return localui.ErrNotFound
@@ -164,7 +163,7 @@ func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return nil
 }
 
-// give records a slip.
+// give records that a slip was issued.
 func (s *Pages) give(ctx context.Context, user uint32, key registrar.Key, d population.Departure) error {
 	e := population.HandoverGiven{Household: d.Household, Persons: d.Persons, Date: d.Date}
 	a, err := s.Registrar.Give(ctx, user, key, e, func(number population.ID) (digest []byte, err error) {
@@ -185,14 +184,14 @@ func (s *Pages) give(ctx context.Context, user uint32, key registrar.Key, d popu
 	return err
 }
 
-// takeBody asks for the slip that a family brought.
+// takeBody is the data of the page that reads an arriving family's slip.
 type takeBody struct {
 	Message string
-	Typed   string        // the lines so far
-	There   *localui.Link // the household that came with this slip before
+	Typed   string        // the lines entered so far
+	There   *localui.Link // the household that already arrived with this slip
 }
 
-// takePost reads a slip and opens the form of a household that arrives, filled in.
+// takePost parses a slip and shows the prefilled form for an arriving household.
 func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if !s.MovesBySlip() || !s.OffersForm(s.Forms["ho-den"]) {
 		return localui.ErrNotFound
@@ -210,7 +209,7 @@ func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	})
 }
 
-// readMoving reads a slip that was scanned or typed, and returns its text and digest too.
+// parseMovingSlip parses a scanned or typed slip, and also returns its text and digest.
 func readMoving(scanned, typed string) (of handover.Slip, text string, digest []byte, err error) {
 	text = strings.TrimSpace(scanned)
 	if typed != "" {
@@ -222,8 +221,9 @@ func readMoving(scanned, typed string) (of handover.Slip, text string, digest []
 	return of, text, handover.Digest(signed), err
 }
 
-// SignerNote returns the text that tells whether the hub has confirmed the slip of a form, or ""
-// if the form has none. A slip carries its own key, so its signature does not identify the signer.
+// SignerNote returns a note on whether the hub has confirmed the slip with the given text, or
+// "" if text is not a slip. A slip carries its own key, so its signature does not identify the
+// signer.
 func (s *Pages) SignerNote(w localui.Words, text string) string {
 	_, signed, err := handover.Parse(text)
 	if err != nil {
@@ -253,7 +253,7 @@ func takeProblem(w localui.Words, err error, typed bool) string {
 	return w.Text("take.unread")
 }
 
-// tookBefore is the household that came with a slip, nil when none did.
+// acceptedHousehold returns a link to the household that already arrived with the slip, or nil.
 func tookBefore(w localui.Words, book *register.View, slip handover.Slip, digest []byte) *localui.Link {
 	taken := rules.TakenBefore(book, population.HandoverTaken{Handover: slip.ID, FromUnit: slip.Unit, Digest: digest}, 0)
 	if taken == nil {

@@ -15,8 +15,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestAFamilyArrivesByKeys: what a family of five costs that brings its slip, from the page
-// that waits for the scanner to "Đã lưu".
+// TestAFamilyArrivesByKeys counts the keys needed to record a family of five from its slip.
 func TestAFamilyArrivesByKeys(t *testing.T) {
 	member := func(n uint32, name string, relation population.Code, sex population.Sex, year int) *population.Person {
 		facts := population.Facts{Name: name, Sex: sex, Born: pagetest.Day(year, 3, 5), Ethnicity: 1, Marital: population.NeverMarried, Residence: 1}

@@ -13,8 +13,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestAFamilyMovesByPaper: it leaves one commune with a slip and comes to the next, which
-// types its household number and nothing else.
+// A family leaves one commune with a slip, and the next commune enters only a household number.
 func TestAFamilyMovesByPaper(t *testing.T) {
 	var text, unused string
 	old := pagetest.NewNumbered(t, 7, 12, pagetest.WithMovingSlips(&text)).WithUsers()
@@ -76,8 +75,7 @@ func TestAFamilyMovesByPaper(t *testing.T) {
 	officer.Post("/nhan-ho", url.Values{"giay": {slip}}).Is(http.StatusConflict).Has("đã được nhận bằng chính giấy này", "Hộ 1")
 }
 
-// TestSomeLeaveAndComeBack: mother and child go without the head, and return by another slip
-// as the persons they were.
+// A mother and child leave without the head and return with another slip, keeping their records.
 func TestSomeLeaveAndComeBack(t *testing.T) {
 	var text string
 	home, away := pagetest.NewNumbered(t, 7, 12, pagetest.WithMovingSlips(&text)).WithUsers(), pagetest.NewNumbered(t, 8, 13, pagetest.WithMovingSlips(&text)).WithUsers()
@@ -102,7 +100,7 @@ func TestSomeLeaveAndComeBack(t *testing.T) {
 	move(away, home, 13)
 }
 
-// arrives saves the form of a household that came, and answers what the rules ask.
+// arrives submits the form of an arriving household and confirms its soft findings.
 func arrives(b *pagetest.Browser, form url.Values) {
 	done := b.Post("/ghi/ho-den", form)
 	if done.Status == http.StatusUnprocessableEntity {

@@ -29,9 +29,9 @@ type suspenseBody struct {
 	Cards []suspenseCard
 	By    uint32
 	More  bool
-	Gone  bool   // what was posted is not in the list any more
-	Saved uint64 // the entry of the answer just given
-	Begun string // the household into which a part of a family was just taken
+	Gone  bool   // the posted item is no longer in the list
+	Saved uint64 // the entry of the answer just recorded
+	Begun string // the household into which part of a family was just accepted
 }
 
 type suspenseTab struct {
@@ -39,7 +39,7 @@ type suspenseTab struct {
 	Open int
 }
 
-// suspenseCard is an item with what the book says about it.
+// unmatchedCard is an unmatched move with its details from the book.
 type suspenseCard struct {
 	unmatched.Item
 	Day, Key     string
@@ -53,7 +53,7 @@ type suspenseCard struct {
 
 type suspensePerson struct{ Book, Href, Name, Born, Sex, Number, Hamlet string }
 
-// suspenseCards are the items that the book has not settled, the unanswered first.
+// unmatchedCards returns the items that the book has not resolved, the unanswered first.
 func (s *Pages) suspenseCards(book *register.View) (cards []suspenseCard, more bool) {
 	if s.Suspense == nil {
 		return nil, false
@@ -70,7 +70,7 @@ func (s *Pages) suspenseCards(book *register.View) (cards []suspenseCard, more b
 	return cards, more
 }
 
-// suspenseCardOf finds a card by its number.
+// unmatchedCardOf finds a card by its number.
 func (s *Pages) suspenseCardOf(book *register.View, number string) (suspenseCard, bool) {
 	cards, _ := s.suspenseCards(book)
 	for _, c := range cards {
@@ -81,7 +81,7 @@ func (s *Pages) suspenseCardOf(book *register.View, number string) (suspenseCard
 	return suspenseCard{}, false
 }
 
-// SuspenseTodos tells the first page what waits for this commune, not what waits for others.
+// UnmatchedTodos returns the home page's to-do lines for unmatched moves that this commune must act on.
 func (s *Pages) SuspenseTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
 	cards, _ := s.suspenseCards(book)
 	for _, kind := range unmatched.Kinds() {
@@ -98,7 +98,7 @@ func (s *Pages) SuspenseTodos(v *localui.Visit, book *register.View) (lines []pa
 	return lines, book.Err()
 }
 
-// suspenseShow writes the items of a kind, or after a problem the one that has it.
+// unmatchedShow renders the items of a kind or, if problem is set, only the affected item.
 func (s *Pages) suspenseShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, kind unmatched.Kind, problem *suspenseProblem) error {
 	if kind != "" && !slices.Contains(unmatched.Kinds(), kind) {
 		return localui.ErrNotFound
@@ -132,7 +132,7 @@ func (s *Pages) suspenseShow(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.Show(w, v, status, "suspense", v.Text("suspense.title"), b)
 }
 
-// confirm says what the act of an entry did, if the book has it.
+// confirm sets b.Saved and b.Begun from the command that wrote record of, if it exists.
 func (b *suspenseBody) confirm(book *register.View, of uint64) {
 	for _, seq := range book.ActOf(of) {
 		e, live := book.Entry(seq)
@@ -145,7 +145,7 @@ func (b *suspenseBody) confirm(book *register.View, of uint64) {
 	}
 }
 
-// tabs counts the persons who wait, and chooses the first kind that has some when none is chosen.
+// tabs counts the pending persons by kind. If no kind is selected, it selects the first nonempty one.
 func (b *suspenseBody) tabs() {
 	for _, kind := range unmatched.Kinds() {
 		tab := suspenseTab{Kind: kind}
@@ -179,7 +179,7 @@ func (c *suspenseCard) describe(w localui.Words, book *register.View, typed url.
 	}
 }
 
-// FillForm puts what the other commune wrote into a form that an item has opened.
+// FillForm prefills a form with the other commune's data from the unmatched move with the given number.
 func (s *Pages) FillForm(w localui.Words, book *register.View, number string, values url.Values) {
 	if number == "" {
 		return

@@ -19,24 +19,25 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// suspenseProblem is why a press wrote nothing.
+// unmatchedProblem explains why a submission was not recorded.
 type suspenseProblem struct {
 	number uint64
 	Texts  []string
-	Rules  []string // that want a reason
-	Reason string   // as typed
+	Rules  []string // rules that need a reason
+	Reason string   // the user's input
 }
 
-// welcomeForm asks where people who were handed over live.
+// acceptForm asks where the persons handed over by another commune live.
 type welcomeForm struct {
 	Areas           []localui.OptionView
 	Household, Date string
-	Relations       [][]localui.OptionView // as the item's Theirs
+	Relations       [][]localui.OptionView // parallel to the item's Theirs
 }
 
 func relationField(p unmatched.Person) string { return "qh." + p.ID.String() }
 
-// welcomeOf is the form as it was typed, or as the hand-over proposes it.
+// acceptFormOf returns the form with the user's input, or else with the values that the
+// handover proposes.
 func welcomeOf(w localui.Words, book *register.View, it unmatched.Item, typed url.Values, today population.Date) *welcomeForm {
 	areas := slices.DeleteFunc(book.Areas(), func(a *population.Area) bool { return a.Closed })
 	if len(typed) == 0 {
@@ -59,7 +60,7 @@ func welcomeOf(w localui.Words, book *register.View, it unmatched.Item, typed ur
 	return f
 }
 
-// areaNamed is the only area, or the only one of the hamlet that an address names; else 0.
+// areaNamed returns the commune's only area, or the only area of the hamlet that address names, or 0.
 func areaNamed(areas []*population.Area, address string) population.ID {
 	if len(areas) > 1 {
 		address = " " + population.Key2(strings.ReplaceAll(address, ",", " ")) + " "
@@ -71,7 +72,7 @@ func areaNamed(areas []*population.Area, address string) population.ID {
 	return areas[0].ID
 }
 
-// readWelcome reads the form; fault is the key of what is wrong with it.
+// parseAcceptForm parses the form. fault is the locale key of an input error.
 func readWelcome(book *register.View, it unmatched.Item, f url.Values, today population.Date) (w unmatched.Welcome, fault string) {
 	w.Relations = make(map[population.ID]population.Code)
 	heads := 0
@@ -107,7 +108,7 @@ func readWelcome(book *register.View, it unmatched.Item, f url.Values, today pop
 	return w, ""
 }
 
-// suspensePost takes people in, or keeps an answer.
+// unmatchedPost accepts arriving persons or records an answer.
 func (s *Pages) suspensePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	if err := pagekit.CheckFormUser(v, f); err != nil {
@@ -172,8 +173,8 @@ func (s *Pages) suspenseEntries(w localui.Words, book *register.View, it unmatch
 	return []population.Entry{it.Answer(population.Code(answer), s.Today())}, nil, nil
 }
 
-// suspenseRecord writes a command, or says in problem what the rules found. A reason answers only
-// the findings that the officer was shown.
+// unmatchedRecord records a command, or sets the rules' findings in problem. The reason
+// confirms only the findings that the officer was shown.
 func (s *Pages) suspenseRecord(r *http.Request, v *localui.Visit, cmd registrar.Command, problem *suspenseProblem) ([]uint64, error) {
 	for _, rule := range r.PostForm["luat"] {
 		cmd.Confirm = append(cmd.Confirm, population.Confirmation{Rule: rule, Reason: problem.Reason})

@@ -31,14 +31,14 @@ func MayViewArea(v *localui.Visit, area population.ID) bool {
 const (
 	LookPerson    = "person"
 	LookHousehold = "household"
-	LookPrint     = "household:print" // with numbers in full
-	LookList      = "list"            // the persons behind a number
-	LookExport    = "export"          // a report was downloaded
-	LookHealth    = "health"          // mục II: contraception, pregnancies, checks
+	LookPrint     = "household:print" // with unmasked numbers
+	LookList      = "list"            // a list of persons
+	LookExport    = "export"          // a report or list was downloaded
+	LookHealth    = "health"          // part II: contraception, pregnancies, screenings
 )
 
-// LogAccess records in the access log that the user read personal data; look is one of the Look
-// constants. If it fails, the caller must not show the data.
+// LogAccess records in the access log that the user read personal data. kind is one of the
+// Access constants. If it fails, the caller must not show the data.
 func (s *Station) LogAccess(ctx context.Context, v *localui.Visit, look string, ref population.ID) error {
 	if s.Access == nil {
 		return nil

@@ -10,17 +10,18 @@ import (
 	"tramxa/localui"
 )
 
-// An act is what one command wrote: a death with the new head and the widow. The
-// pages show it once, under the entry it is about, with the others below it.
+// One command can write several entries, such as a death, the new head and the widow's status.
+// The pages show a command once, under its main entry, with the others below.
 
-// actLine words an act under the entry lead; with are the others that are shown.
+// commandLine describes the command with the records act under its main entry lead. with lists
+// the other records to show.
 func actLine(w localui.Words, v *register.View, act []uint64, lead uint64, with []uint64, about population.ID) (EntryLine, error) {
 	p, err := v.Past(lead)
 	if err != nil {
 		return EntryLine{}, err
 	}
 	l := DescribePast(w, v, p, about)
-	live, dead := 0, uint64(0) // what is left of it, and what took the rest
+	live, dead := 0, uint64(0) // number of live entries, and the latest annulment of the others
 	for _, seq := range act {
 		q, err := v.Past(seq)
 		if err != nil {
@@ -31,7 +32,7 @@ func actLine(w localui.Words, v *register.View, act []uint64, lead uint64, with 
 		} else {
 			dead = max(dead, q.AnnulledBy)
 		}
-		private := population.ClassOf(q.Entry) > population.ClassOf(p.Entry) // two records joined: it stands in mục II
+		private := population.ClassOf(q.Entry) > population.ClassOf(p.Entry) // health entries of a merge appear only in part II
 		if seq != lead && slices.Contains(with, seq) && !private {
 			part := DescribePast(w, v, q, about)
 			part.Apart = q.Live() != p.Live()
@@ -40,7 +41,7 @@ func actLine(w localui.Words, v *register.View, act []uint64, lead uint64, with 
 	}
 	l.Half = live > 0 && dead != 0
 	l.CanAnnul = live > 0 && annullable(p.Entry)
-	if m, ok := v.Meta(dead); dead != 0 && ok && m.Envelope.Op == 0 { // what an import's undoing took comes back with all of it
+	if m, ok := v.Meta(dead); dead != 0 && ok && m.Envelope.Op == 0 { // entries annulled by undoing an import are restored only with the whole import
 		l.Restore = dead
 	}
 	return l, nil
@@ -54,7 +55,7 @@ func DescribePast(w localui.Words, v *register.View, p register.Past, about popu
 	return l
 }
 
-// DescribeAct returns the line for the act that includes the entry seq, with all its entries.
+// DescribeCommand returns the line for the command that wrote entry seq, with all its entries.
 func DescribeAct(w localui.Words, v *register.View, seq uint64) (EntryLine, error) {
 	act := v.ActOf(seq)
 	lead, e := v.LeadOf(act)
@@ -64,7 +65,7 @@ func DescribeAct(w localui.Words, v *register.View, seq uint64) (EntryLine, erro
 	return actLine(w, v, act, lead, act, 0)
 }
 
-// annullable reports whether an entry is taken back by an annulment.
+// annullable reports whether the user can annul e.
 func annullable(e population.Entry) bool {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone, population.FiguresGiven, population.HamletDefined, population.AreasAssigned:
@@ -73,9 +74,9 @@ func annullable(e population.Entry) bool {
 	return forms.Of(e) != nil && e.Kind() != population.KindAreaDefined
 }
 
-// DescribeActs returns a line for each act that the entries in past belong to, in order. Each line
-// includes those entries and the ones that only follow from them: a widow's page says who died, but a
-// member's page does not say who else arrived.
+// DescribeCommands returns a line for each command that wrote the entries in past, in order.
+// Each line includes those entries and their consequences: a widow's page shows who died, but a
+// member's page does not show who else arrived.
 func DescribeActs(w localui.Words, v *register.View, past []register.Past, about population.ID) ([]EntryLine, error) {
 	own := make(map[uint64]bool, len(past))
 	for _, p := range past {
@@ -111,7 +112,7 @@ func DescribeActs(w localui.Words, v *register.View, past []register.Past, about
 		if err != nil {
 			return nil, err
 		}
-		if about != 0 && !own[lead] && len(l.People) > 0 { // it happened to somebody else
+		if about != 0 && !own[lead] && len(l.People) > 0 { // the main entry is about another person
 			l.Kind, l.Slug, l.People = l.Kind+": "+l.People[0].Label, "", l.People[1:]
 		}
 		out = append(out, l)
@@ -119,7 +120,7 @@ func DescribeActs(w localui.Words, v *register.View, past []register.Past, about
 	return out, nil
 }
 
-// EventKinds returns the kinds that count in a month, in the order of the forms.
+// EventKinds returns the entry kinds that count in a month, in the order of the forms.
 var EventKinds = sync.OnceValue(func() (kinds []population.Kind) {
 	add := func(k population.Kind) {
 		if k.Group() != population.Office && !slices.Contains(kinds, k) {
@@ -135,8 +136,8 @@ var EventKinds = sync.OnceValue(func() (kinds []population.Kind) {
 	return kinds
 })
 
-// OnePerAct keeps one entry of each act. It modifies list, in which the entries of an act must be
-// adjacent.
+// OnePerCommand filters list in place, leaving one entry of each command. The entries of a
+// command must be adjacent.
 func OnePerAct(book *register.View, list []population.Located) []population.Located {
 	out, last := list[:0], []uint64(nil)
 	for i, l := range list {

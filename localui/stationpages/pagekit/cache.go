@@ -16,7 +16,7 @@ type Cache[T any] struct {
 	value   T
 	at      uint64
 	known   bool
-	running chan struct{} // closed when the work under way is done; nil: none
+	running chan struct{} // closed when the running refresh ends; nil if none
 	took    time.Duration
 	ended   time.Time
 }
@@ -32,7 +32,7 @@ const cacheIdleFactor = 20
 func (b *Cache[T]) Get(head uint64, newest bool) (value T, known, looking bool) {
 	late, cancel := context.WithTimeout(context.Background(), cacheTimeout)
 	defer cancel()
-	for range 2 { // what is under way may have begun before the newest record
+	for range 2 { // a running refresh may predate the newest record
 		if running := b.start(head, newest); running != nil {
 			select {
 			case <-running:
@@ -80,8 +80,8 @@ func (b *Cache[T]) Update(change func(*T)) {
 	change(&b.value)
 }
 
-// start begins the work where it is due. It returns what to wait for, nil when what
-// is known will do.
+// start starts a refresh if one is due. It returns a channel to wait on, or nil if the cached
+// value suffices.
 func (b *Cache[T]) start(head uint64, newest bool) <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -103,7 +103,7 @@ func (b *Cache[T]) run(done chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.running, b.took, b.ended = nil, time.Since(began), time.Now()
-	if err == nil { // else asked again: the station says elsewhere what it has
+	if err == nil { // a failed query is retried; the station reports read errors elsewhere
 		b.value, b.at, b.known = value, at, true
 	}
 }

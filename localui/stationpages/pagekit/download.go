@@ -21,7 +21,7 @@ type DownloadButton struct {
 	Action   string
 	Hidden   []localui.KeptField
 	Purposes []localui.OptionView
-	Tap      bool // of the practice commune
+	Tap      bool // set in the practice commune
 }
 
 // DownloadButton returns the button that posts the values to /tai-ve/list.
@@ -72,7 +72,7 @@ func (s *Station) SendList(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return nil
 }
 
-// sendFile answers a file to be saved; its name is ours and has no quotes.
+// sendFile responds with a file download. name must be trusted and contain no quotes.
 func sendFile(w http.ResponseWriter, name, kind string, b []byte) {
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)

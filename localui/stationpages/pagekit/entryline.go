@@ -17,28 +17,28 @@ import (
 // EntryLine is a journal entry as the pages show it.
 type EntryLine struct {
 	Seq      uint64
-	Kind     string // in words
-	Slug     string // name of the kind
+	Kind     string // translated name of the kind
+	Slug     string // identifier of the kind
 	When     string
 	Counted  string
-	Late     bool // counts in a later month than it happened in
+	Late     bool // counts in a later month than its date
 	NotNew   bool // dated before its month, but not counted as an event there
 	People   []localui.Link
 	House    *localui.Link
 	Text     string
 	Note     string
-	Reasons  []string // of soft findings
+	Reasons  []string // confirmations of soft findings
 	Actor    string
 	At       string
-	Unsure   bool // the clock could not be trusted
+	Unsure   bool // the clock was untrusted
 	Amended  uint64
 	Annulled uint64
 	CanAmend bool
-	CanAnnul bool        // with all that was written with it
-	Restore  uint64      // the annulment to take back, 0 none
-	Half     bool        // a part of what was written together is annulled, the rest not
-	Parts    []EntryLine // what was written with it
-	Apart    bool        // of a part: in force where the act is not, or the other way
+	CanAnnul bool        // together with the rest of its command
+	Restore  uint64      // the annulment that can be undone, or 0
+	Half     bool        // only some entries of the command are annulled
+	Parts    []EntryLine // the command's other entries
+	Apart    bool        // for a part: annulled while the main entry is not, or vice versa
 }
 
 // programReasons maps the reasons that the program itself stores for soft findings to locale
@@ -67,7 +67,7 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 		}
 		if p := v.Person(id); p != nil && p.Exists() {
 			l.People = append(l.People, localui.Link{Href: "/nguoi/" + id.String(), Label: p.Name})
-		} else if name := nameIn(e, id); name != "" { // annulled: in the book no more
+		} else if name := nameIn(e, id); name != "" { // annulled, so no longer in the book
 			l.People = append(l.People, localui.Link{Label: name})
 		}
 	}
@@ -79,9 +79,9 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 		if label := programReasons[reason]; label != "" {
 			key, reason = "entry.automatic", w.Text(label)
 		}
-		if c.Reason == "" { // ticked: an entry about health has no place for words
+		if c.Reason == "" { // a health entry has a check box instead of a reason
 			key = "entry.ticked"
-			if m, ok := v.Meta(seq); ok && m.Envelope.Op != 0 { // a series has no checkbox
+			if m, ok := v.Meta(seq); ok && m.Envelope.Op != 0 { // a bulk operation has no check box
 				key, reason = "entry.automatic", w.Text("reason.series")
 			}
 		}
@@ -99,7 +99,7 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 	return l
 }
 
-// nameIn is the name with which an entry brings a person into the book.
+// nameIn returns the name under which e adds the person to the book, or "".
 func nameIn(e population.Entry, id population.ID) string {
 	var list []population.Member
 	switch e := e.(type) {
@@ -168,8 +168,8 @@ func HomeOf(v *register.View, e population.Entry) population.ID {
 	return HouseholdOf(e)
 }
 
-// History returns the acts about a person or household, newest first. Amendments and annulments are
-// shown on the entries they concern.
+// History returns a line for each command about a person or household, newest first. Amendments
+// and annulments are shown on the entries they concern.
 func History(w localui.Words, v *register.View, ref population.Ref, about population.ID) ([]EntryLine, error) {
 	past, err := v.History(ref)
 	if err != nil {
@@ -179,7 +179,7 @@ func History(w localui.Words, v *register.View, ref population.Ref, about popula
 	return DescribeActs(w, v, past, about)
 }
 
-// headBefore words a change of head by whom the new one follows.
+// headChangeText describes a change of head, naming the previous head.
 func headBefore(w localui.Words, v *register.View, seq uint64, e population.HeadChanged) string {
 	if h, err := v.HouseholdAsOf(e.Household, population.Date{}, seq-1); err == nil && h != nil && h.Head != e.Head {
 		if p := v.Person(h.Head); p != nil {

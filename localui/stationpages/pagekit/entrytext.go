@@ -174,7 +174,7 @@ func saysOther(w localui.Words, v *register.View, e population.Entry, add func(s
 	}
 }
 
-// saysFields words an entry by its form: each answer with its label.
+// describeFields describes an entry as the labels and values of its form's fields.
 func saysFields(w localui.Words, e population.Entry, add func(string)) {
 	f, values := forms.Of(e), forms.Flatten(e)
 	if f == nil {
@@ -205,7 +205,7 @@ func FieldName(f population.Field) string {
 	return forms.FieldNames()[int(f)-1].(string)
 }
 
-// column words one column of a change of information.
+// changedValue formats the new value of one changed field.
 func column(w localui.Words, v *register.View, f population.Field, e population.InformationChanged) string {
 	person := func(id population.ID) string {
 		if p := v.Person(id); p != nil {

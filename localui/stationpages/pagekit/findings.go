@@ -32,7 +32,7 @@ func DescribeFinding(w localui.Words, v *register.View, f rules.Finding, name st
 	}
 	for _, seq := range f.Entries {
 		if l, err := DescribeAct(w, v, seq); err == nil && !slices.ContainsFunc(fv.InTheWay, func(o EntryLine) bool { return o.Seq == l.Seq }) {
-			if _, yes := IsSensitive(v, seq); yes { // it is read where that is kept
+			if _, yes := IsSensitive(v, seq); yes { // details are shown only where access is logged
 				l.Kind = w.Text("two.entry")
 			}
 			fv.InTheWay = append(fv.InTheWay, l)
@@ -56,7 +56,7 @@ func cutLast(path string) (before, after string, found bool) {
 	return path[:i], path[i+1:], true
 }
 
-// waysOn are the forms that put right what a finding is about.
+// fixLinks returns links to the forms that resolve a finding.
 func waysOn(w localui.Words, f rules.Finding, home population.ID) []localui.Link {
 	to := func(query string, id population.ID, slugs ...string) (out []localui.Link) {
 		for _, slug := range slugs {
@@ -86,17 +86,17 @@ type Finding struct {
 	Hard   bool
 	Rule   string
 	Text   string
-	Name   string // input, "" the form as a whole
+	Name   string // name of the input; "" for the whole form
 	ID     string // of the input's element
 	Label  string // of the field
-	Reason string // given so far
-	Asks   bool   // has the input for the reason: one for a rule
-	Tick   bool   // which is only ticked: the entry has no place for words
+	Reason string // the user's input so far
+	Asks   bool   // shows the reason input, once per rule
+	Tick   bool   // the reason input is a check box, because the entry stores no text
 	About  []localui.PersonLine
 
-	Ways     []localui.Link // forms that put it right
-	Returns  []AnswerButton // persons who left, one of whom it may be
-	InTheWay []EntryLine    // what must be amended or annulled first
+	Ways     []localui.Link // forms that resolve it
+	Returns  []AnswerButton // former residents who may be this person
+	InTheWay []EntryLine    // entries to amend or annul first
 }
 
 // Level returns "hard" or "soft".

@@ -8,7 +8,7 @@ import (
 	"tramxa/localui"
 )
 
-// saysHealth words what an entry about health says.
+// describeHealth describes a health entry.
 func saysHealth(w localui.Words, e population.Entry, add func(string)) {
 	switch e := e.(type) {
 	case population.ContraceptionStarted:
@@ -62,14 +62,14 @@ func ChildrenText(w localui.Words, n timeline.Count) string {
 	return text
 }
 
-// foundKeys are the results in the order in which they matter.
+// foundKeys lists the screening results, the most important first.
 var foundKeys = []struct {
 	as  population.Found
 	key string
 }{{population.FoundConfirmed, "found.confirmed"}, {population.FoundSuspected, "found.suspected"}, {population.FoundAwaited, "found.awaited"},
 	{population.FoundNormal, "found.normal"}, {population.FoundNotDone, "found.not_done"}}
 
-// resultsIn names the diseases of a check that have one result; "" when none has.
+// resultsIn lists the diseases of a screening that have the given result, or returns "".
 func resultsIn(w localui.Words, e population.HealthChecked, found population.Found, key string) string {
 	var names []string
 	for _, r := range e.Results {

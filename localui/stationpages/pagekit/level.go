@@ -10,14 +10,14 @@ import (
 	"tramxa/localui"
 )
 
-// FinalizeState says what must happen before the station writes the newest data level.
+// FinalizeState is the condition that must be met before the station writes the newest data level.
 type FinalizeState string
 
 // Values of FinalizeState.
 const (
 	FinalizeDone    FinalizeState = ""        // the station writes the newest level
 	FinalizeTrial   FinalizeState = "trial"   // a version is on trial, or a restart is pending
-	FinalizeContact FinalizeState = "contact" // the station has not heard its hub's level yet
+	FinalizeContact FinalizeState = "contact" // the station does not know its hub's level yet
 	FinalizeHub     FinalizeState = "hub"     // the hub must be finalized first
 	FinalizeReady   FinalizeState = "ready"   // the head or a technician can finalize now
 )
@@ -30,7 +30,7 @@ var finalizeTexts = map[FinalizeState]string{
 	FinalizeReady:   "finalize.wait_ready",
 }
 
-// Handle is Site.Handle, but answers a *registrar.LevelError with the finalize page.
+// Handle is like Site.Handle, but responds to a *registrar.LevelError with the finalize page.
 func (s *Station) Handle(pattern string, roles []population.Role, h localui.Handler) {
 	s.Site.Handle(pattern, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		err := h(w, r, v)
@@ -52,7 +52,8 @@ func (s *Station) RequireLevel(kind population.Kind) error {
 	return nil
 }
 
-// LevelNote explains what a feature above the station's data level waits for, and who can act.
+// LevelNote returns a message that explains why features above the station's data level are
+// unavailable, and who can enable them.
 func (s *Station) LevelNote(w localui.Words) string { return w.Text(finalizeTexts[s.FinalizeState()]) }
 
 // OffersForm reports whether f exists and the station's data level includes its kind.

@@ -15,33 +15,33 @@ import (
 // List is a table that the user can sort, filter, page through and download. All of that state is in the
 // URL, so it works without JavaScript and with the back button.
 type List struct {
-	Count   int // rows, in the order in which they come unless somebody sorts them
+	Count   int // number of rows
 	Columns []Column
-	Row     func(i int) []Cell // what stands in a row, one cell a column; nil leaves it out
+	Row     func(i int) []Cell // returns one cell per column, or nil to omit the row
 	Filters []Filter
-	People  bool // on a phone a row is a name and a line of text below
-	Focus   bool // the caret stands in the first row when the page comes
+	People  bool // on a phone, show a row as a name above a line of text
+	Focus   bool // the first row gets the initial focus
 }
 
 // Column is a column of a List.
 type Column struct {
-	Label string             // key of its heading; "": it has buttons, and no file has it
-	Class string             // lead: the heading of a card on a phone; num, mono
-	Name  string             // in the address; "": nobody sorts by it
-	Order func(i int) string // by what rows are sorted; see NameSortKey, TextSortKey
+	Label string             // locale key of the heading; "" for a button column, which downloads omit
+	Class string             // CSS class: lead (a card's heading on a phone), num, mono
+	Name  string             // sort value in the URL; "" if not sortable
+	Order func(i int) string // returns the sort key; see NameSortKey, TextSortKey
 }
 
 // Cell is a cell of a List.
 type Cell struct {
 	Text, Href string
-	Tag        bool   // the text is a state
-	Button     bool   // the link is something to do
-	Suffix     string // what follows the text where there are no headings
+	Tag        bool   // show the text as a status tag
+	Button     bool   // show the link as a button
+	Suffix     string // follows the text in layouts without headings
 }
 
 // Filter narrows a List to the rows for which Of returns the chosen value.
 type Filter struct {
-	Name, Label string // in the address; key
+	Name, Label string // query parameter, and locale key of the label
 	Of          func(i int) string
 }
 
@@ -54,7 +54,7 @@ const (
 // RowsPerPage is the number of rows on one page of a list.
 const RowsPerPage = 300
 
-// pick lists the rows that an address asks for, all pages of them.
+// pick returns the indexes of all rows that q selects, sorted.
 func (l *List) pick(q url.Values) []int {
 	rows := make([]int, 0, l.Count)
 	for i := range l.Count {
@@ -72,7 +72,7 @@ func (l *List) pick(q url.Values) []int {
 		keys[i] = l.Columns[at].Order(i)
 	}
 	slices.SortStableFunc(rows, func(a, b int) int {
-		if (keys[a] == "") != (keys[b] == "") { // what is not known comes last in any case
+		if (keys[a] == "") != (keys[b] == "") { // empty keys sort last in both directions
 			return cmp.Compare(keys[b], keys[a])
 		}
 		if last {
@@ -83,7 +83,7 @@ func (l *List) pick(q url.Values) []int {
 	return rows
 }
 
-// asked are the values of q that are the list's own: its order and filters.
+// ownParams returns the sort and filter parameters in q.
 func (l *List) asked(q url.Values) url.Values {
 	own := make(url.Values)
 	for _, name := range l.names() {

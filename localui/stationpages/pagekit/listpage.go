@@ -12,14 +12,14 @@ import (
 
 // ListPage describes a page that is a single List, and its download. Its texts are locale keys.
 type ListPage struct {
-	At    string // address; the file is posted for at /tai-ve/ and its last part
+	At    string // path; the download is at /tai-ve/ plus its last element
 	Up    localui.Link
 	Title string
 	About string
-	Empty string // said when the list has no row
+	Empty string // shown if the list has no rows
 	Sheet string // title in the file
-	File  string // how the file is called, before the day
-	Log   string // how the access log calls the file
+	File  string // file name, before the date
+	Log   string // name of the list in the access log
 	List  func(book *register.View, w localui.Words) (*List, error)
 }
 

@@ -13,22 +13,22 @@ import (
 // ListView is the data of the template "list": one page of a List.
 type ListView struct {
 	People, Focus bool
-	Sorts         bool // some column does
+	Sorts         bool // some column is sortable
 	Heads         []headView
 	Rows          [][]Cell
 	Total         int // rows on all pages
 	Span          string
 	Prev, Next    string
 
-	At      string // the form that narrows the list
+	At      string // action of the filter form
 	Kept    []localui.KeptField
 	Filters []filterView
 }
 
 type headView struct {
 	Label, Class string
-	Href         string // sorts by the column; "" cannot
-	Sorted       string // ascending, descending, "" by another
+	Href         string // sorts by the column; "" if not sortable
+	Sorted       string // ascending, descending or ""
 }
 
 type filterView struct {
@@ -97,7 +97,7 @@ func (c Column) view(w localui.Words, sorted string, href func(name, value strin
 	return h
 }
 
-// filterView offers every value that a row has, with how many have it.
+// filterView returns the filter's distinct values with their row counts.
 func (l *List) filterView(w localui.Words, f Filter, on string) filterView {
 	counts := make(map[string]int)
 	for i := range l.Count {

@@ -55,7 +55,7 @@ func CodeOptions(w localui.Words, list codelist.List) (out []localui.OptionView)
 	return out
 }
 
-// Fact is a labelled value.
+// Fact is a labeled value.
 type Fact struct{ Label, Value string }
 
 // CountTab is a tab that shows how many rows it has.

@@ -30,7 +30,7 @@ func PersonList(w localui.Words, book *register.View, today population.Date, ids
 	return l
 }
 
-// sortBy lets a column sort the list.
+// sortBy makes the column with the given label sortable.
 func (l *List) sortBy(label, name string, order func(i int) string) {
 	for i := range l.Columns {
 		if c := &l.Columns[i]; c.Label == label {
@@ -53,8 +53,8 @@ func personCells(w localui.Words, p localui.PersonLine) []Cell {
 		{Text: localui.First(p.Home, "–"), Href: p.HomeHref}, {Text: localui.First(p.Number, "–")}, state}
 }
 
-// goneCells tells of somebody whose entry was annulled: a report can still count the
-// correction. It is nil when the book never had the person.
+// annulledCells returns the row of a person whose entry was annulled, which a report can still
+// count as a correction. It returns nil if the book never had the person.
 func goneCells(w localui.Words, book *register.View, id population.ID) []Cell {
 	history, err := book.History(population.Ref{Type: population.TypePerson, ID: id})
 	if err != nil {

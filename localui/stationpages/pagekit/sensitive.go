@@ -6,8 +6,8 @@ import (
 	"tramxa/localui"
 )
 
-// IsSensitive reports whether the entry seq, or the one that it amends or annuls, is sensitive, and whom
-// it concerns.
+// IsSensitive reports whether the entry seq, or the one that it amends or annuls, is sensitive,
+// and returns the person it concerns.
 func IsSensitive(book *register.View, seq uint64) (who population.ID, yes bool) {
 	e := book.Written(OriginalSeq(book, seq))
 	if e == nil || population.ClassOf(e) == 0 {

@@ -9,7 +9,7 @@ import (
 	"tramxa/localui"
 )
 
-// SignerSetting is the name of the setting that holds the title of who signs reports.
+// SignerSetting is the name of the setting that holds the job title of the reports' signer.
 const SignerSetting = "signer_title"
 
 // StepSetting is the prefix of the settings that hold the user's marks on go-live steps.

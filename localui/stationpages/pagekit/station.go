@@ -23,8 +23,8 @@ var files embed.FS
 
 func init() { localui.Register(files) }
 
-// Station is the site and the book on which all of a station's pages work. The fields are those of
-// stationpages.Options; only Access and HeadCode may be nil.
+// Station holds the site, the book and the other dependencies that all page handlers share. The
+// fields are those of stationpages.Options; only Access and HeadCode may be nil.
 type Station struct {
 	*localui.Site
 	Book          Book
@@ -38,7 +38,7 @@ type Station struct {
 	SignerRoots   func() signers.Roots
 	FinalizeState func() FinalizeState
 
-	// LevelErrorPage answers a request whose handler returned a *registrar.LevelError.
+	// LevelErrorPage responds to a request whose handler returned a *registrar.LevelError.
 	LevelErrorPage localui.Handler
 }
 

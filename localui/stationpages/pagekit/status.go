@@ -10,32 +10,32 @@ import (
 type Status struct {
 	Station    uint32
 	Epoch      uint32
-	Unit       string // commune code at the beginning of the epoch
-	Head       uint64 // last record durable here
-	Acked      uint64 // last record the province has
+	Unit       string // commune code at the start of the epoch
+	Head       uint64 // last durable record
+	Acked      uint64 // last record acknowledged by the hub
 	AckedAt    time.Time
 	AccessHead uint64 // last record of the access log
 	Now        time.Time
-	Trusted    bool // whether the clock can be believed
+	Trusted    bool // the clock is trusted
 	Today      population.Date
-	Line       string // one of the Line… constants; the spoke's stages
+	Line       string // connection state: one of the Line… constants
 	Connected  bool
-	Takes      time.Duration // until what is being sent is there; 0: not known
-	Metered    bool          // the line costs by volume
-	Leaves     time.Time     // when what waits is sent by itself; zero: nothing waits for a moment
-	Hub        string        // address of the hub's node connected, or tried last
-	Problem    string        // of the line, as the engine says it; "" none
-	Stopped    string        // why the line is LineStopped: one of the Stopped… constants, "" something else
-	Left       int           // commands that wait on the page at LeftoverPath
-	Failed     string        // not "": nothing is written until the next start
-	Full       bool          // the disk is nearly full, nothing is written
+	Takes      time.Duration // estimated time to finish sending; 0 if unknown
+	Metered    bool          // the connection is metered
+	Leaves     time.Time     // when unsent records will be sent; zero if not scheduled
+	Hub        string        // address of the hub node connected or last tried
+	Problem    string        // the last connection error, or ""
+	Stopped    string        // for LineStopped: one of the Stopped… constants, or "" for another cause
+	Left       int           // leftover commands listed at LeftoverPath
+	Failed     string        // if not "", writes are disabled until the next start
+	Full       bool          // writes are disabled because the disk is nearly full
 	FreeMB     uint64
 	Rebuilding bool
-	Checkpoint uint64 // sequence of the newest checkpoint
-	Version    string // of the program
-	Level      uint8  // up to which entries are written; 0 is 1
+	Checkpoint uint64 // sequence number of the newest checkpoint
+	Version    string // of the binary
+	Level      uint8  // data level; 0 means 1
 
-	FilesWaiting int // files whose content the province has not confirmed
+	FilesWaiting int // files that the hub has not acknowledged
 }
 
 // Unsent returns the number of records that the hub has not acknowledged.
@@ -49,18 +49,18 @@ func (s Status) Unsent() uint64 {
 // Values of Status.Line: the state of the connection to the hub.
 const (
 	LineNone       = ""           // no hub is configured
-	LineIdle       = "idle"       // connected or between two exchanges, nothing on its way
-	LineConnecting = "connecting" // dialling to look in
-	LineSending    = "sending"    // what waits is on its way, over as many links as that takes
-	LineWaiting    = "waiting"    // offline: the province cannot be reached for a while now
-	LineStopped    = "stopped"    // Problem says why; people must act
+	LineIdle       = "idle"       // connected or between exchanges, with nothing in transit
+	LineConnecting = "connecting" // dialing the hub
+	LineSending    = "sending"    // sending records, possibly over several links
+	LineWaiting    = "waiting"    // offline: the hub has been unreachable for some time
+	LineStopped    = "stopped"    // a user must act; see Problem
 )
 
 // Values of Status.Stopped: why syncing has stopped.
 const (
-	StoppedCopy    = "copy"    // the hub takes this station's records from another machine
-	StoppedBehind  = "behind"  // the hub has records that are not here: the station fetches them
-	StoppedClosed  = "closed"  // an operator has closed the station for good
+	StoppedCopy    = "copy"    // the hub accepts this station's records from another machine
+	StoppedBehind  = "behind"  // the station is restoring records that only the hub has
+	StoppedClosed  = "closed"  // an operator has closed the station permanently
 	StoppedUnknown = "unknown" // the hub does not know the station
 
 	StoppedForgotten = "forgotten" // the hub had records and no longer knows the station; also with LineNone

@@ -8,7 +8,7 @@ import (
 // Todo is a pending task with a link to its page. The home page and the signing page list them.
 type Todo struct {
 	Text, Href string
-	Warn       bool // it makes the figures wrong as long as it waits
+	Warn       bool // the figures are wrong until the task is done
 }
 
 // TodoFunc returns the pending tasks of one feature.

@@ -17,7 +17,7 @@ import (
 func ReadUpload(r *http.Request, limit int64) ([]byte, error) {
 	parts, err := r.MultipartReader()
 	if err != nil {
-		return nil, nil // a login was between the form and its answer
+		return nil, nil // an intervening login dropped the file
 	}
 	for {
 		part, err := parts.NextPart()
@@ -36,7 +36,7 @@ func PackFile(file []byte) string {
 	z := gzip.NewWriter(&b)
 	_, err := z.Write(file)
 	if err = errors.Join(err, z.Close()); err != nil {
-		panic(err) // a buffer takes everything
+		panic(err) // writing to a buffer cannot fail
 	}
 	return base64.RawURLEncoding.EncodeToString(b.Bytes())
 }

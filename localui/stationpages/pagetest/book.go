@@ -33,7 +33,8 @@ func (w *Station) RecordConfirmed(es ...population.Entry) registrar.Answer {
 	return a
 }
 
-// AddFamily opens household 12 of area 1: ids household, husband, wife, daughter.
+// AddFamily opens household 12 of area 1 and returns the IDs of the household, husband, wife
+// and daughter.
 func (w *Station) AddFamily() []population.ID {
 	w.T.Helper()
 	var area population.ID
@@ -51,7 +52,7 @@ func (w *Station) AddFamily() []population.ID {
 	}).IDs
 }
 
-// AddVillage has three households in area 1: 7, 9 and 12.
+// AddVillage opens households 7, 9 and 12 in area 1. It returns the IDs by person name and by "hộ N".
 func (w *Station) AddVillage() map[string]population.ID {
 	w.T.Helper()
 	var area population.ID
@@ -75,7 +76,7 @@ func (w *Station) AddVillage() map[string]population.ID {
 	return ids
 }
 
-// AddTwoHouseholds has the household 12, one that lost a person since, and 13.
+// AddTwoHouseholds opens households 12 and 13, and records a birth and a departure in household 12.
 func (w *Station) AddTwoHouseholds() (home, other population.ID) {
 	ids := w.AddFamily()
 	home, mother := ids[0], ids[2]
@@ -100,7 +101,8 @@ func (w *Station) OpenHousehold(number uint32, members ...population.Member) []p
 	return w.RecordConfirmed(population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: members}).IDs
 }
 
-// AddSiblings opens household 1 with five lines.
+// AddSiblings opens household 1 with a head and four children, and returns the IDs as
+// OpenHousehold does.
 func (w *Station) AddSiblings() []population.ID {
 	return w.OpenHousehold(1, Resident("Lê Văn An", population.RelHead, population.Male, 1970), Resident("Lê Thị Bé", population.RelChild, population.Female, 1995),
 		Resident("Lê Thị Cúc", population.RelChild, population.Female, 1997), Resident("Lê Thị Đào", population.RelChild, population.Female, 1999),
@@ -117,7 +119,7 @@ func Member(name string, rel population.Code, sex population.Sex, born populatio
 	return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: born, Ethnicity: 1, Residence: 1}}
 }
 
-// AddDuplicate writes a household with these members beside the family.
+// AddDuplicate opens a household in area 1, confirming the findings about duplicate members.
 func (w *Station) AddDuplicate(number uint32, members ...population.Member) []population.ID {
 	w.T.Helper()
 	var area population.ID

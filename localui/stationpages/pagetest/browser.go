@@ -36,7 +36,7 @@ func (w *Station) Login(login string) *Browser {
 	w.AddAccount(login)
 	b := w.NewBrowser()
 	if res := b.Post("/dang-nhap", url.Values{"_login": {login}, "_password": {Password}}); res.Status != http.StatusOK {
-		w.T.Fatalf("login of %s: %d", login, res.Status)
+		w.T.Fatalf("login of %s: status %d", login, res.Status)
 	}
 	return b
 }
@@ -77,7 +77,8 @@ func (b *Browser) Post(path string, form url.Values) Response {
 	return b.Do(req)
 }
 
-// PostPhoneMessage gives a letter to the station as a text that was copied.
+// PostPhoneMessage submits an encrypted phone message as pasted text. It fails the test if err
+// is not nil.
 func (b *Browser) PostPhoneMessage(sealed []byte, err error) Response {
 	b.Station.T.Helper()
 	if err != nil {
@@ -86,7 +87,7 @@ func (b *Browser) PostPhoneMessage(sealed []byte, err error) Response {
 	return b.Post("/dien-thoai/thu", url.Values{"thu": {phonemsg.Text("Phiếu của chị Blin", sealed)}}).Is(200)
 }
 
-// Upload sends a file as a form does.
+// Upload posts a file in the multipart field "tep".
 func (b *Browser) Upload(path string, file []byte) Response {
 	b.Station.T.Helper()
 	var body bytes.Buffer
@@ -106,7 +107,7 @@ func (b *Browser) Upload(path string, file []byte) Response {
 	return b.Do(req)
 }
 
-// PostFile sends a file as a form does; one without a name is none.
+// PostFile is like Upload with a file name. An empty name means that no file was chosen.
 func (b *Browser) PostFile(at, name, text string) Response {
 	b.Station.T.Helper()
 	var body bytes.Buffer
@@ -129,25 +130,26 @@ func (b *Browser) PostFile(at, name, text string) Response {
 	return b.Do(req)
 }
 
-// SendList hands a file in and waits until the page tells what became of it.
+// SendList uploads a list and waits until it has been processed.
 func (b *Browser) SendList(at, name, text string) Response {
 	b.Station.T.Helper()
 	return b.WaitSettled(b.PostFile(at+"/tep", name, text))
 }
 
-// WaitSettled follows a page that shows itself again until the work has ended.
+// WaitSettled reloads a page until it has no Refresh header, that is, until its background task
+// has ended.
 func (b *Browser) WaitSettled(a Response) Response {
 	b.Station.T.Helper()
 	for end := time.Now().Add(2 * time.Minute); a.Header.Get("Refresh") != ""; a = b.Get(a.Path) {
 		if time.Now().After(end) {
-			b.Station.T.Fatalf("%s does not end:\n%s", a.Path, a.Text())
+			b.Station.T.Fatalf("%s: timed out waiting for the task:\n%s", a.Path, a.Text())
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
 	return a
 }
 
-// SignReport closes some months on the page, as b.
+// SignReport signs the report of the period ky through the signing page.
 func (b *Browser) SignReport(ky string) Response {
 	b.Station.T.Helper()
 	f := b.Get("/thang/khoa?ky=" + ky).Is(http.StatusOK).Hidden()
@@ -163,8 +165,8 @@ func (b *Browser) ApproveSlip(at string) Response {
 	return b.Post(at, url.Values{"viec": {"duyet"}}).Is(200)
 }
 
-// LoggedIn serves pages as a browser with a login would see them; /shot answers
-// what posting form gives.
+// LoggedIn wraps pages so that every request has the session token. If form is not nil, a
+// request for /shot is replaced by a POST of the form that it returns.
 func LoggedIn(pages http.Handler, token string, form func() (string, url.Values)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/shot" && form != nil {

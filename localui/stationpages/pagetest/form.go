@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// OpenForm gets a form and returns its hidden fields with more beside them.
+// OpenForm gets a form and returns the page and its hidden fields, merged with more.
 func OpenForm(b *Browser, path string, more map[string]string) (Response, url.Values) {
 	b.Station.T.Helper()
 	page := b.Get(path).Is(http.StatusOK).Has(`id="form"`)
@@ -31,7 +31,7 @@ var (
 	checked   = regexp.MustCompile(`<input type="(?:radio|checkbox)"[^>]* name="([^"]+)" value="([^"]*)" checked`)
 )
 
-// FillFrom sets what a browser would send of the page as it is.
+// FillFrom sets in f the values of the page's text inputs, selects and checked boxes.
 func FillFrom(page Response, f url.Values) {
 	for _, m := range textInput.FindAllStringSubmatch(page.Body, -1) {
 		f.Set(m[1], m[2])
@@ -58,7 +58,7 @@ func (w *Station) SubmitForm(b *Browser, path string, change url.Values) Respons
 	return b.Post(strings.SplitN(path, "?", 2)[0], f)
 }
 
-// Filled are all values of a form as the page has them.
+// Filled returns the values of the page's hidden fields, text inputs, selects and radio buttons.
 func (a Response) Filled() url.Values {
 	v := a.Hidden()
 	for _, m := range regexp.MustCompile(`<input type="text" [^>]*?name="([^"]+)" value="([^"]*)"`).FindAllStringSubmatch(a.Body, -1) {
@@ -89,12 +89,12 @@ func (w *Station) SubmitHealthForm(b *Browser, slug string, who population.ID, c
 	return saved.Path[strings.LastIndexByte(saved.Path, '/')+1:]
 }
 
-// HealthDays are days on which nothing happens in the tests but to somebody's health: a
-// page that has one of them tells of it.
+// HealthDays holds dates that the tests use only for health entries, so a page that shows one
+// reveals health data.
 var HealthDays = []string{"11/01/2027", "12/02/2027", "13/02/2027", "14/03/2027"}
 
-// AddHealth records a method, its end, a pregnancy and its screening of the wife of
-// family, and returns the numbers of the entries.
+// AddHealth records a contraceptive method, its end, a pregnancy and a screening for the wife
+// of AddFamily, and returns the entries' sequence numbers.
 func (w *Station) AddHealth(b *Browser, ids []population.ID) (seqs []string) {
 	w.T.Helper()
 	return []string{
@@ -105,7 +105,7 @@ func (w *Station) AddHealth(b *Browser, ids []population.ID) (seqs []string) {
 	}
 }
 
-// SlipURL is the address of the slip of February for area 1.
+// SlipURL returns the URL of area 1's slip for February 2027.
 func (w *Station) SlipURL() (at string) {
 	w.View(func(v *register.View) { at = "/phieu-thu-tin/2027-02/" + v.AreaByNumber(1).String() })
 	return at

@@ -10,19 +10,19 @@ import (
 	"tramxa/localui/browsertest"
 )
 
-// Keyboard are the hand of somebody without a mouse.
+// Keyboard drives a real browser without a mouse.
 type Keyboard struct {
 	*browsertest.Hand
 	T *testing.T
 }
 
-// At waits for a page whose address begins like path and that has something in it.
+// At waits for a page whose path starts with path and that has an element matching selector.
 func (k Keyboard) At(path, selector string) {
 	k.T.Helper()
 	k.Until(`document.readyState + " " + (location.pathname.startsWith("`+path+`") && document.querySelector("`+selector+`") ? "there" : "")`, "complete there")
 }
 
-// Find types into the search of every page.
+// Find searches for text with the global search field and waits for the page at path.
 func (k Keyboard) Find(text, path string) {
 	k.T.Helper()
 	k.Press("/")
@@ -31,7 +31,7 @@ func (k Keyboard) Find(text, path string) {
 	k.At(path, ".acts")
 }
 
-// Form opens a form by its digit and waits until a field has the caret.
+// Form opens a form by its digit and waits until field has the focus.
 func (k Keyboard) Form(digit, slug, field string) {
 	k.T.Helper()
 	k.Press(digit)
@@ -41,7 +41,7 @@ func (k Keyboard) Form(digit, slug, field string) {
 
 func (k Keyboard) On(field string) { k.T.Helper(); k.Focus("[name='" + field + "']") }
 
-// Fill writes a value into the field that has the caret and goes on to the next.
+// Fill types a value into the focused field, presses Enter, and waits until next has the focus.
 func (k Keyboard) Fill(value, next string) {
 	k.T.Helper()
 	k.Write(value)
@@ -49,14 +49,15 @@ func (k Keyboard) Fill(value, next string) {
 	k.On(next)
 }
 
-// Code chooses by its digit and goes on.
+// Code selects an option by its digit, presses Enter, and waits until next has the focus.
 func (k Keyboard) Code(digit, next string) {
 	k.T.Helper()
 	k.Press(digit, "Enter")
 	k.On(next)
 }
 
-// Picked waits until the picker that has the caret shows somebody, then takes him.
+// Picked waits until the focused picker lists name, presses the keys in more, and waits until
+// name is selected.
 func (k Keyboard) Picked(name string, more ...string) {
 	k.T.Helper()
 	k.Until(`document.activeElement.getAttribute("aria-expanded") + document.activeElement.nextElementSibling.textContent`, "true"+name)
@@ -64,7 +65,7 @@ func (k Keyboard) Picked(name string, more ...string) {
 	k.Until(`(document.querySelector("[aria-selected=true]") || {}).textContent || ""`, name)
 }
 
-// OfficerAt opens a page of a family as the officer.
+// OfficerAt starts a station with AddFamily and opens, as the officer, the path that page returns.
 func OfficerAt(t *testing.T, b *browsertest.Browser, page func(ids []population.ID) string) (*Station, []population.ID, *browsertest.Hand) {
 	w := New(t).WithUsers()
 	ids := w.AddFamily()

@@ -36,7 +36,7 @@ import (
 	"tramxa/localui/stationpages/slippages"
 )
 
-// WithLists lets lists be handed in.
+// WithLists enables importing and comparing lists.
 func WithLists(w *Station, o *stationpages.Options) {
 	w.T.Helper()
 	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "drawer"), bytes.Repeat([]byte{3}, 32), nil)
@@ -55,7 +55,7 @@ func WithLists(w *Station, o *stationpages.Options) {
 	}}
 }
 
-// WithPapers has a place for signed papers.
+// WithDocuments enables storing signed documents.
 func WithPapers(w *Station, o *stationpages.Options) {
 	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "papers"), []byte("secret"), nil)
 	if err != nil {
@@ -64,7 +64,7 @@ func WithPapers(w *Station, o *stationpages.Options) {
 	o.Papers = d
 }
 
-// WithSlips gives the pages the slips of the station.
+// WithSlips enables the collaborators' monthly slips.
 func WithSlips(w *Station, o *stationpages.Options) {
 	key := w.App.Store().Keys().Data.Bytes
 	slips, err := slip.Open(slip.Options{Dir: w.T.TempDir(), Key: key[:]})
@@ -74,7 +74,7 @@ func WithSlips(w *Station, o *stationpages.Options) {
 	o.Slips = slips
 }
 
-// WithPhones gives the pages the post of the collaborators' phones.
+// WithPhones enables the collaborators' phones and slips.
 func WithPhones(w *Station, o *stationpages.Options) {
 	WithSlips(w, o)
 	keys := w.App.Store().Keys()
@@ -101,7 +101,7 @@ func WithPhones(w *Station, o *stationpages.Options) {
 	o.Phones = &slippages.Phones{Post: post, Site: func() string { return "https://phieu.gialai.gov.vn" }}
 }
 
-// WithNotice has something of the province lie at the station.
+// WithNotice adds an unread notice from the province.
 func WithNotice(w *Station, o *stationpages.Options) {
 	board, err := notice.Open(w.T.TempDir())
 	if err != nil {
@@ -117,7 +117,7 @@ func WithNotice(w *Station, o *stationpages.Options) {
 	o.Notices = board
 }
 
-// WithMovingSlips lets a station give moving slips and keeps the text of the newest.
+// WithMovingSlips enables moving slips and stores the text of the latest in *text.
 func WithMovingSlips(text *string) func(*Station, *stationpages.Options) {
 	return func(_ *Station, o *stationpages.Options) {
 		o.SignSlip = func(s handover.Slip) ([]byte, error) {
@@ -128,7 +128,8 @@ func WithMovingSlips(text *string) func(*Station, *stationpages.Options) {
 	}
 }
 
-// FakeCare is a machine with something wrong everywhere.
+// FakeMaintenance returns a Maintenance with a problem in every section. It appends the actions
+// that the pages request to *asked.
 func (w *Station) FakeCare(asked *[]string) adminpages.Care {
 	do := func(what string) { *asked = append(*asked, what) }
 	return adminpages.Care{
@@ -161,8 +162,7 @@ func (w *Station) FakeCare(asked *[]string) adminpages.Care {
 	}
 }
 
-// Updating is the pages of the same station while its program is at a stage of
-// an update; nothing else is wrong.
+// Updating returns the station's pages as they are at the given stage of an update, without warnings.
 func (w *Station) Updating(stage string) http.Handler {
 	w.T.Helper()
 	care := w.FakeCare(new([]string))
@@ -181,11 +181,11 @@ func (w *Station) Updating(stage string) http.Handler {
 	return h
 }
 
-// FakeProvince is what signs circulars for the world, and adopts them at its station.
+// FakeProvince signs circulars and implements reportpages.Circulars for a test station.
 type FakeProvince struct {
 	w    *Station
 	key  ed25519.PrivateKey
-	Sent []reportpages.Circulated // which the station has fetched
+	Sent []reportpages.Circulated // circulars that the station has received
 }
 
 func (p *FakeProvince) Waiting(v *register.View) []reportpages.Circulated {
@@ -220,7 +220,7 @@ func (p *FakeProvince) Sign(t *testing.T, data string) string {
 	return string(file)
 }
 
-// WithProvince gives the pages circulars, signed by a key of its own.
+// WithProvince enables circulars, signed with a test key by p.
 func WithProvince(p *FakeProvince) func(*Station, *stationpages.Options) {
 	p.key = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{3}, 32))
 	return func(w *Station, o *stationpages.Options) { p.w, o.Circulars = w, p }

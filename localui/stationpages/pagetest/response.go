@@ -36,7 +36,7 @@ func (a Response) Has(parts ...string) Response {
 func (a Response) Is(status int) Response {
 	a.T.Helper()
 	if a.Status != status {
-		a.T.Fatalf("%s: %d instead of %d:\n%s", a.Path, a.Status, status, a.Text())
+		a.T.Fatalf("%s: status %d, want %d:\n%s", a.Path, a.Status, status, a.Text())
 	}
 	return a
 }
@@ -46,7 +46,7 @@ func (a Response) IsPDF() {
 	a.T.Helper()
 	a.Is(http.StatusOK)
 	if a.Header.Get("Content-Type") != "application/pdf" || !strings.HasPrefix(a.Body, "%PDF-") || !strings.HasSuffix(a.Body, "%%EOF\n") {
-		a.T.Fatalf("%s is no PDF: %s, %d bytes", a.Path, a.Header.Get("Content-Type"), len(a.Body))
+		a.T.Fatalf("%s is not a PDF: %s, %d bytes", a.Path, a.Header.Get("Content-Type"), len(a.Body))
 	}
 }
 
@@ -70,12 +70,12 @@ func (a Response) Hidden() url.Values {
 	return f
 }
 
-// Focus is the one element that has the focus when the page comes.
+// Focus returns the tag of the element with autofocus, and checks that there is exactly one.
 func (a Response) Focus() string {
 	a.T.Helper()
 	found := FocusedRE.FindAllString(a.Body, -1)
 	if len(found) != 1 {
-		a.T.Fatalf("%s: %d elements want the focus: %v", a.Path, len(found), found)
+		a.T.Fatalf("%s: %d elements have autofocus: %v", a.Path, len(found), found)
 	}
 	return found[0]
 }
@@ -85,10 +85,11 @@ var (
 	LinkRE    = regexp.MustCompile(`href="([^"]*)"`)
 )
 
-// MaxPage is what a first page may have in all: page, style sheet and script.
+// MaxPage is the size budget, in bytes, of a page together with its style sheet and script.
 const MaxPage = 60 << 10
 
-// CheckPage checks what every page must satisfy.
+// CheckPage checks a page's security headers, language and size, and that it has no template
+// errors, inline styles or inline click handlers.
 func CheckPage(t *testing.T, page Response, lang string) {
 	t.Helper()
 	for name, want := range map[string]string{"Content-Security-Policy": "default-src 'self'", "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer",
@@ -110,7 +111,7 @@ func CheckPage(t *testing.T, page Response, lang string) {
 	}
 }
 
-// PDFText is the text of a PDF with single spaces.
+// PDFText returns the text of a PDF with white space collapsed. It needs pdftotext.
 func PDFText(t *testing.T, pdf []byte) string {
 	t.Helper()
 	cmd := exec.Command("pdftotext", "-raw", "-", "-")

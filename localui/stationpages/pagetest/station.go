@@ -34,10 +34,10 @@ type Station struct {
 	Auth        *auth.Auth
 	Pages       http.Handler
 	Server      *httptest.Server
-	Now         time.Time    // of logins
-	ClockOffset atomic.Int64 // how long after start it is at the station, as a time.Duration
+	Now         time.Time    // the clock of Auth
+	ClockOffset atomic.Int64 // the station's time since Start, as a time.Duration
 	AccessLog   []string
-	StopWork    func() // ends what is done beside the pages, as the stop of a station does
+	StopWork    func() // cancels background tasks, as a shutdown does
 }
 
 // New starts station 7. Each tune function may change the options first.
@@ -102,7 +102,7 @@ func (w *Station) WithUsers() *Station {
 	w.MustRecord(1, population.UserCreated{Login: "nam", Name: "Trần Văn Nam", Role: population.RoleOfficer})
 	w.MustRecord(1, population.UserCreated{Login: "kiem", Name: "Lê Thị Kiểm", Role: population.RoleAuditor})
 	w.MustRecord(1, population.UserCreated{Login: "tho", Name: "Phạm Văn Thợ", Role: population.RoleTechnician})
-	w.AddAccount("huong") // while nobody has an account, every page is the first start
+	w.AddAccount("huong") // without an account, every page is the first-start page
 	w.MustRecord(2, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1", Date: Day(2025, 1, 1)})
 	return w
 }
@@ -148,7 +148,7 @@ func Day(y, m, d int) population.Date {
 	return population.Date{Year: uint16(y), Month: uint8(m), Day: uint8(d)}
 }
 
-// Timeout bounds a wait that should end at once.
+// Timeout bounds a wait that is expected to be short.
 const Timeout = 2 * time.Minute
 
 // Num formats a sequence number.

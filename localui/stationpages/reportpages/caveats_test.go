@@ -56,7 +56,8 @@ func TestSigningNamesRowsOnSlipsOfOtherMonths(t *testing.T) {
 	b.ApproveSlip(february).Has("Đã duyệt")
 	omits(b.Get("/thang/khoa?ky=2027-01"), t, "dòng tính vào tháng")
 
-	// A row that cannot be read yet goes by its date.
+	// The cover letter distinguishes events recorded in the book from totals carried over from
+	// before the opening.
 	b.Post(strings.Replace(february, "2027-02", "2027-03", 1), pagetest.SlipRow("3", "a", "ho", "77", "nguoi", "1", "date", "28/1")).Is(200)
 	b.Get("/thang/khoa?ky=2027-01").Has("tháng 03/2027", "có 1 dòng tính vào tháng 01/2027")
 }

@@ -16,16 +16,16 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Circulars looks at signed files of the province and adopts them. Errors are those of
+// Circulars previews and adopts circular files signed by the province. Errors are those of
 // package adopt.
 type Circulars interface {
 	Look(ctx context.Context, file []byte) (*adopt.Change, error)
 	Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error)
-	// Waiting are those that came from the province by themselves and are not adopted yet.
+	// Pending returns the circulars that were received from the hub and are not adopted yet.
 	Waiting(book *register.View) []Circulated
 }
 
-// Circulated is a signed file that the province gave out.
+// CircularFile is a signed circular distributed by the province.
 type Circulated struct {
 	Name string // of the file
 	File []byte
@@ -42,15 +42,15 @@ func (s *Pages) circularRoutes() {
 	s.Handle("POST "+pagekit.CircularPath+"/ap-dung", pagekit.RolesWrite, s.circularAdopt)
 }
 
-// circularBody is the page of forms and code lists that came from the province.
+// circularBody is the data of the page that adopts the province's forms and code lists.
 type circularBody struct {
-	Wrong, Detail string // why the file is not taken; Detail in the words of the program
+	Wrong, Detail string // why the file was rejected; Detail is the error text
 	Change        *adopt.Change
-	File, Key     string // of Change, sent back when it is adopted
-	Done          string // the name of what was adopted just now
+	File, Key     string // posted back to adopt Change
+	Done          string // name of the circular just adopted
 	Adopted       []adoptedLine
-	Waiting       []string // files of the province that lie here
-	Ending        int      // persons who have a code that ends
+	Waiting       []string // received files not yet adopted
+	Ending        int      // persons who have a code that is being retired
 }
 
 type adoptedLine struct {
@@ -80,7 +80,7 @@ func (s *Pages) circularPage(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.Show(w, v, status, "circular", v.Text("circular.title"), b)
 }
 
-// circularLook shows what an uploaded file would change.
+// circularPreview shows what an uploaded or received file would change.
 func (s *Pages) circularLook(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	file, err := pagekit.ReadUpload(r, circular.MaxFile)
 	if name := r.PostForm.Get("cua-tinh"); name != "" && err == nil {
@@ -128,7 +128,7 @@ func (s *Pages) circularAdopt(w http.ResponseWriter, r *http.Request, v *localui
 	return nil
 }
 
-// CircularTodos are those of the province that nobody adopted yet.
+// CircularTodos returns the home page's to-do line for circulars that are not adopted yet.
 func (s *Pages) CircularTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	if s.Circulars == nil {
 		return nil, nil
@@ -140,7 +140,7 @@ func (s *Pages) CircularTodos(v *localui.Visit, book *register.View) ([]pagekit.
 	return []pagekit.Todo{{Text: v.Text("circular.todo", "n", n), Href: pagekit.CircularPath}}, nil
 }
 
-// circularWrong says why a file is not taken, if that lies in the file.
+// circularError shows why a file was rejected. It returns any other error unchanged.
 func (s *Pages) circularWrong(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {
 	for _, known := range []struct {
 		err error

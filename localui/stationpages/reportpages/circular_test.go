@@ -13,7 +13,8 @@ import (
 	"tramxa/localui/stationpages/reportpages"
 )
 
-// newCircular changes every line of the yearly form: it is as large as circulars get.
+// newCircular returns a circular of the largest realistic size, which changes every line of the
+// yearly form.
 func newCircular(t *testing.T) string {
 	t.Helper()
 	form, err := os.ReadFile(filepath.Join("..", "..", "..", "appliance", "reporting", "report", "layouts", "03-dsx-2026.json"))
@@ -27,8 +28,7 @@ func newCircular(t *testing.T) string {
 	return `{"version":1,"name":"Thông tư <thử>/2027","layouts":[` + text + `],"codes":{"case_step":[{"code":90,"vi":"Bước thử","en":"trial"}]}}`
 }
 
-// TestCircularInTheBrowser: the officer sees what a file of the province changes, and
-// only then puts it in force.
+// The officer previews a circular before adopting it.
 func TestCircularInTheBrowser(t *testing.T) {
 	var p pagetest.FakeProvince
 	w := pagetest.New(t, pagetest.WithProvince(&p)).WithUsers()

@@ -18,27 +18,27 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// The codes of who signs a report (codelist.Signer).
+// Signer roles of a report (codelist.Signer).
 const (
 	signerMaker = 1
 	signerHead  = 2
 )
 
-// closeBody is a report before it is signed: what stands in the way, what one should look
-// at first, and the numbers. With the report of a month the month is closed.
+// closeBody is the data of the signing page: blockers, warnings and the report's numbers.
+// Signing a monthly report closes the month.
 type closeBody struct {
 	reports.View
-	Next      string // the month in which counts what comes later; "": no month is closed
+	Next      string // month in which late entries will count; "" if no month is closed
 	First     string // the opening date, if this is the first month to close
-	Due       string // the last day on which the report is in time
-	Issue     int    // of the report; 0: this station does not sign yet, it only closes
+	Due       string // the report's deadline
+	Issue     int    // issue number; 0 if the data level allows closing but not signing
 	Bars      []pagekit.Todo
 	Doubts    []pagekit.Todo
 	Maker     string
 	Head      string
 	HeadTitle string
 	Key       string
-	Seen      string // the numbers that the page shows; see digest
+	Seen      string // digest of the displayed numbers
 	Error     string
 }
 
@@ -50,7 +50,7 @@ func (s *Pages) closePage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.closeShow(w, r, v, http.StatusOK, m, closeBody{Maker: v.User.Name})
 }
 
-// closeShow shows the page; of b only what was typed, and what is wrong, is given.
+// closeShow renders the signing page. The caller sets only the user's input and the error in b.
 func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, m report.Months, b closeBody) error {
 	var err error
 	if b.Key, err = s.NewFormKey(v); err != nil {
@@ -95,7 +95,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, "close", v.Text("close.title"), b)
 }
 
-// figuresLacking is what the office has still to say for a quarterly or yearly report.
+// missingFigureTodos returns the to-do line for figures that a quarterly or yearly report still lacks.
 func (s *Pages) figuresLacking(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
 	if m.From == m.To || !s.writesFigures() {
 		return nil, nil
@@ -108,8 +108,8 @@ func (s *Pages) figuresLacking(v *localui.Visit, book *register.View, m report.M
 	return nil, err
 }
 
-// issueOf is the number that the next report of some months gets; 0 when this station
-// cannot write signed reports yet.
+// issueOf returns the issue number of the next report for m, or 0 if the data level does not
+// allow signed reports.
 func (s *Pages) issueOf(book *register.View, m report.Months) int {
 	if s.Status().Level < uint8(population.KindReportSigned.Level()) {
 		return 0
@@ -120,7 +120,7 @@ func (s *Pages) issueOf(book *register.View, m report.Months) int {
 	return 1
 }
 
-// bars are what has to be done before some months can be closed.
+// blockers returns the conditions that prevent signing the report for m.
 func (s *Pages) bars(w localui.Words, book *register.View, m report.Months) []pagekit.Todo {
 	if !s.Status().Trusted {
 		return []pagekit.Todo{{Text: w.Text("clock.bar"), Href: pagekit.ClockPath}}
@@ -145,9 +145,10 @@ func (s *Pages) bars(w localui.Words, book *register.View, m report.Months) []pa
 	return nil
 }
 
-// digest is short for the numbers of a report: whoever signs has seen them.
+// digest returns a short hash of a report's numbers, which ensures that the signer saw the
+// numbers being signed.
 func digest(rep *report.Report) string {
-	b, _ := json.Marshal([]any{rep.Rows, rep.Balance}) // of plain values
+	b, _ := json.Marshal([]any{rep.Rows, rep.Balance}) // plain values cannot fail
 	sum := sha256.Sum256(b)
 	return hex.EncodeToString(sum[:8])
 }
@@ -170,7 +171,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return nil
 		}
 		issue := s.issueOf(book, m)
-		if seen := f.Get("lan"); seen != "" && seen != strconv.Itoa(issue) { // signed meanwhile, from another page
+		if seen := f.Get("lan"); seen != "" && seen != strconv.Itoa(issue) { // already signed from another page
 			done = true
 			return nil
 		}
@@ -211,7 +212,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return nil
 }
 
-// signed is the entry that keeps a report with who signed it.
+// signed returns the entry that stores a report with its signers.
 func (s *Pages) signed(rep *report.Report, issue int, user uint32, typed closeBody) population.Entry {
 	e := report.Sign(rep)
 	e.Issue, e.Date = uint8(min(issue, 255)), s.Today()

@@ -28,7 +28,7 @@ func TestMonthIsClosedOnce(t *testing.T) {
 	b.Post("/ghi/chuyen-di", f).Is(http.StatusOK).Has("ghi muộn, tính vào 02/2027")
 }
 
-// TestClosingNeedsAMonth: the page never offers to close nothing.
+// The signing page requires a period.
 func TestClosingNeedsAMonth(t *testing.T) {
 	b := pagetest.New(t).WithUsers().Login("nam")
 	b.Get("/thang/khoa").Is(http.StatusNotFound)

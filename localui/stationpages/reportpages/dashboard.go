@@ -16,7 +16,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// keptSums are the monthly sums of the book until its next record.
+// regionCache caches the monthly sums until the book or the date changes.
 type keptSums struct {
 	mu     sync.Mutex
 	at     journal.Seq
@@ -67,7 +67,7 @@ func (k *keptSums) of(book *register.View, name string, today population.Date) (
 	return k.region, nil
 }
 
-// hamletsIn returns a function for atlas.Land.PartsIn.
+// hamletsIn returns a function for dashboard.Land.PartsIn.
 func hamletsIn(m *territory.Map, region *indicator.Region) func(report.Months, string) ([]indicator.Place, string) {
 	return func(months report.Months, asked string) (parts []indicator.Place, code string) {
 		end := months.To.Last()

@@ -14,20 +14,21 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// writesFigures reports whether this station writes such entries yet.
+// writesFigures reports whether the data level allows manually entered figures.
 func (s *Pages) writesFigures() bool {
 	return population.KindFiguresGiven.Level() <= max(1, int(s.Status().Level))
 }
 
-// figuresPart is what one form wants of the office, with how it was the time before.
+// figuresPart holds the manual figures that one report form needs, and their values in the
+// previous period.
 type figuresPart struct {
 	months report.Months
 	wanted []report.Wanted
 	before []report.Wanted
 }
 
-// figuresOf is what the reports want of a quarter: those of the quarterly form, and with
-// the last one what only the yearly form has.
+// figuresOf returns the manual figures needed for a quarter: those of the quarterly form and,
+// in the last quarter, those found only on the yearly form.
 func figuresOf(book *register.View, quarter report.Months) ([]figuresPart, error) {
 	spans := []report.Months{quarter}
 	if quarter.To.Month() == 12 {
@@ -58,7 +59,7 @@ func find(list []report.Wanted, what population.Code) *report.Wanted {
 	return nil
 }
 
-// missing counts what the office has still to say of a quarter.
+// missing counts the figures that have not been entered.
 func missing(parts []figuresPart) (n int) {
 	for _, p := range parts {
 		for _, w := range p.wanted {
@@ -70,7 +71,8 @@ func missing(parts []figuresPart) (n int) {
 	return n
 }
 
-// FigureTodos are those of the quarter that ended last, if anything happened in it.
+// FigureTodos returns the home page's to-do line for missing figures of the last quarter, if
+// that quarter has entries.
 func (s *Pages) FigureTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	if !s.writesFigures() {
 		return nil, nil
@@ -95,8 +97,8 @@ func (s *Pages) FigureTodos(v *localui.Visit, book *register.View) ([]pagekit.To
 	return []pagekit.Todo{{Text: v.Text("todo.figures", "period", reports.MonthsName(v.Words, quarter), "n", n), Href: pagekit.FiguresURL(quarter)}}, nil
 }
 
-// figuresLink leads from a report to what the office has to say for it; nil where it has
-// nothing to say, or the user may not.
+// figuresLink returns the link from a report to its manual figures, or nil if it has none or
+// the user may not enter them.
 func (s *Pages) figuresLink(v *localui.Visit, book *register.View, m report.Months) (*localui.Link, error) {
 	if m.From == m.To || m.Form() == "" || !pagekit.MayWrite(v.User) || !s.writesFigures() {
 		return nil, nil
@@ -113,7 +115,7 @@ func (s *Pages) figuresLink(v *localui.Visit, book *register.View, m report.Mont
 	return l, nil
 }
 
-// figuresBody is the page.
+// figuresBody is the data of the manual figures page.
 type figuresBody struct {
 	Ky, Name   string
 	Prev, Next string
@@ -121,8 +123,8 @@ type figuresBody struct {
 	Proposes   bool
 	Key        string
 	By         uint32
-	Saved      uint64 // the entry written just before
-	Again      bool   // it answers a form sent
+	Saved      uint64 // the entry just saved
+	Again      bool   // the page redisplays a submitted form
 	Message    string
 	Findings   []pagekit.Finding
 	Back       string
@@ -133,8 +135,8 @@ type figuresTable struct {
 	Rows          []figureRow
 }
 
-// figureRow is one number. Was is what the form said was given when it was opened: only
-// what differs from it is written.
+// figureRow is one figure. Was is its stored value when the form was opened; only changed
+// values are recorded.
 type figureRow struct {
 	Row, Label, Code string
 	State            bool
@@ -144,7 +146,7 @@ type figureRow struct {
 	Fault            string
 }
 
-// quarterAsked is the quarter that the address names; without one, that of last month.
+// requestedQuarter returns the quarter in the URL, by default the one that contains last month.
 func (s *Pages) quarterAsked(r *http.Request) (report.Months, error) {
 	ky := r.URL.Query().Get("ky")
 	if ky == "" {
@@ -165,8 +167,8 @@ func (s *Pages) figuresPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.figuresShow(w, r, v, http.StatusOK, b, nil)
 }
 
-// figuresShow writes the page; after a form that was not recorded with all that was typed
-// and what is wrong with it, by code.
+// figuresShow renders the page. After a rejected submission it shows the user's input and
+// faults, which is keyed by figure code.
 func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b figuresBody, faults map[population.Code]string) error {
 	quarter, err := s.quarterAsked(r)
 	if err != nil {
@@ -184,7 +186,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	b.Prev, b.Next, b.Back = pagekit.FiguresURL(quarter.Step(-1)), pagekit.FiguresURL(quarter.Step(1)), pagekit.ReportURL(quarter, "")
 	err = s.View(r.Context(), func(book *register.View) error {
 		if e, _ := book.Entry(b.Saved); e == nil || e.Kind() != population.KindFiguresGiven {
-			b.Saved = 0 // never "saved" of what is not in the book
+			b.Saved = 0 // report only entries that exist as saved
 		}
 		parts, err := figuresOf(book, quarter)
 		if err != nil {
@@ -216,11 +218,11 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, status, "figures", v.Text("figures.title")+" · "+b.Name, b)
 }
 
-// figureOf is the row of a figure. A state that was not given for these months is
-// proposed as it was.
+// figureOf returns a figure's row. A state figure that was not entered for these months
+// defaults to its last value.
 func figureOf(w localui.Words, f report.Wanted, before *report.Wanted) figureRow {
 	row := figureRow{Row: f.Line.Code, Label: w.Code("figure", f.What), Code: strconv.Itoa(int(f.What)), State: f.State}
-	if row.Label == "" { // a new form wants something new
+	if row.Label == "" { // a figure introduced by a new form
 		if row.Label = f.Line.Vi; w.Lang == "en" {
 			row.Label = f.Line.En
 		}

@@ -14,8 +14,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestFiguresOfAYearByKeyboard: with the last quarter comes what only the yearly report
-// has; all of it is typed with the numbers and Enter.
+// The last quarter includes the figures of the yearly report, and all can be entered with
+// digits and Enter.
 func TestFiguresOfAYearByKeyboard(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()

@@ -13,7 +13,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// figures opens the page of a quarter as a browser would send it back.
+// figures opens a quarter's page and returns it with its form values.
 func figures(b *pagetest.Browser, ky string) (pagetest.Response, url.Values) {
 	b.Station.T.Helper()
 	page := b.Get("/so-lieu?ky=" + ky).Is(http.StatusOK)
@@ -22,7 +22,7 @@ func figures(b *pagetest.Browser, ky string) (pagetest.Response, url.Values) {
 	return page, f
 }
 
-// rows are the lines of a form, by their number.
+// rows returns a report's values by row number.
 func rows(w *pagetest.Station, ky string) map[string]int {
 	w.T.Helper()
 	m, err := report.ParseMonths(ky)
@@ -42,8 +42,8 @@ func rows(w *pagetest.Station, ky string) map[string]int {
 	return rows
 }
 
-// TestFiguresAreTypedOnceAPeriod: what no slip has is asked for when the quarter is over,
-// is typed in one go, stands in the report, and a state is proposed for the next quarter.
+// Manual figures are requested after the quarter ends, entered in one form and shown in the
+// report. State figures default to their last value in the next quarter.
 func TestFiguresAreTypedOnceAPeriod(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
@@ -89,8 +89,7 @@ func TestFiguresAreTypedOnceAPeriod(t *testing.T) {
 	b.Get("/so-lieu?ky=x").Is(http.StatusNotFound)
 }
 
-// TestFiguresOfMonthsAndOfAClosedOne: what other months of the quarter have stays, and what
-// may have been reported is asked about.
+// Figures of a quarter's other months are preserved, and changing a closed month needs a reason.
 func TestFiguresOfMonthsAndOfAClosedOne(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()

@@ -16,10 +16,10 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// maxTyped bounds a figure that is typed: a thousand billion.
+// maxTyped bounds an entered figure.
 const maxTyped = 1_000_000_000_000
 
-// figuresPost records what was typed anew, all of it in one entry.
+// figuresPost records all changed figures in one entry.
 func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if err := pagekit.CheckFormUser(v, r.PostForm); err != nil {
 		return err
@@ -67,8 +67,8 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.figuresRecord(w, r, v, quarter, cmd, b)
 }
 
-// typedFigure reads what was typed for a figure; nil where it says nothing new. What
-// happened in several months is written for the last one, less what the others have.
+// typedFigure parses the input for a figure and returns nil if it is unchanged. A total over
+// several months is recorded in the last month, minus the other months' values.
 func typedFigure(w localui.Words, f report.Wanted, r *http.Request) (*population.Figure, string) {
 	code := strconv.Itoa(int(f.What))
 	typed, was := strings.TrimSpace(r.PostForm.Get("so."+code)), r.PostForm.Get("cu."+code)
@@ -98,11 +98,11 @@ func (s *Pages) figuresRecord(w http.ResponseWriter, r *http.Request, v *localui
 		b.Message = v.Text("form.bad")
 		if saved, err := s.KeySeq(r.Context(), cmd.Key); err != nil {
 			return err
-		} else if saved != 0 { // opened again with "back", and something else typed
+		} else if saved != 0 { // the user went back and resubmitted with other values
 			b.Message, b.Key = v.Text("form.used", "n", saved), ""
 		}
 	case err != nil:
-		s.Log.Error("localui: figures were not recorded", "error", err)
+		s.Log.Error("localui: cannot record figures", "error", err)
 		b.Message, status = v.Text("form.not_saved"), http.StatusServiceUnavailable
 	case a.Status == registrar.StatusRecorded:
 		http.Redirect(w, r, pagekit.FiguresURL(quarter)+"&saved="+strconv.FormatUint(a.Seqs[0], 10), http.StatusSeeOther)

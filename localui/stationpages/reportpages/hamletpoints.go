@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// pointsPaper is a JSON object of [longitude, latitude] by hamlet: "#" and its id, or in older
-	// files its name.
+	// pointsFile names a JSON object of [longitude, latitude] by hamlet. A key is "#" and the
+	// hamlet's ID or, in older files, its name.
 	pointsPaper = inventory.PointsName
 )
 
@@ -39,7 +39,8 @@ type pointLine struct {
 	Wrong       bool
 }
 
-// points returns where the hamlets lie. If that cannot be read, the map shows them in rows.
+// points returns the hamlets' coordinates. If they cannot be read, the map arranges the hamlets
+// in rows.
 func (s *Pages) points() (points map[string]orb.Point) {
 	if s.Papers == nil {
 		return nil
@@ -50,7 +51,7 @@ func (s *Pages) points() (points map[string]orb.Point) {
 		err = json.NewDecoder(file).Decode(&points)
 	}
 	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
-		s.Log.Warn("the places of the hamlets cannot be read", "error", err)
+		s.Log.Warn("localui: cannot read the hamlet coordinates", "error", err)
 	}
 	return points
 }
@@ -111,7 +112,7 @@ func (s *Pages) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	points, wrong := make(map[string]orb.Point), false
-	maps.Copy(points, s.points()) // hamlets of earlier years keep theirs
+	maps.Copy(points, s.points()) // retain the points of former hamlets
 	for i, l := range lines {
 		points[l.key] = orb.Point{} // cleared
 		if p, ok := geo.ParsePoint(l.Typed); ok {
@@ -130,7 +131,7 @@ func (s *Pages) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return nil
 }
 
-// keepingPoints lets one form write at a time, as the drawer asks.
+// pointsMu serializes writes of the points file, as package cryptfile requires.
 var keepingPoints sync.Mutex
 
 func (s *Pages) keepPoints(points map[string]orb.Point) error {

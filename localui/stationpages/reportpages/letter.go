@@ -15,7 +15,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// letterBody is the letter that goes with a report, to be edited and printed.
+// letterBody is the data of the page that edits and prints a report's cover letter.
 type letterBody struct {
 	Ky, Period, Back string
 	Sections         []letterSection
@@ -25,7 +25,7 @@ type letterBody struct {
 
 type letterSection struct {
 	reports.Section
-	Rows  int // of the field
+	Rows  int // height of the text area
 	Opens []localui.Link
 
 	Base     string   // textDigest of the draft
@@ -33,7 +33,7 @@ type letterSection struct {
 	Outdated []string // lines of the draft, if it has changed since the section was edited
 }
 
-// letterOf reads the report that a letter is about.
+// letterOf returns the report that the requested letter covers.
 func (s *Pages) letterOf(book *register.View, q url.Values) (*report.Report, error) {
 	o, err := s.ReportOptions(q)
 	if err != nil || !o.Scope.Whole() || otherForm(o) != "" {
@@ -42,7 +42,7 @@ func (s *Pages) letterOf(book *register.View, q url.Values) (*report.Report, err
 	return report.Read(book, o)
 }
 
-// draftOf writes the letter of a report beside the period before and the year before.
+// draftOf drafts the letter for a report, comparing it with the previous period and the previous year.
 func draftOf(book *register.View, now *report.Report) ([]reports.Section, error) {
 	m := report.Months{From: now.From, To: now.To}.Step(-1)
 	before, err := report.Read(book, report.Options{From: m.From, To: m.To, Layout: now.Form})
@@ -93,7 +93,8 @@ func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "letter", v.Text("letter.title"), b)
 }
 
-// letterPDF saves the letter as the officer wrote it and, unless she only saves, prints it.
+// letterPDF saves the edited letter and serves it as a PDF, unless the user chose only to save
+// or discard.
 func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var out bytes.Buffer
 	var m report.Months
@@ -113,7 +114,7 @@ func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 		letter := dsx.Letter{Paper: *p}
-		for _, section := range draft { // the text is the officer's
+		for _, section := range draft { // use the submitted text
 			letter.Sections = append(letter.Sections, dsx.Section{Part: section.Part, Title: section.Title, Text: r.PostForm.Get(section.Name)})
 		}
 		return letter.Write(&out)

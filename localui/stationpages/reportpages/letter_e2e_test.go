@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestALetterKeepsWhatWasTyped: to leave the page and to come back loses no word.
+// A letter's draft survives leaving the page and returning.
 func TestALetterKeepsWhatWasTyped(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	w := pagetest.New(t).WithUsers()

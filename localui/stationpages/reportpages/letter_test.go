@@ -22,8 +22,8 @@ var (
 	letterOpens  = regexp.MustCompile(`<a href="(/thang\?[^"]+#nguoi)">[^<]*: ([0-9]+)</a>`)
 )
 
-// TestLetterWithTheReport: the letter is drafted from the numbers of the report, each opens
-// to as many persons, and what the officer made of it is printed, the same way each time.
+// The letter is drafted from the report, each figure links to as many persons, and the edited
+// text prints deterministically.
 func TestLetterWithTheReport(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")

@@ -18,7 +18,7 @@ import (
 	"tramxa/localui/reports"
 )
 
-// storedLetter is the JSON of a cover letter in Options.Papers. It holds only the sections
+// storedLetter is the JSON of a cover letter in Pages.Documents. It holds only the sections
 // that the officer changed, so that the others follow the report.
 type storedLetter struct {
 	Version  int                      `json:"version"` // 1
@@ -34,7 +34,7 @@ func letterName(m report.Months) string {
 	return inventory.LetterPrefix + m.From.String() + "_" + m.To.String()
 }
 
-// normalText undoes what a browser does to the value of a textarea.
+// normalText trims a textarea's value and converts CR LF to LF.
 func normalText(s string) string { return strings.TrimSpace(strings.ReplaceAll(s, "\r\n", "\n")) }
 
 func textDigest(s string) string {
@@ -55,7 +55,7 @@ func (s *Pages) editedSections(m report.Months) map[string]editedSection {
 		err = json.NewDecoder(file).Decode(&l)
 	}
 	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
-		s.Log.Error("localui: a cover letter cannot be read", "months", m.String(), "error", err)
+		s.Log.Error("localui: cannot read a cover letter", "months", m.String(), "error", err)
 	}
 	return l.Sections
 }

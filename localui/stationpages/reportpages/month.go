@@ -15,26 +15,27 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// monthBody is the report of a month, a quarter or a year so far, with the balance.
+// monthBody is the data of the report page for a month, a quarter or a year to date, with the
+// population balance.
 type monthBody struct {
 	reports.View
 	Periods  []periodGroup
-	Form     string // "": the one for such months
+	Form     string // "" for the period's default form
 	Forms    []string
 	XLSX     string
-	PDF      string         // "": an area has no paper
-	Letter   string         // "": who looks writes nothing
-	Figures  *localui.Link  // to what the office says for it
-	Opening  []localui.Link // to the opening date and the totals before it
-	Targets  string         // of a year
+	PDF      string         // "" for an area, which has no PDF
+	Letter   string         // "" for read-only users
+	Figures  *localui.Link  // link to the manual figures
+	Opening  []localui.Link // links to the opening date and the earlier totals
+	Targets  string         // URL of the year's targets
 	Area     string
 	Areas    []localui.OptionView
 	Closed   bool
 	Unsigned bool   // a part of the commune in signed months, counted from the current book
 	Amended  bool   // Unsigned, and the book was corrected after signing
-	Close    string // label of the button that signs the report; "" none
+	Close    string // label of the button that signs the report, or ""
 	Signed   *signedView
-	Code     string // the number that was opened
+	Code     string // the row whose persons are listed
 	What     string
 	People   *pagekit.ListView
 	Download *pagekit.DownloadButton
@@ -104,7 +105,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if b.Code == "" {
 			return nil
 		}
-		if ofHealth(rep, b.Code) { // and it goes into no file
+		if ofHealth(rep, b.Code) { // health lists have no download
 			if !pagekit.MayWrite(v.User) {
 				return localui.ErrForbidden
 			}
@@ -125,13 +126,13 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, http.StatusOK, "month", b.Period, b)
 }
 
-// ofHealth reports whether who stands behind a number tells of somebody's health.
+// ofHealth reports whether listing the persons counted in a row reveals health data.
 func ofHealth(rep *report.Report, code string) bool {
 	code = strings.TrimPrefix(code, report.UnclassifiedPrefix)
 	return slices.ContainsFunc(rep.Rows, func(row report.Row) bool { return row.Code == code && reports.OfHealth(row) })
 }
 
-// open lists who stands behind a number.
+// open lists the persons counted in the row b.Code.
 func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Report, o report.Options, today population.Date, q url.Values) error {
 	ids, err := report.People(book, o, b.Code)
 	if err != nil {
@@ -167,7 +168,7 @@ func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Repor
 	return nil
 }
 
-// monthCSV downloads the report for a spreadsheet.
+// monthCSV serves the report as a CSV file.
 func (s *Pages) monthCSV(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.reportFile(w, r, v, "csv", func(rep *report.Report, out http.ResponseWriter) error {
 		out.Header().Set("Content-Type", "text/csv; charset=utf-8")
@@ -175,7 +176,7 @@ func (s *Pages) monthCSV(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	})
 }
 
-// writeMonth writes who stands behind a number of the month.
+// writeMonth exports the persons counted in one row of a report.
 func (s *Pages) writeMonth(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	o, err := s.ReportOptions(r.PostForm)
 	if err != nil {

@@ -19,7 +19,7 @@ type openingBody struct {
 	Date, Period string // "" while the book is empty
 	Typed, Error string
 	Locked       string // the last closed month; "" if the date can change
-	Wait         string // what a correction waits for
+	Wait         string // why the data level does not allow a correction
 	Moving       bool
 	Moved        string // the result of the correction just made
 	Totals       bool   // the year has months before the opening
@@ -87,8 +87,9 @@ func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.openingShow(w, r, v, http.StatusUnprocessableEntity, b)
 }
 
-// OpeningTodos are the home page's reminders: an interrupted correction, and, until the year's
-// report is signed, totals of the months before the opening.
+// OpeningTodos returns the home page's to-do lines for an interrupted correction of the opening
+// date and, until the year's report is signed, for missing totals of the months before the
+// opening.
 func (s *Pages) OpeningTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	o := book.Opening()
 	if o.Moving {
@@ -101,7 +102,7 @@ func (s *Pages) OpeningTodos(v *localui.Visit, book *register.View) ([]pagekit.T
 	return s.totalsLacking(v, book, year)
 }
 
-// totalsLacking says that a report of the months would lack events from before the opening.
+// missingTotalTodos returns a to-do line if the report for m would lack events from before the opening.
 func (s *Pages) totalsLacking(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
 	o := book.Opening()
 	if _, lacks := report.Unrecorded(o, m); !lacks || m.From.Year() != o.Period.Year() {
@@ -114,7 +115,7 @@ func (s *Pages) totalsLacking(v *localui.Visit, book *register.View, m report.Mo
 	return []pagekit.Todo{{Text: v.Text("totals.todo", "date", o.Date.Vi(), "period", reports.MonthsName(v.Words, m)), Href: pagekit.TotalsPath}}, err
 }
 
-// openingBar is why the months cannot be signed for lack of a book, if they cannot.
+// openingBlocker returns the reason why the book's opening prevents signing m, or nil.
 func openingBar(w localui.Words, o register.Opening, m report.Months) []pagekit.Todo {
 	switch {
 	case o.Period == 0:

@@ -52,7 +52,7 @@ func periodsOffered(w localui.Words, m report.Months, now population.Period) (gr
 	return groups
 }
 
-// scopeName is how an address names a scope.
+// scopeName returns the URL value of a scope.
 func scopeName(s report.Scope) string {
 	if s.Hamlet != "" {
 		return pagekit.HamletScope + s.Hamlet
@@ -60,7 +60,7 @@ func scopeName(s report.Scope) string {
 	return s.Area.String()
 }
 
-// scopesOffered are the hamlets and then the areas of a book at the end of a report's months.
+// scopesOffered returns the hamlets and then the areas that exist at the end of a report's period.
 func scopesOffered(w localui.Words, book *register.View, o report.Options) []localui.OptionView {
 	on := o.To.Last()
 	out := hamletOptions(book, book.Territory().Find(o.Scope.Hamlet, on), on)
@@ -73,7 +73,7 @@ func scopesOffered(w localui.Words, book *register.View, o report.Options) []loc
 	return out
 }
 
-// otherForm is the form that was asked for in the place of the one for such months; "" none.
+// otherForm returns the requested form if it is not the period's default, and otherwise "".
 func otherForm(o report.Options) string {
 	if o.Layout == (report.Months{From: o.From, To: o.To}).Form() {
 		return ""
@@ -81,8 +81,8 @@ func otherForm(o report.Options) string {
 	return o.Layout
 }
 
-// noForm answers that there is no form for the time that was asked for, and any other
-// error as it is.
+// noForm shows an error page if err means that the period is invalid or has no report form. It
+// returns other errors unchanged.
 func (s *Pages) noForm(w http.ResponseWriter, v *localui.Visit, name string, err error) error {
 	if errors.Is(err, report.ErrOptions) {
 		return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("sum.wrong_months")})
@@ -93,7 +93,7 @@ func (s *Pages) noForm(w http.ResponseWriter, v *localui.Visit, name string, err
 	return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("months.no_form")})
 }
 
-// reportXLSX downloads the lines of a form as a workbook.
+// reportXLSX serves the report as a workbook.
 func (s *Pages) reportXLSX(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.reportFile(w, r, v, "xlsx", func(rep *report.Report, out http.ResponseWriter) error {
 		out.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
@@ -101,7 +101,7 @@ func (s *Pages) reportXLSX(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	})
 }
 
-// reportFile answers a report as a file, and keeps in the access log that it did.
+// reportFile logs the access and serves a report as a file.
 func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, ending string, write func(*report.Report, http.ResponseWriter) error) error {
 	o, err := s.ReportOptions(r.URL.Query())
 	if err != nil {
@@ -124,7 +124,7 @@ func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return write(rep, w)
 }
 
-// hamletOptions lists the hamlets of a day by name, and the chosen one even if it did not exist then.
+// hamletOptions lists by name the hamlets that exist on a date, and the chosen one even if it does not.
 func hamletOptions(book *register.View, chosen *territory.Hamlet, on population.Date) (out []localui.OptionView) {
 	list := book.Territory().Hamlets(on)
 	if chosen != nil && !slices.Contains(list, chosen) {

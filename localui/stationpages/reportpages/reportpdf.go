@@ -17,15 +17,15 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// PaperOptions are what stands on a report beside its numbers.
+// PDFOptions holds the parts of a printed report other than its numbers.
 type PaperOptions struct {
-	Place string                           // as Options.Place
-	Mark  func(seq uint64) (string, error) // the journal's head code; nil: none is printed
-	Maker string                           // who made the report; "" room for a name
+	Place string                           // as stationpages.Options.Place
+	Mark  func(seq uint64) (string, error) // returns the journal's head code; if nil, none is printed
+	Maker string                           // author of the report; "" leaves a blank
 }
 
-// WriteReport writes a report of the whole commune as a PDF. One that was signed has its
-// signers and its day; where its months are not closed yet, it says so.
+// WriteReport writes a report as a PDF. A signed report shows its signers and date; a report
+// whose months are not closed is marked as a draft.
 func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PaperOptions) error {
 	p, err := paperOf(book, rep, o)
 	if err != nil {
@@ -34,7 +34,8 @@ func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PaperOp
 	return p.Write(w)
 }
 
-// paperOf is the paper of a report with what the book and the circular in force say of it.
+// printoutOf returns the printable form of a report, with details from the book and the
+// circular in force.
 func paperOf(book *register.View, rep *report.Report, o PaperOptions) (*dsx.Paper, error) {
 	out := circular.ReportsOf(book, rep.To)
 	p := &dsx.Paper{Report: rep, Office: o.Place, Maker: o.Maker, Head: headName(book), Draft: !book.PeriodClosed(rep.To), To: out.Receivers}
@@ -56,7 +57,7 @@ func paperOf(book *register.View, rep *report.Report, o PaperOptions) (*dsx.Pape
 	return p, nil
 }
 
-// signerOf is the name of who signed a report as one of the code list; "" nobody did.
+// signerOf returns the name of the signer with the given role, or "".
 func signerOf(s *report.Signature, as population.Code) string {
 	for _, by := range s.Signers {
 		if by.As == as {
@@ -66,7 +67,7 @@ func signerOf(s *report.Signature, as population.Code) string {
 	return ""
 }
 
-// townOf is the name of a unit without its kind: "Ia Grai".
+// townOf returns a unit's name without its type, for example "Ia Grai".
 func townOf(unit string) string {
 	for _, kind := range [...]string{"Xã ", "Phường ", "Đặc khu "} {
 		unit = strings.TrimPrefix(unit, kind)
@@ -74,7 +75,7 @@ func townOf(unit string) string {
 	return unit
 }
 
-// headName is the name of the station's head; "" when there are several.
+// headName returns the name of the station's head, or "" unless there is exactly one.
 func headName(book *register.View) string {
 	heads := slices.DeleteFunc(book.Users(), func(u *population.User) bool { return u.Disabled || u.Role != population.RoleHead })
 	if len(heads) != 1 {
@@ -83,7 +84,7 @@ func headName(book *register.View) string {
 	return heads[0].Name
 }
 
-// reportPDF shows a report as it is printed.
+// reportPDF serves a report as a PDF.
 func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := s.ReportOptions(r.URL.Query())
 	if err != nil || o.Scope.Area != 0 || o.Layout == report.Overview {

@@ -15,10 +15,10 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// opens finds the links of the lines of a form.
+// opens matches the links from a report's rows to their persons.
 var opens = regexp.MustCompile(`<a href="(/thang\?[^"]*&amp;so=[0-9.]+#nguoi)">`)
 
-// TestPeopleBehindANumberAreSorted: the heads of the list lead back to the same number, in the overview too.
+// The sort links of a row's person list lead back to the same row, also in the overview.
 func TestPeopleBehindANumberAreSorted(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -42,8 +42,8 @@ func TestPeopleBehindANumberAreSorted(t *testing.T) {
 	}
 }
 
-// TestReportsOfQuarterAndYear: the pages have the lines of the paper, every number opens
-// to as many persons, and what tells of somebody's health only for who may know it.
+// The pages have the rows of the official forms, every number links to as many persons, and
+// only authorized users can list health data.
 func TestReportsOfQuarterAndYear(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -103,7 +103,7 @@ func TestReportsOfQuarterAndYear(t *testing.T) {
 	officer.Get("/thang?ky=2024-Q1").Has("chương trình biết các mẫu từ năm 2026")
 }
 
-// TestTheYearBeforeStandsOnThePage, once the book is old enough.
+// A report shows the previous year's numbers once the book covers that period.
 func TestTheYearBeforeStandsOnThePage(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

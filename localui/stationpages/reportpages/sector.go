@@ -17,20 +17,20 @@ import (
 
 const sectorAt = localui.ImportAt + "/co-quan"
 
-// sectorBody is the page of the lists that other offices ask for.
+// agencyBody is the data of the page of lists that other agencies request.
 type sectorBody struct {
-	Date  string // as typed
-	Wrong bool   // it is no day
+	Date  string // the user's input
+	Wrong bool   // Date is invalid
 	Lists []sectorLine
 }
 
-// sectorLine is a list with how many are on it on the day.
+// agencyLine is a list and its number of persons on the chosen date.
 type sectorLine struct {
 	Title, Form     string
-	Blank           string // columns that the other office fills in
+	Blank           string // columns that the agency fills in
 	Persons, Unsure int
-	Doubts          string                  // where those who are unsure are shown
-	Download        *pagekit.DownloadButton // nil: nobody is on it
+	Doubts          string                  // URL of the uncertain persons
+	Download        *pagekit.DownloadButton // nil if the list is empty
 }
 
 func (s *Pages) sectorPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -84,8 +84,7 @@ func (s *Pages) sectorLine(w localui.Words, l agencylist.List, day population.Da
 	return line
 }
 
-// sectorDoubts is the page of those who may belong on a list and are not on it, so that
-// the book can be completed.
+// agencyUncertain returns the page of persons who may belong on a list but whose data is incomplete.
 func (s *Pages) sectorDoubts(book *register.View, w localui.Words, l agencylist.List, day population.Date, unsure []agencylist.Unsure, q url.Values) *pagekit.ListBody {
 	person := func(i int) *population.Person { return cmp.Or(book.Person(unsure[i].Person), new(population.Person)) }
 	missing := func(i int) string { return unsure[i].Missing.In(w.Lang) }
@@ -108,7 +107,7 @@ func (s *Pages) sectorDoubts(book *register.View, w localui.Words, l agencylist.
 		List: doubts.View(w, sectorAt, at, q, "")}
 }
 
-// sectorFile answers a list as a file.
+// agencyFile serves a list as a file.
 func (s *Pages) sectorFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	l, ok := agencylist.Named(r.PostForm.Get("ds"))
 	day, err := population.ParseDate(r.PostForm.Get("ngay"))

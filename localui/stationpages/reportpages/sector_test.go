@@ -11,8 +11,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestListsForOtherOffices: the officer sees how many are on each list on a day and
-// who may be, and takes it away as a file; the access log has what it was for.
+// The page counts the certain and uncertain persons on each list for a date. A download is
+// logged with its purpose.
 func TestListsForOtherOffices(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: w.AreaID(1), Number: population.HouseholdNumber{Number: 12}, Date: pagetest.Day(2027, 1, 1), Address: "=1+1",

@@ -12,26 +12,26 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// signedView says of a signed report who signed it, and what became of its months since.
+// signedView describes a signed report: its signers and the later changes to its months.
 type signedView struct {
 	Issue    int
 	Date     string
 	By       string
 	Entry    uint64
 	Changes  []pagekit.EntryLine
-	Hidden   int // changes about somebody's health, which stand in mục II
+	Hidden   int // changes to health data, which are shown only in part II
 	Papers   []paperLine
-	Upload   string // key of the form that gives the signed paper back; "" none
-	Outdated bool   // a new issue would have other numbers
+	Upload   string // key of the form that uploads the signed PDF, or ""
+	Outdated bool   // a new issue would have different numbers
 	Recount  string // the population at the end as counted today, if it differs
-	Wrong    string // why it was not kept
+	Wrong    string // why an upload was rejected
 }
 
-// maxChanges bounds the changes that a page tells.
+// maxChanges bounds the changes that the page lists.
 const maxChanges = 100
 
-// signedView is nil for a report that was counted now. Beside the numbers of a signed one
-// stand those of today where they are others.
+// signedView returns nil for an unsigned report. For a signed one, it also adds to b the
+// current numbers that differ.
 func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.Visit, rep *report.Report, b *reports.View) (*signedView, error) {
 	if rep.Signed == nil {
 		return nil, nil
@@ -80,7 +80,8 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 	return out, s.LogAccess(ctx, v, pagekit.LookList, 0)
 }
 
-// closeLabel names what can be done with a report now; "" nothing.
+// closeLabel returns the label of the button that closes, signs or reissues a report, or "" if
+// none applies.
 func (s *Pages) closeLabel(w localui.Words, book *register.View, m report.Months, signed *signedView) string {
 	issue := s.issueOf(book, m)
 	switch {

@@ -15,15 +15,15 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// numbers are what a page says in the lines of the form and of the balance.
+// numbers returns the values of a page's report rows and balance.
 func numbers(a pagetest.Response) string {
 	_, tables, _ := strings.Cut(a.Text(), "Mục Chỉ tiêu")
 	tables, _, _ = strings.Cut(tables, "Theo tuổi và giới")
 	return tables
 }
 
-// TestASignedMonthStaysOnThePage: March is signed; a late birth and a death that is taken
-// back leave it alone and are listed beside it, and April starts where March ended.
+// After March is signed, a late birth and an annulled death are listed but do not change it,
+// and April starts from March's closing count.
 func TestASignedMonthStaysOnThePage(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
@@ -86,8 +86,7 @@ func TestASignedMonthStaysOnThePage(t *testing.T) {
 	w.Login("kiem").Get("/thang/khoa?ky=2027-03").Is(http.StatusForbidden)
 }
 
-// TestTheSignedPaperComesBack: the PDF is kept once the office has signed it, large ones
-// too; not without a signature, nor with the numbers of another month.
+// A signed PDF is stored whatever its size. One without a signature, or of another month, is rejected.
 func TestTheSignedPaperComesBack(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithPapers).WithUsers()
 	w.AddFamily()

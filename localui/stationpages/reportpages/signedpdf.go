@@ -24,15 +24,15 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// The office signs the PDF of a report with its own software and gives it back here. It is
-// kept when its pages are those of the signed report, even if its signature does not verify.
+// The office signs a report's PDF with its own software and uploads it here. The file is stored
+// if its pages match the signed report, even if its signature does not verify.
 
 const (
 	paperAt       = localui.PaperAt
 	paperOfReport = 1 // of codelist.Document
 
 	maxPaper   = localui.MaxPaper
-	maxInEntry = 60_000 // a larger one lies in Options.Papers
+	maxInEntry = 60_000 // larger files are stored in Pages.Documents
 )
 
 func (s *Pages) paperRoutes() {
@@ -43,13 +43,13 @@ func (s *Pages) paperRoutes() {
 	s.Handle("GET "+paperAt+"/{so}", pagekit.RolesWholeBook, s.paperGet)
 }
 
-// paperLine is a signed paper that was kept.
+// documentLine describes a stored signed PDF.
 type paperLine struct {
 	Name, Date, Href string
 	Labels           []signatureLabel
 }
 
-// papers lists what was kept with a signed report, the newest last.
+// documents lists the PDFs stored for a signed report, oldest first.
 func (s *Pages) papers(w localui.Words, book *register.View, signed *report.Signature, to population.Period) (out []paperLine) {
 	for _, d := range book.Month(to).Documents {
 		if d.Of != signed.Record {
@@ -97,7 +97,7 @@ func (s *Pages) paperPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	if fault == "" {
 		if e.Data = file; len(file) > maxInEntry {
-			e.Data = nil // stored again even if kept, which replaces a damaged copy
+			e.Data = nil // rewrite an existing file, which repairs a damaged one
 			if err := s.Papers.Put(hex.EncodeToString(digest[:]), bytes.NewReader(file), maxPaper); err != nil {
 				return err
 			}
@@ -116,10 +116,10 @@ func (s *Pages) paperPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return nil
 }
 
-// paperFaults are why a paper is not kept, as the address of the page has it.
+// documentFaults maps the URL values for a rejected upload to locale keys.
 var paperFaults = map[string]string{"khong-ky": "paper.unsigned", "khac": "paper.other", "tep": "paper.none"}
 
-// paperFault is why a file is not the signed paper of a report; "" it is.
+// documentFault returns the reason why file is not the signed PDF of a report, or "" if it is.
 func (s *Pages) paperFault(book *register.View, k *population.KeptReport, file []byte) (string, error) {
 	if !bytes.HasPrefix(file, []byte("%PDF-")) {
 		return "tep", nil
@@ -135,13 +135,13 @@ func (s *Pages) paperFault(book *register.View, k *population.KeptReport, file [
 	switch {
 	case !pdf.Holds(file, ours.Bytes()):
 		return "khac", nil
-	case !bytes.Contains(file, []byte("/ByteRange")): // every signature of a PDF has one
+	case !bytes.Contains(file, []byte("/ByteRange")): // every PDF signature has one
 		return "khong-ky", nil
 	}
 	return "", nil
 }
 
-// keep writes the entry; what the rules have against it comes back as "khac".
+// recordDocument records the entry. If the rules reject it, fault is "khac".
 func (s *Pages) keep(r *http.Request, v *localui.Visit, key registrar.Key, e population.DocumentKept) (fault string, err error) {
 	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: []population.Entry{population.Tidy(e)}})
 	switch {
@@ -153,11 +153,11 @@ func (s *Pages) keep(r *http.Request, v *localui.Visit, key registrar.Key, e pop
 	return "", err
 }
 
-// paperIn reads the file of the form with its name; nothing when there is none.
+// readDocumentUpload returns the uploaded file and its name, or zero values if there is none.
 func paperIn(r *http.Request) (name string, file []byte, err error) {
 	parts, err := r.MultipartReader()
 	if err != nil {
-		return "", nil, nil // a login was between the form and its answer
+		return "", nil, nil // an intervening login dropped the file
 	}
 	for {
 		part, err := parts.NextPart()
@@ -179,7 +179,7 @@ func paperIn(r *http.Request) (name string, file []byte, err error) {
 	}
 }
 
-// readPaper returns the file that e records, and verifies its digest.
+// readDocument returns the file that e records, and verifies its digest.
 func (s *Pages) readPaper(e population.DocumentKept) ([]byte, error) {
 	file := e.Data
 	if len(file) == 0 && s.Papers != nil {
@@ -198,7 +198,7 @@ func (s *Pages) readPaper(e population.DocumentKept) ([]byte, error) {
 	return file, nil
 }
 
-// paperGet shows a paper that was kept.
+// documentGet serves a stored PDF.
 func (s *Pages) paperGet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 
 const maxSignerTitle = 60 // characters
 
-// signerTitle returns the title of who signs reports, as it was after the record seq.
+// signerTitle returns the job title of the reports' signer as of record seq.
 func signerTitle(book *register.View, seq uint64) string {
 	return cmp.Or(book.Settings(seq)[pagekit.SignerSetting], dsx.DefaultTitle)
 }

@@ -24,20 +24,20 @@ type targetsBody struct {
 	Places     []localui.OptionView
 	Rows       []targetRow
 	Done       bool
-	Gone       bool // the hamlet has no area at the end of the year, so it takes no targets
-	Wrong      bool // something typed is no number
+	Gone       bool // the hamlet has no area at the end of the year, so it accepts no targets
+	Wrong      bool // some input is not a number
 }
 
 type targetRow struct {
 	No                int
 	Code, Label, Unit string
-	Target            string // as typed, or as set
+	Target            string // the user's input, or the stored target
 	Reached, Percent  int
 	Incomplete        bool // Reached lacks the months before the book opened
 	Fault             bool
 }
 
-// targetsAsked reads year and hamlet from an address or form.
+// targetsScope parses the year and hamlet from a query or form.
 func (s *Pages) targetsAsked(q url.Values) (year report.Months, hamlet string, err error) {
 	if !s.writesFigures() {
 		return year, "", localui.ErrNotFound
@@ -69,7 +69,7 @@ func (s *Pages) targetsPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.targetsShow(w, r, v, year, hamlet, nil)
 }
 
-// targetsShow writes the page; typed is a form with something that is no number.
+// targetsShow renders the page. If typed is not nil, it holds a rejected form to show again.
 func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, year report.Months, hamlet string, typed url.Values) error {
 	b := targetsBody{Year: year.String(), Hamlet: hamlet, Prev: targetsHref(year.Step(-1), hamlet), Next: targetsHref(year.Step(1), hamlet),
 		Done: r.URL.Query().Has("xong"), Wrong: typed != nil}
@@ -118,7 +118,7 @@ func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, status, "targets", v.Text("targets.title"), b)
 }
 
-// targetsSet returns the hamlet with a name, nil for the commune, and its targets by code.
+// targetsSet returns the named hamlet (nil for the whole commune) and its targets by code.
 func targetsSet(book *register.View, year report.Months, hamlet string) (*territory.Hamlet, map[string]uint64, error) {
 	var h *territory.Hamlet
 	if hamlet != "" {
@@ -135,7 +135,7 @@ func targetsSet(book *register.View, year report.Months, hamlet string) (*territ
 	return h, set, nil
 }
 
-// targetTyped reads a number of persons; nothing typed is none.
+// parseTarget parses a number of persons. An empty string is 0.
 func targetTyped(s string) (n uint64, bad bool) {
 	s = strings.TrimSpace(s)
 	if s == "" {
@@ -145,7 +145,7 @@ func targetTyped(s string) (n uint64, bad bool) {
 	return n, err != nil
 }
 
-// targetsPost writes the targets that changed.
+// targetsPost records the targets that changed.
 func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	year, hamlet, err := s.targetsAsked(r.PostForm)
 	if err != nil {
@@ -161,7 +161,7 @@ func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		if h != nil {
 			e.Hamlet = h.Name(year.To.Last())
 			if len(book.Territory().AreasIn(h, year.To.Last())) == 0 {
-				wrong = true // the page says why
+				wrong = true // the page shows the reason
 			}
 		}
 		for name := range r.PostForm {

@@ -11,8 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestTargetsOfTheYear: what is to be reached stands beside what the book has, for the
-// commune and for a hamlet.
+// The page compares targets with actual counts, for the commune and for a hamlet.
 func TestTargetsOfTheYear(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()

@@ -22,7 +22,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// totalsGrid is the rows and periods that can be carried in, with their stored values.
+// totalsGrid holds the rows and periods for which totals from before the opening can be
+// entered, and their stored values.
 type totalsGrid struct {
 	opening register.Opening
 	rows    []reports.TotalRow
@@ -72,14 +73,14 @@ func readTotalsGrid(book *register.View) (*totalsGrid, error) {
 	return g, nil
 }
 
-// digest identifies the stored values, so that a save notices another user's.
+// digest hashes the stored values, to detect a concurrent save by another user.
 func (g *totalsGrid) digest() string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, g.stored))) // fmt sorts a map's keys
 }
 
 func totalField(at reports.TotalCell) string { return "so." + at.Months.String() + "." + at.Key }
 
-// totalsInput is what the user typed or uploaded, with its errors.
+// totalsInput holds the entered or uploaded values and their errors.
 type totalsInput struct {
 	values map[reports.TotalCell]string
 	faults map[reports.TotalCell]string
@@ -103,7 +104,7 @@ type totalsRow struct {
 	Cells                     []totalsCell
 }
 
-type totalsCell struct{ Name, Label, Value, Fault string } // Name "" has no field
+type totalsCell struct{ Name, Label, Value, Fault string } // a cell with an empty Name has no input
 
 func (s *Pages) totalsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.totalsShow(w, r, v, http.StatusOK, totalsBody{Saved: r.URL.Query().Has("da-luu")}, totalsInput{})
@@ -208,7 +209,7 @@ func (g *totalsGrid) parse(w localui.Words, in *totalsInput) map[reports.TotalCe
 	return values
 }
 
-// entries returns what has to be recorded for the stored values to become values.
+// entries returns the entries that change the stored values to values.
 func (g *totalsGrid) entries(values map[reports.TotalCell]int) (list []population.Entry) {
 	for _, m := range g.periods {
 		totals, figures, changed := population.TotalsCarried{From: m.From, To: m.To}, population.FiguresGiven{Period: m.To}, false
@@ -342,7 +343,7 @@ func totalsUpload(r *http.Request) (t *tablereader.Table, period report.Months, 
 			}
 		case part.FormName() == "ky":
 			text, _ := io.ReadAll(io.LimitReader(part, 32)) // NextPart reports a broken upload
-			period, _ = report.ParseMonths(string(text))    // none: the file names it
+			period, _ = report.ParseMonths(string(text))    // if zero, the file must name the period
 		}
 	}
 }

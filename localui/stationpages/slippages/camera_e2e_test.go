@@ -25,8 +25,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestTheStationsCameraReadsASlip: a phone shows its codes to the webcam of a PC, whose
-// browser cannot read them itself.
+// A PC's webcam reads a phone's QR codes, although the browser cannot decode them itself.
 func TestTheStationsCameraReadsASlip(t *testing.T) {
 	w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
 	w.AddFamily()
@@ -60,7 +59,7 @@ func TestTheStationsCameraReadsASlip(t *testing.T) {
 	h.Until(`document.querySelector(".note.good")?.textContent || ""`, "40 dòng")
 }
 
-// film writes what a webcam sees of codes in an unsteady hand.
+// film writes a video of QR codes held unsteadily in front of a webcam.
 func film(t *testing.T, codes []string) string {
 	var frames bytes.Buffer
 	for i := range 6 {
@@ -81,7 +80,7 @@ func film(t *testing.T, codes []string) string {
 	return file
 }
 
-// held is a code in dull light, turned by an angle and so many dots wide.
+// distort returns a code dimmed, rotated by angle and scaled to width pixels.
 func held(code image.Image, angle, width float64) image.Image {
 	out := image.NewYCbCr(image.Rect(0, 0, 1280, 720), image.YCbCrSubsampleRatio420)
 	for i := range out.Cb {

@@ -11,7 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// A household larger than one entry can hold leaves whole, by form and by slip.
+// A household larger than one entry can hold departs completely, by form and by slip.
 func TestDormitoryLeavesWhole(t *testing.T) {
 	const size = 505
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()

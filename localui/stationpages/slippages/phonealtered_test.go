@@ -9,7 +9,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestAnAlteredAppIsTold: the first page warns before the next phone is invited.
+// The home page warns if the hub serves an altered app.
 func TestAnAlteredAppIsTold(t *testing.T) {
 	altered := false
 	w := pagetest.New(t, pagetest.WithPhones, func(_ *pagetest.Station, o *stationpages.Options) {

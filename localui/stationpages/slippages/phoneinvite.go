@@ -12,17 +12,18 @@ import (
 	"tramxa/localui/printout"
 )
 
-// phoneInvitation is the slip of paper by which a phone is paired.
+// phoneInvitation is the printout with which a phone is paired.
 type phoneInvitation struct {
 	QR    template.HTML
 	Link  string
 	Code  string
-	Typed bool   // the province has the invitation for the code
-	Until string // last day
-	Host  string // what she types in the browser, when she cannot scan
+	Typed bool   // the hub has the invitation, so the code can be typed
+	Until string // last day of validity
+	Host  string // address to type if the QR code cannot be scanned
 }
 
-// phoneInvitation makes the slip; nil: the phone has been heard of, or it is over.
+// phoneInvitation builds the printout. It returns nil if the invitation is used or expired, or
+// if site is "".
 func (s *Pages) phoneInvitation(ctx context.Context, one phones.Phone, site string) (*phoneInvitation, error) {
 	i, err := s.Phones.Post.Invitation(ctx, one.ID())
 	if errors.Is(err, phonesync.ErrOver) || err == nil && site == "" {

@@ -23,8 +23,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// carried is what somebody hands in: a file, a text that was copied, or the texts of QR
-// codes, one a line.
+// offlineInput holds phone messages delivered without a network: a file, pasted text, or the
+// texts of QR codes, one per line.
 type carried struct{ file, text, codes string }
 
 const maxCarriedFile = 2 << 20
@@ -64,7 +64,7 @@ func (c *carried) add(part *multipart.Part) error {
 	return nil
 }
 
-// phoneLetters takes letters that came without a network.
+// phoneMessages imports phone messages delivered without a network.
 func (s *Pages) phoneLetters(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	c, err := readCarried(r)
 	if err != nil {
@@ -92,7 +92,7 @@ func (s *Pages) phoneLetters(w http.ResponseWriter, r *http.Request, v *localui.
 	for _, l := range list {
 		t, err := s.Phones.Post.Receive(r.Context(), l)
 		if err != nil {
-			s.Log.Error("localui: a letter of a phone was not taken", "error", err)
+			s.Log.Error("localui: cannot import a phone message", "error", err)
 			b.Wrong = v.Text("phone.not_taken")
 			return s.phonesShow(w, r, v, b)
 		}
@@ -105,7 +105,7 @@ func (s *Pages) phoneLetters(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.phonesShow(w, r, v, b)
 }
 
-// phoneTook words what a letter brought.
+// describeMessage describes the result of importing a phone message.
 func (s *Pages) phoneTook(ctx context.Context, w localui.Words, t phonesync.Taken) (said string, err error) {
 	said = w.Text("phone.took." + string(t.Outcome))
 	err = s.View(ctx, func(book *register.View) error {
@@ -128,7 +128,7 @@ func (s *Pages) phoneTook(ctx context.Context, w localui.Words, t phonesync.Take
 	return said, err
 }
 
-// phoneFile is the book of a collaborator as a file for her phone.
+// phoneFile serves a collaborator's part of the book as a file for her phone.
 func (s *Pages) phoneFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	one, err := s.phoneOf(r)
 	if err != nil {
@@ -150,7 +150,7 @@ func (s *Pages) phoneFile(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return nil
 }
 
-// phoneCodes are QR codes for a phone, to be scanned one after the other.
+// phoneCodes is the data of a page of QR codes for a phone to scan in order.
 type phoneCodes struct {
 	phoneLine
 	Post  string
@@ -162,7 +162,7 @@ type phoneCode struct {
 	QR    template.HTML
 }
 
-// phoneCodesPage shows what became of a collaborator's slips to the camera of her phone.
+// phoneCodesPage shows the status of a collaborator's slips as QR codes for her phone.
 func (s *Pages) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	one, err := s.phoneOf(r)
 	if err != nil {
@@ -197,7 +197,7 @@ func (s *Pages) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *localu
 	return s.Show(w, v, http.StatusOK, "phonecodes", v.Text("phone.codes_out"), b)
 }
 
-// phoneLate is a row that came late, as the officer reads it.
+// phoneLate describes a row that arrived too late for its slip.
 func (s *Pages) phoneLate(w localui.Words, book *register.View, one phones.Phone, l phones.Late) phoneLate {
 	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(l.Why), "month", w.Period(l.Month)), Movable: phonesync.Movable(l), Slip: w.Period(l.Month)}
 	if u := book.User(one.User); u != nil {
@@ -219,7 +219,7 @@ func (s *Pages) phoneLate(w localui.Words, book *register.View, one phones.Phone
 	return out
 }
 
-// cells are the columns of a row that say something, each with its name.
+// cells returns the nonempty columns of a row as "label: value".
 func (sv slipView) cells(t slipentry.Table, r slip.Row) (out []string) {
 	shown := sv.book.Shown(r)
 	for _, c := range t.Columns {

@@ -11,8 +11,8 @@ import (
 
 const maxPicture = 4 << 20
 
-// readPicture answers the text of the QR code in a camera's picture, or nothing. The picture
-// is never written anywhere.
+// readPicture responds with the text of the QR code in a camera image, or with an empty body.
+// The image is never stored.
 func readPicture(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	parts, err := r.MultipartReader()
 	if err != nil {
@@ -31,6 +31,6 @@ func readPicture(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error
 		return localui.ErrBadInput
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	_, _ = io.WriteString(w, text) // the camera asks again
+	_, _ = io.WriteString(w, text) // on failure, the page sends the next image
 	return nil
 }

@@ -22,20 +22,22 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// invitePatience is how long a new invitation waits for the province.
+// inviteTimeout bounds the exchange with the hub after an invitation is created.
 const invitePatience = 8 * time.Second
 
-// Phones are the collaborators' phones behind the pages.
+// Phones holds the dependencies of the pages that manage collaborators' phones.
 type Phones struct {
 	Post *phonesync.Post
-	// Site is the address of the province's site for phones, "" when it has none or has
-	// not said so yet.
+	// Site returns the URL of the province's site for phones, or "" if there is none or it is
+	// not known yet.
 	Site func() string
-	// Fetch exchanges letters with the province now; nil: there is no province.
+	// Fetch exchanges phone messages with the hub now. It is nil without a hub.
 	Fetch func(ctx context.Context) error
-	// Altered: the province serves phones another app than was released; nil: nobody looks.
+	// Altered reports whether the hub serves a phone app that differs from the released one. It
+	// may be nil.
 	Altered func() bool
-	// Unknown: it serves the app of another release, which cannot be compared here.
+	// Unknown reports whether the hub serves the app of another release, which this station
+	// cannot verify.
 	Unknown func() bool
 }
 
@@ -57,7 +59,7 @@ func (s *Pages) phoneRoutes() {
 	s.Handle("POST "+pagekit.PhonesPath+"/{id}", pagekit.RolesWrite, s.phonePost)
 }
 
-// phonesBody is the page of the collaborators' phones.
+// phonesBody is the data of the page that lists the collaborators' phones.
 type phonesBody struct {
 	People  []phonePerson
 	Closed  []phoneLine
@@ -66,12 +68,12 @@ type phonesBody struct {
 	Alone   int // areas without a collaborator
 	Health  bool
 	Fetches bool
-	Unknown bool // the served app cannot be compared
+	Unknown bool // the served app cannot be verified
 	Site    string
 	Wrong   string
-	Said    []string // what letters brought that were handed in just now
-	Codes   string   // QR codes read so far, a line each
-	Missing string   // which are still to be read
+	Said    []string // results of the messages just imported
+	Codes   string   // QR codes scanned so far, one per line
+	Missing string   // numbers of the codes still to scan
 }
 
 // phonePerson is a collaborator with her phones.
@@ -87,17 +89,17 @@ type phoneLine struct {
 	Who        string
 	State      slipState
 	Heard      string
-	Waits      string // what did not come from it, or waits for it
+	Waits      string // note on undelivered data, in either direction
 }
 
-// phoneLate is a row that came too late for its slip.
+// phoneLate is a row that arrived too late for its slip.
 type phoneLate struct {
 	Post, Ref string
 	Who, Slip string
 	Table     string
 	Cells     []string
 	Why       string
-	Home      string // page of the household, for what is corrected in the book
+	Home      string // URL of the household, for correcting the book directly
 	Movable   bool
 }
 
@@ -158,7 +160,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, status, "phones", v.Text("phone.title"), b)
 }
 
-// phoneLine is a phone in the list.
+// phoneLine returns a phone's row in the list.
 func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phone) phoneLine {
 	now := s.Status().Now
 	l := phoneLine{Href: phoneHref(one), Name: v.Text("phone.invited"), Heard: v.Clock(one.Heard, now)}
@@ -170,7 +172,7 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 			l.Name = localui.First(f.Name, v.Text("phone.one"))
 		}
 	}
-	const quiet = 35 // days: she has missed a meeting
+	const quiet = 35 // days; longer means a missed monthly meeting
 	left, silent := int(one.Until)-int(phonemsg.Day(now)), int(now.Sub(one.Heard).Hours()/24)
 	switch {
 	case one.Closed:
@@ -193,7 +195,7 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 	return l
 }
 
-// phoneMissing names the slips of which a phone has more than came.
+// phoneMissing returns the months of the slips for which the phone has changes that have not arrived.
 func phoneMissing(w localui.Words, one phones.Phone) (months []string) {
 	for _, s := range one.Slips {
 		if s.Known > s.Last {
@@ -203,7 +205,7 @@ func phoneMissing(w localui.Words, one phones.Phone) (months []string) {
 	return months
 }
 
-// phoneInvite makes an invitation, and shows it.
+// phoneInvite creates an invitation and shows it.
 func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if r.PostForm.Get("viec") == "nhan" {
 		return s.phoneFetch(w, r, v)
@@ -226,10 +228,10 @@ func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.V
 	case err != nil:
 		return err
 	}
-	if s.Phones.Fetch != nil { // the paper wants the site's address, and the province the code to be typed
+	if s.Phones.Fetch != nil { // get the site's address, and register the code with the hub
 		ctx, cancel := context.WithTimeout(r.Context(), invitePatience)
 		defer cancel()
-		_ = s.Phones.Fetch(ctx) // the invitation's page says what is still missing
+		_ = s.Phones.Fetch(ctx) // the invitation page reports missing data
 	}
 	http.Redirect(w, r, phoneHref(one), http.StatusSeeOther)
 	return nil
@@ -240,13 +242,13 @@ func (s *Pages) phoneFetch(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return localui.ErrBadInput
 	}
 	if err := s.Phones.Fetch(r.Context()); err != nil {
-		s.Log.Info("localui: the mailbox was not reached", "error", err)
+		s.Log.Info("localui: cannot reach the phone mailbox", "error", err)
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_line")})
 	}
 	return s.phonesShow(w, r, v, phonesBody{Said: []string{v.Text("phone.fetched")}})
 }
 
-// phoneOf reads which phone an address names.
+// phoneOf returns the phone that the request's path names.
 func (s *Pages) phoneOf(r *http.Request) (one phones.Phone, err error) {
 	var id phonemsg.BoxID
 	b, err := hex.DecodeString(r.PathValue("id"))
@@ -260,7 +262,7 @@ func (s *Pages) phoneOf(r *http.Request) (one phones.Phone, err error) {
 	return one, nil
 }
 
-// phonePost closes a phone, withdraws an invitation, or decides on a row that came late.
+// phonePost closes a phone, withdraws an invitation, or moves or drops a late row.
 func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	one, err := s.phoneOf(r)
 	if err != nil {
@@ -282,7 +284,7 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		err = localui.ErrBadInput
 	}
 	if key, _ := slipProblem(err); err != nil && key != "" && !errors.Is(err, phonesync.ErrDecided) {
-		s.Log.Error("localui: a phone's row was not put in its place", "error", err)
+		s.Log.Error("localui: cannot move a phone's row", "error", err)
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text(key)})
 	}
 	if err != nil && !errors.Is(err, phonesync.ErrDecided) {
@@ -292,7 +294,7 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return nil
 }
 
-// PhoneTodos is the line of the first page for rows that came too late.
+// PhoneTodos returns the home page's to-do line for rows that arrived too late for their slips.
 func (s *Pages) PhoneTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	if s.Phones == nil {
 		return nil, nil
@@ -307,7 +309,7 @@ func (s *Pages) PhoneTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, 
 	return []pagekit.Todo{{Text: v.Text("phone.todo", "n", v.Num(n)), Href: pagekit.PhonesPath}}, nil
 }
 
-// phoneBody is a phone, or the invitation for one.
+// phoneBody is the data of the page of one phone or invitation.
 type phoneBody struct {
 	phoneLine
 	Post    string
@@ -315,12 +317,12 @@ type phoneBody struct {
 	Health  bool
 	Since   string
 	App     string
-	Invite  *phoneInvitation // nil: it was used, or is over
+	Invite  *phoneInvitation // nil if used or expired
 	Site    string
 	Reasons []localui.OptionView
 	Slips   []phoneSlip
 	Open    bool
-	Paired  bool // it has been heard of
+	Paired  bool // the phone has contacted the station
 	Wrong   string
 }
 
@@ -361,7 +363,8 @@ func (s *Pages) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, http.StatusOK, "phone", v.Text("phone.of", "who", b.Who), b)
 }
 
-// AlteredAppTodos warns of an app that could read what phones type.
+// AlteredAppTodos returns a warning if the hub serves an altered phone app, which could read
+// the collaborators' input.
 func (s *Pages) AlteredAppTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	if s.Phones == nil || s.Phones.Altered == nil || !s.Phones.Altered() {
 		return nil, nil

@@ -18,7 +18,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestScreenshotsOfPhones takes pictures of the phones' pages for people to look at.
+// TestScreenshotsOfPhones saves screenshots of the phone pages for manual review.
 func TestScreenshotsOfPhones(t *testing.T) {
 	dir := os.Getenv("TRAMXA_SHOTS")
 	if dir == "" {

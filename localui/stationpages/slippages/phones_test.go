@@ -26,7 +26,7 @@ func withCollaborator(w *pagetest.Station) *pagetest.Station {
 
 var linkIn = regexp.MustCompile(`https://phieu\.gialai\.gov\.vn/#[0-9A-Za-z_-]+`)
 
-// paired is a phone that was invited on the page and handed in its first letter there.
+// paired returns a phone that was invited on the page and has delivered its first message.
 func paired(b *pagetest.Browser) *phonetest.Phone {
 	t := b.Station.T
 	t.Helper()
@@ -43,8 +43,8 @@ func paired(b *pagetest.Browser) *phonetest.Phone {
 	return p
 }
 
-// TestASlipComesFromAPhone without a network: invitation, file, QR codes, one row
-// returned, the answer as a file.
+// TestASlipComesFromAPhone covers the offline flow: invitation, file, QR codes, a returned row,
+// and the response file.
 func TestASlipComesFromAPhone(t *testing.T) {
 	w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
 	w.AddFamily()
@@ -96,7 +96,7 @@ func TestASlipComesFromAPhone(t *testing.T) {
 	w.Login("kiem").Get("/dien-thoai").Is(403)
 }
 
-// TestTheOfficerDecides what to do with rows that differ or came too late.
+// The officer resolves conflicting and late rows.
 func TestTheOfficerDecides(t *testing.T) {
 	w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
 	w.AddFamily()

@@ -33,16 +33,16 @@ func (s *Pages) slipRoutes() {
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipWho))
 }
 
-// slipping is what the pages of slips remember while the station runs.
+// slipSessions holds the in-memory state of the slip pages.
 type slipping struct {
 	slipentry.Desk
 
 	mu    sync.Mutex
-	here  map[slip.Key]map[uint32]time.Time // who has a slip before her, and since when last
+	here  map[slip.Key]map[uint32]time.Time // when each user last viewed each slip
 	found map[slip.Key]slipentry.Found
 }
 
-// judge reads the rows that are not in the book yet, with what the rules say.
+// validate parses the rows that are not in the book yet and checks them against the rules.
 func (p *slipping) judge(ctx context.Context, user uint32, now slip.Slip) (map[int]slipentry.Judged, error) {
 	p.mu.Lock()
 	was := p.found[now.Key]
@@ -60,11 +60,11 @@ func (p *slipping) judge(ctx context.Context, user uint32, now slip.Slip) (map[i
 	return rows, nil
 }
 
-// present is how long somebody counts as being at a slip after her last sign.
+// presenceTimeout is how long a user counts as viewing a slip after the last request.
 const present = 20 * time.Second
 
-// meet says that a user is at a slip, and returns who else is; first is true when she
-// just came to it.
+// markPresent records that a user is viewing a slip and returns the other viewers. first is
+// true if the user was not viewing it before.
 func (p *slipping) meet(k slip.Key, user uint32, now time.Time) (others []uint32, first bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -90,7 +90,8 @@ func (p *slipping) meet(k slip.Key, user uint32, now time.Time) (others []uint32
 	return others, !was
 }
 
-// slipKey reads which slip an address names; its area must be in the book.
+// slipKey parses the slip's key from the path. The area must exist and the month must not be in
+// the future.
 func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
 	if k.Month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || k.Area.UnmarshalText([]byte(r.PathValue("id"))) != nil || k.Month == 0 || k.Area == 0 {
 		return k, localui.ErrNotFound
@@ -104,11 +105,11 @@ func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
 	return k, err
 }
 
-// slipListBody is the month's slips, one for each area.
+// slipListBody is the data of the page that lists a month's slips, one per area.
 type slipListBody struct {
 	Month  string
-	Round  string // address of the sheets for the meeting
-	Blank  string // of slips to write on
+	Round  string // URL of the meeting sheets
+	Blank  string // URL of the blank slips
 	Months []localui.OptionView
 	Areas  []slipLine
 }
@@ -118,10 +119,10 @@ type slipLine struct {
 	Collaborator string
 	State        slipState
 	Rows         int
-	First        bool // the caret stands here when the page comes
+	First        bool // gets the initial focus
 }
 
-// slipState is how far a slip has come, in a word and a colour.
+// slipState is a status label and its CSS class.
 type slipState struct{ Class, Text string }
 
 func stateOf(w localui.Words, now slip.Slip) slipState {
@@ -132,10 +133,10 @@ func stateOf(w localui.Words, now slip.Slip) slipState {
 	return slipState{class, w.Text("slip.state." + string(now.State()))}
 }
 
-// monthsBack is how many months can be chosen.
+// monthsBack is the number of months that the user can choose from.
 const monthsBack = 12
 
-// slipList offers the slips of a month: that which is over, if no other is asked for.
+// slipList lists the slips of a month, by default the previous one.
 func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	now := population.PeriodOf(s.Today())
 	month := now.Prev()
@@ -155,7 +156,7 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			}
 			l := slipLine{Link: localui.Link{Href: pagekit.SlipURL(k), Label: pagekit.AreaNameOn(v.Words, book, a.ID, month.Last())}, Rows: len(now.Rows), State: stateOf(v.Words, now)}
 			if err != nil {
-				s.Log.Error("localui: a slip cannot be read", "error", err)
+				s.Log.Error("localui: cannot read a slip", "error", err)
 				l.State = slipState{"bad", v.Text("slip.unreadable")}
 			}
 			l.Collaborator = pagekit.CollaboratorName(book, a.ID, month.Last())
@@ -172,8 +173,8 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.Show(w, v, http.StatusOK, "slips", v.Text("slip.title"), b)
 }
 
-// MissingSlipTodos says before a month is closed which of its slips are typed in part or
-// missing. A commune that types none is asked for none.
+// MissingSlipTodos returns the signing page's warnings about a month's unfinished or missing
+// slips. It returns none if the month has no slips at all.
 func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report.Months) (lines []pagekit.Todo, err error) {
 	if s.Slips == nil || m.From != m.To {
 		return nil, nil
@@ -182,7 +183,7 @@ func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report
 	for _, a := range book.Areas() {
 		now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: m.To})
 		if errors.Is(err, slip.ErrDamaged) {
-			continue // slipRowsPending names it
+			continue // PendingRowTodos reports it
 		}
 		if err != nil {
 			return nil, err
@@ -208,13 +209,12 @@ func (s *Pages) MissingSlipTodos(v *localui.Visit, book *register.View, m report
 	return lines, nil
 }
 
-// SlipTodos are the lines of the first page for slips that were handed in lately, and
-// for those that were returned.
+// SlipTodos returns the home page's to-do lines for recent slips that await approval or were returned.
 func (s *Pages) SlipTodos(v *localui.Visit, _ *register.View) (lines []pagekit.Todo, err error) {
 	if s.Slips == nil {
 		return nil, nil
 	}
-	const months = 3 // older ones were left on purpose, and the page is to come at once
+	const months = 3 // older slips were left on purpose, and the page must load quickly
 	this := population.PeriodOf(s.Today())
 	keys, err := s.Slips.List()
 	count := func(key string, states ...slip.State) {

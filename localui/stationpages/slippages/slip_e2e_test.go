@@ -18,8 +18,8 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestTwoPeopleAndABrokenLineAtOneSlip: what another types appears by itself and disturbs
-// nobody, and a row that could not be kept stays on the page until it is.
+// Another user's rows appear without disturbing the input, and a row that could not be saved
+// stays on the page until it is.
 func TestTwoPeopleAndABrokenLineAtOneSlip(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
@@ -64,8 +64,8 @@ func TestTwoPeopleAndABrokenLineAtOneSlip(t *testing.T) {
 	h.Until(`document.querySelectorAll(".pending tr").length + ""`, "0")
 }
 
-// TestTheSheetForTheMeeting has what went into the book, and what the book waits for and
-// lacks. TRAMXA_SHOTS names a folder for a picture of the paper.
+// The meeting sheet lists the recorded entries and the open questions. If TRAMXA_SHOTS names a
+// directory, the test saves a screenshot there.
 func TestTheSheetForTheMeeting(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	ids := w.AddFamily()
@@ -114,10 +114,10 @@ func TestTheSheetForTheMeeting(t *testing.T) {
 	}
 }
 
-// TestASlipByKeysAlone types 15 rows as an officer does, and counts the keys.
-// TRAMXA_SHOTS names a folder for pictures.
+// TestASlipByKeysAlone enters 15 rows by keyboard and counts the keys. If TRAMXA_SHOTS names a
+// directory, it saves screenshots there.
 func TestASlipByKeysAlone(t *testing.T) {
-	const mostKeys = 35 // a row, names included
+	const mostKeys = 35 // per row, including names
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
@@ -208,8 +208,8 @@ func TestASlipByKeysAlone(t *testing.T) {
 	}
 }
 
-// homes opens households of a couple in area 1, numbered from first on; the men
-// from 50 on are old.
+// homes opens n households of a couple in area 1, numbered from first. The men of households 50
+// and above are elderly.
 func homes(w *pagetest.Station, first, n int) {
 	w.T.Helper()
 	var area population.ID

@@ -11,7 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestClosingNamesSlipsThatLack: what lies in a slip that nobody handed in is in no report.
+// The signing page warns of unfinished and missing slips.
 func TestClosingNamesSlipsThatLack(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
@@ -24,7 +24,7 @@ func TestClosingNamesSlipsThatLack(t *testing.T) {
 	b.Get("/thang/khoa?ky=2027-02").Is(200).Has("1 phiếu thu tin gõ dở", "1 địa bàn chưa có phiếu thu tin")
 }
 
-// TestASlipWithoutScript goes from the first row to the book and back.
+// TestASlipWithoutScript enters, approves and undoes a slip.
 func TestASlipWithoutScript(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
@@ -75,7 +75,7 @@ func TestASlipWithoutScript(t *testing.T) {
 	b.Get("/phieu-thu-tin/2027-04/" + at[len(at)-6:]).Is(404)
 }
 
-// TestWhoComesBackInASlip: somebody who left and arrives again stays one person.
+// A former resident who returns through a slip keeps the same record.
 func TestWhoComesBackInASlip(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	ids := w.AddFamily()

@@ -17,41 +17,41 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// slipBody is a slip on the page.
+// slipBody is the data of a slip's page.
 type slipBody struct {
 	At, Month string
-	Round     string // address of the sheet for the meeting
+	Round     string // URL of the meeting sheet
 	Area      string
 	By        string // the collaborator
 	State     slipState
 	Tables    []slipTable
 	Lines     int
-	Others    string // who else is at it
+	Others    string // other users viewing the slip
 	Torn      bool
 	Lost      int
-	Restored  bool   // the book has the slip, from before the station was restored
-	Message   string // why something was not done
-	Note      string // with which it was returned
+	Restored  bool   // the book already has the slip, from before a restore
+	Message   string // why an action failed
+	Note      string // reason for returning the slip
 	Off       []string
-	Doubts    int            // rows that want a reason
-	Wrong     []localui.Link // rows that cannot go into the book
+	Doubts    int            // rows that need a reason
+	Wrong     []localui.Link // rows that cannot be recorded
 	Steps     []string
-	Held      int // rows from phones that stay out of the book for now
+	Held      int // phone rows that are held back from the book
 
-	Open, HandIn, Approve, Return, Undo bool // what can be done now
-	Next                                bool // the caret stands there, not in a table
+	Open, HandIn, Approve, Return, Undo bool // available actions
+	Next                                bool // focus the next action instead of a table
 }
 
 type slipTable struct {
 	No      int
 	Title   string
-	Columns []slipColumn // with what stands in the inputs
+	Columns []slipColumn // with the values of the inputs
 	Rows    []slipRow
 	Paper   string
-	Off     bool // the paper says another number
+	Off     bool // the row count differs from the paper slip's
 	Ref     string
-	Seen    int    // of the row that is corrected, 0 a new one
-	Says    string // members of the household typed
+	Seen    int    // version of the row being edited; 0 for a new row
+	Says    string // heading for the entered household's members
 	Members []string
 	Focus   bool
 }
@@ -73,19 +73,19 @@ type slipRow struct {
 	Ref    string
 	Seen   int
 
-	Phone bool   // it came from a collaborator's phone
-	Back  string // why it was returned to her
-	Gone  bool   // she removed it after the office had changed it
-	Newer string // what the phone says now, when the office has changed it
+	Phone bool   // sent by a collaborator's phone
+	Back  string // why the row was returned to the collaborator
+	Gone  bool   // removed on the phone after the office edited it
+	Newer string // the phone's version, if it conflicts with the office's
 }
 
-// slipDoubt is a finding, or what is said of a row in its class.
+// rowNote is a finding or note on a row, with its CSS class.
 type slipDoubt struct {
 	Class string
 	pagekit.Finding
 }
 
-// typing is a row that was sent and is shown again.
+// rowInput is a submitted row to show again, with a message.
 type typing struct {
 	row     slip.Row
 	message string
@@ -99,7 +99,7 @@ func (s *Pages) slipPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.showSlip(w, r, v, k, http.StatusOK, nil)
 }
 
-// showSlip writes the page of a slip; again is a row that is to be looked at once more.
+// showSlip renders a slip's page. If again is not nil, the page shows that input again.
 func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visit, k slip.Key, status int, again *typing) error {
 	now, err := s.Slips.Get(k)
 	if err != nil {
@@ -177,7 +177,7 @@ func slipUsers(book rules.View, numbers []uint32) string {
 	return strings.Join(names, ", ")
 }
 
-// steps tells what became of the slip so far.
+// steps fills in the slip's status history.
 func (b *slipBody) steps(w localui.Words, book *register.View, now slip.Slip) {
 	for _, st := range now.Steps {
 		if st.State == slip.Approving {
@@ -201,8 +201,8 @@ func (b *slipBody) steps(w localui.Words, book *register.View, now slip.Slip) {
 	}
 }
 
-// slipHome answers who lives in the household typed, and what is proposed, for the
-// script.
+// slipHome responds with the members of the entered household and the proposed values, as JSON
+// for the script.
 func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {
@@ -219,7 +219,7 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		sv := slipView{Words: v.Words, view: book, book: s.beside(book, now)}
-		no, _ := strconv.Atoi(r.FormValue("bang")) // none: no table
+		no, _ := strconv.Atoi(r.FormValue("bang")) // 0 if absent
 		home, fill := sv.book.Propose(k, slipentry.Keyed(slip.Row{Table: no, Values: map[string][]string{slipentry.ColHome: {r.FormValue("so")}, slipentry.ColPerson: {r.FormValue("ai")}}}))
 		out.Says, out.Members = sv.home(home)
 		if out.Fill = fill; home == nil {
@@ -237,7 +237,7 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return json.NewEncoder(w).Encode(out)
 }
 
-// slipWho answers who else is at the slip, and whether it has changed, for the script.
+// slipViewers responds with the slip's other viewers and its version, as JSON for the script.
 func (s *Pages) slipWho(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {

@@ -13,14 +13,14 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// linesOfTable are how many lines a blank slip has for a table, by what happens in a month
-// on an area of some 130 households.
+// linesOfTable is the number of rows of each table on a blank slip, sized for a month in an
+// area of about 130 households.
 var linesOfTable = map[int]int{1: 5, 2: 4, 3: 4, 4: 8, 5: 6, 6: 8, 7: 6, 8: 5, 9: 6, 10: 4, 11: 10, 12: 3}
 
-// shares are how wide the columns are beside each other; those of a disease and of codes 2.
+// columnWidths holds the relative column widths by kind.
 var shares = map[slipentry.Kind]float64{slipentry.Home: 1.3, slipentry.Day: 2, slipentry.Number: 2.2, slipentry.Choice: 2, slipentry.Text: 3.5, slipentry.Person: 4, slipentry.Persons: 4}
 
-// slipPaper prints a slip as it was typed.
+// slipPaper serves a filled slip as a PDF.
 func (s *Pages) slipPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {
@@ -33,7 +33,7 @@ func (s *Pages) slipPaper(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.printSlips(w, r, v, "phieu-thu-tin-"+k.Month.String()+".pdf", []slip.Slip{now}, false)
 }
 
-// blankSlips prints a slip to write on for each area.
+// blankSlips serves a PDF with a blank slip for each area.
 func (s *Pages) blankSlips(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var month population.Period
 	if month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || month == 0 {
@@ -61,7 +61,7 @@ func (s *Pages) printSlips(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		}
 	}
 	words := v.Words
-	words.Locale, words.Lang = s.Locales["vi"], "vi" // as the paper is
+	words.Locale, words.Lang = s.Locales["vi"], "vi" // printouts are always in Vietnamese
 	foot := ""
 	var out bytes.Buffer
 	err := s.View(r.Context(), func(book *register.View) error {

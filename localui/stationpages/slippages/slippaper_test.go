@@ -14,7 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-// TestSlipsOnPaper: a typed slip is printed with its rows, and blank ones for each area.
+// A filled slip prints with its rows, and blank slips print for each area.
 func TestSlipsOnPaper(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")

@@ -15,7 +15,7 @@ import (
 )
 
 // PendingRowTodos lists the unapproved slips that hold rows which would count in the month m.
-// It skips the month's own drafts, which slipsLacking reports.
+// It skips the month's own drafts, which MissingSlipTodos reports.
 func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.Months) (lines []pagekit.Todo, err error) {
 	if s.Slips == nil || !pagekit.ClosesMonth(book, m) {
 		return nil, nil
@@ -30,7 +30,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		}
 		now, err := s.Slips.Get(k)
 		if err != nil {
-			s.Log.Error("localui: a slip cannot be read", "error", err)
+			s.Log.Error("localui: cannot read a slip", "error", err)
 			lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_unreadable", "month", v.Period(k.Month), "area", pagekit.AreaNameOn(v.Words, book, k.Area, k.Month.Last())), Href: pagekit.SlipURL(k)})
 			continue
 		}
@@ -52,7 +52,8 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 }
 
 // rowMonth returns the month in which a row would count if it were approved now, or 0 if the
-// book has the event already. A row with faults goes by its date, or else by the slip's month.
+// book has the event already. For an invalid row it uses the row's date, or else the slip's
+// month.
 func rowMonth(book *register.View, reader slipentry.Book, k slip.Key, r slip.Row) population.Period {
 	read := reader.Read(k, r)
 	if read.Recorded {

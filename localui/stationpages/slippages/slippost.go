@@ -15,7 +15,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// slipPost does what a form of the slip's page asks for.
+// slipPost performs the action of a form on the slip's page.
 func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {
@@ -61,22 +61,23 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			again = &typing{}
 		}
 		if again.message = v.Text(key); status >= http.StatusInternalServerError {
-			s.Log.Error("localui: a slip was not written", "error", err)
+			s.Log.Error("localui: cannot save a slip", "error", err)
 		}
 		return s.showSlip(w, r, v, k, status, again)
 	}
 	if again != nil {
 		return s.showSlip(w, r, v, k, http.StatusOK, again)
 	}
-	to := pagekit.SlipURL(k) + "?xong=1" // the caret goes to what comes next
+	to := pagekit.SlipURL(k) + "?xong=1" // focus the next action
 	if table != 0 {
-		to = pagekit.SlipURL(k) + "?bang=" + strconv.Itoa(table) // where she types on
+		to = pagekit.SlipURL(k) + "?bang=" + strconv.Itoa(table) // keep the focus in this table
 	}
 	http.Redirect(w, r, to, http.StatusSeeOther)
 	return nil
 }
 
-// slipProblem is what an error means for who types; "" when the page of errors says it.
+// slipProblem returns the locale key and HTTP status for an error. The key is "" if the general
+// error page should handle it.
 func slipProblem(err error) (key string, status int) {
 	switch {
 	case errors.Is(err, slip.ErrChanged):
@@ -101,15 +102,15 @@ func slipProblem(err error) (key string, status int) {
 	return "slip.not_saved", http.StatusServiceUnavailable
 }
 
-// slipRow keeps a row. One with nothing but a household comes back with what the book
-// proposes: so it goes without script.
+// slipRow saves a row. A row that has only a household is returned with proposed values
+// instead, so that proposals work without script.
 func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *http.Request, table int) (*typing, error) {
 	t, ok := slipentry.ByNo(table)
 	if !ok || !s.OffersForm(s.Forms[t.Form]) {
 		return nil, localui.ErrBadInput
 	}
 	row := slip.Row{Ref: r.PostForm.Get("ten"), Table: table, Values: make(map[string][]string)}
-	row.Seen, _ = strconv.Atoi(r.PostForm.Get("thay")) // none: a new one
+	row.Seen, _ = strconv.Atoi(r.PostForm.Get("thay")) // 0 for a new row
 	for _, c := range t.Columns {
 		if value := strings.TrimSpace(r.PostForm.Get(c.Name)); value != "" {
 			row.Values[c.Name] = []string{value}
@@ -119,7 +120,7 @@ func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *ht
 		return nil, nil
 	}
 	_, home := row.Values[slipentry.ColHome]
-	alone := home && len(row.Values) == 1 && r.PostForm.Get("du") == "" // the script has asked already
+	alone := home && len(row.Values) == 1 && r.PostForm.Get("du") == "" // the script has already fetched the proposals
 	now, err := s.Slips.Get(k)
 	if err != nil {
 		return nil, err
@@ -156,7 +157,7 @@ func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *ht
 	return nil, nil
 }
 
-// slipDecide changes what is known of a row that came from a phone.
+// slipDecide applies change to a row from a phone, unless the row has changed since it was displayed.
 func (s *Pages) slipDecide(k slip.Key, user uint32, r *http.Request, change func(slip.Row) slip.Row) error {
 	now, err := s.Slips.Get(k)
 	if err != nil {
@@ -195,7 +196,7 @@ func (s *Pages) slipAnswer(k slip.Key, user uint32, r *http.Request) error {
 	return err
 }
 
-// slipTotal keeps what the paper says a table has.
+// slipTotal stores a table's row count as written on the paper slip.
 func (s *Pages) slipTotal(k slip.Key, user uint32, table int, typed string) error {
 	count := -1
 	if typed != "" {

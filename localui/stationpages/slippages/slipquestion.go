@@ -50,7 +50,7 @@ func (sv slipView) otherMonth(entries []population.Entry) []slipDoubt {
 	}
 	e := entries[0]
 	counts := e.Counted()
-	if counts == 0 { // not written yet
+	if counts == 0 { // not recorded yet
 		counts = registrar.PeriodOf(sv.view, e, sv.book.Today)
 	}
 	var note pagekit.Finding
@@ -81,7 +81,7 @@ func (sv slipView) candidate(id population.ID) string {
 	return sv.Text("slip.candidate", "name", p.Name, "born", p.Born.Vi(), "home", pagekit.HouseholdName(sv.view, p))
 }
 
-// household describes a household that a row may mean, and whom the row is about there.
+// household describes a candidate household for a row, and the person whom the row would then refer to.
 func (sv slipView) household(r slip.Row, id population.ID) string {
 	h := sv.view.Household(id)
 	head := sv.view.Person(h.Head)

@@ -17,8 +17,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// roundBody is the sheets for the monthly meeting, one for each area: what went into the
-// book from the last slip, and what to ask before the next.
+// meetingBody is the data of the monthly meeting's sheets, one per area: the entries recorded
+// from the last slip, and the questions for the next visits.
 type roundBody struct {
 	Taken, Next string // months
 	Sheets      []roundSheet
@@ -29,14 +29,14 @@ type roundBody struct {
 type roundSheet struct {
 	Area, By string
 	State    slipState // of the slip
-	Note     string    // with which it was returned
+	Note     string    // reason for returning the slip
 	Taken    []askLine
 	Asks     []askLine
 	Old      []askLine // not examined this year
 	Doubles  []string
 }
 
-// askLine is a line about somebody, or about what was written.
+// meetingLine is a question about a person, or a recorded entry.
 type askLine struct {
 	Home string
 	Who  string
@@ -46,7 +46,7 @@ type askLine struct {
 	order population.HouseholdNumber
 }
 
-// slipRound shows the sheets of a month, or of one area (diaban).
+// meetingPage shows a month's meeting sheets, for all areas or the one in the parameter diaban.
 func (s *Pages) slipRound(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var month population.Period
 	if month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || month == 0 || month > population.PeriodOf(s.Today()) {
@@ -74,7 +74,7 @@ func (s *Pages) slipRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			}
 			sh := roundSheet{Area: v.AreaName(a), Taken: taken[a.ID], Doubles: pairs[a.ID]}
 			sh.By = pagekit.CollaboratorName(book, a.ID, month.Last())
-			if now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: month}); err == nil { // else the page of the slips says so
+			if now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: month}); err == nil { // the slip list reports errors
 				sh.State = stateOf(v.Words, now)
 				if n := len(now.Steps); n > 0 && now.State() == slip.Returned {
 					sh.Note = now.Steps[n-1].Note
@@ -105,12 +105,12 @@ func (s *Pages) slipRound(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, http.StatusOK, "slipround", v.Text("round.title", "month", b.Next), b)
 }
 
-// takenByArea words what counts in a month, by the area that it happened in.
+// entriesByArea describes the entries that count in a month, by area.
 func takenByArea(w localui.Words, book *register.View, month population.Period) (map[population.ID][]askLine, error) {
 	var list []population.Located
 	err := book.EntriesOfPeriod(month, func(l population.Located) bool {
 		first, is := l.Entry.(population.HouseholdOpened)
-		if taken := is && len(first.Members) > 0; !taken && !review.Wrote(book, l) { // who was taken into a new book is on no slip
+		if taken := is && len(first.Members) > 0; !taken && !review.Wrote(book, l) { // initial registrations are not on slips
 			list = append(list, l)
 		}
 		return true
@@ -145,7 +145,8 @@ func takenByArea(w localui.Words, book *register.View, month population.Period) 
 	return out, nil
 }
 
-// doublesByArea words who may stand twice in the book, in the area of either.
+// duplicatesByArea describes the possible duplicates, listing each pair under the areas of both
+// persons.
 func doublesByArea(w localui.Words, book *register.View, found []match.Double) map[population.ID][]string {
 	out := make(map[population.ID][]string)
 	for _, d := range match.Open(book, found) {

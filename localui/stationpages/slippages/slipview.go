@@ -16,12 +16,12 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// beside reads the rows of a slip beside the book.
+// slipBook returns the context for resolving a slip's rows against the book.
 func (s *Pages) beside(book *register.View, now slip.Slip) slipentry.Book {
 	return slipentry.Book{V: book, Today: s.Today(), Rows: now.Rows}
 }
 
-// slipView makes the view of a slip's tables.
+// slipView builds the template data of a slip's tables.
 type slipView struct {
 	localui.Words
 	view *register.View
@@ -71,7 +71,7 @@ func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.Judged) sli
 	return out
 }
 
-// label is the head of a column.
+// label returns a column's heading.
 func (sv slipView) label(c slipentry.Column) string {
 	if c.Of != 0 {
 		return sv.Code(string(codelist.Disease), c.Of)
@@ -79,8 +79,8 @@ func (sv slipView) label(c slipentry.Column) string {
 	return sv.Text(c.Label)
 }
 
-// options are the answers of a column, each with the digits that choose it: of a list
-// its code, behind words the next number.
+// options returns a column's choices, each labeled with the number that selects it. Fixed words
+// are numbered from 1, and code list items follow.
 func (sv slipView) options(c slipentry.Column) (out []localui.OptionView) {
 	add := func(n int, value, label string) {
 		out = append(out, localui.OptionView{Value: value, Label: strconv.Itoa(n) + " " + label})
@@ -97,7 +97,7 @@ func (sv slipView) options(c slipentry.Column) (out []localui.OptionView) {
 	return out
 }
 
-// doubts words what stands beside a row.
+// notes returns the findings and notes for a row.
 func (sv slipView) doubts(r slip.Row, j slipentry.Judged) (out []slipDoubt) {
 	add := func(class, text string) { out = append(out, slipDoubt{class, pagekit.Finding{Text: text}}) }
 	if id, err := population.ParseID(strings.Join(r.Values[slipentry.ColReturns], "")); err == nil && sv.book.V.Person(id) != nil {
@@ -135,16 +135,16 @@ func (sv slipView) doubts(r slip.Row, j slipentry.Judged) (out []slipDoubt) {
 	}
 	for _, f := range j.Findings {
 		fv := pagekit.DescribeFinding(sv.Words, sv.view, f, j.ColumnOf(f.Field), home, sv.book.Today)
-		fv.Ways = nil // the slip has a table for it
+		fv.Ways = nil // the slip has its own tables for these
 		out = append(out, slipDoubt{fv.Level(), fv})
 	}
 	return out
 }
 
-// input fills the row in which is typed: one that is shown again, one that is to be
-// corrected, or an empty one in the table where she was.
+// input fills each table's input row: with rejected input, with the row being edited, or empty.
+// It focuses the table that the user last used.
 func (sv slipView) input(b *slipBody, r *http.Request, again *typing) {
-	at, _ := strconv.Atoi(r.FormValue("bang")) // none: the first
+	at, _ := strconv.Atoi(r.FormValue("bang")) // 0 selects the first
 	for i := range b.Tables {
 		t := &b.Tables[i]
 		t.Ref = slipRef(i)
@@ -171,12 +171,12 @@ func (sv slipView) input(b *slipBody, r *http.Request, again *typing) {
 	}
 }
 
-// slipRef names a new row: no two rows of a slip have one name.
+// slipRef returns a reference for a new row that is unique within the slip.
 func slipRef(n int) string {
 	return strconv.FormatInt(time.Now().UnixNano(), 36) + "-" + strconv.Itoa(n)
 }
 
-// home says who lives in a household, each with the number that names her in a row.
+// home returns a household's title and its members, each with the line number that rows use.
 func (sv slipView) home(h *population.Household) (says string, members []string) {
 	if h == nil {
 		return "", nil

@@ -121,8 +121,8 @@ func (s *Pages) areaMovePost(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.areaMoveShow(w, r, v, f, move)
 }
 
-// planAreaMove reads the form, or sets f.Error. A household keeps its number if the target
-// has none like it; otherwise it gets the next free one.
+// planAreaMove parses the form, or sets f.Error. A household keeps its number if that is free
+// in the target area; otherwise it gets the next free one.
 func planAreaMove(w localui.Words, f *changeForm, book *register.View, from *population.Area, day population.Date) *areaMove {
 	all := book.HouseholdsOf(from.ID)
 	homes := chosenHouseholds(w, f, all)

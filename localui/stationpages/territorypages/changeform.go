@@ -81,7 +81,8 @@ func (f *changeForm) command(entries ...population.Entry) registrar.Command {
 	return cmd
 }
 
-// note adds the findings of an answer that was neither recorded nor passed.
+// note adds the findings of a rejected or unconfirmed command to the form, and translates
+// registrar errors.
 func (f *changeForm) note(v *localui.Visit, a registrar.Answer, err error) error {
 	switch {
 	case errors.Is(err, registrar.ErrForbidden):

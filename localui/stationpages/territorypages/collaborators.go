@@ -20,7 +20,7 @@ type collaboratorsBody struct {
 	History  []historyLine
 	Done     bool
 	Error    string
-	Wait     string // why nothing can be changed here yet
+	Wait     string // why the data level does not allow changes
 	CanWrite bool
 	IsHead   bool
 }
@@ -94,7 +94,7 @@ func answerOptions(w localui.Words, on population.Tri) []localui.OptionView {
 	}
 }
 
-// collaboratorAsked returns the collaborator that the path names; for "moi", the zero one.
+// requestedCollaborator returns the collaborator that the path names, or the zero value for "moi".
 func collaboratorAsked(r *http.Request, m *territory.Map) (territory.Collaborator, error) {
 	if r.PathValue("so") == "moi" {
 		return territory.Collaborator{}, nil
@@ -143,8 +143,8 @@ func (s *Pages) collaboratorShow(w http.ResponseWriter, r *http.Request, v *loca
 	return s.Show(w, v, f.status(), "collaborator", b.Title, b)
 }
 
-// AreaOptions lists the areas that collaborator or user n can be given. An area that
-// somebody else has carries her name, because ticking it takes it from her.
+// AreaOptions lists the areas that can be assigned to collaborator or user n. An area held by
+// another collaborator is labeled with her name, because selecting it reassigns it.
 func AreaOptions(w localui.Words, book *register.View, n uint32, ticked []population.ID) []localui.OptionView {
 	m := book.Territory()
 	var out []localui.OptionView
@@ -188,7 +188,7 @@ func (s *Pages) collaboratorPost(w http.ResponseWriter, r *http.Request, v *loca
 		}
 		held, shown, ticked := m.AreasOf(c.Number), f.ids("held"), f.ids("areas")
 		gained, lost := without(ticked, slices.Concat(held, shown)), without(without(shown, ticked), without(shown, held))
-		if len(entries)+len(gained)+len(lost) == 0 && day != s.Today() { // only the date is new: she began earlier
+		if len(entries)+len(gained)+len(lost) == 0 && day != s.Today() { // only the date changed, so backdate the assignment
 			gained = slices.DeleteFunc(held, func(id population.ID) bool {
 				return m.Area(id, day).Collaborator.Number == c.Number && m.Assignments(id)[0].From.After(day) != population.Yes
 			})

@@ -80,7 +80,7 @@ type hamletBody struct {
 	Areas   []localui.OptionView
 }
 
-// hamletAsked returns the current hamlet that the path names.
+// requestedHamlet returns the current hamlet that the path names.
 func hamletAsked(r *http.Request, m *territory.Map) (*territory.Hamlet, error) {
 	list := m.Hamlets(territory.Now)
 	if i := slices.IndexFunc(list, func(h *territory.Hamlet) bool { return HamletKey(h) == r.PathValue("id") }); i >= 0 {

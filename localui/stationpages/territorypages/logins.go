@@ -12,7 +12,8 @@ import (
 	"tramxa/localui"
 )
 
-// PaperOnly returns the collaborator with a number if she has no login, else the zero one.
+// WithoutLogin returns the collaborator with the given number if she has no login, and
+// otherwise the zero value.
 func PaperOnly(m *territory.Map, number string) territory.Collaborator {
 	n, _ := strconv.ParseUint(number, 10, 32)
 	if c := m.Collaborator(uint32(n), territory.Now); c.User == 0 {
@@ -21,8 +22,9 @@ func PaperOnly(m *territory.Map, number string) territory.Collaborator {
 	return territory.Collaborator{}
 }
 
-// LoginEntries returns the entries for a new user. The login goes to the collaborator that
-// the form names, or to one of the same name who works on paper in one of the chosen areas.
+// LoginEntries returns the entries that create a user. The login is linked to the collaborator
+// with the given number, or else to a collaborator without a login who has the same name and
+// one of the chosen areas.
 func (s *Pages) LoginEntries(book *register.View, e population.UserCreated, number string) []population.Entry {
 	m := book.Territory()
 	c := PaperOnly(m, number)
@@ -43,9 +45,9 @@ func (s *Pages) LoginEntries(book *register.View, e population.UserCreated, numb
 	return entries
 }
 
-// UserEntries returns the entries that leave a user with exactly the areas in e. An entry
-// about a user assigns only what differs from her previous one, so if her areas have changed
-// elsewhere since, a first entry brings her list up to date.
+// UserEntries returns the entries that leave a user with exactly the areas in e. A UserChanged
+// entry assigns only the areas that differ from the user's previous entry, so if the areas have
+// since changed on another page, an extra entry first brings the list up to date.
 func (s *Pages) UserEntries(book *register.View, e population.UserChanged) []population.Entry {
 	m, u := book.Territory(), book.User(e.Number)
 	held := m.AreasOf(e.Number)
@@ -62,7 +64,8 @@ func (s *Pages) UserEntries(book *register.View, e population.UserChanged) []pop
 	return entries
 }
 
-// RecordFrom is record for entries that depend on the book.
+// RecordFrom is like Record for entries that build derives from the book. It holds the
+// territory lock from building to recording.
 func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*register.View) []population.Entry) (registrar.Answer, error) {
 	s.territoryMu.Lock()
 	defer s.territoryMu.Unlock()

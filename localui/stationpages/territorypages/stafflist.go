@@ -84,7 +84,7 @@ func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui
 		return err
 	}
 	if f.Values.Has("ghi") && !f.failed() {
-		// The preview has shown what the soft rules would ask: past dates and closed months.
+		// The preview has already shown the soft findings: past dates and closed months.
 		for batch := range slices.Chunk(plan.Entries, registrar.MaxEntries) {
 			cmd := f.command(batch...)
 			cmd.ConfirmAll = "theo danh sách cộng tác viên"
@@ -138,7 +138,7 @@ func (b *staffListBody) plan(w localui.Words, book *register.View, list *staffli
 	areas := m.Areas(territory.Now)
 	first := 2*len(slices.DeleteFunc(slices.Clone(areas), func(a territory.Area) bool { return len(m.Assignments(a.ID)) == 0 })) < len(areas)
 	if opened := book.Opening().Date; !f.Values.Has("date") && first && opened.Exact() && opened.Before(today) == population.Yes {
-		f.Date = opened.Vi() // most areas have had nobody, so the list holds for the first reports too
+		f.Date = opened.Vi() // most areas were never assigned, so backdate the list to cover the first reports
 	}
 	o := stafflist.Options{Today: today, From: f.day(w, today)}
 	if o.From.After(today) == population.Yes {

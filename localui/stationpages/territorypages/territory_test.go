@@ -185,7 +185,7 @@ func TestAreasSplitAndMerge(t *testing.T) {
 	b.Get("/dia-ban").Has("đã đóng")
 }
 
-// reads reports whether a user sees area 1: its households on the pages and on her phone.
+// reads reports whether a user can see the households of area 1, on the pages and on her phone.
 func (w village) reads(login string) bool {
 	w.T.Helper()
 	onPhone := false
@@ -206,7 +206,7 @@ func TestAreaHandedOver(t *testing.T) {
 		w := newVillage(t, level)
 		w.MustRecord(1, population.UserCreated{Login: "hoa", Name: "Siu Hoa", Role: population.RoleCollaborator, Areas: w.areas[:1]})
 		w.MustRecord(1, population.UserCreated{Login: "mai", Name: "Ksor Mai", Role: population.RoleCollaborator})
-		w.wantRows("2027-Q1", "34=1+ 35=1+") // nothing says who has the other areas
+		w.wantRows("2027-Q1", "34=1+ 35=1+") // the other areas have no known collaborator
 		b, area := w.Login("huong"), w.areas[0].String()
 		form := func(user string) {
 			fill(b, "/ghi/dia-ban?diaban="+area, "diaban", area, "number", "1", "unit", "23764", "hamlet", "Thôn 1", "date", "20/03/2027", "collaborator", user).Is(http.StatusOK)
