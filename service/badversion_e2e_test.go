@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// TestNoTwoBadStartsTakeMoreThanThreeMinutes: a version need not be bad in the
-// same way twice.
+// TestAnyTwoBadStartsRollBackInThreeMinutes covers versions that fail differently on their two starts.
 func TestNoTwoBadStartsTakeMoreThanThreeMinutes(t *testing.T) {
 	p := newTrialPC(t)
 	var worst time.Duration
@@ -26,7 +25,7 @@ func TestNoTwoBadStartsTakeMoreThanThreeMinutes(t *testing.T) {
 	}
 }
 
-// badLives are ways to be bad on a grid.
+// badLives returns a grid of failure behaviors.
 func badLives() []life {
 	var all []life
 	for _, ready := range []time.Duration{0, soon, 29*time.Second + soon, 59*time.Second + soon} {

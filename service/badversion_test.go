@@ -17,15 +17,13 @@ import (
 	"tramxa/service/update"
 )
 
-// promised is how long a bad version may keep a station from its page.
+// promised is the longest outage that a bad version may cause.
 const promised = 3 * time.Minute
 
-// TestABadVersionIsLeftInThreeMinutes lets the launcher and the slots of updates,
-// with the limits of the product, meet bad versions. The programs are played and
-// the clock is one that only goes on when all wait for it, so the figures are the
-// product's own, to the second, on every machine: whoever changes a limit sees
-// here what becomes of the promise. Not counted is the time in which a version
-// showed that it was alive, and what the disk takes for the choice of a program.
+// TestBadVersionRollsBackInThreeMinutes runs the launcher and the update store with production
+// limits against simulated bad versions. It uses a fake clock, so the durations are exact and
+// show the effect of changing a limit. They exclude time in which the version reported alive,
+// and disk time.
 func TestABadVersionIsLeftInThreeMinutes(t *testing.T) {
 	p := newTrialPC(t)
 	for _, c := range []struct {
@@ -51,10 +49,10 @@ func TestABadVersionIsLeftInThreeMinutes(t *testing.T) {
 	}
 }
 
-// soon is off the beat of the launcher's ticks: what is said never meets one.
+// soon is offset from the launcher's ticks, so that no message coincides with one.
 const soon = 300 * time.Millisecond
 
-// life is how a bad version behaves.
+// life describes the behavior of a bad version.
 type life struct {
 	ready   time.Duration // when it says that it is; 0: never
 	works   time.Duration // so long after that it is alive
@@ -68,7 +66,7 @@ const (
 	fail  = "fails" // its probes do
 )
 
-// play lives it. say is false when the launcher has ended the program.
+// play simulates the behavior. say returns false once the launcher has killed the program.
 func (l life) play(say func(word) bool, sleep func(time.Duration) bool) {
 	began := time.Now()
 	until := func(at time.Duration) bool { return sleep(at - time.Since(began)) }
@@ -94,7 +92,7 @@ func (l life) play(say func(word) bool, sleep func(time.Duration) bool) {
 	}
 }
 
-// played is a process that lives a life.
+// played is a simulated process.
 type played struct {
 	once  sync.Once
 	ended chan struct{} // by the launcher
@@ -105,7 +103,7 @@ func (p *played) Close() error { p.kill(); return nil } // its standard input
 func (p *played) code() int    { return 2 }
 func (p *played) how() string  { return "ended with exit status 2" }
 
-// beginPlayed starts one. worked is called each time that it was alive.
+// beginPlayed starts a simulated process and calls worked each time it reports alive.
 func beginPlayed(l life, worked func(time.Time)) *child {
 	p := &played{ended: make(chan struct{})}
 	lines, gone := make(chan message), make(chan struct{})
@@ -136,7 +134,7 @@ func beginPlayed(l life, worked func(time.Time)) *child {
 	return &child{process: p, stdin: p, lines: lines, gone: gone}
 }
 
-// trialPC makes PCs in memory with a version that works and a bad one on trial.
+// trialPC creates in-memory PCs with a working version and a bad one on trial.
 type trialPC struct {
 	trust  update.Trust
 	good   []byte
@@ -173,7 +171,7 @@ func newTrialPC(t *testing.T) *trialPC {
 	return p
 }
 
-// store is a PC with the good version installed and the bad one staged.
+// store returns a store with the good version installed and the bad one staged.
 func (p *trialPC) store(t *testing.T) *update.Store {
 	t.Helper()
 	const program = "/usr/lib/tramxa/tramxa"
@@ -191,7 +189,7 @@ func (p *trialPC) store(t *testing.T) *update.Store {
 	return s
 }
 
-// slots is the store as the launcher asks for it.
+// slots adapts the store to the Source interface.
 type slots struct{ *update.Store }
 
 func (s slots) Next(ctx context.Context) (Program, error) {
@@ -201,11 +199,11 @@ func (s slots) Next(ctx context.Context) (Program, error) {
 func (s slots) Confirmed(p Program) error          { return s.Store.Confirmed(update.Program(p)) }
 func (s slots) Failed(p Program, why string) error { return s.Store.Failed(update.Program(p), why) }
 
-// errBack ends a test: the version before is started.
+// errBack ends a test when the previous version is started.
 var errBack = errors.New("the version before is started")
 
-// try returns how long the version before is not started, from the first start of
-// the bad one on, less the time until the last sign of life of each of its starts.
+// try returns the time from the first start of the bad version to the start of the previous
+// one, minus the time each run was alive.
 func (p *trialPC) try(t *testing.T, lives ...life) (took time.Duration) {
 	t.Helper()
 	s := p.store(t)

@@ -12,37 +12,37 @@ import (
 	"time"
 )
 
-// child is a program that runs under the protocol.
+// child is a supervised program.
 type child struct {
 	process
 	stdin io.Closer
-	lines <-chan message // closed when its standard output has ended
+	lines <-chan message // closed at the end of its standard output
 	gone  <-chan struct{}
 }
 
-// process is what runs. Real ones are running; a test of time plays one, so that
-// no disk and no processor has a part in what it measures.
+// process is the child's process. Timing tests use a fake one, so that disk and CPU speed do
+// not affect them.
 type process interface {
-	kill()       // ends it and all it has started
-	code() int   // the exit code, after gone; -1 when a signal ended it
-	how() string // says how it ended, after gone
+	kill()       // kills the process and its descendants
+	code() int   // exit code, valid after gone; -1 if killed by a signal
+	how() string // describes the exit, valid after gone
 }
 
-// running is a process of the system.
+// osProcess is a real operating system process.
 type running struct {
 	cmd  *exec.Cmd
-	tree *holder // with all it has started
+	tree *holder // the process and its descendants
 }
 
-// holder guards a tree, which must not be touched when the process is over: its
-// number or handle may be somebody else's by then.
+// treeGuard prevents use of a process tree after the process has exited, when its ID or handle
+// may have been reused.
 type holder struct {
 	mu   sync.Mutex
 	tree tree
 	over bool
 }
 
-// kill ends all that still runs.
+// kill kills all remaining processes.
 func (h *holder) kill() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -51,7 +51,7 @@ func (h *holder) kill() {
 	}
 }
 
-// end ends what the process has left behind.
+// end kills any leftover descendants and releases the tree.
 func (h *holder) end() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -60,13 +60,13 @@ func (h *holder) end() {
 	h.over = true
 }
 
-// startChild starts p. Its output is read from the first line on; the caller
-// takes the lines until gone is closed, and then calls drop.
+// startChild starts p and reads its output. The caller must receive from lines until gone is
+// closed, and then call drop.
 func startChild(p Program, args []string, stderr io.Writer) (*child, error) {
 	cmd := exec.Command(p.Path, args...)
 	cmd.Env = childEnv(os.Environ(), p)
 	cmd.Stderr = stderr
-	cmd.WaitDelay = 2 * time.Second // what it has started may hold the log open
+	cmd.WaitDelay = 2 * time.Second // descendants may hold the log open
 	cmd.SysProcAttr = treeAttr()
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
@@ -84,7 +84,7 @@ func startChild(p Program, args []string, stderr io.Writer) (*child, error) {
 	}
 	t, err := newTree(cmd.Process)
 	if err != nil {
-		err = errors.Join(fmt.Errorf("its processes cannot be held together: %w", err), cmd.Process.Kill(), out.Close())
+		err = errors.Join(fmt.Errorf("track child processes: %w", err), cmd.Process.Kill(), out.Close())
 		_ = cmd.Wait()
 		return nil, err
 	}
@@ -95,19 +95,18 @@ func startChild(p Program, args []string, stderr io.Writer) (*child, error) {
 		readLines(out, lines)
 	}()
 	go func() {
-		_ = cmd.Wait() // judged by the process state
+		_ = cmd.Wait() // the result is read from ProcessState
 		r.tree.end()
-		// The last lines are read; whoever else holds the pipe open is not waited
-		// for. A regular pipe takes deadlines on every system but Windows, where
-		// the job has just ended all holders.
+		// Read the last lines, but do not wait for other processes that hold the pipe open.
+		// Pipes support deadlines except on Windows, where closing the job has just killed all
+		// such processes.
 		_ = out.SetReadDeadline(time.Now().Add(time.Second))
 		close(gone)
 	}()
 	return &child{process: r, stdin: stdin, lines: lines, gone: gone}, nil
 }
 
-// childEnv is the launcher's environment without what belongs to the launcher
-// alone.
+// childEnv returns the child's environment: env without the launcher's own variables, plus those for p.
 func childEnv(env []string, p Program) []string {
 	var out []string
 	for _, e := range env {
@@ -126,8 +125,7 @@ func childEnv(env []string, p Program) []string {
 	return out
 }
 
-// readLines hands on the lines of the protocol until r ends. A line that is too
-// long is dropped as a whole.
+// readLines sends the protocol messages from r until EOF. It drops lines that are too long.
 func readLines(r io.ReadCloser, to chan<- message) {
 	defer r.Close()
 	br := bufio.NewReaderSize(r, MaxLine)
@@ -151,7 +149,7 @@ func readLines(r io.ReadCloser, to chan<- message) {
 	}
 }
 
-// askToStop ends the program's standard input.
+// askToStop closes the child's standard input.
 func (c *child) askToStop() { _ = c.stdin.Close() }
 
 func (r running) kill() {
@@ -159,7 +157,7 @@ func (r running) kill() {
 	_ = r.cmd.Process.Kill()
 }
 
-// drop lets the reader of the lines end; nobody reads them any more.
+// drop discards the remaining lines, so that the reader goroutine can exit.
 func (c *child) drop() {
 	go func() {
 		for range c.lines {

@@ -15,18 +15,18 @@ import (
 // User is the system user that the services run as on Linux.
 const User = "tramxa"
 
-// ErrBadConfig is wrapped by every error about a Config.
-var ErrBadConfig = errors.New("the service cannot be set up like this")
+// ErrBadConfig is wrapped by every error about an invalid Config.
+var ErrBadConfig = errors.New("invalid service configuration")
 
-// Config says which service is meant. The zero value is the station at the
-// place of this system, run by the running executable.
+// Config identifies a service. The zero value is the station in the default directory, run by
+// the current executable.
 type Config struct {
 	Hub     bool            // the hub node instead of the station
-	Base    installdir.Base // "": place.Default()
+	Base    installdir.Base // "": installdir.Default()
 	Program string          // the launcher, an absolute path; "": the running executable
 }
 
-// Name is what the service manager calls the service.
+// Name returns the name under which the service is registered.
 func (c Config) Name() string {
 	if c.Hub {
 		return installdir.HubService
@@ -34,7 +34,7 @@ func (c Config) Name() string {
 	return installdir.StationService
 }
 
-// title is one line for people.
+// title returns the service's display name.
 func (c Config) title() string {
 	if c.Hub {
 		return "tramxa: máy chủ tỉnh / province hub"
@@ -42,7 +42,7 @@ func (c Config) title() string {
 	return "tramxa: trạm dân số xã / commune station"
 }
 
-// withDefaults fills in what is not given.
+// withDefaults fills in the defaults and validates the result.
 func (c Config) withDefaults() (Config, error) {
 	if c.Base == "" {
 		c.Base = installdir.Default()
@@ -50,7 +50,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Program == "" {
 		exe, err := os.Executable()
 		if err != nil {
-			return c, fmt.Errorf("where this program lies: %w", err)
+			return c, fmt.Errorf("locate own executable: %w", err)
 		}
 		if resolved, err := filepath.EvalSymlinks(exe); err == nil {
 			exe = resolved
@@ -60,8 +60,7 @@ func (c Config) withDefaults() (Config, error) {
 	return c, c.check()
 }
 
-// check refuses what a service manager would misread or could not reach.
-// It judges by the rules of the system it runs on.
+// check rejects paths that a service manager would misinterpret, by the rules of the current system.
 func (c Config) check() error {
 	bad := func(format string, a ...any) error {
 		return fmt.Errorf("%w: "+format, append([]any{ErrBadConfig}, a...)...)
@@ -72,11 +71,11 @@ func (c Config) check() error {
 	for what, path := range map[string]string{"base": string(c.Base), "program": c.Program} {
 		switch {
 		case !filepath.IsAbs(path):
-			return bad("%s %q is not an absolute path; a service starts in a directory of its own", what, path)
+			return bad("%s %q is not an absolute path; a service starts in a different working directory", what, path)
 		case filepath.Clean(path) != path:
-			return bad("%s %q is not a plain path, write %q", what, path, filepath.Clean(path))
+			return bad("%s %q is not a clean path, write %q", what, path, filepath.Clean(path))
 		case strings.ContainsFunc(path, unicode.IsControl) || strings.ContainsAny(path, "\"'$%"):
-			return bad("%s %q has a character that service managers misread", what, path)
+			return bad("%s %q contains a character that service managers misinterpret", what, path)
 		case len(path) > 200:
 			return bad("%s is longer than 200 bytes", what)
 		}
@@ -84,8 +83,8 @@ func (c Config) check() error {
 	return nil
 }
 
-// reachable refuses places that the installed service is shut out of: homes and
-// temporary directories are hidden from it.
+// reachable rejects directories that the service's sandbox hides, such as home and temporary
+// directories.
 func (c Config) reachable() error {
 	if runtime.GOOS == "windows" {
 		return nil
@@ -93,7 +92,7 @@ func (c Config) reachable() error {
 	for _, closed := range []string{"/home", "/root", "/tmp", "/var/tmp", "/run/user", "/dev", "/proc", "/sys"} {
 		for what, path := range map[string]string{"base": string(c.Base), "program": c.Program} {
 			if path == closed || strings.HasPrefix(path, closed+"/") {
-				return fmt.Errorf("%w: the %s lies in %s, which is closed to the service; put it at %s", ErrBadConfig, what, closed, properPlace(what))
+				return fmt.Errorf("%w: the %s is in %s, which the service cannot access; put it at %s", ErrBadConfig, what, closed, properPlace(what))
 			}
 		}
 	}
@@ -107,9 +106,8 @@ func properPlace(what string) string {
 	return installdir.Program()
 }
 
-// launcherArgs are the arguments that the service manager gives to the program.
-// Windows names itself, because a program cannot tell everywhere that the
-// service manager has started it.
+// launcherArgs returns the arguments that the service manager passes to the launcher. Windows
+// adds --service, because a process cannot always detect that the service manager started it.
 func (c Config) launcherArgs(windows bool) []string {
 	args := []string{"service", "run"}
 	if windows {
@@ -121,8 +119,8 @@ func (c Config) launcherArgs(windows bool) []string {
 	return append(args, "--base", string(c.Base))
 }
 
-// ProgramArgs are the arguments that the launcher gives to the program it
-// starts: the station with its key file outside the data, or the hub node.
+// ProgramArgs returns the arguments that the launcher passes to the station or hub. The
+// station's key file is outside its data directory.
 func (c Config) ProgramArgs() []string {
 	if c.Hub {
 		return []string{"hub", "run", "--dir", c.Base.Hub()}

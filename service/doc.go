@@ -1,14 +1,12 @@
-// Package service makes tramxa a service of the machine and keeps it running:
-// it installs the launcher with systemd or the Windows service manager, starts
-// the program that is to run as a child of the launcher, watches it, and starts
-// it again when it ends, hangs or asks for it.
+// Package service runs tramxa as an operating system service. It registers a launcher with
+// systemd or the Windows service manager. The launcher starts the station or hub as a child
+// process, monitors it, and restarts it when it exits, hangs or requests a restart.
 //
-// The launcher (Supervise) and the program (Supervised, Health) speak
-// supervision protocol 1 over two pipes, see protocol.go. Which program is
-// started, an update on trial or the one before it, is the business of the
-// Source, not of this package.
+// The launcher ([Supervise]) and the child ([Supervised], [Reporter.Health]) communicate over
+// two pipes with supervision protocol 1, described in protocol.go. A [Source] decides which
+// version to start.
 //
-// It refuses relative paths, places that a service cannot reach, systems without
-// systemd, Windows below 10, and to write over a unit that a package or an
-// administrator has put there. It removes no data, ever.
+// The package rejects relative paths, directories that the service cannot access, Linux without
+// systemd and Windows older than 10. It never overwrites a unit installed by a package or an
+// administrator, and it never removes data.
 package service

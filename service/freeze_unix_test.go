@@ -4,8 +4,8 @@ package service_test
 
 import "syscall"
 
-// freeze stops this process as a hang does: no line of code runs any more.
+// freeze suspends this process to simulate a hang.
 func freeze() { _ = syscall.Kill(syscall.Getpid(), syscall.SIGSTOP) }
 
-// lives says whether the process is there and is no zombie.
+// lives reports whether the process exists.
 func lives(pid int) bool { return syscall.Kill(pid, 0) == nil }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// freeze stops this process as a hang does.
+// freeze sleeps to simulate a hang.
 func freeze() { time.Sleep(time.Hour) }
 
 func lives(pid int) bool {

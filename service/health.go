@@ -7,28 +7,26 @@ import (
 	"time"
 )
 
-// Probe asks one part of the program whether it really answers.
+// Probe is a health check of one component of the program.
 type Probe struct {
-	Name  string                      // for the log and the launcher; names no person
-	Limit time.Duration               // for one answer; 0: 20 s
-	Ask   func(context.Context) error // nil error: it answers
+	Name  string                      // shown in the log and sent to the launcher; no personal data
+	Limit time.Duration               // timeout of one check; 0: 20 s
+	Ask   func(context.Context) error // returns nil if the component is healthy
 }
 
-// HealthOptions are those of the health loop. The zero value is that of
-// protocol 1.
+// HealthOptions configures [Reporter.Health]. The zero value gives the timing of protocol 1.
 type HealthOptions struct {
-	Every  time.Duration // from round to round; 0: 10 s
-	Rounds int           // good rounds, one after the other, that confirm a trial; 0: 18, three minutes
+	Every  time.Duration // interval between rounds; 0: 10 s
+	Rounds int           // consecutive good rounds that confirm a trial; 0: 18, three minutes
 	Log    *slog.Logger  // nil: discarded
 }
 
-// Health asks all probes again and again until ctx ends, and tells the launcher
-// that the program is alive only when every one has answered within its limit.
-// Call it when the program is ready. On a trial start it confirms the program
-// after enough good rounds without a bad one between them.
+// Health runs all probes periodically until ctx is done. It reports the program as alive to the
+// launcher only if every probe succeeds within its timeout. On a trial start it confirms the
+// version after enough consecutive good rounds. Call it once the program is ready.
 //
-// A probe that ignores its context is not asked a second time while it hangs;
-// it counts as failing. Without a launcher the loop only logs.
+// A probe that ignores its context counts as failing and is not run again until it returns.
+// Without a launcher Health only logs.
 func (r *Reporter) Health(ctx context.Context, probes []Probe, o HealthOptions) {
 	if o.Every <= 0 {
 		o.Every = 10 * time.Second
@@ -61,12 +59,12 @@ type health struct {
 	reporter *Reporter
 	o        HealthOptions
 	probes   []*probe
-	good     int    // rounds, one after the other
+	good     int    // consecutive good rounds
 	open     bool   // a trial not yet confirmed
-	last     string // what failed in the last round
+	last     string // the failure of the last round
 }
 
-// round asks every probe at once and reports.
+// round runs all probes concurrently and reports the result.
 func (h *health) round(ctx context.Context) {
 	answers := make([]string, len(h.probes))
 	done := make(chan struct{})
@@ -80,7 +78,7 @@ func (h *health) round(ctx context.Context) {
 		<-done
 	}
 	if ctx.Err() != nil {
-		return // stopping: what failed because of that is no failure
+		return // failures during shutdown do not count
 	}
 	bad := ""
 	for _, a := range answers {
@@ -100,31 +98,31 @@ func (h *health) round(ctx context.Context) {
 	if h.open && h.good >= h.o.Rounds {
 		h.open = false
 		h.reporter.Confirmed()
-		h.o.Log.Info("proved on trial", "rounds", h.good)
+		h.o.Log.Info("trial passed", "rounds", h.good)
 	}
 }
 
-// note logs a change, not every round.
+// note logs changes in health.
 func (h *health) note(bad string) {
 	switch {
 	case bad == h.last:
 	case bad == "":
-		h.o.Log.Info("all probes answer again")
+		h.o.Log.Info("all probes pass again")
 	default:
-		h.o.Log.Error("a probe fails", "probe", bad)
+		h.o.Log.Error("probe failed", "probe", bad)
 	}
 	h.last = bad
 }
 
-// probe remembers a question that has not been answered yet.
+// probe is a Probe with its outstanding call, if any.
 type probe struct {
 	Probe
 	pending chan error
 	since   time.Time
 }
 
-// ask puts the question and waits within the limit; "" is a good answer. A late
-// answer to an earlier question only clears the way for a new one.
+// run runs the probe within its timeout and returns the failure, or "" on success. The late
+// result of an earlier call is discarded.
 func (p *probe) ask(ctx context.Context) string {
 	limited, cancel := context.WithTimeout(ctx, p.Limit)
 	defer cancel()
@@ -148,7 +146,7 @@ func (p *probe) ask(ctx context.Context) string {
 		return ""
 	case <-limited.Done():
 	}
-	// A probe that heeds its context says about now what it waits for.
+	// A probe that honors its context is about to return a more specific error.
 	select {
 	case err := <-answer:
 		p.pending = nil

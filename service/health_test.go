@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// listening is a reporter and what it says.
+// listening returns a reporter and its captured output.
 func listening(trial bool) (*Reporter, *said) {
 	out := &said{}
 	in, w := io.Pipe()
@@ -84,14 +84,14 @@ func TestOneSilentProbeKeepsTheWatchdogHungry(t *testing.T) {
 	asked := 0
 	hung := Probe{Name: "journal", Limit: 5 * time.Second, Ask: func(context.Context) error {
 		asked++
-		time.Sleep(32 * time.Second) // heeds nothing
+		time.Sleep(32 * time.Second) // ignores its context
 		return nil
 	}}
 	out := healthIn(t, false, []Probe{answering("page"), hung}, 36*time.Second)
 	if out.count(wordAlive) != 0 || out.count(wordFailing) != 4 || !strings.Contains(out.String(), "journal: hangs for") {
 		t.Errorf("said:\n%s", out)
 	}
-	if asked != 2 { // the second only after the first has come back
+	if asked != 2 { // the second call only after the first has returned
 		t.Errorf("asked %d times", asked)
 	}
 }

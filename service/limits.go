@@ -2,21 +2,20 @@ package service
 
 import "time"
 
-// Limits are the deadlines of supervision. Zero fields take the values of the
-// protocol; tests shorten them. Start, Alive and Backoff are part of a promise: a
-// bad version is gone in three minutes (lateAfter of service/update has the sum).
+// Limits holds the launcher's timeouts and backoff. Zero fields use the protocol's defaults;
+// tests shorten them. Start, Alive and Backoff together guarantee that a bad version is rolled
+// back within three minutes (see lateAfter in service/update).
 //
-// They are counted in ticks of the launcher, at most one a second, and not by a
-// clock: while a PC sleeps, or is too busy to run even the launcher, nothing is
-// held against the program.
+// Time is counted in launcher ticks of at most one second rather than by the clock, so time in
+// which the PC is suspended or too busy to run the launcher does not count against the program.
 type Limits struct {
-	Start   time.Duration // without a line of starting, before ready: 60 s
-	Alive   time.Duration // without alive, after ready: 45 s
-	Trial   time.Duration // from ready to confirmed, on trial: 15 min
-	Stop    time.Duration // from the end of standard input to the exit: 25 s
-	Backoff time.Duration // first pause after a failure, doubled each time: 2 s
-	MaxOff  time.Duration // longest pause: 60 s
-	Steady  time.Duration // so long ready, and the pauses begin at the first again: 2 min
+	Start   time.Duration // maximum silence before "ready": 60 s
+	Alive   time.Duration // maximum time without "alive", after "ready": 45 s
+	Trial   time.Duration // from "ready" to "confirmed", on trial: 15 min
+	Stop    time.Duration // from closing standard input to exit: 25 s
+	Backoff time.Duration // first delay after a failure, doubled each time: 2 s
+	MaxOff  time.Duration // longest delay: 60 s
+	Steady  time.Duration // uptime after "ready" that resets the backoff: 2 min
 }
 
 func (l Limits) withDefaults() Limits {
@@ -35,12 +34,12 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// tick is what the deadlines are counted in.
+// tick returns the unit in which timeouts are counted.
 func (l Limits) tick() time.Duration {
 	return max(time.Millisecond, min(time.Second, l.Start/20, l.Alive/20, l.Stop/20, l.Backoff))
 }
 
-// next is the pause after one of this length.
+// next returns the backoff delay that follows pause.
 func (l Limits) next(pause time.Duration) time.Duration {
 	if pause == 0 {
 		return l.Backoff

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// live runs one program until it is gone.
+// runChild starts p and supervises it until it exits.
 func (s *supervisor) live(ctx context.Context, p Program) end {
 	if ctx.Err() != nil {
 		return end{asked: true}
@@ -20,16 +20,16 @@ func (s *supervisor) live(ctx context.Context, p Program) end {
 	return w.run(ctx)
 }
 
-// watch is one program under supervision. Its counters are in ticks.
+// watch supervises one run of a program. Its counters are in ticks.
 type watch struct {
 	*supervisor
 	program   Program
 	child     *child
 	ready     bool
 	confirmed bool
-	silent    int    // since the last line that counts
+	silent    int    // since the last message that resets the timeout
 	age       int    // since ready
-	failing   string // the last text of failing, until alive
+	failing   string // text of the last "failing", cleared by "alive"
 }
 
 func (w *watch) run(ctx context.Context) end {
@@ -48,7 +48,7 @@ func (w *watch) run(ctx context.Context) end {
 			}
 			w.heard(m)
 		case <-w.child.gone:
-			for m := range w.child.lines { // what it said at last
+			for m := range w.child.lines { // its last messages
 				w.heard(m)
 			}
 			return w.judge(ctx)
@@ -62,7 +62,7 @@ func (w *watch) run(ctx context.Context) end {
 	}
 }
 
-// heard takes one line of the program.
+// handle processes one message from the program.
 func (w *watch) heard(m message) {
 	switch m.word {
 	case wordStarting:
@@ -90,18 +90,18 @@ func (w *watch) heard(m message) {
 	case wordFailing:
 		if w.failing != m.text {
 			w.failing = m.text
-			w.Log.Warn("a probe fails", "version", w.program.Label, "probe", m.text)
+			w.Log.Warn("probe failed", "version", w.program.Label, "probe", m.text)
 			w.Notify.say(sdStatus("failing: " + m.text))
 		}
 	case wordConfirmed:
 		w.confirm()
 	case wordRestart:
-		w.Log.Info("restart asked for", "version", w.program.Label, "why", m.text)
+		w.Log.Info("restart requested", "version", w.program.Label, "why", m.text)
 	}
 }
 
-// tellStart gives a starting program time with the service manager, which has a
-// limit for the start until it has heard READY, and the watchdog after that.
+// notifyStarting reports start progress to the service manager and extends its timeouts: the
+// start timeout before READY, the watchdog afterward.
 func (w *watch) tellStart(text string) {
 	status := statusStarting + w.program.Label
 	if text != "" {
@@ -115,15 +115,15 @@ func (w *watch) confirm() {
 		return
 	}
 	if err := w.Source.Confirmed(w.program); err != nil {
-		// It runs and is good; the next start tries it again.
-		w.Log.Error("confirmation not noted", "version", w.program.Label, "err", err)
+		// The program keeps running, and its next start is a trial again.
+		w.Log.Error("cannot record confirmation", "version", w.program.Label, "err", err)
 		return
 	}
 	w.confirmed = true
 	w.Log.Info("confirmed", "version", w.program.Label)
 }
 
-// overdue counts a tick and says which deadline has passed.
+// overdue counts a tick and describes the timeout that has expired, or returns "".
 func (w *watch) overdue() string {
 	w.silent++
 	w.age++
@@ -150,7 +150,7 @@ func (w *watch) steady() bool {
 	return w.ready && time.Duration(w.age)*w.Limits.tick() >= w.Limits.Steady
 }
 
-// judge says how a program that ended by itself came out.
+// exitResult classifies the exit of a program that the launcher did not kill.
 func (w *watch) judge(ctx context.Context) end {
 	e := end{ready: w.ready, steady: w.steady(), asked: ctx.Err() != nil}
 	switch code := w.child.code(); {
@@ -166,7 +166,7 @@ func (w *watch) judge(ctx context.Context) end {
 	return e
 }
 
-// stop asks the program to end, and ends it when it does not.
+// stop asks the program to exit and kills it after the stop timeout.
 func (w *watch) stop() end {
 	w.Notify.say(sdStopping, sdStatus("stopping"))
 	w.child.askToStop()
@@ -177,7 +177,7 @@ func (w *watch) stop() end {
 		select {
 		case <-w.child.gone:
 			return end{asked: true}
-		case _, open := <-lines: // it must be able to write on
+		case _, open := <-lines: // keep draining, so that its writes do not block
 			if !open {
 				lines = nil
 			}

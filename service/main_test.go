@@ -13,8 +13,7 @@ import (
 	"tramxa/service"
 )
 
-// The test binary is also the program that the launcher starts, and the launcher
-// itself: TRAMXA_TEST_ROLE says which.
+// envRole makes the test binary act as a supervised program or as the launcher.
 const envRole = "TRAMXA_TEST_ROLE"
 
 func TestMain(m *testing.M) {
@@ -24,7 +23,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// play is a program under the launcher. Its directory is in the arguments.
+// play acts as a supervised program. Its directory is in the arguments.
 func play(role string) int {
 	if role == "launcher" {
 		return playLauncher()
@@ -92,7 +91,7 @@ func play(role string) int {
 	return 0
 }
 
-// spawnAndLeave starts a process that would hold the output open for long.
+// spawnAndLeave starts a long-running process that holds the output open.
 func spawnAndLeave(dir string) int {
 	cmd := exec.Command(os.Args[0], dir)
 	cmd.Env = append(os.Environ(), envRole+"=mute", service.EnvSupervised+"=1")
@@ -105,7 +104,7 @@ func spawnAndLeave(dir string) int {
 	return 3
 }
 
-// playLauncher is a launcher in a process of its own, to be killed.
+// playLauncher runs a launcher in its own process, for a test to kill.
 func playLauncher() int {
 	dir := os.Args[1]
 	os.Setenv(envRole, "good")
@@ -117,7 +116,7 @@ func playLauncher() int {
 	return 0
 }
 
-// note leaves a file that the test looks for.
+// note creates a file that the test checks for.
 func note(dir, name string) {
 	f, err := os.CreateTemp(dir, name+".*")
 	if err == nil {
@@ -134,8 +133,7 @@ func notes(t *testing.T, dir, name string) int {
 	return len(found)
 }
 
-// source hands out programs in order, the last one for ever, and remembers what
-// it is told.
+// source returns programs in order, repeats the last one, and records the results.
 type source struct {
 	programs  []service.Program
 	nextErr   error

@@ -10,14 +10,13 @@ import (
 	kardianos "github.com/kardianos/service"
 )
 
-// Errors that callers decide on; every one of them comes before anything has
-// been changed.
+// Errors returned by a [Manager]. Each is returned before anything has been changed.
 var (
-	ErrPackaged     = errors.New("the service belongs to an installed package, which alone changes it")
-	ErrForeign      = errors.New("a service of this name was put there by somebody else")
+	ErrPackaged     = errors.New("the service belongs to an installed package, which alone may change it")
+	ErrForeign      = errors.New("a service of this name exists but was not installed by tramxa")
 	ErrNotInstalled = errors.New("the service is not installed")
 	ErrNoRights     = errors.New("this needs the rights of an administrator")
-	ErrNoManager    = errors.New("no service manager that tramxa knows runs here")
+	ErrNoManager    = errors.New("no supported service manager is running")
 	ErrOldWindows   = errors.New("Windows này quá cũ, cần Windows 10 trở lên / this Windows is too old, Windows 10 or later is needed")
 )
 
@@ -27,7 +26,8 @@ type Manager struct {
 	sys    kardianos.Service
 }
 
-// NewManager is for the service of c. It changes nothing; ErrBadConfig.
+// NewManager returns a Manager for the service that c describes. It changes nothing. The error
+// wraps ErrBadConfig if c is invalid.
 func NewManager(c Config) (*Manager, error) {
 	c, err := c.withDefaults()
 	if err != nil {
@@ -45,21 +45,21 @@ func NewManager(c Config) (*Manager, error) {
 	return m, err
 }
 
-// Config is the configuration with its defaults filled in.
+// Config returns the configuration with its defaults filled in.
 func (m *Manager) Config() Config { return m.config }
 
-// Change is what Install has done.
+// Change describes the effect of [Manager.Install].
 type Change string
 
 const (
 	Installed Change = "installed"
-	Updated   Change = "updated"   // an older one of ours was replaced; a running service keeps the old until it is restarted
-	Unchanged Change = "unchanged" // it was there already
+	Updated   Change = "updated"   // an older definition was replaced; takes effect at the next restart
+	Unchanged Change = "unchanged" // already installed
 )
 
-// Install registers the service, so that it starts with the machine; it does not
-// start it. It may be repeated, also by a newer program over an older one.
-// ErrNoRights, ErrPackaged, ErrForeign, ErrNoManager, ErrOldWindows, ErrBadConfig.
+// Install registers the service to start at boot, but does not start it. It is idempotent, and
+// a newer version may run it over an older installation. The error may wrap ErrNoRights,
+// ErrPackaged, ErrForeign, ErrNoManager, ErrOldWindows or ErrBadConfig.
 func (m *Manager) Install(ctx context.Context) (Change, error) {
 	if err := m.config.reachable(); err != nil {
 		return "", err
@@ -67,26 +67,26 @@ func (m *Manager) Install(ctx context.Context) (Change, error) {
 	return m.install(ctx)
 }
 
-// Uninstall stops the service and removes it from the service manager. Data,
-// keys and program stay. ErrNotInstalled, ErrNoRights, ErrPackaged, ErrForeign.
+// Uninstall stops the service and unregisters it. It keeps the data, keys and binary. The error
+// may wrap ErrNotInstalled, ErrNoRights, ErrPackaged or ErrForeign.
 func (m *Manager) Uninstall(ctx context.Context) error { return m.uninstall(ctx) }
 
-// Start starts the service and waits until it is ready or has failed for the
-// first time; after that it is tried again for ever. Progress, when not nil, hears
-// what the service says meanwhile. When ctx ends first the start goes on.
+// Start starts the service and waits until it is ready or has failed once; the launcher then
+// keeps retrying. If progress is not nil, Start calls it with each new status text. Canceling
+// ctx ends the wait but not the start.
 func (m *Manager) Start(ctx context.Context, progress func(string)) error {
 	return m.control(ctx, progress, m.sys.Start)
 }
 
-// Stop stops the service and waits until it is gone.
+// Stop stops the service and waits until it has exited.
 func (m *Manager) Stop(ctx context.Context) error { return m.control(ctx, nil, m.stop) }
 
-// Restart is Stop and Start.
+// Restart stops the service and starts it like [Manager.Start].
 func (m *Manager) Restart(ctx context.Context, progress func(string)) error {
 	return m.control(ctx, progress, m.restart)
 }
 
-// control runs what blocks, and tells how it goes.
+// control runs the blocking operation do and reports status changes to progress.
 func (m *Manager) control(ctx context.Context, progress func(string), do func() error) error {
 	s, err := m.Status(ctx)
 	if err != nil {
@@ -117,7 +117,7 @@ func (m *Manager) control(ctx context.Context, progress func(string), do func() 
 	}
 }
 
-// State is how a service stands.
+// State is the run state of a service, such as running or stopped.
 type State string
 
 const (
@@ -129,7 +129,7 @@ const (
 	StateFailed   State = "failed"
 )
 
-// Status is what the service manager knows.
+// Status describes a service as the service manager reports it.
 type Status struct {
 	Name      string `json:"name"`
 	State     State  `json:"state"`
@@ -137,20 +137,21 @@ type Status struct {
 	Packaged  bool   `json:"packaged,omitempty"` // installed by a package
 	PID       int    `json:"pid,omitempty"`
 	Restarts  int    `json:"restarts,omitempty"` // of the launcher, by the service manager
-	Text      string `json:"text,omitempty"`     // what the launcher says
-	Unit      string `json:"unit,omitempty"`     // file of the unit
+	Text      string `json:"text,omitempty"`     // the launcher's status text
+	Unit      string `json:"unit,omitempty"`     // path of the unit file
 	Program   string `json:"program,omitempty"`
 	Base      string `json:"base"`
 	LastError string `json:"last_error,omitempty"`
 }
 
-// Status asks the service manager. Everybody may ask.
+// Status queries the service manager. It needs no privileges.
 func (m *Manager) Status(ctx context.Context) (Status, error) {
 	s := Status{Name: m.config.Name(), State: StateAbsent, Base: string(m.config.Base)}
 	return s, m.status(ctx, &s)
 }
 
-// lookBehindLauncher tells a program that does not run from a launcher that does.
+// applyLauncherStatus corrects State when the launcher is running but its child is starting or
+// has failed.
 func (s *Status) lookBehindLauncher() {
 	switch {
 	case s.State != StateRunning:
@@ -161,14 +162,19 @@ func (s *Status) lookBehindLauncher() {
 	}
 }
 
-// Print is what Install would install on this system.
+// Print returns, as text, the service definition that Install would write on this system.
 func (m *Manager) Print() (string, error) { return m.print() }
 
-// nothing stands where the library wants a program: we run programs ourselves.
+// noProgram satisfies the service library's interface. The library never runs it, because the
+// launcher starts programs itself.
 type nothing struct{}
 
-func (nothing) Start(kardianos.Service) error { return errors.New("not run by the library") }
-func (nothing) Stop(kardianos.Service) error  { return errors.New("not run by the library") }
+func (nothing) Start(kardianos.Service) error {
+	return errors.New("the service library must not run the program")
+}
+func (nothing) Stop(kardianos.Service) error {
+	return errors.New("the service library must not run the program")
+}
 
-// rights turns a refusal by the system into ErrNoRights.
+// rights wraps a permission error in ErrNoRights.
 func rights(err error) error { return fmt.Errorf("%w: %w", ErrNoRights, err) }

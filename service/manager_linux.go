@@ -17,7 +17,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// ownUnits is where Install writes; packages ship theirs elsewhere.
+// ownUnits is the directory in which Install writes units. Packages use another one.
 const ownUnits = "/etc/systemd/system"
 
 func (m *Manager) unitFile() string { return filepath.Join(ownUnits, m.config.Name()+".service") }
@@ -27,8 +27,8 @@ func (m *Manager) settings() (*kardianos.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The library's own unit waits two minutes after a crash and gives up after
-	// some; ours is given to it as a text without any of its placeholders.
+	// The library's default unit waits two minutes after a crash and eventually gives up, so
+	// pass our own unit as a template without placeholders.
 	return &kardianos.Config{Name: m.config.Name(), Executable: m.config.Program,
 		Option: kardianos.KeyValue{"SystemdScript": unit}}, nil
 }
@@ -79,8 +79,8 @@ func (m *Manager) install(ctx context.Context) (Change, error) {
 	return Updated, err
 }
 
-// installNew lets the library write and enable the unit, makes both last through
-// a power cut, and leaves nothing behind when it fails.
+// installNew writes and enables the unit through the library and syncs both changes. It cleans
+// up on failure.
 func (m *Manager) installNew() error {
 	err := m.sys.Install()
 	if err == nil {
@@ -103,7 +103,7 @@ func syncPath(name string) error {
 
 func ours(unit []byte) bool { return strings.HasPrefix(string(unit), unitMark+"\n") }
 
-// makeUser makes the system user when there is none yet.
+// makeUser creates the system user if it does not exist.
 func makeUser(ctx context.Context) error {
 	if _, err := user.Lookup(User); err == nil {
 		return nil
@@ -115,7 +115,7 @@ func makeUser(ctx context.Context) error {
 		"--home-dir", "/var/lib/tramxa", "--shell", "/usr/sbin/nologin", "--comment", "tramxa station", User))
 }
 
-// makeDirectories makes base and keys where systemd does not (see Config.state).
+// makeDirectories creates the base and key directories unless systemd does so (see Config.state).
 func (m *Manager) makeDirectories() error {
 	if strings.HasPrefix(m.config.state(), "StateDirectory=") {
 		return nil
@@ -159,17 +159,17 @@ func (m *Manager) uninstall(ctx context.Context) error {
 		return fmt.Errorf("%w (%s)", ErrForeign, m.unitFile())
 	}
 	if err := m.Stop(ctx); err != nil {
-		return fmt.Errorf("it does not stop, and stays installed: %w", err)
+		return fmt.Errorf("cannot stop the service, so it stays installed: %w", err)
 	}
 	err = m.sys.Uninstall()
-	_ = systemctl(ctx, "reset-failed", m.config.Name()+".service") // says that there is nothing to reset
+	_ = systemctl(ctx, "reset-failed", m.config.Name()+".service") // fails if there is nothing to reset
 	return err
 }
 
 func (m *Manager) stop() error    { return m.sys.Stop() }
 func (m *Manager) restart() error { return m.sys.Restart() }
 
-// explain says who may do what failed.
+// explain wraps err in ErrNoRights if the caller is not root.
 func (m *Manager) explain(err error) error {
 	if err != nil && os.Geteuid() != 0 {
 		return rights(err)
@@ -177,11 +177,11 @@ func (m *Manager) explain(err error) error {
 	return err
 }
 
-// status reads the properties of the unit. The library would call a failed, an
-// ending and a missing service the same.
+// status reads the unit's properties, because the library does not distinguish failed, stopping
+// and missing services.
 func (m *Manager) status(ctx context.Context, s *Status) error {
 	if _, err := os.Stat("/run/systemd/system"); err != nil {
-		return fmt.Errorf("%w: systemd is not the first process", ErrNoManager)
+		return fmt.Errorf("%w: systemd is not the init process", ErrNoManager)
 	}
 	out, err := exec.CommandContext(ctx, "systemctl", "show", "--property="+
 		"LoadState,ActiveState,UnitFileState,FragmentPath,MainPID,NRestarts,StatusText,Result", m.config.Name()+".service").Output()
@@ -232,7 +232,7 @@ func unitState(active string) State {
 	return StateStopped
 }
 
-// unitProgram is the first word of ExecStart, for show only.
+// unitProgram returns the executable in the unit's ExecStart, for display only.
 func unitProgram(unit string) string {
 	for line := range strings.Lines(unit) {
 		if words, ok := strings.CutPrefix(strings.TrimSpace(line), "ExecStart="); ok {
@@ -247,7 +247,7 @@ func systemctl(ctx context.Context, args ...string) error {
 	return command(exec.CommandContext(ctx, "systemctl", args...))
 }
 
-// command runs cmd and says what it said when it fails.
+// command runs cmd and includes its output in the error.
 func command(cmd *exec.Cmd) error {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w: %s", filepath.Base(cmd.Path), err, oneLine(cut(string(out), 500)))

@@ -24,9 +24,8 @@ func (m *Manager) settings() (*kardianos.Config, error) {
 
 func (m *Manager) print() (string, error) { return Windows(m.config).String(), nil }
 
-// checkWindows refuses what is older than Windows 10. On Windows 7 no program of
-// this Go release starts at all: there the installer says it; this is for 8 and
-// 8.1.
+// checkWindows rejects Windows 8 and 8.1. Windows 7 cannot run this binary at all, so the
+// installer reports that case.
 func checkWindows() error {
 	if v := windows.RtlGetVersion(); v.MajorVersion < 10 {
 		return fmt.Errorf("%w (%d.%d)", ErrOldWindows, v.MajorVersion, v.MinorVersion)
@@ -69,7 +68,7 @@ func (m *Manager) installNew(c *mgr.Mgr) error {
 	return furnish(s, Windows(m.config))
 }
 
-// update gives an existing service today's settings.
+// update applies the current settings to an existing service.
 func (m *Manager) update(s *mgr.Service) (Change, error) {
 	w := Windows(m.config)
 	old, err := readRegistered(s)
@@ -85,26 +84,26 @@ func (m *Manager) update(s *mgr.Service) (Change, error) {
 	return Unchanged, furnish(s, w)
 }
 
-// furnish sets what the library does not.
+// setRecovery sets the recovery actions and shutdown timeout, which the library does not support.
 func furnish(s *mgr.Service, w WindowsSettings) error {
-	actions := []mgr.RecoveryAction{{Type: mgr.ServiceRestart, Delay: w.RestartAfter}} // the last one holds for all that follow
+	actions := []mgr.RecoveryAction{{Type: mgr.ServiceRestart, Delay: w.RestartAfter}} // the last action repeats
 	if err := s.SetRecoveryActions(actions, uint32(w.ResetAfter/time.Second)); err != nil {
 		return fmt.Errorf("recovery actions: %w", err)
 	}
-	// Two comforts that some systems do not know; without them the service runs as
-	// well, so they are tried and a refusal is only said.
+	// Some systems do not support the next two settings. The service works without them, so
+	// failures are only printed.
 	if err := s.SetRecoveryActionsOnNonCrashFailures(true); err != nil {
-		fmt.Fprintln(os.Stderr, "tramxa: recovery on error exits is not set:", err)
+		fmt.Fprintln(os.Stderr, "tramxa: cannot enable recovery on error exits:", err)
 	}
 	limit := uint32(w.PreShutdown / time.Millisecond) // SERVICE_PRESHUTDOWN_INFO
 	if err := windows.ChangeServiceConfig2(s.Handle, windows.SERVICE_CONFIG_PRESHUTDOWN_INFO, (*byte)(unsafe.Pointer(&limit))); err != nil {
-		fmt.Fprintln(os.Stderr, "tramxa: time for the shutdown is not set:", err)
+		fmt.Fprintln(os.Stderr, "tramxa: cannot set the shutdown timeout:", err)
 	}
 	return nil
 }
 
-// makeDirectories makes base and keys and closes them to all but administrators
-// and the service; what lies in them already inherits that.
+// makeDirectories creates the base and key directories and restricts them to administrators and
+// the service. Existing files inherit the restriction.
 func (m *Manager) makeDirectories() error {
 	w := Windows(m.config)
 	sd, err := windows.SecurityDescriptorFromString(w.Access)
@@ -121,7 +120,7 @@ func (m *Manager) makeDirectories() error {
 		}
 		if err := windows.SetNamedSecurityInfo(dir, windows.SE_FILE_OBJECT,
 			windows.DACL_SECURITY_INFORMATION|windows.PROTECTED_DACL_SECURITY_INFORMATION, nil, nil, dacl, nil); err != nil {
-			return fmt.Errorf("close %s to other users: %w", dir, m.explain(err))
+			return fmt.Errorf("restrict access to %s: %w", dir, m.explain(err))
 		}
 	}
 	return nil
@@ -136,12 +135,12 @@ func (m *Manager) uninstall(ctx context.Context) error {
 		return ErrNotInstalled
 	}
 	if err := m.Stop(ctx); err != nil {
-		return fmt.Errorf("it does not stop, and stays installed: %w", err)
+		return fmt.Errorf("cannot stop the service, so it stays installed: %w", err)
 	}
 	return m.explain(m.sys.Uninstall())
 }
 
-// open opens the service with the rights that are needed and no more.
+// open opens the service with only the given access rights.
 func (m *Manager) open(access uint32) (*mgr.Service, func(), error) {
 	h, err := windows.OpenSCManager(nil, nil, windows.SC_MANAGER_CONNECT)
 	if err != nil {
@@ -161,11 +160,10 @@ func (m *Manager) open(access uint32) (*mgr.Service, func(), error) {
 	return s, func() { s.Close(); windows.CloseServiceHandle(h) }, nil
 }
 
-// stopLimit is how long a stop may take: the launcher's 25 s, and some.
+// stopLimit is the timeout for stopping the service: the launcher's 25 s plus a margin.
 const stopLimit = 40 * time.Second
 
-// stop asks the service to stop and waits. The library's own way waits for ever
-// when the service does not.
+// stop stops the service and waits up to stopLimit. The library would wait forever.
 func (m *Manager) stop() error {
 	s, done, err := m.open(windows.SERVICE_QUERY_STATUS | windows.SERVICE_STOP)
 	if err != nil {
@@ -192,13 +190,14 @@ func (m *Manager) restart() error {
 	return m.sys.Start()
 }
 
-// explain says who may do what failed, and what keeps a removed service.
+// explain adds advice to errors about permissions and pending deletion. It ignores the error
+// for a service that is already running.
 func (m *Manager) explain(err error) error {
 	switch {
 	case errors.Is(err, windows.ERROR_ACCESS_DENIED):
 		return rights(err)
 	case errors.Is(err, windows.ERROR_SERVICE_MARKED_FOR_DELETE):
-		return fmt.Errorf("the old service is not gone yet, close the window of services or restart the PC: %w", err)
+		return fmt.Errorf("the old service is still being deleted; close the Services window or restart the PC: %w", err)
 	case errors.Is(err, windows.ERROR_SERVICE_ALREADY_RUNNING):
 		return nil
 	}

@@ -8,21 +8,19 @@ import (
 	"time"
 )
 
-// Notify tells the service manager how it goes; nil tells nobody. The text is
-// what sd_notify(3) of systemd documents: lines of NAME=value.
+// Notify sends a state update to the service manager, as NAME=value lines in the format of
+// sd_notify(3). A nil Notify sends nothing.
 type Notify func(state string)
 
-// SystemdNotify sends to the socket that systemd names in NOTIFY_SOCKET, and is
-// nil where there is none. Failures are not reported: a manager that does not
-// listen must not stop the station.
+// SystemdNotify returns a Notify that sends to NOTIFY_SOCKET, or nil if that is not set. Send
+// errors are ignored, so that an unresponsive manager cannot stop the station.
 func SystemdNotify() Notify {
 	name := os.Getenv("NOTIFY_SOCKET")
 	if name == "" || (name[0] != '/' && name[0] != '@') {
 		return nil
 	}
 	return func(state string) {
-		// Connected anew each time: the socket outlives any connection, and a
-		// manager that was executed anew (an update of systemd) listens again.
+		// Reconnect each time, because systemd reopens the socket when it re-executes after an upgrade.
 		c, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: name, Net: "unixgram"})
 		if err != nil {
 			return
@@ -33,7 +31,7 @@ func SystemdNotify() Notify {
 	}
 }
 
-// say sends the lines, when there is somebody to tell.
+// send sends the lines unless n is nil.
 func (n Notify) say(lines ...string) {
 	if n != nil {
 		n(strings.Join(lines, "\n"))

@@ -7,6 +7,6 @@ import (
 	"syscall"
 )
 
-// brokenPipe would end a program that writes to a launcher that has died, before
-// it could stop cleanly.
+// brokenPipe lists the signals to ignore, so that writing to a dead launcher does not kill the
+// program before it stops cleanly.
 var brokenPipe = []os.Signal{syscall.SIGPIPE}

@@ -5,6 +5,5 @@ import (
 	"syscall"
 )
 
-// brokenPipe is no signal that Windows sends; the list must not be empty, since
-// that would mean all signals.
+// brokenPipe holds a signal that Windows never sends. An empty list would mean all signals.
 var brokenPipe = []os.Signal{syscall.SIGPIPE}

@@ -7,57 +7,55 @@ import (
 	"unicode/utf8"
 )
 
-// Supervision protocol 1, between the launcher and the program it starts. It is
-// frozen: an old launcher must run every later program, and a new one every
-// earlier.
+// Supervision protocol 1 connects the launcher and the program that it starts. It is frozen:
+// every launcher must be able to run every earlier and later version.
 //
-// The program's environment has TRAMXA_SUPERVISED=1, on a trial start also
-// TRAMXA_TRIAL=1. Its standard input is a pipe that the launcher holds: its end
-// means stop cleanly and exit 0, also when the launcher has died. Its standard
-// output carries lines
+// The program's environment has TRAMXA_SUPERVISED=1, and on a trial start also TRAMXA_TRIAL=1.
+// Its standard input is a pipe from the launcher. EOF, which also occurs if the launcher dies,
+// tells it to stop cleanly and exit 0. On standard output it writes lines
 //
 //	tramxa/1 WORD [text]
 //
-// of at most MaxLine bytes; other lines and unknown words are ignored. Standard
-// error is the log. Exit codes: 0 stopped as asked, ExitAgain start me again,
-// all others are failures.
+// of at most MaxLine bytes. Other lines and unknown words are ignored. Standard error is the
+// log. Exit code 0 means stopped on request, ExitAgain requests a restart, and any other code
+// is a failure.
 const (
 	EnvSupervised = "TRAMXA_SUPERVISED"
 	EnvTrial      = "TRAMXA_TRIAL"
 
-	// MaxLine bounds a line in bytes, with its line end.
+	// MaxLine is the maximum length of a protocol line in bytes, including the newline.
 	MaxLine = 1024
-	// ExitAgain is the exit code of a program that wants to be started again.
+	// ExitAgain is the exit code with which a program requests a restart.
 	ExitAgain = 75
 )
 
-// word is what a line says.
+// word is the type of a protocol message.
 type word string
 
 const (
-	wordStarting  word = "starting"  // text: how far; at least each 20 s while a long start makes progress
+	wordStarting  word = "starting"  // text: progress; at least every 20 s while a long start advances
 	wordReady     word = "ready"     // serving
-	wordAlive     word = "alive"     // each 10 s after ready, only while every probe answers
-	wordFailing   word = "failing"   // text: which probe, and how
+	wordAlive     word = "alive"     // every 10 s after ready, only while all probes pass
+	wordFailing   word = "failing"   // text: the probe and its error
 	wordConfirmed word = "confirmed" // trial only: three minutes of good probes
 	wordRestart   word = "restart"   // text: why; the program will exit with ExitAgain
-	wordStopping  word = "stopping"  // stopping, as asked
+	wordStopping  word = "stopping"  // stopping on request
 )
 
 var words = map[word]bool{wordStarting: true, wordReady: true, wordAlive: true, wordFailing: true, wordConfirmed: true, wordRestart: true, wordStopping: true}
 
 const linePrefix = "tramxa/1 "
 
-// errNotALine is for lines that are not of the protocol; they are ignored.
+// errNotALine marks a line that is not a protocol message. Such lines are ignored.
 var errNotALine = errors.New("not a line of supervision protocol 1")
 
-// message is one line.
+// message is one protocol line.
 type message struct {
 	word word
 	text string
 }
 
-// parseLine reads one line without its line end.
+// parseLine parses a line without its newline.
 func parseLine(line string) (message, error) {
 	rest, ok := strings.CutPrefix(strings.TrimSuffix(line, "\r"), linePrefix)
 	if !ok || len(line) >= MaxLine {
@@ -70,7 +68,7 @@ func parseLine(line string) (message, error) {
 	return message{word: word(w), text: oneLine(text)}, nil
 }
 
-// String is the line without its line end, cut to what a line may hold.
+// String returns the line without its newline, truncated to fit MaxLine.
 func (m message) String() string {
 	s := linePrefix + string(m.word)
 	if text := oneLine(m.text); text != "" {
@@ -79,7 +77,7 @@ func (m message) String() string {
 	return cut(s, MaxLine-1)
 }
 
-// oneLine makes a text fit for one line of a log or of the protocol.
+// oneLine replaces control characters and invalid UTF-8, so that s fits on one log or protocol line.
 func oneLine(s string) string {
 	s = strings.ToValidUTF8(s, "?")
 	s = strings.Map(func(r rune) rune {
@@ -91,7 +89,7 @@ func oneLine(s string) string {
 	return strings.TrimSpace(s)
 }
 
-// cut shortens valid UTF-8 to fewer than limit+1 bytes, at a rune.
+// cut truncates valid UTF-8 to at most limit bytes at a rune boundary.
 func cut(s string, limit int) string {
 	if len(s) <= limit {
 		return s

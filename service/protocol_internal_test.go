@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// TestProtocol1IsFrozen reads what programs of version 1 have ever said.
+// TestProtocol1IsFrozen parses a recording of all version 1 messages.
 func TestProtocol1IsFrozen(t *testing.T) {
 	golden, err := os.ReadFile("testdata/protocol1.txt")
 	if err != nil {

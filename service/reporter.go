@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 )
 
-// Reporter is the program's end of the protocol. A nil Reporter says nothing and
-// is never stopped, so that a program in the foreground needs no second way. Its
-// methods may be called from any goroutine.
+// Reporter sends a supervised program's status to the launcher. A nil Reporter sends nothing
+// and is never stopped, so a program in the foreground can use the same code. It is safe for
+// concurrent use.
 type Reporter struct {
 	trial   atomic.Bool
 	stopped chan struct{}
@@ -19,17 +19,17 @@ type Reporter struct {
 	out io.Writer
 }
 
-// Supervised is the launcher's ear, or nil when no launcher has started this
-// process. The first call takes the standard input and output for the protocol:
-// from then on nothing else may write to the standard output.
+// Supervised returns the process's Reporter, or nil if no launcher started the process. The
+// first call takes over standard input and output for the protocol; nothing else may write to
+// standard output afterward.
 var Supervised = sync.OnceValue(func() *Reporter {
 	if os.Getenv(EnvSupervised) != "1" {
 		return nil
 	}
 	trial := os.Getenv(EnvTrial) == "1"
-	os.Unsetenv(EnvSupervised) // a process that this one starts has no launcher
+	os.Unsetenv(EnvSupervised) // child processes are not supervised
 	os.Unsetenv(EnvTrial)
-	signal.Ignore(brokenPipe...) // a dead launcher is noticed at the standard input
+	signal.Ignore(brokenPipe...) // EOF on standard input signals a dead launcher
 	return newReporter(os.Stdin, os.Stdout, trial)
 })
 
@@ -43,12 +43,11 @@ func newReporter(in io.Reader, out io.Writer, trial bool) *Reporter {
 	return r
 }
 
-// Trial says whether this start is one on trial and not confirmed yet: Health
-// then confirms it.
+// Trial reports whether this version is on trial and not yet confirmed.
 func (r *Reporter) Trial() bool { return r != nil && r.trial.Load() }
 
-// Stopped is closed when the launcher wants the program to stop, or has died.
-// Nil, which blocks for ever, for a nil Reporter.
+// Stopped returns a channel that is closed when the launcher requests a stop or dies. For a nil
+// Reporter it returns a nil channel.
 func (r *Reporter) Stopped() <-chan struct{} {
 	if r == nil {
 		return nil
@@ -56,20 +55,19 @@ func (r *Reporter) Stopped() <-chan struct{} {
 	return r.stopped
 }
 
-// Starting says how far a long start has come, at least each 20 s while it
-// makes progress.
+// Starting reports the progress of a long start. Call it at least every 20 s while the start advances.
 func (r *Reporter) Starting(text string) { r.say(wordStarting, text) }
 
-// Ready says that the program serves.
+// Ready reports that the program is serving requests.
 func (r *Reporter) Ready() { r.say(wordReady, "") }
 
-// Alive says that every probe has just answered. Health says it.
+// Alive reports that all probes have just passed. [Reporter.Health] calls it.
 func (r *Reporter) Alive() { r.say(wordAlive, "") }
 
-// Failing says which probe does not answer. Health says it.
+// Failing reports a failed probe. [Reporter.Health] calls it.
 func (r *Reporter) Failing(text string) { r.say(wordFailing, text) }
 
-// Confirmed says that the program on trial has proved itself. Health says it.
+// Confirmed reports that the program has passed its trial. [Reporter.Health] calls it.
 func (r *Reporter) Confirmed() {
 	if r != nil {
 		r.trial.Store(false)
@@ -77,10 +75,10 @@ func (r *Reporter) Confirmed() {
 	r.say(wordConfirmed, "")
 }
 
-// Restart says why the program is about to exit with ExitAgain.
+// Restart reports why the program is about to exit with ExitAgain.
 func (r *Reporter) Restart(text string) { r.say(wordRestart, text) }
 
-// Stopping says that the program stops, as asked.
+// Stopping reports that the program is stopping on request.
 func (r *Reporter) Stopping() { r.say(wordStopping, "") }
 
 func (r *Reporter) say(w word, text string) {

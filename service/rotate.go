@@ -9,13 +9,12 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// RotatedLog is a log file of bounded size, for systems without a journal of
-// their own. Its zero value is not valid; Path is required.
+// RotatedLog is a log file with size-based rotation, for systems without journald. Path is required.
 //
-// Write never fails: a full disk stops the log, never the station.
+// Write never fails, so a full disk stops the log but not the station.
 type RotatedLog struct {
 	Path string // the newest file; older ones are Path.1, Path.2, …
-	Max  int64  // bytes of one file; 0: 1 MiB
+	Max  int64  // maximum bytes per file; 0: 1 MiB
 	Keep int    // older files kept; 0: 4
 
 	mu   sync.Mutex
@@ -23,8 +22,7 @@ type RotatedLog struct {
 	size int64
 }
 
-// Write appends b, after turning the files when it would not fit. Safe for
-// concurrent use.
+// Write appends b, rotating the files first if b would not fit. It is safe for concurrent use.
 func (l *RotatedLog) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -36,7 +34,7 @@ func (l *RotatedLog) Write(b []byte) (int, error) {
 	}
 	n, err := l.file.Write(b)
 	l.size += int64(n)
-	if err != nil { // tried again at the next line
+	if err != nil { // the next Write reopens the file
 		l.file.Close()
 		l.file = nil
 	}
@@ -79,8 +77,8 @@ func (l *RotatedLog) open() error {
 	return nil
 }
 
-// turn moves every file one number up; the oldest is overwritten. A file that
-// cannot be moved is emptied instead: bounded comes before complete.
+// rotate renames each file to the next number, overwriting the oldest. If the current file
+// cannot be renamed it is truncated, because the size limit matters more than a complete log.
 func (l *RotatedLog) turn() {
 	l.file.Close()
 	l.file = nil

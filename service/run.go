@@ -8,19 +8,17 @@ import (
 	"strings"
 )
 
-// RunOptions are those of the launcher.
+// RunOptions configures [Run].
 type RunOptions struct {
-	Config  Config // Program is not used: the Source names what runs
+	Config  Config // Program is unused; Source selects the binary
 	Source  Source // required
 	Managed bool   // started by the service manager of Windows (--service)
-	Limits  Limits // zero: those of protocol 1
+	Limits  Limits // zero: the defaults of protocol 1
 }
 
-// Run is what the service manager, or a person in the foreground, starts: the
-// launcher, until ctx ends or the service manager wants it to stop. On Linux it
-// talks to systemd when systemd has started it. On Windows, when Managed, it
-// answers the service manager at once and works after that, and its log goes to
-// files below the base.
+// Run runs the launcher until ctx is done or the service manager stops it. On Linux it notifies
+// systemd if systemd started it. On Windows, if o.Managed is set, it reports to the service
+// manager as running immediately and logs to files in the base directory.
 func Run(ctx context.Context, o RunOptions) error {
 	c, err := o.Config.withDefaults()
 	if err != nil {
@@ -41,16 +39,16 @@ func Run(ctx context.Context, o RunOptions) error {
 	return work(ctx)
 }
 
-// LogFile is the newest file of the log where the system keeps none for
-// services; older ones end in .1, .2, …
+// LogFile returns the path of the current log file on systems without journald. Older files end
+// in .1, .2 and so on.
 func LogFile(c Config) string { return filepath.Join(c.Base.Logs(), c.Name()+".log") }
 
-// The service manager of Windows keeps no text of a service: what the launcher
-// says last stands in a file beside its log, for administrators.
+// statusFileName returns the file that holds the launcher's status text on Windows, whose
+// service manager does not store one.
 func statusFileName(c Config) string { return filepath.Join(c.Base.Logs(), c.Name()+".status") }
 
-// statusFile is the Notify that writes it. It is for show: failures are nobody's
-// business.
+// statusFile returns a Notify that writes the status file. The file is informational, so errors
+// are ignored.
 func statusFile(c Config) Notify {
 	last := ""
 	return func(state string) {
@@ -63,7 +61,7 @@ func statusFile(c Config) Notify {
 	}
 }
 
-// readStatusFile reads it back; "" when there is none, or no right to read it.
+// readStatusFile returns the status text, or "" if the file cannot be read.
 func readStatusFile(c Config) string {
 	b, err := os.ReadFile(statusFileName(c))
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// runManaged is for the service manager of Windows alone.
+// runManaged always fails, because --service is only for Windows.
 func runManaged(context.Context, string, func(context.Context) error) error {
 	return hint.New("--service is for the service manager of Windows", "leave it out here")
 }

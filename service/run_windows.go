@@ -9,10 +9,9 @@ import (
 	"golang.org/x/sys/windows/svc/eventlog"
 )
 
-// runManaged answers the service manager ourselves. The library asks Windows
-// whether this is a service and is told no on some systems, and it works before
-// it says that it runs; we are told by an argument, and say so at once: the
-// manager waits 30 s for a start, a refold on a hard disk takes longer.
+// runManaged runs work as a Windows service. It bypasses the library, which fails to detect
+// service mode on some systems and reports "running" only after starting. The manager waits
+// only 30 s for that, and rebuilding the view on a hard disk takes longer.
 func runManaged(ctx context.Context, name string, work func(context.Context) error) error {
 	return svc.Run(name, &managed{ctx: ctx, name: name, work: work})
 }
@@ -23,8 +22,8 @@ type managed struct {
 	work func(context.Context) error
 }
 
-// Execute is called by svc.Run. Windows is told of a shutdown before other
-// services are (preshutdown), with the 30 s that Install has asked for.
+// Execute implements svc.Handler. It accepts preshutdown, so it is notified before other
+// services and gets the 30 s that Install configured.
 func (m *managed) Execute(_ []string, requests <-chan svc.ChangeRequest, status chan<- svc.Status) (bool, uint32) {
 	status <- svc.Status{State: svc.StartPending}
 	ctx, cancel := context.WithCancel(m.ctx)
@@ -36,7 +35,7 @@ func (m *managed) Execute(_ []string, requests <-chan svc.ChangeRequest, status 
 	m.event(func(l *eventlog.Log) error { return l.Info(1, m.name+" started") })
 	for {
 		select {
-		case err := <-done: // the launcher never ends by itself but for a fault: an error exit, which the manager answers with a restart
+		case err := <-done: // the launcher returns only on a fault; an error exit makes the manager restart it
 			m.event(func(l *eventlog.Log) error { return l.Error(3, fmt.Sprintf("%s ended: %v", m.name, err)) })
 			return true, 1
 		case r := <-requests:
@@ -53,8 +52,7 @@ func (m *managed) Execute(_ []string, requests <-chan svc.ChangeRequest, status 
 	}
 }
 
-// waitStopping shows progress until the work has ended; the launcher takes 25 s
-// at most.
+// waitStopping reports progress until the launcher returns, which takes at most 25 s.
 func waitStopping(done <-chan error, requests <-chan svc.ChangeRequest, status chan<- svc.Status) {
 	stopping := svc.Status{State: svc.StopPending, WaitHint: 10_000}
 	tick := time.NewTicker(2 * time.Second)
@@ -71,8 +69,7 @@ func waitStopping(done <-chan error, requests <-chan svc.ChangeRequest, status c
 	}
 }
 
-// event writes to the event log, which gets start, stop and faults of the
-// launcher and nothing else.
+// event writes to the Windows event log, which receives only the launcher's starts, stops and faults.
 func (m *managed) event(write func(*eventlog.Log) error) {
 	l, err := eventlog.Open(m.name)
 	if err != nil {

@@ -2,13 +2,13 @@ package service
 
 import "strings"
 
-// SmartTimer is the unit that has the health of the disks asked once a day, by
-// root, because the service itself may not reach a disk.
+// SmartTimer is the systemd timer that reads the disk's SMART data once a day as root, because
+// the service has no access to devices.
 const SmartTimer = "tramxa-smart.timer"
 
-// SmartUnits are the timer and its job, by file name, for packages and images;
-// the unit of the service pulls the timer in. Program and Base must be given;
-// ErrBadConfig.
+// SmartUnits returns the SMART timer and its service by file name, for packages and images. The
+// tramxa unit pulls in the timer. The error wraps ErrBadConfig unless c has a valid Program and
+// Base.
 func SmartUnits(c Config) (map[string]string, error) {
 	if err := c.check(); err != nil {
 		return nil, err
@@ -30,8 +30,8 @@ OnUnitActiveSec=1d
 AccuracySec=10min
 `
 
-// The directory stays after the job: the service reads the answer there and
-// cannot write it.
+// smartJob preserves its runtime directory, so that the service can read the result there but
+// not write it.
 const smartJob = `@MARK@
 [Unit]
 Description=tramxa - suc khoe o dia (health of the disks)

@@ -10,51 +10,48 @@ import (
 	"time"
 )
 
-// Program is what the launcher starts.
+// Program describes the binary that the launcher starts.
 type Program struct {
 	Path  string   // absolute
-	Env   []string // beside the launcher's own, the later wins
-	Trial bool     // not yet confirmed: a failure may lead back
+	Env   []string // added to the launcher's environment, overriding it
+	Trial bool     // not yet confirmed; a failure may cause a rollback
 	Label string   // version, for logs and the service manager
 }
 
-// Source says what to start. All calls come from one goroutine.
+// Source selects the program that the launcher starts and records the result. All calls come
+// from one goroutine.
 type Source interface {
-	// Next is called before each start. When it counts a try, that is durable
+	// Next returns the program to start. If it counts a trial start, the count is durable
 	// before it returns.
 	Next(ctx context.Context) (Program, error)
-	// Confirmed: the program on trial has proved itself.
+	// Confirmed records that the program has passed its trial.
 	Confirmed(Program) error
-	// Failed tells the reason in one line. Of an unconfirmed program only it may
-	// lead back.
+	// Failed records a failure with a one-line reason. Only the failure of a program on trial
+	// may cause a rollback.
 	Failed(Program, string) error
 }
 
-// SuperviseOptions are the launcher's. Source and Args are required.
+// SuperviseOptions configures [Supervise]. Source and Args are required.
 type SuperviseOptions struct {
 	Source Source
-	Args   []string     // of the program
+	Args   []string     // arguments of the program
 	Log    *slog.Logger // nil: discarded
-	Stderr io.Writer    // of the program; nil: the launcher's own
+	Stderr io.Writer    // the program's standard error; nil: the launcher's
 	Notify Notify       // the service manager; nil: none
-	Limits Limits       // zero: those of protocol 1
+	Limits Limits       // zero: the defaults of protocol 1
 }
 
-// Supervise keeps the program of the source running until ctx ends, and never
-// gives up: a station has nobody beside it who would start it again. It returns
-// nil when ctx has ended and the program is gone; an error only for options that
-// cannot work.
+// Supervise keeps the source's program running until ctx is done. It never gives up, because
+// stations run unattended. It returns nil once ctx is done and the program has exited, and an
+// error only for invalid options.
 //
-// The service manager hears READY when the program is ready, or when it has
-// failed for the first time: from then on there is an answer, if a bad one, and
-// no start job hangs. The watchdog is fed when the program says that it is
-// alive, and by the launcher while the program starts within its deadline and
-// before the next start; so it bites when the launcher hangs, and the launcher
-// itself ends a program that hangs.
+// It sends READY to the service manager when the program is ready or has failed for the first
+// time, so that no start job hangs. It pings the watchdog when the program reports that it is
+// alive, while the program is starting, and between starts. The watchdog therefore fires only
+// if the launcher hangs; the launcher itself kills a hung program.
 //
-// A program that is not on trial and was too slow to start gets twice the time
-// at its next start, and so on: on a dying disk a station that comes late is
-// better than one that is ended each minute.
+// If a confirmed program exceeds the start timeout, the timeout doubles for its next start, so
+// that a station on a failing disk starts late rather than being killed every minute.
 func Supervise(ctx context.Context, o SuperviseOptions) error {
 	if o.Source == nil || len(o.Args) == 0 {
 		return errors.New("supervise: a source and the program's arguments are needed")
@@ -71,7 +68,7 @@ func Supervise(ctx context.Context, o SuperviseOptions) error {
 	return nil
 }
 
-// run starts and watches until ctx ends.
+// run starts and supervises programs until ctx is done.
 func (s *supervisor) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		s.once(ctx)
@@ -79,10 +76,10 @@ func (s *supervisor) run(ctx context.Context) {
 	s.Log.Info("launcher stopped")
 }
 
-// maxLate bounds the patience: 60 s doubled four times are 16 minutes.
+// maxLate limits how often the start timeout doubles: from 60 s to 16 minutes.
 const maxLate = 4
 
-// startLimit is how long the program may say nothing before it is ready.
+// startLimit returns how long p may be silent before it is ready.
 func (s *supervisor) startLimit(p Program) time.Duration {
 	if p.Trial {
 		return s.Limits.Start
@@ -93,22 +90,22 @@ func (s *supervisor) startLimit(p Program) time.Duration {
 type supervisor struct {
 	SuperviseOptions
 	begin func(Program) (*child, error)
-	ready bool          // the service manager has been told
-	pause time.Duration // the last one; 0: none since the program was steady
-	late  int           // starts in a row that took too long
+	ready bool          // READY has been sent
+	pause time.Duration // last backoff delay; 0: none since the program was steady
+	late  int           // consecutive start timeouts
 }
 
-// end is how one life of a program came out.
+// runResult is the outcome of one run of a program.
 type end struct {
-	asked  bool   // ctx ended
-	again  bool   // it wants to be started again
+	asked  bool   // ctx was done
+	again  bool   // it requested a restart
 	failed string // why, in one line
 	ready  bool   // it was ready
-	steady bool   // it was ready long enough
+	steady bool   // it ran long enough to reset the backoff
 	late   bool   // it was not ready in time
 }
 
-// once chooses, runs and judges one program.
+// once selects and runs one program, records the outcome and waits before the next start.
 func (s *supervisor) once(ctx context.Context) {
 	p, err := s.Source.Next(ctx)
 	if err != nil {
@@ -131,10 +128,10 @@ func (s *supervisor) once(ctx context.Context) {
 	case e.asked:
 		s.Log.Info("program stopped", "version", p.Label)
 	case e.again:
-		s.Log.Info("program is started again, as it asked", "version", p.Label)
+		s.Log.Info("restarting program at its request", "version", p.Label)
 		if e.ready {
 			s.rest(ctx, s.Limits.Backoff/4)
-		} else { // a program that only ever says so must not spin
+		} else { // avoid a tight loop if it always requests a restart
 			s.wait(ctx)
 		}
 	default:
@@ -142,23 +139,23 @@ func (s *supervisor) once(ctx context.Context) {
 		s.verdict(fmt.Sprintf("%s: %s", p.Label, e.failed))
 		err := s.Source.Failed(p, e.failed)
 		if err != nil {
-			s.Log.Error("failure not noted", "err", err)
+			s.Log.Error("cannot record failure", "err", err)
 		}
 		if !p.Trial || err != nil {
 			s.wait(ctx)
-		} else { // soon, but not before a virus scanner has let go of a new file
+		} else { // retry soon, but give a virus scanner time to release a new file
 			s.rest(ctx, s.Limits.Backoff)
 		}
 	}
 }
 
-// How the status text begins; Manager.Status reads it back.
+// Prefixes of the status text, which Manager.Status parses.
 const (
 	statusDown     = "not running: "
 	statusStarting = "starting "
 )
 
-// verdict tells the service manager of a failure, and that the start is over.
+// notifyFailure reports a failure to the service manager and completes its start job.
 func (s *supervisor) verdict(text string) {
 	s.Notify.say(sdStatus(statusDown + text))
 	s.sayReady()
@@ -171,14 +168,14 @@ func (s *supervisor) sayReady() {
 	}
 }
 
-// wait pauses before the next start, each time twice as long.
+// wait waits before the next start, with exponential backoff.
 func (s *supervisor) wait(ctx context.Context) {
 	s.pause = s.Limits.next(s.pause)
 	s.Log.Info("waiting before the next start", "pause", s.pause)
 	s.rest(ctx, s.pause)
 }
 
-// rest feeds the watchdog for so long.
+// sleep waits for pause while pinging the watchdog.
 func (s *supervisor) rest(ctx context.Context, pause time.Duration) {
 	tick := time.NewTicker(s.Limits.tick())
 	defer tick.Stop()

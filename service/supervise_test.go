@@ -18,20 +18,19 @@ import (
 	"tramxa/service"
 )
 
-// quick are limits with short pauses and deadlines that no program meets which
-// works, however busy the machine is. A test of a deadline shortens that one.
+// quick has short backoffs, and timeouts that a working program never hits even on a busy
+// machine. A timeout test shortens only the timeout that it tests.
 var quick = service.Limits{Start: 40 * time.Second, Alive: 40 * time.Second, Stop: 40 * time.Second, Trial: 50 * time.Second,
 	Backoff: 20 * time.Millisecond, MaxOff: 80 * time.Millisecond, Steady: time.Hour}
 
-// soonDead are limits under which a program that is not alive is soon ended; one
-// that works says so each 20 ms.
+// soonDead returns limits with a short alive timeout. A working program reports every 20 ms.
 func soonDead() service.Limits {
 	l := quick
 	l.Alive = 4 * time.Second
 	return l
 }
 
-// supervision is one launcher with its source and all that it said.
+// supervision is a launcher with its source and captured output.
 type supervision struct {
 	t      *testing.T
 	dir    string
@@ -49,7 +48,7 @@ func program(role, label string, trial bool) service.Program {
 	return service.Program{Path: os.Args[0], Env: []string{envRole + "=" + role}, Label: label, Trial: trial}
 }
 
-// run supervises until enough says so, at most two minutes.
+// run supervises until enough returns true, for at most two minutes.
 func run(t *testing.T, enough func(s *supervision) bool, programs ...service.Program) *supervision {
 	t.Helper()
 	return runWith(t, quick, enough, programs...)
@@ -83,7 +82,7 @@ func beginWith(t *testing.T, src *source, limits service.Limits) *supervision {
 	return s
 }
 
-// until waits for a condition, which may look at everything.
+// until waits for a condition, which may read all fields of s.
 func (s *supervision) until(enough func(s *supervision) bool) {
 	s.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(5 * time.Millisecond) {
@@ -101,7 +100,7 @@ func (s *supervision) until(enough func(s *supervision) bool) {
 	}
 }
 
-// finish stops the launcher and wants it to end well.
+// finish stops the launcher and checks that it returns no error.
 func (s *supervision) finish() {
 	s.t.Helper()
 	s.cancel()
@@ -125,7 +124,7 @@ func (s *supervision) heard(line string) int {
 	return n
 }
 
-// guarded and lockedWriter let the test look at any time.
+// guarded and lockedWriter synchronize the launcher with the test.
 type guarded struct{ s *supervision }
 
 func (g guarded) Next(ctx context.Context) (service.Program, error) {
@@ -227,7 +226,7 @@ func TestMuteProgramIsEndedBeforeReady(t *testing.T) {
 func TestSlowTrialGetsNoMoreTime(t *testing.T) {
 	t.Parallel()
 	limits := quick
-	limits.Start, limits.Stop = 400*time.Millisecond, 400*time.Millisecond // it does not hear the stop either
+	limits.Start, limits.Stop = 400*time.Millisecond, 400*time.Millisecond // it ignores the stop request too
 	s := beginWith(t, &source{programs: []service.Program{program("mute", "v2", true)}}, limits)
 	s.until(failures(3))
 	s.finish()
@@ -316,7 +315,7 @@ func TestTrialThatNeverProvesItselfIsEnded(t *testing.T) {
 	t.Parallel()
 	limits := quick
 	limits.Trial = 300 * time.Millisecond
-	// Neither healthy nor dead, as far as the deadlines of life go.
+	// The program is never confirmed, and the alive timeout does not expire first.
 	s := beginWith(t, &source{programs: []service.Program{program("freeze", "v2", true), program("good", "v1", false)}}, limits)
 	s.until(failures(1))
 	s.finish()
@@ -347,7 +346,7 @@ func TestNothingIsLeftOfAProgramThatCrashed(t *testing.T) {
 	}
 }
 
-// gone says whether a process has ended; one that nobody has waited for counts.
+// gone reports whether a process has exited. A zombie counts as exited.
 func gone(pid int) bool {
 	if !lives(pid) {
 		return true

@@ -7,12 +7,11 @@ import (
 	"syscall"
 )
 
-// tree is a process group: the program and all it has started.
+// tree is a process group: the program and its descendants.
 type tree int
 
-// treeAttr makes the program the leader of a group of its own. It also keeps a
-// Ctrl-C at the launcher's terminal from the program: it is stopped by its
-// standard input.
+// treeAttr puts the program in its own process group. This also shields it from Ctrl-C at the
+// launcher's terminal; it is stopped through its standard input.
 func treeAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
 func newTree(p *os.Process) (tree, error) { return tree(p.Pid), nil }

@@ -8,14 +8,13 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// tree is a job object: the program and all it has started. Windows ends them
-// when the launcher dies, since nobody else holds the job: a program without a
-// launcher would keep the data locked against the next one. The journal bears
-// that, as it bears a power cut.
+// tree is a job object that holds the program and its descendants. Windows kills them if the
+// launcher dies, so that no orphan keeps the data locked. The journal survives that like a
+// power cut.
 type tree windows.Handle
 
-// treeAttr keeps a Ctrl-C at the launcher's console from the program: it is
-// stopped by its standard input.
+// treeAttr shields the program from Ctrl-C at the launcher's console; it is stopped through its
+// standard input.
 func treeAttr() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP, HideWindow: true}
 }

@@ -6,13 +6,12 @@ import (
 	"strings"
 )
 
-// unitMark is the first line of every unit of ours: only those are replaced or
-// removed by Install and Uninstall.
+// unitMark is the first line of every unit that tramxa writes. Install and Uninstall change
+// only units that have it.
 const unitMark = "# tramxa unit, version 1"
 
-// Unit is the systemd unit of the service, for Install and for packages. It is
-// pure: the same Config gives the same bytes on every machine. Base and Program
-// must be given; ErrBadConfig.
+// Unit returns the service's systemd unit, for Install and for packages. The result depends
+// only on c. The error wraps ErrBadConfig unless c has a valid Base and Program.
 func Unit(c Config) (string, error) {
 	if err := c.check(); err != nil {
 		return "", err
@@ -39,16 +38,15 @@ func Unit(c Config) (string, error) {
 	).Replace(unitText), nil
 }
 
-// Shares of the machine's memory, which systemd works out at each start. A
-// station stays below 256 MB (GOMEMLIMIT does that); the rest is for the files
-// it has mapped and the pages it has written. A hub's machine is the hub's.
+// Memory limits as a percentage of RAM. GOMEMLIMIT keeps a station below 256 MB; the rest is
+// for mapped files and dirty pages. A hub has a dedicated machine.
 const (
 	stationMemory = "MemoryHigh=40%\nMemoryMax=50%"
 	hubMemory     = "MemoryHigh=70%\nMemoryMax=80%"
 )
 
-// state says what is writable: below /var/lib systemd makes the two directories,
-// gives them to the user and opens them; elsewhere Install makes them.
+// state returns the unit settings that make the base and key directories writable. Under
+// /var/lib systemd creates and owns them; elsewhere Install creates them.
 func (c Config) state() string {
 	base := string(c.Base)
 	if rel, err := filepath.Rel("/var/lib", base); err == nil && rel != "." && !strings.HasPrefix(rel, "..") && !strings.ContainsAny(rel, " \\:") {
@@ -57,8 +55,8 @@ func (c Config) state() string {
 	return fmt.Sprintf("ReadWritePaths=%s %s", quoteUnit(base), quoteUnit(c.Base.Keys()))
 }
 
-// quoteUnit writes one word as systemd.syntax(7) reads it back; check has refused
-// quotes, variables and specifiers.
+// quoteUnit quotes one word as in systemd.syntax(7). Config.check has already rejected quotes,
+// variables and specifiers.
 func quoteUnit(word string) string {
 	escaped := strings.ReplaceAll(word, `\`, `\\`)
 	if strings.ContainsAny(word, " ;\\") {
@@ -149,8 +147,7 @@ SystemCallErrorNumber=EPERM
 WantedBy=multi-user.target
 `
 
-// Sysusers is the line of sysusers.d(5) that makes the user of the services, for
-// Install and for packages.
+// Sysusers returns the sysusers.d(5) line that creates the service user, for Install and for packages.
 func Sysusers() string {
 	return fmt.Sprintf("u %s - \"tramxa station\" /var/lib/tramxa /usr/sbin/nologin\n", User)
 }

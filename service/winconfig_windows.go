@@ -9,16 +9,15 @@ import (
 	"golang.org/x/sys/windows/svc/mgr"
 )
 
-// registered is what the service manager has written down of a service, as far
-// as this package sets it.
+// registered is the part of a service's registration that this package sets.
 type registered struct {
 	command string
 	account string
 	start   uint32
 }
 
-// readRegistered asks for the plain configuration only: not every system answers
-// the further questions that the library's own way asks with it.
+// readRegistered queries only the basic configuration, because some systems fail the additional
+// queries that the library makes.
 func readRegistered(s *mgr.Service) (registered, error) {
 	for n := uint32(1024); ; {
 		b := make([]byte, n)
@@ -33,7 +32,7 @@ func readRegistered(s *mgr.Service) (registered, error) {
 	}
 }
 
-// wanted is what Install writes.
+// wanted returns the registration that Install writes.
 func (w WindowsSettings) wanted() registered {
 	command := syscall.EscapeArg(w.Program)
 	for _, a := range w.Arguments {
@@ -42,7 +41,7 @@ func (w WindowsSettings) wanted() registered {
 	return registered{command: command, account: w.Account, start: mgr.StartAutomatic}
 }
 
-// writeRegistered gives an existing service today's settings; no dependencies.
+// writeRegistered applies w to an existing service and clears its dependencies.
 func writeRegistered(s *mgr.Service, w WindowsSettings) error {
 	r := w.wanted()
 	var texts [5]*uint16

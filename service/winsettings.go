@@ -9,9 +9,9 @@ import (
 	"unicode/utf16"
 )
 
-// WindowsSettings are what Install writes with the service manager of Windows.
-// The service depends on no other: a delayed start comes after all of them, and
-// a dependency that a machine does not have would keep it from starting at all.
+// WindowsSettings is the service definition that Install registers on Windows. It has no
+// dependencies: a delayed start already follows all other services, and a missing dependency
+// would prevent the start.
 type WindowsSettings struct {
 	Name         string        `json:"name"`
 	DisplayName  string        `json:"display_name"`
@@ -23,11 +23,11 @@ type WindowsSettings struct {
 	RestartAfter time.Duration `json:"restart_after"`
 	ResetAfter   time.Duration `json:"reset_after"`
 	PreShutdown  time.Duration `json:"pre_shutdown"`
-	Directories  []string      `json:"directories"` // closed to all but administrators and the service
-	Access       string        `json:"access"`      // of these directories, as SDDL
+	Directories  []string      `json:"directories"` // restricted to administrators and the service
+	Access       string        `json:"access"`      // ACL of these directories, as SDDL
 }
 
-// Windows is what Install would do on Windows; pure.
+// Windows returns the settings that Install registers on Windows. It has no side effects.
 func Windows(c Config) WindowsSettings {
 	return WindowsSettings{
 		Name:         c.Name(),
@@ -45,16 +45,14 @@ func Windows(c Config) WindowsSettings {
 	}
 }
 
-// access is the security of the directories: %ProgramData% lets every user of
-// the PC read, and the register is none of theirs. The system and administrators
-// have all, and so has the service.
+// access returns an ACL that grants full access to the system, administrators and the service
+// only. By default every user can read %ProgramData%.
 func access(name string) string {
 	return "D:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FA;;;" + serviceSID(name) + ")"
 }
 
-// serviceSID is the identity that Windows gives to the virtual account of a
-// service: S-1-5-80 and the SHA-1 of its name in capitals, in UTF-16, as five
-// little-endian numbers ("sc showsid" prints the same).
+// serviceSID returns the SID of a service's virtual account, as "sc showsid" prints it:
+// S-1-5-80 followed by the SHA-1 of the upper-case UTF-16 name as five little-endian numbers.
 func serviceSID(name string) string {
 	var b []byte
 	for _, u := range utf16.Encode([]rune(strings.ToUpper(name))) {
@@ -68,7 +66,7 @@ func serviceSID(name string) string {
 	return sid
 }
 
-// String is the settings for people.
+// String formats the settings for display.
 func (w WindowsSettings) String() string {
 	var b strings.Builder
 	line := func(what, value string) { fmt.Fprintf(&b, "%-14s %s\n", what, value) }
@@ -78,8 +76,8 @@ func (w WindowsSettings) String() string {
 	line("command", windowsCommand(w.Program, w.Arguments))
 	line("account", w.Account)
 	line("start", w.StartType)
-	line("recovery", fmt.Sprintf("restart after %s, on crashes and on error exits; counted anew after %s", w.RestartAfter, w.ResetAfter))
-	line("shutdown", fmt.Sprintf("told before other services, %s to stop", w.PreShutdown))
+	line("recovery", fmt.Sprintf("restart after %s, on crashes and on error exits; failure count reset after %s", w.RestartAfter, w.ResetAfter))
+	line("shutdown", fmt.Sprintf("notified before other services, %s to stop", w.PreShutdown))
 	for _, d := range w.Directories {
 		line("directory", d)
 	}
@@ -87,8 +85,8 @@ func (w WindowsSettings) String() string {
 	return b.String()
 }
 
-// windowsCommand is the command line as the service manager keeps it. A path
-// cannot end in a backslash (Config.check), which would swallow the quote.
+// windowsCommand returns the command line as the service manager stores it. Config.check rules
+// out a trailing backslash, which would escape the quote.
 func windowsCommand(program string, args []string) string {
 	words := append([]string{program}, args...)
 	for i, w := range words {

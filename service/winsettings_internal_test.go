@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// TestServiceSIDIsWindows compares with the identity of the one service account
-// that everybody knows, that of Windows Modules Installer.
+// TestServiceSID compares with the well-known SID of Windows Modules Installer.
 func TestServiceSIDIsWindows(t *testing.T) {
 	want := "S-1-5-80-956008885-3418522649-1831038044-1853292631-2271478464"
 	if got := serviceSID("TrustedInstaller"); got != want {

@@ -1,8 +1,7 @@
-// Package installdir says where things lie on a machine that tramxa is installed on:
-// program, data, keys, slots, backups. It owns these names and nothing behind
-// them; it touches no file.
+// Package installdir defines the paths of an installed tramxa: binary, data, keys, update slots
+// and backups. It does no I/O.
 //
-// The keys lie outside the data, so that a copy of the data alone opens nothing.
-// Everything that is written lies below two directories that survive updates and
-// removal of the package.
+// The keys are stored outside the data directory, so a copy of the data alone cannot be
+// decrypted. Everything that tramxa writes is under these two directories, which survive
+// updates and removal of the package.
 package installdir

@@ -6,19 +6,18 @@ import (
 	"runtime"
 )
 
-// Names of the services as the service manager knows them.
+// Names under which the services are registered.
 const (
 	StationService = "tramxa"
 	HubService     = "tramxa-hub"
 )
 
-// Base is a directory that holds all that an installed tramxa writes but its
-// keys. Its zero value is not valid; use Default or Base(path) with an absolute
-// path.
+// Base is the directory that holds everything an installed tramxa writes except its keys. The
+// zero value is not valid; use [Default] or an absolute path.
 type Base string
 
-// Default is the base of this system: /var/lib/tramxa, or tramxa below
-// %ProgramData%.
+// Default returns the default base directory: /var/lib/tramxa, or tramxa under %ProgramData% on
+// Windows.
 func Default() Base {
 	if runtime.GOOS == "windows" {
 		return Base(filepath.Join(programData(), "tramxa"))
@@ -33,35 +32,35 @@ func programData() string {
 	return `C:\ProgramData`
 }
 
-// Station is the data directory of the station.
+// Station returns the station's data directory.
 func (b Base) Station() string { return filepath.Join(string(b), "station") }
 
-// Hub is the data directory of the hub node.
+// Hub returns the hub node's data directory.
 func (b Base) Hub() string { return filepath.Join(string(b), "hub") }
 
-// App holds the slots of the program and the state of updates.
+// App returns the directory of the update slots and their state.
 func (b Base) App() string { return filepath.Join(string(b), "app") }
 
-// Backups holds the nightly copies that lie on the same disk.
+// Backups returns the directory of the nightly backups on the local disk.
 func (b Base) Backups() string { return filepath.Join(string(b), "backups") }
 
-// Logs holds the launcher's log where the system keeps none for services.
+// Logs returns the directory of the launcher's log on systems without journald.
 func (b Base) Logs() string { return filepath.Join(string(b), "log") }
 
-// Seed is what a stick or an image says beforehand; see package seed.
+// Seed returns the path of the seed file, which prefills the setup pages; see package seed.
 func (b Base) Seed() string { return filepath.Join(string(b), "seed.toml") }
 
-// Setup keeps how far the first start has come.
+// Setup returns the path of the file that records the progress of the initial setup.
 func (b Base) Setup() string { return filepath.Join(string(b), "setup.json") }
 
-// Keys is the directory of the key files, beside the base and not in it.
+// Keys returns the directory of the key files, which is a sibling of the base directory.
 func (b Base) Keys() string { return string(b) + "-keys" }
 
-// StationKey is the file with the station's keys.
+// StationKey returns the path of the station's key file.
 func (b Base) StationKey() string { return filepath.Join(b.Keys(), "station.key") }
 
-// Program is where the package puts the program: the launcher, and the copy to
-// fall back to.
+// Program returns the path at which the OS package installs the binary. That binary is the
+// launcher and the fallback version.
 func Program() string {
 	if runtime.GOOS == "windows" {
 		dir := os.Getenv("ProgramFiles")

@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// block is a disk of /sys/block with its partitions.
+// block is a disk in /sys/block, with its partitions.
 type block struct {
 	name   string // sda
 	dev    string // 8:0
 	parts  []slice
-	slaves []string // devices below it: sda2
+	slaves []string // underlying devices, such as sda2
 }
 
-// slice is a partition.
+// blockPart is a partition of a block device.
 type slice struct {
 	name   string // sda1
 	dev    string
@@ -23,9 +23,9 @@ type slice struct {
 	size   uint64
 }
 
-const sector = 512 // of every size in /sys/block, whatever the disk's own is
+const sector = 512 // unit of all sizes in /sys/block, regardless of the disk's sector size
 
-// blocks lists what is in /sys/block.
+// blocks lists the devices in /sys/block.
 func (t tree) blocks() []block {
 	var list []block
 	for _, name := range t.names("sys/block") {
@@ -46,9 +46,9 @@ func (t tree) blocks() []block {
 	return list
 }
 
-// holder finds the disk with the device or partition dev ("8:1"), or else name
-// ("sda1"; btrfs shows numbers of its own). Through LUKS, LVM and RAID it goes
-// down to the first disk and says mapped.
+// findDisk returns the disk that has the device or partition number dev ("8:1") or the name
+// ("sda1"; btrfs reports its own numbers). For LUKS, LVM and RAID it returns the first
+// underlying disk and sets mapped.
 func holder(list []block, dev, name string) (b block, mapped, ok bool) {
 	for depth := 0; depth < 8; depth++ {
 		found := false
@@ -81,7 +81,7 @@ func (b block) has(dev, name string) bool {
 	return false
 }
 
-// disk reads what is known of a disk.
+// disk reads the properties of b.
 func (t tree) disk(b block) Disk {
 	dir := path.Join("sys/block", b.name)
 	udev := t.udev(b.dev)
@@ -102,7 +102,7 @@ func (t tree) disk(b block) Disk {
 	case !ok:
 	case spins == 0:
 		d.Kind = KindSolid
-	case d.Bus == BusATA || d.Bus == BusSCSI || d.Bus == BusRAID: // the others say 1 without knowing
+	case d.Bus == BusATA || d.Bus == BusSCSI || d.Bus == BusRAID: // other buses report 1 regardless
 		d.Kind = KindRotating
 	}
 	return d
@@ -117,8 +117,8 @@ func first(words ...string) string {
 	return ""
 }
 
-// vpdSerial is the unit's serial number as SCSI page 0x80 gives it, which SATA
-// disks answer through the kernel's translation.
+// vpdSerial returns the serial number from SCSI page 0x80, which the kernel also provides for
+// SATA disks.
 func (t tree) vpdSerial(dir string) string {
 	b, err := t.bytes(dir + "/device/vpd_pg80")
 	if err != nil || len(b) <= 4 || b[1] != 0x80 {
@@ -127,7 +127,7 @@ func (t tree) vpdSerial(dir string) string {
 	return strings.Trim(string(b[4:]), " \t\x00")
 }
 
-// bus tells how a disk is attached from where it hangs in the tree of devices.
+// bus infers how a disk is attached from its sysfs path, name and model.
 func (t tree) bus(name, vendor, model string) Bus {
 	link, _ := fs.ReadLink(t.FS, "sys/block/"+name)
 	what := strings.ToUpper(vendor + " " + model)
@@ -164,11 +164,10 @@ func contains(s string, parts ...string) bool {
 	return false
 }
 
-// udev is what the device manager has written down of a device; empty where it
-// does not run.
+// udev returns a device's udev properties, or an empty map if udev is not running.
 func (t tree) udev(dev string) map[string]string {
 	facts := map[string]string{}
-	_ = t.lines("run/udev/data/b"+dev, func(line string) { // none: nothing known
+	_ = t.lines("run/udev/data/b"+dev, func(line string) { // a missing file means no properties
 		if k, v, ok := strings.Cut(strings.TrimPrefix(line, "E:"), "="); ok && strings.HasPrefix(line, "E:") {
 			facts[k] = hexUnescape(v)
 		}
@@ -176,7 +175,7 @@ func (t tree) udev(dev string) map[string]string {
 	return facts
 }
 
-// hexUnescape undoes udev's \x20 for a space. What is no such escape stays.
+// hexUnescape decodes udev's \xNN escapes and leaves other text unchanged.
 func hexUnescape(s string) string {
 	before, after, found := strings.Cut(s, `\x`)
 	if !found {

@@ -24,7 +24,7 @@ func golden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// structure is one of SMBIOS, with its texts.
+// structure encodes one SMBIOS structure with its strings.
 func structure(kind byte, fixed []byte, texts ...string) []byte {
 	b := append([]byte{kind, byte(4 + len(fixed)), 0, 0}, fixed...)
 	for _, s := range texts {
@@ -53,7 +53,7 @@ func TestSMBIOS(t *testing.T) {
 	if got := parseSMBIOS(firmwareTable()); got != want {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
-	for n := range firmwareTable() { // cut off anywhere
+	for n := range firmwareTable() { // truncated at every length
 		parseSMBIOS(firmwareTable()[:n])
 	}
 }
@@ -149,7 +149,7 @@ func FuzzDeviceDescriptor(f *testing.F) {
 	})
 }
 
-// TestProbeFS looks into file systems made by the real tools.
+// TestProbeFS probes file systems created by the real mkfs tools.
 func TestProbeFS(t *testing.T) {
 	for _, c := range []struct {
 		kind, label, tool string

@@ -16,41 +16,40 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// TestOptions of a disk test. The zero value is meant for production.
+// TestOptions configures a disk test. The zero value gives the production defaults.
 type TestOptions struct {
 	FS    vfs.FS // nil: vfs.OS
-	Facts Facts  // of Look for the same directory; Boot must be that of this start
+	Facts Facts  // from Inspect for the same directory; Boot must be the current boot
 
-	Size     int64         // bytes of the pattern; 0: 48 MiB; bounded by 60 MiB
+	Size     int64         // bytes of test data; 0: 48 MiB; at most 60 MiB
 	Duration time.Duration // of the synced writes; 0: 40 s
-	Writes   int           // synced writes at most; 0: 16,384, which is the most
+	Writes   int           // maximum number of synced writes; 0: 16,384, the upper limit
 
-	// Witness is a directory on another disk, a stick: it gets the numbers the
-	// disk confirmed, so that one which loses its newest writes in order is
-	// found, too. "" none.
+	// Witness is an optional directory on another disk, such as a USB drive. The test records
+	// each acknowledged write there, which also detects a disk that loses its newest writes in
+	// order.
 	Witness string
-	// Seen is the last number that a person read from the screen before the
-	// power went; for DiskTestAfter.
+	// Seen is the last sequence number that the user saw on screen before the power cut. Only
+	// DiskTestAfter uses it.
 	Seen uint64
 
-	Progress func(TestProgress) // nil: nobody is told
+	Progress func(TestProgress) // may be nil
 }
 
-// TestProgress of a disk test.
+// TestProgress reports the progress of a disk test.
 type TestProgress struct {
 	Stage string // TestFill …
 	Done  int64
 	Total int64
 	Left  time.Duration
-	// Seq is the last number the disk has confirmed: the one to remember when
-	// the plug is pulled.
+	// Seq is the last write that the disk acknowledged. The user notes it when pulling the plug.
 	Seq uint64
 }
 
-// Stages of a disk test in their order; "test." and the stage is a key of the
-// locale files. The plug may be pulled during TestSync.
+// The stages of a disk test, in order. "test." plus the stage is a locale key. The user may cut
+// the power during TestSync.
 const (
-	TestFill = "fill" // one long write
+	TestFill = "fill" // sequential write
 	TestRead = "read"
 	TestSync = "sync" // small synced writes
 	TestDone = "done"
@@ -65,17 +64,17 @@ const (
 
 	defaultPattern = 48 << 20
 	mostPattern    = 60 << 20
-	mostWrites     = 16 << 10 // their ledger is 1 MiB
+	mostWrites     = 16 << 10 // a ledger of 1 MiB
 	testTime       = 40 * time.Second
-	testSpare      = 64 << 20 // stays free beside the test
-	enoughWrites   = 50       // for a verdict
+	testSpare      = 64 << 20 // disk space to leave free
+	enoughWrites   = 50       // minimum for a verdict
 )
 
-// ErrNoRoom means that the disk is too full for a test.
-var ErrNoRoom = errors.New("not enough room for the disk test")
+// ErrNoSpace reports that the disk is too full for a disk test.
+var ErrNoRoom = errors.New("not enough free space for the disk test")
 
-// testState is state.json while a test runs: its presence after a start says
-// that the test was interrupted.
+// testState is the content of state.json during a test. If the file exists at startup, the test
+// was interrupted.
 type testState struct {
 	Version int           `json:"version"`
 	Run     uint64        `json:"run"`
@@ -114,7 +113,7 @@ func (o TestOptions) defaults() TestOptions {
 // diskTest is a running test.
 type diskTest struct {
 	o       TestOptions
-	dir     string // disktest below the one asked for
+	dir     string // the disktest subdirectory
 	state   testState
 	began   time.Time
 	pattern vfs.File
@@ -124,11 +123,11 @@ type diskTest struct {
 	took    []time.Duration
 }
 
-// DiskTest measures the disk behind dir and tries whether it keeps what it
-// confirms: 48 MiB in a directory of its own, about a minute, removed at the end.
-// It writes blocks and a ledger of those that were synced; when the power goes
-// meanwhile, DiskTestAfter compares the two at the next start. An error means
-// that nothing was found out, or that the disk refused to write.
+// DiskTest measures the disk that holds dir and tests whether it keeps synced writes. It takes
+// about a minute and uses 48 MiB in a subdirectory, which it removes afterward. It writes
+// blocks and a ledger of those that were synced; if the power is cut meanwhile, [DiskTestAfter]
+// compares the two at the next start. An error means that the test gave no result or that the
+// disk failed to store the data.
 func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error) {
 	o = o.defaults()
 	t := &diskTest{o: o, dir: filepath.Join(dir, testDir), began: time.Now()}
@@ -153,13 +152,13 @@ func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error
 	return t.result, nil
 }
 
-// begin makes the files, empty.
+// begin creates the empty test files.
 func (t *diskTest) begin() error {
 	var run [8]byte
 	rand.Read(run[:])
 	t.state = testState{Version: testVersion, Run: binary.LittleEndian.Uint64(run[:]), Slots: uint64(t.o.Size / blockSize),
 		Boot: t.o.Facts.Boot.ID, Uptime: t.o.Facts.Boot.Uptime}
-	if err := removeTest(t.o.FS, t.dir); err != nil { // of a test before, already judged
+	if err := removeTest(t.o.FS, t.dir); err != nil { // left by an earlier test that was already evaluated
 		return err
 	}
 	if err := t.o.FS.MkdirAll(t.dir, 0o700); err != nil {
@@ -200,9 +199,8 @@ func (t *diskTest) run(ctx context.Context) error {
 	return t.compareAlive()
 }
 
-// fill writes the whole pattern once, which makes room that later writes only
-// overwrite, and tells the speed of one long write. A very slow disk gets a
-// smaller pattern.
+// fill writes the whole pattern file once, so that later writes only overwrite, and measures
+// the sequential write speed. It shortens the file on a very slow disk.
 func (t *diskTest) fill(ctx context.Context) error {
 	buf := make([]byte, fillChunk*blockSize)
 	start := time.Now()
@@ -244,8 +242,8 @@ func speed(bytes int64, took time.Duration) uint64 {
 	return uint64(float64(bytes) / max(took.Seconds(), 1e-6))
 }
 
-// readBack reads the pattern from the disk where the system can be told to
-// forget it first, and compares.
+// readBack verifies the pattern file. It measures the read speed only if it can drop the page
+// cache first.
 func (t *diskTest) readBack(ctx context.Context) error {
 	cold := t.o.FS == vfs.OS && forget(filepath.Join(t.dir, patternFile)) == nil
 	buf := make([]byte, blockSize*64)
@@ -271,12 +269,12 @@ func (t *diskTest) readBack(ctx context.Context) error {
 		t.result.Read = speed(int64(t.state.Slots)*blockSize, time.Since(start))
 	}
 	if bad > 0 {
-		return hint.Wrap(fmt.Errorf("%d of %d blocks came back different from what was written", bad, t.state.Slots), "this disk must not hold a register, replace it")
+		return hint.Wrap(fmt.Errorf("%d of %d blocks read back differently than they were written", bad, t.state.Slots), "this disk must not hold a register, replace it")
 	}
 	return nil
 }
 
-// arm makes the state durable: from here a cut tells something.
+// arm saves the test state. From then on a power cut can be evaluated.
 func (t *diskTest) arm() error {
 	b, err := crcjson.Encode(t.state)
 	if err != nil {
@@ -285,7 +283,7 @@ func (t *diskTest) arm() error {
 	return vfs.WriteFileAtomic(t.o.FS, filepath.Join(t.dir, stateFile), b, 0o600)
 }
 
-// rounds is the heart: a block, synced, then its line, synced.
+// rounds is the main loop: it writes and syncs a block, then its ledger line.
 func (t *diskTest) rounds(ctx context.Context) error {
 	block := make([]byte, blockSize)
 	start, told := time.Now(), time.Time{}
@@ -331,32 +329,32 @@ func (t *diskTest) synced(f vfs.File, p []byte, off int64) error {
 	return nil
 }
 
-// testify tells the witness what the disk has confirmed.
+// writeWitness records an acknowledged write in the witness file.
 func (t *diskTest) testify(l []byte) error {
 	if t.witness == nil {
 		return nil
 	}
 	if _, err := t.witness.WriteAt(l, 0); err != nil {
-		return fmt.Errorf("write to the witness: %w", err)
+		return fmt.Errorf("write the witness file: %w", err)
 	}
 	return t.witness.Sync()
 }
 
-// compareAlive checks the pattern without a cut: wrong blocks then are not a lie
-// about flushing but a broken disk or memory.
+// compareAlive verifies the blocks when no power cut occurred. A mismatch then indicates a
+// faulty disk or memory, not ignored flushes.
 func (t *diskTest) compareAlive() error {
 	found, err := compare(t.pattern, t.ledger, t.state)
 	if err != nil {
 		return err
 	}
 	if found.lies() || found.last != t.result.Promised {
-		return hint.New("blocks came back different from what was written", "this disk must not hold a register, replace it")
+		return hint.New("blocks read back differently than they were written", "this disk must not hold a register, replace it")
 	}
 	return nil
 }
 
-// end closes and removes everything; the state first, so that a cut in between
-// is no verdict.
+// end closes and removes the test files. The state goes first, so that a power cut during
+// cleanup is not evaluated.
 func (t *diskTest) end() error {
 	var err error
 	for _, f := range []vfs.File{t.pattern, t.ledger} {
@@ -370,7 +368,7 @@ func (t *diskTest) end() error {
 	return errors.Join(err, removeTest(t.o.FS, t.dir))
 }
 
-// removeTest removes what a test left in dir, and dir.
+// removeTest removes the test files and dir.
 func removeTest(fsys vfs.FS, dir string) error {
 	for _, name := range []string{stateFile, patternFile, ledgerFile, stateFile + vfs.TempSuffix} {
 		if err := fsys.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {

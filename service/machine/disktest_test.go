@@ -25,8 +25,8 @@ func booted(id string) machine.Facts {
 	return machine.Facts{Boot: machine.Boot{ID: id, Uptime: time.Minute}}
 }
 
-// cutTest runs a disk test until the power goes at a call picked from rng, and
-// judges it after the reboot. lies makes the disk lie once the test is armed.
+// cutTest runs a disk test, cuts the power at a random call and evaluates the test after the
+// reboot. If lies is set, the disk ignores flushes once the test is armed.
 func cutTest(t *testing.T, seed uint64, lies, seen bool) (r machine.DiskResult, found bool, promised uint64) {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(seed, 1))
@@ -76,7 +76,7 @@ func cutTest(t *testing.T, seed uint64, lies, seen bool) (r machine.DiskResult, 
 	return r, found, promised
 }
 
-// cuts is how many power cuts are tried; some come when the test is over.
+// cuts returns the number of power cuts to try. Some occur after the test has ended.
 func cuts() uint64 {
 	if os.Getenv("TRAMXA_LONG") == "1" {
 		return 1500
@@ -88,7 +88,7 @@ func TestHonestDiskIsNeverAccused(t *testing.T) {
 	honest, torn, cut := 0, 0, 0
 	for seed := range cuts() {
 		r, found, promised := cutTest(t, seed, false, true)
-		if !found { // ended, or the cut came while it was tidied up
+		if !found { // the test ended, or the cut came during cleanup
 			continue
 		}
 		cut++
@@ -115,8 +115,8 @@ func TestHonestDiskIsNeverAccused(t *testing.T) {
 	t.Logf("%d power cuts: %d honest, %d with a torn block in flight, 0 accused", cut, honest, torn)
 }
 
-// TestLyingDiskIsFound runs the same with a disk that syncs nothing. Whoever
-// remembers the number on the screen finds every loss.
+// TestLyingDiskIsFound uses a disk that ignores flushes. With the sequence number from the
+// screen, every loss must be detected.
 func TestLyingDiskIsFound(t *testing.T) {
 	cut, alone, helped, inOrder := 0, 0, 0, 0
 	for seed := range cuts() {
@@ -170,8 +170,8 @@ func TestDiskTestOnThisDisk(t *testing.T) {
 	t.Logf("%d synced writes, flush %v, write %d MB/s, read %d MB/s, verdict %s %v", r.Promised, r.Flush, r.Write/1e6, r.Read/1e6, r.Verdict, r.Reasons)
 }
 
-// childDir, in the environment, makes the test program run a disk test there
-// until it is killed, and say each number.
+// childDir is the environment variable that makes the test binary run a disk test and print
+// each sequence number until it is killed.
 const childDir = "TRAMXA_DISKTEST_CHILD"
 
 func TestMain(m *testing.M) {
@@ -184,7 +184,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestKilledDiskTestIsNoVerdict: the process is killed, the machine stays on.
+// TestKilledDiskTestIsNoVerdict kills the process without a reboot.
 func TestKilledDiskTestIsNoVerdict(t *testing.T) {
 	dir, copied := t.TempDir(), t.TempDir()
 	cmd := exec.Command(os.Args[0])
@@ -226,8 +226,8 @@ func TestKilledDiskTestIsNoVerdict(t *testing.T) {
 	}
 }
 
-// TestWitnessFindsALossInOrder: the disk goes back to how it was a while ago, as
-// one does that loses its cache, and only the witness knows better.
+// TestWitnessFindsALossInOrder reverts the disk to an earlier state, as a lost cache would.
+// Only the witness file can detect that.
 func TestWitnessFindsALossInOrder(t *testing.T) {
 	witness, kept := t.TempDir(), t.TempDir()
 	disk := crashfs.New(crashfs.Options{})
@@ -301,8 +301,8 @@ func (f slowFile) Sync() error {
 	return f.File.Sync()
 }
 
-// TestSlowDiskIsTestedToo: one whose first write takes longer than the test still
-// gets a pattern, and its number is told.
+// TestSlowDiskIsTestedToo checks that a disk whose first write outlasts the test still gets a
+// pattern and reports progress.
 func TestSlowDiskIsTestedToo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		told := uint64(0)

@@ -13,12 +13,11 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// DiskTestAfter looks for a disk test in dir that was interrupted, judges it and
-// removes it; found says that there was one. It is called at every start, before
-// anything else writes there. After a power cut everything that the ledger's last
-// line promises must be there, and nothing may be there that was written later
-// than its successor. o.Facts.Boot must be that of this start; Seen and the
-// witness file, where given, catch a disk that loses its newest writes in order.
+// DiskTestAfter evaluates and removes an interrupted disk test in dir; found reports whether
+// there was one. Call it at every start, before anything else writes there. The disk passes if
+// it holds every write up to the ledger's last line and none beyond the next one. o.Facts.Boot
+// must be the current boot. o.Seen and the witness file, if given, also detect a disk that
+// loses its newest writes in order.
 func DiskTestAfter(dir string, o TestOptions) (r DiskResult, found bool, err error) {
 	o = o.defaults()
 	dir = filepath.Join(dir, testDir)
@@ -31,17 +30,17 @@ func DiskTestAfter(dir string, o TestOptions) (r DiskResult, found bool, err err
 	}
 	c, last, err := compareFiles(o.FS, dir, state)
 	if err != nil {
-		return DiskResult{}, false, fmt.Errorf("judge the disk test: %w", err)
+		return DiskResult{}, false, fmt.Errorf("evaluate the disk test: %w", err)
 	}
 	seen := max(o.Seen, readWitness(o.Witness, state.Run))
 	r.judgeCut(c, seen, rebooted(state, last, o.Facts.Boot))
 	if o.Witness != "" {
-		_ = os.Remove(filepath.Join(o.Witness, witnessFile)) // none is fine
+		_ = os.Remove(filepath.Join(o.Witness, witnessFile)) // it may not exist
 	}
 	return r, true, removeTest(o.FS, dir)
 }
 
-// judgeCut is the verdict over what was found.
+// evaluateCut sets the verdict from the comparison of ledger and blocks.
 func (r *DiskResult) judgeCut(c comparison, seen uint64, cut bool) {
 	r.Promised, r.Cut, r.Torn = c.last, cut, c.torn
 	n := strconv.FormatUint(c.last, 10)
@@ -79,9 +78,8 @@ func readState(fsys vfs.FS, dir string) (testState, error) {
 	return s, s.check()
 }
 
-// rebooted says whether the system has started anew since the test. Without an
-// id of the boot a clock that runs from the start tells it: it is behind the
-// ledger's last line.
+// rebooted reports whether the system has rebooted since the test. Without boot IDs it checks
+// whether the uptime is less than the last one recorded.
 func rebooted(s testState, last line, now Boot) bool {
 	if s.Boot != "" && now.ID != "" {
 		return s.Boot != now.ID
@@ -89,7 +87,7 @@ func rebooted(s testState, last line, now Boot) bool {
 	return now.Uptime > 0 && now.Uptime < max(s.Uptime, time.Duration(min(last.uptime, 1<<62)))
 }
 
-// readWitness is the number a witness has for this run, 0 when it has none.
+// readWitness returns the sequence number in the witness file for this run, or 0.
 func readWitness(dir string, run uint64) uint64 {
 	if dir == "" {
 		return 0
@@ -106,7 +104,7 @@ func readWitness(dir string, run uint64) uint64 {
 
 func compareFiles(fsys vfs.FS, dir string, s testState) (c comparison, last line, err error) {
 	pattern, err := fsys.OpenFile(filepath.Join(dir, patternFile), os.O_RDONLY, 0)
-	if errors.Is(err, fs.ErrNotExist) { // its name was durable before the state
+	if errors.Is(err, fs.ErrNotExist) { // its directory entry was synced before the state
 		return comparison{lost: 1}, line{}, nil
 	}
 	if err != nil {
@@ -125,24 +123,24 @@ func compareFiles(fsys vfs.FS, dir string, s testState) (c comparison, last line
 	return c, c.newest, err
 }
 
-// comparison is ledger against pattern.
+// comparison is the result of comparing the ledger with the pattern file.
 type comparison struct {
-	last   uint64 // the last of the lines without a hole: what was promised
+	last   uint64 // last line before any gap: the last acknowledged write
 	newest line   // that line
-	lost   int    // promised blocks that are old or broken, and lines that are missing before a later one
-	ahead  int    // blocks newer than the successor of the last line: their lines were lost
-	torn   bool   // the block being written is half old, half new
+	lost   int    // acknowledged blocks that are stale or damaged, plus lines after a gap
+	ahead  int    // blocks newer than write last+1, whose lines were lost
+	torn   bool   // the block in flight was partly written
 }
 
 func (c comparison) lies() bool { return c.lost > 0 || c.ahead > 0 }
 
-// compare reads both files as a whole.
+// compare checks every block of the pattern file against the ledger.
 func compare(pattern, ledger vfs.File, s testState) (comparison, error) {
 	var c comparison
 	if err := c.readLedger(ledger, s.Run); err != nil {
 		return c, err
 	}
-	want := make([]uint64, s.Slots) // what each block must hold
+	want := make([]uint64, s.Slots) // expected sequence of each block
 	for seq := uint64(1); seq <= c.last; seq++ {
 		want[slotOf(seq, s.Slots)] = seq
 	}
@@ -159,22 +157,21 @@ func compare(pattern, ledger vfs.File, s testState) (comparison, error) {
 	return c, nil
 }
 
-// judge looks at one block. inFlight is the one that write next went to.
+// classify counts one block. inFlight reports whether write number next went to this block.
 func (c *comparison) judge(b blockState, want, next uint64, inFlight bool) {
 	switch {
 	case b.whole(want):
 	case inFlight && b.whole(next):
 	case b.high > next, b.high == next && !inFlight:
 		c.ahead++
-	case inFlight && (b.low >= want || b.bad == blockSize/sectorSize): // half written, or in pieces
+	case inFlight && (b.low >= want || b.bad == blockSize/sectorSize): // partly written or unreadable
 		c.torn = true
 	default:
 		c.lost++
 	}
 }
 
-// readLedger finds the last line without a hole before it. A line behind a hole
-// counts the hole as lost, but for the place of the line being written.
+// readLedger finds the last valid line before any gap. Valid lines after a gap count as lost writes.
 func (c *comparison) readLedger(ledger vfs.File, run uint64) error {
 	size, err := ledger.Size()
 	if err != nil {

@@ -1,15 +1,13 @@
-// Package machine says what this PC is, what it can do, and what is wrong with
-// it: memory, processor, disk, clock; the settings that follow (Profile); whether
-// the disk keeps what it confirms (DiskTest); what the disk says of itself
-// (Smart); what has been seen over the years (Watch); and whether it is the same
-// machine as last time (Print).
+// Package machine inspects the hardware and health of the PC. It reads memory, processor, disk
+// and clock facts ([Inspect]), derives tuning settings from them ([Profile]), tests whether the
+// disk keeps synced writes ([DiskTest]), reads SMART data ([Smart]), records a health history
+// ([Watch]), and detects a move to another machine ([Fingerprint]).
 //
-// It owns three small formats: the history (machine.json), the state of a disk
-// test, and the blocks and ledger of that test. All are versioned and disposable:
-// a damaged one is begun anew, nothing of the station hangs on it.
+// It defines three small formats: the history (machine.json), the state of a disk test, and
+// that test's blocks and ledger. All are versioned and disposable: a damaged file is recreated,
+// and no station data depends on it.
 //
-// It refuses to fail as a whole. What cannot be read is listed with the reason
-// (Facts.Unknown); a station starts on any PC. It refuses to act, too: it
-// measures and advises, others decide. Serial numbers stay inside Facts and are
-// never part of a log line.
+// Inspection never fails as a whole, so that a station starts on any PC: facts that cannot be
+// read are listed with the reason in Facts.Unknown. The package only measures and advises; its
+// callers act. Serial numbers stay in [Facts] and are never logged.
 package machine

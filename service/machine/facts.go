@@ -2,15 +2,15 @@ package machine
 
 import "time"
 
-// Facts are what a machine is. A zero field was not found out; Unknown says why
-// where it matters. Sizes are in bytes.
+// Facts describes a machine's hardware and operating system. A zero field is unknown; Unknown
+// gives the reason for important ones. Sizes are in bytes.
 type Facts struct {
 	System  System    `json:"system"`
 	Board   Board     `json:"board"`
-	Virtual string    `json:"virtual,omitempty"` // kind of virtual machine; "" none seen
+	Virtual string    `json:"virtual,omitempty"` // kind of virtual machine; "": none detected
 	CPU     CPU       `json:"cpu"`
 	Memory  Memory    `json:"memory"`
-	Disk    Disk      `json:"disk"` // the one behind the directory asked about
+	Disk    Disk      `json:"disk"` // the disk that holds the inspected directory
 	Flush   Flush     `json:"flush"`
 	Boot    Boot      `json:"boot"`
 	Clock   RTC       `json:"clock"`
@@ -19,7 +19,7 @@ type Facts struct {
 	Unknown []Unknown `json:"unknown,omitempty"`
 }
 
-// System is the operating system.
+// System describes the operating system.
 type System struct {
 	OS      string `json:"os"`   // runtime.GOOS
 	Arch    string `json:"arch"` // runtime.GOARCH
@@ -28,8 +28,8 @@ type System struct {
 	Build   uint32 `json:"build,omitempty"`   // of Windows
 }
 
-// Board is what the maker wrote into the firmware. Serial numbers and UUID are
-// readable by administrators only, and are kept out of every text.
+// Board holds the vendor's identification from the firmware. Only administrators can read the
+// serial numbers and UUID, which are never printed or encoded.
 type Board struct {
 	Vendor  string `json:"vendor,omitempty"`
 	Product string `json:"product,omitempty"`
@@ -41,36 +41,36 @@ type Board struct {
 	ProductSerial string `json:"-"`
 }
 
-// CPU is the processor.
+// CPU describes the processor.
 type CPU struct {
 	Model string `json:"model,omitempty"`
-	Cores int    `json:"cores"`           // as the scheduler sees them
+	Cores int    `json:"cores"`           // logical cores
 	Level int    `json:"level,omitempty"` // x86-64-v1 … v4; 0 on others
 }
 
-// Memory is what the system may use, less than what is built in.
+// Memory describes the RAM that the system can use, which is less than is installed.
 type Memory struct {
 	Total     uint64 `json:"total"`
-	Available uint64 `json:"available,omitempty"` // without making programs smaller
+	Available uint64 `json:"available,omitempty"` // available without swapping
 }
 
 // Bus is how a disk is attached.
 type Bus string
 
-// The buses that matter.
+// The recognized buses.
 const (
 	BusUnknown Bus = ""
 	BusATA     Bus = "ata"
 	BusUSB     Bus = "usb"
 	BusNVMe    Bus = "nvme"
 	BusMMC     Bus = "mmc" // eMMC, soldered
-	BusSD      Bus = "sd"  // a card
+	BusSD      Bus = "sd"  // an SD card
 	BusSCSI    Bus = "scsi"
 	BusRAID    Bus = "raid"
 	BusVirtual Bus = "virtual"
 )
 
-// Kind is how a disk stores.
+// Kind is a disk's storage technology: rotating or solid-state.
 type Kind string
 
 // Kinds of disks.
@@ -80,7 +80,8 @@ const (
 	KindSolid    Kind = "solid"
 )
 
-// Disk is a disk, or the one behind a directory; then the second half is known.
+// Disk describes a disk. The file system fields are set only for the disk that holds an
+// inspected directory.
 type Disk struct {
 	Device    string `json:"device,omitempty"` // /dev/sda, \\.\PhysicalDrive0
 	Model     string `json:"model,omitempty"`
@@ -90,55 +91,55 @@ type Disk struct {
 	Kind      Kind   `json:"kind,omitempty"`
 	Bus       Bus    `json:"bus,omitempty"`
 	Removable bool   `json:"removable,omitempty"`
-	// Cache is the disk's write cache as the system believes it: "write back",
-	// "write through", or "" when it cannot be told.
+	// Cache is the write cache mode that the system reports: "write back", "write through", or
+	// "" if unknown.
 	Cache  string `json:"cache,omitempty"`
 	Mapper bool   `json:"mapper,omitempty"` // reached through LUKS, LVM, RAID
 
 	FileSystem string `json:"file_system,omitempty"`
 	Mount      string `json:"mount,omitempty"`
 	ReadOnly   bool   `json:"read_only,omitempty"`
-	NoBarrier  bool   `json:"no_barrier,omitempty"` // mounted so that no flush is sent
+	NoBarrier  bool   `json:"no_barrier,omitempty"` // mounted without write barriers, so no flush is sent
 	Free       uint64 `json:"free,omitempty"`
 	Total      uint64 `json:"total,omitempty"`
 }
 
-// Flush is how long small synced writes take.
+// Flush is the measured latency of small synced writes.
 type Flush struct {
 	Writes int           `json:"writes"` // 0: not measured
 	Median time.Duration `json:"median"`
 	Worst  time.Duration `json:"worst"`
 }
 
-// Boot is the running start of the system.
+// Boot identifies the current boot of the operating system.
 type Boot struct {
-	ID     string        `json:"id,omitempty"` // changes with every start; "" not known
+	ID     string        `json:"id,omitempty"` // unique per boot; "": unknown
 	Uptime time.Duration `json:"uptime,omitempty"`
 }
 
-// RTC is the clock that runs on a battery.
+// RTC compares the battery-backed hardware clock with the system clock.
 type RTC struct {
 	Now     time.Time     `json:"now"`
 	RTC     time.Time     `json:"rtc"` // zero: none, or not readable
 	Missing bool          `json:"missing,omitempty"`
-	Drift   time.Duration `json:"drift"` // the system's clock less the RTC
+	Drift   time.Duration `json:"drift"` // system clock minus RTC
 }
 
-// Power is where the current comes from.
+// Power describes the power supply.
 type Power struct {
-	Battery bool `json:"battery"` // a notebook, or a UPS the system knows
-	OnLine  bool `json:"on_line"` // mains; meaningless without a battery
+	Battery bool `json:"battery"` // a laptop, or a UPS known to the system
+	OnLine  bool `json:"on_line"` // on mains power; meaningless without a battery
 	Percent int  `json:"percent,omitempty"`
 }
 
 // Unknown is a fact that could not be read.
 type Unknown struct {
-	What string `json:"what"` // "memory", "disk", "flush", …; "what.memory" has the words
-	Key  string `json:"key"`  // of the sentence that says why
-	Why  string `json:"why"`  // in the system's own words
+	What string `json:"what"` // "memory", "disk", "flush", …; its locale key is "what." + What
+	Key  string `json:"key"`  // locale key of the reason
+	Why  string `json:"why"`  // the system's error text
 }
 
-// missing notes what could not be read; nil is nothing.
+// missing records that the named fact could not be read, unless err is nil.
 func (f *Facts) missing(what string, err error) {
 	if err != nil {
 		f.Unknown = append(f.Unknown, Unknown{What: what, Key: unread(err), Why: cut(err.Error())})

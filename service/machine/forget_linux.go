@@ -6,8 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// forget drops a synced file from the system's memory, so that the next read
-// comes from the disk.
+// dropPageCache evicts a synced file from the page cache, so that the next read comes from the disk.
 func forget(name string) error {
 	f, err := os.Open(name)
 	if err != nil {

@@ -4,5 +4,5 @@ package machine
 
 import "errors"
 
-// forget is not to be had here; the speed of reading then is not known.
+// dropPageCache is not supported on this system, so the read speed is not measured.
 func forget(string) error { return errors.ErrUnsupported }

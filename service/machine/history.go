@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// History is what has been seen of a machine. It is a fold over observations,
-// and bounded. Order is that of observing; its times are the PC's own, which may
+// History is a bounded record of a machine's boots and health measurements, built from
+// observations. Entries are in observation order; their times come from the PC's clock and may
 // be wrong.
 type History struct {
 	Version int         `json:"version"`
 	Print   Print       `json:"print"`
-	Moved   bool        `json:"moved"` // the print has become another machine's; until Accepted
-	Boots   []BootSeen  `json:"boots"` // oldest first, the running one last
+	Moved   bool        `json:"moved"` // the fingerprint changed to another machine's; cleared by Accepted
+	Boots   []BootSeen  `json:"boots"` // oldest first; the last is the current boot
 	Days    []Day       `json:"days"`  // oldest first
 	Smart   *Smart      `json:"smart,omitempty"`
 	Tested  *DiskResult `json:"tested,omitempty"` // the last disk test
-	Cuts    int         `json:"cuts"`             // power cuts during a test that the disk survived honestly
+	Cuts    int         `json:"cuts"`             // number of power-cut tests that the disk passed
 }
 
 const (
@@ -27,61 +27,60 @@ const (
 	maxReasons     = 64
 )
 
-// BootSeen is a start of the system with a station on it.
+// BootSeen records one boot of the system during which the station ran.
 type BootSeen struct {
 	ID       string        `json:"id,omitempty"`
 	Uptime   time.Duration `json:"uptime"` // at the last start of the program
 	Clock    time.Time     `json:"clock"`
-	BadClock bool          `json:"bad_clock"` // it was behind what was known before
+	BadClock bool          `json:"bad_clock"` // the clock was earlier than a previously known time
 	NoRTC    bool          `json:"no_rtc,omitempty"`
-	Clean    bool          `json:"clean"`             // the program was stopped, last
-	Crashes  int           `json:"crashes,omitempty"` // starts of the program after it was not
+	Clean    bool          `json:"clean"`             // the last run ended with a clean stop
+	Crashes  int           `json:"crashes,omitempty"` // starts of the program after an unclean exit
 }
 
-// Day is about one measurement a day.
+// Day holds one day's measurements.
 type Day struct {
 	At          time.Time     `json:"at"`
 	Flush       time.Duration `json:"flush,omitempty"` // median of a synced write; 0 not measured
 	Free        uint64        `json:"free,omitempty"`
-	Reserve     uint64        `json:"reserve,omitempty"` // under which the station stops to write
-	Reallocated int64         `json:"reallocated"`       // -1 not told; so the next
+	Reserve     uint64        `json:"reserve,omitempty"` // free space below which the station stops writing
+	Reallocated int64         `json:"reallocated"`       // -1: not reported; likewise Pending and CRC
 	Pending     int64         `json:"pending"`
 	CRC         int64         `json:"crc"`
 	Heat        float64       `json:"heat,omitempty"` // of the processor
 }
 
-// Observation is something to remember: Started, Stopped, Measured, Tested,
-// Accepted.
+// Observation is an event that updates a [History]: Started, Stopped, Measured, Tested or Accepted.
 type Observation interface{ see(*History) }
 
-// Started is a start of the program.
+// Started records a start of the program.
 type Started struct {
 	Boot  Boot
-	Clock time.Time // as the PC says
-	Floor time.Time // the latest time that was certain before, see package clock
+	Clock time.Time // the PC's clock
+	Floor time.Time // the latest previously trusted time; see package clock
 	NoRTC bool
 	Print Print
 }
 
-// Stopped is an orderly end of the program, whoever asked for it.
+// Stopped records a clean exit of the program.
 type Stopped struct{}
 
-// Measured is what the nightly round found.
+// Measured records the results of the nightly health check.
 type Measured struct {
 	At            time.Time
-	Smart         *Smart // nil: not asked
+	Smart         *Smart // nil: not queried
 	Flush         time.Duration
 	Free, Reserve uint64
 	Heat          float64
 }
 
-// Tested is the outcome of DiskTest or DiskTestAfter.
+// Tested records the result of DiskTest or DiskTestAfter.
 type Tested struct{ Result DiskResult }
 
-// Accepted is a technician's word that the station was moved to this machine.
+// Accepted records a technician's confirmation that the station was moved to this machine.
 type Accepted struct{}
 
-// See returns the history with one observation more. It is a pure function.
+// Observe returns the history with o applied. It does not modify h.
 func (h History) See(o Observation) History {
 	h.Version = historyVersion
 	h.Boots, h.Days = slices.Clone(h.Boots), slices.Clone(h.Days)
@@ -108,9 +107,8 @@ func (s Started) see(h *History) {
 		BadClock: s.Clock.Before(s.Floor), NoRTC: s.NoRTC})
 }
 
-// with takes over the parts that are known now, and keeps the others: the same
-// machine is looked at with and without rights. Another machine's print replaces
-// all.
+// with merges the known fields of now into p, because privileged and unprivileged processes see
+// different fields. If now is from another machine, it returns now.
 func (p Print) with(now Print) Print {
 	if Compare(p, now) == Different {
 		return now
@@ -123,8 +121,7 @@ func (p Print) with(now Print) Print {
 	return p
 }
 
-// same says whether now is the boot b. Without ids the uptime tells, which only
-// grows.
+// same reports whether now is the boot b. Without IDs it checks that the uptime has not decreased.
 func (b BootSeen) same(now Boot) bool {
 	if b.ID != "" || now.ID != "" {
 		return b.ID == now.ID
@@ -138,7 +135,7 @@ func (Stopped) see(h *History) {
 	}
 }
 
-// sameDay is how close two measurements are that count as one.
+// sameDay is the interval within which two measurements count as one.
 const sameDay = 20 * time.Hour
 
 func (m Measured) see(h *History) {
@@ -150,7 +147,7 @@ func (m Measured) see(h *History) {
 	}
 	if n := len(h.Days); n > 0 {
 		if since := m.At.Sub(h.Days[n-1].At); since >= 0 && since < sameDay {
-			d.At = h.Days[n-1].At // or a measurement each hour would push the day on for ever
+			d.At = h.Days[n-1].At // otherwise hourly measurements would extend the day forever
 			h.Days[n-1] = d
 			return
 		}
@@ -164,7 +161,7 @@ func (t Tested) see(h *History) {
 		h.Cuts++
 	}
 	proven := h.Tested != nil && h.Tested.Verdict != Unproven
-	if proven && r.Verdict == Unproven { // a later test without a cut takes nothing back
+	if proven && r.Verdict == Unproven { // an inconclusive test does not override an earlier verdict
 		r.Verdict, r.Cut = h.Tested.Verdict, h.Tested.Cut
 	}
 	h.Tested = &r
@@ -172,7 +169,7 @@ func (t Tested) see(h *History) {
 
 func (Accepted) see(h *History) { h.Moved = false }
 
-// check is for what comes from a file.
+// check validates a history that was read from a file.
 func (h History) check() error {
 	switch {
 	case h.Version != historyVersion:

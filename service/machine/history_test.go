@@ -18,7 +18,7 @@ import (
 
 var noon = time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// life is a list of observations as short words.
+// life builds a list of observations.
 type life []machine.Observation
 
 func (l *life) boot(bad bool) *life {
@@ -124,8 +124,8 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
-// TestHistoryIsPureAndBounded folds random observations: the one before stays as
-// it was, nothing grows without end, and every history is read back the same.
+// TestHistoryIsPureAndBounded applies random observations and checks that the old value is
+// unchanged, the size is bounded and the file round-trips.
 func TestHistoryIsPureAndBounded(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	disk := crashfs.New(crashfs.Options{})
@@ -166,8 +166,7 @@ func randomObservation(rng *rand.Rand, i int) machine.Observation {
 		Smart: &machine.Smart{Verdict: machine.Good, Counts: machine.Counts{Reallocated: int64(rng.IntN(9))}}}
 }
 
-// TestWatchSurvivesPowerCuts cuts at every call: the history is as before or as
-// after, never lost.
+// TestWatchSurvivesPowerCuts cuts the power at every call and expects the old or the new history.
 func TestWatchSurvivesPowerCuts(t *testing.T) {
 	for seed := range uint64(120) {
 		rng := rand.New(rand.NewPCG(seed, 9))
@@ -216,7 +215,7 @@ func TestDamagedHistoryIsSetAside(t *testing.T) {
 
 const goldenHistory = "testdata/machine1.json"
 
-// TestHistoryOfVersion1StillReads also keeps what this program writes.
+// TestHistoryOfVersion1StillReads also pins the bytes that this version writes.
 func TestHistoryOfVersion1StillReads(t *testing.T) {
 	var l life
 	l.boot(true).stop().boot(false)
@@ -257,7 +256,6 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 	}
 }
 
-// TestHugeHistoryIsDamaged: as every file that this package did not write.
 func TestHugeHistoryIsDamaged(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	if err := vfs.WriteFileAtomic(disk, "/m", make([]byte, 1<<20+1), 0o600); err != nil {

@@ -2,8 +2,8 @@ package machine
 
 import "strings"
 
-// junk are what makers leave in the firmware instead of a name or number.
-// Compared in lower case, without spaces, dots and dashes.
+// placeholders lists the values that vendors leave in the firmware instead of a name or number,
+// in lower case and without spaces, dots or dashes.
 var junk = map[string]bool{
 	"tobefilledbyoem": true, "systemmanufacturer": true, "systemproductname": true, "systemserialnumber": true,
 	"systemversion": true, "baseboardserialnumber": true, "boardserialnumber": true, "chassisserialnumber": true,
@@ -14,8 +14,7 @@ var junk = map[string]bool{
 	"serial": true, "serialnumber": true, "typewriter": true, "xxxxxxxxxx": true, "sernum": true, "mb1234567890": true,
 }
 
-// known returns s, or "" when it is a placeholder: one of the list, or one
-// character repeated.
+// known returns s, or "" if s is a listed placeholder or one repeated character.
 func known(s string) string {
 	s = strings.TrimSpace(s)
 	plain := strings.ToLower(strings.NewReplacer(" ", "", ".", "", "-", "", "_", "", "&", "").Replace(s))

@@ -6,9 +6,8 @@ import (
 	"golang.org/x/sys/cpu"
 )
 
-// cpuLevel is the x86-64 level of this processor, 1 to 4, as the psABI defines
-// it; 0 on others. The features of AVX count only where the system saves their
-// registers.
+// cpuLevel returns the processor's x86-64 level, 1 to 4 as the psABI defines it, or 0 on other
+// architectures. AVX features count only if the system saves their registers.
 func cpuLevel() int {
 	if runtime.GOARCH != "amd64" {
 		return 0

@@ -14,10 +14,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Look finds out what this machine is and what disk is behind dir, with a probe
-// of a few synced writes in dir. dir may be missing yet: then its nearest parent
-// is looked at, and the probe is left out. "" leaves out the disk. Look takes up
-// to a second or two and does not fail: what it cannot read is in Facts.Unknown.
+// Inspect returns the facts of this machine and of the disk that holds dir, where it times a
+// few synced writes. If dir does not exist, it uses the nearest existing parent and skips the
+// writes. If dir is "", it skips the disk. Inspect takes up to two seconds and does not fail:
+// facts that it cannot read are listed in Facts.Unknown.
 func Look(ctx context.Context, dir string) Facts {
 	f := Facts{
 		System: System{OS: runtime.GOOS, Arch: runtime.GOARCH},
@@ -55,11 +55,11 @@ func nearest(dir string) (found string, exists bool) {
 const (
 	probeName   = "machine-probe.tmp"
 	probeWrites = 9
-	probeTime   = time.Second // enough is known when the disk is slower
+	probeTime   = time.Second // time limit on a slow disk
 )
 
-// probeFlush times small synced writes over the same block of a file in dir,
-// which is removed. Overwriting leaves out the file system's own bookkeeping.
+// probeFlush times small synced writes to a temporary file in dir. It overwrites one block,
+// which excludes the cost of file system metadata.
 func probeFlush(ctx context.Context, fsys vfs.FS, dir string) (Flush, error) {
 	name := filepath.Join(dir, probeName)
 	f, err := fsys.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -94,12 +94,12 @@ func timeSyncs(ctx context.Context, f vfs.File, n int, limit time.Duration) ([]t
 		took = append(took, time.Since(start))
 	}
 	if len(took) > 1 {
-		took = took[1:] // the first makes the file
+		took = took[1:] // the first write allocates the file
 	}
 	return took, nil
 }
 
-// flushOf sums up durations.
+// flushOf summarizes durations.
 func flushOf(took []time.Duration) Flush {
 	if len(took) == 0 {
 		return Flush{}

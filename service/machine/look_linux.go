@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// system is the running system's tree.
+// system returns the tree of the running system.
 func system() tree { return tree{os.DirFS("/")} }
 
 func look(f *Facts, dir string) {
@@ -19,8 +19,7 @@ func look(f *Facts, dir string) {
 	}
 }
 
-// space returns free and all bytes of the file system dir is on; free are those
-// without privileges.
+// space returns the bytes available to unprivileged users and the total size of dir's file system.
 func space(dir string) (free, total uint64, err error) {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {

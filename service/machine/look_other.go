@@ -13,7 +13,7 @@ func look(f *Facts, dir string) {
 	f.Clock.Now = time.Now()
 	f.missing("machine", errNotHere)
 	if dir != "" {
-		f.Disk.Free, f.Disk.Total, _ = space(dir) // said above
+		f.Disk.Free, f.Disk.Total, _ = space(dir) // already reported above
 	}
 }
 

@@ -41,8 +41,7 @@ func look(f *Facts, dir string) {
 	}
 }
 
-// bootID counts the starts of Windows; it goes up with each. "" where the system
-// does not keep it.
+// bootID returns an ID based on Windows' boot counter, or "" if there is none.
 func bootID() string {
 	k, err := registry.OpenKey(registry.LOCAL_MACHINE, `SYSTEM\CurrentControlSet\Control\Session Manager\Memory Management\PrefetchParameters`, registry.QUERY_VALUE)
 	if err != nil {
@@ -69,7 +68,7 @@ func registryText(path, name string) string {
 	return s
 }
 
-// memory asks GlobalMemoryStatusEx: length, load, then seven sizes.
+// memory calls GlobalMemoryStatusEx, which returns length, load and seven sizes.
 func memory(m *Memory) error {
 	var status struct {
 		length, load uint32
@@ -83,7 +82,7 @@ func memory(m *Memory) error {
 	return nil
 }
 
-// power asks GetSystemPowerStatus.
+// power calls GetSystemPowerStatus.
 func power() Power {
 	var status struct {
 		line, flag, percent, saver byte
@@ -101,7 +100,7 @@ func power() Power {
 	return p
 }
 
-// firmware reads the SMBIOS table, which needs no rights.
+// firmware reads the SMBIOS table, which needs no privileges.
 func firmware() (Board, error) {
 	const provider = 'R'<<24 | 'S'<<16 | 'M'<<8 | 'B'
 	n, _, err := procSystemFirmwareTable.Call(provider, 0, 0, 0)
@@ -137,7 +136,7 @@ func diskBehind(d *Disk, dir string) error {
 	return errors.Join(err, verr)
 }
 
-// volumeRoot is where the volume of dir is mounted: "C:\".
+// volumeRoot returns the mount point of dir's volume, such as "C:\".
 func volumeRoot(dir string) (string, error) {
 	p, err := windows.UTF16PtrFromString(dir)
 	if err != nil {
@@ -162,7 +161,7 @@ func volumeInfo(root string) (label, fsName string, flags uint32, err error) {
 	return windows.UTF16ToString(name), windows.UTF16ToString(kind), flags, nil
 }
 
-// space returns free and all bytes of the volume dir is on.
+// space returns the free and total bytes of dir's volume.
 func space(dir string) (free, total uint64, err error) {
 	p, err := windows.UTF16PtrFromString(dir)
 	if err != nil {

@@ -6,19 +6,19 @@ import (
 	"hash/crc32"
 )
 
-// The disk test writes two files, version 1, all numbers little endian.
+// The disk test writes two files (format version 1, little-endian).
 //
-// pattern: blocks of 4 KiB, each overwritten again and again. A block is eight
-// sectors, each with its own description, so that a torn block shows where:
+// The pattern file has 4 KiB blocks that are overwritten repeatedly. Each of a block's eight
+// sectors has its own header, so that a torn write can be located:
 //
 //	magic "TXDP" | version u8 | sector u8 | zero u16 | run u64 | sequence u64 | slot u32 | filler 480 | crc32c u32
 //
-// ledger: lines of 64 bytes, line n in the n-th place, written after the block
-// with sequence n was synced:
+// The ledger has 64-byte lines. Line n is written at position n after the block with sequence n
+// was synced:
 //
 //	magic "TXDL" | version u8 | zero 3 | run u64 | sequence u64 | uptime u64 ns | zero 28 | crc32c u32
 //
-// Sequence 0 is the first filling, without a line.
+// Sequence 0 is the initial fill and has no line.
 const (
 	blockSize   = 4096
 	sectorSize  = 512
@@ -32,9 +32,9 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-var errPattern = errors.New("not what the disk test wrote")
+var errPattern = errors.New("data does not match the disk test pattern")
 
-// putBlock fills b, of blockSize, for the write seq to a slot.
+// putBlock fills b, of length blockSize, with the pattern for write seq to slot.
 func putBlock(b []byte, run, seq uint64, slot uint32) {
 	for s := 0; s < blockSize/sectorSize; s++ {
 		p := b[s*sectorSize : (s+1)*sectorSize]
@@ -48,8 +48,7 @@ func putBlock(b []byte, run, seq uint64, slot uint32) {
 	}
 }
 
-// fill writes bytes that look random, so that no disk can compress them
-// (splitmix64, public domain).
+// fill writes pseudorandom bytes that a disk cannot compress (splitmix64, public domain).
 func fill(p []byte, state uint64) {
 	var word [8]byte
 	for i := 0; i < len(p); i += 8 {
@@ -62,7 +61,7 @@ func fill(p []byte, state uint64) {
 	}
 }
 
-// readSector returns the sequence of a sector that belongs there.
+// readSector verifies sector s of a block and returns its sequence number.
 func readSector(p []byte, run uint64, slot uint32, s int) (seq uint64, err error) {
 	if len(p) != sectorSize || string(p[:4]) != patternMagic || p[4] != testVersion || int(p[5]) != s ||
 		binary.LittleEndian.Uint64(p[8:]) != run || binary.LittleEndian.Uint32(p[24:]) != slot ||
@@ -72,10 +71,10 @@ func readSector(p []byte, run uint64, slot uint32, s int) (seq uint64, err error
 	return binary.LittleEndian.Uint64(p[16:]), nil
 }
 
-// blockState is what a block turned out to hold.
+// blockState summarizes the sectors read from one block.
 type blockState struct {
-	low, high uint64 // the sequences of its sectors
-	bad       int    // sectors that are nothing
+	low, high uint64 // lowest and highest sequence of its sectors
+	bad       int    // invalid sectors
 }
 
 func (b blockState) whole(seq uint64) bool { return b.bad == 0 && b.low == seq && b.high == seq }
@@ -129,8 +128,8 @@ func readLine(p []byte) (line, error) {
 	return line{run: binary.LittleEndian.Uint64(p[8:]), seq: binary.LittleEndian.Uint64(p[16:]), uptime: binary.LittleEndian.Uint64(p[24:])}, nil
 }
 
-// slotOf is the block that write seq goes to: far from the one before, so that a
-// disk is tempted to put writes in another order.
+// slotOf returns the block for write seq. Consecutive writes are far apart, which encourages
+// the disk to reorder them.
 func slotOf(seq, slots uint64) uint32 {
-	return uint32(seq * 2654435761 % slots) // a prime: every slot has its turn
+	return uint32(seq * 2654435761 % slots) // a prime, so every slot is used
 }

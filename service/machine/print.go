@@ -7,13 +7,16 @@ import (
 	"strings"
 )
 
-// Print names a machine by its hardware, 16 bytes, version 1: four parts of four
-// bytes each, cut from SHA-256, zero where a part is not known.
+// Fingerprint identifies a machine by its hardware. Version 1 has four 4-byte fields, each a
+// truncated SHA-256, or zero if unknown:
 //
-//	0 firmware's UUID · 4 serial number of the board or the product · 8 serial number of the system disk · 12 make and model
+//	0   firmware UUID
+//	4   serial number of the board or product
+//	8   serial number of the system disk
+//	12  make and model
 //
-// It tells nothing about the machine but whether two prints can be of the same.
-// A network card's address is not in it: cards are changed and addresses copied.
+// It serves only to compare machines. It omits MAC addresses, because network cards get
+// replaced and addresses get cloned.
 type Print [16]byte
 
 const (
@@ -24,8 +27,9 @@ const (
 	printParts
 )
 
-// PrintOf is the print of a machine; f must be of Look for the data directory.
-// The service, without rights, cannot read UUID and board; Compare knows that.
+// FingerprintOf returns the fingerprint of a machine. f must come from [Inspect] of the data
+// directory. The unprivileged service cannot read the UUID and board serial number, which
+// [Compare] allows for.
 func PrintOf(f Facts) Print {
 	var p Print
 	p.put(printUUID, known(f.Board.UUID))
@@ -33,7 +37,7 @@ func PrintOf(f Facts) Print {
 	if board == "" {
 		board = known(f.Board.ProductSerial)
 	}
-	if board != "" { // makers number each for themselves
+	if board != "" { // serial numbers are unique only per vendor
 		p.put(printBoard, f.Board.Vendor+"\x00"+f.Board.Name+"\x00"+board)
 	}
 	if serial := known(f.Disk.Serial); serial != "" {
@@ -51,28 +55,28 @@ func (p *Print) put(part int, value string) {
 	}
 	sum := sha256.Sum256([]byte("tramxa machine print 1\x00" + string(rune('0'+part)) + "\x00" + strings.ToLower(strings.TrimSpace(value))))
 	copy(p[4*part:], sum[:4])
-	if p.part(part) == [4]byte{} { // not known is another thing
+	if p.part(part) == [4]byte{} { // zero is reserved for unknown
 		p[4*part] = 1
 	}
 }
 
 func (p Print) part(i int) [4]byte { return [4]byte(p[4*i : 4*i+4]) }
 
-// Likeness is what two prints say about each other.
+// Match is the result of comparing two fingerprints.
 type Likeness uint8
 
-// Alike is the same machine, Different another, Untellable neither can be said.
+// Alike means the same machine and Different another one. Inconclusive means that the
+// fingerprints do not decide.
 const (
 	Untellable Likeness = iota
 	Alike
 	Different
 )
 
-// Compare is tolerant as a workshop is: a machine stays the same with another
-// disk, or with another board around its disk; one number of the three that
-// agrees is enough, for of two copies that run at the same time none does. Where
-// none of the three is known on both sides, another make or model is another
-// machine, the same says nothing.
+// Compare reports whether two fingerprints belong to the same machine. One match among UUID,
+// board and disk is enough: a repair replaces the disk or the board, whereas a clone on another
+// PC matches in none. If none of the three is known on both sides, a different make or model
+// gives Different, and otherwise the result is Inconclusive.
 func Compare(a, b Print) Likeness {
 	compared := false
 	for i := range printModel {
@@ -95,11 +99,11 @@ func Compare(a, b Print) Likeness {
 	return Untellable
 }
 
-// Same is false only where the prints are surely of two machines: a copy of the
-// whole disk that runs in another PC.
+// Same reports whether a and b may be the same machine. It is false only if they certainly
+// differ, as for a disk clone in another PC.
 func Same(a, b Print) bool { return Compare(a, b) != Different }
 
-// String is hexadecimal; MarshalText and UnmarshalText are for files.
+// String returns the fingerprint in hexadecimal.
 func (p Print) String() string { return hex.EncodeToString(p[:]) }
 
 // MarshalText implements encoding.TextMarshaler.
@@ -108,13 +112,13 @@ func (p Print) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (p *Print) UnmarshalText(b []byte) error {
 	if len(b) != 2*len(p) {
-		return errors.New("a machine's print has 32 hexadecimal digits")
+		return errors.New("a machine fingerprint must have 32 hexadecimal digits")
 	}
 	_, err := hex.Decode(p[:], b)
 	return err
 }
 
-// parts says how many of the strong parts are known.
+// parts returns how many of UUID, board and disk are known.
 func (p Print) parts() int {
 	n := 0
 	for i := range printModel {
@@ -125,5 +129,5 @@ func (p Print) parts() int {
 	return n
 }
 
-// Known says whether the print can tell machines apart at all.
+// Known reports whether the fingerprint has a field that is unique to a machine.
 func (p Print) Known() bool { return p.parts() > 0 }

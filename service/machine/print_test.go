@@ -51,7 +51,7 @@ func TestPrintRecognisesACopy(t *testing.T) {
 
 func TestPrintAsText(t *testing.T) {
 	p := machine.PrintOf(hardware("", "EB0001", "Z9T0001"))
-	if p.String() != "00000000b0427b54636a0733b9570386" { // frozen: it stands in files
+	if p.String() != "00000000b0427b54636a0733b9570386" { // frozen, because it is stored in files
 		t.Errorf("print of version 1 is %s", p)
 	}
 	b, err := p.MarshalText()

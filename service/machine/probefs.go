@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// probeFS tells the file system of a device by the marks its makers put there,
-// and its label where that lies in the first blocks. "" is anything else.
+// probeFS identifies a device's file system by its magic numbers, and returns its label if that
+// is in the first blocks. It returns "" for an unknown file system.
 func probeFS(r io.ReaderAt) (kind, label string) {
 	head := make([]byte, 8<<10)
 	n, err := r.ReadAt(head, 0)
@@ -59,13 +59,13 @@ func extKind(features []byte) string {
 	return "ext2"
 }
 
-// plain is a label without padding; bytes that are no text are left out.
+// plain returns a label without padding or invalid UTF-8.
 func plain(b []byte) string {
 	if i := bytes.IndexByte(b, 0); i >= 0 {
 		b = b[:i]
 	}
 	s := strings.TrimSpace(strings.ToValidUTF8(string(b), ""))
-	if s == "NO NAME" { // FAT's word for none
+	if s == "NO NAME" { // FAT's placeholder for no label
 		return ""
 	}
 	return s

@@ -5,56 +5,53 @@ import (
 	"time"
 )
 
-// Profile is how a station is set for a machine. Sizes are in bytes; a zero
-// leaves the library's own choice.
+// Profile holds a station's tuning settings for one machine. Sizes are in bytes; zero selects
+// the library's default.
 type Profile struct {
 	MemoryLimit int64 `json:"memory_limit"` // GOMEMLIMIT
 	GCPercent   int   `json:"gc_percent"`   // GOGC
 	MaxProcs    int   `json:"max_procs"`    // GOMAXPROCS
-	// ServiceMemory is what the service manager may allow at most, program and
-	// page cache that is charged to it together.
+	// ServiceMemory is the memory limit for the service manager, including the page cache
+	// charged to the service.
 	ServiceMemory int64 `json:"service_memory"`
 
-	// The register's view in memory; see store.ViewOptions.
+	// Memory of the view database; see store.ViewOptions.
 	BlockCache int64 `json:"block_cache"`
 	IndexCache int64 `json:"index_cache"`
 	MemTable   int64 `json:"mem_table"`
 
-	// CheckpointEvery is the number of records between two checkpoints; 0: the
-	// store's own pace.
+	// CheckpointEvery is the number of records between checkpoints; 0 selects the store's default.
 	CheckpointEvery int `json:"checkpoint_every"`
-	// Zstd is the level of backups and updates: 1 fastest, 2 default, 3 better,
-	// as in klauspost/compress.
+	// Zstd is the compression level for backups and updates, as in klauspost/compress: 1
+	// fastest, 2 default, 3 better.
 	Zstd int `json:"zstd"`
-	// NightlyHalves says that the nightly proof of a backup runs in two halves,
-	// restoring first and comparing after, so that two registers are never in
-	// memory at once.
+	// NightlyHalves splits the nightly backup verification into a restore phase and a compare
+	// phase, so that two registers are never in memory at once.
 	NightlyHalves bool `json:"nightly_halves"`
 
-	Choices []Choice `json:"choices"` // the reasons, in the order of a health sheet
+	Choices []Choice `json:"choices"` // explanations, in health sheet order
 }
 
-// Choice is a reason: a key of the locale files and the values in its sentence.
+// Choice explains one setting of a [Profile], as locale keys and their placeholder values.
 type Choice struct {
 	Key    string            `json:"key"` // "profile.memory", …
 	Why    string            `json:"why"` // "why.memory.small", …
 	Values map[string]string `json:"values,omitempty"`
 }
 
-// Sizes of PCs by the memory the system sees: of 2 GiB built in, graphics take
-// up to half a gigabyte.
+// Memory classes by the RAM that the system reports. Integrated graphics can take 512 MB of 2 GiB.
 const (
-	tinyMemory   = 1200 << 20 // under: 1 GB built in
-	smallMemory  = 3 << 30    // under: 2 GB
-	mediumMemory = 6 << 30    // under: 4 GB
+	tinyMemory   = 1200 << 20 // below this: 1 GB installed
+	smallMemory  = 3 << 30    // below this: 2 GB
+	mediumMemory = 6 << 30    // below this: 4 GB
 )
 
-// slowFlush is a synced write that a clerk waits for.
+// slowFlush is the sync latency at which a user notices the delay.
 const slowFlush = 60 * time.Millisecond
 
-// NewProfile chooses the settings for a machine. It is a pure function; unknown
-// facts count as the weakest machine that tramxa is made for: 2 GB, two cores, a
-// hard disk. Whatever the memory, a station stays under 256 MB.
+// NewProfile chooses the settings for a machine. For unknown facts it assumes the weakest
+// supported machine: 2 GB, two cores and a hard disk. The settings keep a station under 256 MB
+// on any machine.
 func NewProfile(f Facts) Profile {
 	p := Profile{}
 	p.memory(f)
@@ -63,7 +60,7 @@ func NewProfile(f Facts) Profile {
 	return p
 }
 
-// Profile is NewProfile of the facts.
+// Profile returns NewProfile(f).
 func (f Facts) Profile() Profile { return NewProfile(f) }
 
 func (p *Profile) memory(f Facts) {
@@ -101,8 +98,8 @@ func (p *Profile) set(limit int64, gc int, service, block, index int64) {
 	p.BlockCache, p.IndexCache = block, index
 }
 
-// mostProcs bounds the threads that run Go: one writer and a few readers gain
-// nothing from more, and each has memory of its own.
+// mostProcs limits GOMAXPROCS. One writer and a few readers gain nothing from more threads, and
+// each thread costs memory.
 const mostProcs = 4
 
 func (p *Profile) cores(f Facts) {
@@ -117,9 +114,8 @@ func (p *Profile) cores(f Facts) {
 	}
 	p.choose("profile.cores", why, "use", strconv.Itoa(p.MaxProcs), "cores", strconv.Itoa(cores))
 
-	// Level 1 costs a third of level 2's time and a tenth more bytes; level 3
-	// wants memory too. The processor's level stands for its age: v2 is from
-	// before 2013.
+	// Level 1 takes a third of the time of level 2 and gives 10% more bytes; level 3 also needs
+	// more memory. The CPU level indicates age: v2 predates 2013.
 	p.Zstd, why = 2, "why.zstd.normal"
 	switch old := f.CPU.Level == 1 || f.CPU.Level == 2; {
 	case cores == 1 || (old && cores <= 2) || (f.Memory.Total > 0 && f.Memory.Total < tinyMemory):
@@ -141,7 +137,7 @@ func (p *Profile) disk(f Facts) {
 	p.choose("profile.checkpoint", why, "every", strconv.Itoa(p.CheckpointEvery))
 }
 
-// choose notes a reason with values as pairs.
+// choose appends a Choice; pairs alternates names and values.
 func (p *Profile) choose(key, why string, pairs ...string) {
 	c := Choice{Key: key, Why: why}
 	for i := 0; i+1 < len(pairs); i += 2 {

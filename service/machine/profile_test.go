@@ -51,10 +51,9 @@ func TestProfile(t *testing.T) {
 	}
 }
 
-// TestProfileKeepsTheBudget goes through machines of all sizes: the limit of the
-// collector leaves room for what it does not see (badger's mappings, stacks,
-// the program) under 256 MB, the store takes the sizes, and more memory never
-// makes anything smaller.
+// TestProfileKeepsTheBudget checks, for machines of all sizes, that GOMEMLIMIT leaves room
+// under 256 MB for memory outside the heap, that the store accepts the sizes, and that more RAM
+// never lowers a setting.
 func TestProfileKeepsTheBudget(t *testing.T) {
 	const mib = 1 << 20
 	var last machine.Profile

@@ -14,7 +14,7 @@ import (
 //go:embed locale/*.json
 var localeFiles embed.FS
 
-// Languages are those the package has words in.
+// Languages lists the languages that have a locale file.
 var Languages = []string{"vi", "en"}
 
 var locales = sync.OnceValue(func() map[string]map[string]string {
@@ -33,10 +33,10 @@ var locales = sync.OnceValue(func() map[string]map[string]string {
 	return all
 })
 
-// Say is the text of a key with its values in {braces}; Vietnamese for a
-// language it has not. A value may be a key itself; one that is a number with
-// decimals ("1.5", "1.9 GB") is written with the language's decimal mark. A key it
-// does not know is returned as it is.
+// Localize returns the text for key in lang, with its {placeholders} replaced by values. An
+// unknown language falls back to Vietnamese, and an unknown key is returned unchanged. A value
+// that is itself a key is translated, and a decimal number ("1.5", "1.9 GB") gets the
+// language's decimal mark.
 func Say(lang, key string, values map[string]string) string {
 	words, ok := locales()[lang]
 	if !ok {
@@ -59,10 +59,10 @@ func Say(lang, key string, values map[string]string) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
 
-// decimal is a number with decimals, and its unit if it has one.
+// decimal matches a decimal number with an optional unit.
 var decimal = regexp.MustCompile(`^(\d+)\.(\d+(?: [A-Za-z/]+)?)$`)
 
-// withoutBraces is a sentence inside a sentence, whose own values are not known.
+// withoutBraces removes the placeholders from a nested text, whose values are unknown.
 func withoutBraces(s string) string {
 	var b strings.Builder
 	for {
@@ -86,31 +86,31 @@ func sortedKeys(m map[string]string) []string {
 	return keys
 }
 
-// Text is the sentence of a warning.
+// Text returns the warning's message in lang.
 func (w Warning) Text(lang string) string { return Say(lang, w.Key, w.Values) }
 
-// Text is the sentence of a reason.
+// Text returns the reason's message in lang.
 func (r Reason) Text(lang string) string { return Say(lang, r.Key, r.Values) }
 
-// Text is the sentence of a choice: what was chosen, and why.
+// Text returns the setting and its explanation in lang.
 func (c Choice) Text(lang string) string {
 	return Say(lang, c.Key, c.Values) + ": " + Say(lang, c.Why, c.Values)
 }
 
-// Block is a section in a language.
+// Block is a [Section] translated into one language.
 type Block struct {
 	Title string `json:"title"`
 	Lines []Line `json:"lines"`
 }
 
-// Line of a block; a label "" continues the line above.
+// Line is one translated row of a [Block]. An empty Label continues the previous line.
 type Line struct {
 	Label string `json:"label,omitempty"`
 	Text  string `json:"text"`
 	Level Level  `json:"level,omitempty"`
 }
 
-// Lines is the sheet in a language, for pages and PDF.
+// Lines translates the sheet into lang, for web pages and PDF.
 func (s Sheet) Lines(lang string) []Block {
 	var out []Block
 	for _, sec := range s.Sections {

@@ -17,9 +17,8 @@ var (
 	bracePattern = regexp.MustCompile(`\{[a-z]+\}`)
 )
 
-// TestEveryKeyHasWords reads the package's own source: each key in it, and each
-// that is put together, has words in every language with the same values, and no
-// word is left that nobody says.
+// TestLocaleKeys scans the package's source and checks that every key has a text with the same
+// placeholders in every language, and that no text is unused.
 func TestEveryKeyHasWords(t *testing.T) {
 	used := map[string]bool{}
 	files, err := filepath.Glob("*.go")
@@ -98,8 +97,7 @@ func TestSay(t *testing.T) {
 	}
 }
 
-// TestDecimals: a measure has the decimal mark of the language, and nothing else
-// that has a point is touched.
+// TestDecimals checks that only measurements get the language's decimal mark.
 func TestDecimals(t *testing.T) {
 	for value, want := range map[string]string{
 		"1.0 GB": "1,0 GB", "12.34": "12,34", "0.5 TB/s": "0,5 TB/s", "11.3 ms": "11,3 ms",
@@ -118,7 +116,7 @@ func TestDecimals(t *testing.T) {
 	}
 }
 
-// TestSheet prints the sheet of an invented PC that has everything wrong.
+// TestSheet prints the sheet of a synthetic PC that has every problem.
 func TestSheet(t *testing.T) {
 	var f Facts
 	recorded(t, "commune2014").look(&f, "/var/lib/tramxa", lookedAt)
@@ -157,7 +155,7 @@ func TestSheet(t *testing.T) {
 	}
 }
 
-// TestSheetOfNothing: a machine that tells nothing still has a sheet.
+// TestEmptySheet checks that a machine with no known facts still has a sheet.
 func TestSheetOfNothing(t *testing.T) {
 	for _, block := range NewSheet(Facts{}, NewProfile(Facts{}), nil, Smart{Verdict: Untold}, nil).Lines("vi") {
 		if block.Title == "" || len(block.Lines) == 0 {

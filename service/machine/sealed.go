@@ -7,15 +7,14 @@ import (
 	"tramxa/appliance/lib/crcjson"
 )
 
-// maxSealed bounds a file of this package, in bytes.
+// maxFileSize is the maximum size of this package's JSON files, in bytes.
 const maxSealed = 1 << 20
 
-// ErrDamaged is wrapped by errors about the bytes of a file of this package. It
-// may be removed: nothing of the station is in it.
+// ErrDamaged is wrapped by errors about the contents of one of this package's files. Such a
+// file holds no station data and may be removed.
 var ErrDamaged = errors.New("file is damaged or of another version")
 
-// unseal decodes strictly what package sealed wrote: no unknown fields, nothing
-// behind.
+// decodeFile decodes a crcjson file, rejecting unknown fields and trailing data.
 func unseal(b []byte, v any) error {
 	if len(b) > maxSealed {
 		return fmt.Errorf("%w: %d bytes", ErrDamaged, len(b))

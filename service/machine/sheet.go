@@ -7,47 +7,46 @@ import (
 	"time"
 )
 
-// Sheet is the health sheet of a machine: what a technician prints and leaves
-// with the PC. It has keys, no words; Write and Lines put it into a language.
+// Sheet is a machine's health report, which a technician prints and leaves with the PC. It
+// holds locale keys; [Sheet.Write] and [Sheet.Lines] translate them.
 type Sheet struct {
 	Sections []Section `json:"sections"`
 }
 
-// Section of a sheet.
+// Section is a titled group of rows in a [Sheet].
 type Section struct {
 	Key  string `json:"key"` // "sheet.disk"
 	Rows []Row  `json:"rows"`
 }
 
-// Row is a label and what is said of it: a value that needs no translation, or
-// the key of a sentence with values.
+// Row is one labeled line of a [Sheet]. It has either a literal value or a locale key with
+// placeholder values.
 type Row struct {
-	Key    string            `json:"key"`             // of the label; "" continues the row above
+	Key    string            `json:"key"`             // locale key of the label; "" continues the previous row
 	Value  string            `json:"value,omitempty"` // names, whole numbers
-	Text   string            `json:"text,omitempty"`  // key of a sentence
+	Text   string            `json:"text,omitempty"`  // locale key
 	Values map[string]string `json:"values,omitempty"`
-	Level  Level             `json:"level,omitempty"` // "" nothing to worry about
+	Level  Level             `json:"level,omitempty"` // "": no problem
 }
 
-// NewSheet puts together what is known of a machine. result nil: the disk was
-// never tested.
+// NewSheet builds the complete health sheet of a machine. result is nil if the disk was never tested.
 func NewSheet(f Facts, p Profile, result *DiskResult, s Smart, warnings []Warning) Sheet {
 	return Sheet{Sections: []Section{
 		warningSection(warnings), machineSection(f), diskSection(f, result), smartSection(s), clockSection(f), profileSection(p), unknownSection(f),
 	}}.tidy()
 }
 
-// LookSheet is the part about the machine alone.
+// FactsSheet builds a sheet with only the machine's facts and profile.
 func LookSheet(f Facts, p Profile) Sheet {
 	disk := diskSection(f, nil)
 	return Sheet{[]Section{machineSection(f), disk, clockSection(f), profileSection(p), unknownSection(f)}}.tidy()
 }
 
-// DiskSheet is the part about a disk test.
+// DiskSheet builds a sheet with only the result of a disk test.
 func DiskSheet(f Facts, r DiskResult) Sheet { return Sheet{[]Section{diskSection(f, &r)}} }
 
-// SmartSheet is the part about what the disk says of itself, for a technician who
-// asks for it alone: where there is no answer it has the tool's own words, too.
+// SmartSheet builds a sheet with only the SMART data. If smartctl failed, it includes
+// smartctl's error text.
 func SmartSheet(s Smart) Sheet {
 	sec := smartSection(s)
 	for _, why := range s.Reasons {
@@ -56,7 +55,7 @@ func SmartSheet(s Smart) Sheet {
 	return Sheet{[]Section{sec}}
 }
 
-// tidy leaves out empty sections.
+// tidy removes empty sections.
 func (s Sheet) tidy() Sheet {
 	var kept []Section
 	for _, sec := range s.Sections {
@@ -73,7 +72,7 @@ func (s *Section) value(key, value string) {
 	}
 }
 
-// measured is a row of one measure, whose decimals are the language's.
+// measured adds a row with one measurement, whose decimal mark is localized.
 func (s *Section) measured(key, measure string) {
 	s.text(key, "sheet.measure", map[string]string{"value": measure}, "")
 }
@@ -198,10 +197,10 @@ func clockSection(f Facts) Section {
 	return s
 }
 
-// clockFace is how all pages show a moment.
+// timeLayout is the time format that all pages use.
 const clockFace = "15:04 02/01/2006"
 
-// vietnam is where the machines are; old ones have no table of zones.
+// vietnam is a fixed zone, because old machines may have no time zone database.
 var vietnam = time.FixedZone("", 7*60*60)
 
 func profileSection(p Profile) Section {
@@ -220,8 +219,8 @@ func unknownSection(f Facts) Section {
 	return s
 }
 
-// Bytes is a size with its unit, as makers of disks count. It has a decimal
-// point in every language; Say puts in the language's own.
+// Bytes formats a size in decimal units, as disk vendors do. It always uses a decimal point,
+// which [Localize] converts.
 func Bytes(n uint64) string {
 	switch {
 	case n >= 1e12:
@@ -232,7 +231,7 @@ func Bytes(n uint64) string {
 	return strconv.FormatUint(n/1e6, 10) + " MB"
 }
 
-// Millis is a duration in milliseconds with a unit, with a point as Bytes has.
+// Millis formats a duration in milliseconds, with a decimal point like [Bytes].
 func Millis(d time.Duration) string {
 	return strconv.FormatFloat(float64(d)/1e6, 'f', 1, 64) + " ms"
 }

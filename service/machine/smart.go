@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Smart is what a disk says of its own health.
+// Smart is a disk's SMART data with a health grade.
 type Smart struct {
 	Device  string   `json:"device,omitempty"`
 	Model   string   `json:"model,omitempty"`
@@ -18,11 +18,11 @@ type Smart struct {
 	Counts  Counts   `json:"counts"`
 }
 
-// Health of a disk.
+// Health is the grade derived from a disk's SMART data.
 type Health string
 
-// The grades of health. Untold is no answer: no tool, no permission, a USB
-// bridge, a virtual disk.
+// The health grades. HealthUnknown means that no data is available: smartctl is missing,
+// permission is denied, or the disk is virtual or behind a USB bridge.
 const (
 	Untold  Health = "unknown"
 	Good    Health = "good"
@@ -30,17 +30,17 @@ const (
 	Failing Health = "failing"
 )
 
-// Counts are the numbers that matter. -1 is not told.
+// Counts holds the SMART values that are graded. A value of -1 was not reported.
 type Counts struct {
-	Passed        int   `json:"passed"`        // the disk's own verdict: 1 good, 0 failing
+	Passed        int   `json:"passed"`        // the disk's self-assessment: 1 passed, 0 failing
 	Reallocated   int64 `json:"reallocated"`   // attribute 5
 	Reported      int64 `json:"reported"`      // 187, errors that reached the system
 	Pending       int64 `json:"pending"`       // 197
 	Uncorrectable int64 `json:"uncorrectable"` // 198; of NVMe: media errors
-	CRC           int64 `json:"crc"`           // 199: the cable
+	CRC           int64 `json:"crc"`           // 199, cable errors
 	Hours         int64 `json:"hours"`         // 9
 	Heat          int64 `json:"heat"`          // 194, °C
-	Worn          int64 `json:"worn"`          // percent of a solid disk's life used
+	Worn          int64 `json:"worn"`          // percent of an SSD's life used
 	Spare         int64 `json:"spare"`         // NVMe: percent of spare blocks left
 	Critical      int64 `json:"critical"`      // NVMe: warning bits
 }
@@ -50,12 +50,12 @@ func noCounts() Counts {
 }
 
 const (
-	maxSmart      = 1 << 20 // bytes of smartctl's answer
+	maxSmart      = 1 << 20 // bytes of smartctl output
 	maxAttributes = 256
 )
 
-// ErrSmart is wrapped by errors about what smartctl answered.
-var ErrSmart = errors.New("not an answer of smartctl that can be read")
+// ErrSmart is wrapped by errors about invalid smartctl output.
+var ErrSmart = errors.New("cannot parse smartctl output")
 
 // smartJSON is the part of smartctl's JSON, format 1, that is used.
 type smartJSON struct {
@@ -102,8 +102,8 @@ type attribute struct {
 	} `json:"raw"`
 }
 
-// ParseSmart reads the answer of 'smartctl -j -a'. Fields it does not know are
-// left alone, those it knows must be what they should be.
+// ParseSmart parses and grades the output of 'smartctl -j -a'. It ignores unknown fields and
+// rejects known fields of the wrong type.
 func ParseSmart(b []byte) (Smart, error) {
 	if len(b) > maxSmart {
 		return Smart{}, fmt.Errorf("%w: %d bytes", ErrSmart, len(b))
@@ -130,8 +130,8 @@ func ParseSmart(b []byte) (Smart, error) {
 	return s, nil
 }
 
-// refusal is what an error of smartctl means to a technician. The words of
-// smartctl stay beside it as the value "cause", which no sentence says.
+// refusal converts a smartctl error message to a Reason. The original message is kept in the
+// value "cause", which no locale text uses.
 func refusal(cause string) Reason {
 	key := "smart.refused"
 	switch low := strings.ToLower(cause); {
@@ -143,7 +143,7 @@ func refusal(cause string) Reason {
 	return reason(key, "cause", cut(cause))
 }
 
-// cut bounds a text of the disk's maker.
+// cut truncates untrusted text to 200 bytes.
 func cut(s string) string { return strings.ToValidUTF8(s[:min(len(s), 200)], "") }
 
 func (j smartJSON) counts() Counts {
@@ -163,7 +163,7 @@ func (j smartJSON) counts() Counts {
 		c.Critical, c.Spare, c.Worn = told(n.Critical), told(n.Spare), told(n.Used)
 		c.Heat, c.Hours, c.Uncorrectable = told(n.Temperature), told(n.Hours), told(n.MediaErrors)
 	}
-	if j.Temperature != nil { // smartctl has taken the vendors' ways of packing it apart
+	if j.Temperature != nil { // smartctl has decoded the vendor-specific formats
 		c.Heat = told(j.Temperature.Current)
 	}
 	if j.PowerOn != nil {
@@ -179,8 +179,8 @@ func told(n int64) int64 {
 	return n
 }
 
-// attribute takes one line of the table. Some makers pack more into the upper
-// bytes of the raw value; counts are in the lower four.
+// attribute records one SMART attribute. Only the low four bytes of the raw value are the
+// count; some vendors use the upper ones.
 func (c *Counts) attribute(a attribute) {
 	raw := int64(a.Raw.Value & math.MaxUint32)
 	switch a.ID {
@@ -198,23 +198,20 @@ func (c *Counts) attribute(a attribute) {
 		c.Uncorrectable = raw
 	case 199:
 		c.CRC = raw
-	case 177, 202, 231, 233: // what is left of a solid disk's life, by maker
+	case 177, 202, 231, 233: // remaining SSD life; the ID varies by vendor
 		if a.Value >= 0 && a.Value <= 100 && wearName(a.Name) {
 			c.Worn = 100 - a.Value
 		}
 	}
 }
 
-// wearName says whether an attribute whose number makers use differently is one
-// of wear.
+// wearName reports whether a vendor-specific attribute measures wear.
 func wearName(name string) bool {
 	return contains(name, "Wear", "Life", "Lifetime", "Wearout", "Percent_Lifetime")
 }
 
-// Limits of grading, from the field reports of large fleets of disks: any
-// sector that cannot be read, any error reported to the system and a growing
-// number of replaced sectors are each followed by failure within months far more
-// often than chance.
+// Grading thresholds, from studies of large disk fleets. Unreadable sectors, errors reported to
+// the system and a growing number of reallocated sectors each predict failure within months.
 const (
 	manyReallocated = 100
 	manyCRC         = 100
@@ -224,7 +221,7 @@ const (
 	oldHours        = 50_000
 )
 
-// grade turns the counts into a verdict with its reasons.
+// grade sets the verdict and its reasons from the counts.
 func (s *Smart) grade() {
 	c := s.Counts
 	if c == noCounts() {

@@ -109,8 +109,8 @@ func TestSmartIsLeftForTheService(t *testing.T) {
 	}
 }
 
-// TestAskSmart runs the real smartctl where there is one; a disk that does not
-// exist gives no verdict and no failure.
+// TestQuerySmart runs the real smartctl if it is installed. A missing disk gives an unknown
+// verdict rather than an error.
 func TestAskSmart(t *testing.T) {
 	for device, why := range map[string]string{"/dev/no-such-disk": "gone", "": "nodisk", "/dev/sda;reboot": "gone", "/dev/sda -x": "nodisk"} {
 		s := machine.AskSmart(t.Context(), device)
@@ -118,7 +118,7 @@ func TestAskSmart(t *testing.T) {
 			t.Errorf("%q: %+v", device, s)
 		}
 	}
-	s := machine.AskSmart(t.Context(), os.DevNull) // not a disk: the tool itself refuses
+	s := machine.AskSmart(t.Context(), os.DevNull) // not a disk, so smartctl rejects it
 	if got := keys(s.Reasons); s.Verdict != machine.Untold || got == "" || got == "gone" || s.Device != os.DevNull {
 		t.Errorf("%+v", s)
 	}

@@ -16,12 +16,11 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// smartTime bounds one question: a disk that sleeps takes up to 15 s to turn.
+// smartTime is the timeout of one smartctl run. A sleeping disk takes up to 15 s to spin up.
 const smartTime = 30 * time.Second
 
-// AskSmart asks a disk ("/dev/sda") about its health, with smartctl where that is
-// installed. It needs an administrator's rights, and it does not fail: without an
-// answer the verdict is Untold, with the reason.
+// QuerySmart runs smartctl on a device such as "/dev/sda". It needs administrator rights. It
+// does not fail: if there is no data, the verdict is HealthUnknown with a reason.
 func AskSmart(ctx context.Context, device string) Smart {
 	s := Smart{Device: device, Verdict: Untold, Counts: noCounts()}
 	tool, err := exec.LookPath("smartctl")
@@ -45,10 +44,9 @@ func AskSmart(ctx context.Context, device string) Smart {
 	})
 }
 
-// askBoth asks plainly and, where that tells nothing, as one asks a USB bridge
-// that does not say what it is. When neither tells anything the first answer says
-// why: the second only says that the disk is not behind such a bridge, a virtual
-// one in words that sound like missing rights.
+// queryWithFallback queries the device and, if that gives no data, retries in the mode for
+// unidentified USB bridges. If both fail it reports the first reason, because the second is
+// misleading: for a virtual disk it reads like a permission error.
 func askBoth(device string, ask func(how ...string) (Smart, error)) Smart {
 	s, err := ask()
 	if err == nil && s.Verdict == Untold {
@@ -56,7 +54,7 @@ func askBoth(device string, ask func(how ...string) (Smart, error)) Smart {
 			s = bridged
 		}
 	}
-	if err != nil { // it would not answer another question either
+	if err != nil { // a second query would fail too
 		s = Smart{Verdict: Untold, Counts: noCounts(), Reasons: []Reason{noAnswer(err)}}
 	}
 	if s.Device == "" {
@@ -65,7 +63,7 @@ func askBoth(device string, ask func(how ...string) (Smart, error)) Smart {
 	return s
 }
 
-// noAnswer is why the tool gave none that can be read.
+// noAnswer returns the Reason for a failed smartctl run.
 func noAnswer(err error) Reason {
 	if errors.Is(err, errLate) {
 		return reason("smart.late")
@@ -73,11 +71,11 @@ func noAnswer(err error) Reason {
 	return reason("smart.unread", "cause", cut(err.Error()))
 }
 
-// errLate: the disk does not answer within smartTime.
-var errLate = errors.New("the disk does not answer in time")
+// errLate reports that smartctl did not finish within smartTime.
+var errLate = errors.New("the disk did not respond in time")
 
-// runSmart starts the tool. Its exit status is a set of bits, of which only the
-// first two mean that there is no answer; the answer says so itself.
+// runSmart runs smartctl. It ignores the exit status, a bit mask whose failures also appear in
+// the JSON output.
 func runSmart(ctx context.Context, tool string, args []string) (Smart, error) {
 	ctx, stop := context.WithTimeout(ctx, smartTime)
 	defer stop()
@@ -93,12 +91,12 @@ func runSmart(ctx context.Context, tool string, args []string) (Smart, error) {
 	case err != nil && !errors.As(err, &exit):
 		return Smart{}, err
 	case out.full:
-		return Smart{}, fmt.Errorf("%w: it does not end", ErrSmart)
+		return Smart{}, fmt.Errorf("%w: output is too long", ErrSmart)
 	}
 	return ParseSmart(out.Bytes())
 }
 
-// bounded keeps at most maxSmart bytes.
+// bounded is a buffer that keeps at most maxSmart bytes.
 type bounded struct {
 	bytes.Buffer
 	full bool
@@ -113,10 +111,9 @@ func (b *bounded) Write(p []byte) (int, error) {
 	return b.Buffer.Write(p)
 }
 
-// Truer is the better of two answers: of one who asked the disk now and of the job
-// with rights that did before and left its answer. When neither tells anything, a
-// refusal for want of rights says nothing of the disk, so what the job learned of
-// it holds: that a USB bridge hides it, say.
+// BetterSmart returns the more informative of two SMART results: asked, from a direct query,
+// and left, saved earlier by the privileged job. If neither has data and the direct query was
+// denied permission, it prefers the job's reason, such as a USB bridge.
 func Truer(asked, left Smart) Smart {
 	learned := !slices.Contains([]string{"", "smart.notasked", "smart.notool", "smart.norights"}, firstKey(left.Reasons))
 	switch {
@@ -128,8 +125,8 @@ func Truer(asked, left Smart) Smart {
 	return asked
 }
 
-// SmartPath is where a job with an administrator's rights leaves the answer for
-// the service, which has none: in a directory that only the former writes.
+// SmartPath is the file in which the privileged job saves the SMART result for the unprivileged
+// service. Only the job can write its directory.
 const SmartPath = "/run/tramxa/smart.json"
 
 const smartVersion = 1
@@ -139,7 +136,7 @@ type smartFile struct {
 	Smart   Smart `json:"smart"`
 }
 
-// SaveSmart writes an answer for LoadSmart.
+// SaveSmart writes a SMART result to a file for [LoadSmart].
 func SaveSmart(fsys vfs.FS, name string, s Smart) error {
 	b, err := crcjson.Encode(smartFile{Version: smartVersion, Smart: s})
 	if err != nil {
@@ -148,7 +145,7 @@ func SaveSmart(fsys vfs.FS, name string, s Smart) error {
 	return vfs.WriteFileAtomic(fsys, name, b, 0o644)
 }
 
-// LoadSmart reads what SaveSmart wrote; without a file the verdict is Untold.
+// LoadSmart reads a file written by [SaveSmart]. If there is no file, the verdict is HealthUnknown.
 func LoadSmart(fsys vfs.FS, name string) (Smart, error) {
 	none := Smart{Verdict: Untold, Counts: noCounts(), Reasons: []Reason{reason("smart.notasked")}}
 	b, err := vfs.ReadFile(fsys, name, maxSealed)
@@ -163,7 +160,7 @@ func LoadSmart(fsys vfs.FS, name string) (Smart, error) {
 		return none, fmt.Errorf("%s: %w", name, err)
 	}
 	if f.Version != smartVersion {
-		return none, fmt.Errorf("%w: health of the disk, version %d", ErrDamaged, f.Version)
+		return none, fmt.Errorf("%w: SMART file of version %d", ErrDamaged, f.Version)
 	}
 	return f.Smart, nil
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// answers gives recorded answers of smartctl, by how it is asked.
+// answers returns a fake smartctl that replays recorded output for the plain and the USB bridge query.
 func answers(t *testing.T, plain, bridged string) func(...string) (Smart, error) {
 	return func(how ...string) (Smart, error) {
 		name := plain
@@ -24,7 +24,7 @@ func answers(t *testing.T, plain, bridged string) func(...string) (Smart, error)
 	}
 }
 
-// TestTheFirstAnswerSaysWhy: the second question is only for what it tells.
+// TestFallbackKeepsFirstReason checks that the second query is used only if it returns data.
 func TestTheFirstAnswerSaysWhy(t *testing.T) {
 	for _, c := range []struct{ plain, bridged, key string }{
 		{"virtual", "virtual-sat", "smart.refused"}, {"usb-bridge", "usb-silent", "smart.usb"}, {"refused", "refused", "smart.norights"},
@@ -47,8 +47,8 @@ func TestTheFirstAnswerSaysWhy(t *testing.T) {
 	}
 }
 
-// TestTheSheetSpeaksItsLanguage: a refusal is a sentence on the health sheet; the
-// tool's own words are only where a technician asks for the disk alone.
+// TestSmartErrorsAreLocalized checks that the health sheet shows a translated message, and only
+// SmartSheet shows smartctl's own text.
 func TestTheSheetSpeaksItsLanguage(t *testing.T) {
 	raw := map[string]string{"virtual": "Unable to detect", "usb-bridge": "0x152d", "refused": "Permission denied", "raid": "megaraid"}
 	for name, words := range raw {
@@ -71,8 +71,8 @@ func TestTheSheetSpeaksItsLanguage(t *testing.T) {
 	}
 }
 
-// TestWhoHadTheRightsKnowsWhy: the service may not ask the disk itself; what the
-// job with rights has learned of it is what the page says.
+// TestBetterSmart checks that the privileged job's reason is preferred over the service's
+// permission error.
 func TestWhoHadTheRightsKnowsWhy(t *testing.T) {
 	none := Smart{Verdict: Untold, Reasons: []Reason{reason("smart.notasked")}}
 	noTool := Smart{Verdict: Untold, Reasons: []Reason{reason("smart.notool")}}

@@ -7,10 +7,9 @@ import (
 	"strings"
 )
 
-// parseSMBIOS reads the firmware's table of structures, as the DMTF's standard
-// DSP0134 lays it out: type, length, handle, fixed part, then texts ended by
-// zeros. Only types 0 (BIOS), 1 (system) and 2 (board) are used, of each the
-// first. A table that is cut off gives what came before.
+// parseSMBIOS parses an SMBIOS table (DMTF DSP0134). Each structure has a type, length, handle,
+// fixed part and zero-terminated strings. It uses only the first structure of types 0 (BIOS), 1
+// (system) and 2 (board). For a truncated table it returns the fields read so far.
 func parseSMBIOS(table []byte) Board {
 	var b Board
 	seen := map[byte]bool{}
@@ -57,8 +56,7 @@ func (b *Board) take(kind byte, fixed []byte, texts []string) {
 	}
 }
 
-// smbiosUUID writes a UUID as Linux does: the first three fields are little
-// endian since version 2.6 of the standard, which is of 2006.
+// smbiosUUID formats a UUID as Linux does. The first three fields are little-endian since SMBIOS 2.6.
 func smbiosUUID(b []byte) string {
 	return fmt.Sprintf("%08x-%04x-%04x-%x-%x", binary.LittleEndian.Uint32(b), binary.LittleEndian.Uint16(b[4:]),
 		binary.LittleEndian.Uint16(b[6:]), b[8:10], b[10:16])

@@ -11,12 +11,11 @@ import (
 	"strings"
 )
 
-// tree is the root of a Linux system, as far as /proc, /sys, /etc and /run go:
-// the real one, or a recorded one in tests. Names have no slash in front.
+// tree gives access to /proc, /sys, /etc and /run of a Linux system, real or recorded for
+// tests. Names have no leading slash.
 type tree struct{ fs.FS }
 
-// maxText bounds what is read of one file of a tree; /proc/cpuinfo of a large
-// server is cut, which is fine.
+// maxText limits the bytes read from one file. Truncating /proc/cpuinfo of a large server is harmless.
 const maxText = 256 << 10
 
 func (t tree) bytes(name string) ([]byte, error) {
@@ -28,25 +27,25 @@ func (t tree) bytes(name string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(f, maxText))
 }
 
-// text is a file without the spaces and zero bytes around it.
+// text returns a file's contents without surrounding spaces and zero bytes.
 func (t tree) text(name string) (string, error) {
 	b, err := t.bytes(name)
 	return strings.Trim(string(b), " \t\r\n\x00"), err
 }
 
-// word is text where a file that is missing or not readable means "".
+// word is like text but returns "" on error.
 func (t tree) word(parts ...string) string {
 	s, _ := t.text(path.Join(parts...))
 	return s
 }
 
-// number is word as a number; ok is false when there is none.
+// number parses a file as an integer and reports whether that succeeded.
 func (t tree) number(parts ...string) (n int64, ok bool) {
 	n, err := strconv.ParseInt(t.word(parts...), 10, 64)
 	return n, err == nil
 }
 
-// names are the entries of a directory; none when it is missing.
+// names returns the entries of a directory, or none if it is missing.
 func (t tree) names(dir string) []string {
 	entries, _ := fs.ReadDir(t.FS, dir)
 	names := make([]string, 0, len(entries))
@@ -73,8 +72,8 @@ func (t tree) lines(name string, fn func(line string)) error {
 // mount is a line of /proc/self/mountinfo.
 type mount struct {
 	dev     string // major:minor
-	dir     string // where
-	options string // of the mount and of the file system, with commas
+	dir     string // mount point
+	options string // comma-separated mount and file system options
 	fstype  string
 	source  string
 }
@@ -88,7 +87,7 @@ func (m mount) option(name string) bool {
 	return false
 }
 
-// mounts are the mounts this process sees, in their order.
+// mounts returns the mounts visible to this process, in order.
 func (t tree) mounts() ([]mount, error) {
 	var list []mount
 	err := t.lines("proc/self/mountinfo", func(line string) {
@@ -97,7 +96,7 @@ func (t tree) mounts() ([]mount, error) {
 		}
 	})
 	if err == nil && len(list) == 0 {
-		err = fmt.Errorf("%w what is mounted", errSilent)
+		err = fmt.Errorf("%w: list of mounts", errSilent)
 	}
 	return list, err
 }
@@ -117,7 +116,7 @@ func parseMount(line string) (mount, bool) {
 	return m, true
 }
 
-// unescape undoes the kernel's \040 for a space, and the like.
+// unescape decodes the kernel's octal escapes, such as \040 for a space.
 func unescape(s string) string {
 	if !strings.Contains(s, `\`) {
 		return s
@@ -136,8 +135,7 @@ func unescape(s string) string {
 	return b.String()
 }
 
-// mountOf is the mount that holds dir, which is absolute and clean: of those
-// that cover it, the last of the deepest.
+// mountOf returns the deepest, most recent mount that contains dir, which must be absolute and clean.
 func mountOf(list []mount, dir string) (best mount, err error) {
 	for _, m := range list {
 		inside := m.dir == dir || m.dir == "/" || strings.HasPrefix(dir, m.dir+"/")

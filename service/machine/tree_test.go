@@ -138,7 +138,7 @@ func TestImageKnowsItsDisk(t *testing.T) {
 	}
 }
 
-// TestUdevEscapes: a byte each, in one go however many there are.
+// TestUdevEscapes checks that escapes are decoded in a single pass.
 func TestUdevEscapes(t *testing.T) {
 	for in, want := range map[string]string{
 		``: "", `a b`: "a b", `Data\x20Traveler\x203.0`: "Data Traveler 3.0", `\x41`: "A", `\x5cx41`: `\x41`,

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// look fills in what a Linux tree says; dir "" leaves out the disk.
+// inspect fills f from the tree. If dir is "", it skips the disk.
 func (t tree) look(f *Facts, dir string, now time.Time) {
 	f.System.Name = t.release()
 	f.System.Version = t.word("proc/sys/kernel/osrelease")
@@ -30,7 +30,7 @@ func (t tree) look(f *Facts, dir string, now time.Time) {
 func (t tree) release() string {
 	name := ""
 	for _, file := range []string{"etc/os-release", "usr/lib/os-release"} {
-		_ = t.lines(file, func(line string) { // the next one, then none
+		_ = t.lines(file, func(line string) { // either file may be missing
 			if v, ok := strings.CutPrefix(line, "PRETTY_NAME="); ok && name == "" {
 				name = strings.Trim(v, `"'`)
 			}
@@ -65,8 +65,7 @@ func (t tree) cpuModel() string {
 	return model
 }
 
-// virtual names the kind of virtual machine by what its maker calls the PC, or
-// by the flag a hypervisor shows.
+// virtual detects a virtual machine from the board's name or the CPU's hypervisor flag.
 func (t tree) virtual(b Board) string {
 	if kind := virtualBoard(b); kind != "" {
 		return kind
@@ -106,7 +105,7 @@ func (t tree) memory(m *Memory) error {
 		}
 	})
 	if err == nil && m.Total == 0 {
-		err = fmt.Errorf("%w how much there is", errSilent)
+		err = fmt.Errorf("%w: memory size", errSilent)
 	}
 	return err
 }
@@ -137,7 +136,7 @@ func (t tree) clock(f *Facts, now time.Time) {
 	f.Clock.Drift = now.Sub(f.Clock.RTC).Round(time.Second)
 }
 
-// power looks for a battery of the machine; one of a mouse has the scope Device.
+// power looks for a system battery. It skips those with scope Device, such as a mouse's.
 func (t tree) power() Power {
 	var p Power
 	const dir = "sys/class/power_supply"
@@ -156,7 +155,7 @@ func (t tree) power() Power {
 	return p
 }
 
-// heat is the hottest sensor of the processor, 0 when there is none.
+// heat returns the highest processor temperature in °C, or 0 if there is no sensor.
 func (t tree) heat() float64 {
 	hottest := int64(0)
 	for _, dev := range t.names("sys/class/hwmon") {
@@ -202,7 +201,7 @@ func (t tree) diskBehind(d *Disk, dir string) error {
 	d.ReadOnly = d.ReadOnly || m.option("ro")
 	d.NoBarrier = m.option("nobarrier") || m.option("barrier=0")
 	if !ok {
-		return fmt.Errorf("%w is behind %s of %s", errNoDisk, m.fstype, m.dir)
+		return fmt.Errorf("%w for the %s file system at %s", errNoDisk, m.fstype, m.dir)
 	}
 	return nil
 }

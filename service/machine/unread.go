@@ -10,17 +10,17 @@ import (
 	"syscall"
 )
 
-// Why something cannot be read, beside what the system itself says.
+// Errors for facts that are unavailable without a system error.
 var (
-	errSilent = errors.New("the system does not say")
-	errNoDisk = errors.New("no disk of this machine")
-	errNoTime = errors.New("the clock on the board does not answer")
-	// errNotHere: nothing of this package is known to work here.
-	errNotHere = errors.New("this system is not one that tramxa is shipped for")
+	errSilent = errors.New("not reported by the system")
+	errNoDisk = errors.New("no local disk found")
+	errNoTime = errors.New("cannot read the hardware clock")
+	// errNotHere reports an unsupported operating system.
+	errNotHere = errors.New("unsupported operating system")
 )
 
-// unread is the key of the sentence that says to a technician why something could
-// not be read. The order matters: what is narrower comes first.
+// errorKey returns the locale key that explains err to a technician. More specific causes are
+// checked first.
 func unread(err error) string {
 	is := func(causes ...error) bool {
 		return slices.ContainsFunc(causes, func(c error) bool { return errors.Is(err, c) })

@@ -17,7 +17,7 @@ import (
 	"testing/fstest"
 )
 
-// causes are errors as the system gives them, and what they mean.
+// causes returns system errors by their expected locale key.
 func causes(t *testing.T) map[string][]error {
 	t.Helper()
 	missing := filepath.Join(t.TempDir(), "none")
@@ -49,8 +49,8 @@ func causes(t *testing.T) map[string][]error {
 	return all
 }
 
-// TestWhatCannotBeReadIsSaid: what a technician reads is a sentence of the
-// language; the system's own words stand in brackets at the end.
+// TestUnknownFactsAreExplained checks that the message is translated and ends with the system's
+// error in brackets.
 func TestWhatCannotBeReadIsSaid(t *testing.T) {
 	for key, list := range causes(t) {
 		for _, err := range list {
@@ -71,7 +71,7 @@ func TestWhatCannotBeReadIsSaid(t *testing.T) {
 	}
 }
 
-// TestLongCauseIsCut: a page stays readable whatever the system says.
+// TestLongCauseIsCut checks that a long system error is truncated.
 func TestLongCauseIsCut(t *testing.T) {
 	var f Facts
 	f.missing("board", errors.New(strings.Repeat("ạ", 5000)))
@@ -80,7 +80,7 @@ func TestLongCauseIsCut(t *testing.T) {
 	}
 }
 
-// whats are the names in the source of what may be missing.
+// whats returns the names of the facts that the source can report as missing.
 func whats(t *testing.T) []string {
 	t.Helper()
 	pattern := regexp.MustCompile(`\.missing\("([a-z]+)"`)

@@ -4,7 +4,7 @@ package machine
 
 import "syscall"
 
-// What a Unix answers, by what it means to a technician.
+// Unix error numbers, grouped by their explanation.
 var (
 	errnoLate        = []syscall.Errno{syscall.ETIMEDOUT}
 	errnoFull        = []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}

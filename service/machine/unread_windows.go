@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// What Windows answers, by what it means to a technician.
+// Windows error codes, grouped by their explanation.
 var (
 	errnoLate        = []syscall.Errno{windows.ERROR_SEM_TIMEOUT, windows.ERROR_TIMEOUT}
 	errnoFull        = []syscall.Errno{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL}

@@ -6,18 +6,20 @@ import (
 	"time"
 )
 
-// Verdict is whether a disk keeps what it confirms.
+// Verdict is the conclusion of a disk test: whether the disk keeps the writes that it reports
+// as synced.
 type Verdict string
 
-// The verdicts. Honest needs a power cut that was survived; without one the best
-// is Unknown with a flush that takes as long as a true one.
+// The verdicts. Durable requires a test that was interrupted by a power cut; without one the
+// best verdict is Unproven. LosesWrites means that synced writes were lost or cannot be
+// reaching the disk.
 const (
 	Unproven Verdict = "unknown"
 	Honest   Verdict = "honest"
 	Lies     Verdict = "lies"
 )
 
-// Reason is a key of the locale files ("disk.flush.fast") and its values.
+// Reason explains a verdict, as a locale key such as "disk.flush.fast" and its placeholder values.
 type Reason struct {
 	Key    string            `json:"key"`
 	Values map[string]string `json:"values,omitempty"`
@@ -27,12 +29,12 @@ type Reason struct {
 type DiskResult struct {
 	Verdict  Verdict  `json:"verdict"`
 	Reasons  []Reason `json:"reasons,omitempty"`
-	Promised uint64   `json:"promised"`       // writes the disk confirmed
-	Cut      bool     `json:"cut,omitempty"`  // the power went in between
-	Torn     bool     `json:"torn,omitempty"` // the write during the cut is half old, half new: allowed, and good to know
+	Promised uint64   `json:"promised"`       // writes that the disk acknowledged as synced
+	Cut      bool     `json:"cut,omitempty"`  // a power cut interrupted the test
+	Torn     bool     `json:"torn,omitempty"` // the write in flight was torn, which is allowed
 	Flush    Spread   `json:"flush"`          // small synced writes
-	Write    uint64   `json:"write"`          // bytes a second in one go, synced; 0 not measured
-	Read     uint64   `json:"read"`           // bytes a second, from the disk and not from memory; 0 not measured
+	Write    uint64   `json:"write"`          // sequential synced write, bytes per second; 0: not measured
+	Read     uint64   `json:"read"`           // uncached read, bytes per second; 0: not measured
 }
 
 func (r *DiskResult) because(v Verdict, key string, pairs ...string) {
@@ -71,15 +73,15 @@ func spreadOf(took []time.Duration) Spread {
 	return Spread{Count: len(took), Median: at(50), P95: at(95), P99: at(99), Worst: took[len(took)-1]}
 }
 
-// Limits of what a flush can take. A disk of 7,200 turns a minute has to wait
-// 4.2 ms on average for the place to come round, one of 15,000 still 2 ms.
+// Lower bounds for a real flush on a rotating disk. The average rotational latency is 4.2 ms at
+// 7,200 rpm and 2 ms at 15,000 rpm.
 const (
 	tooFastRotating = time.Millisecond
 	doubtRotating   = 3 * time.Millisecond
 )
 
-// judgeFlush says what the duration of flushes, the way the disk is attached and
-// the mount tell. It is a pure function; Honest it never says.
+// evaluateFlush adds to r the conclusions from the flush latency, the bus and the mount
+// options. It never concludes Durable.
 func judgeFlush(r *DiskResult, f Facts, s Spread) {
 	ms := func(d time.Duration) string { return strconv.FormatFloat(float64(d)/1e6, 'f', 2, 64) }
 	d := f.Disk

@@ -63,7 +63,7 @@ func TestRebooted(t *testing.T) {
 	}
 }
 
-// TestPatternFindsEveryFlip: no changed bit of a block or line goes unseen.
+// TestPatternFindsEveryFlip checks that a bit flip in any byte of a block or line is detected.
 func TestPatternFindsEveryFlip(t *testing.T) {
 	block := make([]byte, blockSize)
 	putBlock(block, 7, 9, 3)
@@ -88,8 +88,7 @@ func TestPatternFindsEveryFlip(t *testing.T) {
 	}
 }
 
-// TestPatternOfVersion1 freezes the bytes: a test begun by one version is judged
-// by the next.
+// TestPatternOfVersion1 pins the format, because one version may start a test that the next evaluates.
 func TestPatternOfVersion1(t *testing.T) {
 	block, p := make([]byte, blockSize), make([]byte, lineSize)
 	putBlock(block, 0x0102030405060708, 9, 3)

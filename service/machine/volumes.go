@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// Volume is a mounted file system on something that can be carried away.
+// Volume is a mounted file system on a removable device.
 type Volume struct {
-	Dir      string `json:"dir"`    // where its files are
+	Dir      string `json:"dir"`    // mount point
 	Device   string `json:"device"` // partition, or drive letter
 	Label    string `json:"label,omitempty"`
 	FS       string `json:"fs"`
@@ -18,23 +18,23 @@ type Volume struct {
 	Free     uint64 `json:"free"`
 	ReadOnly bool   `json:"read_only,omitempty"`
 	Bus      Bus    `json:"bus,omitempty"`
-	// Boot says that the system itself runs from this disk: a stick that is used
-	// live. Updates may lie there; a backup there would not be a second copy.
+	// Boot reports whether the system runs from this disk, as from a live USB drive. Such a
+	// volume may supply updates but is not a separate place for backups.
 	Boot bool `json:"boot,omitempty"`
 }
 
-// Device is a disk with what is on it.
+// Device is a disk with its partitions.
 type Device struct {
 	Disk
 	Boot       bool        `json:"boot"` // the system runs from it: never erase
 	Partitions []Partition `json:"partitions,omitempty"`
 }
 
-// Partition is a part of a disk. FS and Label are known where the device manager
-// runs, or the device may be read.
+// Partition describes one partition of a disk. FS and Label are known only if udev is running
+// or the device is readable.
 type Partition struct {
 	Device   string   `json:"device"` // /dev/sda1
-	Number   int      `json:"number"` // 0: the whole disk, which has no table
+	Number   int      `json:"number"` // 0: a whole disk without a partition table
 	Start    uint64   `json:"start"`  // bytes
 	Size     uint64   `json:"size"`
 	FS       string   `json:"fs,omitempty"` // ext4, vfat, ntfs, exfat, squashfs, swap, crypto_LUKS …
@@ -44,22 +44,22 @@ type Partition struct {
 	Mounts   []string `json:"mounts,omitempty"`
 }
 
-// StickDir is where the image mounts sticks that are plugged in.
+// USBMountDir is the directory under which the bootable image mounts USB drives.
 const StickDir = "/run/tramxa/sticks"
 
-// Removable lists the mounted volumes that can be carried away: sticks, cards,
-// USB disks, and what is below StickDir. None is not an error.
+// Removable lists the mounted volumes on USB drives and memory cards, and all volumes under
+// USBMountDir. An empty list is not an error.
 func Removable(ctx context.Context) ([]Volume, error) { return removable(ctx) }
 
-// Disks lists the disks of this machine, the smallest name first, without optical
-// drives, memory disks and card readers without a card.
+// Disks lists this machine's disks, sorted by name. It omits optical drives, RAM disks and
+// empty card readers.
 func Disks(ctx context.Context) ([]Device, error) { return disks(ctx) }
 
-// systemDirs are mounts whose disk the system runs from.
+// systemDirs lists the mount points that belong to the running system.
 var systemDirs = []string{"/", "/boot", "/boot/efi", "/usr", "/etc", "/run/ro", "/data", "/var", "/var/lib", "/var/lib/tramxa"}
 
-// running finds the names of the disks that the system runs from: those behind
-// its directories, and the one that the kernel's command line names.
+// systemDisks returns the names of the disks that hold a system directory or the root named on
+// the kernel command line.
 func (t tree) running(list []block, mounts []mount) map[string]bool {
 	found := map[string]bool{}
 	for _, m := range mounts {
@@ -88,12 +88,12 @@ func (t tree) running(list []block, mounts []mount) map[string]bool {
 	return found
 }
 
-// carried says whether a disk can be carried away.
+// isRemovable reports whether d is a USB drive, a memory card or another removable disk.
 func carried(d Disk) bool {
 	return d.Bus == BusUSB || d.Bus == BusSD || (d.Removable && d.Bus != BusVirtual)
 }
 
-// removable lists from a tree; room asks for free and all bytes of a directory.
+// removable lists the removable volumes of a tree. room returns a directory's free and total bytes.
 func (t tree) removable(room func(dir string) (free, total uint64, err error)) ([]Volume, error) {
 	mounts, err := t.mounts()
 	if err != nil {
@@ -116,7 +116,7 @@ func (t tree) removable(room func(dir string) (free, total uint64, err error)) (
 		seen[m.dev] = true
 		v := Volume{Dir: m.dir, Device: m.source, FS: m.fstype, Label: t.label(m.dev), ReadOnly: d.ReadOnly || m.option("ro"), Bus: d.Bus, Boot: system[b.name]}
 		if v.Free, v.Size, err = room(m.dir); err != nil {
-			continue // pulled out meanwhile
+			continue // unplugged meanwhile
 		}
 		found = append(found, v)
 	}
@@ -129,11 +129,10 @@ func (t tree) label(dev string) string {
 	return first(hexUnescape(u["ID_FS_LABEL_ENC"]), u["ID_FS_LABEL"])
 }
 
-// notDisks are names of /sys/block that hold no data of their own.
+// notDisks lists the name prefixes in /sys/block that are not physical disks.
 var notDisks = []string{"loop", "ram", "zram", "sr", "fd", "dm-", "md", "nbd", "mtdblock"}
 
-// disks lists from a tree; probe looks into a device that the device manager
-// says nothing about.
+// disks lists the disks of a tree. probe identifies file systems that udev does not know.
 func (t tree) disks(probe func(device string) (fsKind, label string)) ([]Device, error) {
 	mounts, err := t.mounts()
 	if err != nil {
@@ -153,7 +152,7 @@ func (t tree) disks(probe func(device string) (fsKind, label string)) ([]Device,
 		for _, p := range b.parts {
 			d.Partitions = append(d.Partitions, t.partition(p, mounts, probe))
 		}
-		if len(b.parts) == 0 { // a stick without a table of partitions
+		if len(b.parts) == 0 { // a drive without a partition table
 			if whole := t.partition(slice{name: b.name, dev: b.dev, size: d.Size}, mounts, probe); whole.FS != "" || len(whole.Mounts) > 0 {
 				d.Partitions = append(d.Partitions, whole)
 			}

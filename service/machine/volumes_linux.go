@@ -9,7 +9,7 @@ func removable(context.Context) ([]Volume, error) { return system().removable(sp
 
 func disks(context.Context) ([]Device, error) { return system().disks(probeDevice) }
 
-// probeDevice looks into a device; one that may not be read is unknown.
+// probeDevice identifies a device's file system. It returns "" if the device is not readable.
 func probeDevice(device string) (kind, label string) {
 	f, err := os.Open(device)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Control codes of winioctl.h, which need no rights on the device.
+// Control codes from winioctl.h that need no access rights on the device.
 const (
 	ioctlStorageQuery  = 0x002d1400 // IOCTL_STORAGE_QUERY_PROPERTY
 	ioctlVolumeExtents = 0x00560000 // IOCTL_VOLUME_GET_VOLUME_DISK_EXTENTS
@@ -22,7 +22,7 @@ const (
 	propertySeekPenalty = 7
 )
 
-// openDevice opens a disk or volume for questions only.
+// openDevice opens a disk or volume for queries only.
 func openDevice(name string) (windows.Handle, error) {
 	p, err := windows.UTF16PtrFromString(name)
 	if err != nil {
@@ -49,12 +49,12 @@ func property(h windows.Handle, id uint32) []byte {
 	binary.LittleEndian.PutUint32(in, id)
 	out, err := control(h, ioctlStorageQuery, in)
 	if err != nil {
-		return nil // a driver need not answer
+		return nil // drivers may not support the query
 	}
 	return out
 }
 
-// diskOf is the number of the disk that a volume begins on.
+// diskOf returns the number of the disk on which a volume starts, and whether the volume spans several.
 func diskOf(root string) (number uint32, spans bool, err error) {
 	h, err := openDevice(`\\.\` + strings.TrimSuffix(root, `\`))
 	if err != nil {
@@ -63,16 +63,16 @@ func diskOf(root string) (number uint32, spans bool, err error) {
 	defer windows.CloseHandle(h)
 	out, err := control(h, ioctlVolumeExtents, nil)
 	if err != nil {
-		return 0, false, fmt.Errorf("ask the volume for its disk: %w", err)
+		return 0, false, fmt.Errorf("query the volume's disk: %w", err)
 	}
 	number, spans, ok := firstExtent(out)
 	if !ok {
-		return 0, false, fmt.Errorf("%w holds the volume", errNoDisk)
+		return 0, false, fmt.Errorf("%w for the volume", errNoDisk)
 	}
 	return number, spans, nil
 }
 
-// physical asks disk number n what it is.
+// physical returns the properties of physical disk n.
 func physical(n uint32) (Disk, error) {
 	name := `\\.\PhysicalDrive` + strconv.FormatUint(uint64(n), 10)
 	h, err := openDevice(name)
@@ -83,7 +83,7 @@ func physical(n uint32) (Disk, error) {
 	d := deviceDescriptor(property(h, propertyDevice))
 	d.Device = name
 	d.Cache = writeCache(property(h, propertyWriteCache))
-	if d.Bus != BusUSB && d.Bus != BusVirtual { // those say it without knowing
+	if d.Bus != BusUSB && d.Bus != BusVirtual { // these buses report it unreliably
 		d.Kind = seekPenalty(property(h, propertySeekPenalty))
 	}
 	if out, err := control(h, ioctlDiskGeometry, nil); err == nil {
@@ -126,7 +126,7 @@ func disks(context.Context) ([]Device, error) {
 	return list, nil
 }
 
-// windowsRoot is the drive that Windows runs from.
+// windowsRoot returns the root of the Windows system drive.
 func windowsRoot() string {
 	dir, err := windows.GetSystemWindowsDirectory()
 	if err != nil || len(dir) < 3 {
@@ -135,7 +135,7 @@ func windowsRoot() string {
 	return dir[:3]
 }
 
-// drives are the roots of all drive letters.
+// drives returns the root of each drive letter.
 func drives() ([]string, error) {
 	mask, err := windows.GetLogicalDrives()
 	if err != nil {
@@ -169,16 +169,16 @@ func removable(context.Context) ([]Volume, error) {
 		number, _, err := diskOf(root)
 		var d Disk
 		if err == nil {
-			d, _ = physical(number) // unknown then
+			d, _ = physical(number) // d stays unknown on error
 		} else if root[0] < 'C' {
-			continue // a floppy drive, which would turn on
+			continue // avoid spinning up a floppy drive
 		}
 		if kind != windows.DRIVE_REMOVABLE && !carried(d) {
 			continue
 		}
 		label, fsName, flags, err := volumeInfo(root)
 		if err != nil {
-			continue // no stick in it
+			continue // no medium
 		}
 		v := Volume{Dir: root, Device: strings.TrimSuffix(root, `\`), Label: label, FS: strings.ToLower(fsName), Bus: d.Bus,
 			ReadOnly: flags&windows.FILE_READ_ONLY_VOLUME != 0, Boot: systemErr == nil && d.Device != "" && number == system}

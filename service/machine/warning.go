@@ -6,18 +6,17 @@ import (
 	"time"
 )
 
-// Level says how much a warning matters.
+// Level is the severity of a [Warning].
 type Level string
 
-// The levels, the lightest first.
+// The levels, from least to most severe.
 const (
 	Note  Level = "note"
 	Warn  Level = "warn"
 	Alarm Level = "alarm" // act today
 )
 
-// Warning is something that needs a hand, as a key of the locale files and the
-// values in its sentence.
+// Warning is a problem that needs attention, as a locale key and its placeholder values.
 type Warning struct {
 	Key    string            `json:"key"`
 	Level  Level             `json:"level"`
@@ -29,8 +28,7 @@ func warning(level Level, key string, pairs ...string) *Warning {
 	return &Warning{Key: key, Level: level, Values: r.Values}
 }
 
-// Warnings are what the history says is wrong, the worst first. It is a pure
-// function.
+// Warnings returns the problems that the history shows, most severe first.
 func (h History) Warnings() []Warning {
 	var list []Warning
 	for _, w := range []*Warning{h.lies(), h.failing(), h.space(), h.moved(), h.clock(), h.watched(), h.slow(), h.unclean(), h.crashing(), h.hot()} {
@@ -44,15 +42,15 @@ func (h History) Warnings() []Warning {
 }
 
 const (
-	clockBoots   = 5 // of the last boots
-	clockBad     = 2 // so many with a clock that went back
+	clockBoots   = 5 // number of recent boots to check
+	clockBad     = 2 // warn if this many had a clock that went back
 	uncleanBoots = 10
 	uncleanMany  = 3
 	crashMany    = 3
 	hotProcessor = 90
 )
 
-// clock: a dead battery shows when the PC starts without mains.
+// clock warns of a dead clock battery, which shows as a clock that went back at several boots.
 func (h History) clock() *Warning {
 	last := h.Boots[max(0, len(h.Boots)-clockBoots):]
 	bad := 0
@@ -71,7 +69,7 @@ func (h History) clock() *Warning {
 	return warning(Warn, key, "bad", strconv.Itoa(bad), "of", strconv.Itoa(len(last)))
 }
 
-// unclean counts boots that ended without a stop; the running one has not ended.
+// unclean warns of repeated boots that ended without a clean stop. It ignores the current boot.
 func (h History) unclean() *Warning {
 	if len(h.Boots) == 0 {
 		return nil
@@ -111,7 +109,7 @@ func (h History) moved() *Warning {
 	return nil
 }
 
-// failing is the disk's own word, or replaced sectors that grow.
+// failing warns if SMART reports a failing disk or the reallocated sector count is growing.
 func (h History) failing() *Warning {
 	if h.Smart != nil && h.Smart.Verdict == Failing {
 		return warning(Alarm, "warn.disk.failing", "why", firstKey(h.Smart.Reasons))
@@ -139,11 +137,11 @@ func firstKey(rs []Reason) string {
 	return rs[0].Key
 }
 
-// trendDays is how far back growth is looked for.
+// trendDays is the number of recent days that are checked for trends.
 const trendDays = 30
 
-// growth says from what to what a count went over the last days, and in how many
-// steps. A count that fell belongs to another disk: there it begins anew.
+// growth returns a counter's first and last value in recent days and the number of increases. A
+// decrease means a new disk and restarts the count.
 func (h History) growth(of func(Day) int64) (from, to int64, times int) {
 	began := false
 	for _, d := range h.Days[max(0, len(h.Days)-trendDays):] {
@@ -160,13 +158,13 @@ func (h History) growth(of func(Day) int64) (from, to int64, times int) {
 }
 
 const (
-	baseDays  = 7 // the first measurements of a disk: how it is when new to us
+	baseDays  = 7 // the earliest measurements, used as the baseline
 	freshDays = 3
 	muchSlow  = 250 * time.Millisecond
 )
 
-// slow compares the last days with the first: a disk that reads and writes again
-// and again to succeed gets slow long before it fails.
+// slow compares recent flush latency with the baseline. A disk that retries internally becomes
+// slow long before it fails.
 func (h History) slow() *Warning {
 	var took []time.Duration
 	for _, d := range h.Days {
@@ -188,7 +186,7 @@ func (h History) slow() *Warning {
 
 const soonFull = 30 // days
 
-// space warns before the station stops to write.
+// space warns before low disk space stops the station from writing.
 func (h History) space() *Warning {
 	if len(h.Days) == 0 || h.Days[len(h.Days)-1].Reserve == 0 {
 		return nil
@@ -207,8 +205,8 @@ func (h History) space() *Warning {
 	return nil
 }
 
-// daysLeft is until when the disk is full at the pace of the last days; it needs
-// a week of them, and clocks that went forward.
+// daysLeft estimates the days until the free space reaches the reserve. It needs a week of
+// measurements with increasing times.
 func (h History) daysLeft() (days int, ok bool) {
 	last := h.Days[max(0, len(h.Days)-trendDays):]
 	for i := 1; i < len(last); i++ {

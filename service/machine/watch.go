@@ -11,8 +11,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Watch keeps a History in a file, for the rest of a machine's life. Its methods
-// may be called from any goroutine.
+// Watch persists a [History] in a file. It is safe for concurrent use.
 type Watch struct {
 	fs   vfs.FS
 	name string
@@ -22,15 +21,15 @@ type Watch struct {
 	written []byte
 }
 
-// WatchFile is the history's name in the base directory.
+// WatchFile is the name of the history file in the base directory.
 const WatchFile = "machine.json"
 
 // badExt is appended to the name of a history that cannot be read.
 const badExt = ".bad"
 
-// OpenWatch reads the history in the file name, or begins one. One that cannot be
-// read is set aside and begun anew, which aside says: a watch never keeps a
-// station from starting. An error means that the disk refuses to be read.
+// OpenWatch loads the history from the named file, or starts an empty one. A damaged file must
+// not stop the station, so OpenWatch renames it, starts a new history and reports this in
+// aside. err is non-nil only for an I/O error.
 func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
 	w = &Watch{fs: fsys, name: name, history: History{Version: historyVersion}}
 	b, err := vfs.ReadFile(fsys, name, maxSealed)
@@ -44,16 +43,17 @@ func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
 			return w, nil, nil
 		}
 	} else if !errors.Is(err, vfs.ErrTooLarge) {
-		return nil, nil, fmt.Errorf("read the history of the machine: %w", err)
+		return nil, nil, fmt.Errorf("read the machine history: %w", err)
 	}
-	aside = fmt.Errorf("%s is kept as %s, the history begins anew: %w", WatchFile, WatchFile+badExt, err)
+	aside = fmt.Errorf("%s was renamed to %s, starting a new history: %w", WatchFile, WatchFile+badExt, err)
 	if err := fsys.Rename(name, name+badExt); err != nil {
 		return nil, nil, err
 	}
 	return w, aside, nil
 }
 
-// ReadHistory reads a history without keeping it; none is an empty one. ErrDamaged.
+// ReadHistory reads a history file without modifying it. A missing file gives an empty history.
+// The error for a damaged file wraps ErrDamaged.
 func ReadHistory(fsys vfs.FS, name string) (History, error) {
 	b, err := vfs.ReadFile(fsys, name, maxSealed)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -68,7 +68,7 @@ func ReadHistory(fsys vfs.FS, name string) (History, error) {
 	return parseHistory(b)
 }
 
-// parseHistory decodes strictly.
+// parseHistory strictly decodes and validates a history file.
 func parseHistory(b []byte) (History, error) {
 	var h History
 	if err := unseal(b, &h); err != nil {
@@ -77,8 +77,8 @@ func parseHistory(b []byte) (History, error) {
 	return h, h.check()
 }
 
-// See folds observations in and writes the file when that changes it. After an
-// error they are remembered in this process only.
+// Observe applies the observations and saves the history if it changed. If saving fails, they
+// are retained in memory only.
 func (w *Watch) See(obs ...Observation) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -90,18 +90,18 @@ func (w *Watch) See(obs ...Observation) error {
 		return err
 	}
 	if err := vfs.WriteFileAtomic(w.fs, w.name, b, 0o600); err != nil {
-		return fmt.Errorf("keep the history of the machine: %w", err)
+		return fmt.Errorf("save the machine history: %w", err)
 	}
 	w.written = b
 	return nil
 }
 
-// History is what has been seen so far.
+// History returns the current history.
 func (w *Watch) History() History {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.history
 }
 
-// Warnings are those of the history now.
+// Warnings returns the warnings for the current history.
 func (w *Watch) Warnings() []Warning { return w.History().Warnings() }

@@ -7,9 +7,8 @@ import (
 	"strings"
 )
 
-// What Windows answers in bytes is taken apart here, on every system, so that it
-// is tested on every system. The layouts are those of the Windows SDK
-// (winioctl.h).
+// This file decodes Windows structures (winioctl.h). It builds on every system so that its
+// tests run everywhere.
 
 // deviceDescriptor reads STORAGE_DEVICE_DESCRIPTOR into a disk.
 func deviceDescriptor(b []byte) Disk {
@@ -50,8 +49,8 @@ func deviceDescriptor(b []byte) Disk {
 	return d
 }
 
-// storageSerial undoes what old drivers do: the serial number in hexadecimal,
-// with the bytes of each word exchanged, as ATA delivers them.
+// storageSerial decodes the serial number format of old drivers: hexadecimal, with the bytes of
+// each word swapped as in ATA.
 func storageSerial(s string) string {
 	if len(s) != 40 {
 		return s
@@ -115,7 +114,7 @@ func diskLength(b []byte) uint64 {
 	return uint64(max(int64(binary.LittleEndian.Uint64(b[24:])), 0))
 }
 
-// windowsName is what people call a version of Windows for PCs.
+// windowsName returns the marketing name of a Windows version.
 func windowsName(major, minor, build uint32, server bool) string {
 	if server {
 		return fmt.Sprintf("Windows Server (%d.%d.%d)", major, minor, build)

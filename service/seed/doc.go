@@ -1,8 +1,7 @@
-// Package seed is what a technician's stick or an image knows of a station
-// before its first start: number, commune, hub, network. It only fills in the
-// setup pages beforehand; it holds no secret but the public key that may log in
-// by SSH, and no identity: the keys of a station are made at its first start.
+// Package seed reads and writes seed.toml (version 1), the file on a USB drive or image that
+// preconfigures a station before its first start: station number, commune, hub and network.
 //
-// It owns the format of seed.toml (version 1). It refuses unknown fields,
-// numbers that no hub grants and addresses that are none.
+// A seed prefills the setup pages. It holds no secret and no identity; a station generates its
+// keys at its first start. The package rejects unknown fields, numbers out of range and
+// malformed addresses.
 package seed

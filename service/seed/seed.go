@@ -12,44 +12,44 @@ import (
 	"github.com/pelletier/go-toml/v2"
 )
 
-// Version is the version of the format this program writes and reads.
+// Version is the version of the seed file format.
 const Version = 1
 
-// MaxSize bounds a seed file in bytes.
+// MaxSize is the maximum size of a seed file in bytes.
 const MaxSize = 64 << 10
 
-// ErrBad is wrapped by every error about the content of a seed.
-var ErrBad = errors.New("seed is not understood")
+// ErrInvalid is wrapped by every error about the content of a seed file.
+var ErrBad = errors.New("invalid seed file")
 
-// Seed is the content of seed.toml. Every field but Version may be empty: then
-// the setup pages ask.
+// Seed is the content of seed.toml. Every field except Version is optional; the setup pages ask
+// for missing values.
 type Seed struct {
 	Version  int      `toml:"version"`
 	Language string   `toml:"language,omitempty"` // vi, en
 	Station  uint32   `toml:"station,omitempty"`  // number granted by the hub
 	Mint     uint32   `toml:"mint,omitempty"`     // 0: the station's number
 	Unit     string   `toml:"unit,omitempty"`     // code of the commune, five digits
-	Name     string   `toml:"name,omitempty"`     // what the pages call the place
+	Name     string   `toml:"name,omitempty"`     // display name of the station
 	Hub      []string `toml:"hub,omitempty"`      // host:port of the province's servers
 	HubPin   string   `toml:"hub_pin,omitempty"`  // public key of the hub, as 'tramxa hub init' prints it
 	SSHKey   string   `toml:"ssh_key,omitempty"`  // one line of authorized_keys; "": SSH stays off
 
-	// Unattended: the image installs itself to EraseDisk without asking. Both must
-	// be given.
+	// Unattended makes the image install itself to EraseDisk without prompting. The two must be
+	// set together.
 	Unattended bool   `toml:"unattended,omitempty"`
 	EraseDisk  string `toml:"erase_disk,omitempty"` // "only": the only internal disk; else its serial number
 
 	Network *Network `toml:"network,omitempty"` // nil: DHCP
 }
 
-// Network is a fixed address on the LAN.
+// Network is a static LAN configuration.
 type Network struct {
 	Address string   `toml:"address"` // with prefix: 192.168.1.10/24
 	Gateway string   `toml:"gateway,omitempty"`
 	DNS     []string `toml:"dns,omitempty"`
 }
 
-// Parse decodes and checks a seed; ErrBad.
+// Parse decodes and validates a seed file. The error wraps ErrInvalid.
 func Parse(b []byte) (Seed, error) {
 	if len(b) > MaxSize {
 		return Seed{}, fmt.Errorf("%w: %d bytes, at most %d", ErrBad, len(b), MaxSize)
@@ -61,7 +61,7 @@ func Parse(b []byte) (Seed, error) {
 	return s, s.Check()
 }
 
-// Marshal encodes a seed that passes Check, for Parse; ErrBad.
+// Marshal validates s and encodes it as TOML. A validation error wraps ErrInvalid.
 func (s Seed) Marshal() ([]byte, error) {
 	s.Version = Version
 	if err := s.Check(); err != nil {
@@ -74,28 +74,28 @@ func (s Seed) Marshal() ([]byte, error) {
 	return b, err
 }
 
-// Check says what is wrong with a seed; ErrBad.
+// Check validates s. The error wraps ErrInvalid.
 func (s Seed) Check() error {
 	bad := func(format string, a ...any) error { return fmt.Errorf("%w: "+format, append([]any{ErrBad}, a...)...) }
 	switch {
 	case s.Version != Version:
 		return bad("version %d, this program reads %d", s.Version, Version)
 	case s.Language != "" && s.Language != "vi" && s.Language != "en":
-		return bad("language is vi or en, not %q", s.Language)
+		return bad("language must be vi or en, not %q", s.Language)
 	case s.Station > 1<<31 || s.Mint > 1<<31:
-		return bad("station and mint are numbers that the hub grants")
+		return bad("station and mint must be numbers granted by the hub")
 	case s.Unit != "" && !fiveDigits(s.Unit):
 		return bad("unit is the code of the commune, five digits, not %q", s.Unit)
 	case len(s.Name) > 200:
 		return bad("name is longer than 200 bytes")
 	case s.Unattended != (s.EraseDisk != ""):
-		return bad("unattended and erase_disk belong together")
+		return bad("unattended and erase_disk must be set together")
 	case !utf8.ValidString(strings.Join(s.texts(), "")):
 		return bad("a text is not UTF-8; hint: save the file again with the encoding UTF-8")
 	}
 	for _, a := range s.Hub {
 		if host, port, err := net.SplitHostPort(a); err != nil || host == "" || port == "" {
-			return bad("hub is host:port, not %q", a)
+			return bad("hub must be host:port, not %q", a)
 		}
 	}
 	if s.Network != nil {
@@ -104,11 +104,11 @@ func (s Seed) Check() error {
 	return nil
 }
 
-// texts are those that Check does not spell out. The encoder would write a byte
-// that is no UTF-8 as some other letter.
+// texts returns the free-text fields. They must be valid UTF-8, because the encoder would
+// silently change other bytes.
 func (s Seed) texts() []string {
 	texts := append([]string{s.Name, s.HubPin, s.SSHKey, s.EraseDisk}, s.Hub...)
-	if s.Network != nil { // the zone of an address is any text
+	if s.Network != nil { // an IPv6 zone is free text
 		texts = append(append(texts, s.Network.Gateway), s.Network.DNS...)
 	}
 	return texts
@@ -116,7 +116,7 @@ func (s Seed) texts() []string {
 
 func (n Network) check(bad func(string, ...any) error) error {
 	if _, err := netip.ParsePrefix(n.Address); err != nil {
-		return bad("network address is like 192.168.1.10/24, not %q", n.Address)
+		return bad("network address must look like 192.168.1.10/24, not %q", n.Address)
 	}
 	for _, a := range append([]string{n.Gateway}, n.DNS...) {
 		if a == "" {

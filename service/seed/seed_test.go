@@ -79,8 +79,7 @@ func TestSeedRefuses(t *testing.T) {
 	}
 }
 
-// TestSeedIsText: the encoder would write bytes of another encoding as letters
-// that nobody meant.
+// TestSeedRejectsInvalidUTF8 covers bytes that the encoder would silently change.
 func TestSeedIsText(t *testing.T) {
 	const odd = "X\xe3 Ia Grai" // as Windows-1258 has it
 	for name, s := range map[string]seed.Seed{
@@ -107,8 +106,8 @@ func TestSeedIsText(t *testing.T) {
 	}
 }
 
-// TestManyUnknownFields: the decoder's time and words for them grow with the
-// square of their number, so there is an end to it.
+// TestManyUnknownFields checks the limit on the decoder's time and error size, which grow
+// quadratically.
 func TestManyUnknownFields(t *testing.T) {
 	for name, field := range map[string]string{"fields": "a%d = 1\n", "tables": "[a%d]\n", "deeper": "[network.a%d]\n", "inner": "network.a%d = 1\n", "list": "[[a]]\nb%d = 1\n"} {
 		var few, many strings.Builder
@@ -123,7 +122,7 @@ func TestManyUnknownFields(t *testing.T) {
 			t.Errorf("100 %s: %v", name, err)
 		}
 		_, err = seed.Parse([]byte(many.String()))
-		if !errors.Is(err, seed.ErrBad) || !strings.Contains(err.Error(), "at most 500 are read") {
+		if !errors.Is(err, seed.ErrBad) || !strings.Contains(err.Error(), "the limit is 500") {
 			t.Errorf("3000 %s: %.200v", name, err)
 		}
 	}
@@ -141,7 +140,7 @@ func FuzzParse(f *testing.F) {
 	f.Add(b)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s, err := seed.Parse(b)
-		if err != nil || len(b) > seed.MaxSize/8 { // a letter may take six when it is written again
+		if err != nil || len(b) > seed.MaxSize/8 { // escaping can expand a character to six bytes
 			return
 		}
 		out, err := s.Marshal()

@@ -12,15 +12,13 @@ import (
 )
 
 const (
-	maxFields = 500 // of a file, lists and tables included
-	maxShown  = 5   // unknown fields
+	maxFields = 500 // per file, including lists and tables
+	maxShown  = 5   // unknown fields shown in an error
 )
 
-// DecodeStrict decodes a TOML file, which the caller has bounded in size, into v
-// and refuses fields that v does not have. The decoder shows each of them among
-// its neighbours, for which it takes the whole text apart again: so they are
-// counted before it begins, and a file full of them costs no more than another.
-// The text may be as Notepad saves it.
+// DecodeStrict decodes a TOML file into v and rejects unknown fields. It accepts the encodings
+// that Notepad saves. The caller must limit the size of b. The decoder reparses the whole text
+// for each unknown field that it reports, so DecodeStrict limits the number of fields first.
 func DecodeStrict(b []byte, v any) error {
 	b = textenc.UTF8(b)
 	var all map[string]any
@@ -28,7 +26,7 @@ func DecodeStrict(b []byte, v any) error {
 		return err
 	}
 	if n := fields(all); n > maxFields {
-		return fmt.Errorf("%d fields, at most %d are read", n, maxFields)
+		return fmt.Errorf("%d fields, the limit is %d", n, maxFields)
 	}
 	dec := toml.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()
@@ -41,7 +39,7 @@ func DecodeStrict(b []byte, v any) error {
 	return errors.New(strings.TrimSpace(few.String()))
 }
 
-// fields counts what is in v, v included.
+// fields counts v and all values nested in it.
 func fields(v any) int {
 	n := 1
 	switch v := v.(type) {

@@ -14,15 +14,14 @@ import (
 	"time"
 )
 
-// container is a Debian with a systemd of its own and without a network.
+// container is a Debian system with its own systemd and no network.
 type container struct {
 	t      *testing.T
 	root   string
 	leader int // pid of its systemd, as seen from here
 }
 
-// boot makes a copy of the root, puts the program where a package would and
-// starts the system.
+// boot copies the root, installs the binary as a package would and boots the system.
 func boot(t *testing.T, program string) *container {
 	t.Helper()
 	c := &container{t: t, root: filepath.Join(t.TempDir(), "root")}
@@ -42,7 +41,7 @@ func boot(t *testing.T, program string) *container {
 	return c
 }
 
-// debian is the root that copies are made of.
+// debian returns the root file system that boot copies.
 func debian(t *testing.T) string {
 	t.Helper()
 	dir := os.Getenv("TRAMXA_SYSTEMD_ROOT")
@@ -88,9 +87,8 @@ func (c *container) start() {
 	c.t.Logf("systemd runs after %s: %s", took, strings.SplitN(c.run("systemctl", "--version"), "\n", 2)[0])
 }
 
-// halt ends the container: a power-off by systemd's own signal, a kill when
-// that does not help. All its processes are gone then, and nobody writes below
-// its root.
+// halt powers off the container through systemd, or kills it if that fails. No process of the
+// container remains afterward.
 func (c *container) halt(p *os.Process, ended <-chan struct{}) {
 	_ = p.Signal(syscall.SIGTERM)
 	select {
@@ -107,8 +105,8 @@ func (c *container) halt(p *os.Process, ended <-chan struct{}) {
 	}
 }
 
-// signal sends one to the process that find finds; 0 means that there is none,
-// and to the kernel all of us.
+// signal sends sig to the process that find returns. It never signals PID 0, which would reach
+// the whole process group.
 func signal(t *testing.T, find func() int, sig syscall.Signal) (pid int) {
 	t.Helper()
 	eventually(t, "the process is there", func() bool { pid = find(); return pid > 0 })
@@ -118,7 +116,7 @@ func signal(t *testing.T, find func() int, sig syscall.Signal) (pid int) {
 	return pid
 }
 
-// leaderOf finds the process that is number 1 inside.
+// leaderOf returns the host PID of the container's init process.
 func leaderOf(pid int) int {
 	for child := range processes(pid) {
 		b, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", child))
@@ -141,19 +139,19 @@ func (c *container) command(name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// run runs a command inside, which must succeed.
+// run runs a command in the container and fails the test if the command fails.
 func (c *container) run(name string, args ...string) string {
 	c.t.Helper()
 	return must(c.t, c.command(name, args...))
 }
 
-// try runs a command inside and gives what it says, whatever becomes of it.
+// try runs a command in the container and returns its output, ignoring failure.
 func (c *container) try(name string, args ...string) string {
 	out, _ := c.command(name, args...).CombinedOutput()
 	return string(out)
 }
 
-// code runs a command inside and gives its exit code and what it says.
+// code runs a command in the container and returns its exit code and output.
 func (c *container) code(name string, args ...string) (int, string) {
 	c.t.Helper()
 	cmd := c.command(name, args...)
@@ -164,7 +162,7 @@ func (c *container) code(name string, args ...string) (int, string) {
 	return cmd.ProcessState.ExitCode(), string(out)
 }
 
-// fetch asks a page from inside the container's network.
+// fetch requests a page from inside the container.
 func (c *container) fetch(url string) bool {
 	cmd := exec.Command("nsenter", "-t", strconv.Itoa(c.leader), "-n", os.Args[0])
 	cmd.Env = append(os.Environ(), "TRAMXA_TEST_FETCH="+url)
@@ -172,13 +170,13 @@ func (c *container) fetch(url string) bool {
 	return err == nil && strings.TrimSpace(string(out)) == "200"
 }
 
-// property is one property of a unit.
+// property returns one property of a systemd unit.
 func (c *container) property(unit, name string) string {
 	c.t.Helper()
 	return strings.TrimSpace(c.run("systemctl", "show", "--property="+name, "--value", unit))
 }
 
-// child is the pid, as seen from here, of the station that the launcher keeps.
+// child returns the host PID of the supervised station.
 func (c *container) child() int {
 	for pid, command := range processes(c.leader) {
 		if strings.Contains(command, " station run ") {
@@ -188,7 +186,7 @@ func (c *container) child() int {
 	return 0
 }
 
-// launcher is the pid, as seen from here, of the launcher.
+// launcher returns the host PID of the launcher.
 func (c *container) launcher() int {
 	for pid, command := range processes(c.leader) {
 		if strings.Contains(command, " service run ") {

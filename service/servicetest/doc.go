@@ -1,14 +1,12 @@
-// Package servicetest tries the services of tramxa where they live: the real
-// program under a real systemd in a container, and the real program for Windows
-// under the service manager of wine. It has tests only.
+// Package servicetest tests the tramxa service under real service managers: systemd in a
+// container, and the Windows service manager of Wine. It contains only tests.
 //
-// The tests need a system of their own and minutes of time; they run with the
-// e2e build tag when TRAMXA_SYSTEM=1 is set, and skip with a reason otherwise:
+// The tests take minutes. They need the e2e build tag and TRAMXA_SYSTEM=1, and use these variables:
 //
-//	TRAMXA_SYSTEMD_ROOT  a directory with a small Debian (made there when it is
-//	                     empty or missing); not set: made anew in a temporary place
-//	TRAMXA_WINE_ROOT     a directory with a Debian that has wine 10
+//	TRAMXA_SYSTEMD_ROOT  a directory with a minimal Debian, created if it is
+//	                     empty or missing; if unset, a temporary directory
+//	TRAMXA_WINE_ROOT     a directory with a Debian that has Wine 10
 //
-// Both want root. Nothing leaves the machine but the download of Debian's
-// packages, when the root has to be made.
+// They must run as root. They use the network only to download Debian packages when the root
+// must be created.
 package servicetest

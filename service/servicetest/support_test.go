@@ -17,8 +17,8 @@ import (
 	"time"
 )
 
-// TestMain also plays the browser inside a container: with TRAMXA_TEST_FETCH set
-// the test binary fetches that address and prints the status.
+// TestMain also acts as an HTTP client inside a container: if TRAMXA_TEST_FETCH is set, it
+// fetches that URL and prints the status.
 func TestMain(m *testing.M) {
 	if url := os.Getenv("TRAMXA_TEST_FETCH"); url != "" {
 		status, err := fetch(url)
@@ -32,12 +32,11 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// patience ends what hangs. Nothing is measured with it: these tests run on
-// machines that are busy with others.
+// timeout only stops hung tests. It is generous because the tests run on busy machines.
 const patience = 8 * time.Minute
 
-// fetch asks for a page. A closed door is an answer at once; a minute is for a
-// machine without a moment to spare.
+// fetch requests a page. A closed port fails immediately; the one-minute timeout is for
+// overloaded machines.
 func fetch(url string) (int, error) {
 	c := http.Client{Timeout: time.Minute, Transport: &http.Transport{}}
 	r, err := c.Get(url)
@@ -49,7 +48,7 @@ func fetch(url string) (int, error) {
 	return r.StatusCode, err
 }
 
-// wanted skips unless the tests of systems are asked for and can run here.
+// requireSystem skips the test unless system tests are enabled and can run here.
 func wanted(t *testing.T, tools ...string) {
 	t.Helper()
 	if os.Getenv("TRAMXA_SYSTEM") != "1" {
@@ -78,7 +77,7 @@ func build(t *testing.T, goos string) string {
 	return out
 }
 
-// must runs a command and gives its output.
+// must runs a command and returns its output.
 func must(t *testing.T, cmd *exec.Cmd) string {
 	t.Helper()
 	var out, errs bytes.Buffer
@@ -89,7 +88,7 @@ func must(t *testing.T, cmd *exec.Cmd) string {
 	return out.String()
 }
 
-// eventually waits for a condition and says how long it took.
+// eventually waits for a condition and returns how long that took.
 func eventually(t *testing.T, what string, ok func() bool) time.Duration {
 	t.Helper()
 	began := time.Now()
@@ -102,10 +101,9 @@ func eventually(t *testing.T, what string, ok func() bool) time.Duration {
 	return time.Since(began).Round(100 * time.Millisecond)
 }
 
-// paused wants the pauses that a launcher's log tells of to be those promised: 2 s
-// after the first failure, at most twice as long after each further one, a minute
-// in the end. With them and the deadlines that the log names for what hangs it is
-// known how long a page is away, which the clock of a busy machine does not tell.
+// checkBackoff checks the delays in a launcher's log: 2 s after the first failure, then at most
+// doubling, up to a minute. With the logged timeouts they bound an outage, which wall time on a
+// busy machine cannot.
 func paused(t *testing.T, log string) {
 	t.Helper()
 	told, most := 0, time.Second
@@ -127,7 +125,7 @@ func paused(t *testing.T, log string) {
 	}
 }
 
-// processes are the processes below pid, with their command lines.
+// processes returns the command lines of pid's descendants.
 func processes(pid int) map[int]string {
 	parents := make(map[int]int)
 	names, _ := filepath.Glob("/proc/[0-9]*/stat")

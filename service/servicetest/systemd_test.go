@@ -23,8 +23,7 @@ const (
 	keyFile = "var/lib/tramxa-keys/station.key"
 )
 
-// TestLifeUnderSystemd is the life of an installed station, from the first
-// install to the last uninstall.
+// TestLifecycleUnderSystemd takes a station from install to uninstall.
 func TestLifeUnderSystemd(t *testing.T) {
 	wanted(t, "systemd-nspawn", "nsenter")
 	c := boot(t, build(t, "linux"))
@@ -122,7 +121,7 @@ func security(t *testing.T, c *container) {
 	}
 }
 
-// back waits until the page answers from another process than before.
+// back waits until a process other than was serves the page.
 func back(t *testing.T, c *container, was int) {
 	t.Helper()
 	took := eventually(t, "the page is back", func() bool { now := c.child(); return now != 0 && now != was && c.fetch(page) })
@@ -149,8 +148,7 @@ func killedLauncher(t *testing.T, c *container) {
 	soon(t, c, unit)
 }
 
-// soon wants systemd to start a launcher again in 2 s, and one that hangs after a
-// minute without a sign.
+// soon checks that systemd restarts a launcher after 2 s, and a hung one after a minute.
 func soon(t *testing.T, c *container, unit string) {
 	t.Helper()
 	for name, want := range map[string]string{"RestartUSec": "2s", "WatchdogUSec": "1min"} {
@@ -196,8 +194,8 @@ func stop(t *testing.T, c *container) {
 	}
 }
 
-// withTheMachine takes the system down to rescue and up again, as a shutdown and
-// a start do for its services: the station goes and comes by itself.
+// withTheMachine switches to the rescue target and back, like a reboot, and checks that the
+// station stops and starts.
 func withTheMachine(t *testing.T, c *container) {
 	c.run("systemctl", "is-enabled", unit)
 	if _, err := os.Lstat(filepath.Join(c.root, "etc/systemd/system/multi-user.target.wants", unit)); err != nil {
@@ -251,7 +249,7 @@ func foreignUnit(t *testing.T, c *container) {
 	}
 	c.run("systemctl", "daemon-reload")
 	for _, word := range []string{"install", "uninstall"} {
-		if code, out := c.code("tramxa", "service", word); code != 3 || !strings.Contains(out, "somebody else") {
+		if code, out := c.code("tramxa", "service", word); code != 3 || !strings.Contains(out, "not installed by tramxa") {
 			t.Errorf("%s: %d %s", word, code, out)
 		}
 	}
@@ -264,7 +262,7 @@ func foreignUnit(t *testing.T, c *container) {
 	c.run("systemctl", "daemon-reload")
 }
 
-// packaged puts the unit where a package does.
+// packaged installs the unit where a package would.
 func packaged(t *testing.T, c *container) {
 	text, err := service.Unit(service.Config{Base: "/var/lib/tramxa", Program: "/usr/lib/tramxa/tramxa"})
 	if err != nil {
@@ -294,10 +292,9 @@ func packaged(t *testing.T, c *container) {
 	c.run("systemctl", "daemon-reload")
 }
 
-// stopped stops a service by the command and gives what was said by the unit and
-// about it meanwhile. journald writes the words of a program and those of systemd
-// as they reach it, which is not the order in which they were said: only the
-// end of the journal before the stop parts the two.
+// stopped stops a service with the tramxa command and returns the log lines written meanwhile.
+// journald does not preserve the order between the program's lines and systemd's, so only the
+// journal's length before the stop separates old from new.
 func (c *container) stopped(unit string, flags ...string) string {
 	c.run("journalctl", "--sync")
 	_, end, found := strings.Cut(c.run("journalctl", "-n", "0", "--show-cursor", "--quiet"), "-- cursor: ")
@@ -310,13 +307,13 @@ func (c *container) stopped(unit string, flags ...string) string {
 	return c.journal(unit, "--after-cursor="+strings.TrimSpace(end))
 }
 
-// journal is all that was said so far by a unit and about it.
+// journal returns the unit's log so far.
 func (c *container) journal(unit string, more ...string) string {
 	c.run("journalctl", "--sync")
 	return c.run("journalctl", append([]string{"-u", unit, "--no-pager"}, more...)...)
 }
 
-// hubUnit takes the same words with --hub.
+// hubUnit runs the same commands with --hub.
 func hubUnit(t *testing.T, c *container) {
 	c.run("tramxa", "service", "install", "--hub")
 	if out := c.try("systemd-analyze", "verify", "tramxa-hub.service"); strings.TrimSpace(out) != "" {

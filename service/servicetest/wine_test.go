@@ -20,9 +20,8 @@ import (
 	"tramxa/service"
 )
 
-// windows is a Windows as wine knows it: a prefix of its own in the Debian that
-// TRAMXA_WINE_ROOT names. Every command gets a mount namespace of its own, so
-// nothing is left mounted.
+// windows is a Wine prefix in the Debian at TRAMXA_WINE_ROOT. Each command gets its own mount
+// namespace, so nothing stays mounted.
 type windows struct {
 	t      *testing.T
 	root   string
@@ -95,8 +94,8 @@ func bootWine(t *testing.T, program string) *windows {
 
 func (w *windows) drive() string { return filepath.Join(w.shared, "prefix", "drive_c") }
 
-// freeAddress is one that nobody uses. The system itself hands out ports from
-// 32768 on, and would give this one to others before it is taken.
+// freeAddress returns an unused address. It avoids ports from 32768 up, which the system may
+// assign to others meanwhile.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	for range 100 {
@@ -110,20 +109,20 @@ func freeAddress(t *testing.T) string {
 	return ""
 }
 
-// command runs inside the Debian with the prefix at hand.
+// command returns a command that runs in the Debian with the Wine prefix set.
 func (w *windows) command(name string, args ...string) *exec.Cmd {
 	return w.within("900", append([]string{name}, args...)...)
 }
 
-// within is a command that has so many seconds.
+// within returns a command with a timeout in seconds.
 func (w *windows) within(seconds string, args ...string) *exec.Cmd {
 	script := `mount --bind /proc "$0/proc" && mount --rbind /dev "$0/dev" && mount --bind "$1" "$0/mnt" && root=$0 && shift &&
 exec chroot "$root" env -i PATH=/usr/bin:/bin HOME=/mnt WINEPREFIX=/mnt/prefix WINEDEBUG=-all DISPLAY= XDG_RUNTIME_DIR=/tmp "$@"`
 	return exec.Command("unshare", append([]string{"-m", "sh", "-c", script, w.root, w.shared, "timeout", seconds}, args...)...)
 }
 
-// wine runs a command and gives its exit code and output. The output goes to a
-// file: what wine starts behind a command keeps a pipe open for ever.
+// wine runs a command and returns its exit code and output. The output goes through a file,
+// because Wine's background processes would hold a pipe open forever.
 func (w *windows) wine(args ...string) (int, string) {
 	w.t.Helper()
 	out, err := os.CreateTemp(w.t.TempDir(), "out")
@@ -174,8 +173,7 @@ func (w *windows) answers() bool {
 	return err == nil && code == 200
 }
 
-// process is the pid of the one process of this prefix with these words in its
-// command line.
+// process returns the PID of the prefix's only process whose command line contains words.
 func (w *windows) process(words string) int {
 	names, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, name := range names {
@@ -197,7 +195,7 @@ func (w *windows) process(words string) int {
 	return 0
 }
 
-// station is the program that the launcher keeps.
+// station returns the PID of the supervised station.
 func (w *windows) station() int { return w.process("station run") }
 
 func (w *windows) log() string {
@@ -205,9 +203,8 @@ func (w *windows) log() string {
 	return string(b)
 }
 
-// TestLifeUnderWine is the life of the service under the service manager of
-// wine. What wine does not have: recovery actions, so nobody starts a launcher
-// again that was killed; accounts and their rights.
+// TestLifecycleUnderWine takes the service from install to uninstall under Wine. Wine has no
+// accounts and no recovery actions, so a killed launcher is not restarted.
 func TestLifeUnderWine(t *testing.T) {
 	wanted(t, "unshare", "chroot")
 	w := bootWine(t, build(t, "windows"))
@@ -229,7 +226,8 @@ func TestLifeUnderWine(t *testing.T) {
 	}
 }
 
-// TestOldWindowsIsRefused before anything is changed, with the way out.
+// TestOldWindowsIsRefused checks that install fails before changing anything and suggests an
+// alternative.
 func TestOldWindowsIsRefused(t *testing.T) {
 	wanted(t, "unshare", "chroot")
 	w := bootWine(t, build(t, "windows"))
@@ -314,8 +312,8 @@ func wineStop(t *testing.T, w *windows) {
 	}
 }
 
-// wineKilledLauncher: the program does not outlive its launcher, so the next
-// start finds the data free.
+// wineKilledLauncher checks that the program dies with its launcher, so that the data is not
+// left locked.
 func wineKilledLauncher(t *testing.T, w *windows) {
 	w.run("service", "start")
 	eventually(t, "the page answers", w.answers)

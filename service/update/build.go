@@ -14,38 +14,37 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Draft is a release to be packed. Its zero times and formats are not valid.
+// Draft describes a release for [Pack]. Released, Expires and Formats must be set.
 type Draft struct {
 	Channel  string // "stable"
 	Sequence uint64
 	Version  string
 	Commit   string
-	Released time.Time // the commit's time, for the same bytes every time
+	Released time.Time // commit time, so that builds are reproducible
 	Expires  time.Time
 	MinFrom  uint64
-	Formats  Formats // ThisBuild for a release of this source
+	Formats  Formats // ThisFormats for a release of this source
 	Requires Requires
 	Files    []DraftFile
 }
 
-// DraftFile is one file of a release, by name.
+// DraftFile names one input file of a release.
 type DraftFile struct {
 	System string // "linux/amd64", or "image/amd64" for root, kernel, initrd
 	Kind   string // KindProgram, …
 	Path   string
-	Older  []string // files of earlier releases that patches shall start from
+	Older  []string // files of earlier releases to build patches from
 }
 
-// Packed is a release ready for signing: its manifest, and its parts as files
-// in a directory.
+// Packed is a release that is ready for signing: its manifest, and its parts as files in a directory.
 type Packed struct {
 	Manifest Manifest
-	Bytes    []byte // of the manifest: what is signed
+	Bytes    []byte // the encoded manifest, which is signed
 	dir      string
 }
 
-// Pack makes the parts of a release in dir, which must exist, and its manifest.
-// The same files give the same bytes. Patches that do not pay are left out.
+// Pack builds the manifest of a release and writes its parts to dir, which must exist. The
+// output is reproducible. Patches that save too little space are omitted.
 func Pack(ctx context.Context, d Draft, dir string) (*Packed, error) {
 	m := Manifest{
 		Format: manifestFormat, FormatV: 1, Product: product,
@@ -103,7 +102,8 @@ func packFile(f DraftFile, dir string) (ManifestFile, error) {
 	return m, nil
 }
 
-// patchFrom makes a patch: of a root in pieces, since it is large.
+// patchFrom writes a patch from the file older to f into dir. A root is large, so it is patched
+// in chunks.
 func patchFrom(older string, f DraftFile, dir string) (Packing, error) {
 	from, _, err := HashFile(older)
 	if err != nil {
@@ -156,7 +156,7 @@ func piecewisePatch(w io.Writer, older, file string) error {
 	return packPieces(w, old, oldInfo.Size(), f, info.Size(), pieceSize)
 }
 
-// keepPart writes a part into dir under its hash.
+// writePartFile writes a part to dir in a file named after its hash.
 func keepPart(dir string, write func(io.Writer) error) (Packing, error) {
 	f, err := vfs.CreateTemp(vfs.OS, filepath.Join(dir, "part-"+rand.Text()+vfs.TempSuffix), 0o600)
 	if err != nil {
@@ -175,9 +175,8 @@ func keepPart(dir string, write func(io.Writer) error) (Packing, error) {
 	return p, f.Commit(filepath.Join(dir, p.SHA256.String()))
 }
 
-// Sign collects signatures on the manifest with the keys at hand. Where the
-// keys live apart, each holder signs Bytes with PrivateKey.SignManifest, and
-// NewSignatures puts them together.
+// Sign signs the manifest with keys. If the keys are on different machines, each holder signs
+// Bytes with [PrivateKey.SignManifest] instead, and [NewSignatures] combines the signatures.
 func (p *Packed) Sign(chain Chain, keys ...*PrivateKey) (Signatures, error) {
 	var sigs []Signature
 	for _, k := range keys {
@@ -186,14 +185,14 @@ func (p *Packed) Sign(chain Chain, keys ...*PrivateKey) (Signatures, error) {
 	return NewSignatures(chain, sigs...), chain.Last().verify(domainManifest, p.Bytes, sigs)
 }
 
-// OpenPart opens the bytes of one of the release's parts.
+// OpenPart opens one part of the release for reading.
 func (p *Packed) OpenPart(part Part) (io.ReadCloser, error) {
 	return os.Open(filepath.Join(p.dir, part.SHA256.String()))
 }
 
-// Write writes the release as a bundle, with the parts of these systems; with
-// none named, of all. Programs of "linux/amd64" and the root of "image/amd64"
-// are different systems.
+// Write writes the release as a bundle with the parts for the given systems, or with all parts
+// if no system is given. "linux/amd64" (the binary) and "image/amd64" (the root) are different
+// systems.
 func (p *Packed) Write(w io.Writer, s Signatures, systems ...string) error {
 	sigs, err := s.Bytes()
 	if err != nil {
@@ -206,8 +205,8 @@ func (p *Packed) Write(w io.Writer, s Signatures, systems ...string) error {
 	return WriteBundle(w, p.Bytes, sigs, parts, p.OpenPart)
 }
 
-// BuildBundle packs, signs and writes a release to one file. The parts are kept
-// in dir, where further bundles and the hub can take them from.
+// BuildBundle packs and signs a release and writes the bundle to the file name. The parts
+// remain in dir for further bundles and for the hub.
 func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, keys ...*PrivateKey) (*Packed, error) {
 	p, err := Pack(ctx, d, dir)
 	if err != nil {
@@ -220,7 +219,7 @@ func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, ke
 	return p, p.WriteFile(name, s)
 }
 
-// WriteFile is Write to a new file, which is there whole or not at all.
+// WriteFile is like [Packed.Write] but creates the named file atomically.
 func (p *Packed) WriteFile(name string, s Signatures, systems ...string) error {
 	return vfs.WriteOutput(name, 0o644, func(w io.Writer) error { return p.Write(w, s, systems...) })
 }

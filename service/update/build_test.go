@@ -15,7 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// signer is a set of keys for tests, the same every time.
+// signer is a deterministic set of signing keys.
 type signer struct {
 	keys  []*PrivateKey
 	chain Chain
@@ -46,8 +46,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// program is bytes that look like a program to a compressor: a build differs
-// from the one before in a few places.
+// program returns bytes that compress like a binary. Builds differ in only a few places.
 func program(size int, changes ...byte) []byte {
 	rng := rand.New(rand.NewPCG(1, 2))
 	b := make([]byte, size)
@@ -150,14 +149,13 @@ func TestStreamedBundleIsTheSame(t *testing.T) {
 	}
 }
 
-// TestPiecesOverTheirEdges: files of more than one piece, longer and shorter
-// than the older one.
+// TestChunkBoundaries patches files of several chunks that are longer or shorter than the base file.
 func TestPiecesOverTheirEdges(t *testing.T) {
 	const step = 64 << 10
 	old := program(step + step/2)
 	for _, file := range [][]byte{
 		program(step+step/2, 5),
-		append(bytes.Repeat([]byte{9}, 500), old...), // all of it moved
+		append(bytes.Repeat([]byte{9}, 500), old...), // all data shifted
 		old[:100],
 		append(bytes.Clone(old), old[:step]...),
 		append(bytes.Clone(old), bytes.Repeat([]byte{3}, 5*step)...),
@@ -177,8 +175,8 @@ func TestPiecesOverTheirEdges(t *testing.T) {
 	}
 }
 
-// TestPieceIsAsLongAsItSays: every length is given back whole, with and without a
-// region, and a frame that swells is stopped at the length its head states.
+// TestChunkLength checks that chunks of any length round-trip, with and without a region, and
+// that decoding stops at the length in the header.
 func TestPieceIsAsLongAsItSays(t *testing.T) {
 	piece := func(region, file []byte, says int) ([]byte, error) {
 		frame, err := packPatch(region, file)

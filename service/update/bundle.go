@@ -11,37 +11,36 @@ import (
 	"slices"
 )
 
-// A bundle, *.tramup, is the file that carries a release on a stick:
+// A bundle, *.tramup, is a release in one file, for example on a USB drive:
 //
 //	0   8 bytes   "tramup1\n"
-//	8   uint32    bytes of the manifest
-//	12  uint32    bytes of the signatures
+//	8   uint32    length of the manifest
+//	12  uint32    length of the signatures
 //	16  uint32    number of parts
 //	20            manifest, signatures
-//	    40 each   parts: SHA-256, uint64 size
-//	    uint32    CRC-32C of all before
-//	              the parts' bytes, in this order, up to the end of the file
+//	    40 each   part list: SHA-256, uint64 size
+//	    uint32    CRC-32C of all preceding bytes
+//	              part data, in list order, to the end of the file
 //
-// Integers are little-endian. The parts are some of those that the manifest
-// names: those of one system or of all. Nothing in the file is left unchecked:
-// manifest and signatures by the keys, the list by the manifest, the parts by
-// their hashes, the length by the sum.
+// Integers are little-endian. A bundle contains the manifest's parts for one system or for all.
+// Every byte is verified: the manifest and signatures against the keys, the list against the
+// manifest, the parts against their hashes, and the file length against the sum of the sizes.
 const (
 	bundleMagic   = "tramup1\n"
 	bundleFixed   = 20
 	bundleEntry   = 40
 	maxPartsCount = maxFiles * maxPackings
 
-	// BundleExt ends the names of bundles.
+	// BundleExt is the file name extension of bundles.
 	BundleExt = ".tramup"
-	// StickDir is the folder on a stick that is searched for bundles.
+	// USBDir is the directory on a USB drive that is searched for bundles.
 	StickDir = "tram-update"
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Bundle is an open bundle with a verified release. Its parts are verified when
-// they are read. It may be used from several goroutines if the file may.
+// Bundle is an open bundle whose release has been verified. Its parts are verified when they
+// are unpacked. It is safe for concurrent use if the underlying reader is.
 type Bundle struct {
 	Release
 	r     io.ReaderAt
@@ -53,9 +52,8 @@ type placedPart struct {
 	off int64
 }
 
-// OpenBundle reads the head of a bundle of size bytes and verifies its release.
-// Errors wrap ErrFormat (damaged or cut), ErrUnsigned or ErrDevelopment, or are
-// a *SourceError.
+// OpenBundle reads the header of a bundle of size bytes and verifies its release. The error
+// wraps ErrFormat (damaged or truncated), ErrUnsigned or ErrDevelopment, or is a *SourceError.
 func OpenBundle(r io.ReaderAt, size int64, trust Trust) (*Bundle, error) {
 	h, err := readHead(io.NewSectionReader(r, 0, size))
 	if err != nil {
@@ -73,14 +71,14 @@ func OpenBundle(r io.ReaderAt, size int64, trust Trust) (*Bundle, error) {
 	}
 	switch {
 	case size < off:
-		return nil, fmt.Errorf("%w: the bundle is cut: %d of %d bytes; copy it again", ErrFormat, size, off)
+		return nil, fmt.Errorf("%w: the bundle is truncated: %d of %d bytes; copy it again", ErrFormat, size, off)
 	case size > off:
 		return nil, fmt.Errorf("%w: %d bytes follow the end of the bundle; copy it again", ErrFormat, size-off)
 	}
 	return b, nil
 }
 
-// OpenBundleFile opens a bundle by name; the caller closes the second result.
+// OpenBundleFile is like [OpenBundle] for the named file. The caller must close the returned Closer.
 func OpenBundleFile(name string, trust Trust) (*Bundle, io.Closer, error) {
 	f, err := os.Open(name)
 	if err != nil {
@@ -100,7 +98,7 @@ func OpenBundleFile(name string, trust Trust) (*Bundle, io.Closer, error) {
 	return b, f, nil
 }
 
-// Parts lists the parts that the bundle really holds.
+// Parts returns the parts that the bundle contains, which may be fewer than its manifest lists.
 func (b *Bundle) Parts() []Part {
 	parts := make([]Part, len(b.parts))
 	for i, p := range b.parts {
@@ -109,8 +107,8 @@ func (b *Bundle) Parts() []Part {
 	return parts
 }
 
-// OpenPart opens a part for reading. Who reads it must compare the hash: unpack
-// and StreamBundle do. A part that the bundle does not hold is ErrNoPart.
+// OpenPart opens the part with the given hash for reading. The caller must verify the data
+// against the hash. OpenPart returns ErrNoPart if the bundle does not contain the part.
 func (b *Bundle) OpenPart(sum Hash) (*io.SectionReader, error) {
 	for _, p := range b.parts {
 		if p.SHA256 == sum {
@@ -120,13 +118,12 @@ func (b *Bundle) OpenPart(sum Hash) (*io.SectionReader, error) {
 	return nil, fmt.Errorf("%w: %s", ErrNoPart, sum.Short())
 }
 
-// ErrNoPart is returned for a part that a source does not hold.
-var ErrNoPart = errors.New("this bundle does not hold the part")
+// ErrNoPart reports that a bundle or other source does not contain the requested part.
+var ErrNoPart = errors.New("the bundle does not contain the part")
 
-// StreamBundle reads a bundle once from its beginning: take gets each part in
-// order and must read it whole; the hash is compared after take returned, so
-// what take kept counts only when StreamBundle goes on. It returns the verified
-// release.
+// StreamBundle reads a bundle sequentially and returns its verified release. It calls take for
+// each part in order, and take must read the part to its end. The hash is checked after take
+// returns, so the data is valid only if StreamBundle then continues without error.
 func StreamBundle(r io.Reader, trust Trust, take func(Release, Part, io.Reader) error) (Release, error) {
 	h, err := readHead(r)
 	if err != nil {
@@ -143,19 +140,19 @@ func StreamBundle(r io.Reader, trust Trust, take func(Release, Part, io.Reader) 
 			return Release{}, err
 		}
 		if lim.N != 0 {
-			return Release{}, fmt.Errorf("%w: the bundle is cut within part %s; copy it again", ErrFormat, p.SHA256.Short())
+			return Release{}, fmt.Errorf("%w: the bundle is truncated in part %s; copy it again", ErrFormat, p.SHA256.Short())
 		}
 		if Hash(sum.Sum(nil)) != p.SHA256 {
 			return Release{}, fmt.Errorf("%w: part %s was altered; copy the bundle again", ErrFormat, p.SHA256.Short())
 		}
 	}
 	if n, err := r.Read(make([]byte, 1)); n != 0 || err != io.EOF {
-		return Release{}, fmt.Errorf("%w: bytes follow the end of the bundle; copy it again", ErrFormat)
+		return Release{}, fmt.Errorf("%w: trailing data after the end of the bundle; copy it again", ErrFormat)
 	}
 	return rel, nil
 }
 
-// head is a bundle's beginning, checked for damage but not verified.
+// head is a bundle header whose checksum is valid but whose signatures are not yet verified.
 type head struct {
 	manifest, signatures []byte
 	parts                []listed
@@ -175,13 +172,13 @@ func readHead(r io.Reader) (head, error) {
 	}
 	if string(fixed[:8]) != bundleMagic {
 		if string(fixed[:6]) == bundleMagic[:6] {
-			return h, fmt.Errorf("%w: a bundle of a newer kind; install a newer package by hand", ErrFormat)
+			return h, fmt.Errorf("%w: the bundle has a newer format; install a newer package manually", ErrFormat)
 		}
-		return h, fmt.Errorf("%w: the file is no bundle of tramxa", ErrFormat)
+		return h, fmt.Errorf("%w: the file is not a tramxa bundle", ErrFormat)
 	}
 	m, s, n := binary.LittleEndian.Uint32(fixed[8:]), binary.LittleEndian.Uint32(fixed[12:]), binary.LittleEndian.Uint32(fixed[16:])
 	if m > MaxManifest || s > MaxSignatures || n > maxPartsCount {
-		return h, fmt.Errorf("%w: the beginning of the bundle is damaged; copy it again", ErrFormat)
+		return h, fmt.Errorf("%w: the bundle header is damaged; copy it again", ErrFormat)
 	}
 	rest := make([]byte, int(m)+int(s)+int(n)*bundleEntry+4)
 	if err := readAll(r, rest); err != nil {
@@ -190,7 +187,7 @@ func readHead(r io.Reader) (head, error) {
 	body := rest[:len(rest)-4]
 	sum := crc32.Update(crc32.Checksum(fixed, castagnoli), castagnoli, body)
 	if sum != binary.LittleEndian.Uint32(rest[len(body):]) {
-		return h, fmt.Errorf("%w: the beginning of the bundle is damaged; copy it again", ErrFormat)
+		return h, fmt.Errorf("%w: the bundle header is damaged; copy it again", ErrFormat)
 	}
 	h.manifest, h.signatures = body[:m:m], body[m:m+s:m+s]
 	for list := body[m+s:]; len(list) > 0; list = list[bundleEntry:] {
@@ -203,7 +200,7 @@ func readHead(r io.Reader) (head, error) {
 func readAll(r io.Reader, p []byte) error {
 	_, err := io.ReadFull(r, p)
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
-		return fmt.Errorf("%w: the bundle is cut short; copy it again", ErrFormat)
+		return fmt.Errorf("%w: the bundle is truncated; copy it again", ErrFormat)
 	}
 	if err != nil {
 		return &SourceError{err}
@@ -211,7 +208,7 @@ func readAll(r io.Reader, p []byte) error {
 	return nil
 }
 
-// verify checks the release and that every listed part is one of its parts.
+// verify verifies the release and checks that every listed part belongs to it.
 func (h head) verify(trust Trust) (Release, []Part, error) {
 	rel, err := trust.Verify(h.manifest, h.signatures)
 	if err != nil {
@@ -222,15 +219,15 @@ func (h head) verify(trust Trust) (Release, []Part, error) {
 	for _, l := range h.parts {
 		i := slices.IndexFunc(all, func(p Part) bool { return p.SHA256 == l.sum })
 		if i < 0 || uint64(all[i].Size) != l.size || slices.ContainsFunc(parts, func(p Part) bool { return p.SHA256 == l.sum }) {
-			return Release{}, nil, fmt.Errorf("%w: part %s is not one of the signed release, or stands twice", ErrFormat, l.sum.Short())
+			return Release{}, nil, fmt.Errorf("%w: part %s is not in the signed release, or is listed twice", ErrFormat, l.sum.Short())
 		}
 		parts = append(parts, all[i])
 	}
 	return rel, parts, nil
 }
 
-// WriteBundle writes a bundle of these documents and parts. open gives the bytes
-// of a part; they are verified while they are written.
+// WriteBundle writes a bundle with the given manifest, signatures and parts. It reads each part
+// through open and verifies it while copying.
 func WriteBundle(w io.Writer, manifest, signatures []byte, parts []Part, open func(Part) (io.ReadCloser, error)) error {
 	b := []byte(bundleMagic)
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(manifest)))
@@ -260,7 +257,7 @@ func writePart(w io.Writer, p Part, open func(Part) (io.ReadCloser, error)) erro
 	defer r.Close()
 	got, n, err := hashOf(io.TeeReader(io.LimitReader(r, p.Size+1), w))
 	if err == nil && (got != p.SHA256 || n != p.Size) {
-		err = fmt.Errorf("%w: %d bytes that are not the part", ErrFormat, n)
+		err = fmt.Errorf("%w: the %d bytes read do not match the part's size or hash", ErrFormat, n)
 	}
 	return err
 }

@@ -8,15 +8,14 @@ import (
 	"io"
 )
 
-// The documents of this package are JSON in exactly one spelling: what canonical
-// writes. A reader that accepts only that has no room for unknown or doubled
-// fields, other cases of a name or bytes that nobody looks at.
+// Documents are JSON in exactly one encoding, the one that canonical writes. Accepting only
+// that encoding rules out unknown or duplicate fields, names in another case, and ignored
+// bytes.
 
-// ErrFormat is wrapped by every error about bytes that are none of this
-// package's formats, or not whole.
+// ErrFormat is wrapped by every error about a malformed, damaged or truncated document or bundle.
 var ErrFormat = errors.New("not a valid update document")
 
-// canonical is the one spelling of v.
+// canonical returns the canonical JSON encoding of v.
 func canonical(v any) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
@@ -28,10 +27,10 @@ func canonical(v any) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// decode reads what canonical wrote, of at most max bytes, into v.
+// decode decodes canonical JSON of at most max bytes into v.
 func decode(what string, b []byte, max int, v any) error {
 	if len(b) > max {
-		return fmt.Errorf("%w: %s has %d bytes, at most %d are read", ErrFormat, what, len(b), max)
+		return fmt.Errorf("%w: %s has %d bytes, the limit is %d", ErrFormat, what, len(b), max)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
@@ -46,7 +45,7 @@ func decode(what string, b []byte, max int, v any) error {
 		return fmt.Errorf("%w: %s: %w", ErrFormat, what, err)
 	}
 	if !bytes.Equal(b, again) {
-		return fmt.Errorf("%w: %s is not spelled as it is written", ErrFormat, what)
+		return fmt.Errorf("%w: %s is not in canonical form", ErrFormat, what)
 	}
 	return nil
 }

@@ -12,16 +12,15 @@ import (
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
-// answered is what the machine was told before the power went.
+// answered records the operations that succeeded before the power cut.
 type answered struct {
 	current made   // confirmed, durable
 	maybe   []made // what may run beside: asked for, not yet answered
 	bad     map[Hash]bool
 }
 
-// life is a machine's story: updates that work, one that fails, going back. It
-// stops at the first error, which must be the power, and says what had been
-// answered.
+// life runs successful updates, a failing one and a rollback. It stops at the first error,
+// which must be the power cut, and returns the operations that succeeded.
 func life(s *Store, rs []made, trust Trust, open func(made) *Bundle) (a answered, err error) {
 	ctx := context.Background()
 	a = answered{current: rs[0], bad: map[Hash]bool{}}
@@ -83,9 +82,8 @@ func life(s *Store, rs []made, trust Trust, open func(made) *Bundle) (a answered
 	return a, nil
 }
 
-// TestPowerCutAnywhere cuts the power at every call that changes the disk, in
-// many ways each, and looks at what starts afterwards. The default tier takes every
-// fifth call.
+// TestPowerCutAnywhere cuts the power at every call that changes the disk, in several ways, and
+// checks which version starts afterward. The default tier tests every fifth call.
 func TestPowerCutAnywhere(t *testing.T) {
 	m := newMaker(t)
 	rs := []made{m.release(1, one), m.release(2, oneTwo), m.release(3, oneTwo), m.release(4, oneTwo), m.release(5, oneTwo)}
@@ -128,7 +126,7 @@ func TestPowerCutAnywhere(t *testing.T) {
 	t.Logf("%d power cuts at %d places", calls/step*ways, calls/step)
 }
 
-// survives starts the machine again until nothing is on trial, and once more.
+// survives restarts the machine until no version is on trial, and then once more.
 func survives(w *testMachine, a answered) error {
 	for range 3 {
 		s, err := Open(w.options())

@@ -1,48 +1,44 @@
-// Package update changes the program of a machine, and goes back when the new
-// one is bad.
+// Package update installs signed releases of tramxa and rolls back a new version that fails.
 //
-// It owns four formats, each versioned, strict, bounded and pinned by a golden
-// file in testdata: the key set, the manifest of a release with its signatures,
-// the bundle (*.tramup) that carries both with the parts, and the state of the
-// slots (state.json). It owns the rules: what may be installed (Preflight), which program
-// starts next and what its failure leads to (Step, pure), and how that reaches
-// the disk so that the power may go at any instant (Store).
+// It defines four formats, each versioned, strictly parsed, limited in size and pinned by a
+// golden file in testdata: the key set, the release manifest with its signatures, the bundle
+// (*.tramup) that contains both with the parts, and the slot state (state.json). [Preflight]
+// decides whether a release may be installed. [Step], a pure function, decides which binary
+// starts next and what follows a failure. [Store] applies those decisions to disk so that power
+// may fail at any time.
 //
-// What holds:
+// Invariants:
 //
-//   - a release counts only with signatures of the threshold of the key set in
-//     this program, or of one that leads from it by signed rotation;
-//   - nothing is touched before every check has passed;
-//   - a new program is tried beside the old one; only starts of a tried,
-//     unconfirmed program count; a confirmed one is never left because of power
-//     cuts;
-//   - data are written at the level that the program to go back to reads;
-//   - a program is started only when its bytes have the hash that was signed;
-//   - the clock decides nothing: an expired manifest is a warning.
+//   - A release is accepted only if it is signed by the threshold of the key set built into
+//     this binary, or of a key set derived from it by signed rotation.
+//   - Nothing is changed before every check has passed.
+//   - A new version runs on trial while the old one is retained. Only starts on trial are
+//     counted, so power cuts never roll back a confirmed version.
+//   - Data is written at a level that the previous version can read.
+//   - A binary is started only if its hash matches the signed one.
+//   - No decision depends on the clock: an expired manifest only causes a warning.
 //
 // There are five data levels. Levels 2 and 5 added kinds of entries, level 3 the hub's
-// mailboxes and level 4 its desk. A release needs a new level n if it changes what the
-// journal stores (a layout, a kind, the fold) or adds a command that older hub nodes do
-// not know. The level rises in three steps:
+// mailboxes and level 4 its document store. A release needs a new level n if it changes what
+// the journal stores (a layout, a kind, the fold) or adds a command that older hub nodes do not
+// know. The level rises in three steps:
 //
-//  1. The release is installed and confirmed. It reads levels 1 to n but writes only the
-//     Level of State, because the previous program is kept for rollback and does not
+//  1. The release is installed and confirmed. It reads levels 1 to n but writes only
+//     State.Level, because the previous version is kept for rollback and does not
 //     read n.
 //  2. An operator finalizes the hub: after a verified backup every node calls
 //     Store.Finalize, which gives up rollback, and the leader raises the fold version.
 //  3. Each station is finalized in the same way, once its hub folds n or if it has no hub.
 //
-// Package store refuses entries above the level until then. The level of the slots also
-// rises without Finalize when no program remains that cannot read it: on a new machine,
-// after an upgrade by package, or when the next release is confirmed.
+// Package store rejects entries above the level until then. The level also rises without
+// Finalize when no binary remains that cannot read it: on a new machine, after an upgrade by
+// package, or when the next release is confirmed. A test in cmd/tramxa fails if the source can
+// write something that its declared level does not include.
 //
-// A bundle does not replace the launcher, so launchers of all releases must keep reading
-// state.json, which they parse strictly: it gets no new fields. Active lets the launcher's
-// file hand typed commands to the confirmed program.
+// A bundle does not replace the launcher, and launchers of all releases parse state.json
+// strictly, so that file must get no new fields. [Active] lets the launcher's binary forward
+// commands to the confirmed version.
 //
-// A test of cmd/tramxa (TestALevelIsWhatIsWritten) fails when the source knows
-// anything else than its level says, so that none of this is forgotten.
-//
-// It refuses to start processes, to talk to the network and to touch the
-// journal: going back never takes an entry with it.
+// The package starts no processes, uses no network and does not touch the journal, so a
+// rollback never loses an entry.
 package update

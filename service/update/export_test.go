@@ -2,5 +2,5 @@
 
 package update
 
-// LateAfter is for the tests with a launcher.
+// LateAfter exports lateAfter for the launcher tests.
 const LateAfter = lateAfter

@@ -13,11 +13,11 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// maxFound bounds how many bundles are looked at.
+// maxFound limits the number of files that Collect opens.
 const maxFound = 64
 
-// Collection is open files that may be bundles. It needs no rights but those to
-// read them, so it can be opened before rights are given up.
+// Collection is a set of open files that may be bundles. Opening it needs only read permission,
+// so a process can open it before dropping privileges.
 type Collection struct{ files []openFile }
 
 type openFile struct {
@@ -26,8 +26,8 @@ type openFile struct {
 	err  error
 }
 
-// Collect opens files as named, and in directories *.tramup and
-// tram-update/*.tramup. The caller closes the collection.
+// Collect opens the named files and, in each named directory, *.tramup and
+// tram-update/*.tramup. The caller must close the collection.
 func Collect(places ...string) *Collection {
 	c := &Collection{}
 	for _, name := range bundleNames(places) {
@@ -37,7 +37,7 @@ func Collect(places ...string) *Collection {
 	return c
 }
 
-// Close closes the files; bundles found in them cannot be read any more.
+// Close closes the files. Bundles found in them can no longer be read.
 func (c *Collection) Close() error {
 	var errs []error
 	for _, f := range c.files {
@@ -71,15 +71,15 @@ func bundleNames(places []string) []string {
 	return names[:min(len(names), maxFound)]
 }
 
-// Found is one file that was looked at.
+// Found is the result of verifying one file as a bundle.
 type Found struct {
 	Path    string
-	Release Release // when Err is nil
-	Bundle  *Bundle // of FindIn, when Err is nil
+	Release Release // valid if Err is nil
+	Bundle  *Bundle // set by FindIn if Err is nil
 	Err     error
 }
 
-// Find is FindIn for files and folders by name; it leaves no file open.
+// Find is like [Store.FindIn] for named files and directories. It leaves no file open.
 func (s *Store) Find(places ...string) ([]Found, error) {
 	c := Collect(places...)
 	found, err := s.FindIn(c)
@@ -89,8 +89,8 @@ func (s *Store) Find(places ...string) ([]Found, error) {
 	return found, errors.Join(err, c.Close())
 }
 
-// FindIn verifies the bundles of a collection. The highest sequence comes first,
-// what cannot be used last.
+// FindIn verifies the bundles in c. The results are sorted by descending sequence number, with
+// invalid files last.
 func (s *Store) FindIn(c *Collection) ([]Found, error) {
 	trust, err := s.Trust()
 	if err != nil {
@@ -104,7 +104,7 @@ func (s *Store) FindIn(c *Collection) ([]Found, error) {
 		}
 		found = append(found, one)
 	}
-	// What is no bundle has sequence 0.
+	// An invalid file has sequence 0.
 	slices.SortStableFunc(found, func(a, b Found) int { return cmp.Compare(b.Release.Sequence, a.Release.Sequence) })
 	return found, nil
 }
@@ -123,8 +123,8 @@ func (f openFile) open(trust Trust) (*Bundle, error) {
 	return OpenBundle(f.file, info.Size(), trust)
 }
 
-// Best is the bundle with the highest sequence that may be installed here now,
-// with warnings. When there is none, the refusal is that of the highest.
+// Best returns the bundle with the highest sequence number that may be installed now, and its
+// warnings. If there is none, Best returns the refusal of the first bundle.
 func (s *Store) Best(found []Found, c Choice) (Found, []i18n.Text, error) {
 	var first error
 	for _, f := range found {
@@ -138,14 +138,14 @@ func (s *Store) Best(found []Found, c Choice) (Found, []i18n.Text, error) {
 		if errors.Is(err, fs.ErrNotExist) {
 			err = &Refusal{ReasonSource, i18n.Sprintf(
 				"Không tìm thấy %s. Hãy kiểm tra lại tên hoặc cắm lại USB.",
-				"%s is not there; check the name, or plug the stick in again", f.Path), err}
+				"%s does not exist; check the name, or plug in the USB drive again", f.Path), err}
 		}
 		first = cmp.Or(first, err)
 	}
 	if first == nil {
 		first = refuse(ReasonNothing, i18n.Sprintf(
 			"Không tìm thấy gói cập nhật (*%s, hoặc trong thư mục %s). Hãy cắm USB, hoặc chỉ rõ tệp bằng --from.",
-			"no bundle was found (*%s, or in the folder %s); plug in the stick or name the file with --from", BundleExt, StickDir))
+			"no bundle was found (*%s, or in the folder %s); plug in the USB drive or name the file with --from", BundleExt, StickDir))
 	}
 	return Found{}, nil, refusalOr(first)
 }

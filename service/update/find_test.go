@@ -22,7 +22,7 @@ func TestTheHighestValidBundleOfTwoSticksIsTaken(t *testing.T) {
 	s := w.store()
 	one, two := t.TempDir(), t.TempDir()
 	writeFile(t, one, StickDir+"/old.tramup", r2.bundle)
-	writeFile(t, one, StickDir+"/._old.tramup", r2.bundle[:100]) // as another system leaves it
+	writeFile(t, one, StickDir+"/._old.tramup", r2.bundle[:100]) // a macOS metadata file
 	writeFile(t, one, "unreadable.TRAMUP", r4.bundle)            // higher, but does not read our data
 	writeFile(t, two, "new.tramup", r3.bundle)
 	writeFile(t, two, StickDir+"/cut.tramup", r4.bundle[:len(r4.bundle)-5])
@@ -242,8 +242,8 @@ func TestNothingArrivedIsARefusal(t *testing.T) {
 	}
 }
 
-// TestInsideFollowsNoLinkOut: who owns the directory cannot lead a process with
-// more rights elsewhere.
+// TestConfinedFSFollowsNoLinkOut checks that the directory's owner cannot redirect a privileged
+// process elsewhere.
 func TestInsideFollowsNoLinkOut(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	secret := writeFile(t, outside, "secret", []byte("x"))

@@ -6,10 +6,9 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// forget asks the system to drop what it has in memory of a synced file, so that
-// reading it again asks the disk.
+// dropPageCache evicts a synced file from the page cache, so that the next read comes from the disk.
 func forget(f vfs.File) {
 	if d, ok := f.(interface{ Fd() uintptr }); ok {
-		_ = unix.Fadvise(int(d.Fd()), 0, 0, unix.FADV_DONTNEED) // a wish
+		_ = unix.Fadvise(int(d.Fd()), 0, 0, unix.FADV_DONTNEED) // best effort
 	}
 }

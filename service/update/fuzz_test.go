@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// seeds gives the golden files to a fuzzer.
+// seeds adds golden files to the fuzzing corpus.
 func seeds(f *testing.F, names ...string) {
 	for _, name := range names {
 		b, err := os.ReadFile(filepath.Join("testdata", name))
@@ -23,7 +23,7 @@ func seeds(f *testing.F, names ...string) {
 	}
 }
 
-// FuzzDocuments: whatever a decoder takes, it writes again byte for byte.
+// FuzzDocuments checks that every accepted document re-encodes to the same bytes.
 func FuzzDocuments(f *testing.F) {
 	seeds(f, "keyset1.json", "manifest1.json", "signatures1.json", "chain1.json", "state1.json", "privatekey1.json")
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -53,8 +53,8 @@ func FuzzDocuments(f *testing.F) {
 	})
 }
 
-// FuzzBundle: no bytes make the readers panic, read beyond their bounds, or give
-// a release or a file that was not signed; both readers take the same bundles.
+// FuzzBundle checks that the bundle readers never panic, read out of bounds or return unsigned
+// data, and that both accept the same bundles.
 func FuzzBundle(f *testing.F) {
 	seeds(f, "bundle1"+BundleExt)
 	golden, err := os.ReadFile(filepath.Join("testdata", "bundle1"+BundleExt))
@@ -100,7 +100,7 @@ func readBundle(b []byte, trust Trust) ([]byte, error) {
 	return o.ManifestBytes(), nil
 }
 
-// sumAt is where the sum of a bundle's beginning stands; false when it is cut.
+// sumAt returns the offset of the header checksum, or false if the header is truncated.
 func sumAt(b []byte) (int, bool) {
 	if len(b) < bundleFixed {
 		return 0, false
@@ -112,7 +112,7 @@ func sumAt(b []byte) (int, bool) {
 	return int(min(at, 1<<30)), at+4 <= uint64(len(b))
 }
 
-// fixSum makes the sum fit, which stops nearly everything.
+// fixSum recomputes the header checksum, which would otherwise reject nearly every input.
 func fixSum(b []byte) []byte {
 	b = bytes.Clone(b)
 	if at, ok := sumAt(b); ok {
@@ -121,7 +121,7 @@ func fixSum(b []byte) []byte {
 	return b
 }
 
-// withoutParts is the bundle with its documents alone, which is one too.
+// withoutParts returns a valid bundle with only the documents of b.
 func withoutParts(b []byte) []byte {
 	b = bytes.Clone(b)
 	binary.LittleEndian.PutUint32(b[16:], 0)
@@ -129,8 +129,8 @@ func withoutParts(b []byte) []byte {
 	return fixSum(b[:at+4])
 }
 
-// FuzzUnpack: a part is what was signed, or an error; never more bytes than the
-// file has.
+// FuzzUnpack checks that unpack returns the signed file or an error, and never writes more than
+// the file size.
 func FuzzUnpack(f *testing.F) {
 	old := program(2000)
 	patch, err := packPatch(old, program(2000, 4))
@@ -161,7 +161,7 @@ func FuzzUnpack(f *testing.F) {
 	})
 }
 
-// FuzzPieces is FuzzUnpack for parts in pieces.
+// FuzzChunks is FuzzUnpack for chunked parts.
 func FuzzPieces(f *testing.F) {
 	old := program(2000)
 	var patch bytes.Buffer

@@ -12,7 +12,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files of formats that are not frozen yet")
 
-// golden compares with a file that every later program must still read.
+// golden compares got with a file that all later versions must be able to read.
 func golden(t *testing.T, name string, got []byte) []byte {
 	t.Helper()
 	path := filepath.Join("testdata", name)
@@ -27,7 +27,7 @@ func golden(t *testing.T, name string, got []byte) []byte {
 	return want
 }
 
-// steady makes the bytes that a test of a format is about: always the same.
+// zeros is a deterministic source of bytes for the format tests.
 type zeros byte
 
 func (z zeros) Read(p []byte) (int, error) {
@@ -111,8 +111,8 @@ func TestGoldenFormats(t *testing.T) {
 	}
 }
 
-// TestGoldenBundle: the file in testdata was written by an earlier program,
-// with its own compressor; it must open for ever.
+// TestGoldenBundle checks that a bundle written by an earlier version, with an earlier
+// compressor, still opens.
 func TestGoldenBundle(t *testing.T) {
 	name := filepath.Join("testdata", "bundle1"+BundleExt)
 	if *rewrite {

@@ -12,15 +12,15 @@ import (
 // The zero value means "no file".
 type Hash [sha256.Size]byte
 
-// IsZero says whether h names no file.
+// IsZero reports whether h is the zero value, which means "no file".
 func (h Hash) IsZero() bool { return h == Hash{} }
 
 func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
-// Short is for people: the first 12 digits.
+// Short returns the first 12 hex digits, for display.
 func (h Hash) Short() string { return h.String()[:12] }
 
-// MarshalText is encoding.TextMarshaler; the zero value is empty text.
+// MarshalText implements [encoding.TextMarshaler]. The zero value is encoded as empty text.
 func (h Hash) MarshalText() ([]byte, error) {
 	if h.IsZero() {
 		return nil, nil
@@ -28,7 +28,7 @@ func (h Hash) MarshalText() ([]byte, error) {
 	return []byte(h.String()), nil
 }
 
-// UnmarshalText is encoding.TextUnmarshaler.
+// UnmarshalText implements [encoding.TextUnmarshaler].
 func (h *Hash) UnmarshalText(b []byte) error {
 	if len(b) == 0 {
 		*h = Hash{}
@@ -42,12 +42,12 @@ func (h *Hash) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// ParseHash reads 64 lower-case hex digits.
+// ParseHash parses a hash written as 64 lower-case hex digits.
 func ParseHash(s string) (Hash, error) {
 	var h Hash
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(h) || hex.EncodeToString(b) != s {
-		return h, fmt.Errorf("%w: %q is no SHA-256 in lower-case hex", ErrFormat, s)
+		return h, fmt.Errorf("%w: %q is not a SHA-256 hash in lower-case hex", ErrFormat, s)
 	}
 	copy(h[:], b)
 	return h, nil

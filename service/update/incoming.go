@@ -15,13 +15,13 @@ import (
 
 const (
 	partSuffix = ".part"
-	// partStep is how many bytes of a part are written between two syncs; after a
-	// power cut the last of them are fetched again.
+	// partStep is the number of bytes written between syncs of a download. After a power cut
+	// that many bytes are downloaded again.
 	partStep = 1 << 20
 )
 
-// Needed checks a release that the hub offers and lists what this machine must
-// fetch of it: the patch from a program that it has, else the whole.
+// Needed checks a release offered by the hub and returns the parts to download, with any
+// warnings. It selects a patch from an installed binary if one is smaller than the full binary.
 func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
 	st, err := s.State()
 	if err != nil {
@@ -39,7 +39,7 @@ func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
 		}
 	}
 	keep := map[string]bool{p.SHA256.String() + partSuffix: true}
-	for _, file := range r.Files { // of a root, what was begun is gone on with
+	for _, file := range r.Files { // keep partial downloads of a root
 		for _, q := range file.Packings {
 			if file.Kind != KindProgram {
 				keep[q.SHA256.String()+partSuffix] = true
@@ -50,7 +50,7 @@ func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
 	return []Part{{SHA256: p.SHA256, Size: p.Size, System: f.System, Kind: f.Kind, Encoding: p.Encoding, From: p.From}}, warnings, nil
 }
 
-// Incoming is a part on its way to this machine. It is used from one goroutine.
+// Incoming is a part that is being downloaded. It is not safe for concurrent use.
 type Incoming struct {
 	s     *Store
 	part  Part
@@ -58,7 +58,7 @@ type Incoming struct {
 	dirty int64
 }
 
-// Incoming opens the file in which a part is collected; the caller closes it.
+// Incoming opens or creates the download file for p. The caller must close it.
 func (s *Store) Incoming(p Part) (*Incoming, error) {
 	f, err := s.fs.OpenFile(s.partPath(p), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -69,7 +69,7 @@ func (s *Store) Incoming(p Part) (*Incoming, error) {
 
 func (s *Store) partPath(p Part) string { return s.path("incoming", p.SHA256.String()+partSuffix) }
 
-// Have is how many bytes are there already; go on from them.
+// ResumeOffset returns the offset at which the download should continue.
 func (in *Incoming) Have() (int64, error) {
 	size, err := in.f.Size()
 	if err != nil || size == in.part.Size {
@@ -78,13 +78,13 @@ func (in *Incoming) Have() (int64, error) {
 	return max(0, size-partStep), nil
 }
 
-// ReadAt is io.ReaderAt, of what is there.
+// ReadAt implements [io.ReaderAt] for the bytes downloaded so far.
 func (in *Incoming) ReadAt(p []byte, off int64) (int, error) { return in.f.ReadAt(p, off) }
 
-// WriteAt is io.WriterAt, for bytes within the part, in rising order.
+// WriteAt implements [io.WriterAt]. Writes must be within the part and in ascending order.
 func (in *Incoming) WriteAt(p []byte, off int64) (int, error) {
 	if off < 0 || off+int64(len(p)) > in.part.Size {
-		return 0, fmt.Errorf("%w: %d bytes at %d of a part of %d", ErrFormat, len(p), off, in.part.Size)
+		return 0, fmt.Errorf("%w: write of %d bytes at offset %d exceeds the part size %d", ErrFormat, len(p), off, in.part.Size)
 	}
 	n, err := in.f.WriteAt(p, off)
 	if in.dirty += int64(n); err == nil && in.dirty >= partStep {
@@ -94,8 +94,8 @@ func (in *Incoming) WriteAt(p []byte, off int64) (int, error) {
 	return n, err
 }
 
-// Done makes the part durable and compares it with what was signed. A part that
-// is not right is emptied, to be fetched from the start.
+// Done syncs the download and verifies it against the signed hash. On a mismatch it truncates
+// the file, so that the download restarts.
 func (in *Incoming) Done() error {
 	if err := in.f.Sync(); err != nil {
 		return err
@@ -109,15 +109,15 @@ func (in *Incoming) Done() error {
 		return err
 	}
 	if n != in.part.Size || got != in.part.SHA256 {
-		return errors.Join(fmt.Errorf("%w: part %s arrived altered; it is fetched again", ErrFormat, in.part.SHA256.Short()), in.f.Truncate(0))
+		return errors.Join(fmt.Errorf("%w: part %s was corrupted in transfer; it will be downloaded again", ErrFormat, in.part.SHA256.Short()), in.f.Truncate(0))
 	}
 	return in.s.fs.SyncDir(in.s.path("incoming"))
 }
 
-// Close ends the use of the file; what is in it stays.
+// Close closes the file and keeps the downloaded bytes.
 func (in *Incoming) Close() error { return in.f.Close() }
 
-// StageIncoming is Stage with the parts that were fetched.
+// StageIncoming is like [Store.Stage] but reads the downloaded parts.
 func (s *Store) StageIncoming(ctx context.Context, r Release, c Choice) error {
 	err := s.Stage(ctx, r, c, s.openIncoming)
 	if err == nil {

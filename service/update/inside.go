@@ -11,8 +11,8 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// InsideFS is the file system below one directory that follows no link out of
-// it: for a process with privileges that works where others may write.
+// ConfinedFS is a [vfs.FS] that is confined to one directory and follows no symbolic link out
+// of it. A privileged process uses it in a directory that other users can write.
 type InsideFS struct {
 	dir  string
 	root *os.Root
@@ -20,13 +20,13 @@ type InsideFS struct {
 
 var _ vfs.FS = (*InsideFS)(nil)
 
-// Inside opens dir; names given to its methods begin with dir.
+// OpenConfined returns a ConfinedFS for dir. Names passed to its methods must start with dir.
 func Inside(dir string) (*InsideFS, error) {
 	root, err := os.OpenRoot(dir)
 	return &InsideFS{filepath.Clean(dir), root}, err
 }
 
-// Close ends the use of the directory.
+// Close closes the directory.
 func (i *InsideFS) Close() error { return i.root.Close() }
 
 func (i *InsideFS) rel(name string) (string, error) {
@@ -37,7 +37,7 @@ func (i *InsideFS) rel(name string) (string, error) {
 	return rel, err
 }
 
-// OpenFile is vfs.FS.
+// OpenFile implements [vfs.FS].
 func (i *InsideFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	rel, err := i.rel(name)
 	if err != nil {
@@ -57,7 +57,7 @@ func (i *InsideFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, 
 	return insideFile{f}, nil
 }
 
-// ReadDir is vfs.FS.
+// ReadDir implements [vfs.FS].
 func (i *InsideFS) ReadDir(dir string) ([]string, error) {
 	rel, err := i.rel(dir)
 	if err != nil {
@@ -72,7 +72,7 @@ func (i *InsideFS) ReadDir(dir string) ([]string, error) {
 	return names, errors.Join(err, f.Close())
 }
 
-// Rename is vfs.FS.
+// Rename implements [vfs.FS].
 func (i *InsideFS) Rename(oldname, newname string) error {
 	from, err := i.rel(oldname)
 	if err != nil {
@@ -85,7 +85,7 @@ func (i *InsideFS) Rename(oldname, newname string) error {
 	return i.root.Rename(from, to)
 }
 
-// Remove is vfs.FS.
+// Remove implements [vfs.FS].
 func (i *InsideFS) Remove(name string) error {
 	rel, err := i.rel(name)
 	if err != nil {
@@ -94,7 +94,7 @@ func (i *InsideFS) Remove(name string) error {
 	return i.root.Remove(rel)
 }
 
-// MkdirAll is vfs.FS.
+// MkdirAll implements [vfs.FS].
 func (i *InsideFS) MkdirAll(dir string, perm fs.FileMode) error {
 	rel, err := i.rel(dir)
 	if err != nil {
@@ -103,7 +103,7 @@ func (i *InsideFS) MkdirAll(dir string, perm fs.FileMode) error {
 	return i.root.MkdirAll(rel, perm)
 }
 
-// Stat is vfs.FS.
+// Stat implements [vfs.FS].
 func (i *InsideFS) Stat(name string) (int64, error) {
 	rel, err := i.rel(name)
 	if err != nil {
@@ -116,7 +116,7 @@ func (i *InsideFS) Stat(name string) (int64, error) {
 	return info.Size(), nil
 }
 
-// SyncDir is vfs.FS. Where a directory cannot be synced, it is a wish.
+// SyncDir implements [vfs.FS]. It does not sync on Windows.
 func (i *InsideFS) SyncDir(dir string) error {
 	rel, err := i.rel(dir)
 	if err != nil {
@@ -132,7 +132,7 @@ func (i *InsideFS) SyncDir(dir string) error {
 	return errors.Join(err, f.Close())
 }
 
-// Free is vfs.FS.
+// Free implements [vfs.FS].
 func (i *InsideFS) Free(string) (uint64, error) { return vfs.OS.Free(i.dir) }
 
 type insideFile struct{ *os.File }
@@ -145,5 +145,5 @@ func (f insideFile) Size() (int64, error) {
 	return info.Size(), nil
 }
 
-// Allocate only lengthens: what is written here is written once and whole.
+// Allocate only extends the file, because files here are written once and completely.
 func (f insideFile) Allocate(off, n int64) error { return f.Truncate(off + n) }

@@ -5,7 +5,7 @@ import (
 	"crypto/ed25519"
 )
 
-// testKey is a key that is the same every time.
+// testKey returns a deterministic key.
 func testKey(seed byte) *PrivateKey {
 	return &PrivateKey{ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize))}
 }

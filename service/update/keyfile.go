@@ -18,24 +18,24 @@ const (
 	privateFormat = "tramxa-private-key"
 	maxKeyFile    = 4 << 10
 
-	// MinPassphrase is the least length of a passphrase, in bytes.
+	// MinPassphrase is the minimum length of a passphrase, in bytes.
 	MinPassphrase = 10
 )
 
-// ErrPassphrase is returned for a passphrase that does not open a key file.
+// ErrPassphrase reports that a passphrase does not decrypt a key file.
 var ErrPassphrase = errors.New("the passphrase does not open this key")
 
-// PrivateKey signs releases. It lives on the machines of those who release,
-// never on a station.
+// PrivateKey is a key that signs releases. It is stored on the maintainers' machines, never on
+// a station.
 type PrivateKey struct{ key ed25519.PrivateKey }
 
-// NewPrivateKey makes a key from random bytes of the system.
+// NewPrivateKey generates a random signing key.
 func NewPrivateKey() (*PrivateKey, error) {
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	return &PrivateKey{key}, err
 }
 
-// Public is the half that goes into a key set.
+// Public returns the public key, for use in a [KeySet].
 func (k *PrivateKey) Public() PublicKey {
 	var p PublicKey
 	copy(p[:], k.key.Public().(ed25519.PublicKey))
@@ -45,15 +45,15 @@ func (k *PrivateKey) Public() PublicKey {
 // SignManifest signs the bytes of a manifest.
 func (k *PrivateKey) SignManifest(manifest []byte) Signature { return k.sign(domainManifest, manifest) }
 
-// SignKeySet signs a key set, as one of the set before or of itself.
+// SignKeySet signs s. The key belongs to s or to the set that s replaces.
 func (k *PrivateKey) SignKeySet(s KeySet) Signature { return k.sign(domainKeySet, s.Bytes()) }
 
 func (k *PrivateKey) sign(domain string, doc []byte) Signature {
 	return Signature{Key: k.Public().ID(), Sig: ed25519.Sign(k.key, append([]byte(domain), doc...))}
 }
 
-// keyFile is a private key at rest: its seed under XChaCha20-Poly1305, the key
-// of which argon2id makes from a passphrase.
+// keyFile is an encrypted private key: the Ed25519 seed encrypted with XChaCha20-Poly1305 under
+// a key that Argon2id derives from a passphrase.
 type keyFile struct {
 	Format  string    `json:"format"`
 	Version int       `json:"version"`
@@ -65,13 +65,13 @@ type keyFile struct {
 	Sealed  []byte    `json:"sealed"`
 }
 
-// Cost of opening a key file: half a second and 256 MiB, once per release.
+// Argon2 cost of opening a key file: about half a second and 256 MiB, paid once per release.
 const (
 	sealTime   = 4
 	sealMemory = 256 << 10 // KiB
 )
 
-// Seal writes the key as a file that only the passphrase opens.
+// Seal returns the contents of a key file that holds k encrypted with passphrase.
 func (k *PrivateKey) Seal(passphrase string) ([]byte, error) {
 	return k.seal(passphrase, sealTime, sealMemory, rand.Reader)
 }
@@ -84,7 +84,7 @@ func (k *PrivateKey) SealCheaply(passphrase string) ([]byte, error) {
 
 func (k *PrivateKey) seal(passphrase string, time, memory uint32, random io.Reader) ([]byte, error) {
 	if len(passphrase) < MinPassphrase {
-		return nil, fmt.Errorf("a passphrase of %d bytes is too short; use at least %d, four words are good", len(passphrase), MinPassphrase)
+		return nil, fmt.Errorf("a passphrase of %d bytes is too short; use at least %d, for example four words", len(passphrase), MinPassphrase)
 	}
 	f := keyFile{
 		Format: privateFormat, Version: 1, Public: k.Public(), Time: time, Memory: memory,
@@ -107,7 +107,8 @@ func (f keyFile) stretch(passphrase string) []byte {
 	return argon2.IDKey([]byte(norm.NFC.String(passphrase)), f.Salt, f.Time, f.Memory, 1, chacha20poly1305.KeySize)
 }
 
-// OpenPrivateKey opens what Seal wrote. A wrong passphrase is ErrPassphrase.
+// OpenPrivateKey decrypts a key file written by [PrivateKey.Seal]. It returns ErrPassphrase for
+// a wrong passphrase.
 func OpenPrivateKey(b []byte, passphrase string) (*PrivateKey, error) {
 	f, err := parseKeyFile(b)
 	if err != nil {
@@ -123,7 +124,7 @@ func OpenPrivateKey(b []byte, passphrase string) (*PrivateKey, error) {
 	}
 	k := &PrivateKey{ed25519.NewKeyFromSeed(seed)}
 	if k.Public() != f.Public {
-		return nil, fmt.Errorf("%w: the key file's halves do not belong together", ErrFormat)
+		return nil, fmt.Errorf("%w: the private key in the key file does not match its public key", ErrFormat)
 	}
 	return k, nil
 }
@@ -137,14 +138,14 @@ func parseKeyFile(b []byte) (keyFile, error) {
 	case f.Format != privateFormat || f.Version != 1:
 		return f, fmt.Errorf("%w: key file of format %q version %d; this program knows %q version 1", ErrFormat, f.Format, f.Version, privateFormat)
 	case f.Time < 1 || f.Time > 16 || f.Memory < 8 || f.Memory > 1<<20:
-		return f, fmt.Errorf("%w: key file with a cost of %d passes over %d KiB", ErrFormat, f.Time, f.Memory)
+		return f, fmt.Errorf("%w: key file has an invalid Argon2 cost of %d passes over %d KiB", ErrFormat, f.Time, f.Memory)
 	case len(f.Salt) != 16 || len(f.Nonce) != chacha20poly1305.NonceSizeX || len(f.Sealed) != ed25519.SeedSize+chacha20poly1305.Overhead:
 		return f, fmt.Errorf("%w: key file with fields of the wrong length", ErrFormat)
 	}
 	return f, nil
 }
 
-// ReadPrivateKey opens a key file by name.
+// ReadPrivateKey reads and decrypts the named key file.
 func ReadPrivateKey(name, passphrase string) (*PrivateKey, error) {
 	b, err := os.ReadFile(name)
 	if err != nil {
@@ -157,6 +158,5 @@ func ReadPrivateKey(name, passphrase string) (*PrivateKey, error) {
 	return k, nil
 }
 
-// Embedded is the text of a key set for the linker:
-// -X tramxa/service/update.releaseKeys=TEXT.
+// Embedded returns the key set encoded for the linker flag -X tramxa/service/update.releaseKeys=TEXT.
 func (s KeySet) Embedded() string { return base64.StdEncoding.EncodeToString(s.Bytes()) }

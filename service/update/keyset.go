@@ -16,7 +16,7 @@ const (
 	chainFormat  = "tramxa-key-chain"
 	maxKeySet    = 4 << 10 // bytes
 	maxKeys      = 9
-	maxChain     = 16 // key sets from the first to the last
+	maxChain     = 16 // key sets in a chain
 
 	domainKeySet   = "tramxa key set v1\n"
 	domainManifest = "tramxa manifest v1\n"
@@ -25,29 +25,30 @@ const (
 // PublicKey is an Ed25519 key that may sign releases. Its text is base64.
 type PublicKey [ed25519.PublicKeySize]byte
 
-// ID names the key in signatures and for people: 16 hex digits.
+// ID returns the key's identifier, 16 hex digits, as used in signatures and messages.
 func (k PublicKey) ID() string {
 	sum := sha256.Sum256(k[:])
 	return hex.EncodeToString(sum[:8])
 }
 
-// MarshalText is encoding.TextMarshaler.
+// MarshalText implements [encoding.TextMarshaler].
 func (k PublicKey) MarshalText() ([]byte, error) {
 	return []byte(base64.StdEncoding.EncodeToString(k[:])), nil
 }
 
-// UnmarshalText is encoding.TextUnmarshaler.
+// UnmarshalText implements [encoding.TextUnmarshaler].
 func (k *PublicKey) UnmarshalText(text []byte) error {
 	b, err := base64.StdEncoding.Strict().DecodeString(string(text))
 	if err != nil || len(b) != len(k) {
-		return fmt.Errorf("%w: %q is no public key", ErrFormat, text)
+		return fmt.Errorf("%w: %q is not a public key", ErrFormat, text)
 	}
 	copy(k[:], b)
 	return nil
 }
 
-// KeySet says who signs releases: Threshold of Keys. Sets are numbered from 1;
-// set n+1 counts only when a threshold of n and a threshold of n+1 signed it.
+// KeySet lists the keys that may sign releases; a release needs signatures from Threshold of
+// them. Sets are numbered from 1. Set n+1 is valid only if it is signed by the threshold of set
+// n and by its own threshold.
 type KeySet struct {
 	Format    string      `json:"format"` // "tramxa-keys"
 	Version   int         `json:"version"`
@@ -56,25 +57,25 @@ type KeySet struct {
 	Keys      []PublicKey `json:"keys"`
 }
 
-// NewKeySet makes set number n of keys, of which threshold must sign.
+// NewKeySet returns key set number n, which requires signatures from threshold of the keys.
 func NewKeySet(n, threshold int, keys ...PublicKey) (KeySet, error) {
 	s := KeySet{Format: keySetFormat, Version: 1, Number: n, Threshold: threshold, Keys: keys}
 	return s, s.check()
 }
 
-// Bytes is the one spelling that is signed and stored.
+// Bytes returns the canonical encoding of s, which is signed and stored.
 func (s KeySet) Bytes() []byte {
 	b, err := canonical(s)
 	if err != nil {
-		panic(err) // a struct of ints and texts
+		panic(err) // cannot happen: s holds only integers and text
 	}
 	return b
 }
 
-// Hash is the hash of Bytes.
+// Hash returns the SHA-256 of the canonical encoding of s.
 func (s KeySet) Hash() Hash { return sha256.Sum256(s.Bytes()) }
 
-// ParseKeySet reads what Bytes wrote.
+// ParseKeySet parses and validates a key set encoded by [KeySet.Bytes].
 func ParseKeySet(b []byte) (KeySet, error) {
 	var s KeySet
 	if err := decode("key set", b, maxKeySet, &s); err != nil {
@@ -92,38 +93,38 @@ func (s KeySet) check() error {
 	case len(s.Keys) == 0 || len(s.Keys) > maxKeys:
 		return fmt.Errorf("%w: a key set of %d keys, want 1 to %d", ErrFormat, len(s.Keys), maxKeys)
 	case s.Threshold < 1 || s.Threshold > len(s.Keys):
-		return fmt.Errorf("%w: %d of %d keys cannot be asked for", ErrFormat, s.Threshold, len(s.Keys))
+		return fmt.Errorf("%w: invalid threshold %d for %d keys", ErrFormat, s.Threshold, len(s.Keys))
 	}
 	for i, k := range s.Keys {
 		if slices.Contains(s.Keys[:i], k) {
-			return fmt.Errorf("%w: key %s stands twice in a set", ErrFormat, k.ID())
+			return fmt.Errorf("%w: duplicate key %s in key set", ErrFormat, k.ID())
 		}
 	}
 	return nil
 }
 
-// ErrUnsigned is wrapped by errors about signatures that are missing, false or
-// of keys that do not count.
+// ErrUnsigned is wrapped by errors about signatures that are missing, invalid or made by
+// untrusted keys.
 var ErrUnsigned = errors.New("not signed by the keys that this program trusts")
 
-// Signature is one key's word on a document.
+// Signature is one key's signature of a document.
 type Signature struct {
 	Key string `json:"key"` // PublicKey.ID
 	Sig []byte `json:"sig"` // 64 bytes
 }
 
-// verify wants the signatures of Threshold different keys of the set over
-// domain and doc. A false signature is an error even when others suffice.
+// verify checks that Threshold distinct keys of the set have signed domain and doc. An invalid
+// signature is an error even if the others suffice.
 func (s KeySet) verify(domain string, doc []byte, sigs []Signature) error {
 	message := append([]byte(domain), doc...)
 	var signed []string
 	for _, sig := range sigs {
 		i := slices.IndexFunc(s.Keys, func(k PublicKey) bool { return k.ID() == sig.Key })
 		if i < 0 {
-			continue // a key of the set before or after this one
+			continue // a key of the previous or next set
 		}
 		if !ed25519.Verify(s.Keys[i][:], message, sig.Sig) {
-			return fmt.Errorf("%w: the signature of key %s is false", ErrUnsigned, sig.Key)
+			return fmt.Errorf("%w: the signature of key %s is invalid", ErrUnsigned, sig.Key)
 		}
 		if !slices.Contains(signed, sig.Key) {
 			signed = append(signed, sig.Key)
@@ -135,31 +136,30 @@ func (s KeySet) verify(domain string, doc []byte, sigs []Signature) error {
 	return nil
 }
 
-// Link is one key set of a chain, with the signatures that make it count. The
-// first set of a chain needs none.
+// Link is one key set in a [Chain], with the signatures that authorize it. The first set needs none.
 type Link struct {
 	Keys       KeySet      `json:"keys"`
 	Signatures []Signature `json:"signatures"`
 }
 
-// Chain is the key sets from number 1 to the one in force.
+// Chain is the sequence of key sets from number 1 to the current one.
 type Chain []Link
 
-// chainFile is a chain as those who release keep it.
+// chainFile is the file format in which maintainers store a chain.
 type chainFile struct {
 	Format  string `json:"format"` // "tramxa-key-chain"
 	Version int    `json:"version"`
 	Chain   Chain  `json:"chain"`
 }
 
-// NewChain begins a chain with the first key set.
+// NewChain returns a chain that contains only the first key set.
 func NewChain(first KeySet) (Chain, error) {
 	c := Chain{{Keys: first, Signatures: []Signature{}}}
 	return c, c.verify(first)
 }
 
-// Rotate adds the next key set. signers hold a threshold of the set in force
-// and a threshold of the next one.
+// Rotate returns c with the key set next appended. The signers must meet the threshold of both
+// the current set and next.
 func (c Chain) Rotate(next KeySet, signers ...*PrivateKey) (Chain, error) {
 	l := Link{Keys: next, Signatures: []Signature{}}
 	for _, k := range signers {
@@ -167,17 +167,17 @@ func (c Chain) Rotate(next KeySet, signers ...*PrivateKey) (Chain, error) {
 	}
 	longer := append(slices.Clone(c), l)
 	if len(c) == 0 {
-		return nil, fmt.Errorf("%w: no chain to lengthen", ErrFormat)
+		return nil, fmt.Errorf("%w: cannot rotate an empty key chain", ErrFormat)
 	}
 	return longer, longer.verify(c[0].Keys)
 }
 
-// Bytes is the file in which those who release keep the chain.
+// Bytes returns the chain in the file format in which maintainers store it.
 func (c Chain) Bytes() ([]byte, error) {
 	return canonical(chainFile{Format: chainFormat, Version: 1, Chain: c})
 }
 
-// ParseChain reads what Bytes wrote and follows it from its first set.
+// ParseChain parses a chain encoded by [Chain.Bytes] and verifies it from its first key set.
 func ParseChain(b []byte) (Chain, error) {
 	var f chainFile
 	if err := decode("chain of key sets", b, MaxSignatures, &f); err != nil {
@@ -189,17 +189,18 @@ func ParseChain(b []byte) (Chain, error) {
 	return f.Chain, f.Chain.verify(f.Chain[0].Keys)
 }
 
-// Last is the key set in force.
+// Last returns the current key set.
 func (c Chain) Last() KeySet { return c[len(c)-1].Keys }
 
-// verify follows the chain from its set number from.Number, which must be from.
+// verify checks that the chain contains the trusted set from and that every later set is
+// properly signed.
 func (c Chain) verify(from KeySet) error {
 	if len(c) == 0 || len(c) > maxChain {
 		return fmt.Errorf("%w: a chain of %d key sets, want 1 to %d", ErrFormat, len(c), maxChain)
 	}
 	for i, l := range c {
 		if l.Keys.Number != i+1 {
-			return fmt.Errorf("%w: key set %d stands in place %d of the chain", ErrFormat, l.Keys.Number, i+1)
+			return fmt.Errorf("%w: key set %d is at position %d of the chain", ErrFormat, l.Keys.Number, i+1)
 		}
 		if err := l.Keys.check(); err != nil {
 			return err
@@ -209,15 +210,15 @@ func (c Chain) verify(from KeySet) error {
 		return fmt.Errorf("%w: signed with key set %d, which key set %d has replaced", ErrUnsigned, len(c), from.Number)
 	}
 	if !bytes.Equal(c[from.Number-1].Keys.Bytes(), from.Bytes()) {
-		return fmt.Errorf("%w: its key set %d is another than this program's", ErrUnsigned, from.Number)
+		return fmt.Errorf("%w: its key set %d differs from the one built into this program", ErrUnsigned, from.Number)
 	}
 	for i := from.Number; i < len(c); i++ {
 		doc := c[i].Keys.Bytes()
 		if err := c[i-1].Keys.verify(domainKeySet, doc, c[i].Signatures); err != nil {
-			return fmt.Errorf("key set %d, by the set before: %w", i+1, err)
+			return fmt.Errorf("key set %d, signatures of the previous set: %w", i+1, err)
 		}
 		if err := c[i].Keys.verify(domainKeySet, doc, c[i].Signatures); err != nil {
-			return fmt.Errorf("key set %d, by itself: %w", i+1, err)
+			return fmt.Errorf("key set %d, its own signatures: %w", i+1, err)
 		}
 	}
 	return nil

@@ -15,8 +15,8 @@ import (
 	"tramxa/service/update"
 )
 
-// TestKilledAnywhere kills a process that applies, confirms and rolls back, and
-// looks each time whether a whole program starts. 200 times with TRAMXA_LONG=1.
+// TestKilledAnywhere kills a process that stages, confirms and rolls back, and checks each time
+// that an intact binary starts. With TRAMXA_LONG=1 it does so 200 times.
 func TestKilledAnywhere(t *testing.T) {
 	dir := t.TempDir()
 	kills, releases := 10, 80
@@ -66,8 +66,8 @@ func TestKilledAnywhere(t *testing.T) {
 	t.Logf("%d kills; %d different versions started afterwards, %d times one on trial", kills, len(versions), trials)
 }
 
-// killSetup makes the keys, the factory's program and bundles of so many
-// releases, and says which file is which version.
+// killSetup creates the keys, the factory binary and the bundles, and returns the version of
+// each binary by hash.
 func killSetup(t *testing.T, dir string, releases int) map[update.Hash]string {
 	t.Helper()
 	var keys []*update.PrivateKey

@@ -24,8 +24,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// churn applies, starts, confirms, fails and rolls back without end. Bundles
-// 2.tramup … lie in dir; the next that is new is taken.
+// churn stages, starts, confirms, fails and rolls back in an endless loop. It uses the next new
+// bundle (2.tramup and up) in dir.
 func churn(dir string) error {
 	p, err := reopen(dir)
 	if err != nil {
@@ -69,7 +69,7 @@ func churn(dir string) error {
 	}
 }
 
-// reopen reads what TestKilledAnywhere has left for its children.
+// reopen reads the options that TestKilledAnywhere prepared for its child processes.
 func reopen(dir string) (update.Options, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "keys.json"))
 	if err != nil {

@@ -21,7 +21,8 @@ import (
 	"tramxa/service/update"
 )
 
-// buildProgram compiles testdata/program once. What it does is appended to it.
+// buildProgram compiles testdata/program once. Tests select its behavior by appending a line to
+// the binary.
 var buildProgram = sync.OnceValues(func() ([]byte, error) {
 	dir, err := os.MkdirTemp("", "update-program-")
 	if err != nil {
@@ -37,8 +38,7 @@ var buildProgram = sync.OnceValues(func() ([]byte, error) {
 	return os.ReadFile(name)
 })
 
-// pc is a real directory with real programs, and the keys of those who release
-// for it.
+// pc is a real directory with real binaries, and the keys that sign its releases.
 type pc struct {
 	t     *testing.T
 	dir   string
@@ -120,7 +120,7 @@ func (p *pc) store() *update.Store {
 	return s
 }
 
-// source is the slots as the launcher asks for them.
+// source adapts the store to the launcher's Source interface.
 type source struct {
 	*update.Store
 	asked time.Time
@@ -134,15 +134,14 @@ func (s *source) Next(ctx context.Context) (service.Program, error) {
 }
 func (s *source) Confirmed(p service.Program) error { return s.Store.Confirmed(update.Program(p)) }
 
-// Failed measures more than the store does: from before Next to after Failed.
+// Failed measures a longer span than the store does: from before Next until after Failed.
 func (s *source) Failed(p service.Program, why string) error {
 	err := s.Store.Failed(update.Program(p), why)
 	s.late = s.late || time.Since(s.asked) >= update.LateAfter
 	return err
 }
 
-// run lets the real launcher run until enough says so of the starts, and
-// returns them with the time it took.
+// run runs the real launcher until enough returns true, and returns the starts and the elapsed time.
 func (p *pc) run(limits service.Limits, most time.Duration, enough func(starts []string) bool) ([]string, time.Duration) {
 	p.t.Helper()
 	ctx, stop := context.WithTimeout(context.Background(), most)
@@ -167,7 +166,7 @@ func (p *pc) run(limits service.Limits, most time.Duration, enough func(starts [
 	return p.starts(), took
 }
 
-// starts are the lines that programs wrote.
+// starts returns the line that each started program wrote.
 func (p *pc) starts() []string {
 	b, err := os.ReadFile(p.data)
 	if err != nil {
@@ -183,25 +182,22 @@ func last(starts []string) string {
 	return starts[len(starts)-1]
 }
 
-// quick are limits of the launcher with short pauses and deadlines that no
-// program meets which works, however busy machine and disk are.
+// quick has short backoffs, and timeouts that a working program never hits even on a busy machine.
 var quick = service.Limits{Start: 40 * time.Second, Alive: 40 * time.Second, Trial: 50 * time.Second, Stop: 40 * time.Second, Backoff: 50 * time.Millisecond, MaxOff: time.Second, Steady: time.Second}
 
-// soonDead are quick ones for programs that hang: until its first line a program
-// takes milliseconds.
+// soonDead returns limits with short timeouts, for programs that hang.
 func soonDead() service.Limits {
 	l := quick
 	l.Start, l.Alive = 4*time.Second, 4*time.Second
 	return l
 }
 
-// level is what the launcher tells a program that has nothing older to go back to.
+// level is the data level that the launcher passes when there is no previous version.
 var level = fmt.Sprintf("level=%d", update.ThisFormats.Writes)
 
-// TestBadVersionsAreLeftByThemselves tries real programs under the real
-// launcher, with TRAMXA_LONG=1 with the deadlines of the product. That these are
-// over in three minutes is held by tests of package service, with a clock of
-// their own; here a bound only ends what hangs.
+// TestBadVersionsRollBack runs real binaries under the real launcher, with production timeouts
+// if TRAMXA_LONG=1. Package service tests the three-minute limit with a fake clock; the time
+// limit here only stops a hung test.
 func TestBadVersionsAreLeftByThemselves(t *testing.T) {
 	limits, most := soonDead(), 5*time.Minute
 	if os.Getenv("TRAMXA_LONG") != "" {

@@ -8,10 +8,10 @@ import (
 	"strconv"
 )
 
-// Level is the data-format level up to which this process may write: what the launcher
-// said in EnvLevel; else, of a verb run by hand, what the slots in app say. Without
-// slots there is no program to go back to, and it is what this source writes. What
-// cannot be read says level 1.
+// Level returns the highest data level that this process may write. That is the value of
+// EnvLevel if the launcher set it, and otherwise the level in the slot directory app. Without
+// slots there is no version to roll back to, so Level returns ThisFormats.Writes. If the level
+// cannot be read, it returns 1.
 func Level(app string) int {
 	if said, ok := os.LookupEnv(EnvLevel); ok {
 		n, err := strconv.Atoi(said)

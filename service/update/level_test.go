@@ -6,10 +6,10 @@ import (
 	"testing"
 )
 
-// TestTheLevelIsWhatWasConfirmed: the launcher's word first, then the slots; without
-// slots no older program can come back.
+// TestLevelSources checks that Level uses the launcher's value first, then the slots, and
+// without slots the level of this build.
 func TestTheLevelIsWhatWasConfirmed(t *testing.T) {
-	t.Setenv(EnvLevel, "") // put back after the test
+	t.Setenv(EnvLevel, "") // restored after the test
 	if err := os.Unsetenv(EnvLevel); err != nil {
 		t.Fatal(err)
 	}

@@ -2,8 +2,8 @@ package update
 
 import "sync"
 
-// locker keeps processes that change the slots apart: the launcher, the station
-// that fetches an update, the command line.
+// locker serializes the processes that change the slots: the launcher, a station that downloads
+// an update, and the command line.
 type locker interface {
 	lock() (unlock func(), err error)
 }
@@ -16,7 +16,7 @@ func (l *inProcess) lock() (func(), error) {
 	return l.mu.Unlock, nil
 }
 
-// lockFile locks a file; the system lets go of it when the process ends.
+// lockFile is a file lock, which the system releases when the process exits.
 type lockFile struct {
 	mu   sync.Mutex
 	name string

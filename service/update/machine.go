@@ -1,15 +1,14 @@
 package update
 
-// Machine is what Preflight looks at. Zero values mean "not known" and refuse
-// nothing: an old PC must not be kept from an update because it cannot say how
-// large its memory is.
+// Machine holds the hardware and system facts that [Preflight] checks. A zero OSVersion or RAM
+// means unknown and passes, so that an old PC that cannot report them can still be updated.
 type Machine struct {
 	System    string // GOOS/GOARCH
 	OSVersion string // "5.10.0", "10.0.19045"
-	RAM       int64  // bytes built in
+	RAM       int64  // installed memory in bytes
 }
 
-// ThisMachine asks the system it runs on.
+// ThisMachine returns the facts of the machine on which this process runs.
 func ThisMachine() Machine {
 	return Machine{System: System(), OSVersion: osVersion(), RAM: ramBytes()}
 }

@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// osVersion is the kernel's, without what a distribution adds to it.
+// osVersion returns the kernel version without the distribution's suffix.
 func osVersion() string {
 	var u unix.Utsname
 	if unix.Uname(&u) != nil {

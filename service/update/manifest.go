@@ -11,8 +11,8 @@ const (
 	manifestFormat = "tramxa-manifest"
 	product        = "tramxa"
 
-	// MaxManifest and MaxSignatures bound the two documents of a release, in
-	// bytes; together they are at most 64 KiB.
+	// MaxManifest and MaxSignatures are the maximum sizes in bytes of the two documents of a
+	// release. Together they are 64 KiB.
 	MaxManifest   = 40 << 10
 	MaxSignatures = 24 << 10
 
@@ -24,8 +24,8 @@ const (
 
 // Kinds of file in a release.
 const (
-	KindProgram = "program" // of a system GOOS/GOARCH
-	KindRoot    = "root"    // squashfs of an image machine, system image/GOARCH
+	KindProgram = "program" // the binary, for system GOOS/GOARCH
+	KindRoot    = "root"    // the squashfs root of the bootable image, for system image/GOARCH
 	KindKernel  = "kernel"
 	KindInitrd  = "initrd"
 )
@@ -33,19 +33,19 @@ const (
 // Encodings of a part.
 const (
 	EncodingZstd   = "zstd"        // the whole file
-	EncodingPatch  = "zstd-patch"  // with the file named by From as dictionary
-	EncodingPieces = "zstd-pieces" // of roots: the same, piece by piece
+	EncodingPatch  = "zstd-patch"  // a patch that uses the file named by From as dictionary
+	EncodingPieces = "zstd-pieces" // a patch in chunks, for roots
 )
 
-// Formats says which data-format levels a program reads (lowest, highest) and
-// which it would like to write. Data lie at one level; it rises only after a
-// program was confirmed, and only as far as the program to go back to reads.
+// Formats gives the lowest and highest data level that a version reads, and the highest that it
+// can write. A machine's level rises only after a version is confirmed, and only as far as the
+// previous version reads.
 type Formats struct {
 	Reads  [2]int `json:"reads"`
 	Writes int    `json:"writes"`
 }
 
-// Covers says whether a program of these formats reads data at level.
+// Covers reports whether a version with these formats reads data at level.
 func (f Formats) Covers(level int) bool { return f.Reads[0] <= level && level <= f.Reads[1] }
 
 func (f Formats) check() error {
@@ -55,49 +55,50 @@ func (f Formats) check() error {
 	return nil
 }
 
-// Requires is what a machine must have.
+// Requires lists a release's minimum requirements for a machine.
 type Requires struct {
-	OSMin    []OSMin `json:"os_min"`    // per system; none: any version
-	FreeDisk int64   `json:"free_disk"` // bytes beside what unpacking takes
-	RAM      int64   `json:"ram"`       // bytes built in
+	OSMin    []OSMin `json:"os_min"`    // per system; empty: any version
+	FreeDisk int64   `json:"free_disk"` // bytes, in addition to the space for unpacking
+	RAM      int64   `json:"ram"`       // installed memory in bytes
 }
 
-// OSMin is the oldest version of an operating system: "linux" "5.10",
+// OSMin is the oldest supported version of an operating system, such as "linux" "5.10" or
 // "windows" "10.0.10240".
 type OSMin struct {
 	System  string `json:"system"`
 	Version string `json:"version"`
 }
 
-// Packing is one way to carry a file. Size and SHA256 are of the carried bytes.
+// Packing describes one encoding of a release file, either in full or as a patch. Size and
+// SHA256 refer to the encoded bytes.
 type Packing struct {
 	Encoding string `json:"encoding"`
-	From     Hash   `json:"from"` // patch only: the file it starts from
+	From     Hash   `json:"from"` // patch only: hash of the base file
 	Size     int64  `json:"size"`
 	SHA256   Hash   `json:"sha256"`
 }
 
-// ManifestFile is one file of a release. Size and SHA256 are of the file itself.
+// ManifestFile describes one file of a release. Size and SHA256 refer to the unpacked file.
 type ManifestFile struct {
 	System   string    `json:"system"`
 	Kind     string    `json:"kind"`
 	Size     int64     `json:"size"`
 	SHA256   Hash      `json:"sha256"`
-	Packings []Packing `json:"packings"` // the first is whole
+	Packings []Packing `json:"packings"` // the first is the full file, the others are patches
 }
 
-// Manifest is what is signed of a release.
+// Manifest is the signed description of a release.
 type Manifest struct {
 	Format   string         `json:"format"` // "tramxa-manifest"
 	FormatV  int            `json:"format_version"`
 	Product  string         `json:"product"` // "tramxa"
 	Channel  string         `json:"channel"`
-	Sequence uint64         `json:"sequence"` // grows with every release
-	Version  string         `json:"version"`  // for people
+	Sequence uint64         `json:"sequence"` // increases with every release
+	Version  string         `json:"version"`  // for display
 	Commit   string         `json:"commit"`
 	Released time.Time      `json:"released"`
-	Expires  time.Time      `json:"expires"`  // after it: a warning, nothing else
-	MinFrom  uint64         `json:"min_from"` // lowest sequence that may come here directly; 0 any
+	Expires  time.Time      `json:"expires"`  // expiry only causes a warning
+	MinFrom  uint64         `json:"min_from"` // lowest sequence that can update directly to this release; 0: any
 	Formats  Formats        `json:"formats"`
 	Requires Requires       `json:"requires"`
 	Files    []ManifestFile `json:"files"`
@@ -111,20 +112,20 @@ var (
 	osVersionText = regexp.MustCompile(`^[0-9]{1,6}(\.[0-9]{1,6}){0,3}$`)
 )
 
-// Bytes is the one spelling that is signed and stored.
+// Bytes validates m and returns its canonical encoding, which is signed and stored.
 func (m Manifest) Bytes() ([]byte, error) {
 	if err := m.check(); err != nil {
 		return nil, err
 	}
 	b, err := canonical(m)
 	if err == nil && len(b) > MaxManifest {
-		err = fmt.Errorf("%w: a manifest of %d bytes, at most %d may be written", ErrFormat, len(b), MaxManifest)
+		err = fmt.Errorf("%w: manifest has %d bytes, the limit is %d", ErrFormat, len(b), MaxManifest)
 	}
 	return b, err
 }
 
-// ParseManifest reads what Bytes wrote. Whether it is signed is another
-// question: see Trust.
+// ParseManifest parses and validates a manifest encoded by [Manifest.Bytes]. It does not verify
+// signatures; see [Trust.Verify].
 func ParseManifest(b []byte) (Manifest, error) {
 	var m Manifest
 	if err := decode("manifest", b, MaxManifest, &m); err != nil {
@@ -142,11 +143,11 @@ func (m Manifest) check() error {
 	case !wordPattern.MatchString(m.Channel):
 		return fmt.Errorf("%w: channel %q", ErrFormat, m.Channel)
 	case m.Sequence < 1 || m.Sequence > maxSequence || m.MinFrom > m.Sequence:
-		return fmt.Errorf("%w: sequence %d from %d", ErrFormat, m.Sequence, m.MinFrom)
+		return fmt.Errorf("%w: invalid sequence %d or min_from %d", ErrFormat, m.Sequence, m.MinFrom)
 	case !versionText.MatchString(m.Version) || !commitText.MatchString(m.Commit):
-		return fmt.Errorf("%w: version %q of commit %q", ErrFormat, m.Version, m.Commit)
+		return fmt.Errorf("%w: invalid version %q or commit %q", ErrFormat, m.Version, m.Commit)
 	case !plainTime(m.Released) || !plainTime(m.Expires) || m.Expires.Before(m.Released):
-		return fmt.Errorf("%w: released %v, expires %v; both in whole seconds UTC, in this order", ErrFormat, m.Released, m.Expires)
+		return fmt.Errorf("%w: released %v, expires %v; both must be whole seconds in UTC, in this order", ErrFormat, m.Released, m.Expires)
 	case len(m.Files) < 1 || len(m.Files) > maxFiles:
 		return fmt.Errorf("%w: a release of %d files, want 1 to %d", ErrFormat, len(m.Files), maxFiles)
 	}
@@ -167,19 +168,20 @@ func (m Manifest) check() error {
 	return nil
 }
 
-// plainTime wants what one spelling of RFC 3339 can say.
+// plainTime reports whether t is a whole second in UTC between the years 2000 and 2199, so that
+// it has exactly one RFC 3339 encoding.
 func plainTime(t time.Time) bool {
 	return t.Equal(t.Truncate(time.Second)) && t.Location() == time.UTC && t.Year() >= 2000 && t.Year() < 2200
 }
 
 func (r Requires) check() error {
 	if r.FreeDisk < 0 || r.FreeDisk > 1<<40 || r.RAM < 0 || r.RAM > 1<<40 || len(r.OSMin) > 4 {
-		return fmt.Errorf("%w: requires %d bytes of disk, %d of memory, %d systems", ErrFormat, r.FreeDisk, r.RAM, len(r.OSMin))
+		return fmt.Errorf("%w: invalid requirements: %d bytes of disk, %d of memory, %d systems", ErrFormat, r.FreeDisk, r.RAM, len(r.OSMin))
 	}
 	for i, o := range r.OSMin {
 		if o.System != "linux" && o.System != "windows" || !osVersionText.MatchString(o.Version) ||
 			slices.ContainsFunc(r.OSMin[:i], func(p OSMin) bool { return p.System == o.System }) {
-			return fmt.Errorf("%w: requires system %q version %q", ErrFormat, o.System, o.Version)
+			return fmt.Errorf("%w: invalid requirement: system %q version %q", ErrFormat, o.System, o.Version)
 		}
 	}
 	return nil
@@ -192,7 +194,7 @@ func (f ManifestFile) check() error {
 		return fmt.Errorf("%w: system %q", ErrFormat, f.System)
 	case f.Kind == KindProgram && image, f.Kind != KindProgram && !image,
 		!slices.Contains([]string{KindProgram, KindRoot, KindKernel, KindInitrd}, f.Kind):
-		return fmt.Errorf("%w: a %q of system %s", ErrFormat, f.Kind, f.System)
+		return fmt.Errorf("%w: invalid file kind %q for system %s", ErrFormat, f.Kind, f.System)
 	case f.Size < 1 || f.Size > maxFileSize || f.SHA256.IsZero():
 		return fmt.Errorf("%w: %s of %s has %d bytes", ErrFormat, f.Kind, f.System, f.Size)
 	case len(f.Packings) < 1 || len(f.Packings) > maxPackings:
@@ -202,13 +204,14 @@ func (f ManifestFile) check() error {
 		whole := p.Encoding == EncodingZstd && p.From.IsZero()
 		patch := p.Encoding == patchEncoding(f.Kind) && !p.From.IsZero()
 		if whole != (i == 0) || patch == (i == 0) || p.Size < 1 || p.Size > maxFileSize || p.SHA256.IsZero() {
-			return fmt.Errorf("%w: packing %d of %s %s: %q of %d bytes; the first is whole, the others are patches", ErrFormat, i, f.System, f.Kind, p.Encoding, p.Size)
+			return fmt.Errorf("%w: invalid packing %d of %s %s: %q of %d bytes; the first must be the full file and the others patches", ErrFormat, i, f.System, f.Kind, p.Encoding, p.Size)
 		}
 	}
 	return nil
 }
 
-// patchEncoding is how patches of a kind are packed: roots are large.
+// patchEncoding returns the patch encoding for a kind of file. Roots are large and are patched
+// in chunks.
 func patchEncoding(kind string) string {
 	if kind == KindRoot {
 		return EncodingPieces
@@ -216,7 +219,7 @@ func patchEncoding(kind string) string {
 	return EncodingPatch
 }
 
-// File finds a file of the release.
+// File returns the release's file of the given system and kind, and whether there is one.
 func (m Manifest) File(system, kind string) (ManifestFile, bool) {
 	for _, f := range m.Files {
 		if f.System == system && f.Kind == kind {
@@ -226,18 +229,17 @@ func (m Manifest) File(system, kind string) (ManifestFile, bool) {
 	return ManifestFile{}, false
 }
 
-// Part is what a machine or a hub keeps or fetches of a release: opaque bytes
-// by hash.
+// Part is one downloadable blob of a release, identified by its hash: a compressed file or a patch.
 type Part struct {
 	SHA256   Hash
 	Size     int64
 	System   string
 	Kind     string
 	Encoding string
-	From     Hash // of a patch
+	From     Hash // patch only: hash of the base file
 }
 
-// Parts lists every part of the release once, in the order of the manifest.
+// Parts returns the distinct parts of the release in manifest order.
 func (m Manifest) Parts() []Part {
 	var parts []Part
 	for _, f := range m.Files {

@@ -13,14 +13,13 @@ const (
 	// maxWindow bounds the memory of decoding a part, in bytes. A patch needs a
 	// window over the old file and the new one together.
 	maxWindow = 128 << 20
-	// maxDictionary is the largest file that a patch may start from.
+	// maxDictionary is the maximum size of a patch's base file, in bytes.
 	maxDictionary = 60 << 20
 	// dictionaryID is 0, the number that 'zstd --patch-from' writes too.
 	dictionaryID = 0
 )
 
-// packWhole compresses a file. The same bytes in give the same bytes out, on
-// every machine: one goroutine, no timing.
+// packWhole compresses a file. It uses one goroutine, so that the output is the same on every machine.
 func packWhole(w io.Writer, r io.Reader) error {
 	enc, err := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedBestCompression),
 		zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(8<<20))
@@ -51,9 +50,9 @@ func packPatch(old, file []byte) ([]byte, error) {
 	return enc.EncodeAll(file, nil), nil
 }
 
-// unpack writes the file that a part carries, and verifies part and file: the
-// bytes written count only when it returned nil. old is the file that a patch
-// starts from, nil for a whole one; it is not verified, the result is.
+// unpack decodes part into w and verifies both the part and the resulting file. The output is
+// valid only if unpack returns nil. old is the base file of a patch, or nil for a full file; it
+// is not verified, because the result is.
 func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) error {
 	opts := []zstd.DOption{zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderLowmem(true)}
 	if p.Encoding == EncodingPatch {
@@ -79,7 +78,7 @@ func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) 
 	case isPackError(err):
 		return fmt.Errorf("%w: part %s: %w", ErrFormat, p.SHA256.Short(), err)
 	case err != nil:
-		return err // of w
+		return err // a write error
 	}
 	if _, err := io.Copy(io.Discard, io.LimitReader(counted, p.Size-counted.n)); err != nil {
 		return &SourceError{err}
@@ -92,19 +91,19 @@ func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) 
 		return fmt.Errorf("%w: part %s was altered", ErrFormat, p.SHA256.Short())
 	}
 	if sum.Sum(got[:0]); n != f.Size || got != f.SHA256 {
-		return fmt.Errorf("%w: part %s does not give the file that was signed", ErrFormat, p.SHA256.Short())
+		return fmt.Errorf("%w: part %s does not unpack to the signed file", ErrFormat, p.SHA256.Short())
 	}
 	return nil
 }
 
-// SourceError is an error of reading the parts: a stick that was pulled, a file
-// that is cut short.
+// SourceError is an error in reading a bundle or part, for example because the USB drive was
+// unplugged or the file is truncated.
 type SourceError struct{ Err error }
 
 func (e *SourceError) Error() string { return "the source cannot be read to its end: " + e.Err.Error() }
 func (e *SourceError) Unwrap() error { return e.Err }
 
-// counter counts bytes and keeps the first real error.
+// counter counts the bytes read and records the first error other than io.EOF.
 type counter struct {
 	r     io.Reader
 	n     int64
@@ -122,7 +121,7 @@ func (c *counter) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// packError marks what the decoder, not the writer, complained of.
+// packError marks an error as coming from the decoder rather than the writer.
 type packError struct{ error }
 
 func (e packError) Unwrap() error { return e.error }
@@ -143,5 +142,5 @@ func (o onlyReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// patchPays says whether a patch is worth its place: at most 60 % of the whole.
+// patchWorthwhile reports whether a patch is at most 60% of the size of the full part.
 func patchPays(patch, whole int64) bool { return patch*5 <= whole*3 }

@@ -11,17 +11,18 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// A part of encoding zstd-pieces carries a large file, the root of an image, as
-// pieces, each of which starts from the same region of the older file. What has
-// not changed has moved little, and neither side ever holds the whole:
+// A part with encoding zstd-pieces is a patch for a large file, the root of an image. It is
+// split into chunks, each compressed against the surrounding region of the base file. Unchanged
+// data moves little between releases, and neither side needs the whole file in memory. Each
+// chunk is:
 //
-//	uint64  where the region of the older file begins
-//	uint32  its length
-//	uint32  length of the piece
+//	uint64  offset of the region in the base file
+//	uint32  length of the region
+//	uint32  length of the chunk
 //	uint32  length of the frame
-//	        the frame: the piece, zstd, with the region as raw dictionary
+//	        frame: the chunk, zstd, with the region as raw dictionary
 //
-// and again, up to the end. Integers are little-endian.
+// Integers are little-endian.
 const (
 	pieceSize = 8 << 20
 	pieceHead = 20
@@ -29,8 +30,8 @@ const (
 	maxFrame  = pieceSize + pieceSize/64
 )
 
-// packPieces writes the patch from old to file, in pieces of step bytes, at most
-// pieceSize, each from a region three times as long.
+// packChunks writes the patch from old to file in chunks of step bytes (at most chunkSize),
+// each against a region three times as long.
 func packPieces(w io.Writer, old io.ReaderAt, oldSize int64, file io.ReaderAt, size, step int64) error {
 	for off := int64(0); off < size; off += step {
 		from := max(0, min(off-step, oldSize-1))
@@ -66,8 +67,8 @@ func readRange(r io.ReaderAt, p []byte, off int64) error {
 	return err
 }
 
-// unpackPieces is unpack for parts in pieces. It takes some 60 MB of memory. old
-// may hold other bytes than the part was made from: the result is verified.
+// unpackChunks is like unpack for a chunked part. It uses about 60 MB of memory. old is not
+// verified, because the result is.
 func unpackPieces(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f ManifestFile) error {
 	carried, sum := sha256.New(), sha256.New()
 	counted := &counter{r: io.TeeReader(part, carried)}
@@ -93,12 +94,12 @@ func unpackPieces(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f Man
 		return fmt.Errorf("%w: part %s was altered", ErrFormat, p.SHA256.Short())
 	}
 	if Hash(sum.Sum(nil)) != f.SHA256 {
-		return fmt.Errorf("%w: part %s does not give the file that was signed", ErrFormat, p.SHA256.Short())
+		return fmt.Errorf("%w: part %s does not unpack to the signed file", ErrFormat, p.SHA256.Short())
 	}
 	return nil
 }
 
-// unpackPiece reads and decodes one piece of at most left bytes.
+// unpackChunk reads and decodes one chunk of at most left bytes.
 func unpackPiece(in io.Reader, old io.ReaderAt, left int64) ([]byte, error) {
 	head := make([]byte, pieceHead)
 	if _, err := io.ReadFull(in, head); err != nil {
@@ -110,11 +111,11 @@ func unpackPiece(in io.Reader, old io.ReaderAt, left int64) ([]byte, error) {
 		n[i] = binary.LittleEndian.Uint32(head[8+4*i:])
 	}
 	if from > maxFileSize || n[0] > maxRegion || n[1] < 1 || n[1] > pieceSize || int64(n[1]) > left || n[2] > maxFrame {
-		return nil, fmt.Errorf("a piece of %d bytes from %d at %d in %d", n[1], n[0], from, n[2])
+		return nil, fmt.Errorf("invalid chunk header: %d bytes, region of %d at offset %d, frame of %d", n[1], n[0], from, n[2])
 	}
 	region := make([]byte, n[0])
 	if err := readRange(old, region, int64(from)); err != nil {
-		return nil, fmt.Errorf("the older file: %w", err)
+		return nil, fmt.Errorf("read base file: %w", err)
 	}
 	var frame bytes.Buffer
 	if _, err := io.CopyN(&frame, in, int64(n[2])); err != nil {
@@ -128,7 +129,7 @@ func unpackPiece(in io.Reader, old io.ReaderAt, left int64) ([]byte, error) {
 	defer dec.Close()
 	piece, err := dec.DecodeAll(frame.Bytes(), make([]byte, 0, n[1]))
 	if err == nil && len(piece) != int(n[1]) {
-		err = fmt.Errorf("a piece of %d bytes gives %d", n[1], len(piece))
+		err = fmt.Errorf("chunk of %d bytes decodes to %d", n[1], len(piece))
 	}
 	return piece, err
 }

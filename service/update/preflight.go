@@ -9,22 +9,23 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// margin is the disk space that an update must leave, in bytes.
+// margin is the disk space that must remain free after an update, in bytes.
 const margin = 96 << 20
 
-// Question is everything that Preflight looks at beside the release.
+// PreflightInput holds everything that [Preflight] checks other than the release.
 type Question struct {
 	State   State
 	Machine Machine
-	Free    uint64 // bytes free where the slots lie
+	Free    uint64 // free bytes on the disk of the slots
 	Channel string
 	Now     time.Time
-	ByHand  bool // somebody chose this bundle: marks of going back by hand do not count
-	Again   bool // somebody insists: no marks count
+	ByHand  bool // a user chose this bundle; ignore MarkUser and MarkUnproven
+	Again   bool // --again was given; ignore all marks
 }
 
-// Preflight says whether a release may be installed. It touches nothing and is
-// asked before anything is touched. Warnings are for people and stop nothing.
+// Preflight checks whether a release may be installed and returns a refusal if not. It has no
+// side effects and runs before any change. Warnings are for display and do not block the
+// update.
 func Preflight(r Release, q Question) (warnings []i18n.Text, _ *Refusal) {
 	f, ok := r.File(q.Machine.System, KindProgram)
 	if !ok {
@@ -42,7 +43,7 @@ func Preflight(r Release, q Question) (warnings []i18n.Text, _ *Refusal) {
 	if q.Now.After(r.Expires) {
 		warnings = append(warnings, i18n.Sprintf(
 			"Gói cập nhật đã quá hạn từ %s (theo đồng hồ máy này). Vẫn cài được; hãy hỏi tỉnh xem có gói mới hơn không.",
-			"the bundle expired on %s by this machine's clock; it is installed all the same; ask the province for a newer one", r.Expires.Format("2006-01-02")))
+			"the bundle expired on %s by this machine's clock; it is installed anyway; ask the province for a newer one", r.Expires.Format("2006-01-02")))
 	}
 	return warnings, nil
 }
@@ -53,7 +54,7 @@ func checkChannel(r Release, _ ManifestFile, q Question) *Refusal {
 	}
 	return refuse(ReasonChannel, i18n.Sprintf(
 		"Gói cập nhật thuộc kênh %q, máy này nhận kênh %q. Không có gì bị thay đổi.",
-		"the bundle is of channel %q, this machine takes %q; nothing was changed", r.Channel, q.Channel))
+		"the bundle is for channel %q, this machine uses %q; nothing was changed", r.Channel, q.Channel))
 }
 
 func checkOS(r Release, _ ManifestFile, q Question) *Refusal {
@@ -64,13 +65,13 @@ func checkOS(r Release, _ ManifestFile, q Question) *Refusal {
 		}
 		return refuse(ReasonOS, i18n.Sprintf(
 			"Phiên bản %s cần hệ điều hành %s %s trở lên, máy này là %s. Không có gì bị thay đổi. Hãy dùng USB cài hệ điều hành trạm.",
-			"version %s needs %s %s or later, this machine has %s; nothing was changed; use the stick with the station's own system", r.Version, o.System, o.Version, q.Machine.OSVersion))
+			"version %s needs %s %s or later, this machine has %s; nothing was changed; install the station's bootable image from a USB drive", r.Version, o.System, o.Version, q.Machine.OSVersion))
 	}
 	return nil
 }
 
 func checkMemory(r Release, _ ManifestFile, q Question) *Refusal {
-	// What the hardware keeps for itself is not counted by the system.
+	// Allow for memory that the hardware reserves, which the system does not report.
 	if q.Machine.RAM == 0 || q.Machine.RAM >= r.Requires.RAM-r.Requires.RAM/8 {
 		return nil
 	}
@@ -87,8 +88,8 @@ func checkDisk(r Release, f ManifestFile, q Question) *Refusal {
 	return errDiskFull(need, int64(q.Free))
 }
 
-// diskNeeded is what unpacking takes: the part if it must be fetched, the
-// program, its second copy, and a margin.
+// diskNeeded returns the disk space needed to stage f: the downloaded part, the binary, its
+// compressed copy and a margin.
 func diskNeeded(f ManifestFile) int64 { return f.Size + 2*f.Packings[0].Size + margin }
 
 func errDiskFull(need, free int64) *Refusal {
@@ -104,20 +105,20 @@ func checkOrder(r Release, f ManifestFile, q Question) *Refusal {
 	}
 	switch {
 	case f.SHA256 == cur.SHA256:
-		return refuse(ReasonCurrent, i18n.Sprintf("Máy đang chạy phiên bản %s rồi.", "version %s runs already", r.Version))
+		return refuse(ReasonCurrent, i18n.Sprintf("Máy đang chạy phiên bản %s rồi.", "version %s is already running", r.Version))
 	case r.Sequence < q.State.Highest && !keptPrevious(q.State, f):
 		return refuse(ReasonOlder, i18n.Sprintf(
 			"Gói cập nhật %s (số %d) cũ hơn phiên bản đã chạy (số %d). Không có gì bị thay đổi. Hãy lấy gói mới hơn.",
-			"bundle %s (number %d) is older than what has run here (number %d); nothing was changed; get a newer one", r.Version, r.Sequence, q.State.Highest))
+			"bundle %s (number %d) is older than a release that has run here (number %d); nothing was changed; get a newer one", r.Version, r.Sequence, q.State.Highest))
 	case cur.Sequence < r.MinFrom:
 		return refuse(ReasonMinFrom, i18n.Sprintf(
 			"Không thể lên thẳng phiên bản %s từ phiên bản đang chạy (số %d): cần cài gói số %d trước. Không có gì bị thay đổi.",
-			"version %s cannot come directly over number %d: number %d must come before it; nothing was changed", r.Version, cur.Sequence, r.MinFrom))
+			"version %s cannot be installed directly over release number %d: install number %d first; nothing was changed", r.Version, cur.Sequence, r.MinFrom))
 	}
 	return nil
 }
 
-// keptPrevious says whether the file is the program kept to go back to.
+// keptPrevious reports whether f is the binary retained for rollback.
 func keptPrevious(s State, f ManifestFile) bool {
 	p := s.In(s.Previous)
 	return p != nil && p.SHA256 == f.SHA256
@@ -132,8 +133,8 @@ func checkFormats(r Release, _ ManifestFile, q Question) *Refusal {
 		"version %s does not read this machine's data (level %d, it reads %d to %d); nothing was changed; ask the province for another bundle", r.Version, q.State.Level, r.Formats.Reads[0], r.Formats.Reads[1]))
 }
 
-// maxUnproven is how often a trial may have been cut short before a release is
-// not taken again by itself.
+// maxUnproven is the number of interrupted trials after which a release is no longer installed
+// automatically.
 const maxUnproven = 2
 
 func checkMarks(r Release, f ManifestFile, q Question) *Refusal {
@@ -143,10 +144,10 @@ func checkMarks(r Release, f ManifestFile, q Question) *Refusal {
 	}
 	return refuse(ReasonFailed, i18n.Text{
 		Vi: fmt.Sprintf("Phiên bản %s đã thử trên máy này và phải quay lại: %s Không có gì bị thay đổi. Muốn thử lại thì thêm --again.", r.Version, m.Reason.Vi),
-		En: fmt.Sprintf("version %s was tried on this machine and left again: %s; nothing was changed; --again tries it once more", r.Version, m.Reason.En)})
+		En: fmt.Sprintf("version %s was tried on this machine and rolled back: %s; nothing was changed; use --again to retry", r.Version, m.Reason.En)})
 }
 
-// compareVersions compares numbers between dots; missing ones are 0.
+// compareVersions compares dotted version numbers. Missing fields count as 0.
 func compareVersions(a, b string) int {
 	as, bs := strings.Split(a, "."), strings.Split(b, ".")
 	for i := range max(len(as), len(bs)) {
@@ -161,6 +162,6 @@ func versionField(fields []string, i int) int {
 	if i >= len(fields) {
 		return 0
 	}
-	n, _ := strconv.Atoi(fields[i]) // text after a number counts as 0
+	n, _ := strconv.Atoi(fields[i]) // a field that is not a number counts as 0
 	return n
 }

@@ -7,10 +7,9 @@ import (
 	"time"
 )
 
-// rebuild makes a state for a machine that has none. When one was lost, the
-// programs that lie in the slots with signed documents are taken up again: the
-// older one runs, the newer one has to prove itself once more. The level is one
-// that both read, so nothing is written that could not be read by the other.
+// rebuild creates the state for a machine that has none. If the state was lost, it recovers the
+// binaries that have signed documents in their slots: the older one becomes current and the
+// newer one goes on trial again. It chooses a data level that both can read.
 func (s *Store) rebuild(damaged bool) (State, error) {
 	if s.o.Self.SHA256.IsZero() {
 		return State{}, ErrNoState
@@ -33,7 +32,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 		r, err := s.documents(slot, trust)
 		if err != nil {
 			if damaged && !errors.Is(err, fs.ErrNotExist) {
-				s.o.Log.Error("slot cannot be taken up again", "slot", slot, "err", err)
+				s.o.Log.Error("cannot recover slot", "slot", slot, "err", err)
 			}
 			continue
 		}
@@ -47,7 +46,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 		if p.Sequence <= st.Highest {
 			continue
 		}
-		if st.Trial != nil { // two: the older one is no trial
+		if st.Trial != nil { // both slots are valid: confirm the older one
 			st = takeUp(st, s.o.Now(), p.Formats)
 		}
 		st, _ = Step(st, s.o.Now(), Staged{Slot: p.slot, Program: p.Installed, Keys: p.keys})
@@ -55,8 +54,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 	return st, nil
 }
 
-// takeUp makes the program on trial the current one, without a level that the
-// next one does not read.
+// promoteTrial makes the version on trial current and sets a data level that next can read.
 func takeUp(st State, now time.Time, next Formats) State {
 	p := st.In(st.Trial.Slot)
 	st, _ = Step(st, now, Confirmed{SHA256: p.SHA256})
@@ -67,7 +65,7 @@ func takeUp(st State, now time.Time, next Formats) State {
 	return st
 }
 
-// installed is what a release puts into a slot of this machine.
+// installed returns the description of r's binary for this machine, and whether r has one.
 func (s *Store) installed(r Release) (Installed, bool) {
 	f, ok := r.File(s.o.Machine.System, KindProgram)
 	return Installed{Sequence: r.Sequence, Version: r.Version, SHA256: f.SHA256, Size: f.Size, Formats: r.Formats}, ok

@@ -6,37 +6,35 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Reason is why an update is refused; scripts and the province rely on these
-// words.
+// Reason is the code for why an update was refused. Scripts and the hub depend on its values.
 type Reason string
 
 // Reasons of a Refusal.
 const (
-	ReasonDevelopment Reason = "development" // this program has no release keys
+	ReasonDevelopment Reason = "development" // this binary has no release keys
 	ReasonUnsigned    Reason = "unsigned"
-	ReasonDamaged     Reason = "damaged" // cut, altered, or no bundle
-	ReasonSource      Reason = "source"  // the stick was pulled or cannot be read
+	ReasonDamaged     Reason = "damaged" // truncated, altered, or not a bundle
+	ReasonSource      Reason = "source"  // the USB drive was unplugged or cannot be read
 	ReasonChannel     Reason = "channel"
-	ReasonSystem      Reason = "system" // nothing for this system in it
+	ReasonSystem      Reason = "system" // the bundle has no file for this system
 	ReasonOS          Reason = "os"     // the operating system is too old
 	ReasonMemory      Reason = "memory"
 	ReasonDisk        Reason = "disk"
-	ReasonFormats     Reason = "formats" // it does not read this machine's data
-	ReasonCurrent     Reason = "current" // it runs already
+	ReasonFormats     Reason = "formats" // the release cannot read this machine's data
+	ReasonCurrent     Reason = "current" // the release is already running
 	ReasonOlder       Reason = "older"
-	ReasonMinFrom     Reason = "min_from" // another release must come between
+	ReasonMinFrom     Reason = "min_from" // an intermediate release must be installed first
 	ReasonFailed      Reason = "failed_before"
 	ReasonTrying      Reason = "trying"  // another update is on trial
 	ReasonNothing     Reason = "nothing" // no bundle was found
 	ReasonNoPrevious  Reason = "no_previous"
 )
 
-// Refusal is an update that was not taken, or a way back that is not there.
-// Nothing has been changed.
+// Refusal is the error for an update or rollback that was refused. Nothing has been changed.
 type Refusal struct {
 	Reason Reason
 	Text   i18n.Text
-	Err    error // what led to it, may be nil
+	Err    error // the cause; may be nil
 }
 
 func (r *Refusal) Error() string { return r.Text.En }
@@ -44,8 +42,8 @@ func (r *Refusal) Unwrap() error { return r.Err }
 
 func refuse(why Reason, t i18n.Text) *Refusal { return &Refusal{Reason: why, Text: t} }
 
-// AsRefusal finds the refusal in err, or makes one of the errors that reading a
-// bundle gives. nil when err is of another kind.
+// AsRefusal returns the Refusal in err's chain, or converts an error from reading a bundle into
+// one. It returns nil for any other error.
 func AsRefusal(err error) *Refusal {
 	var r *Refusal
 	var src *SourceError
@@ -65,7 +63,7 @@ func AsRefusal(err error) *Refusal {
 	case errors.As(err, &src):
 		return &Refusal{ReasonSource, i18n.Sprintf(
 			"Không đọc được hết gói cập nhật: USB bị rút ra hoặc bị hỏng. Không có gì bị thay đổi. Hãy cắm lại và làm lại.",
-			"%s: the stick was pulled out or is damaged; nothing was changed; plug it in again and repeat", err), err}
+			"%s: the USB drive was unplugged or is damaged; nothing was changed; plug it in and try again", err), err}
 	case errors.Is(err, ErrFormat):
 		return &Refusal{ReasonDamaged, i18n.Sprintf(
 			"Gói cập nhật bị hỏng hoặc chép chưa hết. Không có gì bị thay đổi. Hãy chép lại gói.",

@@ -8,16 +8,16 @@ import (
 	"sync"
 )
 
-// releaseSequence is this program's place among the releases, set by the release
-// build: -ldflags "-X tramxa/service/update.releaseSequence=12".
+// releaseSequence is the sequence number of this release. The release build sets it with
+// -ldflags "-X tramxa/service/update.releaseSequence=12".
 var releaseSequence = ""
 
-// ThisFormats are the data-format levels of this source. Raising Writes takes the
-// three steps of the package comment, so that the program to go
-// back to always reads the data.
+// ThisFormats holds the data levels that this source reads and writes. Raising Writes requires
+// the three steps in the package comment, so that the previous version can always read the
+// data.
 var ThisFormats = Formats{Reads: [2]int{1, 5}, Writes: 5}
 
-// Build is what a program knows of itself.
+// Build describes the running binary.
 type Build struct {
 	Version  string  `json:"version"`
 	Sequence uint64  `json:"sequence"` // 0: a development build
@@ -28,11 +28,10 @@ type Build struct {
 	Path     string  `json:"path"`
 }
 
-// Released says whether this is a release build: with keys and a sequence.
+// Released reports whether this is a release build, which has keys and a sequence number.
 func Released() bool { return releaseKeys != "" && Sequence() > 0 }
 
-// Sequence is this program's place among the releases; 0 for a development
-// build.
+// Sequence returns the sequence number of this release, or 0 for a development build.
 func Sequence() uint64 {
 	n, err := strconv.ParseUint(releaseSequence, 10, 64)
 	if err != nil || n > maxSequence {
@@ -41,23 +40,23 @@ func Sequence() uint64 {
 	return n
 }
 
-// System is what programs of this machine are built for.
+// System returns GOOS/GOARCH of this binary.
 func System() string { return runtime.GOOS + "/" + runtime.GOARCH }
 
 var ownHash = sync.OnceValues(func() (Build, error) {
 	name, err := os.Executable()
 	if err != nil {
-		return Build{}, fmt.Errorf("find this program's file: %w", err)
+		return Build{}, fmt.Errorf("locate own executable: %w", err)
 	}
 	sum, size, err := HashFile(name)
 	if err != nil {
-		return Build{}, fmt.Errorf("read this program's file: %w", err)
+		return Build{}, fmt.Errorf("read own executable: %w", err)
 	}
 	return Build{Sequence: Sequence(), System: System(), SHA256: sum, Size: size, Formats: ThisFormats, Path: name}, nil
 })
 
-// Self describes the running program; the file is hashed once. version is for
-// people.
+// Self describes the running binary, with version as its display version. The executable is
+// hashed only once.
 func Self(version string) (Build, error) {
 	b, err := ownHash()
 	b.Version = version

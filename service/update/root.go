@@ -13,14 +13,12 @@ import (
 	"tramxa/service/boot/grubenv"
 )
 
-// An image machine has two roots, A and B: each a squashfs on a partition of its
-// own, with kernel and initrd on the boot partition. The boot loader reads from
-// its environment block (package grubenv) which one starts, and counts tries only
-// of one that has not proved itself.
+// A machine that runs the bootable image has two root slots, A and B. Each is a squashfs on its
+// own partition, with its kernel and initrd on the boot partition. GRUB reads the slot to boot
+// from its environment block (package grubenv) and counts boots only of an unconfirmed slot.
 //
-// The station collects a root in a directory that it owns and leaves pending.json
-// there; a unit of the system, with privileges, verifies everything again and
-// writes.
+// The station stages a root in a directory that it owns and writes pending.json there. A
+// privileged systemd unit then verifies everything again and writes the partition.
 
 const (
 	pendingName = "pending.json"
@@ -28,21 +26,21 @@ const (
 	resultName  = "result.json"
 	runningName = "running.json"
 
-	// RootName is the file beside a slot's kernel that says which root belongs to
-	// it. Without it roots are fetched whole.
+	// RootName is the name of the file, next to a slot's kernel, that identifies the slot's
+	// root. Without it the next root is downloaded in full instead of as a patch.
 	RootName = "root.json"
 
 	rootFormat = "tramxa-root"
 )
 
-// pendingRoot asks for a root to be written.
+// pendingRoot is the station's request to install a staged root.
 type pendingRoot struct {
 	Format   string `json:"format"`
 	Version  int    `json:"version"`
 	Sequence uint64 `json:"sequence"`
 }
 
-// Root names a root by its bytes.
+// Root identifies a root file system by its release sequence, hash and size.
 type Root struct {
 	Format   string `json:"format"`
 	Version  int    `json:"version"`
@@ -51,15 +49,15 @@ type Root struct {
 	Size     int64  `json:"size"`
 }
 
-// NewRoot describes a root for RootName.
+// NewRoot returns the Root to store in the file RootName.
 func NewRoot(sequence uint64, sum Hash, size int64) Root {
 	return Root{Format: rootFormat, Version: 1, Sequence: sequence, SHA256: sum, Size: size}
 }
 
-// Bytes is the one spelling that is stored.
+// Bytes returns the canonical encoding of r.
 func (r Root) Bytes() ([]byte, error) { return canonical(r) }
 
-// RootResult is what came of it.
+// RootResult is the outcome of an update of the root file system.
 type RootResult struct {
 	Format   string    `json:"format"`
 	Version  int       `json:"version"`
@@ -69,18 +67,18 @@ type RootResult struct {
 	Text     i18n.Text `json:"text"`
 }
 
-// RootMachine is the part of an image machine that root updates touch.
+// RootMachine installs and confirms root file systems on a machine that runs the bootable image.
 type RootMachine struct {
-	Dir     string                  // place.Base.App + "/root"
-	Boot    string                  // where the boot partition is mounted
-	Devices map[grubenv.Slot]string // the partitions of the roots
-	Running grubenv.Slot            // the root that runs
+	Dir     string                  // installdir.Base.App() + "/root"
+	Boot    string                  // mount point of the boot partition
+	Devices map[grubenv.Slot]string // partition of each root slot
+	Running grubenv.Slot            // the running slot
 	System  string                  // "image/amd64"
 	Trust   *Trust                  // nil: BuiltIn
-	FS      vfs.FS                  // nil: vfs.OS; of Boot and the devices
+	FS      vfs.FS                  // for Boot and Devices; nil: vfs.OS
 
-	// DirFS is the file system of Dir, which a user without privileges owns: for a
-	// process with privileges one that follows no links out of it.
+	// DirFS is the file system for Dir. An unprivileged user owns Dir, so a privileged process
+	// must use one that follows no links out of it.
 	DirFS vfs.FS
 }
 
@@ -107,16 +105,15 @@ func (m RootMachine) readEnv() (grubenv.Env, error) {
 		env, err = grubenv.Parse(b)
 	}
 	if err != nil {
-		err = fmt.Errorf("read the boot choice: %w", err)
+		err = fmt.Errorf("read the GRUB environment block: %w", err)
 	}
 	return env, err
 }
 
-// Apply writes the pending root into the slot that does not run, verifies it by
-// reading it back, and lets GRUB try it at the next start. It returns the
-// release. Whatever goes wrong before the environment block is written leaves
-// the running root as it was. The pending file goes in either case; the result
-// stays.
+// Apply writes the pending root to the inactive slot, reads it back to verify it, and tells
+// GRUB to try it at the next boot. It returns the release. A failure before the environment
+// block is written leaves the running root selected. Unless ctx is canceled, Apply removes the
+// staged files and records the result, also on failure.
 func (m RootMachine) Apply(ctx context.Context) (Release, error) {
 	r, err := m.apply(ctx)
 	outcome := RootResult{Format: rootFormat, Version: 1, Sequence: r.Sequence, Release: r.Version, Outcome: OutcomeStaged}
@@ -128,7 +125,7 @@ func (m RootMachine) Apply(ctx context.Context) (Release, error) {
 		}
 	}
 	if ctx.Err() != nil {
-		return r, err // the machine stops: try again at its next start
+		return r, err // shutting down: retry at the next boot
 	}
 	return r, errors.Join(err, m.result(outcome), m.drop(passing))
 }
@@ -145,9 +142,9 @@ func (m RootMachine) apply(ctx context.Context) (Release, error) {
 	if env.Slot != m.Running || !env.Good {
 		return r, refuse(ReasonTrying, i18n.Sprintf(
 			"Hệ điều hành đang chạy chưa được xác nhận. Hãy đợi vài phút rồi làm lại.",
-			"the running system (%s) is not confirmed yet; wait some minutes, then repeat", m.Running))
+			"the running system (%s) is not confirmed yet; try again in a few minutes", m.Running))
 	}
-	// A root that failed may be tried once more; the one that runs may not.
+	// A root that failed may be retried; the running root may not be reinstalled.
 	if r.Sequence < env.Seq || r.Sequence == env.Seq && !env.Rolled {
 		return r, refuse(ReasonOlder, i18n.Sprintf(
 			"Hệ điều hành trong gói (số %d) không mới hơn bản đã có (số %d).",
@@ -174,7 +171,7 @@ func (m RootMachine) apply(ctx context.Context) (Release, error) {
 	return r, m.writeEnv(env.Trial(r.Sequence))
 }
 
-// pending reads and verifies what the station has left.
+// pending reads and verifies the release that the station has staged.
 func (m RootMachine) pending() (Release, error) {
 	var ask pendingRoot
 	docs := map[string][]byte{}
@@ -206,8 +203,8 @@ func (m RootMachine) pending() (Release, error) {
 	return r, err
 }
 
-// Confirm marks the running root as good. When another one was to be tried and
-// the boot loader came back from it, that is what the result says.
+// Confirm marks the running root as good. If the boot loader fell back from a root on trial,
+// the result reports the rollback.
 func (m RootMachine) Confirm() (RootResult, error) {
 	env, err := m.readEnv()
 	if err != nil {
@@ -217,14 +214,14 @@ func (m RootMachine) Confirm() (RootResult, error) {
 	res := RootResult{Format: rootFormat, Version: 1, Sequence: env.Seq, Outcome: OutcomeConfirmed}
 	switch {
 	case env.Slot != m.Running:
-		return res, fmt.Errorf("system %s runs, the boot loader was to start %s; nothing was changed", m.Running, env.Slot)
+		return res, fmt.Errorf("root %s is running, but the boot loader selects %s; nothing was changed", m.Running, env.Slot)
 	case env.Good && !env.Rolled:
 		return res, m.drop(isConfirm)
 	case env.Rolled:
 		res.Outcome = OutcomeRolledBack
 		res.Text = i18n.Sprintf(
 			"Hệ điều hành mới (số %d) không khởi động được; máy đã tự quay lại hệ cũ (%s).",
-			"the new system (number %d) did not start; the machine went back to the one before (%s) by itself", env.Seq, m.Running)
+			"the new system (number %d) did not boot; the machine rolled back to the previous one (%s)", env.Seq, m.Running)
 	default:
 		if err := m.writeEnv(env.Confirm()); err != nil {
 			return res, err
@@ -233,19 +230,19 @@ func (m RootMachine) Confirm() (RootResult, error) {
 	return res, errors.Join(m.result(res), m.drop(isConfirm))
 }
 
-// OnTrial says whether the running root still has to prove itself.
+// OnTrial reports whether the running root is not yet confirmed.
 func (m RootMachine) OnTrial() (bool, error) {
 	env, err := m.readEnv()
 	return err == nil && env.Slot == m.Running && !env.Good, err
 }
 
-// tellRunning lets the station know which root runs. Without it the next one
-// is fetched whole.
+// recordRunning records the running root for the station, which needs it to download a patch
+// instead of a full root.
 func (m RootMachine) tellRunning() {
 	var r Root
 	b, err := vfs.ReadFile(m.fs(), filepath.Join(m.Boot, m.Running.String(), RootName), maxState)
 	if err == nil && decode("root of the slot", b, maxState, &r) == nil {
-		_ = vfs.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, runningName), b, 0o644) // a help only
+		_ = vfs.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, runningName), b, 0o644) // best effort
 	}
 }
 

@@ -23,7 +23,7 @@ const (
 	rootRoom    = 64 << 10 // bytes of a partition
 )
 
-// imagePC is an image machine in memory: boot partition and two roots.
+// imagePC is an in-memory machine with a boot partition and two roots.
 type imagePC struct {
 	*testMachine
 }
@@ -76,7 +76,7 @@ func (pc *imagePC) machine(running grubenv.Slot) RootMachine {
 		Devices: map[grubenv.Slot]string{grubenv.A: "/dev/sda2", grubenv.B: "/dev/sda3"}}
 }
 
-// boot is what the loader does; it says which release is started, by its files.
+// boot simulates the boot loader and returns the slot and release that it starts.
 func (pc *imagePC) boot() (grubenv.Slot, uint64, error) {
 	b, err := vfs.ReadFile(pc.disk, bootDir+"/grub/grubenv", grubenv.Size)
 	if err != nil {
@@ -102,7 +102,7 @@ func (pc *imagePC) boot() (grubenv.Slot, uint64, error) {
 	return slot, seq, err
 }
 
-// whole says which release lies in a slot, all three files of it.
+// whole returns the release whose three files are intact in slot.
 func (pc *imagePC) whole(slot grubenv.Slot) (uint64, error) {
 	device := map[grubenv.Slot]string{grubenv.A: "/dev/sda2", grubenv.B: "/dev/sda3"}[slot]
 	var got [3][]byte
@@ -197,8 +197,7 @@ func TestRootIsWrittenTriedAndConfirmed(t *testing.T) {
 	must(t, err)
 }
 
-// TestRootArrivesAsAPatch: of a root that the province offers only the
-// difference from the running one is fetched.
+// TestRootArrivesAsAPatch checks that only the difference from the running root is downloaded.
 func TestRootArrivesAsAPatch(t *testing.T) {
 	m := newMaker(t)
 	r2, r3 := m.imageRelease(2), m.imageRelease(3)
@@ -255,8 +254,8 @@ func TestRootArrivesAsAPatch(t *testing.T) {
 	}
 }
 
-// TestRootAppliesNothingThatIsNotSigned: the directory belongs to the station's
-// user, who must not be able to write a system.
+// TestRootApplyRejectsUnsigned checks that the station's user, who owns the staging directory,
+// cannot install an unsigned root.
 func TestRootAppliesNothingThatIsNotSigned(t *testing.T) {
 	m := newMaker(t)
 	r2 := m.imageRelease(2)

@@ -12,9 +12,9 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// StageRoot puts the root of a bundle where the system's unit finds it. It
-// checks the release and the free space, and nothing else: what may be written
-// is decided by RootMachine.Apply, which trusts nobody.
+// StageRoot copies the root of a bundle to the directory that the privileged unit reads. It
+// checks only the release and the free space. [RootMachine.Apply] verifies everything again and
+// decides whether to install.
 func (s *Store) StageRoot(ctx context.Context, b *Bundle, system string) error {
 	parts, err := rootParts(b.Release, system, Hash{})
 	if err != nil {
@@ -26,8 +26,8 @@ func (s *Store) StageRoot(ctx context.Context, b *Bundle, system string) error {
 	})
 }
 
-// NeededRoot lists what this machine must fetch of a release's root: a patch
-// from the root that runs, where there is one, else the whole.
+// NeededRoot returns the parts to download for a release's root: the kernel, the initrd, and a
+// patch from the running root if there is one or else the full root.
 func (s *Store) NeededRoot(r Release, system string) ([]Part, error) {
 	running, err := s.RunningRoot()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -36,7 +36,7 @@ func (s *Store) NeededRoot(r Release, system string) ([]Part, error) {
 	return rootParts(r, system, running.SHA256)
 }
 
-// StageRootIncoming is StageRoot with the parts that were fetched.
+// StageRootIncoming is like [Store.StageRoot] but reads the downloaded parts.
 func (s *Store) StageRootIncoming(ctx context.Context, r Release, system string) error {
 	parts, err := s.NeededRoot(r, system)
 	if err != nil {
@@ -45,7 +45,7 @@ func (s *Store) StageRootIncoming(ctx context.Context, r Release, system string)
 	err = s.stageRoot(ctx, r, parts, s.openIncoming)
 	if err == nil {
 		for _, p := range parts {
-			_ = s.fs.Remove(s.partPath(p)) // costs only space
+			_ = s.fs.Remove(s.partPath(p)) // a failure only wastes space
 		}
 	}
 	return err
@@ -91,8 +91,7 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Ope
 	return s.stageError(vfs.WriteFileAtomic(s.fs, filepath.Join(dir, pendingName), doc, 0o644))
 }
 
-// passing says whether a file of the root directory is there for one update
-// only.
+// isStagedFile reports whether a file in the root directory belongs to a single update.
 func passing(name string) bool { return name != resultName && name != runningName }
 
 func (s *Store) bringPart(ctx context.Context, open OpenPart, p Part, to string) error {
@@ -114,8 +113,8 @@ func (s *Store) bringPart(ctx context.Context, open OpenPart, p Part, to string)
 	})
 }
 
-// rootParts are kernel and initrd, and of the root the patch from the running
-// one, else the whole.
+// rootParts returns the kernel, the initrd, and a patch from the running root if there is one
+// or else the full root.
 func rootParts(r Release, system string, running Hash) ([]Part, error) {
 	var parts []Part
 	for _, kind := range []string{KindRoot, KindKernel, KindInitrd} {
@@ -136,7 +135,7 @@ func rootParts(r Release, system string, running Hash) ([]Part, error) {
 	return parts, nil
 }
 
-// AskRootConfirm lets the system's unit mark the running root as good.
+// RequestRootConfirm asks the privileged unit to mark the running root as good.
 func (s *Store) AskRootConfirm() error {
 	if err := s.fs.MkdirAll(s.path("root"), 0o755); err != nil {
 		return err
@@ -144,8 +143,8 @@ func (s *Store) AskRootConfirm() error {
 	return vfs.WriteFileAtomic(s.fs, s.path("root", confirmName), []byte("good\n"), 0o644)
 }
 
-// ReportRoot puts what came of a root update among the reports, once. Nothing
-// happens when there was none.
+// ReportRoot queues the result of the last root update, if any, as a report for the hub. Each
+// result is queued once.
 func (s *Store) ReportRoot() error {
 	r, err := s.RootResult()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -157,8 +156,8 @@ func (s *Store) ReportRoot() error {
 	return s.do(RootCame{r})
 }
 
-// RunningRoot says which root runs, as the system's unit has found it;
-// fs.ErrNotExist when it is not known.
+// RunningRoot returns the running root as recorded by the privileged unit, or fs.ErrNotExist if
+// it is unknown.
 func (s *Store) RunningRoot() (Root, error) {
 	var r Root
 	b, err := vfs.ReadFile(s.fs, s.path("root", runningName), maxState)
@@ -168,8 +167,7 @@ func (s *Store) RunningRoot() (Root, error) {
 	return r, err
 }
 
-// RootResult reads what came of the last root update; fs.ErrNotExist when there
-// was none.
+// RootResult returns the result of the last root update, or fs.ErrNotExist if there was none.
 func (s *Store) RootResult() (RootResult, error) {
 	var r RootResult
 	b, err := vfs.ReadFile(s.fs, s.path("root", resultName), maxState)

@@ -44,13 +44,12 @@ func (m RootMachine) fill(ctx context.Context, d vfs.File, f ManifestFile) error
 	forget(d)
 	got, n, err := hashOf(io.NewSectionReader(d, 0, f.Size))
 	if err == nil && (n != f.Size || got != f.SHA256) {
-		err = errors.New("what was written does not read back: the disk is bad")
+		err = errors.New("data read back differs from the data written: the disk is faulty")
 	}
 	return err
 }
 
-// unpackTo unpacks the best part that the station has left: a patch from the
-// root that runs, else the whole.
+// unpackTo unpacks the best staged part: a patch from the running root, or else the full file.
 func (m RootMachine) unpackTo(ctx context.Context, f ManifestFile, to func() io.Writer) error {
 	err := error(ErrNoPart)
 	for _, p := range slices.Backward(f.Packings) {
@@ -87,8 +86,8 @@ func (m RootMachine) unpackPart(w io.Writer, part io.Reader, p Packing, f Manife
 	return ErrNoPart
 }
 
-// writeBootFile writes beside, reads back and renames. FAT does not promise that
-// a rename is one step, and it need not be: GRUB is told of the slot later.
+// writeBootFile writes a temporary file, verifies it and renames it. Renames on FAT are not
+// atomic, which is safe because GRUB is pointed at the slot only afterward.
 func (m RootMachine) writeBootFile(ctx context.Context, name string, f ManifestFile) error {
 	if err := m.fs().MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
@@ -110,13 +109,13 @@ func (m RootMachine) writeBootFile(ctx context.Context, name string, f ManifestF
 		return err
 	}
 	if got != f.SHA256 {
-		return errors.New("what was written does not read back: the disk is bad")
+		return errors.New("data read back differs from the data written: the disk is faulty")
 	}
 	return d.Commit(name)
 }
 
-// writeEnv writes the block in place: what differs stands in its first sector,
-// which a power cut leaves old or new.
+// writeEnv overwrites the block in place. All changes are in the first sector, which is written
+// atomically.
 func (m RootMachine) writeEnv(env grubenv.Env) error {
 	const sector = 512
 	b := env.Marshal()
@@ -133,7 +132,7 @@ func (m RootMachine) writeEnv(env grubenv.Env) error {
 	return err
 }
 
-// writerAt writes from the beginning on.
+// writerAt writes sequentially from offset 0.
 type writerAt struct {
 	f   vfs.File
 	off int64
@@ -145,8 +144,7 @@ func (w *writerAt) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// deviceSize is the size of a file or of a block device, which has none of its
-// own in a directory.
+// deviceSize returns the size of a file or of a block device, for which Stat reports no size.
 func deviceSize(f vfs.File) (int64, error) {
 	if s, ok := f.(io.Seeker); ok {
 		return s.Seek(0, io.SeekEnd)

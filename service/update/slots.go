@@ -19,8 +19,8 @@ const (
 	healName       = "heal" + vfs.TempSuffix
 )
 
-// intact compares a slot's file with what was signed. The launcher's own file
-// is the one that runs.
+// intact verifies a slot's binary against its signed hash and size. The factory slot always
+// passes, because it is the running launcher.
 func (s *Store) intact(st State, slot Slot, p Installed) error {
 	if slot == Factory {
 		return nil
@@ -41,17 +41,17 @@ func (s *Store) hash(name string) (Hash, int64, error) {
 	return hashOf(fileReader{f})
 }
 
-// fileReader lets a vfs.File pass as an io.Reader and nothing more.
+// fileReader adapts a vfs.File to io.Reader and hides any WriteTo method.
 type fileReader struct{ vfs.File }
 
-// ensure leaves a slot with the file that was signed, brought back from its
-// second copy or from the launcher when it is the same program.
+// ensure verifies a slot's binary. If it is damaged, ensure restores it from its compressed
+// copy, or from the launcher if that is the same binary.
 func (s *Store) ensure(st State, slot Slot, p Installed) error {
 	err := s.intact(st, slot, p)
 	if err == nil {
 		return nil
 	}
-	s.o.Log.Error("program file is not what was installed", "slot", slot, "version", p.Version, "err", err)
+	s.o.Log.Error("installed binary is missing or altered", "slot", slot, "version", p.Version, "err", err)
 	temp := s.path("incoming", healName)
 	healed := s.unpackCopy(temp, p)
 	if healed != nil && st.Factory != nil && p.SHA256 == st.Factory.SHA256 {
@@ -61,16 +61,16 @@ func (s *Store) ensure(st State, slot Slot, p Installed) error {
 		healed = s.replace(temp, s.program(st, slot))
 	}
 	if healed != nil {
-		_ = s.fs.Remove(temp) // the first error is the one to tell
+		_ = s.fs.Remove(temp) // report the first error
 		return errors.Join(err, healed)
 	}
-	s.o.Log.Info("program file brought back", "slot", slot, "version", p.Version)
+	s.o.Log.Info("binary restored", "slot", slot, "version", p.Version)
 	return s.intact(st, slot, p)
 }
 
 func (s *Store) copyPath(sum Hash) string { return s.path("copies", sum.String()+".zst") }
 
-// unpackCopy writes the program from its second copy.
+// unpackCopy restores a binary from its compressed copy.
 func (s *Store) unpackCopy(to string, p Installed) error {
 	f, err := s.fs.OpenFile(s.copyPath(p.SHA256), os.O_RDONLY, 0)
 	if err != nil {
@@ -94,19 +94,19 @@ func (s *Store) copyProgram(to, from string, p Installed) error {
 	return s.writeProgram(to, fileReader{f}, p)
 }
 
-// writeProgram writes at most one byte more than the program has, makes it
-// durable and compares it with what it must be.
+// writeProgram copies at most p.Size+1 bytes from r to a file, verifies them against p and
+// syncs the file.
 func (s *Store) writeProgram(to string, r io.Reader, p Installed) error {
 	return s.writeFile(to, 0o755, func(w io.Writer) error {
 		got, n, err := hashOf(io.TeeReader(io.LimitReader(r, p.Size+1), w))
 		if err == nil && (n != p.Size || got != p.SHA256) {
-			err = fmt.Errorf("%w: not the program that was signed", ErrFormat)
+			err = fmt.Errorf("%w: binary does not match the signed hash", ErrFormat)
 		}
 		return err
 	})
 }
 
-// writeFile makes a file of what write writes, durable but for its name.
+// writeFile creates a file with the output of write and syncs it. It does not sync the directory.
 func (s *Store) writeFile(name string, perm fs.FileMode, write func(io.Writer) error) error {
 	f, err := s.fs.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, perm)
 	if err != nil {
@@ -120,8 +120,8 @@ func (s *Store) writeFile(name string, perm fs.FileMode, write func(io.Writer) e
 
 type fileWriter struct{ vfs.File }
 
-// replace moves a file to its place, durably. A program that runs cannot be
-// replaced on Windows, but it can be moved aside.
+// replace renames a file and syncs both directories. Windows cannot overwrite a running binary,
+// so on failure replace first moves the target aside.
 func (s *Store) replace(from, to string) error {
 	err := s.fs.Rename(from, to)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -137,7 +137,7 @@ func (s *Store) replace(from, to string) error {
 
 const asideSuffix = ".aside"
 
-// keepCopy makes the second copy of a program, from its file.
+// saveCopy stores a compressed copy of a binary, from which ensure can restore it.
 func (s *Store) keepCopy(file string, p Installed) error {
 	if _, err := s.fs.Stat(s.copyPath(p.SHA256)); err == nil {
 		return nil
@@ -157,7 +157,7 @@ func (s *Store) keepCopy(file string, p Installed) error {
 	})
 }
 
-// documents reads the release that a slot's program came with.
+// documents reads and verifies the manifest and signatures stored in a slot.
 func (s *Store) documents(slot Slot, trust Trust) (Release, error) {
 	m, err := vfs.ReadFile(s.fs, s.path(string(slot), manifestName), MaxManifest)
 	if err != nil {

@@ -17,11 +17,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// The small files of the data (configuration, accounts, cursor …) are copied
-// before a new version is tried. Going back puts back only those that the trial
-// has lost or damaged: a file that still reads is newer than the copy, and may
-// hold the account that was made while the new version ran. The journal is never
-// copied, never put back: going back takes no entry with it.
+// The small data files (configuration, accounts, cursor and so on) are copied before a trial. A
+// rollback restores only those that the trial lost or damaged: a readable file is newer than
+// its copy and may hold an account created during the trial. The journal is never copied or
+// restored, so a rollback loses no entry.
 
 const (
 	maxSmall     = 8 << 20
@@ -34,7 +33,7 @@ func (s *Store) before(sequence uint64, elem ...string) string {
 	return s.path(append([]string{beforePrefix + strconv.FormatUint(sequence, 10)}, elem...)...)
 }
 
-// snapshot copies the small files. No program runs while it does.
+// snapshot copies the small files. The program is not running meanwhile.
 func (s *Store) snapshot(sequence uint64) error {
 	if err := s.fs.MkdirAll(s.before(sequence), 0o700); err != nil {
 		return err
@@ -55,8 +54,8 @@ func (s *Store) snapshot(sequence uint64) error {
 	return nil
 }
 
-// putBack restores the small files that a trial has lost or damaged. What is
-// damaged is kept beside the copy.
+// restoreSnapshot restores the small files that a trial lost or damaged. It saves a damaged
+// file next to its copy.
 func (s *Store) putBack(sequence uint64) error {
 	var errs []error
 	for _, name := range s.o.Small {
@@ -78,7 +77,7 @@ func (s *Store) putBack(sequence uint64) error {
 		if !missing && (readable(name, now) || !readable(name, old)) {
 			continue
 		}
-		s.o.Log.Warn("small file was damaged on trial and is put back", "file", filepath.Base(name))
+		s.o.Log.Warn("restoring a small file damaged during the trial", "file", filepath.Base(name))
 		if !missing {
 			if err := vfs.WriteFileAtomic(s.fs, copied+damagedName, now, 0o600); err != nil {
 				errs = append(errs, err)
@@ -92,7 +91,7 @@ func (s *Store) putBack(sequence uint64) error {
 	return errors.Join(errs...)
 }
 
-// readable says whether a small file is whole, as far as its kind shows.
+// readable reports whether a small file is intact, as far as its format allows checking.
 func readable(name string, b []byte) bool {
 	if len(bytes.TrimSpace(b)) == 0 {
 		return false
@@ -107,7 +106,7 @@ func readable(name string, b []byte) bool {
 	return true
 }
 
-// dropOldSnapshots keeps the newest by sequence, and this one.
+// dropOldSnapshots removes all snapshots except the given one and the newest other one.
 func (s *Store) dropOldSnapshots(sequence uint64) {
 	names, err := s.fs.ReadDir(s.o.Dir)
 	if err != nil {
@@ -128,7 +127,7 @@ func (s *Store) dropOldSnapshots(sequence uint64) {
 			}
 		}
 		s.sweep(filepath.Base(s.before(older[least])), func(string) bool { return true })
-		_ = s.fs.Remove(s.before(older[least])) // costs only a name
+		_ = s.fs.Remove(s.before(older[least])) // a failure only leaves an empty directory
 		older = append(older[:least], older[least+1:]...)
 	}
 }

@@ -12,19 +12,18 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// EnvLevel names the variable with the data-format level that a program is to
-// write at; see Level. Step starts no program that does not cover it.
+// EnvLevel is the environment variable in which the launcher passes the data level to write;
+// see [Level]. [Step] starts only versions that can read that level.
 const EnvLevel = "TRAMXA_LEVEL"
 
-// lateAfter is how long a start on trial must have run for its failure to end
-// the trial at once; shorter ones get a second chance. A bad version must be gone
-// in three minutes, also one that fails just before this and at its second start
-// says late that it is ready, and nothing more: 70 s, 60 s and 45 s of the
-// launcher's Limits, and two pauses of 2 s. TestABadVersionIsLeftInThreeMinutes
-// of service holds the sum.
+// lateAfter is the run time after which a single failure ends a trial; an earlier failure is
+// retried once. A bad version must be rolled back within three minutes. In the worst case it
+// fails just before lateAfter and then reports ready at the last moment and hangs: 70 s, the
+// launcher's timeouts of 60 s and 45 s, and two pauses of 2 s.
+// TestBadVersionRollsBackInThreeMinutes in package service checks the sum.
 const lateAfter = 70 * time.Second
 
-// Program is what the launcher is to start. Its fields are those of
+// Program describes the binary that the launcher should start. Its fields match those of
 // service.Program.
 type Program struct {
 	Path  string
@@ -33,11 +32,11 @@ type Program struct {
 	Label string
 }
 
-// ErrStuck is wrapped when no program is whole that reads the data.
+// ErrStuck is wrapped when no intact binary can read the data.
 var ErrStuck = errors.New("no program to start")
 
-// Next chooses the program to start. A try of an unconfirmed program is durable
-// before it returns; when that cannot be written, the confirmed one is started.
+// Next selects the binary to start. It durably counts the start of an unconfirmed version
+// before it returns. If that write fails, it selects the confirmed version.
 func (s *Store) Next(ctx context.Context) (Program, error) {
 	unlock, err := s.locks.lock()
 	if err != nil {
@@ -56,7 +55,7 @@ func (s *Store) Next(ctx context.Context) (Program, error) {
 	for ctx.Err() == nil {
 		next, run, stuck := s.try(st, broken)
 		if stuck != nil {
-			_ = s.save(next) // what is told is less than what is the matter
+			_ = s.save(next) // best effort; the stuck error matters more
 			return Program{}, errors.Join(append([]error{stuck}, why...)...)
 		}
 		if run.Slot == "" {
@@ -70,7 +69,7 @@ func (s *Store) Next(ctx context.Context) (Program, error) {
 			continue
 		}
 		if err := s.save(next); err != nil {
-			s.o.Log.Error("state of the slots not saved", "err", err)
+			s.o.Log.Error("cannot save slot state", "err", err)
 			if run.Trial && run.Slot != next.Current {
 				broken = append(broken, run.Slot)
 				continue
@@ -92,19 +91,20 @@ func slotOnTrial(st State) Slot {
 	return st.Trial.Slot
 }
 
-// try is one choice with its effects done. No slot: the trial cannot begin.
+// try applies a Start event and performs its effects. An empty Run.Slot means that the trial
+// cannot start.
 func (s *Store) try(st State, broken []Slot) (State, Run, error) {
 	next, effects := Step(st, s.o.Now(), Start{Broken: slices.Clone(broken)})
 	for _, e := range effects {
 		switch e := e.(type) {
 		case PutBack:
 			if err := s.putBack(e.Sequence); err != nil {
-				s.o.Log.Error("small files not put back", "err", err)
+				s.o.Log.Error("cannot restore small files", "err", err)
 			}
 			next, _ = Step(next, s.o.Now(), PutBackDone{})
 		case Snapshot:
 			if err := s.snapshot(e.Sequence); err != nil {
-				s.o.Log.Error("small files not copied, nothing is tried", "err", err)
+				s.o.Log.Error("cannot snapshot small files; skipping the trial", "err", err)
 				if slotOnTrial(next) != next.Current {
 					return next, Run{}, nil
 				}
@@ -118,8 +118,8 @@ func (s *Store) try(st State, broken []Slot) (State, Run, error) {
 	return next, Run{}, ErrStuck
 }
 
-// Confirmed takes note that the program on trial has proved itself. A version put
-// into its slot meanwhile, which was never started, is not meant.
+// Confirmed records that p passed its trial. It does not confirm a different version that has
+// since been staged in the same slot and not yet started.
 func (s *Store) Confirmed(p Program) error {
 	return s.change(func(st State) (State, error) {
 		if slot := s.slotOf(st, p); slot != "" && slot == slotOnTrial(st) && st.Trial.Tries > 0 {
@@ -129,7 +129,7 @@ func (s *Store) Confirmed(p Program) error {
 	})
 }
 
-// Failed takes note of a failed start. It matters for a program on trial only.
+// Failed records that a start of p failed. It has an effect only if p is on trial.
 func (s *Store) Failed(p Program, reason string) error {
 	late := time.Since(s.start) >= lateAfter
 	return s.change(func(st State) (State, error) {
@@ -141,7 +141,7 @@ func (s *Store) Failed(p Program, reason string) error {
 	})
 }
 
-// slotOf says which slot a program was started from.
+// slotOf returns the slot that holds p's binary, or "".
 func (s *Store) slotOf(st State, p Program) Slot {
 	for _, slot := range []Slot{SlotA, SlotB, Factory} {
 		if filepath.Clean(p.Path) == filepath.Clean(s.program(st, slot)) {
@@ -151,7 +151,7 @@ func (s *Store) slotOf(st State, p Program) Slot {
 	return ""
 }
 
-// ConfirmNow confirms the program on trial because somebody says so.
+// ConfirmNow confirms the version on trial at an operator's request.
 func (s *Store) ConfirmNow() error {
 	return s.change(func(st State) (State, error) {
 		if st.Trial == nil {
@@ -167,21 +167,21 @@ func (s *Store) ConfirmNow() error {
 	})
 }
 
-// Rollback goes back to the program before, at the next start of the service;
-// with one on trial, away from that. The error is a *Refusal when there is none
-// or it does not read the data.
+// Rollback selects the previous version for the next start of the service, or abandons the
+// trial if there is one. The error is a *Refusal if there is no previous version or it cannot
+// read the data.
 func (s *Store) Rollback() error { return s.do(Rollback{}) }
 
-// Reports lists what the province has not been told yet, oldest first.
+// Reports returns the reports that the hub has not acknowledged, oldest first.
 func (s *Store) Reports() ([]Report, error) {
 	st, err := s.State()
 	return st.Reports, err
 }
 
-// Told drops the reports up to a number: the province has them.
+// AckReports drops the reports up to number, which the hub has received.
 func (s *Store) Told(number uint64) error { return s.do(Told{number}) }
 
-// Refuse keeps for the province that an update it offered was not taken.
+// Refuse queues a report for the hub that the offered release r was refused.
 func (s *Store) Refuse(r Release, no *Refusal) error {
 	return s.do(Refused{Sequence: r.Sequence, Version: r.Version, Reason: no.Text})
 }

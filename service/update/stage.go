@@ -17,14 +17,13 @@ import (
 
 const unpackName = "program" + vfs.TempSuffix
 
-// Choice says how a release was chosen.
+// Choice describes how a release was selected, which decides whether an earlier rollback blocks it.
 type Choice struct {
-	ByHand bool // somebody asked for it: by stick, file or button
-	Again  bool // somebody insists although it failed here before
+	ByHand bool // a user requested it, from a USB drive, a file or the web page
+	Again  bool // retry even if it failed here before
 }
 
-// Check says whether a release may be installed on this machine now. Nothing is
-// touched. The error is a *Refusal, or of reading the machine.
+// Check runs [Preflight] for this machine and changes nothing. The error is a *Refusal or an I/O error.
 func (s *Store) Check(r Release, c Choice) (warnings []i18n.Text, err error) {
 	st, err := s.State()
 	if err != nil {
@@ -36,7 +35,7 @@ func (s *Store) Check(r Release, c Choice) (warnings []i18n.Text, err error) {
 func (s *Store) check(st State, r Release, c Choice) ([]i18n.Text, error) {
 	free, err := s.fs.Free(s.o.Dir)
 	if err != nil {
-		return nil, fmt.Errorf("ask for the free space: %w", err)
+		return nil, fmt.Errorf("get free disk space: %w", err)
 	}
 	q := Question{State: st, Machine: *s.o.Machine, Free: free, Channel: s.o.Channel, Now: s.o.Now(), ByHand: c.ByHand, Again: c.Again}
 	warnings, no := Preflight(r, q)
@@ -46,14 +45,13 @@ func (s *Store) check(st State, r Release, c Choice) ([]i18n.Text, error) {
 	return warnings, nil
 }
 
-// OpenPart gives the bytes of a part of a release, ErrNoPart when it does not have
-// it. The caller verifies what it gives.
+// OpenPart is a function that opens a part of a release, or returns ErrNoPart if the part is
+// unavailable. The caller verifies the data.
 type OpenPart func(Part) (io.ReadCloser, error)
 
-// StageBundle checks a bundle and puts its program into the free slot, to be
-// tried at the next start of the service. Until it returned nil, and when it
-// fails, the machine is as it was. Errors are a *Refusal where people can do
-// something about it.
+// StageBundle checks a bundle and installs its binary in the free slot, for a trial at the next
+// start of the service. The version that runs is unaffected unless it returns nil. Errors that
+// a user can fix are of type *Refusal.
 func (s *Store) StageBundle(ctx context.Context, b *Bundle, c Choice) error {
 	return s.Stage(ctx, b.Release, c, func(p Part) (io.ReadCloser, error) {
 		r, err := b.OpenPart(p.SHA256)
@@ -64,7 +62,7 @@ func (s *Store) StageBundle(ctx context.Context, b *Bundle, c Choice) error {
 	})
 }
 
-// Stage is StageBundle for parts that come from elsewhere.
+// Stage is like [Store.StageBundle] but reads the parts through open.
 func (s *Store) Stage(ctx context.Context, r Release, c Choice, open OpenPart) error {
 	unlock, err := s.big.lock()
 	if err != nil {
@@ -88,19 +86,19 @@ func (s *Store) Stage(ctx context.Context, r Release, c Choice, open OpenPart) e
 	s.tidy(st)
 	p, ok := s.installed(r)
 	if !ok {
-		return errors.New("checked, and yet no program for this machine") // Check found it
+		return errors.New("internal error: checked release has no binary for this machine") // check has ruled this out
 	}
 	if err := s.bringIn(ctx, st, r, p, open); err != nil {
-		_ = s.fs.Remove(s.path("incoming", unpackName)) // the first error is the one to tell
+		_ = s.fs.Remove(s.path("incoming", unpackName)) // report the first error
 		return s.stageError(err)
 	}
 	return s.stageError(s.place(r, p))
 }
 
-// stageError turns what happens to disks and sticks into sentences.
+// stageError converts a full disk or a bundle read error into a *Refusal.
 func (s *Store) stageError(err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
-		free, _ := s.fs.Free(s.o.Dir) // 0 is near enough
+		free, _ := s.fs.Free(s.o.Dir) // 0 on error is good enough
 		no := errDiskFull(margin, int64(free))
 		no.Err = err
 		return no
@@ -115,8 +113,8 @@ func refusalOr(err error) error {
 	return err
 }
 
-// bringIn unpacks and verifies the program beside the slots, and makes its
-// second copy. Patches come first; the whole is what is left.
+// unpackProgram unpacks and verifies the binary in the incoming directory and saves its
+// compressed copy. It tries patches before the full file.
 func (s *Store) bringIn(ctx context.Context, st State, r Release, p Installed, open OpenPart) error {
 	f, _ := r.File(s.o.Machine.System, KindProgram)
 	err := error(ErrNoPart)
@@ -128,13 +126,13 @@ func (s *Store) bringIn(ctx context.Context, st State, r Release, p Installed, o
 			break
 		}
 		if !errors.Is(err, ErrNoPart) && packing.Encoding == EncodingPatch {
-			s.o.Log.Warn("patch does not fit, the whole is tried", "from", packing.From.Short(), "err", err)
+			s.o.Log.Warn("cannot apply patch; trying the full binary", "from", packing.From.Short(), "err", err)
 		}
 	}
 	if errors.Is(err, ErrNoPart) {
 		return refuse(ReasonSystem, i18n.Sprintf(
 			"Gói này không mang chương trình cho máy này (%s). Không có gì bị thay đổi. Hãy lấy gói dành cho máy này.",
-			"this bundle does not carry the program for this machine (%s); nothing was changed; get the bundle for this system", s.o.Machine.System))
+			"this bundle does not contain the program for this machine (%s); nothing was changed; get the bundle for this system", s.o.Machine.System))
 	}
 	if err != nil {
 		return err
@@ -164,7 +162,7 @@ func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestF
 	})
 }
 
-// stoppable is a reader that ends with its context.
+// contextReader is a reader that fails once its context is done.
 type stoppable struct {
 	ctx context.Context
 	r   io.Reader
@@ -177,7 +175,7 @@ func (s *stoppable) Read(p []byte) (int, error) {
 	return s.r.Read(p)
 }
 
-// holding finds the slot with this program.
+// holding returns the slot that holds the binary with the given hash.
 func (s State) holding(sum Hash) (Slot, bool) {
 	for _, slot := range []Slot{s.Current, s.Previous, Factory} {
 		if p := s.In(slot); p != nil && p.SHA256 == sum {
@@ -187,8 +185,8 @@ func (s State) holding(sum Hash) (Slot, bool) {
 	return "", false
 }
 
-// place moves the unpacked program into the free slot. The state says that the
-// slot is empty before it is, and that it is full after it is.
+// place moves the unpacked binary into the free slot. The slot is recorded as empty before it
+// is overwritten, and as staged only afterward.
 func (s *Store) place(r Release, p Installed) error {
 	return s.change(func(st State) (State, error) {
 		slot := st.Free()
@@ -210,8 +208,8 @@ func (s *Store) place(r Release, p Installed) error {
 	})
 }
 
-// tidy removes copies of programs that are in no slot, what was moved aside and
-// what an earlier staging has left. Failures only cost space.
+// removeLeftovers removes copies of binaries that are in no slot, files moved aside and
+// temporary files of an earlier staging. Failures only waste space.
 func (s *Store) tidy(st State) {
 	keep := map[string]bool{}
 	for _, slot := range []Slot{SlotA, SlotB, Factory} {
@@ -234,7 +232,7 @@ func (s *Store) sweep(dir string, drop func(string) bool) {
 	for _, name := range names {
 		if drop(name) {
 			if err := s.fs.Remove(s.path(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, os.ErrPermission) {
-				s.o.Log.Warn("not removed", "file", name, "err", err)
+				s.o.Log.Warn("cannot remove file", "file", name, "err", err)
 			}
 		}
 	}

@@ -12,28 +12,28 @@ const (
 	stateFormat = "tramxa-slots"
 	maxState    = 128 << 10
 
-	// MaxTries is how many starts a program on trial gets that end without a
-	// verdict: power cuts, a machine that stands still.
+	// MaxTries is the maximum number of starts of a version on trial. It limits trials that end
+	// without a result, because of power cuts or a frozen machine.
 	MaxTries = 3
-	// maxFailures is how many starts of a program on trial may fail.
+	// maxFailures is the number of failed starts that ends a trial.
 	maxFailures = 2
 
 	maxMarks   = 16
 	maxReports = 32
 )
 
-// Slot is a place for a program.
+// Slot names a location that holds one tramxa binary.
 type Slot string
 
-// The slots. Factory is the copy that the package has put there, which is the
-// launcher itself; only the package replaces it.
+// The slots. Factory is the binary that the OS package installed, which is also the launcher.
+// Only the package replaces it.
 const (
 	SlotA   Slot = "a"
 	SlotB   Slot = "b"
 	Factory Slot = "factory"
 )
 
-// Installed is a program in a slot.
+// Installed describes the binary in a slot.
 type Installed struct {
 	Sequence uint64  `json:"sequence"` // 0: a development build
 	Version  string  `json:"version"`
@@ -42,22 +42,23 @@ type Installed struct {
 	Formats  Formats `json:"formats"`
 }
 
-// Trial is a program that has not yet proved itself. Only its starts count.
+// Trial is the state of a version that is installed but not yet confirmed. Only starts of such
+// a version are counted.
 type Trial struct {
 	Slot     Slot      `json:"slot"`
-	Tries    int       `json:"tries"`    // starts
-	Failures int       `json:"failures"` // of them, those that failed while the launcher looked on
+	Tries    int       `json:"tries"`    // number of starts
+	Failures int       `json:"failures"` // starts that the launcher saw fail
 	Last     i18n.Text `json:"last"`     // the last failure
 }
 
-// Why a program is marked.
+// Values of Mark.Why.
 const (
 	MarkFailed   = "failed"   // it failed on trial
-	MarkUnproven = "unproven" // its trial was cut short each time
-	MarkUser     = "user"     // somebody went back by hand
+	MarkUnproven = "unproven" // every start on trial was interrupted
+	MarkUser     = "user"     // a user rolled it back
 )
 
-// Mark keeps a program from being taken again by itself.
+// Mark records a version that was rolled back, so that it is not installed again automatically.
 type Mark struct {
 	Sequence uint64    `json:"sequence"`
 	Version  string    `json:"version"`
@@ -68,7 +69,7 @@ type Mark struct {
 	At       time.Time `json:"at"`
 }
 
-// Outcomes of a Report, as the province counts them.
+// Values of Report.Outcome, which the hub counts.
 const (
 	OutcomeStaged     = "staged"
 	OutcomeTrying     = "trying"
@@ -78,9 +79,9 @@ const (
 	OutcomeFailed     = "failed"
 )
 
-// Report is one thing that the province is told.
+// Report is an update event to be sent to the hub.
 type Report struct {
-	Number   uint64    `json:"number"` // grows
+	Number   uint64    `json:"number"` // increasing
 	Sequence uint64    `json:"sequence"`
 	Version  string    `json:"version"`
 	Outcome  string    `json:"outcome"`
@@ -88,33 +89,32 @@ type Report struct {
 	At       time.Time `json:"at"` // by this machine's clock
 }
 
-// State is what a machine remembers about its programs. It is changed by Step
-// alone.
+// State is the persistent state of a machine's slots. It changes only through [Step].
 type State struct {
 	Format  string `json:"format"` // "tramxa-slots"
 	Version int    `json:"version"`
 
-	Level    int    `json:"level"`    // data-format level that is written
-	Highest  uint64 `json:"highest"`  // sequence ever confirmed
-	KeySet   int    `json:"key_set"`  // highest number seen in a verified release, 0 none
+	Level    int    `json:"level"`    // data level to write
+	Highest  uint64 `json:"highest"`  // highest sequence ever confirmed
+	KeySet   int    `json:"key_set"`  // highest key set number seen in a verified release; 0: none
 	KeysHash Hash   `json:"key_hash"` // of that key set
 
 	Current  Slot       `json:"current"`  // runs when nothing is on trial
-	Previous Slot       `json:"previous"` // kept to go back to; "" none
+	Previous Slot       `json:"previous"` // retained for rollback; "": none
 	A        *Installed `json:"a"`
 	B        *Installed `json:"b"`
-	Factory  *Installed `json:"factory"`  // as the launcher last saw itself
-	Launcher string     `json:"launcher"` // where its file lies
+	Factory  *Installed `json:"factory"`  // the launcher's binary at its last start
+	Launcher string     `json:"launcher"` // path of the launcher
 	Trial    *Trial     `json:"trial"`
-	PutBack  uint64     `json:"put_back"` // small files are to be looked after: the sequence whose trial failed
+	PutBack  uint64     `json:"put_back"` // sequence of a failed trial whose small files must be checked; 0: none
 
 	Marks   []Mark   `json:"marks"`   // newest last
-	Reports []Report `json:"reports"` // not yet told, oldest first
+	Reports []Report `json:"reports"` // not yet acknowledged by the hub, oldest first
 	Count   uint64   `json:"count"`   // number of the last report
-	Root    string   `json:"root"`    // what was last reported of a root: "12 confirmed"
+	Root    string   `json:"root"`    // last reported root result, such as "12 confirmed"
 }
 
-// In returns the program in a slot, nil when there is none.
+// In returns the binary in slot, or nil if the slot is empty.
 func (s State) In(slot Slot) *Installed {
 	switch slot {
 	case SlotA:
@@ -138,7 +138,7 @@ func (s *State) put(slot Slot, p *Installed) {
 	}
 }
 
-// mark finds the mark of a program.
+// mark returns the mark of the binary with the given hash, or nil.
 func (s State) mark(sum Hash) *Mark {
 	for i := range s.Marks {
 		if s.Marks[i].SHA256 == sum {
@@ -148,10 +148,10 @@ func (s State) mark(sum Hash) *Mark {
 	return nil
 }
 
-// check says what cannot be in a state that Step made.
+// check returns an error if s violates an invariant that Step maintains.
 func (s State) check() error {
 	bad := func(format string, args ...any) error {
-		return fmt.Errorf("%w: state of the slots: "+format, append([]any{ErrFormat}, args...)...)
+		return fmt.Errorf("%w: slot state: "+format, append([]any{ErrFormat}, args...)...)
 	}
 	switch {
 	case s.Format != stateFormat || s.Version != 1:
@@ -161,9 +161,9 @@ func (s State) check() error {
 	case s.Factory == nil || s.In(s.Current) == nil:
 		return bad("no program in slot %q", s.Current)
 	case s.Previous != "" && (s.Previous == s.Current || s.In(s.Previous) == nil):
-		return bad("nothing to go back to in slot %q", s.Previous)
+		return bad("invalid previous slot %q", s.Previous)
 	case s.Trial != nil && (s.In(s.Trial.Slot) == nil || s.Trial.Slot == s.Current && s.Current != Factory):
-		return bad("nothing on trial in slot %q", s.Trial.Slot)
+		return bad("invalid trial slot %q", s.Trial.Slot)
 	case s.Trial != nil && (s.Trial.Tries < 0 || s.Trial.Tries > MaxTries || s.Trial.Failures < 0 || s.Trial.Failures > maxFailures):
 		return bad("%d tries, %d failures", s.Trial.Tries, s.Trial.Failures)
 	case len(s.Marks) > maxMarks || len(s.Reports) > maxReports:
@@ -172,7 +172,7 @@ func (s State) check() error {
 	return nil
 }
 
-// marshal writes the state as canonical JSON in the form of package sealed.
+// marshal encodes the state as canonical JSON with a crcjson checksum.
 func (s State) marshal() ([]byte, error) {
 	if err := s.check(); err != nil {
 		return nil, err
@@ -184,14 +184,14 @@ func (s State) marshal() ([]byte, error) {
 	return crcjson.Sum(b), nil
 }
 
-// parseState reads what marshal wrote.
+// parseState decodes and validates the output of marshal.
 func parseState(b []byte) (State, error) {
 	body, err := crcjson.Body(b)
 	if err != nil {
-		return State{}, fmt.Errorf("%w: state of the slots: %w", ErrFormat, err)
+		return State{}, fmt.Errorf("%w: slot state: %w", ErrFormat, err)
 	}
 	var s State
-	if err := decode("state of the slots", body, maxState, &s); err != nil {
+	if err := decode("slot state", body, maxState, &s); err != nil {
 		return State{}, err
 	}
 	return s, s.check()

@@ -1,8 +1,8 @@
 package update
 
-// Status is what the pages and 'tramxa update status' show. It is JSON.
+// Status is the update status that the web pages and 'tramxa update status' show.
 type Status struct {
-	Development bool       `json:"development,omitempty"` // takes no updates
+	Development bool       `json:"development,omitempty"` // a development build, which accepts no updates
 	Channel     string     `json:"channel"`
 	Level       int        `json:"level"`
 	Current     Installed  `json:"current"`
@@ -11,11 +11,11 @@ type Status struct {
 	CanGoBack   bool       `json:"can_go_back"`
 	Trial       *Installed `json:"trial,omitempty"`
 	Tries       int        `json:"tries,omitempty"`
-	Left        []Mark     `json:"left,omitempty"`    // versions that were left again
-	Untold      []Report   `json:"reports,omitempty"` // that the province does not have yet
+	Left        []Mark     `json:"left,omitempty"`    // versions that were rolled back
+	Untold      []Report   `json:"reports,omitempty"` // not yet acknowledged by the hub
 }
 
-// Status reads the state and sums it up.
+// Status returns a summary of the slot state.
 func (s *Store) Status() (Status, error) {
 	st, err := s.State()
 	if err != nil {

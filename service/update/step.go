@@ -8,50 +8,51 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Event is something that happened to the programs of a machine.
+// Event is an input to the update state machine, [Step].
 type Event interface{ event() }
 
 type (
-	// Seen: the launcher looks at itself before a start.
+	// LauncherSeen reports the launcher's own binary before each start.
 	Seen struct {
 		Program Installed
 		Path    string
 	}
-	// Cleared: a slot is about to be overwritten.
+	// Cleared reports that a slot is about to be overwritten.
 	Cleared struct{ Slot Slot }
-	// Staged: a verified program lies in a slot, durably.
+	// Staged reports that a verified binary is durably stored in a slot.
 	Staged struct {
 		Slot    Slot
 		Program Installed
-		Keys    KeySet // in force in its release
+		Keys    KeySet // the current key set of its release
 	}
-	// Start: a program is to be started. Broken are slots whose file is not what
-	// was signed and could not be brought back.
+	// Start asks which binary to start. Broken lists the slots whose binary failed verification
+	// and could not be restored.
 	Start struct{ Broken []Slot }
-	// Confirmed: the program with this hash has proved itself on trial.
+	// Confirmed reports that the binary with this hash passed its trial.
 	Confirmed struct{ SHA256 Hash }
-	// Failed: a start of the program with this hash failed. Late: it had run for
-	// a while.
+	// Failed reports that a start of the binary with this hash failed. Late is set if it ran
+	// too long to be retried.
 	Failed struct {
 		SHA256 Hash
 		Reason i18n.Text
 		Late   bool
 	}
-	// Rollback: somebody wants the program before.
+	// Rollback is a user's request to return to the previous version.
 	Rollback struct{}
-	// Finalized: an operator raises the data level and gives up rollback below it.
+	// Finalized is an operator's request to raise the data level and give up rollback to
+	// versions that cannot read it.
 	Finalized struct{ Level int }
-	// PutBackDone: the small files have been looked after.
+	// SnapshotRestored reports that a RestoreSnapshot effect was performed.
 	PutBackDone struct{}
-	// Refused: an update that the province offered was not taken.
+	// Refused reports that an update offered by the hub was refused.
 	Refused struct {
 		Sequence uint64
 		Version  string
 		Reason   i18n.Text
 	}
-	// RootCame: this is what came of a root update.
+	// RootUpdated reports the result of a root update.
 	RootCame struct{ Result RootResult }
-	// Told: the province has the reports up to this number.
+	// ReportsAcked reports that the hub has received the reports up to Number.
 	Told struct{ Number uint64 }
 )
 
@@ -68,25 +69,25 @@ func (Refused) event()     {}
 func (RootCame) event()    {}
 func (Told) event()        {}
 
-// Effect is what the store is to do. Effects come in order; all before Run are
-// done before the new state is saved, Run after it.
+// Effect is an action that [Step] asks the store to perform. Effects are performed in order:
+// Run after the new state is saved, all others before.
 type Effect interface{ effect() }
 
 type (
-	// Run: start the program in this slot, to write at this level.
+	// Run tells the store to start the binary in Slot, writing at data level Level.
 	Run struct {
 		Slot  Slot
 		Trial bool
 		Level int
 	}
-	// Snapshot: copy the small files before the first trial of this release.
+	// Snapshot tells the store to copy the small files before the first trial start of a release.
 	Snapshot struct{ Sequence uint64 }
-	// PutBack: look after the small files that the trial of this release may
-	// have damaged, then say PutBackDone.
+	// RestoreSnapshot tells the store to restore any small files that the trial of a release
+	// damaged, and then to apply SnapshotRestored.
 	PutBack struct{ Sequence uint64 }
-	// Stuck: no program is whole that reads the data.
+	// Stuck reports that no intact binary can read the data.
 	Stuck struct{ Text i18n.Text }
-	// No: the event is not possible; the state is unchanged.
+	// Reject reports that the event is not allowed and the state is unchanged.
 	No struct{ Refusal *Refusal }
 )
 
@@ -96,8 +97,8 @@ func (PutBack) effect()  {}
 func (Stuck) effect()    {}
 func (No) effect()       {}
 
-// New is the state of a machine that has only the program of the package. Its
-// data are written as that program writes.
+// New returns the state of a machine that has only the binary from the OS package, at path. The
+// data level is the highest that this binary writes.
 func New(factory Installed, path string) State {
 	return State{
 		Format: stateFormat, Version: 1,
@@ -106,8 +107,8 @@ func New(factory Installed, path string) State {
 	}
 }
 
-// Step is the whole logic of updates: what an event at a time does to a state.
-// It is pure; the state given is not changed.
+// Step is the update state machine. It returns the state after event e at the given time, and
+// the effects to perform. It is pure and does not modify s.
 func Step(s State, at time.Time, e Event) (State, []Effect) {
 	t := stepper{s.clone(), at.UTC().Truncate(time.Second)}
 	var effects []Effect
@@ -188,9 +189,9 @@ func (t *stepper) unmark(sum Hash) {
 	t.s.Marks = slices.DeleteFunc(t.s.Marks, func(m Mark) bool { return m.SHA256 == sum })
 }
 
-// seen takes note of a program that a package has put in the launcher's place.
-// A newer one is tried like any other; when it is all there is, it has nothing
-// to go back to, but the level of the data still waits until it is proved.
+// seen records the launcher's binary, which a package upgrade may have replaced. A newer one
+// goes on trial like any update. If it is the only binary it cannot be rolled back, but the
+// data level still rises only after it is confirmed.
 func (t *stepper) seen(p Installed) {
 	if *t.s.Factory == p {
 		return
@@ -239,7 +240,7 @@ func (t *stepper) staged(e Staged) []Effect {
 	return nil
 }
 
-// start chooses. Only a start of a program on trial counts.
+// start selects the binary to start. Only starts on trial are counted.
 func (t *stepper) start(broken []Slot) []Effect {
 	if t.s.Trial != nil && slices.Contains(broken, t.s.Trial.Slot) {
 		t.back(MarkUnproven, lostText(*t.s.In(t.s.Trial.Slot)))
@@ -263,8 +264,8 @@ func (t *stepper) start(broken []Slot) []Effect {
 	return append(effects, t.confirmedChoice(broken))
 }
 
-// confirmedChoice is the current program, or while its file is missing what
-// else reads the data. Nothing is demoted: the next start looks again.
+// confirmedChoice selects the current binary or, while that is broken, another one that can
+// read the data. The fallback is not permanent: the next start checks again.
 func (t *stepper) confirmedChoice(broken []Slot) Effect {
 	for _, slot := range []Slot{t.s.Current, t.s.Previous, Factory} {
 		p := t.s.In(slot)
@@ -279,7 +280,7 @@ func (t *stepper) confirmedChoice(broken []Slot) Effect {
 	return Stuck{stuckText(*t.s.In(t.s.Current))}
 }
 
-// reportOnce reports unless the last report said the same.
+// reportOnce queues a report unless it equals the last one.
 func (t *stepper) reportOnce(p Installed, outcome string, reason i18n.Text) {
 	if n := len(t.s.Reports); n > 0 {
 		last := t.s.Reports[n-1]
@@ -290,8 +291,8 @@ func (t *stepper) reportOnce(p Installed, outcome string, reason i18n.Text) {
 	t.report(p, outcome, reason)
 }
 
-// confirmed makes the program on trial the current one. The level rises to what
-// it writes, but only as far as the program to go back to reads.
+// confirmed makes the version on trial current. The data level rises to the one it writes, but
+// no higher than the previous version reads.
 func (t *stepper) confirmed(sum Hash) {
 	trial := t.s.Trial
 	if trial == nil || t.s.In(trial.Slot).SHA256 != sum {
@@ -315,7 +316,7 @@ func (t *stepper) confirmed(sum Hash) {
 func (t *stepper) failed(e Failed) {
 	trial := t.s.Trial
 	if trial == nil || t.s.In(trial.Slot).SHA256 != e.SHA256 {
-		return // a confirmed program: the launcher starts it again
+		return // a confirmed version; the launcher restarts it
 	}
 	trial.Failures++
 	trial.Last = truncate(e.Reason)
@@ -324,13 +325,13 @@ func (t *stepper) failed(e Failed) {
 	}
 }
 
-// back ends a trial; the current program is what starts next.
+// abandonTrial ends the trial, so that the current version starts next.
 func (t *stepper) back(why string, reason i18n.Text) {
 	slot := t.s.Trial.Slot
 	p := *t.s.In(slot)
 	t.s.Trial = nil
 	t.s.PutBack = p.Sequence
-	if slot == t.s.Current { // the package's program, which is all there is
+	if slot == t.s.Current { // the package's binary, with nothing to roll back to
 		t.report(p, OutcomeFailed, reason)
 		return
 	}
@@ -351,11 +352,11 @@ func (t *stepper) rollback() []Effect {
 	case p == nil:
 		return []Effect{No{refuse(ReasonNoPrevious, i18n.Sprintf(
 			"Không có phiên bản trước để quay lại. Hãy dùng gói cập nhật.",
-			"no earlier program is kept to go back to; apply a bundle instead"))}}
+			"there is no previous version to roll back to; apply a bundle instead"))}}
 	case !p.Formats.Covers(t.s.Level):
 		return []Effect{No{refuse(ReasonFormats, i18n.Sprintf(
 			"Phiên bản trước (%s) không đọc được dữ liệu hiện tại (mức %d) nên không thể quay lại.",
-			"the earlier program %s does not read the data, which are at level %d; stay, or apply a bundle", p.Version, t.s.Level))}}
+			"the previous version %s does not read the data, which is at level %d; keep this version or apply a bundle", p.Version, t.s.Level))}}
 	}
 	old := *t.s.In(t.s.Current)
 	t.s.Current, t.s.Previous = t.s.Previous, t.s.Current
@@ -366,8 +367,8 @@ func (t *stepper) rollback() []Effect {
 	return nil
 }
 
-// Free is the slot that the next program goes to: not the current one, and
-// rather not the one to go back to.
+// Free returns the slot for the next binary. It is never the current slot, and it is not the
+// previous one if that can be avoided.
 func (s State) Free() Slot {
 	switch {
 	case s.Current == SlotA:

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestStepKeepsItsPromises throws random events at random states and holds the
-// step to what it promises.
+// TestStepInvariants applies random events to random states and checks the invariants after each step.
 func TestStepKeepsItsPromises(t *testing.T) {
 	seeds := uint64(100)
 	if os.Getenv("TRAMXA_LONG") != "" {
@@ -28,7 +27,7 @@ func TestStepKeepsItsPromises(t *testing.T) {
 	}
 }
 
-// somebody is a program of a release, with formats of its time.
+// installedAt returns the binary of the release with the given sequence number.
 func somebody(sequence uint64) Installed {
 	f := []Formats{one, oneTwo, {Reads: [2]int{1, 3}, Writes: 3}, {Reads: [2]int{2, 3}, Writes: 3}}
 	return Installed{Sequence: sequence, Version: fmt.Sprint(sequence), SHA256: Hash{byte(sequence), byte(sequence >> 8)}, Size: 1, Formats: f[sequence*7%11%4]}
@@ -71,7 +70,7 @@ func randomEvent(rng *rand.Rand, s State) Event {
 	return Start{}
 }
 
-// promises compares before and after.
+// checkInvariants compares the states before and after an event.
 func promises(s, next State, e Event, effects []Effect) error {
 	if err := next.check(); err != nil {
 		return err
@@ -132,7 +131,7 @@ func promises(s, next State, e Event, effects []Effect) error {
 	return nil
 }
 
-// TestThirtyStarts: the sentence of the manual, as one loop.
+// TestThirtyStarts checks that repeated starts never roll back a confirmed version.
 func TestThirtyStarts(t *testing.T) {
 	s := goldenState()
 	s, _ = Step(s, day, Confirmed{SHA256: Hash{7}})

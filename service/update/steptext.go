@@ -6,7 +6,7 @@ func errTrying(s State) *Refusal {
 	p := s.In(s.Trial.Slot)
 	return refuse(ReasonTrying, i18n.Sprintf(
 		"Phiên bản %s đang được thử. Hãy đợi vài phút cho thử xong rồi làm lại.",
-		"version %s is on trial; wait some minutes until it is confirmed or gone, then repeat", p.Version))
+		"version %s is on trial; try again in a few minutes, after it is confirmed or rolled back", p.Version))
 }
 
 func lostText(p Installed) i18n.Text {
@@ -24,7 +24,7 @@ func insteadText(p, q Installed) i18n.Text {
 func stuckText(p Installed) i18n.Text {
 	return i18n.Sprintf(
 		"Không còn tệp chương trình nào nguyên vẹn đọc được dữ liệu. Dữ liệu vẫn nguyên. Hãy cắm USB cập nhật có phiên bản %s trở lên, hoặc cài lại gói.",
-		"no whole program is left that reads the data; the data are untouched; apply a bundle of version %s or later, or install the package again", p.Version)
+		"no intact binary can read the data; the data is untouched; apply a bundle of version %s or later, or reinstall the package", p.Version)
 }
 
 func unprovenText(t *Trial) i18n.Text {
@@ -33,9 +33,9 @@ func unprovenText(t *Trial) i18n.Text {
 	}
 	return i18n.Sprintf(
 		"Đã khởi động %d lần nhưng lần nào cũng bị ngắt trước khi thử xong (mất điện hoặc máy bị treo).",
-		"it was started %d times and cut off each time before it had proved itself: the power went or the machine stood still", t.Tries)
+		"it was started %d times and interrupted each time before it was confirmed: the power failed or the machine froze", t.Tries)
 }
 
 func handText() i18n.Text {
-	return i18n.Sprintf("Người dùng yêu cầu quay lại phiên bản trước.", "somebody went back by hand")
+	return i18n.Sprintf("Người dùng yêu cầu quay lại phiên bản trước.", "a user rolled it back")
 }

@@ -13,14 +13,14 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Layout of the directory of a Store:
+// Layout of a Store's directory:
 //
-//	state.json, state.copy   the state of the slots, twice
-//	a/, b/                   the slots: tramxa[.exe] and release.json's documents
-//	copies/<sha256>.zst      a second copy of the programs in the slots
-//	incoming/                parts being fetched, a program being unpacked
-//	before-<sequence>/       small files of the data as before a trial
-//	root/                    of image machines: a root on its way to its partition
+//	state.json, state.copy   two copies of the slot state
+//	a/, b/                   the slots: tramxa[.exe], manifest and signatures
+//	copies/<sha256>.zst      compressed copies of the binaries in the slots
+//	incoming/                partial downloads, a binary being unpacked
+//	before-<sequence>/       snapshot of the small files before a trial
+//	root/                    bootable image only: a staged root
 //	lock                     held while the state is changed
 const (
 	stateName = "state.json"
@@ -29,17 +29,17 @@ const (
 	lockName  = "lock"
 )
 
-// DefaultChannel is what a machine takes when nothing else is said.
+// DefaultChannel is the release channel that is used if none is configured.
 const DefaultChannel = "stable"
 
-// Options of a Store. Dir is required.
+// Options configures a [Store]. Dir is required.
 type Options struct {
-	Dir     string // place.Base.App, absolute
-	Self    Build  // the launcher, which is the program of the package; zero in every other process
+	Dir     string // installdir.Base.App(), absolute
+	Self    Build  // the launcher's own build; zero in every other process
 	Channel string // "": DefaultChannel
 
-	// Small are files that are copied before a trial, by absolute name; those
-	// that are not there are skipped. Never the journal.
+	// Small lists the absolute paths of files to snapshot before a trial. Missing files are
+	// skipped. It must not include the journal.
 	Small []string
 
 	Trust   *Trust   // nil: BuiltIn
@@ -49,20 +49,20 @@ type Options struct {
 	Log     *slog.Logger
 }
 
-// Store is the directory of slots. Several processes may have it open; its
-// methods may be called from any goroutine.
+// Store manages the directory of slots. Several processes may open it at once, and it is safe
+// for concurrent use.
 type Store struct {
 	o     Options
 	fs    vfs.FS
-	locks locker // of the state
-	big   locker // of incoming, held while a program is unpacked
+	locks locker // guards the state
+	big   locker // guards incoming; held while a binary is unpacked
 	start time.Time
 }
 
-// Open makes the directory if it is missing. It changes nothing else.
+// Open opens the slot directory and creates it if necessary. It changes nothing else.
 func Open(o Options) (*Store, error) {
 	if o.Dir == "" || !o.Self.SHA256.IsZero() && o.Self.Formats.check() != nil {
-		return nil, errors.New("open the slots: a directory, and of a launcher its build, are needed")
+		return nil, errors.New("open the slots: a directory is required, and a launcher must give a valid build")
 	}
 	if o.Channel == "" {
 		o.Channel = DefaultChannel
@@ -95,7 +95,7 @@ func (s *Store) path(elem ...string) string {
 	return filepath.Join(append([]string{s.o.Dir}, elem...)...)
 }
 
-// programName is the name of the program's file in its slot.
+// programName returns the file name of the binary in a slot.
 func programName() string {
 	if runtime.GOOS == "windows" {
 		return "tramxa.exe"
@@ -103,7 +103,7 @@ func programName() string {
 	return "tramxa"
 }
 
-// program returns the file in a slot.
+// program returns the path of a slot's binary.
 func (s *Store) program(st State, slot Slot) string {
 	if slot == Factory {
 		return st.Launcher
@@ -111,11 +111,11 @@ func (s *Store) program(st State, slot Slot) string {
 	return s.path(string(slot), programName())
 }
 
-// ErrNoState is returned where a machine has no state yet and this process is
-// not its launcher, which makes it at the first start.
+// ErrNoState is returned if the slot state does not exist and this process is not the launcher,
+// which creates it at its first start.
 var ErrNoState = hint.New("the service has not run on this machine yet", "start it first")
 
-// factory is the launcher as a program in a slot.
+// factory describes the launcher's binary.
 func (s *Store) factory() Installed {
 	b := s.o.Self
 	return Installed{Sequence: b.Sequence, Version: b.Version, SHA256: b.SHA256, Size: b.Size, Formats: b.Formats}
@@ -128,8 +128,8 @@ func (s *Store) trust() (Trust, error) {
 	return BuiltIn()
 }
 
-// Trust is what this machine verifies bundles with: the keys in the program,
-// and chains that reach the newest key set seen here.
+// Trust returns the Trust with which this machine verifies bundles. It uses the keys built into
+// the binary and requires chains to include the newest key set seen here.
 func (s *Store) Trust() (Trust, error) {
 	st, err := s.State()
 	if err != nil {
@@ -146,7 +146,7 @@ func (s *Store) trustOf(st State) (Trust, error) {
 	return t.reaching(st.KeySet, st.KeysHash), nil
 }
 
-// State is what the machine remembers now.
+// State returns the current slot state.
 func (s *Store) State() (State, error) {
 	unlock, err := s.locks.lock()
 	if err != nil {
@@ -156,7 +156,7 @@ func (s *Store) State() (State, error) {
 	return s.load()
 }
 
-// change loads the state, lets fn change it and saves it when it is another.
+// change loads the state under the lock, applies fn and saves the result if it differs.
 func (s *Store) change(fn func(State) (State, error)) error {
 	unlock, err := s.locks.lock()
 	if err != nil {
@@ -174,7 +174,7 @@ func (s *Store) change(fn func(State) (State, error)) error {
 	return s.save(next)
 }
 
-// do is change by one event that asks for no effects.
+// do applies one event that has no effects other than a possible rejection.
 func (s *Store) do(e Event) error {
 	return s.change(func(st State) (State, error) {
 		next, effects := Step(st, s.o.Now(), e)
@@ -182,7 +182,7 @@ func (s *Store) do(e Event) error {
 	})
 }
 
-// refusalIn finds that an event was not possible.
+// refusalIn returns the refusal of a Reject effect, or nil.
 func refusalIn(effects []Effect) error {
 	for _, e := range effects {
 		if no, ok := e.(No); ok {
@@ -192,9 +192,8 @@ func refusalIn(effects []Effect) error {
 	return nil
 }
 
-// load reads the state from the first of its two files that is whole. Without
-// either the machine is new, or the state is made again from what lies in the
-// slots.
+// load reads the first intact state file. If neither is intact, it creates a new state or
+// rebuilds it from the slots.
 func (s *Store) load() (State, error) {
 	damaged := false
 	for _, name := range []string{stateName, copyName} {
@@ -209,15 +208,15 @@ func (s *Store) load() (State, error) {
 			}
 		}
 		if !errors.Is(err, ErrFormat) && !errors.Is(err, vfs.ErrTooLarge) {
-			return State{}, fmt.Errorf("read the state of the slots: %w", err)
+			return State{}, fmt.Errorf("read slot state: %w", err)
 		}
 		damaged = true
-		s.o.Log.Error("state of the slots is damaged", "file", name, "err", err)
+		s.o.Log.Error("slot state is damaged", "file", name, "err", err)
 	}
 	return s.rebuild(damaged)
 }
 
-// save writes both files; when the first is written, the change has happened.
+// save writes both state files. The change is committed once the first is written.
 func (s *Store) save(st State) error {
 	b, err := st.marshal()
 	if err != nil {
@@ -229,7 +228,7 @@ func (s *Store) save(st State) error {
 			continue
 		}
 		if err := vfs.WriteFileAtomic(s.fs, s.path(name), b, 0o600); err != nil {
-			return fmt.Errorf("save the state of the slots: %w", err)
+			return fmt.Errorf("save slot state: %w", err)
 		}
 	}
 	return nil

@@ -47,8 +47,8 @@ func TestUpdateIsTriedThenKept(t *testing.T) {
 	}
 }
 
-// TestProofOfAnotherVersionConfirmsNothing: what ran on trial was left by hand,
-// and the version put into its slot since then has not been started.
+// TestConfirmIgnoresReplacedTrial confirms a trial that was rolled back manually and whose slot
+// now holds a version that never started.
 func TestProofOfAnotherVersionConfirmsNothing(t *testing.T) {
 	m := newMaker(t)
 	_, r2, r3, r4 := m.release(1, one), m.release(2, one), m.release(3, one), m.release(4, one)
@@ -115,7 +115,7 @@ func TestThreeCutTrialsGoBack(t *testing.T) {
 	w := newMachine(t, m, 1)
 	w.stage(w.store(), r2)
 	for range MaxTries {
-		w.runs(w.store(), r2, true) // and the power goes
+		w.runs(w.store(), r2, true) // followed by a power cut
 	}
 	w.runs(w.store(), r1, false)
 	s := w.store()
@@ -160,7 +160,7 @@ func TestGoingBackByHand(t *testing.T) {
 	w.adopt(s, r3)
 	must(t, s.Rollback())
 	w.runs(s, r2, false)
-	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{}), ReasonFailed) // not by itself
+	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{}), ReasonFailed) // not reinstalled automatically
 	must(t, s.Rollback())
 	w.runs(s, r3, false)
 	must(t, s.Rollback())
@@ -290,7 +290,7 @@ func TestSmallFilesArePutBackOnlyWhenDamaged(t *testing.T) {
 	m.release(1, one)
 	r2 := m.release(2, one)
 	for _, c := range []struct{ during, want string }{
-		{`{"users":2}`, `{"users":2}`}, // made while the new version ran: newer, kept
+		{`{"users":2}`, `{"users":2}`}, // written during the trial: newer, so kept
 		{`{"users":`, `{"users":1}`},
 		{``, `{"users":1}`},
 		{"gone", `{"users":1}`},

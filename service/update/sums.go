@@ -4,13 +4,13 @@ import "fmt"
 
 const domainSums = "tramxa checksums v1\n"
 
-// SignSums signs the list of checksums that lies beside the files of a release,
-// for those who install a package by hand.
+// SignSums signs the checksum file that is published with a release for users who install a
+// package manually.
 func (k *PrivateKey) SignSums(sums []byte) Signature { return k.sign(domainSums, sums) }
 
-// VerifySums wants the signatures of a threshold on a list of checksums.
-// signatures is what Signatures.Bytes wrote. Errors wrap ErrFormat, ErrUnsigned
-// or ErrDevelopment.
+// VerifySums checks that the checksum file sums is signed by the threshold of trusted keys.
+// signatures is the output of [Signatures.Bytes]. The error wraps ErrFormat, ErrUnsigned or
+// ErrDevelopment.
 func (t Trust) VerifySums(sums, signatures []byte) error {
 	if t.keys.Number == 0 {
 		return ErrDevelopment

@@ -29,7 +29,7 @@ func useBundle(b []byte, trust Trust) error {
 	return nil
 }
 
-// TestEveryByteOfABundleCounts alters each byte, and cuts at each length.
+// TestBundleDetectsAnyCorruption alters each byte and truncates at each length.
 func TestEveryByteOfABundleCounts(t *testing.T) {
 	m := newMaker(t)
 	r := m.release(2, one)
@@ -38,7 +38,7 @@ func TestEveryByteOfABundleCounts(t *testing.T) {
 	head := len(r.bundle) - int(r.Files[0].Packings[0].Size)
 	for i := range r.bundle {
 		if i > head && i%7 != 0 {
-			continue // the part is one hash
+			continue // one hash covers the whole part
 		}
 		b := bytes.Clone(r.bundle)
 		b[i] ^= 1 << (i % 8)
@@ -72,8 +72,8 @@ func drain(_ Release, _ Part, r io.Reader) error {
 	return err
 }
 
-// rehead puts other documents or parts into a bundle whose checksum fits: what
-// somebody does who knows the format but has no keys.
+// rehead replaces the documents or part list of a bundle and fixes the checksum, as a forger
+// without keys could.
 func rehead(t *testing.T, r made, change func(manifest, sigs []byte, list []listed) ([]byte, []byte, []listed)) []byte {
 	t.Helper()
 	h, err := readHead(bytes.NewReader(r.bundle))

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// maxReason bounds each language of a sentence that is kept, in bytes.
+// maxReason is the maximum length of a stored message in each language, in bytes.
 const maxReason = 240
 
 // truncate limits both languages to maxReason bytes.
@@ -24,7 +24,7 @@ func cutText(s string) string {
 	return s[:cut] + "…"
 }
 
-// bytesText is a size for people; Vietnamese has a comma before decimals.
+// bytesText formats a size for display. Vietnamese uses a decimal comma.
 func bytesText(n int64) i18n.Text {
 	if n >= 1<<30 {
 		en := fmt.Sprintf("%.1f GB", float64(n)/(1<<30))

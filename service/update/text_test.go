@@ -9,8 +9,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// TestSentencesAreWhole: every reading error has its sentence in both languages,
-// without leftovers of formatting.
+// TestRefusalTexts checks that every read error has a well-formatted message in both languages.
 func TestSentencesAreWhole(t *testing.T) {
 	for _, err := range []error{
 		ErrDevelopment, fmt.Errorf("%w: x", ErrUnsigned), fmt.Errorf("%w: 100%% of it", ErrFormat), &SourceError{errors.New("input/output error")},
@@ -32,8 +31,7 @@ func TestSentencesAreWhole(t *testing.T) {
 	}
 }
 
-// TestSizesAreWrittenInTheLanguage: a size has the decimal mark of the sentence it
-// stands in.
+// TestSizeDecimalMark checks that a size uses the decimal mark of the message's language.
 func TestSizesAreWrittenInTheLanguage(t *testing.T) {
 	for n, want := range map[int64]i18n.Text{
 		1 << 30:            {Vi: "1,0 GB", En: "1.0 GB"},

@@ -12,8 +12,8 @@ const signaturesFormat = "tramxa-signatures"
 // -ldflags "-X tramxa/service/update.releaseKeys=<base64 of the key set>".
 var releaseKeys = ""
 
-// ErrDevelopment is returned where a program without release keys is asked to
-// take an update.
+// ErrDevelopment is returned when a binary without release keys is asked to verify or install
+// an update.
 var ErrDevelopment = errors.New("this is a development build without release keys: it takes no updates; install a released package first")
 
 // Signatures is the second document of a release: the chain of key sets and the
@@ -25,21 +25,21 @@ type Signatures struct {
 	Signatures []Signature `json:"signatures"`
 }
 
-// NewSignatures puts a chain and signatures of a manifest together.
+// NewSignatures combines a key chain and the signatures of a manifest into a document.
 func NewSignatures(chain Chain, sigs ...Signature) Signatures {
 	return Signatures{Format: signaturesFormat, Version: 1, Chain: chain, Signatures: sigs}
 }
 
-// Bytes is the one spelling that is stored.
+// Bytes returns the canonical encoding of s.
 func (s Signatures) Bytes() ([]byte, error) {
 	b, err := canonical(s)
 	if err == nil && len(b) > MaxSignatures {
-		err = fmt.Errorf("%w: signatures of %d bytes, at most %d may be written", ErrFormat, len(b), MaxSignatures)
+		err = fmt.Errorf("%w: signatures have %d bytes, the limit is %d", ErrFormat, len(b), MaxSignatures)
 	}
 	return b, err
 }
 
-// ParseSignatures reads what Bytes wrote, and verifies nothing.
+// ParseSignatures parses a document encoded by [Signatures.Bytes]. It does not verify the signatures.
 func ParseSignatures(b []byte) (Signatures, error) {
 	var s Signatures
 	if err := decode("signatures", b, MaxSignatures, &s); err != nil {
@@ -51,52 +51,52 @@ func ParseSignatures(b []byte) (Signatures, error) {
 	return s, nil
 }
 
-// Release is a manifest whose signatures were verified. Only a Trust makes it.
+// Release is a manifest whose signatures have been verified. Only [Trust.Verify] creates one.
 type Release struct {
 	Manifest
 	manifest, signatures []byte
-	keys                 KeySet // in force when it was signed
+	keys                 KeySet // the set that signed it
 }
 
-// ManifestBytes is what was signed, byte for byte.
+// ManifestBytes returns the manifest exactly as it was signed.
 func (r Release) ManifestBytes() []byte { return r.manifest }
 
-// SignatureBytes is the signatures document, byte for byte.
+// SignatureBytes returns the signatures document exactly as it was read.
 func (r Release) SignatureBytes() []byte { return r.signatures }
 
-// KeySet is the set in force when the release was signed.
+// KeySet returns the key set that signed the release.
 func (r Release) KeySet() KeySet { return r.keys }
 
-// Trust decides which releases count. The zero value trusts none and answers
+// Trust verifies releases against a trusted key set. The zero value rejects every release with
 // ErrDevelopment.
 type Trust struct {
 	keys KeySet
-	min  int  // chains must reach this set
-	at   Hash // of that set
+	min  int  // number of a key set that chains must include
+	at   Hash // hash of that set
 }
 
-// NewTrust trusts a key set and those that lead from it.
+// NewTrust returns a Trust for s and the key sets derived from it by signed rotation.
 func NewTrust(s KeySet) Trust { return Trust{keys: s, min: s.Number, at: s.Hash()} }
 
-// BuiltIn is the trust of this program, from the release build. A development
-// build trusts nobody: ErrDevelopment.
+// BuiltIn returns the Trust for the keys built into this binary. In a development build it
+// returns ErrDevelopment.
 func BuiltIn() (Trust, error) {
 	if releaseKeys == "" {
 		return Trust{}, ErrDevelopment
 	}
 	b, err := base64.StdEncoding.Strict().DecodeString(releaseKeys)
 	if err != nil {
-		return Trust{}, fmt.Errorf("the release keys in this program: %w", err)
+		return Trust{}, fmt.Errorf("parse built-in release keys: %w", err)
 	}
 	s, err := ParseKeySet(b)
 	if err != nil {
-		return Trust{}, fmt.Errorf("the release keys in this program: %w", err)
+		return Trust{}, fmt.Errorf("parse built-in release keys: %w", err)
 	}
 	return NewTrust(s), nil
 }
 
-// reaching makes a Trust that also wants chains to contain the key set with
-// this number and hash: one that was seen before.
+// reaching returns a Trust that also requires chains to include the previously seen key set
+// with this number and hash.
 func (t Trust) reaching(number int, at Hash) Trust {
 	if number > t.min {
 		t.min, t.at = number, at
@@ -122,7 +122,7 @@ func (t Trust) Verify(manifest, signatures []byte) (Release, error) {
 		return Release{}, err
 	}
 	if len(s.Chain) < t.min || s.Chain[t.min-1].Keys.Hash() != t.at {
-		return Release{}, fmt.Errorf("%w: its keys do not lead to key set %d, which this machine knows", ErrUnsigned, t.min)
+		return Release{}, fmt.Errorf("%w: its key chain does not include key set %d, which this machine has already seen", ErrUnsigned, t.min)
 	}
 	if err := s.Chain.Last().verify(domainManifest, manifest, s.Signatures); err != nil {
 		return Release{}, err

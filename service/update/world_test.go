@@ -23,7 +23,7 @@ const (
 	smallFile   = dataDir + "/accounts.json"
 )
 
-// made is a release and its bundle in memory.
+// made is a release with its bundle in memory.
 type made struct {
 	Release
 	file   []byte
@@ -41,7 +41,7 @@ type maker struct {
 
 func newMaker(t testing.TB) *maker { return &maker{t: t, signer: newSigner(t, 1), dir: t.TempDir()} }
 
-// file is the program of a release.
+// file returns the binary of a release.
 func (m *maker) file(sequence uint64) []byte {
 	return program(3000, byte(sequence), byte(sequence>>8))
 }
@@ -83,7 +83,7 @@ var (
 	day    = time.Date(2026, 11, 22, 9, 0, 0, 0, time.UTC)
 )
 
-// machine is a PC in memory with a program of the package on it.
+// testMachine is an in-memory PC with a binary installed by the OS package.
 type testMachine struct {
 	t     testing.TB
 	disk  *crashfs.FS
@@ -103,7 +103,7 @@ func newMachine(t testing.TB, m *maker, factory uint64) *testMachine {
 	return w
 }
 
-// install is what a package does.
+// install simulates installing an OS package.
 func (w *testMachine) install(m *maker, sequence uint64) {
 	w.t.Helper()
 	file := m.file(sequence)
@@ -125,8 +125,7 @@ func (w *testMachine) store() *Store {
 	return s
 }
 
-// next starts the service: the program that the launcher would run, which must
-// be whole.
+// next returns the binary that the launcher would start, and checks that it is intact.
 func (w *testMachine) next(s *Store) (Program, Hash) {
 	w.t.Helper()
 	p, err := s.Next(context.Background())
@@ -136,7 +135,7 @@ func (w *testMachine) next(s *Store) (Program, Hash) {
 	return p, sha256.Sum256(b)
 }
 
-// runs wants this program to be started.
+// runs checks that want is started next.
 func (w *testMachine) runs(s *Store, want made, trial bool) Program {
 	w.t.Helper()
 	p, got := w.next(s)
@@ -151,7 +150,7 @@ func (w *testMachine) stage(s *Store, r made) {
 	must(w.t, s.StageBundle(context.Background(), r.open(w.t, w.trust), Choice{ByHand: true}))
 }
 
-// adopt stages a release and lets it prove itself.
+// adopt stages, starts and confirms a release.
 func (w *testMachine) adopt(s *Store, r made) {
 	w.t.Helper()
 	w.stage(s, r)
@@ -165,7 +164,7 @@ func (w *testMachine) state(s *Store) State {
 	return st
 }
 
-// refused wants a refusal for this reason and no change of the state.
+// refused checks that err is a refusal with the given reason.
 func refused(t testing.TB, err error, want Reason) *Refusal {
 	t.Helper()
 	no := AsRefusal(err)
@@ -181,7 +180,7 @@ func refused(t testing.TB, err error, want Reason) *Refusal {
 	return no
 }
 
-// partsOf gives the bundle's parts to Stage, through wrap.
+// partsOf returns an OpenPart that reads the bundle's parts through wrap.
 func partsOf(b *Bundle, wrap func(io.Reader) io.Reader) OpenPart {
 	return func(p Part) (io.ReadCloser, error) {
 		r, err := b.OpenPart(p.SHA256)

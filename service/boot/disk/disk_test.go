@@ -87,8 +87,8 @@ func TestDataTakesTheRestOfTheDisk(t *testing.T) {
 	}
 }
 
-// TestLayoutIsWhatWasAskedFor: sizes that the table cannot say are refused, and
-// do not come round as small ones.
+// TestLayoutRejectsOverflow checks that sizes too large for the table are rejected instead of
+// wrapping around.
 func TestLayoutIsWhatWasAskedFor(t *testing.T) {
 	for _, data := range []int{15, 2 << 20, math.MaxInt/2 + 1, math.MaxInt} {
 		if tab, err := disk.Layout(1, disk.Sizes{Boot: 160, Root: 288, Data: data}); !errors.Is(err, disk.ErrTable) {

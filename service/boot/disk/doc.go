@@ -1,9 +1,7 @@
-// Package disk is the layout of a tramxa disk in bytes: the partition table, the
-// boot code before the first partition, and the FAT32 file system of the boot
-// partition.
+// Package disk writes the on-disk layout of the bootable image: the MBR partition table, the
+// boot code and the FAT32 boot partition.
 //
-// It owns these formats as written by images and by the installer. The same
-// input gives the same bytes; no clock and no random source is read. It refuses
-// tables it would not have written, and files that do not fit. File systems
-// other than FAT are made by the tools of Debian and only placed here.
+// The image builder and the installer both use it. Its output is deterministic. It rejects
+// partition tables with any other layout, and files that do not fit. Debian's tools create the
+// other file systems.
 package disk

@@ -11,13 +11,13 @@ import (
 	"time"
 )
 
-// File is one file of a FAT file system to write.
+// File is a file to write to a FAT file system.
 type File struct {
-	Path string // "grub/grub.cfg": printable ASCII without blanks, slashes between
+	Path string // such as "grub/grub.cfg": slash-separated printable ASCII without spaces
 	Data []byte
 }
 
-// FAT is the content of a FAT32 file system to write.
+// FAT describes a FAT32 file system to write.
 type FAT struct {
 	Size   int64  // bytes, a multiple of MB
 	Hidden uint32 // sectors before the partition
@@ -27,7 +27,7 @@ type FAT struct {
 	Files  []File
 }
 
-// ErrFAT is wrapped by every error about the content of a FAT.
+// ErrFAT is wrapped by every error about an invalid FAT description.
 var ErrFAT = errors.New("boot partition cannot be written")
 
 const (
@@ -37,7 +37,7 @@ const (
 	fatRoot     = 2 // cluster of the root directory
 )
 
-// node is a file or directory with its place.
+// node is a file or directory with its allocated clusters.
 type node struct {
 	name    string // long name; "" for the root
 	file    *File
@@ -46,11 +46,10 @@ type node struct {
 	count   uint32
 }
 
-// Write writes the file system to w at offset base and says where the first byte
-// of every file came to lie, relative to base. All files are in one piece, so a
-// file of unchanged length can be replaced in place. The tables and the ends of
-// directories are written in full, so it does not matter what w held before; the
-// boot sector comes last, and until then nothing takes w for a file system.
+// Write writes the file system to w at offset base and returns the offset of each file's data
+// relative to base. Files are contiguous, so a file can be overwritten in place with data of
+// the same length. Tables and directories are written in full, so the previous contents of w do
+// not matter. The boot sector is written last, so an incomplete file system is not recognized.
 func (f FAT) Write(w io.WriterAt, base int64) (map[string]int64, error) {
 	root, err := f.tree()
 	if err != nil {
@@ -63,7 +62,7 @@ func (f FAT) Write(w io.WriterAt, base int64) (map[string]int64, error) {
 	table := []uint32{0x0ffffff8, fatEnd}
 	root.place(&table)
 	if len(table)-2 > int(g.clusters) {
-		return nil, fmt.Errorf("%w: %d MB needed, %d MB there", ErrFAT, int64(len(table))*fatCluster/MB+1, f.Size/MB)
+		return nil, fmt.Errorf("%w: %d MB needed, %d MB available", ErrFAT, int64(len(table))*fatCluster/MB+1, f.Size/MB)
 	}
 	at := map[string]int64{}
 	if err := f.writeNode(w, base, g, root, root, "", at); err != nil {
@@ -72,7 +71,7 @@ func (f FAT) Write(w io.WriterAt, base int64) (map[string]int64, error) {
 	return at, f.writeHead(w, base, g, table)
 }
 
-// geometry is where the parts of the file system lie.
+// geometry gives the sizes of the file system's regions.
 type geometry struct {
 	sectors  uint32
 	fat      uint32 // sectors of one table
@@ -89,14 +88,14 @@ func (f FAT) geometry() (geometry, error) {
 	// each table sector holds 128 entries; two tables
 	g.fat = (g.sectors - fatReserved + 128*per + 2 - 1) / (128*per + 2)
 	g.clusters = (g.sectors - fatReserved - 2*g.fat) / per
-	// Below this number of clusters readers take the tables for FAT16.
+	// With fewer clusters, readers treat the file system as FAT16.
 	if f.Size%MB != 0 || f.Size > 64<<30 || g.clusters < 65525 {
 		return g, fmt.Errorf("%w: %d MB, at least 130 are needed for FAT32", ErrFAT, f.Size/MB)
 	}
 	return g, nil
 }
 
-// tree orders the files into directories and checks the names.
+// tree builds the directory tree and validates the names.
 func (f FAT) tree() (*node, error) {
 	if !shortName(f.Label, 11) || strings.ContainsRune(f.Label, '.') {
 		return nil, fmt.Errorf("%w: label %q", ErrFAT, f.Label)
@@ -117,7 +116,7 @@ func (f FAT) tree() (*node, error) {
 			kid := at.kid(word)
 			last := j == len(words)-1
 			if kid != nil && (last || kid.file != nil) {
-				return nil, fmt.Errorf("%w: %q is there twice", ErrFAT, files[i].Path)
+				return nil, fmt.Errorf("%w: duplicate path %q", ErrFAT, files[i].Path)
 			}
 			if kid == nil {
 				kid = &node{name: word}
@@ -141,7 +140,7 @@ func (n *node) kid(name string) *node {
 	return nil
 }
 
-// place gives every node its clusters, one after the other.
+// place allocates consecutive clusters to n and its descendants.
 func (n *node) place(table *[]uint32) {
 	size := 0
 	if n.file != nil {
@@ -166,8 +165,8 @@ func (n *node) place(table *[]uint32) {
 	}
 }
 
-// entries counts the 32-byte entries of a directory: the label or the two dots,
-// and for every kid its long and its short name.
+// entries returns the number of 32-byte entries in a directory: the label or dot entries, and
+// the long and short name of each child.
 func (n *node) entries() int {
 	c := 3
 	for _, k := range n.kids {
@@ -196,7 +195,7 @@ func (f FAT) writeNode(w io.WriterAt, base int64, g geometry, n, parent *node, a
 	return nil
 }
 
-// directory is the bytes of one directory.
+// directory encodes one directory.
 func (f FAT) directory(n, parent *node) []byte {
 	var b []byte
 	if n.name == "" {
@@ -204,7 +203,7 @@ func (f FAT) directory(n, parent *node) []byte {
 	} else {
 		up := parent.cluster
 		if parent.name == "" {
-			up = 0 // as the standard wants for the root
+			up = 0 // the standard's number for the root
 		}
 		b = append(b, f.entry(padded("."), 0x10, n.cluster, 0)...)
 		b = append(b, f.entry(padded(".."), 0x10, up, 0)...)
@@ -237,8 +236,7 @@ func shortName(s string, most int) bool {
 	})
 }
 
-// shorten makes the old name of eight and three capital letters, with a number
-// where it had to leave something out.
+// shorten returns a unique 8.3 name, with a ~N suffix if name had to be shortened.
 func shorten(name string, used map[string]bool) [11]byte {
 	clean := func(s string, most int) string {
 		s = strings.Map(func(r rune) rune {
@@ -266,7 +264,7 @@ func shorten(name string, used map[string]bool) [11]byte {
 	}
 }
 
-// longName is the entries before the short one that hold the name as given.
+// longName returns the long-name entries that precede a short entry.
 func longName(name string, short [11]byte) []byte {
 	var sum byte
 	for _, c := range short {
@@ -338,7 +336,7 @@ func (f FAT) writeHead(w io.WriterAt, base int64, g geometry, table []uint32) er
 	label := padded(f.Label)
 	copy(boot[71:], label[:])
 	copy(boot[82:], "FAT32   ")
-	copy(boot[90:], "\xf4\xeb\xfd") // halt: nothing starts from here
+	copy(boot[90:], "\xf4\xeb\xfd") // halt: this sector is not bootable
 	boot[510], boot[511] = 0x55, 0xaa
 
 	info := boot[Sector:]

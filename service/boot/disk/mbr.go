@@ -6,8 +6,7 @@ import (
 	"fmt"
 )
 
-// Sector is the unit of the partition table in bytes. Disks with larger logical
-// sectors cannot carry this layout.
+// Sector is the sector size in bytes. The layout does not support disks with larger logical sectors.
 const Sector = 512
 
 // MB is 2^20 bytes; every partition begins on a multiple of it.
@@ -15,7 +14,7 @@ const MB = 1 << 20
 
 // Types of partitions in the table.
 const (
-	TypeBoot  = 0xef // EFI system partition, FAT32; BIOSes take it as any other
+	TypeBoot  = 0xef // EFI system partition, FAT32; a BIOS treats it like any other
 	TypeLinux = 0x83
 )
 
@@ -29,15 +28,15 @@ type Part struct {
 	Count uint32 // sectors; 0: unused
 }
 
-// Start and Size are the place of a partition in bytes.
+// Start returns the offset of the partition in bytes.
 func (p Part) Start() int64 { return int64(p.First) * Sector }
 
-// Size is the length of the partition in bytes.
+// Size returns the length of the partition in bytes.
 func (p Part) Size() int64 { return int64(p.Count) * Sector }
 
 // Table is an MBR with four primary partitions, the first one active.
 type Table struct {
-	ID    uint32 // disk id; PARTUUIDs are made of it
+	ID    uint32 // disk ID, the prefix of each PARTUUID
 	Parts [4]Part
 }
 
@@ -54,11 +53,11 @@ type Sizes struct {
 	Boot, Root, Data int
 }
 
-// Layout places the partitions of a disk one after the other, from 1 MB on. The
-// data partition is sizes.Data long.
+// Layout returns a table with consecutive boot, root A, root B and data partitions of the given
+// sizes, starting at 1 MB.
 func Layout(id uint32, s Sizes) (Table, error) {
 	if s.Boot < 130 || s.Root < 32 || s.Data < 16 || s.Boot > 1024 || s.Root > 4096 || s.Data > maxSectors/(MB/Sector) {
-		return Table{}, fmt.Errorf("%w: boot of 130 to 1024 MB, root of 32 to 4096 MB and data of 16 MB to less than 2 TiB are wanted, not %d, %d and %d",
+		return Table{}, fmt.Errorf("%w: boot must be 130 to 1024 MB, root 32 to 4096 MB and data 16 MB to less than 2 TiB, not %d, %d and %d",
 			ErrTable, s.Boot, s.Root, s.Data)
 	}
 	t := Table{ID: id}
@@ -78,23 +77,22 @@ func Layout(id uint32, s Sizes) (Table, error) {
 	return t, nil
 }
 
-// maxSectors is the largest disk this table can describe: 2 TiB; what lies
-// beyond stays unused.
+// maxSectors is the largest disk that an MBR can describe, 2 TiB. Space beyond it is unused.
 const maxSectors = 1<<32 - 1
 
-// Grow gives the data partition the rest of a disk of size bytes.
+// Grow returns t with the data partition extended to the end of a disk of size bytes.
 func (t Table) Grow(size int64) (Table, error) {
 	sectors := min(size/Sector, maxSectors)
 	last := sectors * Sector / MB * MB / Sector
 	p := &t.Parts[Data]
 	if last <= int64(p.First)+16*MB/Sector {
-		return Table{}, fmt.Errorf("%w: %d MB are too few for this layout", ErrTable, size/MB)
+		return Table{}, fmt.Errorf("%w: a disk of %d MB is too small for this layout", ErrTable, size/MB)
 	}
 	p.Count = uint32(last - int64(p.First))
 	return t, nil
 }
 
-// End is the first byte after the last partition.
+// End returns the offset of the first byte after the last partition.
 func (t Table) End() int64 {
 	var end int64
 	for _, p := range t.Parts {
@@ -103,14 +101,14 @@ func (t Table) End() int64 {
 	return end
 }
 
-// PartUUID is how the kernel calls partition i (0 to 3).
+// PartUUID returns the kernel's PARTUUID for partition i (0 to 3).
 func (t Table) PartUUID(i int) string { return fmt.Sprintf("%08x-%02x", t.ID, i+1) }
 
-// bootCode is the length of the program before the disk id.
+// bootCode is the length of the boot code, which precedes the disk ID.
 const bootCode = 440
 
-// Marshal writes the first sector; code is the boot program, of which the first
-// 440 bytes are taken. No code: the table of a disk that does not start yet.
+// Marshal returns the first sector of the disk, with the first 440 bytes of code as boot code.
+// Without code the disk is not bootable.
 func (t Table) Marshal(code []byte) [Sector]byte {
 	var b [Sector]byte
 	copy(b[:bootCode], code)
@@ -121,7 +119,7 @@ func (t Table) Marshal(code []byte) [Sector]byte {
 			continue
 		}
 		if i == Boot {
-			e[0] = 0x80 // some BIOSes start only from a disk with an active partition
+			e[0] = 0x80 // some BIOSes boot only a disk with an active partition
 		}
 		putCHS(e[1:4], p.First)
 		e[4] = p.Type
@@ -133,8 +131,7 @@ func (t Table) Marshal(code []byte) [Sector]byte {
 	return b
 }
 
-// putCHS writes the old address of a sector for 255 heads of 63 sectors, or the
-// mark for what it cannot reach.
+// putCHS writes a sector's CHS address for 255 heads and 63 sectors, or the overflow marker.
 func putCHS(e []byte, lba uint32) {
 	c := lba / (255 * 63)
 	if c > 1023 {
@@ -146,8 +143,8 @@ func putCHS(e []byte, lba uint32) {
 	e[2] = byte(c)
 }
 
-// Parse reads a first sector and refuses every table but one of this layout;
-// ErrTable.
+// Parse parses the first sector of a disk. The error wraps ErrTable unless the table has the
+// tramxa layout.
 func Parse(b []byte) (Table, error) {
 	if len(b) < Sector || b[510] != 0x55 || b[511] != 0xaa {
 		return Table{}, fmt.Errorf("%w: no signature", ErrTable)

@@ -1,9 +1,7 @@
-// Package grubenv is the small state that the boot loader and the running
-// system of an image share: which root slot to start, whether it has proved
-// itself, and how often it may still be tried.
+// Package grubenv encodes the boot state that GRUB shares with the running image: which root
+// slot to boot, whether it is confirmed, and how many trial boots remain.
 //
-// It owns the file /grub/grubenv of the boot partition (GRUB's environment
-// block, exactly 1,024 bytes) and the rules by which a slot is put on trial,
-// confirmed and left. It touches no disk. It refuses blocks of another size,
-// values out of range and names it does not know.
+// It defines the format of /grub/grubenv on the boot partition (a GRUB environment block of
+// exactly 1,024 bytes) and the rules for trying, confirming and rolling back a slot. It does no
+// I/O. It rejects blocks of another size, values out of range and unknown variables.
 package grubenv

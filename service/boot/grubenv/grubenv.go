@@ -8,16 +8,16 @@ import (
 	"strings"
 )
 
-// Size is the length of every environment block: GRUB writes it in place, so
-// that saving never has to allocate anything on the file system.
+// Size is the length of an environment block. GRUB overwrites the block in place and never
+// allocates file space.
 const Size = 1024
 
 const header = "# GRUB Environment Block\n"
 
-// ErrBad is wrapped by every error about the content of a block.
-var ErrBad = errors.New("boot state is not understood")
+// ErrInvalid is wrapped by every error about an invalid environment block.
+var ErrBad = errors.New("invalid GRUB environment block")
 
-// Slot is one of the two places for a root file system: 'A' or 'B'.
+// Slot names one of the two root partitions: 'A' or 'B'.
 type Slot byte
 
 // The two slots.
@@ -26,7 +26,7 @@ const (
 	B Slot = 'B'
 )
 
-// Other is the slot that is not s.
+// Other returns the slot that is not s.
 func (s Slot) Other() Slot {
 	if s == A {
 		return B
@@ -36,29 +36,29 @@ func (s Slot) Other() Slot {
 
 func (s Slot) String() string { return string(rune(s)) }
 
-// MaxTries bounds how often a slot on trial is started.
+// MaxTries is the maximum number of boots of a slot on trial.
 const MaxTries = 3
 
-// Env is the whole state. Its zero value is not valid; New is.
+// Env is the boot state. The zero value is not valid; use [New].
 type Env struct {
-	Slot   Slot   // the one to start
-	Good   bool   // it has proved itself: tries do not count
-	Tries  int    // starts left while not Good, 0 to MaxTries
-	Rolled bool   // the loader left a slot that failed; said until the next trial
-	Seq    uint64 // sequence of the root update tried last: it runs in Slot, or with Rolled it failed; 0: none yet
+	Slot   Slot   // the slot to boot
+	Good   bool   // confirmed; Tries is ignored
+	Tries  int    // boots left while not Good, 0 to MaxTries
+	Rolled bool   // the loader rolled back a failed slot; set until the next trial
+	Seq    uint64 // sequence of the last root update, which runs in Slot or, if Rolled, failed; 0: none
 }
 
-// New is the state of a fresh image: slot A, good.
+// New returns the state of a new image: slot A, confirmed.
 func New() Env { return Env{Slot: A, Good: true} }
 
-// Trial is the state after an update with sequence seq was written into the
-// other slot: that one is started, at most MaxTries times until Confirm.
+// Trial returns the state after the update with sequence seq was written to the other slot.
+// That slot is booted at most MaxTries times unless it is confirmed.
 func (e Env) Trial(seq uint64) Env {
 	return Env{Slot: e.Slot.Other(), Tries: MaxTries, Seq: seq}
 }
 
-// Confirm says that the running slot has proved itself. It changes nothing that
-// is confirmed already, so it may be said again after a power cut.
+// Confirm returns the state with the running slot confirmed. It is idempotent, so it can be
+// repeated after a power cut.
 func (e Env) Confirm() Env {
 	if e.Good {
 		return e
@@ -67,14 +67,13 @@ func (e Env) Confirm() Env {
 	return e
 }
 
-// Back leaves the slot for the other one, which was good before it.
+// Rollback returns the state after falling back to the other, previously good slot.
 func (e Env) Back() Env {
 	return Env{Slot: e.Slot.Other(), Good: true, Rolled: true, Seq: e.Seq}
 }
 
-// Boot is what the loader does at a start: the slot it takes and the state it
-// leaves. It is the rule that the script in grub.cfg spells out; has says
-// whether a slot's kernel is there.
+// Boot returns the slot that the loader boots and the state that it saves. It mirrors the
+// script in grub.cfg. has reports whether a slot has a kernel.
 func (e Env) Boot(has func(Slot) bool) (Slot, Env) {
 	if !e.Good {
 		if e.Tries == 0 {
@@ -89,8 +88,8 @@ func (e Env) Boot(has func(Slot) bool) (Slot, Env) {
 	return e.Slot, e
 }
 
-// Parse reads a block; ErrBad. Variables it does not know are refused: who
-// writes the block back would lose them.
+// Parse parses an environment block. The error wraps ErrInvalid. Unknown variables are
+// rejected, because writing the block back would lose them.
 func Parse(b []byte) (Env, error) {
 	bad := func(format string, a ...any) (Env, error) {
 		return Env{}, fmt.Errorf("%w: "+format, append([]any{ErrBad}, a...)...)
@@ -100,7 +99,7 @@ func Parse(b []byte) (Env, error) {
 	}
 	rest, ok := bytes.CutPrefix(b, []byte(header))
 	if !ok {
-		return bad("it does not begin as GRUB's block does")
+		return bad("missing GRUB header")
 	}
 	var e Env
 	seen := map[string]bool{}
@@ -110,7 +109,7 @@ func Parse(b []byte) (Env, error) {
 		}
 		name, value, _ := strings.Cut(line, "=")
 		if seen[name] {
-			return bad("%q stands twice", name)
+			return bad("duplicate variable %q", name)
 		}
 		seen[name] = true
 		if err := e.set(name, value); err != nil {
@@ -128,7 +127,7 @@ func (e *Env) set(name, value string) error {
 	switch name {
 	case "slot":
 		if value != "A" && value != "B" {
-			return fmt.Errorf("slot is A or B, not %q", value)
+			return fmt.Errorf("slot must be A or B, not %q", value)
 		}
 		e.Slot = Slot(value[0])
 	case "good":
@@ -138,7 +137,7 @@ func (e *Env) set(name, value string) error {
 	case "tries":
 		n, perr := strconv.ParseUint(value, 10, 8)
 		if perr != nil || n > MaxTries {
-			return fmt.Errorf("tries is 0 to %d, not %q", MaxTries, value)
+			return fmt.Errorf("tries must be 0 to %d, not %q", MaxTries, value)
 		}
 		e.Tries = int(n)
 	case "root_seq":
@@ -151,12 +150,12 @@ func (e *Env) set(name, value string) error {
 
 func flag(name, value string) (bool, error) {
 	if value != "0" && value != "1" {
-		return false, fmt.Errorf("%s is 0 or 1, not %q", name, value)
+		return false, fmt.Errorf("%s must be 0 or 1, not %q", name, value)
 	}
 	return value == "1", nil
 }
 
-// Marshal writes the block: always Size bytes, the same for the same state.
+// Marshal encodes e deterministically as a block of Size bytes.
 func (e Env) Marshal() []byte {
 	var b bytes.Buffer
 	b.WriteString(header)

@@ -37,7 +37,7 @@ func TestTriesCountOnlyUntilConfirmed(t *testing.T) {
 		t.Fatalf("first trial start: %v %+v", slot, e)
 	}
 	e = e.Confirm()
-	for range 30 { // nervous hands at the switch
+	for range 30 { // repeated power cycles
 		if slot, e = e.Boot(both); slot != grubenv.B || !e.Good || e.Seq != 5 {
 			t.Fatalf("a confirmed slot was left: %v %+v", slot, e)
 		}

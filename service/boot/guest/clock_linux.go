@@ -12,15 +12,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// timesyncMark is the file whose age is the earliest time that systemd starts
-// with: after a battery has died the clock does not fall back behind it.
+// timesyncMark is the file whose modification time systemd uses as the earliest time at boot,
+// even with a dead clock battery.
 const timesyncMark = "/var/lib/systemd/timesync/clock"
 
-// SetClock sets this machine's clock to what the station has asked for in
-// ClockFile below root, and takes the file away, whatever it is. Only for the
-// system's unit: what lies there was written by the station's user, who is not
-// trusted further than the setup: once there is a station, founded, nothing is
-// set any more. fs.ErrNotExist when nothing was asked.
+// SetClock sets the system clock to the time requested in ClockFile under root, and removes the
+// file even if it is invalid. It runs in a privileged unit and trusts the station's user only
+// during setup, so it fails if founded reports that the station is already set up. It returns
+// fs.ErrNotExist if there is no request.
 func SetClock(root *os.Root, founded bool) error {
 	at, err := readClockRequest(root)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -35,13 +34,13 @@ func SetClock(root *os.Root, founded bool) error {
 	return errors.Join(err, root.RemoveAll(ClockFile))
 }
 
-// readClockRequest is the time to be set now.
+// readClockRequest returns the requested time, advanced by the age of the request.
 func readClockRequest(root *os.Root) (time.Time, error) {
 	seen, err := root.Lstat(ClockFile)
 	if err != nil {
 		return time.Time{}, err
 	}
-	f, err := root.OpenFile(ClockFile, os.O_RDONLY|unix.O_NONBLOCK, 0) // a pipe would wait for ever
+	f, err := root.OpenFile(ClockFile, os.O_RDONLY|unix.O_NONBLOCK, 0) // a FIFO would block forever
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -51,18 +50,17 @@ func readClockRequest(root *os.Root) (time.Time, error) {
 		return time.Time{}, err
 	}
 	if !asked.Mode().IsRegular() || !os.SameFile(seen, asked) {
-		return time.Time{}, errors.New("the request is no file")
+		return time.Time{}, errors.New("the clock request is not a regular file")
 	}
 	b, err := io.ReadAll(io.LimitReader(f, 64))
 	if err != nil {
 		return time.Time{}, err
 	}
 	at, err := parseClockRequest(b)
-	// The request says what time it was when it was written; one from before a
-	// power cut says nothing any more.
+	// The request holds the time at which it was written, so one from before a power cut is useless.
 	waited := time.Since(asked.ModTime())
 	if err == nil && (waited < -time.Second || waited > time.Minute) {
-		err = errors.New("the request is old")
+		err = errors.New("the clock request has expired")
 	}
 	return at.Add(max(0, waited)), err
 }
@@ -75,8 +73,7 @@ func setClock(at time.Time) error {
 	return errors.Join(setRTC(at), keepClock(at))
 }
 
-// setRTC sets the clock on the board, which goes on while the PC is off. A
-// machine without one is none the worse.
+// setRTC sets the hardware clock, if the machine has one.
 func setRTC(at time.Time) error {
 	f, err := os.OpenFile("/dev/rtc0", os.O_WRONLY, 0)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -90,13 +87,13 @@ func setRTC(at time.Time) error {
 	t := unix.RTCTime{Sec: int32(at.Second()), Min: int32(at.Minute()), Hour: int32(at.Hour()),
 		Mday: int32(at.Day()), Mon: int32(at.Month()) - 1, Year: int32(at.Year()) - 1900}
 	if err := unix.IoctlSetRTCTime(int(f.Fd()), &t); err != nil {
-		return fmt.Errorf("set the clock on the board: %w", err)
+		return fmt.Errorf("set the hardware clock: %w", err)
 	}
 	return nil
 }
 
-// keepClock leaves the mark as systemd-timesyncd itself does, owned by whom its
-// folder belongs to.
+// touchTimesync updates timesyncMark as systemd-timesyncd does, and gives it the owner of its
+// directory.
 func keepClock(at time.Time) error {
 	f, err := os.OpenFile(timesyncMark, os.O_WRONLY|os.O_CREATE, 0o644)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// TestClockRequestIsReadStrictly: what lies there was written by the station's
-// user; no link, no pipe, nothing of yesterday.
+// TestClockRequestIsReadStrictly checks that links, FIFOs and stale requests from the station's
+// user are rejected.
 func TestClockRequestIsReadStrictly(t *testing.T) {
 	now := time.Now()
 	for name, c := range map[string]struct {

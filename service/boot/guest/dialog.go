@@ -10,23 +10,23 @@ import (
 	"strings"
 )
 
-// Dialog asks a technician at the machine's own screen which disk to erase. Only
-// number keys and one typed confirmation are needed.
+// Dialog is the console installer, which asks a technician which disk to erase. It needs only
+// number keys and one typed confirmation.
 type Dialog struct {
 	In      *bufio.Reader
 	Out     io.Writer
-	Memory  int64 // KiB of this machine
+	Memory  int64 // this machine's memory in KiB
 	Targets func(context.Context) ([]Target, error)
-	Station bool                                                        // the stick holds a station
-	Install func(ctx context.Context, t Target, takeStation bool) error // carries it out
+	Station bool                                                        // the USB drive holds a station
+	Install func(ctx context.Context, t Target, takeStation bool) error // performs the installation
 }
 
-// ErrQuit says that the technician chose not to install.
+// ErrQuit reports that the technician chose not to install.
 var ErrQuit = errors.New("nothing was installed")
 
 func (d Dialog) say(format string, a ...any) { fmt.Fprintf(d.Out, "  "+format+"\r\n", a...) }
 
-// Run asks until something was installed or the technician quits; ErrQuit.
+// Run prompts until the system is installed. It returns ErrQuit if the technician quits.
 func (d Dialog) Run(ctx context.Context) error {
 	for {
 		done, err := d.once(ctx)
@@ -120,7 +120,7 @@ func (d Dialog) ask(format string, a ...any) (string, error) {
 	fmt.Fprintf(d.Out, "  "+format+" ", a...)
 	line, err := d.In.ReadString('\n')
 	if err != nil {
-		err = errors.Join(ErrQuit, err) // the keyboard is gone: nothing is erased
+		err = errors.Join(ErrQuit, err) // no keyboard: erase nothing
 	}
 	return strings.TrimSpace(line), err
 }

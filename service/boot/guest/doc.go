@@ -1,10 +1,8 @@
-// Package guest is what runs inside a bootable image beside the station: it
-// finds the disk the system started from, puts the data partition in place,
-// hands over the seed, mounts sticks, says on the machine's own screen how the
-// station can be reached, and installs the system to an internal disk.
+// Package guest provides the system tasks that run inside the bootable image. It finds the boot
+// disk, mounts the data partition, passes the seed file to the station, mounts USB drives,
+// shows the station's address on the console, and installs the system to an internal disk.
 //
-// It owns /run/tramxa (state of this start, lost at the next) and the layout of
-// /data. It refuses to erase a disk that nobody has named, the disk it runs
-// from, and by itself any disk that holds a tramxa already. Everything but the
-// mounting is plain files and pure functions.
+// It manages /run/tramxa, which is lost at reboot, and the layout of /data. It never erases the
+// boot disk or a disk that neither the user nor the seed file selected, and an unattended
+// installation never erases a disk that already holds tramxa.
 package guest

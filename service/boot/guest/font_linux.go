@@ -10,8 +10,7 @@ import (
 
 const fontFile = "/usr/share/consolefonts/Vietnamese-Fixed16.psf.gz"
 
-// Framebuffer says which graphics driver shows the console, and how large; ""
-// for the text mode of old cards.
+// Framebuffer returns the console's graphics driver and resolution, or "" in text mode.
 func Framebuffer() string {
 	name, err := os.ReadFile("/sys/class/graphics/fb0/name")
 	if err != nil {
@@ -21,8 +20,7 @@ func Framebuffer() string {
 	return strings.TrimSpace(string(name)) + " " + strings.TrimSpace(string(size))
 }
 
-// SetFont gives the first console Vietnamese letters, twice as large where 80 of
-// them still fit beside each other.
+// SetFont loads a Vietnamese font on the first console, at double size if 80 columns still fit.
 func SetFont(ctx context.Context) error {
 	args := []string{"-C", "/dev/tty1", fontFile}
 	if double(Framebuffer()) {

@@ -11,8 +11,8 @@ import (
 	"tramxa/service/boot/disk"
 )
 
-// A power cut at any step leaves a disk that nothing starts from, and that the
-// next try takes again.
+// TestInterruptedInstallCanBeRepeated checks that an interruption at any step leaves an
+// unbootable disk that a second attempt accepts.
 func TestInstallCutAnywhereStartsOver(t *testing.T) {
 	needs(t, "mke2fs")
 	img, boot, _ := stick(t)

@@ -18,7 +18,7 @@ import (
 	"tramxa/service/seed"
 )
 
-// tree makes a copy of some of /sys.
+// tree creates a partial copy of /sys.
 func tree(t *testing.T, files map[string]string, links map[string]string) sysTree {
 	t.Helper()
 	dir := t.TempDir()
@@ -136,7 +136,7 @@ func TestConfirmationIsTyped(t *testing.T) {
 	}
 }
 
-// answers runs the dialog with typed lines and says what was installed.
+// answers runs the dialog with the given input lines and returns the installed disk.
 func answers(t *testing.T, station bool, lines ...string) (installed string, take bool, said string) {
 	t.Helper()
 	var out bytes.Buffer
@@ -166,7 +166,7 @@ func TestDialogErasesOnlyWhatWasConfirmed(t *testing.T) {
 		{false, []string{"0"}, "", false},
 		{false, []string{"1", "", "", "0"}, "", false},
 		{false, []string{"1", "XOA WXYZ", "", "0"}, "", false},
-		{false, []string{"2", "", "0"}, "", false}, // the stick itself
+		{false, []string{"2", "", "0"}, "", false}, // the boot drive itself
 		{false, []string{"9", "", "0"}, "", false},
 		{false, []string{}, "", false}, // the keyboard is gone
 		{true, []string{"1", "1", "XOA ABCD"}, "sda", true},
@@ -183,8 +183,7 @@ func TestDialogErasesOnlyWhatWasConfirmed(t *testing.T) {
 	}
 }
 
-// stick makes a small image by our own writers and a folder with the files of
-// its boot partition.
+// stick creates a small image and a directory with the files of its boot partition.
 func stick(t *testing.T) (img, boot string, tab disk.Table) {
 	t.Helper()
 	tab, err := disk.Layout(0x11, disk.Sizes{Boot: 130, Root: 32, Data: 16})

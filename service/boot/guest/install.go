@@ -8,26 +8,25 @@ import (
 	"tramxa/service/boot/disk"
 )
 
-// ErrRefused is wrapped when a disk is not taken for an installation.
-var ErrRefused = errors.New("this disk is not taken")
+// ErrRefused is wrapped when no disk can be selected for an installation.
+var ErrRefused = errors.New("cannot install on this disk")
 
-// Target is an internal disk with what is known about it.
+// Target is a disk that is a candidate for installation.
 type Target struct {
 	Disk
-	Holds   []string // what is on it, a line a partition
-	Station bool     // it holds a tramxa already
-	Refused string   // why it cannot be taken; "": it can
+	Holds   []string // its contents, one line per partition
+	Station bool     // it already holds tramxa
+	Refused string   // why it cannot be used; "": usable
 }
 
-// MinMemory is the memory a station needs, in KiB: 1 GB less what the firmware
-// keeps for itself.
+// MinMemory is the memory that a station needs, in KiB: 1 GB minus what the firmware reserves.
 const MinMemory = 900 << 10
 
-// minData is the least room for data on an installed disk, in bytes.
+// minData is the minimum size of the data partition on an installed disk, in bytes.
 const minData = 2 << 30
 
-// Judge says which disks can be taken; running is the device of the disk this
-// system runs from, source its table.
+// CheckTargets sets Refused on each unusable disk in list and returns list. running is the
+// device of the boot disk, and source is its partition table.
 func Judge(list []Target, running string, source disk.Table) []Target {
 	need := source.Parts[disk.Data].Start() + minData
 	for i := range list {
@@ -48,8 +47,8 @@ func Judge(list []Target, running string, source disk.Table) []Target {
 	return list
 }
 
-// Confirmation is what must be typed before t is erased: XOA and the last four
-// characters of its serial number (of its size in MB where it has none).
+// Confirmation returns the text that the user must type to erase t: XOA and the last four
+// characters of its serial number, or of its size in MB if it has none.
 func (t Target) Confirmation() string {
 	mark := strings.Map(func(r rune) rune {
 		if r >= '0' && r <= '9' || r >= 'A' && r <= 'Z' {
@@ -63,14 +62,14 @@ func (t Target) Confirmation() string {
 	return "XOA" + mark[len(mark)-4:]
 }
 
-// Confirmed says whether what was typed confirms; case and blanks do not count.
+// Confirmed reports whether typed matches the confirmation text, ignoring case and spaces.
 func (t Target) Confirmed(typed string) bool {
 	return strings.ToUpper(strings.Join(strings.Fields(typed), "")) == t.Confirmation()
 }
 
-// Choose finds the disk that a seed names: "only" for the only one there is, or
-// a serial number. A disk that holds a tramxa is never taken without being asked
-// for by a person; ErrRefused.
+// Choose returns the disk that a seed file selects for erasing: erase is a serial number, or
+// "only" for the only usable disk. The error wraps ErrRefused unless exactly one disk matches
+// and it does not already hold tramxa.
 func Choose(list []Target, erase string) (Target, error) {
 	var fit []Target
 	for _, t := range list {
@@ -80,11 +79,11 @@ func Choose(list []Target, erase string) (Target, error) {
 	}
 	switch {
 	case len(fit) == 0:
-		return Target{}, fmt.Errorf("%w: no internal disk fits %q", ErrRefused, erase)
+		return Target{}, fmt.Errorf("%w: no internal disk matches %q", ErrRefused, erase)
 	case len(fit) > 1:
 		return Target{}, fmt.Errorf("%w: %d internal disks, the seed must give a serial number", ErrRefused, len(fit))
 	case fit[0].Station:
-		return Target{}, fmt.Errorf("%w: %s holds a tramxa already", ErrRefused, fit[0].Device())
+		return Target{}, fmt.Errorf("%w: %s already holds tramxa", ErrRefused, fit[0].Device())
 	}
 	return fit[0], nil
 }

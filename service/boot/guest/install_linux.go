@@ -17,8 +17,8 @@ import (
 	"tramxa/service/boot/disk"
 )
 
-// FindTargets lists the disks of this machine with what is on them, judged for
-// an installation from the disk the system runs from.
+// FindTargets lists this machine's disks with their contents, and marks those on which the
+// running system cannot be installed.
 func FindTargets(ctx context.Context, s State) ([]Target, error) {
 	disks, err := Disks()
 	if err != nil {
@@ -55,7 +55,7 @@ func FindTargets(ctx context.Context, s State) ([]Target, error) {
 	return Judge(list, s.Disk, source), nil
 }
 
-// holds says what is on a disk, in a technician's words.
+// holds describes a disk's partitions for display.
 func holds(ctx context.Context, dev string) []string {
 	out, err := exec.CommandContext(ctx, "lsblk", "-J", "-b", "-o", "NAME,FSTYPE,LABEL,SIZE", dev).Output()
 	if err != nil {
@@ -101,14 +101,14 @@ func NewJob(s State, t Target) (Job, error) {
 	return Job{Source: s.Disk, Target: t.Device(), Boot: BootDir, ID: binary.LittleEndian.Uint32(id[:]) | 1, Size: t.Size}, nil
 }
 
-// HasStation says whether the running stick holds a station.
+// HasStation reports whether the boot USB drive holds a station.
 func HasStation() bool {
 	_, err := os.Stat("/var/lib/tramxa/station/tramxa.toml")
 	return err == nil
 }
 
-// TakeStation copies the station of the running stick into the new data
-// partition, for Job.Fill.
+// CopyStation returns a function for Job.Fill that copies the station from the boot USB drive
+// to the new data partition on target.
 func TakeStation(target string) func(ctx context.Context, offset, size int64) error {
 	return func(ctx context.Context, offset, size int64) (err error) {
 		dir, err := os.MkdirTemp(Run, "new")
@@ -136,9 +136,8 @@ func TakeStation(target string) func(ctx context.Context, offset, size int64) er
 	}
 }
 
-// LeaveStation sets aside the station on the stick after it was taken over: two
-// machines with one station's keys would be refused by the hub. Nothing is
-// deleted.
+// RetireStation renames the station's data and key on the USB drive after they were copied,
+// because the hub rejects two machines with the same keys. It deletes nothing.
 func LeaveStation() error {
 	return errors.Join(
 		os.Rename("/data/tramxa/station", "/data/tramxa/station.moved"),

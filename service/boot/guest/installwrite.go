@@ -19,29 +19,28 @@ import (
 	"tramxa/service/seed"
 )
 
-// Job is one installation. Source and target may be disks or files.
+// Job describes one installation to a disk. Source and Target may be devices or files.
 type Job struct {
 	Source string // the disk this system runs from
 	Target string // the disk to erase
-	Boot   string // folder with the files of the boot partition
-	ID     uint32 // number of the new disk, drawn anew for each
+	Boot   string // directory with the files of the boot partition
+	ID     uint32 // random ID for the new disk
 	Size   int64  // of the target in bytes
 	Now    time.Time
 
 	Say func(step string, done, all int64) // progress in bytes
-	// Fill is called with the offset and length of the new, empty data partition
-	// before the disk becomes one that starts; nil: it stays empty.
+	// Fill, if not nil, is called with the offset and size of the new, empty data partition
+	// before the disk is made bootable.
 	Fill func(ctx context.Context, offset, size int64) error
 }
 
-// bootFolders are what is copied of the boot partition; people put other things
-// on sticks too.
+// bootFolders lists the directories of the boot partition to copy. Users may store other files
+// there too.
 var bootFolders = []string{"EFI", "grub", "A", "B", "tramxa"}
 
-// Install erases the target and makes it a disk that starts. The boot sector of
-// the boot partition and then the first sector of the disk are written last: a
-// power cut before them leaves a disk that starts nothing, and the stick as it
-// was.
+// Install erases the target and makes it a bootable tramxa disk. The boot partition's boot
+// sector and then the disk's first sector are written last, so an earlier power cut leaves an
+// unbootable target. The source is not modified.
 func (j Job) Install(ctx context.Context) error {
 	src, err := os.Open(j.Source)
 	if err != nil {
@@ -91,8 +90,8 @@ func (j Job) Install(ctx context.Context) error {
 	return dst.Close()
 }
 
-// wipe takes away what makes the disk start or be taken for another: its first
-// and last megabyte, and the beginnings of the partitions to come.
+// wipe zeroes the first and last megabyte of the disk and the start of each new partition, so
+// that the old contents are not booted or recognized.
 func wipe(dst *os.File, size int64, t disk.Table) error {
 	zero := make([]byte, disk.MB)
 	at := []int64{0, size - disk.MB}
@@ -107,7 +106,7 @@ func wipe(dst *os.File, size int64, t disk.Table) error {
 	return dst.Sync()
 }
 
-// copyRoots copies both slots; an empty one is left out.
+// copyRoots copies both root slots, skipping an empty one.
 func (j Job) copyRoots(ctx context.Context, dst, src *os.File, t disk.Table) error {
 	buf, zero := make([]byte, 4*disk.MB), make([]byte, 4*disk.MB)
 	all := t.Parts[disk.RootA].Size() + t.Parts[disk.RootB].Size()
@@ -141,7 +140,7 @@ func (j Job) say(step string, done, all int64) {
 	}
 }
 
-// makeData makes the file system for the data, with numbers of its own.
+// makeData creates the data file system with a new UUID.
 func (j Job) makeData(ctx context.Context, p disk.Part) error {
 	j.say("tạo phân vùng dữ liệu / making the data partition", 0, 1)
 	c := exec.CommandContext(ctx, "mke2fs", "-q", "-F", "-t", "ext4", "-L", "TRAMDATA", "-m", "1", "-b", "4096",
@@ -158,8 +157,8 @@ func (j Job) makeData(ctx context.Context, p disk.Part) error {
 	return j.Fill(ctx, p.Start(), p.Size())
 }
 
-// bootFiles is the new boot partition: that of the stick, with a boot state that
-// begins anew and a seed that erases nothing.
+// bootFiles returns the new boot partition: a copy of the source's, with a confirmed boot state
+// and a seed file that erases nothing.
 func (j Job) bootFiles(t disk.Table) (disk.FAT, error) {
 	p := t.Parts[disk.Boot]
 	f := disk.FAT{Size: p.Size(), Hidden: p.First, ID: j.ID ^ 0x54524158, Label: "TRAMBOOT", Time: j.Now}
@@ -192,7 +191,7 @@ func (j Job) bootFiles(t disk.Table) (disk.FAT, error) {
 	return f, nil
 }
 
-// installed is a file of the boot partition as it stands on an installed disk.
+// installed returns the contents that a boot partition file has on an installed disk.
 func installed(name string, b []byte) ([]byte, error) {
 	switch strings.ToLower(name) {
 	case "grub/grubenv":
@@ -207,7 +206,7 @@ func installed(name string, b []byte) ([]byte, error) {
 		}
 		s, err := seed.Parse(b)
 		if err != nil {
-			return b, nil // the setup says that it is not understood
+			return b, nil // the setup reports the invalid seed
 		}
 		s.Unattended, s.EraseDisk = false, ""
 		return s.Marshal()
@@ -215,8 +214,7 @@ func installed(name string, b []byte) ([]byte, error) {
 	return b, nil
 }
 
-// holdsTramxa says whether the first bytes of a disk are those of an installation
-// that was finished.
+// holdsTramxa reports whether r is a disk with a completed installation.
 func holdsTramxa(r io.ReaderAt) bool {
 	first := make([]byte, disk.Sector)
 	if _, err := r.ReadAt(first, 0); err != nil {

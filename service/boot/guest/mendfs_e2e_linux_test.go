@@ -45,7 +45,7 @@ func tool(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// damage writes over blocks, and takes away the mark that all is well.
+// damage overwrites blocks and clears the file system's clean flag.
 func damage(t *testing.T, name string, block int64, b []byte) {
 	t.Helper()
 	f, err := os.OpenFile(name, os.O_RDWR, 0)

@@ -14,10 +14,9 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// mendFS checks the ext4 file system on dev. What needs no decision is mended in
-// place. Where e2fsck wants a person, all is mended too, but the blocks that change
-// are saved in the file undo first, which must lie elsewhere: 'e2undo' puts them
-// back. hard says that this was so. says is what e2fsck wrote.
+// repairFS checks and repairs the ext4 file system on dev, and returns e2fsck's output. If the
+// automatic repair is not enough, it forces a full repair and sets hard. It then saves the
+// changed blocks for e2undo in files named after undo, which must be on another file system.
 func mendFS(ctx context.Context, dev, undo string) (says string, hard bool, err error) {
 	says, code, err := fsck(ctx, "-p", dev)
 	if code&^3 == 0 || code != 4 {
@@ -26,13 +25,13 @@ func mendFS(ctx context.Context, dev, undo string) (says string, hard bool, err 
 	if err := os.MkdirAll(filepath.Dir(undo), 0o700); err != nil {
 		return says, false, err
 	}
-	for pass := 1; pass <= 2 && code == 4; pass++ { // a first pass can leave what only a second one sees
+	for pass := 1; pass <= 2 && code == 4; pass++ { // some errors appear only in a second pass
 		says, code, err = fsck(ctx, "-y", "-z", fmt.Sprintf("%s.%d", undo, pass), dev)
 	}
 	return says, true, err
 }
 
-// fsck runs e2fsck; an error is what is not mended.
+// fsck runs e2fsck and returns an error if problems remain.
 func fsck(ctx context.Context, args ...string) (says string, code int, err error) {
 	out, err := exec.CommandContext(ctx, "e2fsck", args...).CombinedOutput()
 	says = strings.TrimSpace(string(out))
@@ -50,11 +49,11 @@ func fsck(ctx context.Context, args ...string) (says string, code int, err error
 	return says, code, err
 }
 
-// keptRepairs is of how many repairs the undo files are kept.
+// keptRepairs is the number of repairs whose undo files are retained.
 const keptRepairs = 3
 
-// keepUndo moves the undo files of a repair into a folder of the file system that
-// was mended, for who looks for what it took away.
+// saveUndo moves a repair's undo files to a directory on the repaired file system, so that a
+// technician can recover lost data.
 func keepUndo(undo, folder string, now time.Time) error {
 	from, err := filepath.Glob(undo + ".*")
 	if err != nil || len(from) == 0 {

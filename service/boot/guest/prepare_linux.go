@@ -20,9 +20,9 @@ import (
 	"tramxa/service/seed"
 )
 
-// Prepare makes the machine ready for the station. It is run once at a start, as
-// root, before everything that writes. It never gives up: what fails is noted in
-// the state and shown on the screen.
+// Prepare prepares the machine for the station. It runs once per boot, as root, before anything
+// writes. Once the boot disk is found, failures do not stop it: they are logged, and those of
+// the data partition and seed file are shown on the console.
 func Prepare(ctx context.Context, log *slog.Logger) (State, error) {
 	info, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil {
@@ -55,7 +55,7 @@ type preparation struct {
 	has   bool // there is a seed
 }
 
-// boot mounts the boot partition and reads what stands on it.
+// boot mounts the boot partition and reads the seed file.
 func (p *preparation) boot() {
 	if err := mount(p.state.Parts[disk.Boot], BootDir, "vfat", unix.MS_RDONLY|unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, ""); err != nil {
 		p.state.Seed = err.Error()
@@ -69,15 +69,14 @@ func (p *preparation) boot() {
 	}
 }
 
-// data checks, mounts and grows the data partition and hangs its folders where
-// they belong.
+// data checks, mounts and grows the data partition and bind-mounts its directories.
 func (p *preparation) data(ctx context.Context) error {
 	dev := p.state.Parts[disk.Data]
 	if dev == "" {
 		return errors.New("không có phân vùng dữ liệu / there is no data partition")
 	}
 	if err := p.growPartition(ctx); err != nil {
-		p.log.Error("the data partition stays as it is", "error", err)
+		p.log.Error("cannot grow the data partition", "error", err)
 	}
 	undo := filepath.Join(Run, "repair", "data.e2undo")
 	says, hard, err := mendFS(ctx, dev, undo)
@@ -90,11 +89,11 @@ func (p *preparation) data(ctx context.Context) error {
 		return fmt.Errorf("không gắn được phân vùng dữ liệu / the data partition cannot be mounted: %w", err)
 	}
 	if err := keepUndo(undo, filepath.Join(Data, "repairs"), time.Now()); err != nil {
-		p.log.Error("what the repair of the data partition changed is not kept", "error", err)
+		p.log.Error("cannot save the undo files of the data partition repair", "error", err)
 	}
 	if smaller(dev) {
 		if out, err := exec.CommandContext(ctx, "resize2fs", dev).CombinedOutput(); err != nil {
-			p.log.Error("the data partition keeps its size", "error", err, "says", strings.TrimSpace(string(out)))
+			p.log.Error("cannot resize the data file system", "error", err, "says", strings.TrimSpace(string(out)))
 		}
 	}
 	for _, f := range []struct {
@@ -123,8 +122,8 @@ func (p *preparation) data(ctx context.Context) error {
 	return nil
 }
 
-// growPartition gives the data partition the rest of the disk: one sector is
-// written, so a power cut leaves the old table or the new one.
+// growPartition extends the data partition to the end of the disk. It writes one sector, so a
+// power cut leaves the old or the new table.
 func (p *preparation) growPartition(ctx context.Context) error {
 	f, err := os.OpenFile(p.disk.Device(), os.O_RDWR, 0)
 	if err != nil {
@@ -157,7 +156,7 @@ func (p *preparation) growPartition(ctx context.Context) error {
 	return nil
 }
 
-// smaller says whether an ext4 file system leaves room in its partition.
+// smaller reports whether the ext4 file system on dev is smaller than its partition.
 func smaller(dev string) bool {
 	f, err := os.Open(dev)
 	if err != nil {
@@ -173,7 +172,7 @@ func smaller(dev string) bool {
 	return blocks<<(10+b[0x18]) < size-8*disk.MB
 }
 
-// settle hands over seed, network, keys and the machine's id.
+// configure installs the seed file, network settings, SSH keys and machine ID.
 func (p *preparation) settle() {
 	note := func(what string, err error) {
 		if err != nil {
@@ -193,7 +192,7 @@ func (p *preparation) settle() {
 		return
 	}
 	base := "/var/lib/tramxa"
-	note("clock", os.RemoveAll(filepath.Join(base, ClockFile))) // of the life before: that time has passed
+	note("clock", os.RemoveAll(filepath.Join(base, ClockFile))) // a request from an earlier boot is stale
 	if p.has {
 		note("seed", errors.Join(giveSeed(base, p.seed), chown(filepath.Join(base, "seed.toml"))))
 		if _, err := os.Stat(filepath.Join(base, "station", "tramxa.toml")); err != nil && p.seed.Unattended {
@@ -206,13 +205,13 @@ func (p *preparation) settle() {
 
 func chown(name string) error {
 	if _, err := os.Stat(name); err != nil {
-		return nil // a station is there: no seed was given
+		return nil // the station exists, so no seed was written
 	}
 	return os.Chown(name, user, user)
 }
 
-// keepMachineID saves the id that systemd has made at the first start; the
-// initial ramdisk hands it out from then on.
+// keepMachineID saves the ID that systemd generated at the first boot. The initrd restores it
+// on later boots.
 func keepMachineID(now, kept string) error {
 	if _, err := os.Stat(kept); err == nil {
 		return nil
@@ -227,7 +226,7 @@ func keepMachineID(now, kept string) error {
 	return vfs.WriteFileAtomic(vfs.OS, kept, b, 0o444)
 }
 
-// swap makes compressed memory the only swap of small machines.
+// swap enables zram swap on machines with little memory.
 func (p *preparation) swap(ctx context.Context) {
 	if p.state.Memory == 0 || p.state.Memory > 2500<<10 {
 		return
@@ -245,7 +244,7 @@ func (p *preparation) swap(ctx context.Context) {
 	}
 }
 
-// memory reads one line of /proc/meminfo in KiB; 0 when it cannot.
+// memory returns a value from /proc/meminfo in KiB, or 0 on error.
 func memory(name string) int64 {
 	b, _ := os.ReadFile("/proc/meminfo")
 	for _, line := range strings.Split(string(b), "\n") {
@@ -258,11 +257,10 @@ func memory(name string) int64 {
 	return 0
 }
 
-// Available is the memory that programs can still have, in KiB.
+// Available returns the available memory in KiB.
 func Available() int64 { return memory("MemAvailable") }
 
-// mount makes the mount point and mounts; the device may come a little later
-// than its name.
+// mount creates the mount point and mounts dev, retrying while the device is not yet present.
 func mount(dev, dir, kind string, flags uintptr, data string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

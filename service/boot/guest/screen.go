@@ -7,32 +7,31 @@ import (
 	"time"
 )
 
-// Station is what the station itself says for the screen; the zero value says
-// that it does not answer.
+// Station is the status that the station reports for the console. The zero value means that it
+// is not responding.
 type Station struct {
 	Stage     string   `json:"stage"` // "", setup, running
-	Code      string   `json:"code"`  // opens the setup from another machine
+	Code      string   `json:"code"`  // access code for the setup from another machine
 	Addresses []string `json:"addresses"`
 	Mark      string   `json:"fingerprint"`
 	Place     string   `json:"place"`
 }
 
-// View is all that the screen shows.
+// View holds the data that the console screen shows.
 type View struct {
 	Release   string
 	State     State
 	Station   Station
 	LAN       []string // addresses of this machine
 	Clock     time.Time
-	Waiting   time.Duration // since when the station does not answer
+	Waiting   time.Duration // how long the station has not responded
 	Available int64         // KiB of memory
 }
 
-// slow is after how long a start is no longer as it should be: a disk of a
-// terabyte is checked in this time.
+// slow is the time after which a start is shown as stuck. It is enough to check a 1 TB disk.
 const slow = 5 * time.Minute
 
-// Text is the screen, Vietnamese first: at most 24 lines of 78 letters.
+// Text renders the screen, Vietnamese first, in at most 24 lines of 78 characters.
 func (v View) Text() string {
 	var b strings.Builder
 	line := func(format string, a ...any) { fmt.Fprintf(&b, "  "+format+"\n", a...) }
@@ -57,22 +56,22 @@ func (v View) Text() string {
 	case v.Waiting > slow:
 		line("TRẠM CHƯA TRẢ LỜI / THE STATION DOES NOT ANSWER")
 		line("Tắt máy rồi bật lại. Nếu vẫn vậy: bật lại và chọn 3. Cứu hộ.")
-		line("Switch off and on again. If it stays so: start again and choose 3. Rescue.")
+		line("Switch off and on again. If this persists, restart and choose 3. Rescue.")
 	default:
 		line("ĐANG MỞ TRẠM … / THE STATION IS STARTING …")
 	}
 	line("")
 	if v.State.Seed != "" {
 		line("Tệp seed.toml trên USB không đọc được: %s", short(v.State.Seed))
-		line("seed.toml on the stick was left aside; everything can be typed.")
+		line("seed.toml on the USB drive was ignored; enter the settings in the setup.")
 	}
 	if v.State.Mended && v.State.Data == "" {
 		line("Ổ dữ liệu bị hỏng và đã được sửa: hãy xem lại sổ, báo kỹ thuật viên.")
-		line("The data disk was damaged and mended: look at the book, tell the technician.")
+		line("The data disk was damaged and repaired: check the book, tell the technician.")
 	}
 	if v.State.Removable && v.State.Data == "" {
 		line("Đang chạy từ USB: đừng rút ra. Cài vào máy: khởi động lại, chọn 2.")
-		line("Runs from the stick: leave it in. To install: start again, choose 2.")
+		line("Running from the USB drive: leave it in. To install: restart, choose 2.")
 	}
 	line("%s", strings.Repeat("─", 74))
 	line("Tắt máy: bấm nút nguồn một lần. / To switch off: press the power button once.")
@@ -110,8 +109,8 @@ func (v View) broken(line func(string, ...any)) {
 	line("Nothing was erased. Call the technician; on the next start choose 3. Rescue.")
 }
 
-// Line is the screen in one line, for a serial console: who reads it stands
-// before the machine as much as who sees the screen.
+// Line returns the screen as one line for the serial console. It includes the setup code,
+// because a serial console also requires physical access.
 func (v View) Line() string {
 	stage := v.Station.Stage
 	if stage == "" {
@@ -123,8 +122,7 @@ func (v View) Line() string {
 	return fmt.Sprintf("tramxa: stage=%s slot=%s lan=%s memory_kb=%d available_kb=%d code=%s", stage, v.State.Slot, strings.Join(v.LAN, ","), v.State.Memory, v.Available, v.Station.Code)
 }
 
-// double says whether letters of 16 by 32 points fit on a screen, given as
-// "driver 1280,800".
+// fitsDoubleFont reports whether a 16x32 font fits on a framebuffer described as "driver 1280,800".
 func double(framebuffer string) bool {
 	var width, height int
 	_, size, _ := strings.Cut(framebuffer, " ")
@@ -149,7 +147,7 @@ func wrap(s string, width int) []string {
 	return lines
 }
 
-// Addresses are those of this machine on its networks, IPv4 first.
+// Addresses returns this machine's IPv4 addresses, except loopback and link-local ones.
 func Addresses() []string {
 	all, err := net.InterfaceAddrs()
 	if err != nil {

@@ -10,8 +10,7 @@ import (
 	"tramxa/service/seed"
 )
 
-// blank says that a seed file says nothing: only comments and empty lines, as on
-// a fresh stick.
+// blank reports whether a seed file has only comments and empty lines, as in a new image.
 func blank(b []byte) bool {
 	for _, line := range strings.Split(string(b), "\n") {
 		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
@@ -21,7 +20,7 @@ func blank(b []byte) bool {
 	return true
 }
 
-// readSeed reads the seed of the boot partition; false when there is none.
+// readSeed reads a seed file and reports whether there is one.
 func readSeed(name string) (seed.Seed, bool, error) {
 	b, err := os.ReadFile(name)
 	if os.IsNotExist(err) || err == nil && blank(b) {
@@ -34,7 +33,7 @@ func readSeed(name string) (seed.Seed, bool, error) {
 	return s, err == nil, err
 }
 
-// networkFile is the configuration of systemd-networkd for a fixed address.
+// networkFile returns the systemd-networkd configuration for a static address.
 func networkFile(n seed.Network) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "[Match]\nType=ether\n\n[Link]\nRequiredForOnline=no\n\n[Network]\nAddress=%s\nMulticastDNS=yes\n", n.Address)
@@ -47,8 +46,7 @@ func networkFile(n seed.Network) string {
 	return b.String()
 }
 
-// sshKeys collects the public keys that may log in: of the seed, of a file on
-// the boot partition, of the image.
+// sshKeys returns the authorized SSH keys from the seed and the named files.
 func sshKeys(s seed.Seed, files ...string) string {
 	var lines []string
 	if s.SSHKey != "" {
@@ -71,13 +69,12 @@ func sshKeys(s seed.Seed, files ...string) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// giveSeed puts the seed where the setup looks for it, unless there is a station
-// already.
+// installSeed writes the seed file for the setup pages, unless the station already exists.
 func giveSeed(base string, s seed.Seed) error {
 	if _, err := os.Stat(filepath.Join(base, "station", "tramxa.toml")); err == nil {
 		return nil
 	}
-	// What concerns this machine only is done; the station need not know it.
+	// The station does not need the machine settings, which are already applied.
 	s.Unattended, s.EraseDisk, s.SSHKey = false, "", ""
 	b, err := s.Marshal()
 	if err != nil {
@@ -86,7 +83,7 @@ func giveSeed(base string, s seed.Seed) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(base, "seed.toml"), b, 0o600)
 }
 
-// BootSeed reads the seed of the stick this system runs from.
+// BootSeed reads the seed file from the boot partition.
 func BootSeed() (seed.Seed, error) {
 	s, _, err := readSeed(filepath.Join(BootDir, "tramxa", "seed.toml"))
 	return s, err

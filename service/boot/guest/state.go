@@ -10,40 +10,40 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Places of an image machine.
+// Paths on a machine that runs the image.
 const (
-	Run     = "/run/tramxa"   // state of this start
+	Run     = "/run/tramxa"   // state of this boot
 	BootDir = Run + "/boot"   // the boot partition, read-only
-	Sticks  = Run + "/sticks" // sticks plugged in, a folder each
+	Sticks  = Run + "/sticks" // one mount point per USB drive
 	Data    = "/data"         // the data partition
 	machine = Run + "/machine.json"
 
-	user = 900 // number of the user tramxa, the same in every image
+	user = 900 // UID of the user tramxa, the same in every image
 )
 
 // StateVersion is the version of machine.json.
 const StateVersion = 1
 
-// State is what the preparation found at this start. Others read it from
-// machine.json.
+// State is the result of [Prepare] for this boot. Other processes read it from machine.json.
 type State struct {
 	Version    int      `json:"version"`
 	Slot       string   `json:"slot"`  // A, B
 	Disk       string   `json:"disk"`  // device of the whole disk: /dev/sda
 	Parts      []string `json:"parts"` // devices of boot, root A, root B, data
 	Removable  bool     `json:"removable"`
-	Data       string   `json:"data"`             // "": mounted; else why not
-	Mended     bool     `json:"mended,omitempty"` // the data partition was damaged beyond what a power cut does
-	Seed       string   `json:"seed"`             // "": none or taken; else why not
+	Data       string   `json:"data"`             // mount error; "": mounted
+	Mended     bool     `json:"mended,omitempty"` // the data partition needed a forced repair
+	Seed       string   `json:"seed"`             // seed file error; "": none
 	SSH        bool     `json:"ssh"`
 	Unattended bool     `json:"unattended"`
 	Memory     int64    `json:"memory_kb"`
 }
 
-// ErrNoImage says that this machine does not run an image.
+// ErrNoImage reports that this machine does not run from the bootable image.
 var ErrNoImage = errors.New("this machine does not run from a tramxa image")
 
-// ReadState reads what Prepare found; ErrNoImage elsewhere.
+// ReadState returns the state that [Prepare] saved, or ErrNoImage on a machine that does not
+// run the image.
 func ReadState() (State, error) { return readState(machine) }
 
 func readState(name string) (State, error) {

@@ -13,11 +13,11 @@ import (
 
 var deviceName = regexp.MustCompile(`^[a-z]+[a-z0-9]{1,30}$`)
 
-// MountStick mounts the stick on device name (sdb1) for the station to read and
-// write. The disk this system runs from is left alone: nil, nothing done.
+// MountUSB mounts the USB partition name, such as sdb1, for the station to read and write. It
+// does nothing for a partition of the boot disk.
 func MountStick(name string) error {
 	if !deviceName.MatchString(name) {
-		return fmt.Errorf("%q is no name of a device", name)
+		return fmt.Errorf("%q is not a device name", name)
 	}
 	s, err := ReadState()
 	if err != nil {
@@ -33,7 +33,7 @@ func MountStick(name string) error {
 	owned := fmt.Sprintf("uid=%d,gid=%d,umask=077", user, user)
 	switch kind {
 	case "vfat":
-		// flush: what was copied is on the stick soon, though nobody ejects it.
+		// flush writes data early, because users do not eject the drive.
 		return mount(dev, dir, kind, flags, owned+",flush,shortname=mixed,utf8=1")
 	case "exfat":
 		return mount(dev, dir, kind, flags|unix.MS_DIRSYNC, owned)
@@ -41,18 +41,18 @@ func MountStick(name string) error {
 		if err := mount(dev, dir, "ntfs3", flags, owned); err == nil {
 			return nil
 		}
-		// A Windows that sleeps holds its disks: reading is still right.
+		// A hibernated Windows locks its disks, but they can still be read.
 		return mount(dev, dir, "ntfs3", flags|unix.MS_RDONLY, owned)
 	case "ext4":
 		if err := mount(dev, dir, kind, flags|unix.MS_NOATIME, ""); err != nil {
 			return err
 		}
-		// A folder of the station's own: the rest belongs to others.
+		// The station gets its own directory; other files keep their owners.
 		mine := filepath.Join(dir, "tramxa")
 		if err := os.Mkdir(mine, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
 			return err
 		}
 		return os.Chown(mine, user, user)
 	}
-	return fmt.Errorf("%s has no file system for sticks, but %q", dev, kind)
+	return fmt.Errorf("%s has the unsupported file system %q", dev, kind)
 }

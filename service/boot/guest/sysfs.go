@@ -19,15 +19,15 @@ type Disk struct {
 	Serial    string
 	Size      int64 // bytes
 	Sector    int   // logical sector in bytes
-	Removable bool  // a stick, a card, anything on USB
+	Removable bool  // a USB device or memory card
 	ReadOnly  bool
 	Parts     map[int]string // number → sda1
 }
 
-// Device is the path of the disk.
+// Device returns the disk's device path.
 func (d Disk) Device() string { return "/dev/" + d.Name }
 
-// Part is the path of partition n (1 to 4); "" when there is none.
+// Part returns the device path of partition n (1 to 4), or "" if there is none.
 func (d Disk) Part(n int) string {
 	if p := d.Parts[n]; p != "" {
 		return "/dev/" + p
@@ -35,11 +35,10 @@ func (d Disk) Part(n int) string {
 	return ""
 }
 
-// sysTree is /sys, or a copy of some of it in a test.
+// sysTree is the path of /sys, or of a partial copy in tests.
 type sysTree string
 
-// Disks lists the disks of this machine, without memory disks, loops and
-// optical drives.
+// Disks lists this machine's disks, except RAM disks, loop devices and optical drives.
 func Disks() ([]Disk, error) { return sysTree("/sys").disks() }
 
 func (s sysTree) disks() ([]Disk, error) {
@@ -91,8 +90,8 @@ func (s sysTree) disk(name string) Disk {
 	return d
 }
 
-// udevProperty reads one property of a device from udev's database: the serial
-// number of a SATA disk stands only there.
+// udevProperty reads a device property from the udev database, which is the only source of a
+// SATA disk's serial number.
 func udevProperty(name, property string) string {
 	number, err := os.ReadFile("/sys/class/block/" + name + "/dev")
 	if err != nil {
@@ -111,8 +110,8 @@ func udevProperty(name, property string) string {
 	return ""
 }
 
-// rootDisk finds the disk and partition number a mount point lies on, from the
-// text of /proc/self/mountinfo.
+// rootDisk returns the disk and partition number of a mount point, given the contents of
+// /proc/self/mountinfo.
 func (s sysTree) rootDisk(mountinfo, point string) (Disk, int, error) {
 	for _, line := range strings.Split(mountinfo, "\n") {
 		w := strings.Fields(line)
@@ -125,7 +124,7 @@ func (s sysTree) rootDisk(mountinfo, point string) (Disk, int, error) {
 		}
 		b, err := fs.ReadFile(os.DirFS(dir), "partition")
 		if err != nil {
-			return Disk{}, 0, fmt.Errorf("the root %s is no partition of a disk", path.Base(dir))
+			return Disk{}, 0, fmt.Errorf("root device %s is not a disk partition", path.Base(dir))
 		}
 		n, err := strconv.Atoi(strings.TrimSpace(string(b)))
 		return s.disk(filepath.Base(filepath.Dir(dir))), n, err

@@ -12,16 +12,16 @@ import (
 
 // Clock is the output of 'station clock' and 'hub clock'.
 type Clock struct {
-	Time     time.Time `json:"time"`   // what the program uses
+	Time     time.Time `json:"time"`   // the time that tramxa uses
 	System   time.Time `json:"system"` // the machine's clock
 	Trusted  bool      `json:"trusted"`
 	Doubt    string    `json:"doubt,omitempty"`   // ahead, behind
 	LastGood time.Time `json:"last_good"`         // the latest time known to have passed
 	Hub      time.Time `json:"hub,omitzero"`      // the hub's clock, if the station does not follow it
-	Problem  string    `json:"problem,omitempty"` // of a hub node
+	Problem  string    `json:"problem,omitempty"` // set by hub nodes only
 }
 
-// ClockOf converts a clock's status.
+// ClockOf converts a clock.Status to command output, with times in Vietnam's zone.
 func ClockOf(s clock.Status) Clock {
 	local := func(t time.Time) time.Time { return t.Truncate(time.Second).In(clock.Country) }
 	return Clock{Time: local(s.Time), System: local(s.Wall), Trusted: s.Doubt == "", Doubt: string(s.Doubt), LastGood: local(s.Floor), Hub: local(s.Hub)}
@@ -29,7 +29,7 @@ func ClockOf(s clock.Status) Clock {
 
 const clockLayout = "2006-01-02 15:04"
 
-// ShowClock prints c.
+// ShowClock writes c to w as text.
 func ShowClock(w io.Writer, c Clock) error {
 	show := func(t time.Time) string { return t.In(clock.Country).Format(clockLayout) }
 	text := fmt.Sprintf("time: %s (Vietnam)\nsystem clock: %s\n", show(c.Time), show(c.System))
@@ -49,8 +49,8 @@ func ShowClock(w io.Writer, c Clock) error {
 	return err
 }
 
-// ConfirmClock passes the time of a POST request to confirm: its parameter "set" in
-// Vietnam's zone or, without one, the system clock. It ignores other methods.
+// ConfirmClock calls confirm with the time given by a POST request: its parameter "set", in
+// Vietnam's zone, or else system. It ignores other methods.
 func ConfirmClock(r *http.Request, system time.Time, confirm func(time.Time) error) (err error) {
 	if r.Method != http.MethodPost {
 		return nil

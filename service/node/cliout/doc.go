@@ -1,3 +1,3 @@
-// Package cliout is how every verb answers: exit codes, hints, JSON lines, progress,
-// the log, and which program this is. It refuses to know a station or a hub.
+// Package cliout provides the output conventions of all commands: exit codes, hints, JSON
+// lines, progress, logging and version information. It contains no station or hub logic.
 package cliout

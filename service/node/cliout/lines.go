@@ -2,10 +2,10 @@ package cliout
 
 import "bytes"
 
-// LineSplitter cuts a stream of bytes into lines.
+// LineSplitter splits a byte stream into lines.
 type LineSplitter struct{ rest []byte }
 
-// Add takes b in and calls fn for every line it completes, without its end.
+// Add appends b to the stream and calls fn for each completed line, without the newline.
 func (s *LineSplitter) Add(b []byte, fn func(line []byte)) {
 	s.rest = append(s.rest, b...)
 	for {

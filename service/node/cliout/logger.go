@@ -5,10 +5,11 @@ import (
 	"log/slog"
 )
 
-// Logger hands each part its own slog.Logger.
+// Logger creates a slog.Logger for each component of the program.
 type Logger struct{ *slog.Logger }
 
-// NewLogger writes lines to w from level on; nil w discards them.
+// NewLogger returns a Logger that writes records at or above level to w. If w is nil, they are
+// discarded.
 func NewLogger(w io.Writer, level slog.Level) Logger {
 	if w == nil {
 		return Logger{slog.New(slog.DiscardHandler)}
@@ -16,5 +17,5 @@ func NewLogger(w io.Writer, level slog.Level) Logger {
 	return Logger{slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level}))}
 }
 
-// For is the log of a part: the node, the directory or whatever name says.
+// For returns the logger of a component. name identifies the instance, such as a node ID or directory.
 func (l Logger) For(part, name string) *slog.Logger { return l.With("part", part, "name", name) }

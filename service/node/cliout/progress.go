@@ -8,14 +8,15 @@ import (
 	"tramxa/appliance/store"
 )
 
-// ProgressPrinter prints at most one line a second.
+// ProgressPrinter prints progress to W, at most one line per second.
 type ProgressPrinter struct {
 	W    io.Writer
 	last time.Time
 	from time.Time
 }
 
-// Show prints how far a stage is, unless a line was printed just now.
+// Show prints the progress of a stage, unless the previous line or the first call was less than
+// a second ago.
 func (p *ProgressPrinter) Show(stage string, done, total int64) {
 	now := time.Now()
 	if p.from.IsZero() {
@@ -34,12 +35,12 @@ func (p *ProgressPrinter) Show(stage string, done, total int64) {
 	fmt.Fprintln(p.W, line)
 }
 
-// ShowStore turns the store's progress into lines.
+// StoreProgress returns a callback that prints a store's progress with p.
 func ShowStore(p *ProgressPrinter) func(store.Progress) {
 	return func(s store.Progress) { p.Show(s.Stage, s.Done, s.Total) }
 }
 
-// ShortTime is a time as tables show it; "never" for none.
+// ShortTime formats t for a table. It returns "never" for the zero time.
 func ShortTime(t interface {
 	IsZero() bool
 	Format(string) string

@@ -5,12 +5,11 @@ import (
 	"io"
 )
 
-// Stdio is where a verb reads and writes.
+// Stdio holds a command's standard input, output and error streams.
 type Stdio struct {
 	In       io.Reader
 	Out, Err io.Writer
 }
 
-// ErrRestart ends the program so that the launcher starts it again, maybe in
-// another version.
-var ErrRestart = errors.New("to be started again")
+// ErrRestart makes the process exit so that the launcher restarts it, possibly in another version.
+var ErrRestart = errors.New("restart requested")

@@ -11,22 +11,21 @@ import (
 	"tramxa/service/update"
 )
 
-// Version and Commit are what the release build calls this program; main sets them
-// before anything else runs.
+// Version and Commit identify a release build. Package main sets them before anything else runs.
 var Version, Commit = "dev", ""
 
-// VersionInfo says which program this is.
+// VersionInfo identifies the running binary.
 type VersionInfo struct {
 	Version  string `json:"version"`
 	Commit   string `json:"commit,omitempty"`
 	Modified bool   `json:"modified,omitempty"` // built from sources that differ from the commit
-	Release  uint64 `json:"release,omitempty"`  // place among the releases; none: a development build
+	Release  uint64 `json:"release,omitempty"`  // release sequence number; 0 for a development build
 	Build    string `json:"build,omitempty"`    // SHA-256 of the executable; see ReadBuild
 	Go       string `json:"go"`
 	System   string `json:"system"`
 }
 
-// ReadVersion is what is known without reading the executable.
+// ReadVersion returns the version information without Build, which requires reading the executable.
 func ReadVersion() VersionInfo {
 	v := VersionInfo{Version: Version, Commit: Commit, Release: update.Sequence(), Go: runtime.Version(), System: update.System()}
 	info, ok := debug.ReadBuildInfo()
@@ -44,9 +43,8 @@ func ReadVersion() VersionInfo {
 	return v
 }
 
-// ReadBuild is ReadVersion with the hash of the running executable, which is read
-// once in the life of the process: a moment on a disk that has it in memory, a
-// second on one that has not.
+// ReadBuild is like ReadVersion but also sets Build. It hashes the executable once per process,
+// which can take a second if the file is not cached.
 func ReadBuild() (VersionInfo, error) {
 	v := ReadVersion()
 	sum, err := ownSum()
@@ -55,23 +53,22 @@ func ReadBuild() (VersionInfo, error) {
 }
 
 var ownSum = sync.OnceValues(func() (string, error) {
-	// On Linux by the process, not by the path: a package or an update may have put
-	// another program there meanwhile.
+	// On Linux, use /proc: a package or an update may have replaced the file at the executable's path.
 	file := "/proc/self/exe"
 	if runtime.GOOS != "linux" {
 		var err error
 		if file, err = os.Executable(); err != nil {
-			return "", fmt.Errorf("find this program: %w", err)
+			return "", fmt.Errorf("locate executable: %w", err)
 		}
 	}
 	sum, _, err := update.HashFile(file)
 	if err != nil {
-		return "", fmt.Errorf("read this program: %w", err)
+		return "", fmt.Errorf("read executable: %w", err)
 	}
 	return sum.String(), nil
 })
 
-// WriteJSON writes one JSON object and a line end.
+// WriteJSON writes v as one line of JSON, without HTML escaping.
 func WriteJSON(w interface{ Write([]byte) (int, error) }, v any) error {
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)

@@ -20,18 +20,18 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// Name stands in the directory of a station or hub node. Flags win over
-// TRAMXA_… variables, and these over the file.
+// FileName is the name of the configuration file in the directory of a station or hub node.
+// Flags override TRAMXA_* environment variables, which override the file.
 const Name = "tramxa.toml"
 
-// File is the whole file; exactly one of the two parts is there.
+// File is the content of the configuration file. Exactly one of its fields is set.
 type File struct {
 	Station *Station `toml:"station,omitempty"`
 	Hub     *Hub     `toml:"hub,omitempty"`
 }
 
-// Station is how a station runs. What it is (number, epoch, unit) stands
-// in its signed genesis.
+// Station is the configuration of a station. The station's identity (number, epoch and unit) is
+// stored in its signed genesis instead.
 type Station struct {
 	Key     string   `toml:"key" comment:"file with the station's keys, outside this directory"`
 	Listen  string   `toml:"listen" comment:"address of the pages on this machine"`
@@ -47,7 +47,7 @@ type Station struct {
 	Reserve uint64   `toml:"reserve_mb,omitempty" comment:"MB of the disk that stay free; 0: by the disk's size"`
 }
 
-// Hub is how a hub node runs.
+// Hub is the configuration of a hub node.
 type Hub struct {
 	ID    string `toml:"id"`
 	Raft  string `toml:"raft" comment:"address of the port the nodes talk on"`
@@ -63,7 +63,7 @@ type Hub struct {
 	Phones *Site `toml:"phones,omitempty" comment:"the site of the collaborators' phones, which everybody may reach; none: there is none"`
 }
 
-// Peer is one node of the hub.
+// Peer holds the ID and addresses of a hub node.
 type Peer struct {
 	ID   string `toml:"id"`
 	Raft string `toml:"raft"`
@@ -73,12 +73,12 @@ type Peer struct {
 const (
 	DefaultPage    = "127.0.0.1:8480"
 	DefaultHubPage = "127.0.0.1:8490"
-	// Of a station that is set up by its pages.
+	// Defaults for a station that is set up in the browser.
 	DefaultLAN     = ":8443"
 	DefaultLANHelp = ":8481"
 )
 
-// Read reads the file of dir and lets the environment win over it.
+// Read reads the configuration file in dir and applies the environment variables.
 func Read(dir string) (File, error) {
 	name := filepath.Join(dir, Name)
 	b, err := os.ReadFile(name)
@@ -105,7 +105,7 @@ func Read(dir string) (File, error) {
 	return c, c.Environment(os.Getenv)
 }
 
-// Environment lets TRAMXA_LISTEN, TRAMXA_HUB … win over the file.
+// ApplyEnv overrides settings with environment variables such as TRAMXA_LISTEN and TRAMXA_HUB.
 func (c *File) Environment(getenv func(string) string) error {
 	set := func(name string, to *string) {
 		if v := getenv("TRAMXA_" + name); v != "" {
@@ -141,11 +141,11 @@ func (c *File) Environment(getenv func(string) string) error {
 	return nil
 }
 
-// Write writes a new file; it never replaces one.
+// Write creates the configuration file in dir. It fails if the file exists.
 func Write(dir string, c File) error {
 	name := filepath.Join(dir, Name)
 	if _, err := os.Stat(name); err == nil {
-		return hint.Wrap(fmt.Errorf("%s is there already", name), "choose another --dir; an existing one is never overwritten")
+		return hint.Wrap(fmt.Errorf("%s already exists", name), "choose another --dir; an existing one is never overwritten")
 	}
 	b, err := toml.Marshal(c)
 	if err != nil {
@@ -154,11 +154,11 @@ func Write(dir string, c File) error {
 	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
-// changing lets one change of a file at a time be made by this process.
+// updateMu serializes UpdateHub calls within this process.
 var changing sync.Mutex
 
-// ChangeHub changes the part of a hub node in the file as it stands, without what the
-// environment sets.
+// UpdateHub applies change to the hub section of the file in dir and rewrites the file. It
+// ignores environment variables.
 func ChangeHub(dir string, change func(*Hub)) error {
 	changing.Lock()
 	defer changing.Unlock()
@@ -181,7 +181,8 @@ func ChangeHub(dir string, change func(*Hub)) error {
 	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
-// StationPart and HubPart read the file and want that part.
+// ReadStation reads the configuration in dir and returns its station section. It fails if dir
+// holds a hub node.
 func StationPart(dir string) (Station, error) {
 	c, err := Read(dir)
 	if err != nil {
@@ -193,7 +194,7 @@ func StationPart(dir string) (Station, error) {
 	return *c.Station, nil
 }
 
-// HubPart is the part of a hub node; see StationPart.
+// ReadHub reads the configuration in dir and returns its hub section. It fails if dir holds a station.
 func HubPart(dir string) (Hub, error) {
 	c, err := Read(dir)
 	if err != nil {
@@ -205,7 +206,7 @@ func HubPart(dir string) (Hub, error) {
 	return *c.Hub, nil
 }
 
-// Place is what the pages call a station.
+// Place returns the station's name as shown on its pages.
 func (c Station) Place(unit string) string {
 	if c.Name != "" {
 		return c.Name

@@ -1,3 +1,3 @@
-// Package config is what makes a directory that of a station or of a hub node:
-// tramxa.toml, the registration, the installation's number. It refuses to open a book.
+// Package config reads and writes the files that set up the directory of a station or hub node:
+// tramxa.toml, the registration and the installation ID. It never opens an existing register.
 package config

@@ -10,8 +10,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// NewInstall gives a station's directory another installation number: from now
-// on the hub knows it from its copy.
+// NewInstallID writes a new random installation ID to a station's directory, so that the hub
+// can distinguish the directory from a copy of it.
 func NewInstall(dir string) error {
 	id := make([]byte, 16)
 	if _, err := rand.Read(id); err != nil {
@@ -20,8 +20,9 @@ func NewInstall(dir string) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), id, 0o600)
 }
 
-// KeptInstall is the number of an installation that is not there yet: the province
-// may have to let it in by hand, so the next attempt comes with the same.
+// PendingInstallID returns the installation ID stored in the named file, creating it if
+// necessary. The province may have to approve a new installation manually, so a retry must
+// present the same ID.
 func KeptInstall(name string) ([]byte, error) {
 	b, err := ReadIfThere(name, 16)
 	if err != nil || len(b) == 16 {
@@ -37,14 +38,14 @@ func KeptInstall(name string) ([]byte, error) {
 	return b, vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
-// From is the configuration of a restored station: pages on this machine,
-// and what the copy's particulars say.
+// FromBackup returns the configuration of a restored station: the settings in the backup's
+// metadata, with the pages served on loopback only.
 func From(info backups.Info, key string) Station {
 	return Station{Key: key, Listen: DefaultPage, Name: info.Name, Hub: info.Hub, HubPin: info.HubPin, Metered: info.Metered}
 }
 
-// Furnisher writes what belongs to a directory and not to the book. install nil:
-// a new number.
+// StationFilesWriter returns a function that calls WriteStationFiles for a restored directory.
+// It uses install as the installation ID, or a new ID if install is nil.
 func Furnisher(c Station, keys store.Keys, install []byte) func(dir string) error {
 	return func(dir string) error {
 		g, err := store.Genesis(vfs.OS, dir, keys.Epoch)

@@ -7,9 +7,9 @@ import (
 	"tramxa/service/update"
 )
 
-// OwnLevel is the level up to which the program of this machine may write the data in
-// dir, a station's or a hub's, so that whatever program comes back reads them. A level of
-// data formats and one of package register have the same number.
+// MaxLevel returns the highest data level at which the station or hub data in dir may be
+// written, so that any version this machine can roll back to can still read them. Data levels
+// and the levels of package register use the same numbers.
 func OwnLevel(dir string) uint8 {
 	return uint8(min(update.Level(installdir.Base(filepath.Dir(dir)).App()), 255))
 }

@@ -20,11 +20,11 @@ var (
 	stationLine = regexp.MustCompile(`(?m)^\[station\][^\n]*\n`)
 )
 
-// SetMetered writes into the file of a station whether its line costs by volume.
-// Everything else in it, notes by hand too, stays as it is.
+// SetMetered sets the metered option in a station's configuration file. It preserves the rest
+// of the file, including comments, unless the layout is unusual.
 func SetMetered(dir string, metered bool) error {
 	if os.Getenv("TRAMXA_METERED") != "" {
-		return cliout.Usagef("TRAMXA_METERED is set for this station and wins over %s", Name)
+		return cliout.Usagef("TRAMXA_METERED is set for this station and overrides %s", Name)
 	}
 	name := filepath.Join(dir, Name)
 	old, err := os.ReadFile(name)
@@ -37,7 +37,7 @@ func SetMetered(dir string, metered bool) error {
 	if !meteredLine.Match(old) {
 		at := stationLine.FindIndex(old)
 		if at == nil {
-			at = []int{0, 0} // the check below finds what is wrong with it
+			at = []int{0, 0} // the check below catches this
 		}
 		text = append(append(append(bytes.Clone(old[:at[1]]), line...), '\n'), old[at[1]:]...)
 	}
@@ -49,7 +49,7 @@ func SetMetered(dir string, metered bool) error {
 		return cliout.Usagef("%s holds a hub node, not a station", dir)
 	}
 	before.Station.Metered = metered
-	if toml.Unmarshal(text, &after) != nil || !reflect.DeepEqual(before, after) { // written in a way of its own
+	if toml.Unmarshal(text, &after) != nil || !reflect.DeepEqual(before, after) { // unusual layout: rewrite the file
 		if text, err = toml.Marshal(before); err != nil {
 			return err
 		}

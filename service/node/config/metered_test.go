@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestMeteredIsChangedInPlace: nothing else of the file changes, however it was written.
+// TestMeteredIsChangedInPlace checks that SetMetered changes nothing else, whatever the file's layout.
 func TestMeteredIsChangedInPlace(t *testing.T) {
 	for name, text := range map[string]string{
 		"as written by init": "[station]\n# file with the station's keys\nkey = 'k'\nlisten = '127.0.0.1:0'\n# the line costs by volume\nmetered = true\n",

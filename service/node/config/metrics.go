@@ -7,8 +7,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// CheckMetrics verifies that the metrics have a port of their own. It compares ports and ignores
-// hosts, so that no router rule for another service can lead to the metrics.
+// CheckMetrics verifies that the metrics port is not used for anything else. It ignores hosts,
+// so that a router rule for another service cannot expose the metrics.
 func (c Hub) CheckMetrics() error {
 	if c.Metrics == "" {
 		return nil

@@ -11,8 +11,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// SetHub writes into the file of a station where its hub is. The other values stay; notes
-// by hand do not.
+// SetHub stores the hub's addresses and public key in a station's configuration file. It
+// preserves the other values but not comments.
 func SetHub(dir string, hub []string, pin string) error {
 	name := filepath.Join(dir, Name)
 	b, err := os.ReadFile(name)

@@ -10,7 +10,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// Site is a set of pages that a hub node serves to other machines by https.
+// Site is the configuration of an HTTPS site that a hub node serves to other machines.
 type Site struct {
 	Listen string   `toml:"listen" comment:"address for https"`
 	Names  []string `toml:"names" comment:"what browsers type, the same on every node; with a port where a router leads from another"`
@@ -22,7 +22,7 @@ type Site struct {
 // ACME as Site.Cert means that the site has no certificate files and relies on 'hub acme'.
 const ACME = "acme"
 
-// HostOf is the host in what a browser types: lower case, without port and brackets.
+// HostOf returns the host of a host[:port] name, in lower case and without brackets.
 func HostOf(name string) string {
 	if host, _, err := net.SplitHostPort(name); err == nil {
 		name = host
@@ -30,7 +30,7 @@ func HostOf(name string) string {
 	return strings.ToLower(strings.Trim(name, "[]"))
 }
 
-// Hosts are the hosts of the names.
+// Hosts returns the host of each of the site's names.
 func (s Site) Hosts() []string {
 	hosts := make([]string, len(s.Names))
 	for i, name := range s.Names {
@@ -39,9 +39,10 @@ func (s Site) Hosts() []string {
 	return hosts
 }
 
-// Addresses are the names as links; at is where the site listens.
+// Addresses returns a URL for each of the site's names. A name without a port gets the port of
+// the listen address at.
 func (s Site) Addresses(at string) []string {
-	_, port, _ := net.SplitHostPort(at) // none: https has its own
+	_, port, _ := net.SplitHostPort(at) // "" means the default port
 	all := make([]string, len(s.Names))
 	for i, name := range s.Names {
 		own := port
@@ -60,15 +61,15 @@ func (s Site) Addresses(at string) []string {
 	return all
 }
 
-// Check says what is wrong with a site as it was given. name is its flag.
+// Check validates the site's settings. name is the flag to mention in errors.
 func (s Site) Check(name string) error {
 	for _, addr := range []string{s.Listen, s.Plain} {
 		if _, port, err := net.SplitHostPort(addr); addr != "" && (err != nil || port == "") {
-			return cliout.Usagef("--%s: %q is no address such as :8443 or 10.52.0.11:8443", name, addr)
+			return cliout.Usagef("--%s: %q is not an address such as :8443 or 10.52.0.11:8443", name, addr)
 		}
 	}
 	if len(s.Names) == 0 {
-		return cliout.Usagef("--%s-name says what browsers type: a name or address of this server; give those of all nodes, the same on each", name)
+		return cliout.Usagef("--%s-name is required: the name or address that browsers use; give those of all nodes, the same on each", name)
 	}
 	for _, typed := range s.Names {
 		host, port := HostOf(typed), "0"
@@ -76,7 +77,7 @@ func (s Site) Check(name string) error {
 			port = p
 		}
 		if _, err := strconv.ParseUint(port, 10, 16); err != nil || net.ParseIP(host) == nil && !plainHost(host) {
-			return cliout.Usagef("--%s-name: %q is no name such as tinh.lan or 10.52.0.11:8443", name, typed)
+			return cliout.Usagef("--%s-name: %q is not a name such as tinh.lan or 10.52.0.11:8443", name, typed)
 		}
 	}
 	if s.Cert == ACME {
@@ -89,12 +90,12 @@ func (s Site) Check(name string) error {
 		return cliout.Usagef("--%s-cert and --%[1]s-key go together", name)
 	}
 	if s.Cert != "" && (!filepath.IsAbs(s.Cert) || !filepath.IsAbs(s.Key)) {
-		return cliout.Usagef("--%s-cert and --%[1]s-key want whole paths", name)
+		return cliout.Usagef("--%s-cert and --%[1]s-key must be absolute paths", name)
 	}
 	return nil
 }
 
-// plainHost reports whether a name is one that the DNS carries.
+// isDNSName reports whether host is a valid lower-case DNS name.
 func plainHost(host string) bool {
 	const letters = "abcdefghijklmnopqrstuvwxyz0123456789-"
 	labels := strings.Split(host, ".")

@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// TestSitesAsPeopleWriteThem: what is typed becomes links, or is refused with the flag that
-// is wrong.
+// TestSiteAddressesAndCheck checks that names become URLs and that errors name the invalid flag.
 func TestSitesAsPeopleWriteThem(t *testing.T) {
 	s := Site{Listen: ":8443", Names: []string{"Tinh.LAN", "10.52.0.11", "danso.tinh.gov.vn:443", "2001:db8::1", "[2001:db8::1]:443"}}
 	if err := s.Check("office"); err != nil {
@@ -18,14 +17,14 @@ func TestSitesAsPeopleWriteThem(t *testing.T) {
 		t.Errorf("links %v", got)
 	}
 	for want, change := range map[string]func(*Site){
-		"--office:":          func(s *Site) { s.Listen = "8443" },
-		"--office-name says": func(s *Site) { s.Names = nil },
-		`"https://tinh.lan"`: func(s *Site) { s.Names = []string{"https://tinh.lan"} },
-		`"dânsố.vn"`:         func(s *Site) { s.Names = []string{"dânsố.vn"} },
-		`"10.52.0"`:          func(s *Site) { s.Names = []string{"10.52.0"} },
-		`""`:                 func(s *Site) { s.Names = []string{""} },
-		"go together":        func(s *Site) { s.Cert = "/a.pem" },
-		"want whole paths":   func(s *Site) { s.Cert, s.Key = "a.pem", "/b.pem" },
+		"--office:":                 func(s *Site) { s.Listen = "8443" },
+		"--office-name is required": func(s *Site) { s.Names = nil },
+		`"https://tinh.lan"`:        func(s *Site) { s.Names = []string{"https://tinh.lan"} },
+		`"dânsố.vn"`:                func(s *Site) { s.Names = []string{"dânsố.vn"} },
+		`"10.52.0"`:                 func(s *Site) { s.Names = []string{"10.52.0"} },
+		`""`:                        func(s *Site) { s.Names = []string{""} },
+		"go together":               func(s *Site) { s.Cert = "/a.pem" },
+		"must be absolute paths":    func(s *Site) { s.Cert, s.Key = "a.pem", "/b.pem" },
 	} {
 		bad := s
 		change(&bad)

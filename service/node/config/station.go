@@ -24,7 +24,7 @@ const (
 	InstallFile      = "install.id"
 )
 
-// InitStation makes directory, keys, genesis, registration and configuration.
+// InitStation creates a station's directory, keys, genesis, registration and configuration.
 func InitStation(dir string, c Station, number, mint uint32, unit string) (identity.Registration, error) {
 	if c.HubPin != "" {
 		if _, err := identity.ParsePin(c.HubPin); err != nil {
@@ -55,9 +55,9 @@ func InitStation(dir string, c Station, number, mint uint32, unit string) (ident
 	return Furnish(dir, c, g, keys)
 }
 
-// Furnish writes what belongs to a directory and not to the book: registration,
-// installation number and configuration, the last being what makes it a
-// station's directory.
+// WriteStationFiles writes a station's registration, a new installation ID and its
+// configuration. The configuration is written last, because it marks dir as a station's
+// directory.
 func Furnish(dir string, c Station, g journal.Genesis, keys store.Keys) (identity.Registration, error) {
 	reg, err := identity.NewRegistration(g, keys.Secret)
 	if err != nil {
@@ -77,16 +77,15 @@ func Furnish(dir string, c Station, g journal.Genesis, keys store.Keys) (identit
 		Write(dir, File{Station: &c}))
 }
 
-// The practice commune is a station of its own beside the real one: its own
-// directory, journal, keys and accounts, so that nothing tried there can reach
-// the book. It is opened when somebody enters and closed when nobody has asked
-// for a page for a while, because it costs memory.
+// The practice commune is a separate station with its own directory, journal, keys and
+// accounts, so that nothing done there can affect the real register. To save memory, it is
+// opened on demand and closed when idle.
 
 const (
 	PracticeDir = "practice" // in the station's directory
 )
 
-// ReadIfThere reads a small file; none is nil.
+// ReadIfExists reads a file of at most most bytes. It returns nil, nil if the file does not exist.
 func ReadIfThere(name string, most int64) ([]byte, error) {
 	b, err := vfs.ReadFile(vfs.OS, name, most)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -25,28 +25,22 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// A running station or hub node answers the other verbs over HTTP on a loopback
-// port. Address and token stand in a file in its directory that only its owner
-// can read: who may read the directory may steer it, nobody else. The same
-// handler serves a verb that finds nobody running and opens the directory
-// itself, so there is one way of doing each thing.
-
-// File is where a running process says how to reach it.
+// FileName is the name of the file in which a running process stores its Endpoint.
 const File = "control.json"
 
-// Point is the content of File.
+// Endpoint holds the address and token of a control port and the ID of its process.
 type Point struct {
 	Address string `json:"address"`
 	Token   string `json:"token"`
 	PID     int    `json:"pid"`
 }
 
-// Serve serves h on a loopback port until the returned function is
-// called, which also removes the file.
+// Serve serves h on a loopback port and writes the control file in dir. Calling stop closes the
+// port and removes the file.
 func Serve(dir string, h http.Handler) (stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, fmt.Errorf("listen for other verbs: %w", err)
+		return nil, fmt.Errorf("listen on control port: %w", err)
 	}
 	raw := make([]byte, 24)
 	if _, err := rand.Read(raw); err != nil {
@@ -81,15 +75,15 @@ func withToken(token string, h http.Handler) http.Handler {
 			return
 		}
 		if subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), want) != 1 {
-			http.Error(w, "token is wrong", http.StatusUnauthorized)
+			http.Error(w, "invalid token", http.StatusUnauthorized)
 			return
 		}
 		h.ServeHTTP(w, r)
 	})
 }
 
-// provePath answers who knows the token, without the token being sent: after a
-// kill another program may hold the port that the file still names.
+// provePath lets a client verify that the server knows the token before sending it. After a
+// kill, another program may hold the port that the file still names.
 const provePath = "/v1/prove"
 
 func proof(token, nonce string) string {
@@ -98,8 +92,8 @@ func proof(token, nonce string) string {
 	return hex.EncodeToString(m.Sum(nil))
 }
 
-// Client is a verb's way to a station or hub node, running or opened by the
-// verb itself.
+// Client sends a command's requests to a station or hub node, which is either running or opened
+// in this process.
 type Client struct {
 	Client *http.Client
 	Base   string
@@ -107,14 +101,14 @@ type Client struct {
 	Close  func() error
 }
 
-// Opener opens a directory in this process.
+// An Opener opens a directory in this process and returns its control handler and a close function.
 type Opener func(ctx context.Context) (http.Handler, func() error, error)
 
-// pingPatience is how long a process that is there may take to say so: on an old PC
-// whose disk is busy that is seconds.
+// pingTimeout is how long a running process may take to respond. An old PC with a busy disk
+// needs seconds.
 const pingPatience = 10 * time.Second
 
-// Dial reaches the process that runs dir; nil, nil when none does.
+// Dial connects to the process that serves dir. It returns nil, nil if there is none.
 func Dial(ctx context.Context, dir string) (*Client, error) {
 	b, err := os.ReadFile(filepath.Join(dir, File))
 	if errors.Is(err, os.ErrNotExist) {
@@ -125,7 +119,7 @@ func Dial(ctx context.Context, dir string) (*Client, error) {
 	}
 	var p Point
 	if err := json.Unmarshal(b, &p); err != nil {
-		return nil, nil // torn by a power cut: nobody runs any more
+		return nil, nil // torn by a power cut, so the process is gone
 	}
 	c := &Client{Client: &http.Client{}, Base: "http://" + p.Address, Token: p.Token, Close: func() error { return nil }}
 	ping, cancel := context.WithTimeout(ctx, pingPatience)
@@ -136,7 +130,7 @@ func Dial(ctx context.Context, dir string) (*Client, error) {
 	return c, nil
 }
 
-// proves asks who is at base to prove that it knows the token.
+// verifyServer reports whether the server at base can prove that it knows the token.
 func proves(ctx context.Context, base, token string) bool {
 	raw := make([]byte, 16)
 	if _, err := rand.Read(raw); err != nil {
@@ -156,9 +150,9 @@ func proves(ctx context.Context, base, token string) bool {
 	return err == nil && hmac.Equal(got, []byte(proof(token, nonce)))
 }
 
-// Open reaches the running process, or opens the directory itself. When that
-// fails because a process was just about to serve it, that one does the work; one
-// that hangs is not waited for twice.
+// Open connects to the process that serves dir or, if there is none, calls open. If open fails,
+// Open dials once more in case a process has just started. Both dials together wait at most
+// pingTimeout.
 func Open(ctx context.Context, dir string, open Opener) (*Client, error) {
 	began := time.Now()
 	c, err := Dial(ctx, dir)
@@ -178,11 +172,11 @@ func Open(ctx context.Context, dir string, open Opener) (*Client, error) {
 	return &Client{Client: &http.Client{Transport: HandlerTransport{H: h}}, Base: "http://in.process", Close: closeDir}, nil
 }
 
-// Problem is what a handler answers when it cannot do what was asked.
+// Problem is the JSON body of an error response.
 type Problem struct {
 	Error string `json:"error"`
 	Hint  string `json:"hint,omitempty"`
-	Code  int    `json:"code"` // exit code of the verb
+	Code  int    `json:"code"` // the command's exit code
 }
 
 // NewProblem returns the Problem for err.
@@ -191,20 +185,20 @@ func NewProblem(err error) Problem {
 	return Problem{Error: text, Hint: advice, Code: cliout.Code(err)}
 }
 
-// WriteProblem answers an error as a Problem, with its exit code and hint.
+// WriteProblem writes err as a Problem response, with its exit code and hint.
 func WriteProblem(w http.ResponseWriter, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusUnprocessableEntity)
 	_ = cliout.WriteJSON(w, NewProblem(err))
 }
 
-// Call sends body to path and copies the answer to out.
+// Call sends a request and copies the response body to out.
 func (c *Client) Call(ctx context.Context, method, path string, query url.Values, body io.Reader, out io.Writer) error {
 	_, err := c.Send(ctx, method, path, query, body, out)
 	return err
 }
 
-// Send is call; it returns the headers of the answer too.
+// Send is like Call but also returns the response headers.
 func (c *Client) Send(ctx context.Context, method, path string, query url.Values, body io.Reader, out io.Writer) (http.Header, error) {
 	u := c.Base + path
 	if len(query) > 0 {
@@ -224,7 +218,7 @@ func (c *Client) Send(ctx context.Context, method, path string, query url.Values
 		return nil, readProblem(resp)
 	}
 	if _, err := io.Copy(out, resp.Body); err != nil {
-		return nil, cliout.Unreachable(err, "it stopped while answering; what was answered before is saved")
+		return nil, cliout.Unreachable(err, "it stopped while responding; the results printed so far are saved")
 	}
 	return resp.Header, nil
 }
@@ -241,7 +235,7 @@ func readProblem(resp *http.Response) error {
 	return &cliout.Coded{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
 }
 
-// ProblemIn reads a problem that stands in an answer, as it was written by problemOf.
+// DecodeProblem decodes a JSON Problem and returns it as an error with its exit code and hint.
 func ProblemIn(b json.RawMessage) error {
 	var p Problem
 	if err := json.Unmarshal(b, &p); err != nil {
@@ -250,7 +244,7 @@ func ProblemIn(b json.RawMessage) error {
 	return &cliout.Coded{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
 }
 
-// Get decodes the JSON answer of a GET into v.
+// Get sends a GET request and decodes the JSON response into v.
 func (c *Client) Get(ctx context.Context, path string, query url.Values, v any) error {
 	var b bytes.Buffer
 	if err := c.Call(ctx, http.MethodGet, path, query, nil, &b); err != nil {
@@ -259,7 +253,7 @@ func (c *Client) Get(ctx context.Context, path string, query url.Values, v any) 
 	return json.Unmarshal(b.Bytes(), v)
 }
 
-// HandlerTransport carries requests to a handler in this process.
+// HandlerTransport is an http.RoundTripper that calls a handler in this process.
 type HandlerTransport struct{ H http.Handler }
 
 func (t HandlerTransport) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -307,6 +301,5 @@ func (w *pipeWriter) Write(b []byte) (int, error) {
 	return w.pw.Write(b)
 }
 
-// Flush is there because handlers that stream call it; a pipe has nothing to
-// flush.
+// Flush implements http.Flusher for streaming handlers. A pipe has nothing to flush.
 func (w *pipeWriter) Flush() {}

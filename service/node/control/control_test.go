@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// TestStrangerOnThePortNeverSeesTheToken: a control file left behind by a killed
-// process may name a port that another program has now.
+// TestDialHidesTokenFromOtherServer uses a stale control file whose port now belongs to another
+// program.
 func TestStrangerOnThePortNeverSeesTheToken(t *testing.T) {
 	const token = "0123456789abcdef"
 	var heard []string
@@ -39,7 +39,7 @@ func TestStrangerOnThePortNeverSeesTheToken(t *testing.T) {
 	}
 }
 
-// TestControlPortAnswersItsOwn: who can read the file gets in, with it only.
+// TestServeRequiresToken checks that only a client with the file's token is served.
 func TestControlPortAnswersItsOwn(t *testing.T) {
 	dir := t.TempDir()
 	stop, err := Serve(dir, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write([]byte("{}")) }))
@@ -68,8 +68,8 @@ func TestControlPortAnswersItsOwn(t *testing.T) {
 	}
 }
 
-// TestVerbBesideAStart: a verb finds nobody serving and the directory locked, for
-// the service is just opening it. The service does the work then.
+// TestOpenWhileServiceStarts checks that a command uses the service if it locked the directory
+// just before the command could.
 func TestVerbBesideAStart(t *testing.T) {
 	dir := t.TempDir()
 	var stop func()
@@ -94,7 +94,8 @@ func TestVerbBesideAStart(t *testing.T) {
 	}
 }
 
-// TestLockedStaysLocked: where nobody serves, the reason stays the answer.
+// TestOpenReturnsLockError checks that Open returns the opener's error if no process serves the
+// directory.
 func TestLockedStaysLocked(t *testing.T) {
 	_, err := Open(t.Context(), t.TempDir(), func(context.Context) (http.Handler, func() error, error) { return nil, nil, store.ErrLocked })
 	if !errors.Is(err, store.ErrLocked) {

@@ -10,13 +10,13 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// MaxUpload bounds what a verb sends to a running process: a nation's list of
-// communes has 130 kB, a commune's book of 100,000 persons 20 MB.
+// MaxUpload is the maximum size of a request body. The national list of communes has 130 kB,
+// and a register of 100,000 persons 20 MB.
 const MaxUpload = 64 << 20
 
-// ReportOptions reads form, period (2026-03, 2026-Q1, 2026 or 2026-01..2026-05), area,
-// hamlet and collaborator. A quarter or a year without a form is by the one for it; a
-// span of months is by 01-DSX.
+// ReportOptions parses the parameters form, period (2026-03, 2026-Q1, 2026 or
+// 2026-01..2026-05), area, hamlet and collaborator. The default form is the one for the month,
+// quarter or year, and 01-DSX for a range of months.
 func ReportOptions(q interface{ Get(string) string }) (report.Options, error) {
 	var o report.Options
 	period := q.Get("period")
@@ -47,7 +47,7 @@ func ReportOptions(q interface{ Get(string) string }) (report.Options, error) {
 	return o, nil
 }
 
-// WriteReport answers a report as text, JSON, CSV or XLSX.
+// WriteReport writes a report to w as text, JSON, CSV or XLSX.
 func WriteReport(w http.ResponseWriter, rep *report.Report, format, lang string) error {
 	switch format {
 	case "json":

@@ -8,9 +8,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// Restartable adds to a control port what 'tramxa update' asks of a running
-// service: to start again, which again then hears once. Without a launcher nobody
-// would start it.
+// WithRestart adds the restart request of 'tramxa update' to h. The request sends on again
+// without blocking. It fails if report is nil, because no launcher would restart the process.
 func Restartable(report *service.Reporter, h http.Handler, again chan<- struct{}) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", h)
@@ -25,7 +24,7 @@ func Restartable(report *service.Reporter, h http.Handler, again chan<- struct{}
 		report.Restart(r.URL.Query().Get("why"))
 		select {
 		case again <- struct{}{}:
-		default: // asked before
+		default: // a restart is already pending
 		}
 	})
 	return mux

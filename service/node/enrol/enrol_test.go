@@ -32,7 +32,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// TestInvitedLostAndBackByThePages is the life of a station without a command line.
+// TestEnrollAndRecoverInBrowser invites, sets up, loses and recovers a station without the
+// command line.
 func TestInvitedLostAndBackByThePages(t *testing.T) {
 	nodes, dirs := openHub(t, 1)
 	pages := must(hubnode.ServePages(dirs[0], nodes[0], false, io.Discard, quiet))
@@ -79,7 +80,7 @@ func TestInvitedLostAndBackByThePages(t *testing.T) {
 	office.get("/tram/1").post("/tram/moi", "succeeds", "1").sees("Giấy mời trạm số 2")
 }
 
-// scan gives the setup a picture of a QR code.
+// scan uploads a picture of a QR code to the setup page.
 func (b *browser) scan(text string) *browser {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
@@ -88,7 +89,7 @@ func (b *browser) scan(text string) *browser {
 	return b.read(b.client.Post(b.site+"/cai-dat/giay-moi", form.FormDataContentType(), &body))
 }
 
-// setUp agrees to what the steps offer, logs in, and returns the code of the recovery sheet.
+// setUp accepts the defaults of each setup step, logs in, and returns the recovery code.
 func (b *browser) setUp(r *station.Running) string {
 	b.get("/cai-dat/").post("/cai-dat/don-vi").post("/cai-dat/dong-ho").post("/cai-dat/may").post("/cai-dat/noi-tinh")
 	b.post("/cai-dat/truong-tram", "name", "Lê Thị Hoa", "login", "hoa", "password", password, "again", password)
@@ -102,7 +103,7 @@ func (b *browser) setUp(r *station.Running) string {
 	return code
 }
 
-// join tries again what a change of leader has cut, as a station does.
+// join retries after a leader change, as a station does.
 func join(t *testing.T, l stations.Letter, n *hubnode.Node, r identity.Registration) (err error) {
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		if _, err = must(enrol.Parse(l.Code, n.Config.Link)).Join(t.Context(), r); !enrol.Passing(err) {

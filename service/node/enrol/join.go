@@ -15,13 +15,13 @@ import (
 	"tramxa/service/node/config"
 )
 
-// invitationFile lies in a station's directory until the hub has its registration.
+// invitationFile is stored in a station's directory until the hub has registered the station.
 const (
 	invitationFile = "invitation"
 	maxFile        = 64 << 10
 )
 
-// Parse reads an invitation, and addresses that were typed beside it. Those are tried first.
+// Parse parses an invitation and additional hub addresses, which are tried first.
 func Parse(text, addresses string) (enrolment.Invitation, error) {
 	i, err1 := enrolment.ParseInvitation(text)
 	hub, err2 := enrolment.ParseAddresses(addresses)
@@ -29,7 +29,7 @@ func Parse(text, addresses string) (enrolment.Invitation, error) {
 	return i, cmp.Or(err1, err2)
 }
 
-// Accept asks the hub what an invitation is for, and keeps it in dir for Redeem.
+// Accept looks up the invitation's station at the hub and stores the invitation in dir for Redeem.
 func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.Particulars, error) {
 	p, err := i.Look(ctx)
 	if err != nil {
@@ -45,7 +45,7 @@ func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.
 	return p, vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, invitationFile), []byte(i.Text()+"\n"), 0o600)
 }
 
-// Kept returns the invitation that waits in dir. Its Station is 0 when there is none.
+// PendingInvitation returns the invitation stored in dir. Its Station is 0 if there is none.
 func Kept(dir string) (enrolment.Invitation, error) {
 	b, err := config.ReadIfThere(filepath.Join(dir, invitationFile), maxFile)
 	if err != nil || b == nil {
@@ -54,7 +54,7 @@ func Kept(dir string) (enrolment.Invitation, error) {
 	return enrolment.ParseInvitation(string(b))
 }
 
-// Forget removes the invitation that waits in dir.
+// RemoveInvitation removes the invitation stored in dir, if any.
 func Forget(dir string) error {
 	if err := os.Remove(filepath.Join(dir, invitationFile)); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -62,8 +62,8 @@ func Forget(dir string) error {
 	return nil
 }
 
-// Redeem registers the station in dir by the invitation that waits there, and reports
-// whether it did.
+// Redeem registers the station in dir with the hub, using the stored invitation. It reports
+// whether the station was registered.
 func Redeem(ctx context.Context, dir string) (bool, error) {
 	i, err := Kept(dir)
 	if err != nil || i.Station == 0 {

@@ -1,6 +1,7 @@
-// Package enrol makes a PC a station by way of the hub's gate: a new one by an invitation,
-// a lost one by its recovery sheet. Setup pages and verbs share it. What people can put right
-// is an *i18n.Error that says who must do what.
+// Package enrol sets up a PC as a station through the hub's enrollment endpoint: a new station
+// from an invitation, or a lost one from its recovery sheet. The setup pages and the commands
+// both use it. [Explain] converts errors that a user can fix to an *i18n.Error with
+// instructions.
 package enrol
 
 import (
@@ -18,9 +19,9 @@ var sentences = map[enrolment.Refusal]i18n.Text{
 	enrolment.ErrCode: {Vi: "Mã mời gồm số trạm và ba nhóm bốn ký tự, ví dụ 7-K3QD-9XMA-T2WF. Xem lại trên giấy mời.",
 		En: "An invitation's code is the station's number and three groups of four characters, such as 7-K3QD-9XMA-T2WF. Look at the invitation again."},
 	enrolment.ErrAddress: {Vi: "Cần địa chỉ máy chủ tỉnh kèm cổng, ví dụ 10.0.0.1:8492. Trên giấy không có thì hỏi tỉnh.",
-		En: "The address of the province's server is needed, with its port, such as 10.0.0.1:8492. If the paper has none, ask the province."},
+		En: "The address of the province's server is needed, with its port, such as 10.0.0.1:8492. If the printout has none, ask the province."},
 	enrolment.ErrNobody: {Vi: "Không gọi được máy chủ tỉnh. Xem lại địa chỉ và đường mạng, rồi thử lại.",
-		En: "The province's server is not reached. Check the address and the line, then try again."},
+		En: "The province's server cannot be reached. Check the address and the network, then try again."},
 	enrolment.ErrProof: {Vi: "Mã không khớp với máy chủ ở địa chỉ này. Xem lại từng ký tự và địa chỉ; nếu tỉnh đã cấp mã mới thì dùng mã mới.",
 		En: "The code does not fit the server at this address. Check each character and the address; if the province has made a newer code, use that."},
 	enrolment.ErrNotInvited: {Vi: "Tỉnh không có giấy mời cho số trạm này, hoặc đã thu hồi. Xem lại số ở đầu mã, hoặc xin tỉnh giấy mời mới.",
@@ -41,15 +42,15 @@ var sentences = map[enrolment.Refusal]i18n.Text{
 		En: "The province has not let a new PC in yet. The head calls the province to have “Let a new PC replace the old” pressed on the station's page " +
 			"('tramxa hub station N replace'); then try again here."},
 	enrolment.ErrNoKeys: {Vi: "Máy cũ chưa kịp gửi khóa lên tỉnh. Hãy khôi phục từ USB sao lưu; không có USB thì xin tỉnh lập trạm kế nhiệm.",
-		En: "The old PC never left its keys with the province. Restore from a backup stick; without one, ask the province for a successor."},
+		En: "The old PC never stored its keys with the province. Restore from a USB backup; without one, ask the province for a successor."},
 	enrolment.ErrBusy: {Vi: "Máy chủ tỉnh chưa trả lời được lúc này. Vài phút nữa thử lại; vẫn thế thì gọi tỉnh.",
-		En: "The province's servers cannot decide now. Try again in a few minutes; if it stays so, call the province."},
+		En: "The province's servers cannot respond now. Try again in a few minutes; if the problem persists, call the province."},
 	enrolment.ErrOld: {Vi: "Máy ở địa chỉ này không nhận giấy mời hay phiếu khôi phục. Xem lại cổng; nếu đúng thì tỉnh cần cập nhật chương trình.",
-		En: "The server at this address takes no invitations or recovery sheets. Check the port; if it is right, the province must update its program."},
+		En: "The server at this address does not accept invitations or recovery sheets. Check the port; if it is right, the province must update its software."},
 }
 
-// Say turns an error that people can put right into a sentence and an exit code. Other
-// errors stay as they are.
+// Explain converts an error that the user can fix to a bilingual message with an exit code. It
+// returns other errors unchanged.
 func Say(err error) error {
 	var typo *backups.CodeError
 	var why enrolment.Refusal
@@ -79,7 +80,7 @@ func Say(err error) error {
 	return &cliout.Coded{Err: said, Code: cliout.ExitRefused}
 }
 
-// Passing reports whether an error of the gate may go away by itself.
+// IsTemporary reports whether an enrollment error may disappear on a retry.
 func Passing(err error) bool {
 	return errors.Is(err, enrolment.ErrNobody) || errors.Is(err, enrolment.ErrBusy)
 }

@@ -17,16 +17,17 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-// Sheet is what is typed from a recovery sheet.
+// RecoverySheet holds the values that the user enters from a printed recovery sheet.
 type Sheet struct {
 	Station   journal.Station
 	Code      string
 	Addresses string // of the hub
 }
 
-// Return makes the sheet's station at t from the keys and records that the hub has. c is its
-// configuration but for name and hub; t.Finish may add files. After a cut it can be called
-// again without another word of the operator.
+// Restore rebuilds the sheet's station at t from the keys and records stored on the hub. c is
+// the station's configuration; Restore fills in the key file, name and hub. t.Finish may add
+// files. After an interruption, Restore can be called again without a new approval by the hub's
+// operator.
 func (s Sheet) Return(ctx context.Context, c config.Station, t rescue.Target, log *slog.Logger) (none rescue.Settled, err error) {
 	code, err1 := backups.ParseRecoveryCode(s.Code)
 	hub, err2 := enrolment.ParseAddresses(s.Addresses)
@@ -61,7 +62,8 @@ func (s Sheet) Return(ctx context.Context, c config.Station, t rescue.Target, lo
 	return settled, os.Remove(t.Dir + ".install")
 }
 
-// finish keeps the sealed keys with the station, so that the same sheet opens its backups.
+// finish returns a function that also stores the encrypted keys in the station's directory, so
+// that the same sheet opens its backups.
 func finish(first func(string) error, sealed []byte, furnish func(string) error) func(dir string) error {
 	return func(dir string) error {
 		if first != nil {

@@ -95,7 +95,7 @@ func (b *browser) get(path string) *browser { return b.read(b.client.Get(b.site 
 
 var input = regexp.MustCompile(`<input [^>]*?name="(\w+)"[^>]*? value="([^"]*)"`)
 
-// post sends what the text fields of the last page hold, and name, value … over them.
+// post submits the last page's text fields, overridden by the given name, value pairs.
 func (b *browser) post(path string, typed ...string) *browser {
 	form := url.Values{}
 	for _, m := range input.FindAllStringSubmatch(b.page, -1) {
@@ -109,7 +109,7 @@ func (b *browser) post(path string, typed ...string) *browser {
 	return b.read(b.client.PostForm(b.site+path, form))
 }
 
-// sees wants the last page to match, and returns the last group.
+// sees checks that the last page matches pattern and returns the last submatch.
 func (b *browser) sees(pattern string) string {
 	b.t.Helper()
 	m := regexp.MustCompile(pattern).FindStringSubmatch(b.page)

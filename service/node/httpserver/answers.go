@@ -7,12 +7,12 @@ import (
 	"net/http"
 )
 
-// PageAnswers asks the page at addr as a browser on this machine would.
+// HealthCheck returns a function that requests /healthz from the server at addr over plain HTTP.
 func PageAnswers(addr string) func(context.Context) error {
 	return func(ctx context.Context) error { return answersHTTP(ctx, "http://"+addr+"/healthz") }
 }
 
-// answersHTTP wants a whole answer that says all is well.
+// checkHTTP gets url and returns an error unless it can read a 200 response.
 func answersHTTP(ctx context.Context, url string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -32,5 +32,5 @@ func answersHTTP(ctx context.Context, url string) error {
 	return nil
 }
 
-// pageProbe asks no proxy and keeps no connection.
+// pageProbe uses no proxy and no keep-alive connections.
 var pageProbe = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}

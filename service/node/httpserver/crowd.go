@@ -21,9 +21,9 @@ const (
 	writeTimeout = 3 * time.Minute
 )
 
-// crowd is a listener that limits the number of open connections. Above half the limit,
-// connections close after each response. At the limit, a new connection replaces the one
-// that has been idle longest, or else the most stalled one.
+// limitListener limits the number of open connections. Above half the limit, connections close
+// after each response. At the limit, a new connection replaces the one that has been idle
+// longest, or else the most stalled one.
 type crowd struct {
 	net.Listener
 	room         chan struct{} // holds a value for each open connection
@@ -104,7 +104,7 @@ func guestOf(conn net.Conn) *guest {
 	return conn.(*guest)
 }
 
-// serve installs the crowd's hooks in a server that accepts from it.
+// serve installs the listener's hooks in a server that accepts from it.
 func (c *crowd) serve(srv *http.Server) {
 	h := srv.Handler
 	srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -126,7 +126,7 @@ func (c *crowd) serve(srv *http.Server) {
 	}
 }
 
-// guest is a connection of a crowd. Its times are those of crowd.now.
+// limitConn is a connection of a limitListener. Its times come from limitListener.now.
 type guest struct {
 	net.Conn
 	crowd    *crowd

@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// serveCrowd serves an endless response at /endless and reads the body of other requests.
+// serveLimited serves an endless response at /endless and reads the body of other requests.
 // ended receives a value when an endless response fails.
 func serveCrowd(t *testing.T, configure func(*crowd)) (addr string, ended chan struct{}) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")

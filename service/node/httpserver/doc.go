@@ -1,3 +1,3 @@
-// Package httpserver opens the addresses that pages are served on, with and without TLS. It
-// refuses to know what is shown behind them.
+// Package httpserver runs the HTTP and HTTPS listeners of stations and hub nodes, with timeouts
+// and connection limits. Callers supply the handlers.
 package httpserver

@@ -14,26 +14,25 @@ import (
 	"tramxa/service/node/config"
 )
 
-// Doors are the addresses that a station's pages are served on: this machine in
-// the clear and, where configured, the LAN with TLS and the help page in the
-// clear. What they show can change while they stay open: first the setup, then
-// the station.
+// StationServer serves a station's pages over plain HTTP on this machine and, if configured,
+// over TLS on the LAN, along with a plain-HTTP help page. The handler can be replaced while the
+// listeners stay open, as when setup completes.
 type Doors struct {
 	*Server
 	now  atomic.Pointer[http.Handler]
-	Page string // on this machine, host:port
+	Page string // host:port of the local listener
 
-	cert  *localui.LANCert // of the LAN; nil: this machine only
+	cert  *localui.LANCert // nil if the LAN is not served
 	port  string
 	names []string // configured
 }
 
 func (d *Doors) ServeHTTP(w http.ResponseWriter, r *http.Request) { (*d.now.Load()).ServeHTTP(w, r) }
 
-// Show puts h behind all doors.
+// SetHandler replaces the handler of the local and LAN listeners.
 func (d *Doors) Show(h http.Handler) { d.now.Store(&h) }
 
-// Close closes them; nil has none.
+// Close closes all listeners. It does nothing if d is nil.
 func (d *Doors) Close() error {
 	if d != nil {
 		d.Server.Close()
@@ -41,8 +40,8 @@ func (d *Doors) Close() error {
 	return nil
 }
 
-// Open opens the addresses of a configuration; until show they answer that
-// the station is starting.
+// Open listens on the addresses in c and prints them to out. Until SetHandler is called,
+// requests get a 503 response saying that the station is starting.
 func Open(c config.Station, dir, place string, log cliout.Logger, out io.Writer) (*Doors, error) {
 	d := &Doors{Server: NewServer()}
 	d.Show(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -61,7 +60,7 @@ func Open(c config.Station, dir, place string, log cliout.Logger, out io.Writer)
 	return d, nil
 }
 
-// openLAN serves the same with TLS, and the help page in the clear.
+// openLAN opens the LAN's TLS listener and the plain-HTTP help page, if they are configured.
 func (d *Doors) openLAN(c config.Station, dir, place string, log cliout.Logger, out io.Writer) error {
 	if c.LAN == "" {
 		return nil
@@ -91,8 +90,8 @@ func (d *Doors) openLAN(c config.Station, dir, place string, log cliout.Logger, 
 	return err
 }
 
-// Addresses are where other machines find the pages now, the best first: what
-// was configured, then the machine's own addresses.
+// Addresses returns the current LAN URLs of the pages: the configured names first, then the
+// machine's own addresses.
 func (d *Doors) Addresses() []string {
 	if d.cert == nil {
 		return nil
@@ -113,7 +112,7 @@ func (d *Doors) Addresses() []string {
 	return list
 }
 
-// Fingerprint is that of the certificate they see there; "" none.
+// Fingerprint returns the fingerprint of the LAN certificate, or "" if the LAN is not served.
 func (d *Doors) Fingerprint() string {
 	if d.cert == nil {
 		return ""

@@ -13,25 +13,25 @@ import (
 	"tramxa/service/node/config"
 )
 
-// Server serves handlers on listeners until close.
+// Server is a group of HTTP servers that are closed together.
 type Server struct {
 	ctx     context.Context
 	stop    context.CancelFunc
 	servers []*http.Server
 }
 
-// NewServer serves nothing yet.
+// NewServer returns a Server with no listeners.
 func NewServer() *Server {
 	ctx, stop := context.WithCancel(context.Background())
 	return &Server{ctx: ctx, stop: stop}
 }
 
-// Serve listens on addr; config nil means in the clear. It returns the address
-// it listens on.
+// Serve serves h on addr in the background and returns the bound address. If secure is nil, it
+// serves plain HTTP.
 func (p *Server) Serve(addr string, secure *tls.Config, h http.Handler) (string, error) {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
-		return "", hint.Wrap(fmt.Errorf("listen for pages: %w", err), "another program has this address: stop it, or change the address in "+config.Name)
+		return "", hint.Wrap(fmt.Errorf("listen for pages: %w", err), "another program is using this address: stop it, or change the address in "+config.Name)
 	}
 	at := l.Addr().String()
 	c := newCrowd(l, mostGuests)
@@ -46,8 +46,8 @@ func (p *Server) Serve(addr string, secure *tls.Config, h http.Handler) (string,
 	return at, nil
 }
 
-// Close ends the pages: open websockets by their context, requests by waiting a
-// little.
+// Close cancels the contexts of all requests, which ends websockets, and waits up to three
+// seconds for requests to finish.
 func (p *Server) Close() {
 	p.stop()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
@@ -59,8 +59,8 @@ func (p *Server) Close() {
 	}
 }
 
-// SetupCode is what lets the first account be made from another machine. It is
-// shown where the program was started, and only while there is no account.
+// SetupCode returns a random code that authorizes creating the first account from another
+// machine. Callers print it to the console, and only while no account exists.
 func SetupCode() (string, error) {
 	const letters = "ABCDEFGHJKMNPQRSTVWXYZ23456789"
 	b := make([]byte, 10)

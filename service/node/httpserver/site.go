@@ -20,25 +20,24 @@ import (
 	"tramxa/service/node/config"
 )
 
-// Certificate is what a site is known by: pagecert.Managed or *pagecert.Authority.
+// Certificate supplies a site's TLS certificate. pagecert.Managed and *pagecert.Authority implement it.
 type Certificate interface {
 	GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error)
 	State() pagecert.State
 }
 
-// SiteOptions are what a site serves, and where.
+// SiteOptions holds the addresses, certificate and handlers of a Site.
 type SiteOptions struct {
 	config.Site
 	Certificate Certificate
 	ACME        *acmecert.Manager // answers validations; may be nil
 	Pages       http.Handler
-	Plain       http.Handler // behind the plain-http address; nil: it leads to https
+	Plain       http.Handler // serves the plain-HTTP address; nil redirects to HTTPS
 	Log         *slog.Logger
 }
 
-// Site serves pages to other machines by https, on a port that everybody may reach. It
-// opens its ports as soon as it can: one that is taken, or an address that comes later,
-// keeps nothing else from starting.
+// Site is an HTTPS server that may be exposed to the internet. It retries in the background if
+// a port is in use or an address is not assigned yet, so that the rest of the node can start.
 type Site struct {
 	o             SiteOptions
 	ctx           context.Context
@@ -46,7 +45,7 @@ type Site struct {
 	secure, plain *port
 }
 
-// OpenSite opens the ports and keeps trying where that fails.
+// OpenSite starts a Site. It retries in the background for ports that it cannot open.
 func OpenSite(o SiteOptions) *Site {
 	s := &Site{o: o}
 	s.ctx, s.stop = context.WithCancel(context.Background())
@@ -61,7 +60,7 @@ func OpenSite(o SiteOptions) *Site {
 	return s
 }
 
-// toHTTPS leads to the same page by https, and never to a host that is not this site's.
+// toHTTPS redirects to the same page over HTTPS, and only to one of the site's own hosts.
 func (s *Site) toHTTPS(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		http.Error(w, "chỉ qua https / over https only", http.StatusForbidden)
@@ -76,20 +75,20 @@ func (s *Site) toHTTPS(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, to+r.URL.RequestURI(), http.StatusFound)
 }
 
-// Addresses are what browsers type, in the order of the configuration.
+// Addresses returns the site's URLs in the configured order.
 func (s *Site) Addresses() []string {
 	at, _ := s.secure.state()
 	return s.o.Addresses(at)
 }
 
-// SiteStatus is how a site stands.
+// SiteStatus holds the URLs, certificate state and problems of a Site.
 type SiteStatus struct {
 	Addresses []string
 	State     pagecert.State
-	Faults    []i18n.Text // what is wrong and what to do
+	Faults    []i18n.Text // problems, each with advice
 }
 
-// Status tells it; nil has none.
+// Status returns the site's current status.
 func (s *Site) Status() SiteStatus {
 	out := SiteStatus{Addresses: s.Addresses(), State: s.o.Certificate.State()}
 	for _, p := range []*port{s.secure, s.plain} {
@@ -106,7 +105,8 @@ func (s *Site) Status() SiteStatus {
 	return out
 }
 
-// Close ends the site: requests by waiting a little. nil is closed.
+// Close stops the site, waiting up to three seconds for requests to finish. It does nothing if
+// s is nil.
 func (s *Site) Close() {
 	if s == nil {
 		return
@@ -119,13 +119,13 @@ func (s *Site) Close() {
 	}
 }
 
-// port is one address of a site.
+// port is one listener of a site.
 type port struct {
 	addr string
 	done chan struct{}
 
 	mu    sync.Mutex
-	at    string // host:port it listens on; "": not yet
+	at    string // the bound host:port; "" until it is open
 	fault i18n.Text
 }
 
@@ -138,8 +138,8 @@ func (p *port) state() (at string, fault i18n.Text) {
 	return p.at, p.fault
 }
 
-// Limits of a site on a small machine. A phone on a poor line takes minutes for the
-// whole app, and a second for each step of a handshake.
+// Limits of a site, sized for a small machine. A phone on a poor connection needs minutes to
+// load the app, and a second for each step of a handshake.
 const (
 	mostGuests  = 1000
 	headPatient = 20 * time.Second
@@ -148,7 +148,7 @@ const (
 	idlePatient = time.Minute
 	maxStreams  = 64
 	maxHeader   = 16 << 10
-	maxUnread   = 128 << 10 // bytes of a connection that wait to be read
+	maxUnread   = 128 << 10 // receive buffer per connection, in bytes
 	openAgain   = 3 * time.Second
 )
 
@@ -171,7 +171,7 @@ func (s *Site) open(addr string, secure *tls.Config, h http.Handler) *port {
 	return p
 }
 
-// listen opens the port, or keeps what is wrong and returns nil.
+// listen opens the port. On failure it records the problem and returns nil.
 func (p *port) listen(log *slog.Logger) net.Listener {
 	l, err := net.Listen("tcp", p.addr)
 	p.mu.Lock()
@@ -185,16 +185,16 @@ func (p *port) listen(log *slog.Logger) net.Listener {
 	return l
 }
 
-// shut says why a port does not open.
+// listenProblem returns a bilingual explanation of a listen error, with advice.
 func shut(addr string, err error) i18n.Text {
 	why := i18n.Text{Vi: "Sửa địa chỉ bằng “tramxa hub pages”.", En: "Change the address with 'tramxa hub pages'."}
 	switch {
 	case errors.Is(err, os.ErrPermission):
 		why = i18n.Text{Vi: "Cổng dưới 1024 phải được hệ thống cho phép: xem docs/tinh.md.", En: "The system must allow ports below 1024: see docs/tinh.md."}
 	case errors.Is(err, syscall.EADDRINUSE):
-		why = i18n.Text{Vi: "Chương trình khác đang dùng cổng này: tắt nó hoặc chọn cổng khác.", En: "Another program has this port: stop it, or choose another port."}
+		why = i18n.Text{Vi: "Chương trình khác đang dùng cổng này: tắt nó hoặc chọn cổng khác.", En: "Another program is using this port: stop it, or choose another port."}
 	}
-	return i18n.Text{Vi: fmt.Sprintf("Không mở được %s (%v). %s", addr, err, why.Vi), En: fmt.Sprintf("%s does not open (%v). %s", addr, err, why.En)}
+	return i18n.Text{Vi: fmt.Sprintf("Không mở được %s (%v). %s", addr, err, why.Vi), En: fmt.Sprintf("Cannot listen on %s (%v). %s", addr, err, why.En)}
 }
 
 func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
@@ -202,7 +202,7 @@ func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 	srv := &http.Server{Handler: h, TLSConfig: secure, ReadHeaderTimeout: headPatient, ReadTimeout: sendPatient, WriteTimeout: readPatient, IdleTimeout: idlePatient,
 		MaxHeaderBytes: maxHeader, BaseContext: func(net.Listener) context.Context { return s.ctx },
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxUnread, MaxReceiveBufferPerStream: maxUnread},
-		ErrorLog: slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug)} // who comes from where is nobody's business
+		ErrorLog: slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug)} // keep client addresses out of the log
 	c.serve(srv)
 	closed := make(chan struct{})
 	go func() {
@@ -221,12 +221,12 @@ func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 		err = srv.Serve(c)
 	}
 	if !errors.Is(err, http.ErrServerClosed) {
-		s.o.Log.Error("pages for other machines ended", "error", err)
+		s.o.Log.Error("pages for other machines: server stopped", "error", err)
 	}
 	<-closed
 }
 
-// OnlyFor answers requests for the hosts of a site and no others.
+// RestrictHosts passes requests for the given hosts to next and responds to all others with status 421.
 func OnlyFor(hosts []string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !slices.Contains(hosts, config.HostOf(r.Host)) {

@@ -16,8 +16,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// TestASiteWaitsForItsPort: another program has it first; and plain http leads to https
-// under a name of the site, whatever the browser typed.
+// TestSiteRetriesBusyPort starts a site whose port is in use. It also checks that plain HTTP
+// redirects to one of the site's names, whatever the Host header.
 func TestASiteWaitsForItsPort(t *testing.T) {
 	other, err := replicationtest.Listen()
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// TestWhoAsksNothingLeaves: in a full house the one who is idle for longest makes room,
-// and nobody who is being served is sent away.
+// TestLongestIdleConnectionIsReplaced checks that, at the limit, the longest idle connection is
+// closed and active ones are not.
 func TestWhoAsksNothingLeaves(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// AccessRequest names what 'hub access' confirms or revokes.
+// AccessRequest lists the items that 'hub access' confirms or revokes.
 type AccessRequest struct {
 	Kind access.Kind `json:"kind"`
 	Keys []string    `json:"keys"`
@@ -54,7 +54,7 @@ func (n *Node) openAccess(w *work) {
 				err = errors.Join(err, o.ClosePhones(ctx))
 			}
 			if err != nil {
-				w.log.For("access", n.Config.ID).Debug("audit entries or closed phones wait for the hub", "error", err)
+				w.log.For("access", n.Config.ID).Debug("cannot write queued audit entries or close phone mailboxes yet", "error", err)
 			}
 		}
 	})

@@ -19,7 +19,7 @@ import (
 // alertsFile records which alerts were sent. If it is lost, the node gets the record from its peers.
 const alertsFile = "alerts.json"
 
-// AlertsAnswer is the output of 'hub alerts'.
+// AlertsResponse is the output of 'hub alerts'.
 type AlertsAnswer struct {
 	Alerts    []monitor.Alert    `json:"alerts"`
 	Receivers []monitor.Delivery `json:"receivers"`
@@ -90,7 +90,7 @@ type Monitoring struct {
 	Metrics MetricsAnswer   `json:"metrics"`
 }
 
-// Monitoring returns the node's current state.
+// Monitoring returns the node's current alerts, ACME status and metrics address.
 func (n *Node) Monitoring() Monitoring {
 	receivers, _ := n.monitor.Deliveries() // 'hub status' reports an unreadable state elsewhere
 	return Monitoring{AlertsAnswer{n.monitor.Alerts(), receivers}, n.acme.Status(), n.metrics.answer()}

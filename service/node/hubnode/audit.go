@@ -95,7 +95,8 @@ func (n *Node) moveToAudit(ctx context.Context, name, id string) error {
 	return os.Remove(name)
 }
 
-// flushAudit writes what this node holds back, if the hub takes it now. The rest stays queued.
+// flushAudit tries to write this node's pending audit entries. Those that the hub does not
+// accept stay queued.
 func (n *Node) flushAudit(ctx context.Context) {
 	_ = n.writeQueuedAudit(ctx)
 	if o, err := n.accounts(); err == nil {

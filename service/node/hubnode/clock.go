@@ -43,7 +43,7 @@ func (n *Node) watchClock(ctx context.Context, k *hubclock.Keeper, log *slog.Log
 	var saved time.Time
 	save := func() {
 		if saved = k.Now(); k.Save() != nil {
-			log.Warn("the clock's state is not saved")
+			log.Warn("cannot save the clock's state")
 		}
 	}
 	defer save()

@@ -19,7 +19,7 @@ import (
 	"tramxa/service/node/control"
 )
 
-// Handler answers the other hub verbs.
+// Handler returns the node's control port handler, which serves the 'tramxa hub' commands.
 func Handler(n *Node) http.Handler {
 	h := n.Hub
 	mux := http.NewServeMux()
@@ -78,16 +78,16 @@ func Handler(n *Node) http.Handler {
 	return mux
 }
 
-// hubError adds what to do to the errors people can act on.
+// hubError adds a hint or exit code to errors that the operator can act on.
 func hubError(h *hub.Hub, err error) error {
 	switch {
 	case errors.Is(err, hub.ErrNotLeader):
 		if p, ok := h.Leader(); ok {
 			return hint.Wrap(err, "run it on node "+p.ID)
 		}
-		return hint.Wrap(err, "no node leads now: are two of the three running and reaching each other?")
+		return hint.Wrap(err, "there is no leader: are two of the three nodes running and able to reach each other?")
 	case errors.Is(err, hub.ErrUnknownOutcome), errors.Is(err, hub.ErrBusy):
-		return hint.Wrap(err, "run it again; doing it twice does no harm")
+		return hint.Wrap(err, "run the command again; repeating it is safe")
 	case errors.Is(err, hub.ErrRefused):
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
 	}
@@ -121,10 +121,10 @@ func publishCircular(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, map[string]any{"published": c.Name})
 }
 
-// epochAct is something done to the epoch of a station.
+// epochAction is an operation on one epoch of a station.
 type epochAct = func(context.Context, journal.Station, journal.Epoch) error
 
-// noted has an act followed by its line in the audit trail.
+// withAudit wraps do so that it writes an audit entry after succeeding.
 func (n *Node) noted(what string, do epochAct) epochAct {
 	return func(ctx context.Context, s journal.Station, e journal.Epoch) error {
 		if err := do(ctx, s, e); err != nil {
@@ -134,7 +134,7 @@ func (n *Node) noted(what string, do epochAct) epochAct {
 	}
 }
 
-// aboutEpoch does one thing to the epoch of a station that the request names.
+// serveEpochAction calls do for the station and epoch named in the request.
 func aboutEpoch(w http.ResponseWriter, r *http.Request, what string, do epochAct) error {
 	station, err1 := strconv.ParseUint(r.URL.Query().Get("station"), 10, 32)
 	epoch, err2 := strconv.ParseUint(r.URL.Query().Get("epoch"), 10, 32)
@@ -167,7 +167,7 @@ func importUnits(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if len(bad) > 0 {
-		return hint.Wrap(fmt.Errorf("%d lines are not good, the first: %w", len(bad), bad[0]), "nothing was taken; mend the file and import it again")
+		return hint.Wrap(fmt.Errorf("%d lines are invalid, the first: %w", len(bad), bad[0]), "nothing was imported; correct the file and import it again")
 	}
 	return cliout.WriteJSON(w, map[string]int{"taken": taken})
 }

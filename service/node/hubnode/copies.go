@@ -22,30 +22,31 @@ import (
 	"tramxa/service/node/control"
 )
 
-// hubCopies makes the copies of one node, running or not, one at a time.
+// backupRunner makes the backups of one node, one at a time. The node need not be running.
 type hubCopies struct {
 	dir    string
 	Config config.Hub
 	pin    identity.Pin
 	hub    hubbackup.Source
-	Peers  func() []hub.Peer // nil: those of the configuration
+	Peers  func() []hub.Peer // if nil, the configured peers are used
 	leader func() (hub.Peer, bool)
-	Sick   func() string // why the state of the node is not to be copied; "": it may be
+	Sick   func() string // why the state must not be backed up; "" if it may be
 	log    cliout.Logger
 
-	SameDisk func(a, b string) bool // nil: by the system
+	SameDisk func(a, b string) bool // if nil, sameDevice is used
 
 	making sync.Mutex
 	mu     sync.Mutex
-	failed map[string]string      // place → why its last copy failed
-	seen   map[string]placeCopies // place → what was found there last
-	asked  map[string]time.Time   // place → since when it has not answered
+	failed map[string]string      // why the last backup failed, by folder
+	seen   map[string]placeCopies // the last result of reading each folder
+	asked  map[string]time.Time   // start of the read in progress, by folder
 }
 
-// copiesWork is where copies are proven, below the node's directory: in clear.
+// backupWorkDir is the subdirectory of the node's directory in which backups are verified. Its
+// content is not encrypted.
 const copiesWork = "copies-work"
 
-// CopyAnswer is what a copy says of itself.
+// BackupResponse describes a hub backup in command output.
 type CopyAnswer struct {
 	File      string    `json:"file"`
 	Number    uint64    `json:"number"`
@@ -56,12 +57,12 @@ type CopyAnswer struct {
 	Records   uint64    `json:"records"`
 	State     string    `json:"state"`
 	CutOff    bool      `json:"cut_off,omitempty"`   // the node knew of no leader
-	Authority bool      `json:"authority,omitempty"` // the hub's authority is in it, as far as was opened
+	Authority bool      `json:"authority,omitempty"` // the backup is known to contain the hub's CA key
 	Proven    bool      `json:"proven"`
-	SameDisk  bool      `json:"same_disk,omitempty"` // it lies where the hub's data do
+	SameDisk  bool      `json:"same_disk,omitempty"` // the backup is on the same disk as the hub's data
 }
 
-// AnswerOf is what the verbs print of a copy.
+// DescribeBackup returns the command output for a backup. The caller sets Verified and SameDisk.
 func AnswerOf(c *hubbackup.Copy) CopyAnswer {
 	m := c.Manifest
 	return CopyAnswer{File: c.Path(), Number: c.Header.Number, Made: c.Header.Made, Bytes: c.Size(), Index: m.Index, Stations: m.Stations,
@@ -71,7 +72,7 @@ func AnswerOf(c *hubbackup.Copy) CopyAnswer {
 func (h *hubCopies) handle(w http.ResponseWriter, r *http.Request) error {
 	to := r.URL.Query().Get("to")
 	if !filepath.IsAbs(to) {
-		return cliout.Usagef("a copy wants the whole path of where it goes")
+		return cliout.Usagef("the backup folder must be an absolute path")
 	}
 	c, err := h.take(r.Context(), to)
 	if err != nil {
@@ -82,8 +83,8 @@ func (h *hubCopies) handle(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, a)
 }
 
-// besideData reports whether a place lies on the disk of the node's data: a copy
-// there is lost with them.
+// onDataDisk reports whether a folder is on the same disk as the node's data, so that both
+// would be lost together.
 func (h *hubCopies) besideData(place string) bool {
 	if h.SameDisk != nil {
 		return h.SameDisk(place, h.dir)
@@ -91,15 +92,16 @@ func (h *hubCopies) besideData(place string) bool {
 	return sameDevice(place, h.dir)
 }
 
-// take makes a copy in a place and proves it.
+// backup creates and verifies a backup in the folder place.
 func (h *hubCopies) take(ctx context.Context, place string) (*hubbackup.Copy, error) {
 	return h.tell(place, func() (*hubbackup.Copy, error) { return h.make(ctx, place) })
 }
 
-// tell does one thing for a place at a time and remembers how it went.
+// track calls do and records its result in the audit log and the folder's status. It fails if
+// another backup is running.
 func (h *hubCopies) tell(place string, do func() (*hubbackup.Copy, error)) (*hubbackup.Copy, error) {
 	if !h.making.TryLock() {
-		return nil, hint.New("a copy is being made", "wait until it is finished")
+		return nil, hint.New("a backup is already running", "wait until it is finished")
 	}
 	defer h.making.Unlock()
 	c, err := do()
@@ -118,19 +120,19 @@ func (h *hubCopies) tell(place string, do func() (*hubbackup.Copy, error)) (*hub
 }
 
 func (h *hubCopies) make(ctx context.Context, place string) (*hubbackup.Copy, error) {
-	if why := h.Sick(); why != "" { // and so no older copy goes for this one
-		return nil, hint.Wrap(fmt.Errorf("no copy is made of a state that is not to be relied on: %s", why),
-			"earlier copies are kept; take a copy on another node, and restart this one")
+	if why := h.Sick(); why != "" { // this also keeps older backups from being pruned
+		return nil, hint.Wrap(fmt.Errorf("cannot back up a state that is not to be relied on: %s", why),
+			"earlier backups are kept; back up another node, and restart this one")
 	}
 	k, err := hubbackup.LoadKeys(filepath.Join(h.dir, hubbackup.KeyName))
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, hint.New("this node has no key for copies yet", "make it once with 'tramxa hub backup code --dir "+h.dir+" --ca FILE', and lock the paper away")
+		return nil, hint.New("this node has no backup key yet", "create it once with 'tramxa hub backup code --dir "+h.dir+" --ca FILE', and lock the printout away")
 	}
 	if err != nil {
 		return nil, err
 	}
 	if k.Pin != h.pin {
-		return nil, hint.Wrap(fmt.Errorf("%s is of another hub", hubbackup.KeyName), "make one with 'tramxa hub backup code --dir "+h.dir+"'")
+		return nil, hint.Wrap(fmt.Errorf("%s belongs to another hub", hubbackup.KeyName), "create a new one with 'tramxa hub backup code --dir "+h.dir+"'")
 	}
 	accounts, err := usableAccounts(h.dir, h.hub)
 	if err != nil {
@@ -152,31 +154,30 @@ func (h *hubCopies) make(ctx context.Context, place string) (*hubbackup.Copy, er
 	return c, os.RemoveAll(work)
 }
 
-// ExplainCopy adds what to do.
+// ExplainBackupError adds a hint to known backup and restore errors. It returns other errors unchanged.
 func ExplainCopy(err error) error {
 	switch {
 	case errors.Is(err, fsm.ErrDamaged):
-		return hint.Wrap(err, "nothing was copied; restart this node: it comes back from its snapshot and the others; take the copy on another node meanwhile")
+		return hint.Wrap(err, "nothing was backed up; restart this node to rebuild it from its snapshot and the other nodes; meanwhile back up another node")
 	case errors.Is(err, fsm.ErrNewer):
-		return hint.Wrap(err, "a newer tramxa made this copy: restore it with that version or a later one; nothing was changed")
+		return hint.Wrap(err, "a newer tramxa made this backup: restore it with that version or a later one; nothing was changed")
 	case errors.Is(err, os.ErrPermission) || isReadOnly(err):
 		return hint.Wrap(err, "the service may write below /mnt, /media and its own directory; mount the disk there, writable for its user")
 	case errors.Is(err, hubbackup.ErrDamaged), errors.Is(err, hubbackup.ErrDiffers):
-		return hint.Wrap(err, "this copy cannot be relied on; take a new one on another disk, and try the older ones")
+		return hint.Wrap(err, "this backup cannot be relied on; make a new one on another disk, and try the older ones")
 	}
 	return err
 }
 
-// hourOfCopies is when nightly copies are made: an hour after the nodes have
-// written their snapshots and compared their states. The nodes begin betweenNodes
-// one after the other: a copy is work for a disk, and they may share one.
+// Nightly backups start at backupHour, an hour after the nodes have written snapshots and
+// compared their states. The nodes start backupStagger apart, because they may share a disk.
 const (
 	hourOfCopies = 3
 	betweenNodes = 40 * time.Minute
 )
 
-// Nightly makes a copy in each configured place each night, and soon after a
-// start when the newest is more than a day old.
+// RunNightly backs up to each configured folder every night until ctx is done. It also backs up
+// soon after starting if the newest backup is about a day old or older.
 func (h *hubCopies) Nightly(ctx context.Context) {
 	if len(h.Config.Backup) == 0 {
 		return
@@ -195,7 +196,7 @@ func (h *hubCopies) Nightly(ctx context.Context) {
 	}
 }
 
-// members are the nodes of the hub.
+// members returns the hub's nodes.
 func (h *hubCopies) members() (all []hub.Peer) {
 	if h.Peers != nil {
 		return h.Peers()
@@ -206,7 +207,7 @@ func (h *hubCopies) members() (all []hub.Peer) {
 	return all
 }
 
-// Turn is how long after the first node this one begins.
+// StartOffset returns how long after the first node this node starts its nightly backup.
 func (h *hubCopies) Turn() (after time.Duration) {
 	for _, p := range h.members() {
 		if p.ID < h.Config.ID {
@@ -216,7 +217,7 @@ func (h *hubCopies) Turn() (after time.Duration) {
 	return after
 }
 
-// NextNight is when a node whose turn comes that long after the first copies next.
+// NextBackupTime returns the time of the next nightly backup for a node with the start offset turn.
 func NextNight(now time.Time, turn time.Duration) time.Time {
 	next := time.Date(now.Year(), now.Month(), now.Day(), hourOfCopies, int(turn/time.Minute), 0, 0, now.Location())
 	if !next.After(now) {
@@ -225,7 +226,8 @@ func NextNight(now time.Time, turn time.Duration) time.Time {
 	return next
 }
 
-// Night makes a copy in each place whose newest is older than age.
+// BackUpStale backs up to each configured folder that has a problem or whose newest backup is
+// older than age.
 func (h *hubCopies) Night(ctx context.Context, now time.Time, age time.Duration) {
 	h.refresh()
 	for _, c := range h.Look() {
@@ -239,24 +241,25 @@ func (h *hubCopies) Night(ctx context.Context, now time.Time, age time.Duration)
 			return h.make(ctx, c.Place)
 		})
 		if err != nil {
-			h.log.For("copies", h.Config.ID).Error("nightly copy of the hub", "place", c.Place, "error", err)
+			h.log.For("copies", h.Config.ID).Error("nightly hub backup failed", "place", c.Place, "error", err)
 		}
 	}
 }
 
-// mounted wants the folder of nightly copies there and on another disk. Below the
-// mount point of a disk that is not mounted it would be made on the system's own.
+// checkMounted verifies that a nightly backup folder exists and is not on the data disk.
+// Otherwise a backup to an unmounted disk would end up on the system disk.
 func (h *hubCopies) mounted(place string) error {
 	if _, err := vfs.OS.ReadDir(place); err != nil {
-		return hint.Wrap(fmt.Errorf("the folder for copies is not there: %w", err), "is the disk mounted? make the folder on it once; it is not made by itself")
+		return hint.Wrap(fmt.Errorf("the backup folder is not there: %w", err), "is the disk mounted? create the folder on it once; it is not created automatically")
 	}
 	if h.besideData(place) {
-		return hint.Wrap(fmt.Errorf("%s lies on the disk of the hub's own data", place), "is the other disk mounted? a copy here would be lost with the data")
+		return hint.Wrap(fmt.Errorf("%s is on the disk of the hub's own data", place), "is the other disk mounted? a backup here would be lost with the data")
 	}
 	return nil
 }
 
-// Stopped opens the state of a node that does not run, to copy it.
+// OfflineBackupOpener returns an Opener that opens the state of a stopped node and serves
+// backup requests.
 func Stopped(dir string, log cliout.Logger) control.Opener {
 	return func(context.Context) (http.Handler, func() error, error) {
 		c, err := config.HubPart(dir)
@@ -268,7 +271,7 @@ func Stopped(dir string, log cliout.Logger) control.Opener {
 		}
 		node, err := identity.LoadNode(dir)
 		if err != nil {
-			return nil, nil, fmt.Errorf("certificate of the node: %w", err)
+			return nil, nil, fmt.Errorf("node certificate: %w", err)
 		}
 		state := filepath.Join(dir, "data", "state")
 		if _, err := vfs.OS.ReadDir(state); err != nil {
@@ -279,10 +282,10 @@ func Stopped(dir string, log cliout.Logger) control.Opener {
 			return nil, nil, err
 		}
 		if why := f.Damage(); why != nil {
-			return nil, nil, hint.Wrap(errors.Join(why, f.Close()), "start the node: it comes back from its snapshot and the others; or take the copy on another node")
+			return nil, nil, hint.Wrap(errors.Join(why, f.Close()), "start the node to rebuild it from its snapshot and the other nodes, or back up another node")
 		}
 		copies := &hubCopies{dir: dir, Config: c, pin: node.Pin, hub: f, leader: func() (hub.Peer, bool) { return hub.Peer{}, false }, log: log,
-			Sick: func() string { return "" }} // f has proven itself when it was opened
+			Sick: func() string { return "" }} // fsm.Open has verified the state
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if err := copies.handle(w, r); err != nil {
 				control.WriteProblem(w, err)

@@ -15,21 +15,21 @@ import (
 	"tramxa/service/node/config"
 )
 
-// slowPlace is the time after which a place that does not answer is a problem.
+// folderTimeout is the time after which an unresponsive backup folder is reported as a problem.
 const slowPlace = time.Minute
 
-// placeCopies says how the copies in a configured place are.
+// folderStatus describes the newest backup in a configured folder.
 type placeCopies struct {
 	Place   string    `json:"place"`
 	Number  uint64    `json:"number,omitempty"`
 	Made    time.Time `json:"made,omitzero"`
 	Problem string    `json:"problem,omitempty"`
-	Unread  bool      `json:"unread,omitempty"` // the node has not looked there since it started
+	Unread  bool      `json:"unread,omitempty"` // the node has not read the folder since it started
 	failed  bool      // Problem is more than the lack of a first backup
 }
 
-// Look tells what was found in the configured places when they were read last. It
-// does not read them: a disk or a line that hangs must not hang who asks.
+// Status returns the cached status of each configured folder. It does no I/O, so a hung disk or
+// network mount cannot block the caller.
 func (h *hubCopies) Look() []placeCopies {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -43,7 +43,7 @@ func (h *hubCopies) Look() []placeCopies {
 			p.Problem, p.failed = why, true
 		}
 		if since, ok := h.asked[place]; ok && time.Since(since) > slowPlace {
-			p.Problem = fmt.Sprintf("the folder has not answered since %s; hint: is the disk broken, or the line to it?", cliout.ShortTime(since.Local()))
+			p.Problem = fmt.Sprintf("the folder has not answered since %s; hint: is the disk broken, or the connection to it?", cliout.ShortTime(since.Local()))
 			p.failed = true
 		}
 		list = append(list, p)
@@ -51,14 +51,14 @@ func (h *hubCopies) Look() []placeCopies {
 	return list
 }
 
-// refresh reads what lies in the configured places.
+// refresh updates the cached status of all configured folders.
 func (h *hubCopies) refresh() {
 	for _, place := range h.Config.Backup {
 		h.read(place)
 	}
 }
 
-// read reads what lies in a place, as long as that takes.
+// read updates the cached status of one folder. It has no timeout.
 func (h *hubCopies) read(place string) {
 	h.mu.Lock()
 	if h.seen == nil {
@@ -79,25 +79,25 @@ func (h *hubCopies) read(place string) {
 	delete(h.asked, place)
 }
 
-// StatusAnswer is the node's status with that of its copies.
+// StatusResponse is the output of 'hub status'.
 type StatusAnswer struct {
 	hub.Status
 	Copies []placeCopies  `json:"copies"`
-	Volume AtRest         `json:"volume,omitempty"` // whether the disk of the data is encrypted
+	Volume AtRest         `json:"volume,omitempty"` // whether the data disk is encrypted
 	Sites  []SiteAnswer   `json:"sites"`            // pages for other machines
 	Mail   hub.MailStatus `json:"mail"`
 
-	Unknown []hub.UnknownStation `json:"unknown_stations,omitempty"` // that contact this node and are not registered
+	Unknown []hub.UnknownStation `json:"unknown_stations,omitempty"` // unregistered stations that have contacted this node
 
-	Servers servers.All `json:"servers"` // all nodes, asked just now
+	Servers servers.All `json:"servers"` // all nodes, freshly queried
 
 	Monitoring
 
-	Restore *access.Status `json:"restore,omitempty"` // nil: the hub was never restored
+	Restore *access.Status `json:"restore,omitempty"` // nil if the hub was never restored
 	Damaged []DamagedFile  `json:"damaged_files,omitempty"`
 }
 
-// Summary is what 'hub status' tells.
+// Summary returns the output of 'hub status'. It queries the other nodes.
 func (n *Node) Summary() StatusAnswer {
 	s := StatusAnswer{Status: n.Status(), Copies: n.Copies.Look(), Volume: n.Volume, Sites: n.pages.Load().Sites()}
 	s.Damaged = damagedFiles(n.work.dir)
@@ -116,7 +116,7 @@ func (n *Node) Summary() StatusAnswer {
 	return s
 }
 
-// ShowCopies prints them for 'hub status'.
+// ShowBackups prints the status of the backup folders for 'hub status'.
 func ShowCopies(w io.Writer, list []placeCopies, now time.Time) error {
 	if len(list) == 0 {
 		_, err := fmt.Fprintf(w, "no nightly copies: write backup = [\"/mnt/…\"] under [hub] in %s, a folder on another disk, and restart\n", config.Name)
@@ -142,7 +142,8 @@ func ShowCopies(w io.Writer, list []placeCopies, now time.Time) error {
 	return nil
 }
 
-// OldCopies says on the board what is wrong with the copies.
+// BackupProblems returns a bilingual message for each backup folder that has failed or whose
+// newest backup is too old.
 func OldCopies(list []placeCopies, now time.Time) (bad []string) {
 	for _, p := range list {
 		switch {

@@ -15,9 +15,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// TestHangingPlaceHangsNobody: a copy that cannot be read and gives no error, as
-// on a disk or a line that hangs. Status and pages answer all the same, and after
-// a while they say so.
+// TestHungBackupFolderDoesNotBlockStatus uses a backup whose read blocks, as on a hung disk or
+// network mount. Status must still return, and report the problem after a timeout.
 func TestHangingPlaceHangsNobody(t *testing.T) {
 	place := t.TempDir()
 	h := &hubCopies{Config: config.Hub{ID: "n1", Backup: []string{place}}}

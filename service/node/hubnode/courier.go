@@ -17,17 +17,17 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// Carried is what a node says of a station's file, with the one that goes back.
+// CourierResponse is the result of importing a courier file, with the file to return to the station.
 type Carried struct {
 	hub.Carried
 	Answer  []byte `json:"answer"`
-	Unknown bool   `json:"unknown,omitempty"` // the station is not registered; the answer tells it
+	Unknown bool   `json:"unknown,omitempty"` // the station is not registered; the returned file says so
 }
 
-// Courier takes the files of stations for the pages.
+// Courier implements hubpages.Courier on a hub.
 type Courier struct{ H *hub.Hub }
 
-// Take is hubpages.Courier.
+// Import implements hubpages.Courier.
 func (c Courier) Take(ctx context.Context, file []byte) (hubpages.Carried, error) {
 	var b bytes.Buffer
 	got, err := c.H.Courier(ctx, file, &b)
@@ -43,7 +43,7 @@ func (c Courier) Take(ctx context.Context, file []byte) (hubpages.Carried, error
 	return hubpages.Carried{Station: uint32(got.Station), Records: uint64(got.Records), Refused: got.Refused, Again: got.Again, Late: got.Late, Answer: b.Bytes()}, err
 }
 
-// whyNot says to the office what is wrong with a file.
+// explainCourierError converts the rejection of a courier file to a message for the operator.
 func whyNot(err error) error {
 	for _, known := range []struct {
 		err error

@@ -1,4 +1,4 @@
-// Package hubnode is a server of the province as a running process: raft, the port for
-// stations, pages, releases, copies, and what it answers the verbs. It refuses to know
-// flags.
+// Package hubnode runs one node of the hub: raft, the listener for stations, the web pages,
+// releases, backups, monitoring, and the control port that serves the 'tramxa hub' commands. It
+// does not parse command-line flags.
 package hubnode

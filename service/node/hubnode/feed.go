@@ -14,7 +14,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// FeedRequest is what the verbs of the feed send. The standing order fills in the target.
+// FeedRequest is the request body of the 'hub feed' commands. Empty target fields default to
+// the stored feed settings.
 type FeedRequest struct {
 	pgfeed.Target
 	Every int  `json:"every_seconds"`
@@ -68,7 +69,7 @@ func feedError(err error) error {
 	case errors.Is(err, pgfeed.ErrTaken):
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
 	case errors.Is(err, pgfeed.ErrHeld):
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "if this is the province's hub now, 'tramxa hub feed start' lets the feed go on")}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "if this is the province's hub now, 'tramxa hub feed start' resumes the feed")}
 	case unreached:
 		return cliout.Unreachable(err, "does PostgreSQL (14 or later) run there, and are database, user and password right?")
 	}

@@ -19,20 +19,20 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// FiguresAnswer is what 'hub figures' says.
+// FiguresResponse is the output of 'hub figures'.
 type FiguresAnswer struct {
 	Period     string            `json:"period"`
 	Cover      report.Cover      `json:"cover"`
 	Indicators []IndicatorAnswer `json:"indicators"`
 }
 
-// IndicatorAnswer is an indicator with its figure.
+// IndicatorValue is an indicator with its computed value.
 type IndicatorAnswer struct {
 	indicator.Indicator
 	indicator.Figure
 }
 
-// ForecastAnswer is what 'hub forecast' says.
+// ForecastResponse is the output of 'hub forecast'.
 type ForecastAnswer struct {
 	forecast.Forecast
 	Trial forecast.Trial `json:"trial,omitzero"`
@@ -56,7 +56,8 @@ func (n *Node) bordersAsked(r *http.Request) (population.Date, error) {
 	return day, nil
 }
 
-// ofPlace answers about the commune that a request names, or about the province.
+// withPlace returns a handler that calls say with the commune named in the request, or with the
+// province if none is named.
 func (n *Node) ofPlace(say func(http.ResponseWriter, *http.Request, figures.Land, indicator.Place) error) request {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		day, err := n.bordersAsked(r)
@@ -93,7 +94,7 @@ func answerForecast(w http.ResponseWriter, _ *http.Request, land figures.Land, p
 	start := forecast.Start(place)
 	a := ForecastAnswer{Forecast: forecast.Of(land.Region, place, start)}
 	if a.Years == nil {
-		return cliout.Refusedf("nobody is in the books yet: a forecast begins with them")
+		return cliout.Refusedf("nobody is in the books yet, so there is nothing to forecast from")
 	}
 	a.Trial, _ = forecast.HoldBack(land.Region, place, start)
 	return cliout.WriteJSON(w, a)
@@ -102,7 +103,7 @@ func answerForecast(w http.ResponseWriter, _ *http.Request, land figures.Land, p
 func answerYearbook(w http.ResponseWriter, r *http.Request, land figures.Land, place indicator.Place) error {
 	err := dashboard.Yearbook(w, dashboard.Land{Region: land.Region, Shapes: land.Shapes, Cover: land.Cover}, place.Code, r.FormValue("year"), r.FormValue("format"))
 	if errors.Is(err, localui.ErrBadInput) {
-		return cliout.Usagef("--year is a year in which somebody is in the books, such as %d", land.LastFull().Year())
+		return cliout.Usagef("--year must be a year with a registered population, such as %d", land.LastFull().Year())
 	}
 	return err
 }

@@ -18,7 +18,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// FinalizeAnswer is the output of 'hub finalize'.
+// FinalizeResponse is the output of 'hub finalize'.
 type FinalizeAnswer struct {
 	hub.Levels
 	Backup string `json:"backup,omitempty"` // the verified backup; "" if the hub was finalized before
@@ -95,9 +95,9 @@ func (n *Node) finalizeFolder() string {
 	return filepath.Join(parent, fmt.Sprintf("before-level-%d", l.Newest))
 }
 
-// watchLevels closes the stations' open connections when the hub's level or its
-// order changes, because only a welcome carries them. It also gives up rollback on a node
-// that joined or restored a hub of a higher level than its slots record.
+// watchLevels closes the stations' connections when the hub's data level or finalize request
+// changes, because stations learn both only from the welcome message. It also disables rollback
+// on a node that joined or restored a hub with a higher level than its update slots record.
 func (n *Node) watchLevels(ctx context.Context, links *link.Hub) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()

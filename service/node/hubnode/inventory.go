@@ -83,7 +83,7 @@ var FileKinds = []*inventory.Kind{
 	{ID: "nodes-heard", Class: derived, Patterns: []string{"data/HEARD"}},
 	{ID: "release-file", Class: durable, Patterns: []string{"data/releases/*"}, Replicated: true, Remedy: "publish the bundle again with 'tramxa hub release publish'"},
 
-	// What belongs to this node alone.
+	// Files specific to this node.
 	{ID: "node-key", Class: durable, Patterns: []string{"node.key", "node.crt", "hub.pin"}, Remedy: replaceNode},
 	{ID: "pages-key", Class: durable, Patterns: []string{"pages.key"}, Remedy: "run 'tramxa hub pages --ca FILE'"},
 	{ID: "backup-key", Class: durable, Patterns: []string{hubbackup.KeyName}, Remedy: "run 'tramxa hub backup code --ca FILE'; earlier backups open with the earlier code"},
@@ -143,7 +143,7 @@ func damagedFiles(dir string) (list []DamagedFile) {
 	return list
 }
 
-// ShowDamagedFiles prints them for 'hub status'.
+// ShowDamagedFiles prints each damaged file and its remedy for 'hub status'.
 func ShowDamagedFiles(w io.Writer, list []DamagedFile) error {
 	for _, d := range list {
 		if _, err := fmt.Fprintf(w, "problem: %s is damaged: %s\nhint: %s\n", d.Kind, d.Problem, d.Remedy); err != nil {

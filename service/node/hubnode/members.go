@@ -11,14 +11,14 @@ import (
 	"tramxa/service/node/config"
 )
 
-// MemberDone is the answer to a change.
+// MemberResponse is the output of 'hub member add', 'remove' and 'replace'.
 type MemberDone struct {
 	Added   string             `json:"added,omitempty"`
 	Removed string             `json:"removed,omitempty"`
 	Members []hub.MemberStatus `json:"members"`
 }
 
-// changeMembers does what 'hub member add|remove|replace' asks.
+// changeMembers serves 'hub member add', 'remove' and 'replace'.
 func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	p, old := hub.Peer{ID: q.Get("id"), Raft: q.Get("raft"), Link: q.Get("link")}, q.Get("remove")
@@ -26,12 +26,12 @@ func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 		return cliout.Usagef("name a node to add or to remove")
 	}
 	c := hub.Change{Remove: old, Add: p}
-	if _, led := h.Leader(); led && h.HasDesk() { // a hub in trouble is mended also when its trail cannot be written
+	if _, led := h.Leader(); led && h.HasDesk() { // a degraded hub must be repairable even if the audit log cannot be written
 		_ = staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "member.change", About: c.String(), From: h.Status().Node})
 	}
 	err := h.ChangeMembers(r.Context(), c)
 	if errors.Is(err, hub.ErrMajority) {
-		return &cliout.Coded{Err: hint.Wrap(err, "'tramxa hub member list' says who answers"), Code: cliout.ExitRefused}
+		return &cliout.Coded{Err: hint.Wrap(err, "'tramxa hub member list' shows which nodes respond"), Code: cliout.ExitRefused}
 	}
 	if err != nil {
 		return err
@@ -39,8 +39,8 @@ func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, MemberDone{Added: p.ID, Removed: old, Members: h.Members(r.Context())})
 }
 
-// keepPeers writes the members of the hub into the node's configuration, so that the
-// next start, of an older program too, knows them.
+// savePeers writes the hub's members to the node's configuration file for the next start, which
+// may be of an older version.
 func keepPeers(dir string, peers []hub.Peer) error {
 	return config.ChangeHub(dir, func(c *config.Hub) {
 		c.Peers = nil

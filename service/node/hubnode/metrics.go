@@ -41,7 +41,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// MetricsAnswer is the output of 'hub metrics'.
+// MetricsResponse is the output of 'hub metrics'.
 type MetricsAnswer struct {
 	Listen  string `json:"listen"` // empty: off
 	Problem string `json:"problem,omitempty"`

@@ -50,7 +50,7 @@ func monthsError(err error) error {
 	return err
 }
 
-// monthFlag reads the month of a flag; none is the one whose reports are due.
+// monthFlag parses the named month parameter. The default is the month whose reports are due.
 func (n *Node) monthFlag(r *http.Request, name string) (population.Period, error) {
 	p, err := population.ParsePeriod(cmp.Or(r.URL.Query().Get(name), submissions.DueMonth(n.Hub.Now()).String()))
 	if err != nil || p == 0 {
@@ -85,7 +85,7 @@ func (n *Node) signed(r *http.Request) (any, error) {
 	return submissions.Compare(n.Hub, journal.Station(station), m)
 }
 
-// Deadlines is what 'hub deadline' answers.
+// Deadlines is the output of 'hub deadline'.
 type Deadlines struct {
 	calendar.Calendar
 	Coming []submissions.Deadline `json:"coming"`
@@ -112,7 +112,7 @@ func (n *Node) setDeadline(r *http.Request) (any, error) {
 	}
 	err = submissions.ChangeCalendar(r.Context(), n.Hub, func(c *calendar.Calendar) {
 		if q.Has("days") {
-			days, _ := strconv.Atoi(q.Get("days")) // 0 is refused
+			days, _ := strconv.Atoi(q.Get("days")) // 0 is rejected
 			c.Set(calendar.Rule{From: from, Days: days})
 		}
 		gone := func(d population.Date) bool { return slices.Contains(plain, d) }
@@ -127,7 +127,7 @@ func (n *Node) setDeadline(r *http.Request) (any, error) {
 	return n.deadlines(r)
 }
 
-// Borders is what 'hub borders list' answers.
+// Borders is the output of 'hub borders list'.
 type Borders struct {
 	*borders.Map
 	Changes []borders.Change `json:"changes"`

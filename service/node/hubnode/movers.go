@@ -19,10 +19,10 @@ func (n *Node) openMovers(w *work) {
 	w.handle("GET /v1/movers", n.answerMovers)
 }
 
-// Movers is the node's ledger of moves and doubles.
+// Movers returns the node's ledger of moves and duplicates between communes.
 func (n *Node) Movers() *movers.Ledger { return n.work.pages.Movers.Ledger }
 
-// MoversAnswer is what 'hub movers' prints. The balance is always that of the whole province.
+// MoversResponse is the output of 'hub movers'. Balance always covers the whole province.
 type MoversAnswer struct {
 	Index    uint64            `json:"index"`
 	Balance  movers.Balance    `json:"balance"`
@@ -30,7 +30,7 @@ type MoversAnswer struct {
 	Counts   map[string]int    `json:"counts"`  // by list
 	Communes map[string]string `json:"communes"`
 	Flows    []movers.Flow     `json:"flows"`
-	Cases    []movers.Named    `json:"cases,omitzero"` // of the list that was asked for
+	Cases    []movers.Named    `json:"cases,omitzero"` // the requested list
 }
 
 func (n *Node) answerMovers(w http.ResponseWriter, r *http.Request) error {

@@ -27,14 +27,15 @@ import (
 	"tramxa/service/node/config"
 )
 
-// Init makes a node's directory: certificate and configuration.
+// Init creates a node's directory with its certificate and configuration, and returns the hub's
+// public key. It creates the CA key in caFile if that file does not exist.
 func Init(dir, caFile string, c config.Hub) (identity.Pin, error) {
 	ca, err := identity.LoadCA(caFile)
 	if errors.Is(err, os.ErrNotExist) {
 		ca, err = identity.CreateCA(caFile)
 	}
 	if err != nil {
-		return identity.Pin{}, fmt.Errorf("authority of the hub: %w", err)
+		return identity.Pin{}, fmt.Errorf("hub CA: %w", err)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return identity.Pin{}, err
@@ -43,49 +44,48 @@ func Init(dir, caFile string, c config.Hub) (identity.Pin, error) {
 		return identity.Pin{}, err
 	}
 	if _, err := ca.CreateNode(dir, c.ID, time.Now()); err != nil {
-		return identity.Pin{}, fmt.Errorf("certificate of the node: %w", err)
+		return identity.Pin{}, fmt.Errorf("node certificate: %w", err)
 	}
 	return ca.Pin(), nil
 }
 
-// Node is one running node: raft, the port for stations and the state.
+// Node is a running hub node: raft, the replicated state and the listener for stations.
 type Node struct {
 	*hub.Hub
 	Config config.Hub
 	Copies *hubCopies
-	Volume AtRest // of the data; "": not asked
+	Volume AtRest // of the data disk; "" if not checked
 	work   *work
-	clock  *hubclock.Keeper // nil under Tuning.Now
+	clock  *hubclock.Keeper // nil if Tuning.Now is set
 	links  net.Listener
 	stop   context.CancelFunc
 	served chan error
-	pages  *atomic.Pointer[Pages] // nil in it: not served
+	pages  *atomic.Pointer[Pages] // holds nil until the pages are served
 
 	ready   *readiness
 	acme    *acmecert.Manager
 	monitor *monitor.Monitor
 	metrics *metricsServer
 
-	accounts func() (*staff.Office, error) // opened for the pages or a verb, whichever is first
+	accounts func() (*staff.Office, error) // opened on first use
 }
 
-// BeFit sets the process for a node. Most of what lives in it are the database's tables, up
-// to 300 MB; by default as much garbage would lie beside them before it is looked at.
+// TuneGC lowers the garbage collector's target for a hub node. The live heap is mostly database
+// tables, up to 300 MB, and the default target would double it.
 func BeFit() { debug.SetGCPercent(40) }
 
-// Tuning is what the demo sets smaller than a server does.
+// Tuning overrides a node's defaults, for the demo and tests. The zero value suits a server.
 type Tuning struct {
 	Times                   hub.Times
 	BlockCache, IndexCache  int64
 	LogSegment              int
 	WatchDisk, ContactEvery time.Duration
-	Now                     func() time.Time // nil: time.Now
+	Now                     func() time.Time // defaults to time.Now
 
-	// OpenBundle verifies releases; nil: by the keys in this program.
+	// OpenBundle verifies release bundles. The default uses the keys built into this binary.
 	OpenBundle hub.Verifier
 
-	// Raft and Links are ports opened already; nil: those of the configuration
-	// are opened.
+	// Raft and Links are open listeners. If they are nil, the configured addresses are opened.
 	Raft, Links net.Listener
 }
 
@@ -96,17 +96,17 @@ func (t Tuning) openBundle() hub.Verifier {
 	return OpenBundle
 }
 
-// Open starts a node and lets stations in.
+// Open starts the node in dir and begins to accept station connections.
 func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout.Logger) (*Node, error) {
 	node, err := identity.LoadNode(dir)
 	if err != nil {
-		return nil, fmt.Errorf("certificate of the node: %w", err)
+		return nil, fmt.Errorf("node certificate: %w", err)
 	}
 	peers := make([]hub.Peer, 0, len(c.Peers))
 	for _, p := range c.Peers {
 		peers = append(peers, hub.Peer{ID: p.ID, Raft: p.Raft, Link: p.Link})
 	}
-	go batch.Prepare() // a station pays for each second that it waits on the line
+	go batch.Prepare() // so that the first station does not wait for it
 	pages := new(atomic.Pointer[Pages])
 	var slots hub.Slots
 	if s, err := config.Slots(dir); err != nil {
@@ -129,9 +129,9 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	if err != nil {
 		return nil, err
 	}
-	// The state is open here and nowhere else, so no proof is under way.
+	// This process has the state open, so no backup is being verified.
 	if err := os.RemoveAll(filepath.Join(dir, copiesWork)); err != nil {
-		log.For("copies", c.ID).Warn("left behind by a copy that was cut off, in clear", "folder", copiesWork, "error", err)
+		log.For("copies", c.ID).Warn("cannot remove the unencrypted files of an interrupted backup", "folder", copiesWork, "error", err)
 	}
 	var n *Node // set before the link is served
 	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }}
@@ -154,7 +154,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	return n, nil
 }
 
-// Shut stops taking from stations, then raft.
+// Shutdown stops accepting stations, waits for background work, and then stops raft.
 func (n *Node) Shut() error {
 	n.flushAudit(context.Background())
 	n.stop()

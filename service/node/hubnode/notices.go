@@ -11,13 +11,13 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// NoticeOrder is what 'hub notice' asks a node for.
+// NoticeRequest is the request body of 'hub notice'.
 type NoticeOrder struct {
 	notice.Notice
-	To []journal.Station `json:"to"` // none: all
+	To []journal.Station `json:"to"` // empty means all stations
 }
 
-// notify gives a notice to stations.
+// notify sends a notice to stations.
 func notify(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	b, err := io.ReadAll(r.Body)
 	if err != nil {

@@ -8,9 +8,8 @@ import (
 	"syscall"
 )
 
-// BecomeOwner gives up root's rights for those of the owner of dir: what a
-// technician changes with sudo must still belong to the service afterwards.
-// Others keep what they have.
+// BecomeOwner switches the process from root to the owner of dir, so that files changed with
+// sudo still belong to the service. It does nothing for other users.
 func BecomeOwner(dir string) error {
 	if os.Geteuid() != 0 {
 		return nil

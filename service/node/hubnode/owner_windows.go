@@ -1,4 +1,4 @@
 package hubnode
 
-// BecomeOwner changes nothing: on Windows rights come from the directory.
+// BecomeOwner does nothing on Windows, where files inherit the directory's permissions.
 func BecomeOwner(string) error { return nil }

@@ -24,10 +24,10 @@ import (
 	"tramxa/service/node/httpserver"
 )
 
-// Pages are a hub node's pages: on this machine in the clear, and for other machines by
-// https where that is configured.
+// Pages serves a hub node's web pages: over plain HTTP on this machine and, if configured, over
+// HTTPS to other machines.
 type Pages struct {
-	Addr string // on this machine, host:port
+	Addr string // host:port of the local listener
 
 	dir     string
 	options hubpages.Options
@@ -37,15 +37,15 @@ type Pages struct {
 	acme    *acmecert.Manager
 	log     cliout.Logger
 	local   *httpserver.Server
-	now     atomic.Pointer[http.Handler] // of this machine
+	now     atomic.Pointer[http.Handler] // serves the local listener
 
-	opening sync.Mutex // one configuration at a time
+	opening sync.Mutex // serializes Configure
 	mu      sync.Mutex
 	sites   []*site
 	phones  string // address of the phones' site
 }
 
-// ServePages serves a hub node's pages until they are closed.
+// ServePages starts serving a hub node's pages. If no account exists, it prints the setup code to out.
 func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Logger) (*Pages, error) {
 	accounts, err := n.accounts()
 	if err != nil {
@@ -79,7 +79,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	return p, nil
 }
 
-// Open serves other machines as a configuration wants it, and no longer as before.
+// Configure replaces the HTTPS sites with those configured in c.
 func (p *Pages) Open(c config.Hub) error {
 	p.opening.Lock()
 	defer p.opening.Unlock()
@@ -98,7 +98,7 @@ func (p *Pages) Open(c config.Hub) error {
 	}
 	h = sharesite.Beside(localui.Guard(o.Hosts, p.shared), h)
 	h = withReadyz(localui.Guard(o.Hosts, p.ready), h)
-	p.replace(nil) // they may want the same ports
+	p.replace(nil) // the new sites may need the same ports
 	address := ""
 	for _, s := range sites {
 		switch s.kind {
@@ -122,8 +122,8 @@ func (p *Pages) Open(c config.Hub) error {
 	return nil
 }
 
-// ServePhonesHere serves the phones' app to this machine alone, where a browser wants no
-// certificate, and returns its address. It is for the demo.
+// ServePhonesLocally serves the phone app on loopback, where browsers need no certificate, and
+// returns its URL. It is meant for the demo.
 func (p *Pages) ServePhonesHere() (string, error) {
 	h, err := phonesite.New(phonesite.Options{Post: p.post, Log: p.log.For("phones", "local")})
 	if err != nil {
@@ -139,7 +139,7 @@ func (p *Pages) ServePhonesHere() (string, error) {
 	return p.phones, nil
 }
 
-// PhoneSite is the address that stations print in invitations; "": there is none.
+// PhoneSite returns the URL that stations print in phone invitations, or "" if there is none.
 func (p *Pages) PhoneSite() string {
 	if p == nil {
 		return ""
@@ -149,7 +149,8 @@ func (p *Pages) PhoneSite() string {
 	return p.phones
 }
 
-// replace closes the sites there were; requests that ask for them go on meanwhile.
+// replace installs sites and closes the previous ones. It releases the lock first, because
+// their pending requests may call Sites.
 func (p *Pages) replace(sites []*site) {
 	p.mu.Lock()
 	before := p.sites
@@ -160,7 +161,7 @@ func (p *Pages) replace(sites []*site) {
 	}
 }
 
-// Sites say how other machines are served; nil serves none.
+// Sites returns the status of the HTTPS sites. It returns an empty list if p is nil.
 func (p *Pages) Sites() []SiteAnswer {
 	if p == nil {
 		return []SiteAnswer{}
@@ -170,13 +171,13 @@ func (p *Pages) Sites() []SiteAnswer {
 	return answers(p.sites)
 }
 
-// Close ends them.
+// Close stops serving all pages.
 func (p *Pages) Close() {
 	p.replace(nil)
 	p.local.Close()
 }
 
-// Board shows a hub node to the pages.
+// Board implements hubpages.Board on a node.
 type Board struct{ N *Node }
 
 func (b Board) Stations(context.Context) ([]hubpages.StationLine, error) {
@@ -207,7 +208,7 @@ func (b Board) Report(ctx context.Context, station uint32, o report.Options) (*r
 	return rep, err
 }
 
-// Moves pairs the moving slips of all stations.
+// Moves implements hubpages.Board.
 func (b Board) Moves(context.Context) ([]movers.Handover, error) {
 	return movers.Handovers(b.N.Hub)
 }

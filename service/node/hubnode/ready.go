@@ -35,8 +35,8 @@ type readiness struct {
 	reason  string
 }
 
-// notReady returns why the node cannot take records, or "" if it can. A follower can if the
-// leader to which it refers stations answers.
+// notReady returns why the node cannot accept records, or "" if it can. A follower is ready if
+// the leader to which it redirects stations responds.
 func notReady(h *hub.Hub) string {
 	switch s := h.Status(); {
 	case s.Error != "":
@@ -50,7 +50,7 @@ func notReady(h *hub.Hub) string {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), readyTimeout)
 	defer cancel()
-	// Current makes a leader confirm its majority: one that is cut off still believes that it leads.
+	// A partitioned leader may not know that it has lost its majority, so make it check.
 	switch err := h.Current(ctx); {
 	case errors.Is(err, hub.ErrBusy):
 		return notCaughtUp

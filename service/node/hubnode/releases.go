@@ -16,11 +16,11 @@ import (
 	"tramxa/service/update"
 )
 
-// maxBundle bounds a bundle sent to a running hub: programs for every system, and
-// roots of image machines.
+// maxBundle is the maximum size of an uploaded bundle, which holds binaries for every platform
+// and root file system images.
 const maxBundle = 4 << 30
 
-// releaseRoutes answers the verb of releases at a running node.
+// releaseRoutes registers the handlers of 'hub release'.
 func releaseRoutes(mux *http.ServeMux, h *hub.Hub) {
 	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
@@ -71,22 +71,22 @@ func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, map[string]any{"release": sequence, "ring": word})
 }
 
-// releaseError adds what to do.
+// releaseError adds a hint or exit code to errors of 'hub release'.
 func releaseError(h *hub.Hub, err error) error {
 	switch {
 	case errors.Is(err, hub.ErrOldPeer):
-		return hint.Wrap(err, "start that node with this program first; --insist publishes all the same, and a node of an older program then stops until it is updated")
+		return hint.Wrap(err, "update that node first; --insist publishes anyway, and a node with an older version then stops until it is updated")
 	case errors.Is(err, hub.ErrNoRoom):
-		return hint.Wrap(err, "make room on the disk of this node; releases that two newer ones have replaced everywhere go by themselves")
+		return hint.Wrap(err, "make room on the disk of this node; a release is removed automatically once two newer ones have replaced it everywhere")
 	case errors.Is(err, hub.ErrAltered):
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "the bundle was damaged on its way: copy it again")}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "the bundle was damaged in transit: copy it again")}
 	case errors.Is(err, update.ErrFormat), errors.Is(err, update.ErrUnsigned), errors.Is(err, update.ErrDevelopment):
 		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
 	}
 	return hubError(h, err)
 }
 
-// OpenBundle verifies bundles by the keys in this program.
+// OpenBundle verifies a release bundle with the keys built into this binary.
 func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 	trust, err := update.BuiltIn()
 	if err != nil {
@@ -95,7 +95,7 @@ func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 	return BundleFor(trust)(r, size)
 }
 
-// BundleFor shows bundles that trust accepts to the hub.
+// BundleVerifier returns a hub.Verifier that accepts the bundles signed by the keys in trust.
 func BundleFor(trust update.Trust) hub.Verifier {
 	return func(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 		b, err := update.OpenBundle(r, size, trust)
@@ -116,7 +116,7 @@ func BundleFor(trust update.Trust) hub.Verifier {
 	}
 }
 
-// Shelf shows the releases of a hub node to its pages.
+// ReleaseAdapter implements hubpages.Releases on a node.
 type Shelf struct{ N *Node }
 
 func (s Shelf) List(context.Context) ([]hubpages.ReleaseLine, error) {

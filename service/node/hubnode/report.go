@@ -16,7 +16,7 @@ import (
 	"tramxa/service/node/control"
 )
 
-// writeReport answers a station's report, or the sum of some or all communes.
+// writeReport serves a station's report, or the sum over some or all communes.
 func (n *Node) writeReport(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	o, err := control.ReportOptions(q)
@@ -47,7 +47,7 @@ func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err
 	}
 	q := r.URL.Query()
 	a := submissions.Ask{Form: o.Layout, Months: report.Months{From: o.From, To: o.To}, Communes: q["commune"]}
-	if o.Layout == "" { // a span, also one that is a quarter
+	if o.Layout == "" { // a range of months, even one that equals a quarter
 		a.Form = report.Form01DSX
 	}
 	if day := q.Get("borders"); day != "" {
@@ -58,7 +58,8 @@ func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err
 	return submissions.Form(r.Context(), n.Hub, a)
 }
 
-// stationReport is byte for byte the station's own as text, JSON and CSV; other files get a cover.
+// stationReport computes a station's report. As text, JSON and CSV it is byte-identical to the
+// station's own; PDF and XLSX also state its coverage.
 func (n *Node) stationReport(q url.Values, o report.Options) (rep *report.Report, _ error) {
 	station, err := strconv.ParseUint(q.Get("station"), 10, 32)
 	if err != nil || q.Has("commune") || q.Has("borders") {

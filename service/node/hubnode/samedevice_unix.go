@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// sameDevice reports whether two paths lie in one file system; false when that
-// cannot be told.
+// sameDevice reports whether two paths are on the same file system. It returns false if that
+// cannot be determined.
 func sameDevice(a, b string) bool {
 	device := func(name string) (any, bool) {
 		info, err := os.Stat(name)

@@ -1,4 +1,4 @@
 package hubnode
 
-// sameDevice is not told here: a hub runs on Linux.
+// sameDevice always returns false on Windows; production hubs run on Linux.
 func sameDevice(string, string) bool { return false }

@@ -11,12 +11,12 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// nodeCertificateSoon is how long before its end a node's certificate is a problem.
+// nodeCertificateSoon is how long before expiry a node's certificate is reported as a problem.
 const nodeCertificateSoon = 90 * 24 * time.Hour
 
 func (n *Node) openServers(w *work) {
 	var until time.Time
-	if node, err := identity.LoadNode(w.dir); err == nil { // else it shows as bad
+	if node, err := identity.LoadNode(w.dir); err == nil { // otherwise the certificate is reported as bad
 		until = node.Cert.Leaf.NotAfter
 	}
 	version, started := cliout.ReadVersion().Version, time.Now()
@@ -24,7 +24,7 @@ func (n *Node) openServers(w *work) {
 	w.run(w.pages.Staff.Servers.Run)
 }
 
-// machine is what this node tells the others of itself.
+// machine returns the health information that this node reports to its peers.
 func (n *Node) machine(version string, started, until time.Time) servers.Machine {
 	m := servers.Machine{Version: version, Certificates: []servers.Certificate{{Kind: "node", Until: until, Bad: time.Until(until) < nodeCertificateSoon}}}
 	var err error
@@ -52,7 +52,7 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 	return m
 }
 
-// ShowServers prints them for 'hub status'.
+// ShowServers prints the state of each node for 'hub status'.
 func ShowServers(w io.Writer, all servers.All) error {
 	var b strings.Builder
 	for _, s := range all {

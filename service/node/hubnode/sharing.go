@@ -15,26 +15,26 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// YearOrder is about a year of the open data.
+// YearRequest selects a year of open data to draft, publish or withdraw.
 type YearOrder struct {
 	Year       int  `json:"year"`
 	Incomplete bool `json:"incomplete"`
 }
 
-// YearDraft is a year that was counted and not published.
+// YearDraft is an unpublished preview of a year of open data.
 type YearDraft struct {
 	opendata.Edition
 	CSV string `json:"csv"`
 }
 
-// PushOrder sends a period to DHIS2.
+// PushRequest asks the node to send a period's figures to a DHIS2 server.
 type PushOrder struct {
 	dhis2.Server
 	Period string `json:"period"`
 	DryRun bool   `json:"dry_run"`
 }
 
-// ValueSet is the file for DHIS2, with what it leaves out.
+// ValueSet is a DHIS2 data value set with a summary of the data that it omits.
 type ValueSet struct {
 	dhis2.Export
 	File dhis2.Set `json:"file"`
@@ -78,12 +78,12 @@ func shareYears(w *work, o agency.Office) {
 	})
 }
 
-// share answers a verb whose order and answer are JSON.
+// handleJSON registers a command whose request and response bodies are JSON.
 func share[Order any](w *work, verb string, do func(context.Context, Order) (any, error)) {
 	w.handle("POST /v1/"+verb, func(w http.ResponseWriter, r *http.Request) error {
 		var order Order
 		if err := json.NewDecoder(r.Body).Decode(&order); err != nil {
-			return cliout.Usagef("the request is too long, or no JSON")
+			return cliout.Usagef("the request is too long or not valid JSON")
 		}
 		switch result, err := do(r.Context(), order); {
 		case errors.As(err, new(dhis2.Unreachable)):

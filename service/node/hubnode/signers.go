@@ -11,7 +11,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// openSigners serves 'hub signers'. Each request answers with the resulting list.
+// openSigners serves 'hub signers'. Each request returns the resulting list.
 func (n *Node) openSigners(w *work) {
 	w.handle("GET /v1/signers", n.listSigners)
 	w.handle("POST /v1/signers", n.addSigners)

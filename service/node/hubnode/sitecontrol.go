@@ -12,13 +12,13 @@ import (
 	"tramxa/service/node/control"
 )
 
-// SitesWanted is what 'hub pages' asks to be served from now on; nil: nothing.
+// SitesRequest is the new site configuration sent by 'hub pages'. A nil site is turned off.
 type SitesWanted struct{ Office, Phones *config.Site }
 
-// siteControl answers 'hub pages'.
+// siteControl serves 'hub pages'.
 type siteControl struct {
 	dir   string
-	pages func() *Pages // nil when the node does not run, or serves none
+	pages func() *Pages // returns nil if the node is stopped or serves no pages
 	log   cliout.Logger
 }
 
@@ -33,12 +33,12 @@ func (s siteControl) list(w http.ResponseWriter, _ *http.Request) error {
 	return cliout.WriteJSON(w, SitesOf(s.dir, c, s.log))
 }
 
-// set keeps what is wanted and serves it at once. A site that nobody could open is
-// refused, and nothing changes.
+// set stores the requested sites and serves them immediately. It changes nothing if a site has
+// no usable certificate.
 func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 	var want SitesWanted
 	if err := json.NewDecoder(r.Body).Decode(&want); err != nil {
-		return cliout.Usagef("what to serve is not understood: %v", err)
+		return cliout.Usagef("invalid site configuration: %v", err)
 	}
 	c, err := config.HubPart(s.dir)
 	if err != nil {
@@ -65,7 +65,7 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 	return s.list(w, r)
 }
 
-// StoppedPages answers 'hub pages' for a node that does not run.
+// OfflinePagesOpener returns an Opener that serves 'hub pages' for a stopped node.
 func StoppedPages(dir string, log cliout.Logger) control.Opener {
 	return func(context.Context) (http.Handler, func() error, error) {
 		s := siteControl{dir, func() *Pages { return nil }, log}

@@ -24,26 +24,26 @@ import (
 	"tramxa/service/node/httpserver"
 )
 
-// Kinds of sites: the pages that the province's office works with, and the app of the
-// collaborators' phones, which everybody may reach.
+// Kinds of sites: the pages of the province's office, and the public site of the collaborators'
+// phone app.
 const (
 	office = "office"
 	phones = "phones"
 )
 
-// site is a set of pages for other machines.
+// site is an HTTPS site for other machines.
 type site struct {
 	config.Site
 	kind  string
-	cert  httpserver.Certificate // nil: it cannot be served
-	root  []byte                 // of the hub's own authority; nil: the certificate is the office's own
+	cert  httpserver.Certificate // nil if the site cannot be served
+	root  []byte                 // the hub's CA certificate; nil if another CA issued cert
 	fault i18n.Text              // why it cannot be served
-	doors *httpserver.Site       // nil: not served
-	acme  *acmecert.Manager      // nil: the node does not run
+	doors *httpserver.Site       // nil while not served
+	acme  *acmecert.Manager      // nil if the node is stopped
 }
 
-// sitesOf prepares what a configuration wants served. What is wrong is told by the
-// sites: stations are served all the same.
+// sitesOf prepares the sites configured in c. Errors are stored in each site instead of
+// returned, so that the node still serves stations.
 func sitesOf(dir string, c config.Hub, acme *acmecert.Manager, log cliout.Logger) (all []*site) {
 	if c.Office != nil {
 		all = append(all, newSite(dir, office, *c.Office, acme, log))
@@ -79,7 +79,7 @@ func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout
 	key, err := identity.LoadPageKey(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		s.fault = i18n.Text{Vi: "Máy này chưa có khóa để tự cấp chứng thư. Gõ một lần: tramxa hub pages --ca TỆP-KHÓA-GỐC",
-			En: "This node has no key yet to issue certificates with. Type once: tramxa hub pages --ca FILE"}
+			En: "This node has no key yet to issue certificates with. Run once: tramxa hub pages --ca FILE"}
 		return s
 	}
 	var a *pagecert.Authority
@@ -94,8 +94,8 @@ func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout
 	return s
 }
 
-// openOffice serves the office's pages. The plain-http address shows how to trust the
-// hub's own authority, or leads to https.
+// openOffice serves the office's pages. The plain-HTTP address shows how to trust the hub's CA,
+// or redirects to HTTPS.
 func (s *site) openOffice(h http.Handler, trust *hubpages.Trust, log cliout.Logger) error {
 	var plain http.Handler
 	if trust != nil {
@@ -108,9 +108,8 @@ func (s *site) openOffice(h http.Handler, trust *hubpages.Trust, log cliout.Logg
 	return nil
 }
 
-// openPhones serves phones and agencies, and nothing of the office's. Browsers are told to
-// come by https alone for a year, unless the office has the same name: they would not
-// open its plain-http page any more.
+// openPhones serves phones and agencies, but none of the office's pages. It sets HSTS for a
+// year, unless the office site has the same host name, whose plain-HTTP page HSTS would block.
 func (s *site) openPhones(post phonesite.Post, shared, ready http.Handler, offices []string, log cliout.Logger) error {
 	h, err := phonesite.New(phonesite.Options{Post: post, Log: log.For("phones", s.kind)})
 	if err != nil {
@@ -135,20 +134,20 @@ func (s *site) open(h, plain http.Handler, log cliout.Logger) {
 	}
 }
 
-// SiteAnswer says how other machines are served.
+// SiteStatus describes an HTTPS site in command output.
 type SiteAnswer struct {
 	Kind        string    `json:"kind"` // office, phones
 	Addresses   []string  `json:"addresses"`
-	Until       time.Time `json:"until,omitzero"`        // end of the certificate; none: there is no certificate
-	Thumbprint  string    `json:"root_sha1,omitempty"`   // of the hub's own authority, as Windows shows it
-	Fingerprint string    `json:"root_sha256,omitempty"` // and as others do
-	Root        []byte    `json:"root,omitempty"`        // to be installed
+	Until       time.Time `json:"until,omitzero"`        // certificate expiry; zero if there is no certificate
+	Thumbprint  string    `json:"root_sha1,omitempty"`   // SHA-1 of the hub's CA certificate, as Windows shows it
+	Fingerprint string    `json:"root_sha256,omitempty"` // its SHA-256
+	Root        []byte    `json:"root,omitempty"`        // the CA certificate to install
 	Problems    []string  `json:"problems,omitempty"`
 
 	faults []i18n.Text
 }
 
-// answer tells how a site stands, served or not.
+// status returns the site's status, whether or not it is being served.
 func (s *site) answer() SiteAnswer {
 	a := SiteAnswer{Kind: s.kind, Addresses: s.Addresses(s.Listen)}
 	switch {
@@ -173,7 +172,7 @@ func (s *site) answer() SiteAnswer {
 	return a
 }
 
-// SitesOf says how a configuration would serve other machines; nothing is served.
+// CheckSites returns the status that the sites in c would have, without serving them.
 func SitesOf(dir string, c config.Hub, log cliout.Logger) []SiteAnswer {
 	return answers(sitesOf(dir, c, nil, log))
 }
@@ -186,7 +185,7 @@ func answers(all []*site) []SiteAnswer {
 	return list
 }
 
-// ShowSites prints them for 'hub pages' and 'hub status'.
+// ShowSites prints the status of the sites for 'hub pages' and 'hub status'.
 func ShowSites(w io.Writer, list []SiteAnswer) error {
 	var b strings.Builder
 	if len(list) == 0 {

@@ -41,23 +41,24 @@ func (n *Node) openStaff(w *work) {
 			}
 			if p := n.pages.Load(); p != nil {
 				if err := p.options.Staff.Office.Tend(ctx); err != nil {
-					w.log.For("staff", n.Config.ID).Debug("accounts or lines of the trail wait for the hub", "error", err)
+					w.log.For("staff", n.Config.ID).Debug("cannot replicate accounts or audit entries yet", "error", err)
 				}
 			}
 		}
 	})
 }
 
-// OperatorLine is an account without its secrets.
+// OperatorLine describes an account in command output. It holds no secrets.
 type OperatorLine struct {
 	staff.Profile
-	Factor bool `json:"factor"`         // her second factor is set up
-	Local  bool `json:"this_node_only"` // the hub's fold version has no desk yet
+	Factor bool `json:"factor"`         // a second factor is set up
+	Local  bool `json:"this_node_only"` // the hub's fold version has no document store yet
 
 	Suspended bool `json:"suspended,omitempty"` // since a restore of the hub
 }
 
-// OperatorRequest is what 'hub operator' asks: add, reset, role, disable, enable or confirm.
+// OperatorRequest is the request body of 'hub operator'. Do is add, reset, role, disable,
+// enable or confirm.
 type OperatorRequest struct {
 	staff.Profile
 	Do       string `json:"do"`
@@ -84,7 +85,7 @@ func (n *Node) listOperators(w http.ResponseWriter, r *http.Request) error {
 func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
 	var q OperatorRequest
 	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
-		return cliout.Usagef("the request is too long, or no JSON")
+		return cliout.Usagef("the request is too long or not valid JSON")
 	}
 	o, err := n.accounts()
 	if err == nil {
@@ -119,10 +120,10 @@ func (q OperatorRequest) carryOut(ctx context.Context, o *staff.Office, by staff
 		}
 		return err
 	}
-	return cliout.Usagef("%q is nothing that can be done to an account", q.Do)
+	return cliout.Usagef("unknown account action %q", q.Do)
 }
 
-// maxTrail bounds one answer of 'hub audit'; the page's file has no bound.
+// maxAuditEntries limits the output of 'hub audit'. The page's CSV export has no limit.
 const maxTrail = 100_000
 
 func (n *Node) listTrail(w http.ResponseWriter, r *http.Request) error {

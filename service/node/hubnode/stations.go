@@ -24,7 +24,7 @@ func officeOf(h *hub.Hub, pin identity.Pin) *stations.Office {
 	return &stations.Office{Hub: h, Pin: pin, Now: h.Now}
 }
 
-// Office invites, replaces and closes stations.
+// Office returns the service that invites, replaces and closes stations.
 func (n *Node) Office() *stations.Office { return officeOf(n.Hub, n.Copies.pin) }
 
 func (n *Node) openStations(w *work) {
@@ -56,18 +56,18 @@ func ShowUnknown(w io.Writer, list []hub.UnknownStation) error {
 	return nil
 }
 
-// stationIn reads a station's number; none is 0.
+// stationParam parses the named station number parameter. A missing parameter yields 0.
 func stationIn(q url.Values, name string) (journal.Station, error) {
 	n, err := strconv.ParseUint(cmp.Or(q.Get(name), "0"), 10, 32)
 	if err != nil {
-		return 0, cliout.Usagef("%q is no number of a station", q.Get(name))
+		return 0, cliout.Usagef("%q is not a station number", q.Get(name))
 	}
 	return journal.Station(n), nil
 }
 
-// noteStation writes to the audit trail what a verb has done.
+// auditStation writes a command's action on a station to the audit log.
 func (n *Node) noteStation(ctx context.Context, what string, s journal.Station) error {
-	if !n.HasDesk() { // there is no trail yet
+	if !n.HasDesk() { // the audit log needs the document store
 		return nil
 	}
 	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "station." + what, About: strconv.FormatUint(uint64(s), 10)})
@@ -112,10 +112,10 @@ func (n *Node) withdraw(w http.ResponseWriter, r *http.Request) error {
 	return n.listInvited(w, r)
 }
 
-// StationAnswer is the answer of 'hub station'.
+// StationResponse is the output of 'hub station'.
 type StationAnswer struct {
 	stations.Standing
-	Advice string `json:"advice"` // who must do what
+	Advice string `json:"advice"` // the action needed, and by whom
 }
 
 func (n *Node) aboutStation(w http.ResponseWriter, r *http.Request) error {

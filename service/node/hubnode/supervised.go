@@ -10,11 +10,11 @@ import (
 	"tramxa/service/node/httpserver"
 )
 
-// Life is the hub node's end of the launcher's protocol; a nil report, in the
-// foreground, says nothing.
+// Supervision reports a hub node's lifecycle to the launcher. If Report is nil, as in the
+// foreground, nothing is reported.
 type Life struct{ Report *service.Reporter }
 
-// UntilStopped ends the context when the launcher wants the node to stop too.
+// UntilStopped returns a context that is also canceled when the launcher asks the node to stop.
 func (l Life) UntilStopped(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, stop := context.WithCancel(ctx)
 	if l.Report != nil {
@@ -30,12 +30,12 @@ func (l Life) UntilStopped(ctx context.Context) (context.Context, context.Cancel
 	return ctx, stop
 }
 
-// openLimit bounds how long a node may be opening before the launcher takes it
-// for hung: raft loads the newest snapshot and says nothing meanwhile, and that of
-// a large province takes minutes on a slow disk.
+// openTimeout is how long a node may take to open before the launcher considers it hung. Raft
+// reports no progress while it loads a snapshot, which takes minutes for a large province on a
+// slow disk.
 const openLimit = 30 * time.Minute
 
-// Opening keeps the launcher patient until the returned function is called.
+// Opening reports startup progress to the launcher until opened is called or openTimeout elapses.
 func (l Life) Opening(ctx context.Context) (opened func()) {
 	ctx, opened = context.WithTimeout(ctx, openLimit)
 	began := time.Now()
@@ -53,8 +53,8 @@ func (l Life) Opening(ctx context.Context) (opened func()) {
 	return opened
 }
 
-// Serve tells the launcher that the node serves, and keeps it told. A node
-// without a leader is alive: only its peers can mend that.
+// Serve reports to the launcher that the node is ready, and then sends health reports until ctx
+// is done. A node without a leader counts as healthy, because a restart would not help.
 func (l Life) Serve(ctx context.Context, n *Node, page string, log cliout.Logger) {
 	l.Report.Ready()
 	probes := []service.Probe{

@@ -5,17 +5,17 @@ import (
 	"io"
 )
 
-// AtRest says whether the disk below a hub's data is encrypted by the system. tramxa
-// has no cipher of its own there.
+// VolumeEncryption indicates whether the operating system encrypts the disk that holds a hub's
+// data. tramxa does not encrypt those data itself.
 type AtRest string
 
 const (
 	VolumeEncrypted AtRest = "encrypted"
 	VolumeClear     AtRest = "clear"
-	VolumeUnknown   AtRest = "unknown" // cannot tell
+	VolumeUnknown   AtRest = "unknown" // could not be determined
 )
 
-// Show prints a line for 'hub status'.
+// Show prints the encryption state for 'hub status'.
 func (v AtRest) Show(w io.Writer) error {
 	text := "data: cannot tell whether their disk is encrypted; see to it yourself (docs/tinh.md)"
 	switch v {
@@ -28,7 +28,7 @@ func (v AtRest) Show(w io.Writer) error {
 	return err
 }
 
-// Problem is what the page says; nothing when there is none.
+// Problem returns a bilingual warning for the pages if the disk is not encrypted, and nil otherwise.
 func (v AtRest) Problem() []string {
 	if v != VolumeClear {
 		return nil

@@ -10,14 +10,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// VolumeOf asks the device mapper about the disk that dir lies on.
+// VolumeOf reports whether the disk that holds dir is encrypted, according to the device mapper.
 func VolumeOf(dir string) AtRest {
 	var st unix.Stat_t
 	if err := unix.Stat(dir, &st); err != nil {
 		return VolumeUnknown
 	}
 	dev := uint64(st.Dev)
-	if unix.Major(dev) == 0 { // btrfs and others have a number of their own
+	if unix.Major(dev) == 0 { // btrfs and others use anonymous device numbers
 		source := mountedFrom(fmt.Sprintf("%d:%d", unix.Major(dev), unix.Minor(dev)))
 		if unix.Stat(source, &st) != nil || st.Mode&unix.S_IFMT != unix.S_IFBLK {
 			return VolumeUnknown
@@ -27,7 +27,7 @@ func VolumeOf(dir string) AtRest {
 	return deviceVolume(fmt.Sprintf("/sys/dev/block/%d:%d", unix.Major(dev), unix.Minor(dev)), 0)
 }
 
-// deviceVolume looks at a device and those below it: LUKS may lie under LVM or RAID.
+// deviceVolume checks a block device and its underlying devices, because LUKS may be below LVM or RAID.
 func deviceVolume(sys string, depth int) AtRest {
 	if _, err := os.Stat(sys); err != nil || depth > 8 {
 		return VolumeUnknown
@@ -51,7 +51,7 @@ func deviceVolume(sys string, depth int) AtRest {
 	return all
 }
 
-// mountedFrom returns what is mounted under a device number.
+// mountedFrom returns the source of the mount with the given device number.
 func mountedFrom(number string) string {
 	f, err := os.Open("/proc/self/mountinfo")
 	if err != nil {

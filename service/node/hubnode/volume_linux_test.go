@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestVolumeIsToldByAllDisksBelow: as /sys shows LUKS, LVM on it, and RAID.
+// TestVolumeChecksAllUnderlyingDevices uses a fake /sys with LUKS, LVM on LUKS, and RAID.
 func TestVolumeIsToldByAllDisksBelow(t *testing.T) {
 	sys := t.TempDir()
 	device := func(name, uuid string, below ...string) {

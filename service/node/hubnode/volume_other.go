@@ -2,5 +2,5 @@
 
 package hubnode
 
-// VolumeOf cannot tell on this system.
+// VolumeOf returns VolumeUnknown on this operating system.
 func VolumeOf(string) AtRest { return VolumeUnknown }

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// VolumeOf asks Windows whether BitLocker protects the drive of dir; manage-bde would
-// answer in the language of the system, and administrators only.
+// VolumeOf reports whether BitLocker protects the drive that holds dir. It avoids manage-bde,
+// which has localized output and requires an administrator.
 func VolumeOf(dir string) AtRest {
 	whole, err := filepath.Abs(dir)
 	drive := filepath.VolumeName(whole)
@@ -29,5 +29,5 @@ func VolumeOf(dir string) AtRest {
 	case "2":
 		return VolumeClear
 	}
-	return VolumeUnknown // being encrypted, suspended, or not said
+	return VolumeUnknown // encryption is in progress, suspended or unreported
 }

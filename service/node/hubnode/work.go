@@ -9,8 +9,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// work is what a node does for the province beside keeping records. Each part adds its
-// pages, the requests of its verbs and what it does in the background.
+// components collects the node's features other than record replication. Each feature adds its
+// page options, control handlers and background jobs.
 type work struct {
 	dir      string
 	log      cliout.Logger
@@ -20,10 +20,10 @@ type work struct {
 	running  sync.WaitGroup
 }
 
-// request answers a verb on the control socket.
+// controlHandler serves a command on the control port.
 type request = func(http.ResponseWriter, *http.Request) error
 
-// startWork runs the parts until ctx ends.
+// startComponents opens all features and runs their jobs until ctx is done.
 func (n *Node) startWork(ctx context.Context, dir string, log cliout.Logger) {
 	w := &work{dir: dir, log: log, requests: make(map[string]request), pages: hubpages.Options{Hub: n.Hub}}
 	n.work = w
@@ -36,8 +36,9 @@ func (n *Node) startWork(ctx context.Context, dir string, log cliout.Logger) {
 	}
 }
 
-// handle answers a pattern on the control socket.
+// handle registers a handler on the control port.
 func (w *work) handle(pattern string, r request) { w.requests[pattern] = r }
 
-// run starts a job when all parts are open. It must return soon after its context ends.
+// run registers a job that starts once all features are open. The job must return soon after
+// its context is canceled.
 func (w *work) run(job func(context.Context)) { w.jobs = append(w.jobs, job) }

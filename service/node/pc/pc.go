@@ -19,23 +19,24 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// PC is the machine below the station: what it is, what was seen of it in its
-// life, and how the station is set for it.
+// PC describes the computer that a station runs on: its hardware, its recorded history and the
+// runtime settings that suit it.
 type PC struct {
-	dir     string // of its history and of disk tests, on the station's disk
+	dir     string // holds the history and disk tests, on the station's disk
 	Facts   machine.Facts
 	Profile machine.Profile
 	Watch   *machine.Watch
 	log     cliout.Logger
-	SmartAt string // where the job with rights leaves what the disk says
-	seen    bool   // Started was said
+	SmartAt string // the file in which a privileged job stores SMART data
+	seen    bool   // RecordStart was called
 
 	mu    sync.Mutex
-	Asked time.Time     // when the disk was asked last
-	Told  machine.Smart // what it said
+	Asked time.Time     // time of the last SMART query
+	Told  machine.Smart // its result
 }
 
-// Open reads the history and judges a disk test that the power has ended.
+// Open reads the machine's history from dir. It also evaluates a disk test that was ended by a
+// power cut.
 func Open(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -46,32 +47,33 @@ func Open(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	}
 	p := &PC{dir: dir, Facts: facts, Profile: facts.Profile(), Watch: w, log: log, SmartAt: machine.SmartPath}
 	if aside != nil {
-		log.Warn("the machine's history begins anew", "cause", aside)
+		log.Warn("starting a new machine history", "cause", aside)
 	}
 	r, found, err := machine.DiskTestAfter(dir, machine.TestOptions{Facts: facts})
 	switch {
 	case err != nil:
-		log.Warn("a disk test that was cut off cannot be judged", "error", err)
+		log.Warn("cannot evaluate an interrupted disk test", "error", err)
 	case found:
 		p.Note(machine.Tested{Result: r})
 	}
 	return p, nil
 }
 
-// Note keeps an observation; a disk that refuses is told by the journal too.
+// Observe adds an observation to the history. It only logs a write error, because the journal
+// reports a failing disk too.
 func (p *PC) Note(o machine.Observation) {
 	if err := p.Watch.See(o); err != nil {
-		p.log.Warn("the machine's history is not kept", "error", err)
+		p.log.Warn("cannot save the machine's history", "error", err)
 	}
 }
 
-// Moved says whether the book was on another machine before: a copy of the whole
-// disk, or the disk itself in another PC.
+// Moved reports whether the station last ran on another machine, as after cloning the disk or
+// moving it to another PC.
 func (p *PC) Moved() bool {
 	return machine.Compare(p.Watch.History().Print, machine.PrintOf(p.Facts)) == machine.Different
 }
 
-// Started is said once a process; floor is a moment known to have passed.
+// RecordStart records the start of the process, once. floor is a time that is known to have passed.
 func (p *PC) Started(floor time.Time) {
 	if p.seen {
 		return
@@ -80,7 +82,7 @@ func (p *PC) Started(floor time.Time) {
 	p.Note(machine.Started{Boot: p.Facts.Boot, Clock: time.Now(), Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.PrintOf(p.Facts)})
 }
 
-// Measure is the daily look: health of the disk, a synced write, room.
+// Measure records the daily measurements: disk health, fsync latency, temperature and free space.
 func (p *PC) Measure(ctx context.Context, free, reserve uint64) {
 	f := machine.Look(ctx, p.dir)
 	m := machine.Measured{At: time.Now(), Flush: f.Flush.Median, Free: free, Reserve: reserve, Heat: f.Heat}
@@ -90,12 +92,11 @@ func (p *PC) Measure(ctx context.Context, free, reserve uint64) {
 	p.Note(m)
 }
 
-// smartAge is how long an answer of the disk serves the pages: a disk that sleeps
-// takes half a minute to wake.
+// smartAge is how long SMART data are cached. A sleeping disk can take half a minute to wake up.
 const smartAge = 6 * time.Hour
 
-// smart is what the disk says of itself: asked by a job with rights where there
-// is one, else directly.
+// smart returns the disk's SMART data, from the privileged job if there is one and from a
+// direct query otherwise.
 func (p *PC) smart(ctx context.Context) machine.Smart {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -106,14 +107,14 @@ func (p *PC) smart(ctx context.Context) machine.Smart {
 }
 
 func (p *PC) askSmart(ctx context.Context) machine.Smart {
-	left, _ := machine.LoadSmart(vfs.OS, p.SmartAt) // damaged is as not asked
+	left, _ := machine.LoadSmart(vfs.OS, p.SmartAt) // a damaged file counts as missing
 	if left.Verdict != machine.Untold {
 		return left
 	}
 	return machine.Truer(machine.AskSmart(ctx, p.Facts.Disk.Device), left)
 }
 
-// Sections are the health sheet.
+// Sections returns the machine's health sheet for display on a page.
 func (p *PC) Sections(ctx context.Context) []localui.Section {
 	h := p.Watch.History()
 	sheet := machine.NewSheet(p.Facts, p.Profile, h.Tested, p.smart(ctx), p.Watch.Warnings())
@@ -150,7 +151,7 @@ func stateOf(l machine.Level) string {
 	return ""
 }
 
-// Warnings are what somebody should do something about.
+// Warnings returns the hardware problems that need attention.
 func (p *PC) Warnings() []adminpages.Warning {
 	var out []adminpages.Warning
 	for _, w := range p.Watch.Warnings() {
@@ -159,7 +160,7 @@ func (p *PC) Warnings() []adminpages.Warning {
 	return out
 }
 
-// DiskTest measures the disk and tries whether it keeps what it confirms.
+// DiskTest measures the disk's speed, tests whether synced writes are durable, and records the result.
 func (p *PC) DiskTest(ctx context.Context, say localui.Progress) error {
 	r, err := machine.DiskTest(ctx, p.dir, machine.TestOptions{Facts: p.Facts, Progress: func(t machine.TestProgress) {
 		say(said("test."+t.Stage, nil), t.Done, t.Total)
@@ -171,8 +172,8 @@ func (p *PC) DiskTest(ctx context.Context, say localui.Progress) error {
 	return nil
 }
 
-// BeFit sets the process for the machine it is on, unless the environment says
-// otherwise (GOMEMLIMIT, GOGC, GOMAXPROCS).
+// TuneRuntime configures the Go runtime for this machine. GOMEMLIMIT, GOGC and GOMAXPROCS take
+// precedence if they are set.
 func (p *PC) BeFit() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(p.Profile.GCPercent)

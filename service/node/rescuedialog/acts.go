@@ -21,8 +21,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// mend is the second choice: a station's damaged journal made anew, and its
-// register.
+// repair is menu item 2: it repairs a station's damaged journal and rebuilds its register.
 func (m *Menu) mend(ctx context.Context) error {
 	list, err := m.found(ctx, "", rtNothing)
 	if err != nil {
@@ -64,7 +63,7 @@ func (m *Menu) mend(ctx context.Context) error {
 	return errors.Join(err, ownLike(filepath.Dir(f.Path), f.Path))
 }
 
-// Only keeps the finds of one sort.
+// Filter returns the entries of list that are of the kind what.
 func Only(list []rescue.Found, what rescue.What) (out []rescue.Found) {
 	for _, f := range list {
 		if f.What == what {
@@ -74,8 +73,8 @@ func Only(list []rescue.Found, what rescue.What) (out []rescue.Found) {
 	return out
 }
 
-// keyOnDisk is a file with the keys: the one near the station, or a temporary one
-// in memory's folder for as long as it is needed.
+// keyOnDisk returns a file that holds the keys: the one found near the station, or a temporary
+// file that forget removes.
 func keyOnDisk(f rescue.Found, keys store.Keys) (file string, forget func(), err error) {
 	if f.KeyFile != "" {
 		return f.KeyFile, func() {}, nil
@@ -91,8 +90,7 @@ func keyOnDisk(f rescue.Found, keys store.Keys) (file string, forget func(), err
 	return file, func() { _ = os.RemoveAll(dir) }, nil
 }
 
-// sources are the copies of the same station, and the province when the station
-// knows one.
+// sources returns the backups of the same station, followed by the hub if the station has one.
 func (m *Menu) sources(list []rescue.Found, f rescue.Found, keys store.Keys) (src []store.Source) {
 	for _, b := range Only(list, rescue.Backup) {
 		if len(f.Genesis.Key) > 0 && b.Problem == "" && bytes.Equal(b.Genesis.Key, f.Genesis.Key) {
@@ -113,16 +111,16 @@ func (m *Menu) sources(list []rescue.Found, f rescue.Found, keys store.Keys) (sr
 	return src
 }
 
-// lenient is the province when it may not answer: then the copies must have what
-// is missing, and the log says so. A province that answers and refuses is an error.
+// optionalHub is a hub source that logs and ignores connection failures, leaving the backups to
+// supply the records. A rejection by the hub is still an error.
 type lenient struct {
 	store.Source
 	log *rescue.Log
 }
 
-// Records is store.Source.
+// Records implements store.Source.
 func (l lenient) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
-	var ours error // of fn, to be passed on
+	var ours error // fn's error, which must be returned
 	err := l.Source.Records(ctx, s, func(r journal.Record) error {
 		ours = fn(r)
 		return ours
@@ -139,8 +137,8 @@ func (l lenient) Records(ctx context.Context, s journal.Stretch, fn func(journal
 	return nil
 }
 
-// healInPlace brings back damaged records. Where only a person can say whether the
-// journal ends, it asks.
+// repairJournal restores damaged records. If it is unknown whether the journal's last records
+// are lost, it asks the user to accept that.
 func (m *Menu) healInPlace(ctx context.Context, f rescue.Found, keys store.Keys, file string, src []store.Source) error {
 	o := store.HealOptions{Options: store.Options{Dir: f.Path, KeyFile: file, Ballast: -1}, Sources: src}
 	healed, err := store.HealJournal(ctx, o)
@@ -159,12 +157,12 @@ func (m *Menu) healInPlace(ctx context.Context, f rescue.Found, keys store.Keys,
 	}
 	for _, h := range healed {
 		m.Log.Add(i18n.Sprintf("quyển %d được làm lại: lấy về %d bản ghi, tới số %d; cái hỏng được giữ ở %s",
-			"lane %d made anew: %d records brought back, up to %d; the damaged one is kept in %s", h.Lane, h.Fetched, h.Head, h.Aside))
+			"lane %d rebuilt: %d records brought back, up to %d; the damaged one is kept in %s", h.Lane, h.Fetched, h.Head, h.Aside))
 	}
 	return err
 }
 
-// moving is the third choice.
+// moveStation is menu item 3.
 func (m *Menu) moving(ctx context.Context) error {
 	list, err := m.found(ctx, "", rtNothing)
 	if err != nil {
@@ -214,7 +212,8 @@ func (m *Menu) moving(ctx context.Context) error {
 	return m.settled(err)
 }
 
-// target says what will be put where on this PC and wants the word.
+// target shows where the station will be installed on this PC and asks the user to type word to
+// confirm.
 func (m *Menu) target(station journal.Station, word string) (rescue.Target, error) {
 	t := rescue.Target{Dir: m.Base.Station(), KeyFile: m.Base.StationKey(), SetAside: true, Log: m.Log}
 	if store.InUse(t.Dir) {
@@ -229,7 +228,7 @@ func (m *Menu) target(station journal.Station, word string) (rescue.Target, erro
 	return t, m.confirm(word)
 }
 
-// settled ends what put a station on this PC.
+// finishInstall sets the owner of a newly installed station's files and prints the next steps.
 func (m *Menu) settled(err error) error {
 	if err != nil {
 		return err
@@ -242,7 +241,7 @@ func (m *Menu) settled(err error) error {
 	return nil
 }
 
-// stick asks on which one.
+// chooseVolume asks the user to choose a USB drive.
 func (m *Menu) stick(ctx context.Context) (Volume, error) {
 	list := m.Volume(ctx)
 	if len(list) == 0 {
@@ -285,7 +284,7 @@ func (m *Menu) toStick(ctx context.Context, f rescue.Found) error {
 	return err
 }
 
-// restoring is the fourth choice.
+// restoreStation is menu item 4.
 func (m *Menu) restoring(ctx context.Context) error {
 	m.say(rtSource)
 	m.say(rtBack)
@@ -340,9 +339,9 @@ func (m *Menu) restoring(ctx context.Context) error {
 	return m.settled(nil)
 }
 
-// Knowingly refuses what a newer program made. An older copy beside it is taken
-// by who types that she wants it; for what is no copy, and for the province's
-// records (copy false), any that names the station will do.
+// CheckVersion rejects a station or backup that a newer version wrote. If f is an older backup
+// next to such a backup, the user must confirm using it. If copy is false, f only has to
+// identify the station, so any readable genesis is accepted.
 func (m *Menu) Knowingly(f rescue.Found, copy bool) (rescue.Found, error) {
 	err := f.Newer()
 	if err == nil || !copy && len(f.Genesis.Key) > 0 {
@@ -356,7 +355,8 @@ func (m *Menu) Knowingly(f rescue.Found, copy bool) (rescue.Found, error) {
 	return f, m.confirm("BAN CU")
 }
 
-// configOf is how the restored station will run: as the copy or the station says.
+// configOf returns the restored station's configuration, based on the backup's metadata or the
+// old station's file.
 func (m *Menu) configOf(f rescue.Found) config.Station {
 	c := config.Station{}
 	if f.What == rescue.Backup {
@@ -400,7 +400,7 @@ func (m *Menu) fromHub(ctx context.Context, f rescue.Found, c config.Station, ke
 	return os.Remove(t.Dir + ".install")
 }
 
-// newPassword gives somebody a password, because none is in a backup.
+// newPassword lets the user set one account's password, because backups contain no passwords.
 func (m *Menu) newPassword(ctx context.Context) error {
 	n, err := station.Open(ctx, m.Base.Station(), cliout.NewLogger(m.Std.Err, 8), nil)
 	if err != nil {

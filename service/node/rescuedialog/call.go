@@ -19,25 +19,25 @@ import (
 	"tramxa/service/node/station"
 )
 
-// Call is what the verb was asked for.
+// Command holds the options and environment of one run of 'tramxa rescue'.
 type Call struct {
 	Base   installdir.Base
 	Roots  []string
 	Lang   string
 	JSON   bool
-	Dir    string // move: where to
+	Dir    string // move: the destination
 	Aside  bool
-	From   string // move: a copy that has the records a damaged journal lacks
+	From   string // move: a backup with the records that a damaged journal lacks
 	Keys   restoresource.KeysWanted
 	KeyTo  string
-	With   bool // takeoff: the key file too
+	With   bool // takeoff: also copy the key file
 	Std    cliout.Stdio
 	Log    *rescue.Log
 	Now    func() time.Time
-	Volume func(context.Context) []Volume // sticks and disks to write to
+	Volume func(context.Context) []Volume // lists the writable removable drives
 }
 
-// Scripted runs a subcommand of 'tramxa rescue'. The caller has checked the number of arguments.
+// Run runs a subcommand of 'tramxa rescue'. The caller must have checked the number of arguments.
 func (c *Call) Scripted(ctx context.Context, command string, args []string) error {
 	if command == "find" {
 		return c.find(ctx)
@@ -110,13 +110,13 @@ func (c *Call) find(ctx context.Context) error {
 	return nil
 }
 
-// at is what lies at a path: a station, or the newest copy.
+// findAt returns the station or the newest backup at path.
 func (c *Call) at(ctx context.Context, path string) (rescue.Found, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return rescue.Found{}, err
 	}
-	// keys lie beside: in the folder above, or in a folder with the name of that and "-keys"
+	// Keys are stored nearby: in the parent folder, or in its sibling with the suffix "-keys".
 	up := filepath.Dir(path)
 	list, err := rescue.Find(ctx, rescue.FindOptions{Roots: []string{path, up, up + "-keys", filepath.Dir(up)}, Depth: 2})
 	if err != nil {
@@ -127,10 +127,10 @@ func (c *Call) at(ctx context.Context, path string) (rescue.Found, error) {
 			return f, nil
 		}
 	}
-	return rescue.Found{}, hint.Wrap(fmt.Errorf("there is no station and no copy at %s", path), "'tramxa rescue find' lists what there is")
+	return rescue.Found{}, hint.Wrap(fmt.Errorf("there is no station and no copy at %s", path), "'tramxa rescue find' lists the stations and backups")
 }
 
-// said prints the log of what was done, or the answer as JSON.
+// printResult prints the log of actions, or v as JSON.
 func (c *Call) said(v any) error {
 	if c.JSON {
 		return cliout.WriteJSON(c.Std.Out, v)
@@ -160,7 +160,7 @@ func (c *Call) check(ctx context.Context, f rescue.Found) error {
 	case len(r.Items) > 0 && len(r.Damage) == 0:
 		return hint.Wrap(r.Items, "nothing was changed; the journal is whole, and 'tramxa doctor --heal --from COPY' repairs these files in a station")
 	case !r.Whole:
-		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from COPY makes a whole one elsewhere")
+		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from COPY makes an intact station elsewhere")
 	}
 	return nil
 }
@@ -179,7 +179,7 @@ func (c *Call) takeOff(ctx context.Context, f rescue.Found, to string) error {
 
 func (c *Call) rebuild(ctx context.Context, f rescue.Found) error {
 	if f.What != rescue.Station {
-		return cliout.Usagef("only a station has a register to be made again")
+		return cliout.Usagef("only a station has a register to rebuild")
 	}
 	key := c.Keys.File
 	if key == "" {
@@ -194,7 +194,7 @@ func (c *Call) rebuild(ctx context.Context, f rescue.Found) error {
 
 func (c *Call) move(ctx context.Context, f rescue.Found) error {
 	if c.Dir == "" {
-		return cliout.Usagef("--dir says where the station goes")
+		return cliout.Usagef("--dir must name the station's new directory")
 	}
 	dir, err := filepath.Abs(c.Dir)
 	if err != nil {
@@ -226,8 +226,8 @@ func (c *Call) move(ctx context.Context, f rescue.Found) error {
 	return c.said(map[string]any{"sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "unreadable": s.Bad})
 }
 
-// keysOf are a station's keys: named, by code, or found near it. None fits what cannot be
-// read.
+// keysOf returns a station's keys from the named file, the recovery code, or a key file found
+// near it. It fails if f is unreadable.
 func (c *Call) keysOf(f rescue.Found) (store.Keys, error) {
 	if err := f.Unread(); err != nil {
 		return store.Keys{}, restoresource.ExplainCopy(err, f.Backup)
@@ -235,14 +235,14 @@ func (c *Call) keysOf(f rescue.Found) (store.Keys, error) {
 	k := c.Keys
 	if k.File == "" && !k.Code {
 		if k.File = f.KeyFile; k.File == "" {
-			return store.Keys{}, hint.New("no key file lies near the station", "give --key FILE, or --code and the code from the recovery sheet")
+			return store.Keys{}, hint.New("no key file was found near the station", "give --key FILE, or --code and the code from the recovery sheet")
 		}
 	}
 	return k.Open(f)
 }
 
-// moveHere moves a station and furnishes it: its configuration comes along, but
-// for the place of its keys. installed: it becomes this PC's station.
+// moveHere moves a station and keeps its configuration, except for the key file and backup
+// folders. If installed is true, it becomes this PC's installed station.
 func moveHere(ctx context.Context, f rescue.Found, keys store.Keys, t rescue.Target, installed bool) (rescue.Settled, error) {
 	c := config.Station{Listen: config.DefaultPage}
 	if old, err := config.Read(f.Path); err == nil && old.Station != nil {
@@ -257,7 +257,7 @@ func moveHere(ctx context.Context, f rescue.Found, keys store.Keys, t rescue.Tar
 	return rescue.Move(ctx, f, keys, t)
 }
 
-// Menu asks on the screen what to do, until there is nothing more.
+// Menu runs the interactive menu until the user leaves or the input ends.
 func (c *Call) Menu(ctx context.Context) error {
 	m := Menu{Call: c, In: bufio.NewReader(c.Std.In), Out: c.Std.Out}
 	return m.run(ctx)

@@ -1,3 +1,4 @@
-// Package rescuedialog finds, mends, moves and restores stations on a bare screen, asked by
-// number or by words. It refuses to know flags.
+// Package rescuedialog implements 'tramxa rescue', which finds, checks, repairs, moves and
+// restores stations. It offers a numbered menu for a text console and subcommands for scripts.
+// It does not parse command-line flags.
 package rescuedialog

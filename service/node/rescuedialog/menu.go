@@ -20,16 +20,17 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-// Menu is the dialog: four choices by number, plain text, no shell. Before
-// anything is written it says what, and wants a word typed.
+// Menu is the interactive rescue dialog: four numbered choices in plain text, without a shell.
+// Before it writes anything, it describes the action and asks the user to type a confirmation
+// word.
 type Menu struct {
 	*Call
 	In      *bufio.Reader
 	Out     io.Writer
-	logName string // of the log's file, one for the whole dialog
+	logName string // one log file for the whole dialog
 }
 
-// ErrBack leads back to the main choices; errOver ends the dialog.
+// ErrBack returns to the main menu. errEndOfInput ends the dialog.
 var (
 	ErrBack = errors.New("back")
 	errOver = errors.New("the input has ended")
@@ -37,7 +38,7 @@ var (
 
 func (m *Menu) text(t i18n.Text) string { return t.In(m.Lang) }
 
-// say prints a sentence on a line of its own.
+// say prints a localized message and a newline.
 func (m *Menu) say(t i18n.Text, args ...any) { fmt.Fprintln(m.Out, m.textf(t, args...)) }
 
 func (m *Menu) textf(t i18n.Text, args ...any) string {
@@ -47,7 +48,7 @@ func (m *Menu) textf(t i18n.Text, args ...any) string {
 	return fmt.Sprintf(m.text(t), args...)
 }
 
-// ask reads a line. Its errors end the dialog.
+// ask prints a prompt and reads a line. It returns errEndOfInput if the input has ended.
 func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	fmt.Fprint(m.Out, m.textf(t, args...))
 	line, err := m.In.ReadString('\n')
@@ -57,7 +58,7 @@ func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	return strings.TrimSpace(line), nil
 }
 
-// number asks until it gets one from 0 to most; 0 is ErrBack.
+// number prompts until the user enters a number from 0 to most. It returns ErrBack for 0.
 func (m *Menu) number(most int) (int, error) {
 	for {
 		s, err := m.ask(rtNumber)
@@ -76,7 +77,7 @@ func (m *Menu) number(most int) (int, error) {
 	}
 }
 
-// confirm wants a word; anything else is ErrBack.
+// confirm asks the user to type word. It returns ErrBack for any other input.
 func (m *Menu) confirm(word string) error {
 	s, err := m.ask(rtConfirm, word)
 	if err != nil {
@@ -106,13 +107,13 @@ func (m *Menu) run(ctx context.Context) error {
 			err = m.act(ctx, acts[n-1])
 		}
 		if err != nil {
-			return nil // nobody types any more
+			return nil // the input has ended
 		}
 	}
 	return ctx.Err()
 }
 
-// act does one of the four and keeps the log. Only errOver is returned.
+// act runs a menu item, prints its error and saves the log. It returns only errEndOfInput.
 func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 	before := len(m.Log.Text())
 	err := fn(ctx)
@@ -137,7 +138,7 @@ func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 	return err
 }
 
-// leave ends the dialog; on a stick that was started to rescue, the PC too.
+// leave ends the dialog. In rescue mode it also reboots or powers off the PC.
 func (m *Menu) leave(ctx context.Context) error {
 	if !rescueMode() {
 		return nil
@@ -151,14 +152,14 @@ func (m *Menu) leave(ctx context.Context) error {
 	return switchOff(ctx, []string{"reboot", "poweroff"}[n-1])
 }
 
-// saveLog writes the log on the first stick that takes it.
+// saveLog writes the log to the first USB drive that accepts it.
 func (m *Menu) saveLog(ctx context.Context) {
 	if m.logName == "" {
 		m.logName = "tramxa-cuu-ho-" + m.Now().Format("20060102-150405") + ".txt"
 	}
 	for _, v := range m.Volume(ctx) {
 		at := filepath.Join(v.Dir, m.logName)
-		if vfs.WriteOutputFile(at, []byte("\ufeff"+strings.ReplaceAll(m.Log.Text(), "\n", "\r\n")), 0o600) == nil { // Notepad of old Windows
+		if vfs.WriteOutputFile(at, []byte("\ufeff"+strings.ReplaceAll(m.Log.Text(), "\n", "\r\n")), 0o600) == nil { // BOM and CRLF for old Windows Notepad
 			m.say(rtLog, at)
 			return
 		}
@@ -166,7 +167,7 @@ func (m *Menu) saveLog(ctx context.Context) {
 	m.say(rtNoLog)
 }
 
-// found looks for what there is and leaves only one kind.
+// found searches for stations and backups of the kind what, or of any kind if what is "".
 func (m *Menu) found(ctx context.Context, what rescue.What, none i18n.Text) ([]rescue.Found, error) {
 	m.say(rtLooking)
 	list, err := m.search(ctx)
@@ -181,7 +182,7 @@ func (m *Menu) found(ctx context.Context, what rescue.What, none i18n.Text) ([]r
 	return list, nil
 }
 
-// Describe is a find in one line: which station, what it holds, where it lies.
+// Describe returns a one-line description of a station or backup: its number, commune, date and path.
 func (m *Menu) Describe(f rescue.Found) string {
 	var s string
 	g, when := f.Genesis, f.Changed.Local().Format("02/01/2006 15:04")
@@ -203,7 +204,7 @@ func (m *Menu) Describe(f rescue.Found) string {
 	return s
 }
 
-// choose shows a list and asks which.
+// choose prints a list and asks the user to pick an entry.
 func (m *Menu) choose(list []rescue.Found) (rescue.Found, error) {
 	m.say(rtWhich)
 	const most = 30
@@ -219,7 +220,7 @@ func (m *Menu) choose(list []rescue.Found) (rescue.Found, error) {
 	return list[n-1], nil
 }
 
-// askKeys gives the keys of what was found: the file near it, or the code typed.
+// askKeys returns the keys of f, from a nearby key file or by asking for the recovery code.
 func (m *Menu) askKeys(f rescue.Found) (store.Keys, error) {
 	if f.KeyFile != "" {
 		return store.ReadKeys(vfs.OS, f.KeyFile)
@@ -244,7 +245,7 @@ func (m *Menu) askKeys(f rescue.Found) (store.Keys, error) {
 	}
 }
 
-// checkAll is the first choice: everything found is verified, nothing is written.
+// checkAll is menu item 1: it verifies all stations and backups found, and writes nothing.
 func (m *Menu) checkAll(ctx context.Context) error {
 	list, err := m.found(ctx, "", rtNothing)
 	if err != nil {
@@ -253,7 +254,7 @@ func (m *Menu) checkAll(ctx context.Context) error {
 	seen := map[string]bool{}
 	for _, f := range list {
 		if f.What == rescue.Backup && seen[f.Path] {
-			continue // of each place the newest copy
+			continue // check only the newest backup in each folder
 		}
 		seen[f.Path] = true
 		fmt.Fprintln(m.Out, m.Describe(f))

@@ -11,20 +11,19 @@ import (
 	"tramxa/service/machine"
 )
 
-// mountedForRescue is where disks are mounted, read-only, to be looked at.
+// rescueMountDir is the directory in which disks are mounted read-only for searching.
 const mountedForRescue = "/run/tramxa/rescue"
 
-// mountForRescue mounts every partition that is not mounted, when the program may.
-// A file system that was cut off is brought in order by the kernel first, because
-// without that the newest records may not show; where that fails (a dying disk) it
-// is mounted as it lies.
+// mountForRescue mounts every unmounted partition read-only, if running as root. It lets the
+// kernel replay the file system's journal, because the newest records may otherwise be missing.
+// If that fails, as on a dying disk, it mounts without recovery.
 func mountForRescue(ctx context.Context) {
 	if os.Geteuid() != 0 {
 		return
 	}
 	disks, err := machine.Disks(ctx)
 	if err != nil {
-		return // what is mounted is looked at all the same
+		return // mounted disks are still searched
 	}
 	for _, d := range disks {
 		for _, p := range d.Partitions {
@@ -64,7 +63,7 @@ func mountReadOnly(dev, dir, kind string) bool {
 	return false
 }
 
-// unmountRescued takes away what mountForRescue has mounted.
+// unmountRescued unmounts the partitions that mountForRescue mounted.
 func unmountRescued() {
 	entries, err := os.ReadDir(mountedForRescue)
 	if err != nil {
@@ -78,17 +77,17 @@ func unmountRescued() {
 	}
 }
 
-// rescueMode says whether the stick was started only to rescue.
+// rescueMode reports whether the machine was booted from USB in rescue mode.
 func rescueMode() bool {
 	b, err := os.ReadFile("/proc/cmdline")
 	return err == nil && strings.Contains(" "+strings.TrimSpace(string(b))+" ", " tramxa.mode=rescue ")
 }
 
-// switchOff ends the rescue on a stick: reboot or poweroff.
+// switchOff ends rescue mode. how is "reboot" or "poweroff".
 func switchOff(ctx context.Context, how string) error { return RestartMachine(ctx, how) }
 
-// ownLike gives files to whom the folder belongs: the service must be able to read
-// what was put there by root.
+// chownLike recursively gives the named files to the owner of folder, so that the service can
+// read files that root created.
 func ownLike(folder string, names ...string) error {
 	var st unix.Stat_t
 	if os.Geteuid() != 0 || unix.Stat(folder, &st) != nil {

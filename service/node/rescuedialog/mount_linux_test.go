@@ -16,8 +16,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// TestARescuedDiskIsMountedReadOnly mounts a real ext4 file system with a station
-// on it, finds the station, and sees that nothing can be written there.
+// TestRescueMountIsReadOnly mounts a real ext4 file system, finds the station on it, and checks
+// that writes fail.
 func TestARescuedDiskIsMountedReadOnly(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("skipped: only root mounts")

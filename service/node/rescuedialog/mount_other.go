@@ -4,7 +4,7 @@ package rescuedialog
 
 import "context"
 
-// mountedForRescue is nowhere: every drive has a letter already.
+// rescueMountDir is unused here, where the system mounts every drive.
 const mountedForRescue = ""
 
 func mountForRescue(context.Context) {}

@@ -10,17 +10,17 @@ import (
 	"tramxa/service/machine"
 )
 
-// Volume is something a station can be taken off to, and a log written on.
+// Volume is a writable drive that can receive a station's files or the rescue log.
 type Volume struct {
 	Dir, label string
 	free       uint64
 }
 
-// RemovableVolumes are the sticks and disks that can be written to.
+// RemovableVolumes returns the writable USB drives and removable disks.
 func RemovableVolumes(ctx context.Context) []Volume {
 	list, err := machine.Removable(ctx)
 	if err != nil {
-		return nil // the dialog says that there is none
+		return nil // the dialog reports that there are none
 	}
 	var out []Volume
 	for _, v := range list {
@@ -31,8 +31,8 @@ func RemovableVolumes(ctx context.Context) []Volume {
 	return out
 }
 
-// FixedRoots are where stations lie on a system that runs: the base, beside it, and
-// on other drives where the packages put them.
+// FixedRoots returns the existing directories in which stations are usually installed: base,
+// its key and parent directories, and the standard locations on other drives.
 func FixedRoots(base installdir.Base) []string {
 	roots := []string{string(base), base.Keys(), filepath.Dir(string(base))}
 	if runtime.GOOS == "windows" {
@@ -46,7 +46,7 @@ func FixedRoots(base installdir.Base) []string {
 	return there(append(roots, "/data", "/mnt", "/media", "/run/media", machine.StickDir, mountedForRescue))
 }
 
-// there leaves out what is not there, and what lies below another.
+// existingDirs returns the roots that exist and are directories.
 func there(roots []string) []string {
 	var out []string
 	for _, r := range roots {
@@ -57,8 +57,8 @@ func there(roots []string) []string {
 	return out
 }
 
-// rescueRoots are all places to look in: the fixed ones and every stick. Disks that
-// are not mounted are so before, read-only, where the system lets us.
+// rescueRoots returns all directories to search: the fixed roots and every removable drive. It
+// first mounts unmounted disks read-only, if permitted.
 func rescueRoots(ctx context.Context, base installdir.Base) []string {
 	mountForRescue(ctx)
 	roots := FixedRoots(base)

@@ -5,8 +5,8 @@ import (
 	"os/exec"
 )
 
-// RestartMachine starts the machine again or turns it off: how is reboot or poweroff.
+// RestartMachine reboots or powers off the machine. how is "reboot" or "poweroff".
 func RestartMachine(ctx context.Context, how string) error {
-	// Not "systemctl poweroff": that asks the login manager, which an image has not.
+	// "systemctl poweroff" needs logind, which the image lacks.
 	return exec.CommandContext(ctx, "systemctl", "--no-block", "start", how+".target").Run()
 }

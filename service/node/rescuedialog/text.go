@@ -2,8 +2,7 @@ package rescuedialog
 
 import "tramxa/appliance/lib/i18n"
 
-// The words of the rescue dialog. Plain letters and lines only: it must work on a
-// bare screen without colours.
+// Messages of the rescue dialog. They are plain text, because the console may have no colors.
 var (
 	rtTitle = i18n.Text{Vi: "CỨU HỘ TRẠM XÃ", En: "COMMUNE STATION RESCUE"}
 	rtMain  = i18n.Text{Vi: `  1  Kiểm tra ổ đĩa và sổ (chỉ đọc)
@@ -18,14 +17,14 @@ var (
 	rtNumber    = i18n.Text{Vi: "Gõ số rồi bấm Enter: ", En: "Type the number and press Enter: "}
 	rtWhat      = i18n.Text{Vi: "Không có mục đó.", En: "There is no such choice."}
 	rtLooking   = i18n.Text{Vi: "Đang tìm trên các ổ đĩa, có thể mất vài phút ...", En: "Looking on all disks, this can take minutes ..."}
-	rtNothing   = i18n.Text{Vi: "Không tìm thấy trạm hay bản sao lưu nào. Cắm USB hoặc ổ đĩa khác rồi chọn lại.", En: "No station and no backup was found. Plug in a stick or another disk and choose again."}
+	rtNothing   = i18n.Text{Vi: "Không tìm thấy trạm hay bản sao lưu nào. Cắm USB hoặc ổ đĩa khác rồi chọn lại.", En: "No station and no backup was found. Plug in a USB drive or another disk and choose again."}
 	rtNoStation = i18n.Text{Vi: "Không tìm thấy trạm nào.", En: "No station was found."}
-	rtNoBackup  = i18n.Text{Vi: "Không tìm thấy bản sao lưu nào. Cắm USB có thư mục tramxa-backup rồi chọn lại.", En: "No backup was found. Plug in the stick with the folder tramxa-backup and choose again."}
+	rtNoBackup  = i18n.Text{Vi: "Không tìm thấy bản sao lưu nào. Cắm USB có thư mục tramxa-backup rồi chọn lại.", En: "No backup was found. Plug in the USB drive with the folder tramxa-backup and choose again."}
 	rtStation   = i18n.Text{Vi: "trạm %d, xã %s, ghi lần cuối %s, %s", En: "station %d, commune %s, last written %s, %s"}
 	rtBackup    = i18n.Text{Vi: "bản sao của trạm %d, xã %s, ngày %s, tới bản ghi %d, %s", En: "copy of station %d, commune %s, of %s, up to record %d, %s"}
 	rtNever     = i18n.Text{Vi: "chưa", En: "never"}
 	rtBroken    = i18n.Text{Vi: "(không đọc được: %s)", En: "(cannot be read: %s)"}
-	rtNewer     = i18n.Text{Vi: "(cần USB mới hơn: cạnh đó có bản do phiên bản mới hơn ghi)", En: "(needs a newer stick: beside it is one that a newer version wrote)"}
+	rtNewer     = i18n.Text{Vi: "(cần USB mới hơn: cạnh đó có bản do phiên bản mới hơn ghi)", En: "(needs a newer stick: a newer version wrote another backup in this folder)"}
 	rtNewerOne  = i18n.Text{Vi: "(do phiên bản mới hơn ghi: cần USB mới hơn bản này (%s))", En: "(a newer version wrote it: needs a stick that is newer than this version (%s))"}
 	rtOlder     = i18n.Text{Vi: `Không phải bản sao mới nhất: %v.
 Hãy dùng USB cứu hộ mới hơn. Bản này chỉ tới bản ghi %d; những gì ghi sau đó sẽ thiếu.`,
@@ -37,22 +36,22 @@ Use a newer rescue stick. This one goes up to record %d only; what was written a
 		En: "There is no key file. Type the recovery code from the sealed sheet (25 characters, 5 groups), or 0 to go back: "}
 	rtCodeWrong = i18n.Text{Vi: "Mã chưa đúng: %v", En: "The code is not right: %v"}
 	rtNoKeys    = i18n.Text{Vi: "Không có tệp khóa và không có keys.sealed của trạm này: không mở được sổ. Tìm USB sao lưu hoặc tệp khóa cất ở tỉnh.",
-		En: "There is neither a key file nor a keys.sealed of this station: the book cannot be opened. Look for a backup stick, or the key file kept at the province."}
+		En: "There is neither a key file nor a keys.sealed of this station: the book cannot be opened. Look for a USB backup, or the key file kept at the province."}
 	rtConfirm = i18n.Text{Vi: "Để làm, gõ %s rồi bấm Enter. Gõ gì khác là không làm: ", En: "To do it type %s and press Enter. Anything else does nothing: "}
 	rtNotDone = i18n.Text{Vi: "Không làm gì. Không có gì thay đổi.", En: "Nothing was done. Nothing has changed."}
 	rtFailed  = i18n.Text{Vi: "KHÔNG XONG: %v", En: "NOT DONE: %v"}
 	rtDone    = i18n.Text{Vi: "XONG.", En: "DONE."}
 	rtLog     = i18n.Text{Vi: "Nhật ký việc đã làm: %s (mở trên máy khác để in)", En: "What was done is written in %s (open it on another PC to print)"}
-	rtNoLog   = i18n.Text{Vi: "Không có USB để ghi nhật ký.", En: "There is no stick to write the log on."}
+	rtNoLog   = i18n.Text{Vi: "Không có USB để ghi nhật ký.", En: "There is no USB drive to write the log on."}
 	rtInUse   = i18n.Text{Vi: "Trạm này đang chạy. Tắt dịch vụ trước: tramxa service stop", En: "This station is running. Stop the service first: tramxa service stop"}
 	rtMend    = i18n.Text{Vi: "Sẽ làm với trạm ở %s: kiểm tra nhật ký; phần hỏng lấy lại từ bản sao lưu hoặc máy chủ tỉnh; dựng lại sổ từ nhật ký. Nhật ký cũ được giữ bên cạnh, không xóa.",
-		En: "To be done to the station at %s: check the journal; bring back what is damaged from a backup or the province; make the register again from the journal. The old journal is kept beside, nothing is deleted."}
-	rtLost = i18n.Text{Vi: "Thiếu bản ghi không nơi nào có: %v", En: "Records are missing that are nowhere: %v"}
-	rtEnd  = i18n.Text{Vi: "Không ai biết sau bản ghi cuối đọc được còn gì không. Chấp nhận kết thúc ở đó?", En: "Nobody can say whether more came after the last record that can be read. Accept the end there?"}
+		En: "To be done to the station at %s: check the journal; restore damaged records from a backup or the province; rebuild the register from the journal. The old journal is kept; nothing is deleted."}
+	rtLost = i18n.Text{Vi: "Thiếu bản ghi không nơi nào có: %v", En: "Records are missing that no backup or server has: %v"}
+	rtEnd  = i18n.Text{Vi: "Không ai biết sau bản ghi cuối đọc được còn gì không. Chấp nhận kết thúc ở đó?", En: "It is unknown whether more records followed the last readable one. Accept the end there?"}
 	rtTo   = i18n.Text{Vi: `  1  Sang máy này
   2  Ra USB (chỉ chép, máy cũ không bị thay đổi)`, En: `  1  To this PC
   2  To a stick (only copied, the old PC stays as it is)`}
-	rtNoStick = i18n.Text{Vi: "Không thấy USB ghi được. Cắm USB rồi chọn lại.", En: "There is no stick that can be written. Plug one in and choose again."}
+	rtNoStick = i18n.Text{Vi: "Không thấy USB ghi được. Cắm USB rồi chọn lại.", En: "There is no writable USB drive. Plug one in and choose again."}
 	rtVolume  = i18n.Text{Vi: "%s %s, còn trống %d MB", En: "%s %s, %d MB free"}
 	rtTake    = i18n.Text{Vi: "Sẽ chép trạm %d từ %s ra %s. Nơi cũ chỉ đọc.", En: "Station %d will be copied from %s to %s. The old place is only read."}
 	rtWithKey = i18n.Text{Vi: "Chép cả tệp khóa? Ai có USB sẽ đọc được sổ; chỉ chép khi không còn tờ mã khôi phục.\n  1  Không\n  2  Chép cả khóa",
@@ -65,11 +64,11 @@ Use a newer rescue stick. This one goes up to record %d only; what was written a
   2  From the province`}
 	rtHub      = i18n.Text{Vi: "Địa chỉ máy chủ tỉnh (máy:cổng), Enter để dùng %q: ", En: "Address of the province's server (host:port), Enter for %q: "}
 	rtPin      = i18n.Text{Vi: "Mã của máy chủ tỉnh (txhub1-...), Enter để dùng %q: ", En: "Public key of the province's server (txhub1-...), Enter for %q: "}
-	rtPassword = i18n.Text{Vi: "Mật khẩu không nằm trong bản sao lưu. Chọn người được đặt mật khẩu mới:", En: "Passwords are in no backup. Choose who gets a new one:"}
+	rtPassword = i18n.Text{Vi: "Mật khẩu không nằm trong bản sao lưu. Chọn người được đặt mật khẩu mới:", En: "Backups contain no passwords. Choose who gets a new one:"}
 	rtNew      = i18n.Text{Vi: "Mật khẩu mới (hiện trên màn hình): ", En: "New password (it shows on the screen): "}
 	rtAgain    = i18n.Text{Vi: "Gõ lại lần nữa: ", En: "Type it once more: "}
 	rtDiffer   = i18n.Text{Vi: "Hai lần gõ khác nhau.", En: "The two differ."}
-	rtStart    = i18n.Text{Vi: "Khởi động lại máy không có USB cứu hộ, hoặc bật dịch vụ: tramxa service start", En: "Start the PC without the rescue stick, or start the service: tramxa service start"}
+	rtStart    = i18n.Text{Vi: "Khởi động lại máy không có USB cứu hộ, hoặc bật dịch vụ: tramxa service start", En: "Start the PC without the rescue USB drive, or start the service: tramxa service start"}
 	rtOff      = i18n.Text{Vi: "  1  Khởi động lại\n  2  Tắt máy\n  0  Quay lại", En: "  1  Restart\n  2  Switch off\n  0  Back"}
-	rtEnter    = i18n.Text{Vi: "Bấm Enter để tiếp tục.", En: "Press Enter to go on."}
+	rtEnter    = i18n.Text{Vi: "Bấm Enter để tiếp tục.", En: "Press Enter to continue."}
 )

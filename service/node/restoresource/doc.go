@@ -1,3 +1,3 @@
-// Package restoresource finds what a station can come back from: copies, sealed keys, the
-// province's records. It refuses to change what it finds.
+// Package restoresource locates and opens the sources from which a station can be restored:
+// backups, encrypted keys and the hub's records. It never modifies them.
 package restoresource

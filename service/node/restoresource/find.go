@@ -20,9 +20,9 @@ import (
 	"tramxa/service/node/config"
 )
 
-// Find finds the copy with this number in a place, or the newest; or the
-// backup that the folder is. Beside copies of a newer program an older one must be
-// named: the newest that can be read here is not the newest there is.
+// Find returns the backup with the given number in the folder from, or the newest if number is
+// 0. The folder may also be a single backup. If a newer version wrote some of the backups, the
+// number is required, because the newest readable backup is then not the latest.
 func Find(from string, number int) (rescue.Found, error) {
 	from, err := filepath.Abs(from)
 	if err != nil {
@@ -43,7 +43,7 @@ func Find(from string, number int) (rescue.Found, error) {
 		c, err := backups.OpenFolder(nil, from)
 		return rescue.Found{What: rescue.Backup, Path: from, Backup: c}, ExplainNewer(err)
 	}
-	for _, c := range slices.Backward(list) { // the newest last
+	for _, c := range slices.Backward(list) { // the newest is last
 		if number == 0 || c.Number == number {
 			return rescue.FoundCopy(c), nil
 		}
@@ -54,12 +54,12 @@ func Find(from string, number int) (rescue.Found, error) {
 	return rescue.Found{}, fmt.Errorf("there is no copy %d in %s; there are %d to %d", number, from, list[0].Number, list[len(list)-1].Number)
 }
 
-// oneStation refuses a place with copies of more than one station, also when only a
-// newer program can read those of one.
+// checkSingleStation returns an error if a folder holds backups of more than one station,
+// including backups that only a newer version can read.
 func oneStation(place string) error {
 	entries, err := os.ReadDir(place)
 	if err != nil {
-		return nil // what follows says it
+		return nil // the caller reports this error
 	}
 	var folders []string
 	for _, e := range entries {
@@ -76,15 +76,16 @@ func oneStation(place string) error {
 	return hint.Wrap(fmt.Errorf("%s holds copies of more than one station", place), "name the folder of one: "+strings.Join(folders, ", "))
 }
 
-// KeysWanted says how the keys of a copy come.
+// KeySource specifies where the keys of a backup come from.
 type KeysWanted struct {
 	File string
-	Code bool   // typed on in
-	Dir  string // of a station here whose keys may fit; "": none
+	Code bool   // read the recovery code from In
+	Dir  string // a local station whose key file is the default; may be ""
 	In   io.Reader
 }
 
-// Open gives the keys, which fit the copy.
+// Open returns the keys for f: from the recovery code, from File, or from the key file of the
+// station in Dir.
 func (k KeysWanted) Open(f rescue.Found) (store.Keys, error) {
 	switch {
 	case k.Code:
@@ -103,7 +104,7 @@ func (k KeysWanted) Open(f rescue.Found) (store.Keys, error) {
 	return store.ReadKeys(vfs.OS, k.File)
 }
 
-// OpenWithCode opens the sealed keys that lie with a copy or a station.
+// OpenWithCode uses a recovery code to decrypt the keys stored with a backup or station.
 func OpenWithCode(f rescue.Found, typed string) (store.Keys, error) {
 	code, err := backups.ParseRecoveryCode(typed)
 	if err != nil {
@@ -116,7 +117,7 @@ func OpenWithCode(f rescue.Found, typed string) (store.Keys, error) {
 		b, err = f.Backup.Sealed()
 	}
 	if err != nil {
-		return store.Keys{}, hint.Wrap(fmt.Errorf("the sealed keys: %w", err), "without "+backups.SealedName+" the code opens nothing; give the key file")
+		return store.Keys{}, hint.Wrap(fmt.Errorf("read the encrypted keys: %w", err), "without "+backups.SealedName+" the code cannot be used; give the key file")
 	}
 	keys, err := backups.OpenKeys(b, code)
 	if err != nil {

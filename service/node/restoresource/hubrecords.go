@@ -21,8 +21,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// HubRecords is the province's archive as the installation with this number may
-// read it.
+// HubRecords returns a source that fetches the station's records from the hub, identifying
+// itself with the installation ID install.
 func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Logger) (store.Source, error) {
 	pin, err := identity.ParsePin(c.HubPin)
 	if err != nil {
@@ -36,7 +36,7 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 	}
 	f := &spoke.Fetcher{Dialer: &link.Dialer{TLS: tls}, Addresses: c.Hub, Origin: journal.Origin{Station: keys.Station, Epoch: keys.Epoch},
 		App: cliout.ReadVersion().Version, Metered: c.Metered, Log: log, Clock: now.Now,
-		MaxBackoff: 3 * time.Second} // somebody waits
+		MaxBackoff: 3 * time.Second} // a user is waiting
 	copy(f.Install[:], install)
 	if _, err := rand.Read(f.Boot[:]); err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 	return &spoke.HubRecords{Fetcher: f, Epoch: keys.Epoch, Key: keys.Signer.Public().(ed25519.PublicKey), Secret: keys.Secret}, nil
 }
 
-// ExplainMending adds what to do to the errors of a hub that gives nothing.
+// ExplainRepair adds a hint to errors from a repair or a fetch from the hub.
 func ExplainMending(err error) error {
 	switch {
 	case errors.Is(err, spoke.ErrFenced):
@@ -57,13 +57,13 @@ func ExplainMending(err error) error {
 	return ExplainNewer(err)
 }
 
-// LateSource is a copy as a source of records, opened when it is asked.
+// LazyBackup is a store.Source that opens its backup only when records are requested.
 type LateSource struct {
 	F    rescue.Found
 	Keys store.Keys
 }
 
-// Records is store.Source.
+// Records implements store.Source.
 func (l LateSource) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
 	src, dir := l.F.Backup.FS()
 	b, err := store.OpenBackupWith(src, dir, l.Keys)

@@ -11,8 +11,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// ExplainNewer says what to do about a book or a copy that a newer version of the
-// program wrote. A hint that is there already stays. Other errors stay as they are.
+// ExplainNewer adds a hint to an error about data that a newer version wrote. It returns other
+// errors, and errors that have a hint, unchanged.
 func ExplainNewer(err error) error {
 	if !errors.Is(err, journal.ErrNewer) || hint.From(err) != "" {
 		return err
@@ -21,8 +21,7 @@ func ExplainNewer(err error) error {
 		"nothing was changed; use a stick, package or update that is newer than this version (%s)", cliout.Version, cliout.Version))
 }
 
-// ExplainCopy is ExplainNewer for a copy whose particulars say which program made
-// it.
+// ExplainNewerBackup is like ExplainNewer, but the hint names the version that wrote the backup c.
 func ExplainCopy(err error, c backups.Copy) error {
 	if !errors.Is(err, journal.ErrNewer) {
 		return err
@@ -35,7 +34,7 @@ func ExplainCopy(err error, c backups.Copy) error {
 		"nothing was changed; version %s made the copy, this is %s: use a stick, package or update of %s or later", maker, cliout.Version, maker, maker, cliout.Version, maker))
 }
 
-// RefuseCopy is ExplainCopy for the setup pages.
+// LocalizeNewerBackup is like ExplainNewerBackup but returns an *i18n.Error for the setup pages.
 func RefuseCopy(err error, c backups.Copy) error {
 	if !errors.Is(err, journal.ErrNewer) {
 		return err
@@ -49,7 +48,7 @@ func RefuseCopy(err error, c backups.Copy) error {
 		fmt.Sprintf("A newer version of the program wrote this book (%s); this is %s. Nothing was changed. Install from a newer stick, then restore again.", maker, cliout.Version))
 }
 
-// makerOf is the version of the program that made a copy; "": nobody knows.
+// writerVersion returns the version that wrote a backup, or "" if it is unknown.
 func makerOf(c backups.Copy) string {
 	if c.Folder == "" {
 		return ""

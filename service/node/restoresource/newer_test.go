@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// TestOlderCopyBesideANewerOneIsNamed: the newest copy that this version reads is
-// not the newest there is, so nobody gets it without asking for it.
+// TestOlderBackupMustBeRequested checks that Find does not pick an older backup by default when
+// a newer version wrote the latest.
 func TestOlderCopyBesideANewerOneIsNamed(t *testing.T) {
 	stick := filepath.Join(t.TempDir(), backups.StickFolder)
 	check := func(err error) {

@@ -2,5 +2,5 @@ package restoresource
 
 import "os"
 
-// isMine is true: on Windows the temporary folder is that of the user alone.
+// isMine returns true, because on Windows each user has a private temporary folder.
 func isMine(os.FileInfo) bool { return true }

@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// A copy is proven by restoring it into a temporary folder, in clear. A process
-// that is killed leaves the folder behind, so the next one removes it.
+// A backup is verified by restoring it, unencrypted, into a temporary folder. A killed process
+// leaves its folder behind, so the next verification removes it.
 const (
 	verifyPrefix = "tramxa-verify-"
-	verifyYoung  = 10 * time.Minute // a proof under way touches its folder this often
-	verifyOld    = time.Hour        // one that was not touched for so long is nobody's
+	verifyYoung  = 10 * time.Minute // a running verification touches its folder this often
+	verifyOld    = time.Hour        // a folder untouched for this long is abandoned
 )
 
-// VerifyFolder makes a folder in temp to prove a copy in, after it has removed
-// what killed proofs of this user left there. done removes the folder.
+// NewVerifyDir creates a folder in temp for verifying a backup, after removing the current
+// user's abandoned ones. Calling done removes the folder.
 func VerifyFolder(temp string, now time.Time) (work string, done func(), err error) {
 	sweepVerify(temp, now)
 	if work, err = os.MkdirTemp(temp, verifyPrefix); err != nil {
@@ -31,28 +31,28 @@ func VerifyFolder(temp string, now time.Time) (work string, done func(), err err
 			case <-over:
 				return
 			case now := <-tick.C:
-				_ = os.Chtimes(work, now, now) // else it may look old after an hour
+				_ = os.Chtimes(work, now, now) // keep it from looking abandoned
 			}
 		}
 	}()
 	return work, func() {
 		close(over)
-		_ = os.RemoveAll(work) // else the next one does
+		_ = os.RemoveAll(work) // on failure, a later sweep removes it
 	}, nil
 }
 
 func sweepVerify(temp string, now time.Time) {
 	entries, err := os.ReadDir(temp)
 	if err != nil {
-		return // then no folder can be made there either
+		return // MkdirTemp reports the error
 	}
 	for _, e := range entries {
-		info, err := e.Info() // of the entry itself, not of what it may point to
+		info, err := e.Info() // does not follow symbolic links
 		if err != nil || !strings.HasPrefix(e.Name(), verifyPrefix) || !info.IsDir() || !isMine(info) {
 			continue
 		}
 		if now.Sub(info.ModTime()) > verifyOld {
-			_ = os.RemoveAll(filepath.Join(temp, e.Name())) // else the next one tries
+			_ = os.RemoveAll(filepath.Join(temp, e.Name())) // on failure, the next sweep retries
 		}
 	}
 }

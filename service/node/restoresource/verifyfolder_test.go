@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// TestKilledProofsAreSwept: what a killed proof left goes after an hour; what is
-// younger, of another name, or no folder stays.
+// TestStaleVerifyDirsAreRemoved checks that abandoned folders are removed after an hour, and
+// that newer folders, other names and files stay.
 func TestKilledProofsAreSwept(t *testing.T) {
 	temp, now := t.TempDir(), time.Now()
 	leave := func(name string, age time.Duration) string {

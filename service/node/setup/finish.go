@@ -23,10 +23,9 @@ import (
 	"tramxa/service/node/station"
 )
 
-// Finish makes the station and its head's account. Interrupted anywhere it goes
-// on from there: when called again, or, once there is a configuration, at the
-// next start (SettleFounding); then the head types her password on the first
-// page.
+// Finish creates the station and the account of its head. After an interruption it resumes when
+// called again. If the configuration was already written, CompleteInterrupted finishes at the
+// next start, and the head sets a password on the first page.
 func (f *Founding) Finish(ctx context.Context, a setuppages.Answers) error {
 	s, err := f.Secret()
 	if err != nil {
@@ -48,8 +47,8 @@ func (f *Founding) Finish(ctx context.Context, a setuppages.Answers) error {
 	return forgetFounding(f.Running)
 }
 
-// forgetFounding removes what only the setup needed: the secret last, because as
-// long as it is there SettleFounding looks again.
+// removeSetupFiles removes the setup's temporary files. The secret goes last, because
+// CompleteInterrupted retries while it exists.
 func forgetFounding(r *station.Running) error {
 	return errors.Join(removeIfThere(r.Base.Setup()), removeIfThere(TakenKey(r)), removeIfThere(secretFile(r)))
 }
@@ -61,16 +60,16 @@ func removeIfThere(name string) error {
 	return nil
 }
 
-// secretFile is where the secret of a setup lies; see secret.
+// secretFile returns the path of the setup's Secret.
 func secretFile(r *station.Running) string { return filepath.Join(filepath.Dir(r.Key), FoundingSecret) }
 
-// TakenKey is where a key file that was brought is kept for the restore it
-// belongs to: a new station makes its own.
+// ImportedKeyFile returns the path at which an imported key file is stored for a restore. A new
+// station generates its own keys.
 func TakenKey(r *station.Running) string { return filepath.Join(filepath.Dir(r.Key), "taken.key") }
 
-// SettleFounding ends a setup that the power has ended after the station got its
-// configuration. Without it the sheet that was printed would open nothing, and
-// the secret that the keys were made from would lie there for ever.
+// CompleteInterrupted completes a setup that was interrupted after the station's configuration
+// was written. Otherwise the printed recovery sheet would not work, and the secret from which
+// the keys derive would stay on disk.
 func SettleFounding(r *station.Running) error {
 	if r.Base == "" {
 		return nil
@@ -84,7 +83,7 @@ func SettleFounding(r *station.Running) error {
 		if err != nil {
 			return err
 		}
-		if madeFrom(keys, *s) { // else a backup was brought back, which has its own sheet
+		if madeFrom(keys, *s) { // otherwise a backup was restored, which has its own sheet
 			if err := sealKeys(r, *s); err != nil {
 				return err
 			}
@@ -93,16 +92,16 @@ func SettleFounding(r *station.Running) error {
 	return forgetFounding(r)
 }
 
-// madeFrom says whether keys were made from the secret.
+// derivedFrom reports whether keys were derived from the secret.
 func madeFrom(keys store.Keys, s Secret) bool {
 	k, err := store.NewKeys(keys.Station, keys.Epoch, s.Source())
 	return err == nil && k.Signer.Equal(keys.Signer)
 }
 
-// MakeStation makes directory and keys, unless that was done before an interruption.
+// CreateStation creates the station's directory and keys, unless an interrupted attempt already did.
 func (f *Founding) MakeStation(a setuppages.Answers, s Secret) error {
 	if _, err := os.Stat(filepath.Join(f.Dir, config.Name)); err == nil {
-		return nil // made before an interruption
+		return nil // created before an interruption
 	}
 	mint := a.Mint
 	if mint == 0 {
@@ -132,10 +131,9 @@ func (f *Founding) MakeStation(a setuppages.Answers, s Secret) error {
 	return err
 }
 
-// dropHalf takes away what an interrupted finish has made when the answers are
-// others now: keys made from this setup's secret, and a journal under them that
-// nobody has written into, because no station was ever opened without a
-// configuration.
+// removePartial removes the keys and journal of an interrupted Finish if the answers have
+// changed since. It removes only keys derived from this setup's secret. Their journal has no
+// entries, because a station is never opened without a configuration.
 func (f *Founding) dropHalf(o store.InitOptions, s Secret) error {
 	keys, err := store.ReadKeys(vfs.OS, f.Key)
 	if errors.Is(err, store.ErrNoKeys) {
@@ -160,7 +158,7 @@ func (f *Founding) dropHalf(o store.InitOptions, s Secret) error {
 	return removeIfThere(f.Key)
 }
 
-// occupied says that there is a book, or its key, which no setup may touch.
+// occupiedError returns the error for an existing register or key, which setup must not touch.
 func occupied(g journal.Genesis) error {
 	unit := g.Unit
 	if unit == "" {
@@ -171,7 +169,7 @@ func occupied(g journal.Genesis) error {
 		fmt.Sprintf("There is a book or a key of station %d, commune %s, on this PC already; nothing was changed. Go back and give that station and commune, or call the province.", g.Origin.Station, unit))
 }
 
-// sealKeys writes the station's keys under the recovery code.
+// sealKeys writes the station's keys, encrypted with the recovery code.
 func sealKeys(r *station.Running, s Secret) error {
 	code, err := backups.ParseRecoveryCode(s.Code)
 	if err != nil {
@@ -188,7 +186,7 @@ func sealKeys(r *station.Running, s Secret) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(r.Dir, backups.SealedName), b, 0o600)
 }
 
-// makeHead writes the head into the book and gives the password.
+// createHead records the head of the station as user 1 and sets the password.
 func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
 	n, err := station.Open(ctx, f.Dir, f.Log, f.Tune)
 	if err != nil {
@@ -204,7 +202,7 @@ func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
 		if err := n.Invent(ctx, e); err != nil {
 			return err
 		}
-	case written != a.HeadLogin: // of a finish that did not end
+	case written != a.HeadLogin: // from an interrupted Finish
 		return i18n.NewError(
 			fmt.Sprintf("Trưởng trạm đã được ghi vào sổ với tên đăng nhập “%s”. Quay lại và dùng tên đó.", written),
 			fmt.Sprintf("The head is in the book already with the login “%s”. Go back and use that one.", written))
@@ -215,8 +213,7 @@ func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
 	return nil
 }
 
-// headLogin is the login of user 1, the head a station begins with; "" while the
-// book is empty.
+// headLogin returns the login of user 1, the station's first head, or "" if the register is empty.
 func headLogin(ctx context.Context, n *station.Node) (login string, err error) {
 	err = n.View(ctx, func(v *register.View) error {
 		if u := v.User(1); u != nil {

@@ -18,11 +18,11 @@ import (
 	"tramxa/service/node/station"
 )
 
-// gatePatience is how long the end of the setup waits for the hub. The station goes on by
-// itself afterwards.
+// enrollTimeout is how long the last setup step waits for the hub. After that, the station
+// retries in the background.
 const gatePatience = 12 * time.Second
 
-// invited takes an invitation; see setuppages.Options.
+// acceptInvitation looks up and stores an invitation; see setuppages.Options.
 func (f *Founding) invited(ctx context.Context, text, addresses string) (setuppages.Prefill, error) {
 	i, err := enrol.Parse(text, addresses)
 	if err != nil {
@@ -32,11 +32,11 @@ func (f *Founding) invited(ctx context.Context, text, addresses string) (setuppa
 	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin}, enrol.Say(err)
 }
 
-// stillInvited refuses to make a station that the hub says it will not take: its number and
-// commune cannot be changed afterwards.
+// checkInvitation returns an error if the hub would reject the station, whose number and
+// commune cannot be changed once it is created.
 func (f *Founding) stillInvited(ctx context.Context, a setuppages.Answers) error {
 	if _, err := os.Stat(filepath.Join(f.Dir, config.Name)); err == nil {
-		return nil // made before an interruption
+		return nil // created before an interruption
 	}
 	i, err := enrol.Kept(f.Dir)
 	if err != nil || uint32(i.Station) != a.Station || i.Pin != a.HubPin {
@@ -54,21 +54,21 @@ func (f *Founding) stillInvited(ctx context.Context, a setuppages.Answers) error
 	}
 }
 
-// redeem uses the invitation as soon as there is a station, before another PC can.
+// redeem uses the invitation as soon as the station exists, before another PC can.
 func (f *Founding) redeem(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, gatePatience)
 	defer cancel()
 	if _, err := enrol.Redeem(ctx, f.Dir); err != nil {
-		f.Log.Warn("the province does not know the station yet", "error", err)
+		f.Log.Warn("the station is not registered with the hub yet", "error", err)
 	}
 }
 
-// fromSheet brings a station back from the hub; see setuppages.Options.
+// fromSheet restores a station from the hub with its recovery sheet; see setuppages.Options.
 func (f *Founding) fromSheet(ctx context.Context, s setuppages.Sheet, say localui.Progress) error {
 	say(i18n.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
 	c := config.Station{Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp, Metered: s.Metered}
 	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.keepLAN, Progress: func(p store.Progress) {
-		say(i18n.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Taking the book back from the province"}, p.Done, p.Total)
+		say(i18n.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Restoring the book from the province"}, p.Done, p.Total)
 	}}
 	sheet := enrol.Sheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
 	if _, err := sheet.Return(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {
@@ -76,7 +76,7 @@ func (f *Founding) fromSheet(ctx context.Context, s setuppages.Sheet, say localu
 	}
 	say(i18n.Text{Vi: "Đang nhận lại phiếu thu tin và bản ký", En: "Fetching slips and signed reports"}, 0, 0)
 	if files := station.FetchFiles(ctx, f.Dir, f.Log); files.Problem != "" || len(files.Missing) > 0 { // the status page names them
-		f.Log.Warn("not all files came back from the province", "missing", len(files.Missing), "problem", files.Problem)
+		f.Log.Warn("some files were not restored from the hub", "missing", len(files.Missing), "problem", files.Problem)
 	}
 	return forgetFounding(f.Running)
 }

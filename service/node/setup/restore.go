@@ -19,16 +19,14 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-// The setup can bring back a station instead of making one: from a backup, or
-// from the disk of the PC before, plugged in by a cable.
+// Setup can also restore a station, from a backup or from the previous PC's disk.
 
-// FindOld looks for stations and copies on sticks and other disks, and among the
-// copies that lie on this one.
+// FindSources searches removable drives and the local backup folder for stations and backups.
 func (f *Founding) FindOld(ctx context.Context) ([]rescue.Found, error) {
 	roots := []string{f.Base.Backups()}
 	sticks, err := machine.Removable(ctx)
 	if err != nil {
-		f.Log.Warn("sticks cannot be looked for", "error", err)
+		f.Log.Warn("cannot list USB drives", "error", err)
 	}
 	for _, v := range sticks {
 		roots = append(roots, v.Dir)
@@ -36,7 +34,7 @@ func (f *Founding) FindOld(ctx context.Context) ([]rescue.Found, error) {
 	return rescue.Find(ctx, rescue.FindOptions{Roots: roots, Most: 5000})
 }
 
-// OldOnes lists what could be brought back.
+// RestoreChoices returns the results of FindSources as choices for the setup pages.
 func (f *Founding) OldOnes(ctx context.Context) ([]setuppages.BackupChoice, error) {
 	found, err := f.FindOld(ctx)
 	if err != nil {
@@ -65,7 +63,7 @@ func (f *Founding) OldOnes(ctx context.Context) ([]setuppages.BackupChoice, erro
 	return list, nil
 }
 
-// oldID names one of what was found: a place holds many copies.
+// sourceID identifies a station or backup. One folder can hold many backups.
 func oldID(o rescue.Found) string {
 	if o.What == rescue.Station {
 		return o.Path
@@ -73,8 +71,8 @@ func oldID(o rescue.Found) string {
 	return fmt.Sprintf("%s#%d", o.Path, o.Backup.Number)
 }
 
-// newerChoice is a choice that SettleOld refuses: what a newer program made, or an
-// older copy beside it. It is listed so that people learn what they need for it.
+// newerChoice labels a choice that Restore will reject: data written by a newer version, or an
+// older backup next to such data. It is listed so that the user learns which version is needed.
 func newerChoice(o rescue.Found, c setuppages.BackupChoice) setuppages.BackupChoice {
 	if len(o.Genesis.Key) == 0 {
 		c.Label = i18n.Text{Vi: "Sổ hoặc bản sao lưu do phiên bản mới hơn ghi", En: "A book or backup that a newer version wrote"}
@@ -85,8 +83,8 @@ func newerChoice(o rescue.Found, c setuppages.BackupChoice) setuppages.BackupCho
 	return c
 }
 
-// keysOf are the keys that lie ready for it: on the same medium, or brought as a
-// file; nil: the recovery code must be typed.
+// keysOf returns the matching keys from the same drive or from the imported key file. It
+// returns nil if the recovery code is needed.
 func (f *Founding) keysOf(o rescue.Found) *store.Keys {
 	for _, name := range []string{o.KeyFile, TakenKey(f.Running)} {
 		if name == "" {
@@ -100,7 +98,7 @@ func (f *Founding) keysOf(o rescue.Found) *store.Keys {
 	return nil
 }
 
-// BringBack restores a backup, or moves the station of another disk here.
+// RestoreByID calls Restore for the choice with the given ID.
 func (f *Founding) BringBack(ctx context.Context, id, typed string, say localui.Progress) error {
 	found, err := f.FindOld(ctx)
 	if err != nil {
@@ -111,12 +109,13 @@ func (f *Founding) BringBack(ctx context.Context, id, typed string, say localui.
 			return f.SettleOld(ctx, o, typed, say)
 		}
 	}
-	return i18n.NewError("Bản đó không còn ở đây. Cắm lại USB và thử lần nữa.", "That copy is not there any more. Plug the stick in again and try once more.")
+	return i18n.NewError("Bản đó không còn ở đây. Cắm lại USB và thử lần nữa.", "That backup is not there any more. Plug the USB drive in again and try once more.")
 }
 
-// SettleOld restores or moves what was found; typed is the recovery code.
+// Restore restores the backup o, or moves the station o here from another disk. typed is the
+// recovery code, which is needed if no key file matches.
 func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, say localui.Progress) error {
-	if err := o.Newer(); err != nil { // also of an older copy: it lacks what the newer ones have
+	if err := o.Newer(); err != nil { // also for an older backup, which lacks the newer records
 		return restoresource.RefuseCopy(err, o.Backup)
 	}
 	keys := f.keysOf(o)
@@ -154,13 +153,12 @@ func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, 
 	if err := forgetFounding(f.Running); err != nil || s.Differs == nil {
 		return err
 	}
-	f.Log.Warn("the restored register is not the one the copy states", "error", s.Differs)
+	f.Log.Warn("the restored register does not match the backup's manifest", "error", s.Differs)
 	return setuppages.ErrDiffers
 }
 
-// settled furnishes a station that was brought back. It keeps the certificate
-// that this setup is reached by: its print stands on the last page and on the
-// sheet for the wall.
+// finishRestore returns a function that writes a restored station's files. It keeps the setup's
+// LAN certificate, whose fingerprint is shown on the last page and on the wall sheet.
 func (f *Founding) settled(c config.Station, keys store.Keys) func(dir string) error {
 	furnish := config.Furnisher(c, keys, nil)
 	return func(dir string) error {
@@ -171,7 +169,7 @@ func (f *Founding) settled(c config.Station, keys store.Keys) func(dir string) e
 	}
 }
 
-// keepLAN copies that certificate to dir.
+// copyLANCert copies the setup's LAN certificate to dir.
 func (f *Founding) keepLAN(dir string) error {
 	b, err := config.ReadIfThere(filepath.Join(f.Dir, lanFile), 64<<10)
 	if err != nil || b == nil {
@@ -180,5 +178,5 @@ func (f *Founding) keepLAN(dir string) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, lanFile), b, 0o600)
 }
 
-// lanFile is the certificate of the LAN pages; localui.LANCertificate keeps it.
+// lanFile is the file in which localui.LANCertificate stores the LAN certificate.
 const lanFile = "lan.pem"

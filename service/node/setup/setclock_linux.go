@@ -12,13 +12,12 @@ import (
 	"tramxa/service/installdir"
 )
 
-// clockPatience is how long the system may take to set its clock: a unit has to be
-// started by a PC that may just be starting everything else. A page that waits longer
-// than the server reads (30 s) is given up.
+// setClockTimeout is how long the system may take to set its clock, which starts a systemd unit
+// on a PC that may still be booting. It must be below the HTTP server's 30-second read timeout.
 const clockPatience = 20 * time.Second
 
-// clockSetter sets the PC's clock where the system below is tramxa's: it asks the
-// unit that may. Elsewhere nil: the clock is its owner's to set.
+// clockSetter returns a function that sets the clock through a privileged unit if the PC runs
+// tramxa's image. Otherwise it returns nil, and the PC's owner must set the clock.
 func clockSetter(base installdir.Base) func(context.Context, time.Time) error {
 	if _, err := guest.ReadState(); err != nil {
 		return nil

@@ -9,5 +9,5 @@ import (
 	"tramxa/service/installdir"
 )
 
-// clockSetter: the clock is the system's own.
+// clockSetter returns nil, because tramxa does not set the clock on this system.
 func clockSetter(installdir.Base) func(context.Context, time.Time) error { return nil }

@@ -47,35 +47,35 @@ func Run(ctx context.Context, r *station.Running) error {
 			return err
 		}
 	}
-	if err := SettleFounding(r); err != nil { // the next start tries again
-		r.Log.Error("the setup is not ended: the recovery sheet opens nothing yet", "error", err)
+	if err := SettleFounding(r); err != nil { // the next start retries
+		r.Log.Error("setup is incomplete: the recovery sheet does not work yet", "error", err)
 	}
 	return r.Run(ctx, d)
 }
 
-// Founding is the first start of an installed tramxa: the setup pages until there
-// is a station.
+// Wizard implements the actions of the setup pages, which an installation serves until it has a
+// station.
 type Founding struct {
 	*station.Running
 	doors  *httpserver.Doors
 	opened chan struct{}
 }
 
-// Names beside the station's directory and keys.
+// Names of the setup's files.
 const (
-	FoundingSecret = "setup.secret" // in the directory of the keys, until the station is made
-	unitsFile      = "units.csv"    // the dated list of communes, where somebody has put one
+	FoundingSecret = "setup.secret" // in the key directory, until the station is created
+	unitsFile      = "units.csv"    // an optional dated list of communes
 )
 
-// firstConfig is how a station is served that nobody has configured yet.
+// firstConfig returns the configuration that is used until the station has its own.
 func firstConfig(r *station.Running) (config.Station, error) {
 	c := config.File{Station: &config.Station{Key: r.Key, Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp}}
 	return *c.Station, c.Environment(os.Getenv)
 }
 
-// setup serves the pages of the first start until the station is made and its
-// first page is asked for, and returns the open doors. Nothing is lost when it
-// is interrupted: it goes on where it was.
+// setup serves the setup pages until the station is created and its first page is requested. It
+// returns the server with its listeners still open. An interrupted setup resumes at the same
+// step.
 func setup(ctx context.Context, r *station.Running) (*httpserver.Doors, error) {
 	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -167,8 +167,8 @@ func (f *Founding) options(code string) (setuppages.Options, error) {
 	}, nil
 }
 
-// seed reads what stick or image say. One that is not understood is told to the
-// log and does not stop the setup: everything can be typed.
+// seed reads the seed file from the installer or image. An invalid file is logged and ignored,
+// because the user can enter all values manually.
 func (f *Founding) seed() (seed.Seed, error) {
 	b, err := config.ReadIfThere(f.Base.Seed(), seed.MaxSize)
 	if err != nil || b == nil {
@@ -176,7 +176,7 @@ func (f *Founding) seed() (seed.Seed, error) {
 	}
 	s, err := seed.Parse(b)
 	if err != nil {
-		f.Log.Warn("the seed is left aside", "error", err)
+		f.Log.Warn("ignoring invalid seed file", "error", err)
 		return seed.Seed{}, nil
 	}
 	return s, nil
@@ -186,7 +186,7 @@ func prefillOf(s seed.Seed) setuppages.Prefill {
 	return setuppages.Prefill{Language: s.Language, Station: s.Station, Mint: s.Mint, Unit: s.Unit, Place: s.Name, Hub: s.Hub, HubPin: s.HubPin}
 }
 
-// units reads the list of communes, where somebody has put one.
+// units reads the optional list of communes.
 func (f *Founding) units() (*codelist.Units, error) {
 	file, err := os.Open(filepath.Join(string(f.Base), unitsFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -208,16 +208,16 @@ func (f *Founding) units() (*codelist.Units, error) {
 	return u, nil
 }
 
-// Secret is what a station's keys and its recovery code will be made from. It
-// lies where the keys will lie, so that the sheet can be printed before the
-// station is made, and goes when that is done.
+// Secret holds a new station's recovery code and the seed of its keys. It is stored in the key
+// directory, so that the recovery sheet can be printed before the station is created, and is
+// removed afterwards.
 type Secret struct {
 	Version int      `json:"version"`
 	Code    string   `json:"code"`
 	Seed    [32]byte `json:"seed"`
 }
 
-// Secret is what the keys of the station to be made come from: made once, and kept until there is a station.
+// Secret returns the setup's secret, generating and storing it on first use.
 func (f *Founding) Secret() (Secret, error) {
 	if s, err := readFounding(secretFile(f.Running)); s != nil || err != nil {
 		return *cmp.Or(s, &Secret{}), err
@@ -237,7 +237,7 @@ func (f *Founding) Secret() (Secret, error) {
 	return s, vfs.WriteFileAtomic(vfs.OS, secretFile(f.Running), b, 0o600)
 }
 
-// readFounding reads a setup's secret; nil: there is none, or none that is whole.
+// readSecret reads a setup's secret. It returns nil if the file is missing or damaged.
 func readFounding(name string) (*Secret, error) {
 	b, err := config.ReadIfThere(name, 4<<10)
 	if err != nil || b == nil {
@@ -250,8 +250,7 @@ func readFounding(name string) (*Secret, error) {
 	return &s, nil
 }
 
-// Source is the randomness that the keys are made from: a ChaCha8 stream, whose
-// seed nobody else has.
+// Source returns the deterministic ChaCha8 stream from which the keys are generated.
 func (s Secret) Source() io.Reader { return mathrand.NewChaCha8(s.Seed) }
 
 func (f *Founding) recovery(context.Context) (setuppages.Recovery, error) {
@@ -259,22 +258,22 @@ func (f *Founding) recovery(context.Context) (setuppages.Recovery, error) {
 	if err != nil {
 		return setuppages.Recovery{}, err
 	}
-	k, err := store.NewKeys(1, 1, s.Source()) // the numbers do not enter the keys
+	k, err := store.NewKeys(1, 1, s.Source()) // the keys do not depend on station and epoch
 	if err != nil {
 		return setuppages.Recovery{}, err
 	}
 	return setuppages.Recovery{Code: s.Code, Fingerprint: keyMark(k)}, nil
 }
 
-// keyMark is the beginning of the hash of a station's public key, as people
-// compare it.
+// keyFingerprint returns the first 8 bytes of the hash of a station's public key, formatted for
+// comparison by eye.
 func keyMark(k store.Keys) string {
 	sum := sha256.Sum256(k.Signer.Public().(ed25519.PublicKey))
 	h := strings.ToUpper(hex.EncodeToString(sum[:8]))
 	return h[:4] + " " + h[4:8] + " " + h[8:12] + " " + h[12:16]
 }
 
-// take reads a file the technician has brought.
+// importFile accepts a seed file or a station's key file.
 func (f *Founding) take(_ context.Context, b []byte) (setuppages.Taken, error) {
 	if s, err := seed.Parse(b); err == nil {
 		return setuppages.Taken{What: i18n.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
@@ -288,15 +287,15 @@ func (f *Founding) take(_ context.Context, b []byte) (setuppages.Taken, error) {
 	}
 	return setuppages.Taken{}, i18n.NewError(
 		"Không phải tệp của tỉnh (seed.toml) hay tệp khóa của trạm. Xem lại trên USB, hoặc gõ tay.",
-		"This is neither the province's file (seed.toml) nor a station's key file. Look on the stick again, or type the values.")
+		"This is neither the province's file (seed.toml) nor a station's key file. Check the USB drive again, or type the values.")
 }
 
-// sticks lists files of these kinds at the top of sticks that are plugged in.
+// usbFiles lists the seed and key files in the root and the tramxa folder of each USB drive.
 func (f *Founding) sticks(ctx context.Context) []setuppages.StickFile {
 	var list []setuppages.StickFile
 	sticks, err := machine.Removable(ctx)
 	if err != nil {
-		f.Log.Warn("sticks cannot be looked for", "error", err)
+		f.Log.Warn("cannot list USB drives", "error", err)
 	}
 	for _, v := range sticks {
 		for _, pattern := range []string{"*.toml", "*.key", filepath.Join("tramxa", "*.toml"), filepath.Join("tramxa", "*.key")} {
@@ -314,7 +313,7 @@ func (f *Founding) sticks(ctx context.Context) []setuppages.StickFile {
 	return list
 }
 
-// takeFrom reads one of the files that sticks lists, and no other.
+// importUSBFile imports a file, but only one that usbFiles lists.
 func (f *Founding) takeFrom(ctx context.Context, id string) (setuppages.Taken, error) {
 	for _, s := range f.sticks(ctx) {
 		if s.ID != id {
@@ -325,5 +324,5 @@ func (f *Founding) takeFrom(ctx context.Context, id string) (setuppages.Taken, e
 			return f.take(ctx, b)
 		}
 	}
-	return setuppages.Taken{}, i18n.NewError("Không đọc được tệp đó nữa. Cắm lại USB và thử lần nữa.", "That file cannot be read any more. Plug the stick in again and try once more.")
+	return setuppages.Taken{}, i18n.NewError("Không đọc được tệp đó nữa. Cắm lại USB và thử lần nữa.", "That file cannot be read any more. Plug the USB drive in again and try once more.")
 }

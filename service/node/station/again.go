@@ -20,12 +20,12 @@ import (
 	"tramxa/service/node/config"
 )
 
-// What was recorded here while the station waited to take the lost one's place is a
-// branch after it has come back (store.Branch). It is written again under the same ids;
-// what the rules do not let through is shown to people.
+// Records that a restored station wrote before it rejoined the hub's history become a branch
+// (store.Branch). They are replayed under the same IDs, and those that the rules reject are
+// shown to the user.
 
-// branchesFile names the branches that nobody has to look at any more. Without it none
-// has to be: programs before it left all of it to people.
+// branchesFile lists the branches that need no more attention. If it is missing, no branch is
+// replayed, because earlier versions left all branches to the user.
 const branchesFile = "branches.json"
 
 type branchesDone struct {
@@ -33,8 +33,8 @@ type branchesDone struct {
 	Done    []string `json:"done"` // folders
 }
 
-// BeforeRejoin is called before a station that is not running rejoins, so that what it
-// leaves beside is written again at the next start, and nothing older.
+// BeforeRejoin marks the existing branches as finished, unless that was done before. Call it
+// before a station rejoins, so that only the new branch is replayed at the next start.
 func BeforeRejoin(o store.Options) error {
 	name := filepath.Join(o.Dir, branchesFile)
 	if b, err := config.ReadIfThere(name, mostBranches); err != nil || b != nil {
@@ -51,7 +51,7 @@ func BeforeRejoin(o store.Options) error {
 	return f.write(name)
 }
 
-// mostBranches bounds the file in bytes.
+// maxBranchesFile is the maximum size of branchesFile in bytes.
 const mostBranches = 1 << 20
 
 func (f branchesDone) write(name string) error {
@@ -62,23 +62,24 @@ func (f branchesDone) write(name string) error {
 	return vfs.WriteFileAtomic(vfs.OS, name, b, 0o600)
 }
 
-// leftovers are what is left to people of the branches of a running station.
+// branchReplayer replays a running station's branches and tracks the entries that need manual
+// attention.
 type leftovers struct {
 	n *Node
 
 	mu   sync.Mutex
-	open []string // folders that have some
+	open []string // branch folders with such entries
 	list []adminpages.Left
 }
 
-// Left lists them.
+// Left returns the entries that could not be replayed.
 func (l *leftovers) Left() []adminpages.Left {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.list
 }
 
-// Done is called when somebody has seen to all of them.
+// Done marks all remaining entries as handled.
 func (l *leftovers) Done() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -92,7 +93,7 @@ func (l *leftovers) Done() error {
 
 func (l *leftovers) file() string { return filepath.Join(l.n.Dir, branchesFile) }
 
-// finished reads which folders nobody has to look at. A damaged file names none.
+// finished reads branchesFile. A damaged file counts as empty.
 func (l *leftovers) finished() (f branchesDone, there bool, err error) {
 	b, err := config.ReadIfThere(l.file(), mostBranches)
 	if err != nil || b == nil {
@@ -112,7 +113,7 @@ func (l *leftovers) finish(folders []string) error {
 	return branchesDone{Version: 1, Done: append(f.Done, folders...)}.write(l.file())
 }
 
-// reopen marks a branch as unfinished, so that all replays it and lists what is left of it.
+// reopen marks a branch as unfinished, so that replayAll replays it and lists its remaining entries.
 func (l *leftovers) reopen(folder string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -124,15 +125,14 @@ func (l *leftovers) reopen(folder string) error {
 	return f.write(l.file())
 }
 
-// writeAgain does it for every branch that is not finished, and again later for what
-// could not be done now.
+// run replays all unfinished branches, retrying until it succeeds or ctx is done.
 func (l *leftovers) writeAgain(ctx context.Context) error {
 	for ctx.Err() == nil {
 		_, err := l.all(ctx)
 		if err == nil {
 			return nil
 		}
-		l.n.log.Warn("what was recorded before the station came back is not all written again yet", "error", err, "again", fetchAgain)
+		l.n.log.Warn("cannot replay the records written before the rejoin yet", "error", err, "again", fetchAgain)
 		select {
 		case <-ctx.Done():
 		case <-time.After(fetchAgain):
@@ -148,7 +148,7 @@ type replayResult struct {
 	left     []adminpages.Left
 }
 
-// all replays the unfinished branches and returns the results by folder name.
+// replayAll replays the unfinished branches and returns the results by folder name.
 func (l *leftovers) all(ctx context.Context) (map[string]replayResult, error) {
 	finished, some, err := l.finished()
 	if err != nil || !some {
@@ -185,12 +185,12 @@ func (l *leftovers) all(ctx context.Context) (map[string]replayResult, error) {
 	return results, l.finish(whole)
 }
 
-// branch writes the commands of one branch again.
+// replayBranch replays the commands of one branch.
 func (l *leftovers) branch(ctx context.Context, o store.Options, b store.Branch) (res replayResult, err error) {
 	again := l.n.Registrar().NewAgain(b.From - 1)
 	var cmd []registrar.Old
 	imports := newBranchImports(uint64(b.From))
-	slips := map[uint64]bool{} // the operations that approved one
+	slips := map[uint64]bool{} // operations that approved a slip
 	record := func() error {
 		if len(cmd) == 0 {
 			return nil
@@ -266,7 +266,7 @@ func (l *leftovers) branch(ctx context.Context, o store.Options, b store.Branch)
 		err = record()
 	}
 	if err == nil {
-		l.n.log.Info("what was recorded before the station came back is written again", "commands", res.recorded+res.present, "left", len(res.left))
+		l.n.log.Info("replayed the records written before the rejoin", "commands", res.recorded+res.present, "left", len(res.left))
 	}
 	return res, err
 }

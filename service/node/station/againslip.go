@@ -9,11 +9,11 @@ import (
 	"tramxa/appliance/register"
 )
 
-// reopenSlip lets a slip be approved again that an operation of a branch had written. Else
-// it would stand as approved with no row in the book, and taking it back would undo
-// whatever has that operation's number now.
+// reopenSlip lets a slip that was approved on a branch be approved again. Otherwise it would
+// count as approved without any rows in the register, and withdrawing it would undo an
+// unrelated operation with the same number.
 func (n *Node) reopenSlip(ctx context.Context, op uint64, begun population.OperationBegun, by uint32) error {
-	there := false // the lost machine approved it at the same place, or somebody has since
+	there := false // whether the register has the same approval under the same number
 	err := n.View(ctx, func(v *register.View) error {
 		o := v.Operation(op)
 		there = o != nil && o.What == begun.What && o.Source == begun.Source
@@ -35,7 +35,7 @@ func (n *Node) reopenSlip(ctx context.Context, op uint64, begun population.Opera
 	return err
 }
 
-// writesSlip reports whether an operation is that of a slip.
+// writesSlip reports whether an operation records the slip k.
 func writesSlip(begun population.OperationBegun, k slip.Key) bool {
 	return strings.HasSuffix(begun.Source, " "+k.Month.String()+" "+k.Area.String())
 }

@@ -15,8 +15,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// TestASlipOfTheTimeBetweenIsApprovedAgain: a restored station approved it before it was
-// led back to the lost one's history. It does not pass for being in the book.
+// TestBranchSlipIsReopenedAfterRejoin approves a slip on a restored station before it rejoins.
+// The slip must not count as recorded afterwards.
 func TestASlipOfTheTimeBetweenIsApprovedAgain(t *testing.T) {
 	ctx, root := t.Context(), t.TempDir()
 	must := func(_ any, err error) {

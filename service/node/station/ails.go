@@ -4,7 +4,7 @@ import (
 	"tramxa/replication/link"
 )
 
-// ails says what keeps the station from writing, for the province's board.
+// problems returns the conditions that keep the station from writing, for display at the hub.
 func (n *Node) ails() (a link.Ails) {
 	st := n.Store().Status()
 	if st.Full {

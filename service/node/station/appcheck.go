@@ -11,23 +11,23 @@ import (
 )
 
 const (
-	// appEvery is how often the app that the province serves to phones is compared with the
-	// one in this program. It is as large as a picture, so a line that costs is spared.
+	// appCheckInterval is how often the phone app served by the hub is compared with the one in
+	// this binary. Metered connections skip the download.
 	appEvery = 24 * time.Hour
-	// appFirst leaves the first minutes to the book.
+	// appCheckDelay keeps the check from slowing down startup.
 	appFirst    = 10 * time.Minute
 	appPatience = 5 * time.Minute
 )
 
-// compareApp looks at what phones get until ctx ends.
+// compareApp periodically verifies the phone app that the hub serves, until ctx is done.
 func (m *phoneMail) compareApp(ctx context.Context) error {
 	own, err := phonesite.NewSite(nil)
-	if err != nil { // the book goes on
+	if err != nil { // the station keeps running
 		m.log.Error("the phones' app in this program cannot be read", "error", err)
 		return nil
 	}
-	// What comes is compared byte by byte, so it does not matter who sends it; and this
-	// station need not know the authority of the site's certificate.
+	// The response is compared byte for byte, so the server need not be authenticated, and this
+	// station may not know the site's CA.
 	client := &http.Client{Timeout: appPatience, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	for wait := appFirst; ; wait = appEvery {
 		select {
@@ -44,13 +44,14 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 	}
 }
 
-// judgeApp keeps what a comparison found. A site that cannot be reached changes nothing.
+// recordAppCheck stores the result of a comparison. An unreachable site leaves the previous
+// result unchanged.
 func (m *phoneMail) judgeApp(err error) {
 	var altered *phonesite.AlteredError
 	switch {
 	case errors.As(err, &altered):
 		m.altered.Store(true)
-		m.log.Error("the province serves phones another app than was released; invite nobody until it is mended", "file", altered.File)
+		m.log.Error("the hub serves a phone app that differs from the release; invite no phones until it is fixed", "file", altered.File)
 	case errors.Is(err, phonesite.ErrOtherRelease):
 		m.unknown.Store(true)
 	case err == nil:

@@ -12,20 +12,20 @@ import (
 	"tramxa/service/node/config"
 )
 
-// BackupAnswer is what a backup says.
+// BackupResponse is the output of a station backup.
 type BackupAnswer struct {
 	Files    int    `json:"files"`
 	Sequence uint64 `json:"sequence"`
-	Key      string `json:"key"`              // where the key file lies, which is not in the backup
-	Sealed   bool   `json:"sealed,omitempty"` // the keys are in it, sealed with the recovery code
+	Key      string `json:"key"`              // path of the key file, which is not in the backup
+	Sealed   bool   `json:"sealed,omitempty"` // the backup holds the keys, encrypted with the recovery code
 
-	Items inventory.Problems `json:"damaged_items,omitempty"` // that the backup lacks
+	Items inventory.Problems `json:"damaged_items,omitempty"` // items missing from the backup
 }
 
 func (n *Node) handleBackup(w http.ResponseWriter, r *http.Request) error {
 	to := r.URL.Query().Get("to")
 	if !filepath.IsAbs(to) {
-		return cliout.Usagef("a backup wants the whole path of where it goes")
+		return cliout.Usagef("the backup folder must be an absolute path")
 	}
 	m, err := n.Store().Backup(r.Context(), to)
 	if err != nil {
@@ -39,8 +39,8 @@ func (n *Node) handleBackup(w http.ResponseWriter, r *http.Request) error {
 		Items: n.Store().Inventory().Problems().InBackups()})
 }
 
-// besideBackup puts into a backup's folder what a restore needs beside the book:
-// particulars, and the sealed keys when there are any.
+// writeBackupMetadata adds the station's metadata and, if they exist, its encrypted keys to a
+// backup's folder.
 func (n *Node) besideBackup(to string) (sealed bool, err error) {
 	info, g := n.BackupInfo(), n.Store().Genesis()
 	info.Genesis = g.Marshal()
@@ -56,7 +56,7 @@ func (n *Node) besideBackup(to string) (sealed bool, err error) {
 		return false, err
 	}
 	if _, err := backups.ReadSealed(b); err != nil {
-		return false, hint.Wrap(err, "the backup opens only with the key file; 'tramxa backup code' makes a new recovery code")
+		return false, hint.Wrap(err, "the backup opens only with the key file; 'tramxa backup code' creates a new recovery code")
 	}
 	return true, vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, backups.SealedName), b, 0o600)
 }

@@ -10,20 +10,20 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// backupState is what 'station status' says of the copies.
+// backupState is the backup section of 'station status'.
 type backupState struct {
 	Made      time.Time      `json:"made"`
-	AgeHours  int            `json:"age_hours"` // by the station's clock; 0 when that stands before
+	AgeHours  int            `json:"age_hours"` // by the station's clock; 0 if Made is in the future
 	Sequence  uint64         `json:"sequence"`
 	Proven    backups.Proven `json:"proven"`
 	MB        int64          `json:"mb"`
 	Place     string         `json:"place"`
-	Elsewhere bool           `json:"elsewhere"` // some proven copy lies on another medium than the station
+	Elsewhere bool           `json:"elsewhere"` // a verified backup exists on another disk
 	Problems  []string       `json:"problems,omitempty"`
 }
 
-// backupState reads what the last night left, whether the station runs or not;
-// nil: no copy was ever tried.
+// backupState returns the status of the nightly backups, whether or not the station is running.
+// It returns nil if no backup was ever attempted.
 func (n *Node) backupState(now time.Time) *backupState {
 	st := backups.Status{}
 	if n.Care != nil {

@@ -12,8 +12,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// TestStatusTellsOfTheCopies makes real copies and reads what 'station status'
-// says of them, also when the process that made them is gone.
+// TestStatusReportsBackups makes real backups and checks the output of 'station status', also
+// after the process that made them has exited.
 func TestStatusTellsOfTheCopies(t *testing.T) {
 	root := t.TempDir()
 	dir, place := filepath.Join(root, "station"), filepath.Join(root, "stick", backups.StickFolder)

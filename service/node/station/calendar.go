@@ -63,8 +63,8 @@ func (c *calendarCache) get() calendarFile {
 // provinceCalendar returns the province's deadlines and holidays as last received.
 func (n *Node) provinceCalendar() calendar.Calendar { return n.calendars().get().Calendar }
 
-// keepCalendar stores the calendar that the hub had at asOf, unless a later one is stored:
-// a courier's file can be weeks old. A zero asOf means now.
+// storeCalendar stores the calendar that the hub had at asOf, unless a later one is stored: a
+// courier file can be weeks old. A zero asOf means now.
 func (n *Node) keepCalendar(doc []byte, asOf time.Time) error {
 	now := n.now()
 	carried := !asOf.IsZero()

@@ -18,19 +18,19 @@ import (
 	"tramxa/service/node/pc"
 )
 
-// Care looks after what is around the book: the copies, the machine, the
-// program.
+// Maintenance runs a station's nightly backups, hardware monitoring and software updates.
 type Care struct {
 	n       *Node
-	base    installdir.Base // "": run by hand
+	base    installdir.Base // "" if started manually
 	Backups *backups.Nightly
 	pc      *pc.PC
-	updates *Updating // nil: not installed, or no launcher has run yet
+	updates *Updating // nil if not installed, or if no launcher has run yet
 
-	wanted chan struct{} // somebody pressed the button: make a copy now
+	wanted chan struct{} // signals a request for an immediate backup
 }
 
-// NewCare looks after the machine, the copies and the program of a running station.
+// NewMaintenance returns the Maintenance of a running station. It also records the start and
+// detects a move to another machine.
 func NewCare(r *Running, n *Node) (*Care, error) {
 	c := &Care{n: n, base: r.Base, pc: r.PC, wanted: make(chan struct{}, 1)}
 	c.greet()
@@ -51,35 +51,35 @@ func NewCare(r *Running, n *Node) (*Care, error) {
 		_, err = slots.State()
 	}
 	if err != nil {
-		n.log.Info("no updates here", "cause", err)
+		n.log.Info("updates are not available", "cause", err)
 		return c, nil
 	}
 	c.updates = NewUpdating(n, slots)
 	return c, nil
 }
 
-// greet notes the machine. A book that was on another one gets another number for its
-// ids and one for its installation first, so that the hub notices two of it; while that
-// cannot be written the machine is not noted either, and the next start tries again.
+// recordMachine records the start on this machine. A station that was moved from another
+// machine first gets a new ID prefix and installation ID, so that the hub can detect a clone.
+// If that fails, nothing is recorded and the next start retries.
 func (c *Care) greet() {
 	if c.pc.Moved() {
-		c.n.log.Warn("this book was on another machine before; the province will ask which of the two goes on")
+		c.n.log.Warn("this station last ran on another machine; the province must decide which of the two continues")
 		if err := errors.Join(c.n.Store().BeginCopy(), c.n.forgetLine(), config.NewInstall(c.n.Dir)); err != nil {
-			c.n.log.Error("the copy is not marked yet", "error", err)
+			c.n.log.Error("cannot mark the station as a clone yet", "error", err)
 			return
 		}
 	}
 	c.pc.Started(c.n.Clock().Floor())
 }
 
-// BackupInfo is what a restore needs beside the book and the keys.
+// BackupInfo returns the metadata that a restore needs in addition to the data and keys.
 func (n *Node) BackupInfo() backups.Info {
 	return backups.Info{Station: uint32(n.Store().Origin().Station), Unit: n.Store().Genesis().Unit, Name: n.Config.Name,
 		Hub: n.Config.Hub, HubPin: n.Config.HubPin, Metered: n.Metered(), Program: cliout.ReadVersion().Version}
 }
 
-// targets are the places for copies there are now: other disks and sticks before
-// the station's own.
+// targets returns the available backup destinations: other disks and USB drives first, then the
+// station's own disk.
 func (c *Care) targets() []backups.Target {
 	var list []backups.Target
 	for _, dir := range c.n.Config.Backup {
@@ -87,7 +87,7 @@ func (c *Care) targets() []backups.Target {
 	}
 	sticks, err := machine.Removable(context.Background())
 	if err != nil {
-		c.n.log.Warn("sticks cannot be looked for", "error", err)
+		c.n.log.Warn("cannot list USB drives", "error", err)
 	}
 	for _, v := range sticks {
 		dir := filepath.Join(v.Dir, backups.StickFolder)
@@ -101,7 +101,7 @@ func (c *Care) targets() []backups.Target {
 	return list
 }
 
-// Run does what is to be done from time to time, until ctx ends.
+// Run runs the periodic maintenance tasks until ctx is done.
 func (c *Care) Run(ctx context.Context) error {
 	var parts sync.WaitGroup
 	defer parts.Wait()
@@ -109,13 +109,13 @@ func (c *Care) Run(ctx context.Context) error {
 	parts.Go(func() { c.copyWhenAsked(ctx) })
 	if c.updates != nil {
 		parts.Go(func() { c.updates.confirmRoot(ctx) })
-		parts.Go(func() { _ = c.updates.Run(ctx) }) // ctx's error, as below
+		parts.Go(func() { _ = c.updates.Run(ctx) }) // only returns ctx's error
 	}
 	return c.Backups.Run(ctx)
 }
 
-// measure looks at the machine some minutes after the start, when nobody waits
-// for it any more, and then once a day.
+// measure measures the machine five minutes after startup, when the startup load is over, and
+// then daily.
 func (c *Care) measure(ctx context.Context) {
 	for wait := 5 * time.Minute; ; wait = 24 * time.Hour {
 		select {
@@ -128,7 +128,7 @@ func (c *Care) measure(ctx context.Context) {
 	}
 }
 
-// BackupNow asks for a copy; one that is asked for already is enough.
+// BackupNow requests a backup in the background. Repeated requests are merged.
 func (c *Care) BackupNow() {
 	select {
 	case c.wanted <- struct{}{}:
@@ -136,20 +136,20 @@ func (c *Care) BackupNow() {
 	}
 }
 
-// copyWhenAsked makes copies that were asked for, until ctx ends: the book is not
-// closed while one reads it.
+// backUpOnRequest runs the requested backups until ctx is done. Run waits for it, so the store
+// is not closed during a backup.
 func (c *Care) copyWhenAsked(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-c.wanted:
-			_, _ = c.Backups.Once(ctx) // logged, and told by the status
+			_, _ = c.Backups.Once(ctx) // errors are logged and shown in the status
 		}
 	}
 }
 
-// pages is what the pages show of it.
+// pages returns the maintenance callbacks for the station's pages.
 func (c *Care) pages(d *httpserver.Doors) adminpages.Care {
 	p := adminpages.Care{
 		Warnings:  c.pc.Warnings,
@@ -190,7 +190,7 @@ func (c *Care) backupStatus() adminpages.BackupStatus {
 	return out
 }
 
-// careFacts is what the diagnosis bundle tells of all this.
+// maintenanceReport is the machine and backup section of the diagnosis bundle.
 type careFacts struct {
 	At      time.Time       `json:"at"`
 	Machine machine.Facts   `json:"machine"`

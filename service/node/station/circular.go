@@ -17,10 +17,10 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// circulars is what the pages and the verb do with a circular of the province.
+// circulars fetches, previews and adopts the province's circulars, for the pages and the command line.
 type circulars struct{ n *Node }
 
-// Look says what a signed file would change.
+// Look returns the changes that adopting a signed circular would make.
 func (c circulars) Look(ctx context.Context, file []byte) (change *adopt.Change, err error) {
 	pin, err := identity.ParsePin(c.n.Config.HubPin)
 	if err != nil {
@@ -34,7 +34,7 @@ func (c circulars) Look(ctx context.Context, file []byte) (change *adopt.Change,
 	return change, err
 }
 
-// Adopt puts a signed file in force. Sent again with the same key it answers the same.
+// Adopt puts a signed circular in force. It is idempotent for a given key.
 func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error) {
 	change, err := c.Look(ctx, file)
 	if err != nil {
@@ -50,10 +50,10 @@ func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, f
 	return change, c.learn(ctx)
 }
 
-// learn makes the program know the codes of what was adopted.
+// learn loads the codes defined by the adopted circulars.
 func (c circulars) learn(ctx context.Context) error { return c.n.View(ctx, circular.Learn) }
 
-// handleCircular answers what a circular changes, and adopts it unless only asked.
+// handleCircular adopts a circular, unless a preview is requested, and returns its changes.
 func (n *Node) handleCircular(w http.ResponseWriter, r *http.Request) error {
 	file, err := io.ReadAll(io.LimitReader(r.Body, circular.MaxFile+1))
 	if err != nil {

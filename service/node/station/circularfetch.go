@@ -22,15 +22,15 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// Circulars that the province gave out lie in a folder until somebody adopts them.
+// circularDir is the folder for circulars fetched from the hub.
 const circularDir = "circulars"
 
 const (
-	circularLook     = time.Minute     // to look whether the province is to be asked, see news
-	circularPatience = 5 * time.Second // of 'station sync', whose own work is done
+	circularLook     = time.Minute     // how often to check whether a request is due; see news
+	circularPatience = 5 * time.Second // for the optional requests at the end of 'station sync'
 )
 
-// watch asks the province, whenever there may be something new, until ctx ends.
+// watch fetches circulars whenever there may be new ones, until ctx is done.
 func (c circulars) watch(ctx context.Context) error {
 	tick := time.NewTicker(circularLook)
 	defer tick.Stop()
@@ -45,13 +45,13 @@ func (c circulars) watch(ctx context.Context) error {
 			continue
 		}
 		if err := c.fetch(ctx); err != nil && ctx.Err() == nil {
-			c.n.log.Info("the province was not asked for circulars", "error", err)
+			c.n.log.Info("cannot fetch circulars", "error", err)
 		}
 	}
 }
 
-// fetch brings what the province has and this station has not. What is not signed by it is
-// not kept.
+// fetch downloads the circulars that the station lacks. It stores only those with a valid hub
+// signature.
 func (c circulars) fetch(ctx context.Context) error {
 	if len(c.n.Config.Hub) == 0 {
 		return nil
@@ -86,7 +86,7 @@ func (c circulars) fetch(ctx context.Context) error {
 		}
 		have = append(have, sha256.Sum256(file))
 	}
-	if !c.n.Metered() || !c.n.line.news.current(askCirculars) { // a request costs a metered line 2 kB
+	if !c.n.Metered() || !c.n.line.news.current(askCirculars) { // a request costs 2 kB on a metered connection
 		if err := c.n.fetchSignerRoots(ctx, client); err != nil {
 			return err
 		}
@@ -97,7 +97,7 @@ func (c circulars) fetch(ctx context.Context) error {
 	return nil
 }
 
-// keep writes a file whose name people recognise.
+// save stores a circular under a readable file name.
 func (c circulars) keep(name string, file []byte) error {
 	dir := filepath.Join(c.n.Dir, circularDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -120,7 +120,7 @@ func (c circulars) keep(name string, file []byte) error {
 	}
 }
 
-// known are the circulars that were adopted or lie here.
+// known returns the hashes of the adopted and stored circulars.
 func (c circulars) known(ctx context.Context) (have []link.Hash, err error) {
 	err = c.n.View(ctx, func(v *register.View) error {
 		for _, l := range v.Layouts() {
@@ -139,7 +139,7 @@ func (c circulars) known(ctx context.Context) (have []link.Hash, err error) {
 	return have, nil
 }
 
-// lying reads the folder. It skips a damaged file, which is therefore fetched again.
+// stored reads the circulars in circularDir. It skips a damaged file, which is therefore fetched again.
 func (c circulars) lying() (list []reportpages.Circulated) {
 	pin, err := identity.ParsePin(c.n.Config.HubPin)
 	if err != nil {
@@ -158,7 +158,7 @@ func (c circulars) lying() (list []reportpages.Circulated) {
 	return list
 }
 
-// Waiting are the circulars of the province that this station did not adopt yet.
+// Waiting returns the stored circulars that the station has not adopted.
 func (c circulars) Waiting(v *register.View) (list []reportpages.Circulated) {
 	adopted := make(map[string]bool)
 	for _, l := range v.Layouts() {

@@ -17,28 +17,28 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-// A restored station lacks what the lost one has sent after its last copy. Once the
-// operator has let it take the other's place the hub says so, and it fetches those
-// records, beside its work, closes for a moment, and goes on after them.
+// A restored station lacks the records that the lost PC sent after its last backup. Once the
+// operator approves the replacement, the hub reports this. The station fetches those records in
+// the background, closes briefly to rejoin the hub's history, and reopens.
 
-// behind ends one opening of a station: the hub holds records of it that are not here.
+// behindError makes the station close and rejoin, because the hub has records of it that are
+// missing here.
 type behind struct {
 	config config.Station
 	place  string
-	hub    store.Source // has given them already
+	hub    store.Source // has the records cached
 }
 
-func (*behind) Error() string { return "the province holds records of this station that are not here" }
+func (*behind) Error() string { return "the hub has records of this station that are missing here" }
 
-// fetchAgain is the wait after a fetch that failed; a way back that failed costs the
-// pages a moment, so backAgain is longer.
+// Retry intervals after a failed fetch and a failed rejoin. A rejoin interrupts the pages, so
+// it is retried less often.
 const (
 	fetchAgain = time.Minute
 	backAgain  = 15 * time.Minute
 )
 
-// lookBehind returns *behind when the missing records are here and nothing runs that
-// would be broken off.
+// watchBehind returns a *behindError once the missing records are fetched and no long task is running.
 func (n *Node) lookBehind(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -52,7 +52,7 @@ func (n *Node) lookBehind(ctx context.Context) error {
 			switch hub, err := n.fetchMissing(ctx); {
 			case err != nil:
 				n.log.Warn("the province's records of this station cannot be fetched now", "error", err, "again", fetchAgain)
-			case hub == nil: // it was right again meanwhile
+			case hub == nil: // no longer behind
 				sp.Now()
 			default:
 				idle := make(chan struct{})
@@ -75,18 +75,18 @@ func (n *Node) lookBehind(ctx context.Context) error {
 	}
 }
 
-// isBehind tells of a line that stopped because the hub holds more, or other records.
+// isBehind reports whether syncing stopped because the hub has more records, or different ones.
 func isBehind(err error) bool {
 	return errors.Is(err, spoke.ErrRewound) || errors.Is(err, spoke.ErrForked)
 }
 
-// isUnknown tells of a hub that does not know the station. A node that is being filled says so
-// too, so a station that has sent before waits a little before it believes that.
+// isUnknown reports whether the hub does not know the station. A node that is still catching up
+// responds the same way, so a station that has synced before waits for offlineAfter first.
 func isUnknown(line spoke.Status, acked uint64) bool {
 	return errors.Is(line.LastError, spoke.ErrUnregistered) && !line.Down.IsZero() && (acked == 0 || time.Since(line.Down) > offlineAfter)
 }
 
-// stoppedBy tells the pages why the line has stopped.
+// stopReason maps the error that stopped syncing to a reason for the pages.
 func stoppedBy(err error) string {
 	switch {
 	case isBehind(err):
@@ -103,7 +103,8 @@ func stoppedBy(err error) string {
 	return ""
 }
 
-// fetchMissing asks the hub for all that this station lacks; nil when that is nothing.
+// fetchMissing fetches all records that the station lacks from the hub. It returns nil if there
+// are none.
 func (n *Node) fetchMissing(ctx context.Context) (store.Source, error) {
 	id, err := os.ReadFile(filepath.Join(n.Dir, config.InstallFile))
 	if err != nil {
@@ -120,8 +121,8 @@ func (n *Node) fetchMissing(ctx context.Context) (store.Source, error) {
 	return kept, nil
 }
 
-// comeBack leads the closed station to the hub's history, behind doors that say so. What
-// fails changes nothing: the station opens as it was, and tries again later.
+// rejoin moves the closed station onto the hub's history while serving a placeholder page. A
+// failure changes nothing: the station reopens as it was and retries later.
 func (r *Running) comeBack(ctx context.Context, b *behind) (*httpserver.Doors, error) {
 	d, err := httpserver.Open(b.config, r.Dir, b.place, r.Log, io.Discard)
 	if err != nil {
@@ -136,21 +137,21 @@ func (r *Running) comeBack(ctx context.Context, b *behind) (*httpserver.Doors, e
 		if err = BeforeRejoin(o); err == nil {
 			lanes, err = store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: b.hub})
 		}
-		if !errors.Is(err, store.ErrLocked) || time.Now().After(end) { // by a verb
+		if !errors.Is(err, store.ErrLocked) || time.Now().After(end) { // a command may hold the lock
 			break
 		}
 	}
 	for _, l := range lanes {
-		r.Log.Info("records came back from the province", "lane", uint8(l.Lane), "taken", l.Taken, "beside", l.Branched)
+		r.Log.Info("restored records from the hub", "lane", uint8(l.Lane), "taken", l.Taken, "beside", l.Branched)
 	}
 	if err != nil {
-		r.Log.Error("the station goes on without the province's records for now", "error", err, "again", backAgain)
+		r.Log.Error("rejoin failed; continuing without the hub's records for now", "error", err, "again", backAgain)
 		r.backFrom = time.Now().Add(backAgain)
 	}
 	return d, nil
 }
 
-// comingBack is what all addresses answer meanwhile.
+// rejoinPage is served on all addresses during a rejoin.
 var comingBack = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/healthz" {
 		return
@@ -158,5 +159,5 @@ var comingBack = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Retry-After", "5")
 	w.Header().Set("Refresh", "5")
 	http.Error(w, "Trạm đang nhận lại những gì máy cũ đã gửi lên tỉnh. Trang tự mở lại sau ít phút; không mất gì.\n"+
-		"The station is taking back what the old machine had sent to the province. This page opens again within minutes; nothing is lost.", http.StatusServiceUnavailable)
+		"The station is restoring the records that the old machine had sent to the province. This page opens again within minutes; nothing is lost.", http.StatusServiceUnavailable)
 })

@@ -22,7 +22,7 @@ import (
 	"tramxa/service/node/control"
 )
 
-// Handler answers the station verbs.
+// Handler returns the station's control port handler, which serves the 'tramxa station' commands.
 func Handler(n *Node) http.Handler {
 	mux := http.NewServeMux()
 	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
@@ -68,38 +68,38 @@ func Handler(n *Node) http.Handler {
 	return mux
 }
 
-// Status is what 'station status' shows.
+// Status is the output of 'station status'.
 type Status struct {
 	Station  uint32    `json:"station"`
 	Epoch    uint32    `json:"epoch"`
 	Unit     string    `json:"unit"`
 	Saved    uint64    `json:"saved"`   // records durable here
-	Acked    uint64    `json:"acked"`   // records the province has
+	Acked    uint64    `json:"acked"`   // records acknowledged by the hub
 	Waiting  uint64    `json:"waiting"` // records still to send
 	AckedAt  time.Time `json:"acked_at,omitzero"`
-	Leaves   time.Time `json:"leaves,omitzero"` // when what waits is sent by itself
-	Line     string    `json:"line"`            // stage of the line to the hub
+	Leaves   time.Time `json:"leaves,omitzero"` // when the waiting records are sent automatically
+	Line     string    `json:"line"`            // state of the connection to the hub
 	Problem  string    `json:"problem,omitempty"`
 	FreeMB   uint64    `json:"free_mb"`
 	Full     bool      `json:"full,omitempty"`
 	Clock    time.Time `json:"clock"`
 	Trusted  bool      `json:"clock_trusted"`
-	Heals    int       `json:"heals"` // times the view was made again since the start
+	Heals    int       `json:"heals"` // times the view was rebuilt since startup
 	Failed   string    `json:"failed,omitempty"`
 	Accounts int       `json:"accounts"`
 	Keys     string    `json:"sealed_keys"` // no_code, here, at_hub
 
 	Files *adminpages.FileStatus `json:"files,omitempty"` // slips, signed reports and the like
 
-	Forgotten bool `json:"forgotten,omitempty"` // the hub had records and no longer knows the station
+	Forgotten bool `json:"forgotten,omitempty"` // the hub once acknowledged records but no longer knows the station
 
 	Level    uint8  `json:"level"`              // data level that is written
-	Finalize string `json:"finalize,omitempty"` // what the newest level waits for: trial, contact, hub, ready
+	Finalize string `json:"finalize,omitempty"` // the newest level waits for: trial, contact, hub or ready
 
-	Backup *backupState `json:"backup,omitempty"` // of the copies; none: never tried
+	Backup *backupState `json:"backup,omitempty"` // nil if no backup was ever attempted
 }
 
-// Summary is what 'station status' tells.
+// Summary returns the output of 'station status'.
 func (n *Node) Summary() Status {
 	st := n.Status()
 	s := Status{Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
@@ -123,7 +123,7 @@ func (n *Node) Summary() Status {
 	return s
 }
 
-// screen is what a console beside the machine shows of the running station.
+// screen returns the status for the machine's console.
 func (n *Node) screen() Screen {
 	s := Screen{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
 	if d := n.doors.Load(); d != nil {
@@ -135,20 +135,19 @@ func (n *Node) screen() Screen {
 	return s
 }
 
-// RestartAnswer says whether the station starts again now, or what that waits for.
+// RestartResponse reports whether the station restarts now, or which tasks it waits for.
 type RestartAnswer struct {
 	Restarting bool     `json:"restarting"`
 	WaitsFor   []string `json:"waits_for,omitempty"`
 }
 
-// RestartWaiting says whether a restart waits for something that runs.
+// RestartWaiting reports whether a restart is waiting for a running task.
 type RestartWaiting struct {
 	Waiting bool `json:"waiting"`
 }
 
-// handleRestart ends the process so that its launcher starts it again: an update
-// was put in place. Without a launcher nobody would. Long works are waited for, and
-// so is the answer.
+// handleRestart exits the process after an update, so that the launcher restarts it. It fails
+// without a launcher. The restart waits for long tasks and for this response.
 func (n *Node) handleRestart(w http.ResponseWriter, r *http.Request) error {
 	if n.Launcher == nil || n.Restart == nil {
 		return hint.New("this station was started by hand", "stop it and start it again yourself")
@@ -162,7 +161,7 @@ func (n *Node) handleRestart(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, RestartAnswer{Restarting: len(waits) == 0, WaitsFor: waits})
 }
 
-// AnswerLine is one answer of 'station record'.
+// RecordResult is the output of 'station record' for one input line.
 type AnswerLine struct {
 	Line     int             `json:"line"`
 	Key      string          `json:"key,omitempty"`
@@ -193,11 +192,11 @@ func findingLines(list []rules.Finding, lang string) []findingLine {
 	return out
 }
 
-// maxLine bounds one command; ParseCommand refuses longer ones too.
+// maxLine is the maximum length of a command, as in registrar.ParseCommand.
 const maxLine = 64 << 10
 
-// handleRecord writes commands one after the other and answers each as soon as
-// it is durable. A line that cannot be taken is answered and passed over.
+// handleRecord records commands in order and writes each result as soon as it is durable. An
+// invalid line gets an error result and is skipped.
 func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
 	actor, err := n.actor(r.Context(), r.URL.Query().Get("as"))
 	if err != nil {
@@ -214,7 +213,7 @@ func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
 			a.Line = line
 			if a.Status != "" {
 				if err := cliout.WriteJSON(w, a); err != nil {
-					return nil // nobody listens any more; what was answered is saved
+					return nil // the client is gone; the results so far are saved
 				}
 				_ = rc.Flush()
 			}
@@ -227,7 +226,7 @@ func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
 
 var errLongLine = errors.New("line is longer than 64 KiB")
 
-// readLine reads a line without its end; a longer one is read over and reported.
+// readLine reads a line without its newline. It skips an overlong line and returns errLongLine.
 func readLine(in *bufio.Reader) ([]byte, error) {
 	b, err := in.ReadSlice('\n')
 	if !errors.Is(err, bufio.ErrBufferFull) {
@@ -271,7 +270,8 @@ func trimSpace(b []byte) []byte {
 	return b
 }
 
-// actor finds who writes: the login given, or the only one who could.
+// actor returns the number of the user with the given login or, if login is "", of the only
+// user who may write.
 func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
 	var number uint32
 	err := n.View(ctx, func(v *register.View) error {
@@ -286,17 +286,16 @@ func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
 				continue
 			}
 			if number != 0 {
-				return hint.Wrap(cliout.Usagef("several users may write"), "say who with --as LOGIN")
+				return hint.Wrap(cliout.Usagef("several users may write"), "choose one with --as LOGIN")
 			}
 			number = u.Number
 		}
-		return nil // 0 only on a station without users, where the rules allow the first alone
+		return nil // 0 only on a station without users, where the rules allow only creating the first
 	})
 	return number, err
 }
 
-// syncPatience is how long 'station sync' waits while nothing moves: longer than
-// a hub needs to choose a new leader.
+// syncTimeout is how long 'station sync' waits without progress. It is longer than a leader election.
 const syncPatience = 30 * time.Second
 
 // rejectedTimeout is how long 'station sync' retries a rejected key when nothing is pending.
@@ -320,7 +319,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		}
 		ended := make(chan struct{})
 		go func() { defer close(ended); _ = sp.Run(ctx) }()
-		defer func() { stop(); <-ended }() // it keeps what it learned before the station is closed
+		defer func() { stop(); <-ended }() // let it save its state before the station closes
 	}
 	asked := time.Now()
 	flushed := n.flushFiles()
@@ -331,7 +330,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	for {
 		line, st := sp.Status(), n.Status()
 		before = min(before, st.Acked.Seq)
-		// The cursor proves nothing until the hub was asked: it may have been restored.
+		// The cursor is not reliable until the hub confirms it: the hub may have been restored.
 		checked := line.Connected || !line.Checked.Before(asked)
 		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && n.delivery().Forgotten() {
 			return cliout.Unreachable(errForgotten, n.rejoinHint())
@@ -343,7 +342,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncPatience) {
 			ctx, stop := context.WithTimeout(r.Context(), circularPatience)
 			if err := (circulars{n}).fetch(ctx); err != nil {
-				n.log.Info("the province was not asked for circulars", "error", err)
+				n.log.Info("cannot fetch circulars", "error", err)
 			}
 			n.syncCalendar(ctx)
 			stop()
@@ -365,14 +364,14 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		if line.Stage == spokeStopped && checked {
 			return &cliout.Coded{Err: line.LastError, Code: cliout.ExitFailed}
 		}
-		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // what was written since was not meant
+		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // records were written after the request
 			sp.Now()
 		}
 		if st.Acked.Seq != moved {
 			moved, since = st.Acked.Seq, time.Now()
 		}
 		if st.Waiting > 0 && time.Since(since) > syncPatience {
-			return cliout.Unreachable(fmt.Errorf("%d records still wait, and none moved for %s: %w", st.Waiting, syncPatience, lineProblem(line.LastError)), "nothing is lost; they go when the line is back")
+			return cliout.Unreachable(fmt.Errorf("%d records still wait, and none moved for %s: %w", st.Waiting, syncPatience, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
 		}
 		select {
 		case <-tick.C:
@@ -386,7 +385,7 @@ const spokeStopped = spoke.StageStopped
 
 func lineProblem(err error) error {
 	if err == nil {
-		return errors.New("the line is slow")
+		return errors.New("the connection is slow")
 	}
 	return err
 }

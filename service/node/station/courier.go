@@ -21,7 +21,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// carrier is the station's end of the courier.
+// carrier exports and imports the station's courier files.
 type carrier struct{ n *Node }
 
 func (c carrier) open(withFiles bool) (*spoke.Carrier, error) {
@@ -40,8 +40,8 @@ func (c carrier) open(withFiles bool) (*spoke.Carrier, error) {
 	return s, err
 }
 
-// Export writes what the province has not acknowledged, and returns how many records that
-// are.
+// Export writes a courier file with the records that the hub has not acknowledged, and returns
+// their number.
 func (c carrier) Export(ctx context.Context, to io.Writer) (uint64, error) {
 	s, err := c.open(!c.n.hubLacksFiles())
 	if err != nil {
@@ -50,7 +50,7 @@ func (c carrier) Export(ctx context.Context, to io.Writer) (uint64, error) {
 	return s.Write(ctx, to)
 }
 
-// Import takes the province's answer, or a file that a replaced PC wrote for the province.
+// Import imports the hub's response file, or a file that a replaced PC wrote for the hub.
 func (c carrier) Import(ctx context.Context, file []byte) (*adminpages.LateFile, error) {
 	s, err := c.open(true)
 	if err != nil {
@@ -61,15 +61,15 @@ func (c carrier) Import(ctx context.Context, file []byte) (*adminpages.LateFile,
 	if errors.Is(err, spoke.ErrNoAnswer) {
 		return c.importLate(ctx, s, file)
 	}
-	if c.n.Outbox().Acked() != before { // else the line goes on with the cursor that it knew
+	if c.n.Outbox().Acked() != before { // otherwise the connection keeps its old cursor
 		c.n.line.turn()
 	}
 	return nil, err
 }
 
-// importLate records again what a replaced PC's file holds and the book lacks. What the rules
-// do not let through is listed for people, as after a rejoin. Importing a file again replays it
-// again, so the result describes the book as it is now.
+// importLate replays the records of a replaced PC's file that the register lacks. Entries that
+// the rules reject are listed for the user, as after a rejoin. Importing a file again replays
+// it again, so the result describes the current register.
 func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) (*adminpages.LateFile, error) {
 	n := c.n
 	n.line.late.Lock()
@@ -122,14 +122,14 @@ func (c carrier) branchFolder(records []journal.Record) (string, error) {
 	return "", hint.New("the file's records were not stored", "import it again")
 }
 
-// Imported is the output of 'courier import' at a station.
+// CourierImportResponse is the output of 'courier import' at a station.
 type Imported struct {
 	Acked   uint64               `json:"acked"`
 	Waiting uint64               `json:"waiting"`
 	Late    *adminpages.LateFile `json:"late,omitempty"`
 }
 
-// RecordsHeader tells a verb how many records are in the file it gets.
+// RecordsHeader is the HTTP response header with the number of records in a courier file.
 const RecordsHeader = "Tramxa-Records"
 
 func (n *Node) handleCourierExport(w http.ResponseWriter, r *http.Request) error {

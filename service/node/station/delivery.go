@@ -19,14 +19,14 @@ const deliveryFile = "delivery"
 
 var errForgotten = errors.New("tỉnh không còn dữ liệu của trạm này / the hub no longer knows this station; it may have been restored from an older backup")
 
-// rejoinHint says how a forgotten station is registered again.
+// rejoinHint returns instructions for registering a station again that the hub has lost.
 func (n *Node) rejoinHint() string {
 	g := n.Store().Genesis()
 	return fmt.Sprintf("the book here is complete; at the hub run 'tramxa hub invite --station %d --unit %s' and here 'tramxa station join CODE', "+
 		"or 'tramxa hub stations add' with this station's %s; then send again", g.Origin.Station, g.Unit, config.RegistrationFile)
 }
 
-// delivery returns the state that the line and the courier share.
+// delivery returns the delivery state that the connection and courier files share.
 func (n *Node) delivery() *spoke.State {
 	s := &n.line.state
 	n.line.loadState.Do(func() {
@@ -64,16 +64,17 @@ func (n *Node) loadDelivery(s *spoke.State) error {
 	return s.Load(data)
 }
 
-// hubRefuses reports whether background requests must wait to save a metered line's bytes.
+// hubRefuses reports whether the hub rejects the station, so that background requests would
+// waste metered traffic.
 func (n *Node) hubRefuses() bool {
 	sp := n.Spoke.Load()
 	return sp != nil && sp.Status().Refused()
 }
 
-// hubLost makes the station deposit its sealed keys again. The hub's incarnation does not always
-// show that they are gone: two restores of one backup have the same.
+// hubLost makes the station upload its encrypted keys again. The hub's incarnation does not
+// always reveal that they are gone, because two restores of one backup have the same one.
 func (n *Node) hubLost() {
 	if err := os.Remove(filepath.Join(n.Dir, depositFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		n.log.Warn("the sealed keys may be missing at the hub", "error", err)
+		n.log.Warn("the encrypted keys may be missing at the hub", "error", err)
 	}
 }

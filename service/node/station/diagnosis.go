@@ -17,18 +17,18 @@ import (
 	"tramxa/service/node/config"
 )
 
-// RecentLog keeps the newest bytes written to it, for the diagnosis bundle: the
-// service manager's own log is out of reach for whoever sits at the page.
+// RecentLog is an io.Writer that retains the most recent log output for the diagnosis bundle,
+// because users of the pages cannot read the service manager's log.
 type RecentLog struct {
 	mu   sync.Mutex
-	old  []byte // the half filled before now
+	old  []byte // the previous half
 	now  []byte
-	tail int // bytes of each half
+	tail int // size of each half
 }
 
-const recentBytes = 128 << 10 // twice this at most
+const recentBytes = 128 << 10 // a RecentLog holds at most twice this
 
-// NewRecentLog keeps nothing yet.
+// NewRecentLog returns an empty RecentLog.
 func NewRecentLog() *RecentLog { return &RecentLog{tail: recentBytes} }
 
 func (l *RecentLog) Write(b []byte) (int, error) {
@@ -41,7 +41,7 @@ func (l *RecentLog) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// WriteTo writes what is kept, the oldest first.
+// WriteTo writes the retained output to w, oldest first.
 func (l *RecentLog) WriteTo(w io.Writer) (int64, error) {
 	l.mu.Lock()
 	b := append(append([]byte(nil), l.old...), l.now...)
@@ -50,10 +50,9 @@ func (l *RecentLog) WriteTo(w io.Writer) (int64, error) {
 	return int64(n), err
 }
 
-// diagnosis writes what a technician elsewhere wants to see: state of station,
-// machine, copies and program, configuration, the newest lines of the log.
-// Nothing in it is of a person: the log never has names, and the book is not
-// opened.
+// diagnosis writes a ZIP file for remote support: the status of the station, machine, backups
+// and software, the configuration, and the recent log. It holds no personal data: the log never
+// contains names, and the register is not read.
 func (n *Node) diagnosis(_ context.Context, w io.Writer) error {
 	z := zip.NewWriter(w)
 	part := func(name string, v any) error {
@@ -95,11 +94,11 @@ func (n *Node) diagnosis(_ context.Context, w io.Writer) error {
 	return z.Close()
 }
 
-// Diagnosis is what the doctor found.
+// Diagnosis is the output of 'tramxa doctor'.
 type Diagnosis struct {
 	Whole       bool            `json:"whole"`
 	Records     uint64          `json:"records"`
-	Sequence    journal.Seq     `json:"sequence"` // the view was compared with the journal folded anew up to here
+	Sequence    journal.Seq     `json:"sequence"` // the view was compared with a fresh fold of the journal up to here
 	ViewAgrees  bool            `json:"view_agrees"`
 	Checkpoints int             `json:"checkpoints"`
 	Bad         []journal.Seq   `json:"bad_checkpoints,omitempty"`
@@ -109,13 +108,13 @@ type Diagnosis struct {
 	Items inventory.Problems `json:"damaged_items,omitempty"`
 }
 
-// LaneDiagnosis is how much one lane of the journal holds.
+// LaneDiagnosis holds the number of records in one lane of the journal.
 type LaneDiagnosis struct {
 	Lane    journal.Lane `json:"lane"`
 	Records uint64       `json:"records"`
 }
 
-// DamagedRange is where a lane of the journal cannot be read.
+// DamagedRange is an unreadable range of a journal segment.
 type DamagedRange struct {
 	Segment string      `json:"segment"`
 	From    journal.Seq `json:"from"`
@@ -136,7 +135,7 @@ func (n *Node) handleVerify(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, d)
 }
 
-// AddLanes adds what was found in the lanes of the journal, in their order.
+// AddLanes adds the verification reports of the journal's lanes, given in lane order.
 func (d *Diagnosis) AddLanes(reports []journal.VerifyReport) {
 	for lane, rep := range reports {
 		d.Records += uint64(rep.Records)

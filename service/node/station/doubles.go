@@ -12,16 +12,16 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// DoubleLine is two records that may be of one person.
+// DuplicateLine is a pair of register entries that may describe the same person.
 type DoubleLine struct {
 	A        personLine     `json:"a"`
 	B        personLine     `json:"b"`
-	Likeness float64        `json:"likeness"` // up to 1
+	Likeness float64        `json:"likeness"` // at most 1
 	Reasons  []match.Reason `json:"reasons"`
 	LessSure bool           `json:"less_sure,omitempty"`
 }
 
-// personLine says of somebody who he is and where he stands in the book.
+// personLine identifies a person and their household in command output.
 type personLine struct {
 	ID        population.ID   `json:"id"`
 	Name      string          `json:"name"`
@@ -29,7 +29,7 @@ type personLine struct {
 	Household string          `json:"household"` // area and number, as 3-12
 }
 
-// Why is why they may be one person, in words.
+// Why returns the reasons for the match in the given language.
 func (d *DoubleLine) Why(lang string) string {
 	words := make([]string, len(d.Reasons))
 	for i, r := range d.Reasons {
@@ -42,8 +42,8 @@ func (s personLine) String() string {
 	return fmt.Sprintf("%-10s %-14s %-10s %s", s.Household, s.ID, s.Born.Vi(), s.Name)
 }
 
-// handleDoubles looks through the book, and answers a line a pair.
-// With the parameter less-sure, the less sure pairs follow the others.
+// handleDuplicates searches the register and writes one line per pair. With the parameter
+// less-sure, the less certain pairs follow the others.
 func (n *Node) handleDoubles(w http.ResponseWriter, r *http.Request) error {
 	find := match.Doubles
 	if r.URL.Query().Has("less-sure") {

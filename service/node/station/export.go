@@ -14,14 +14,14 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// PersonsHeader tells a verb how many persons are in the table it gets.
+// PersonsHeader is the HTTP response header with the number of persons in an exported table.
 const PersonsHeader = "Tramxa-Persons"
 
-// HealthHeader is set if the table has health data.
+// HealthHeader is the HTTP response header that is set if an exported table has health data.
 const HealthHeader = "Tramxa-Health"
 
-// handleExport answers the register as a table. It is made whole before the first
-// byte goes out, so that no half a book passes for one.
+// handleExport serves the register as a table. The table is buffered, so that a failure cannot
+// yield a partial export that looks complete.
 func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 	var b bytes.Buffer
 	table, err := tablewriter.New(r.URL.Query().Get("format"), &b, "Sổ A0")

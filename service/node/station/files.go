@@ -48,8 +48,8 @@ func (n *Node) mirror() (*mirror.Mirror, error) {
 	return l.m, l.err
 }
 
-// leaveFiles returns when files are sent that have waited since a given time. A metered
-// station sends them once a day, with the evening's contact.
+// filesSendAt returns when to send files that have been waiting since the given time. A metered
+// station sends them once a day, in the evening.
 func (s schedule) leaveFiles(since time.Time) time.Time {
 	if s.gather == 0 {
 		return since
@@ -162,7 +162,7 @@ func (n *Node) awaitFiles(ctx context.Context, sp *spoke.Spoke, flushed <-chan s
 	}
 }
 
-// fetchFiles takes from the hub every file that is missing, damaged or outdated here, and
+// fetchFiles downloads from the hub every file that is missing, damaged or outdated here, and
 // returns their names. The error wraps spoke.ErrNoFiles if the hub stores none.
 func (n *Node) fetchFiles(ctx context.Context) (names []string, err error) {
 	m, err := n.mirror()
@@ -197,7 +197,7 @@ func (n *Node) repairFromHub(ctx context.Context, done []backups.Repair) []backu
 	}
 	names, err := n.fetchFiles(ctx)
 	if err != nil {
-		n.log.Warn("cannot take damaged files from the province", "error", err)
+		n.log.Warn("cannot restore damaged files from the hub", "error", err)
 	}
 	for _, name := range slices.DeleteFunc(names, mirror.IsAccessLog) {
 		r := backups.Repair{Name: name, Outcome: inventory.Restored}
@@ -209,16 +209,16 @@ func (n *Node) repairFromHub(ctx context.Context, done []backups.Repair) []backu
 	return done
 }
 
-// ReturnedFiles says which files came back with a station that was made from the hub.
+// RestoredFiles summarizes the files that were fetched for a station restored from the hub.
 type ReturnedFiles struct {
 	Fetched  int      `json:"fetched"`           // files, without the access log
 	Accesses uint64   `json:"accesses"`          // records of the access log
-	Missing  []string `json:"missing,omitempty"` // files that are known to have existed and did not come back
+	Missing  []string `json:"missing,omitempty"` // files that are known to have existed and were not restored
 	Problem  string   `json:"problem,omitempty"` // why further files may be missing
 }
 
-// FetchFiles completes the stopped station in dir with its files from the hub. If it fails,
-// the station fetches them when it runs.
+// FetchFiles downloads the files of the stopped station in dir from the hub. If it fails, the
+// station fetches them when it next runs.
 func FetchFiles(ctx context.Context, dir string, log cliout.Logger) (r ReturnedFiles) {
 	n, err := Open(ctx, dir, log, nil)
 	if err == nil {
@@ -256,7 +256,7 @@ func (n *Node) returnFiles(ctx context.Context) (r ReturnedFiles, err error) {
 	return r, errors.Join(fetchErr, checkErr, err)
 }
 
-// Show writes r for a person.
+// Show writes r to w as text.
 func (r ReturnedFiles) Show(w io.Writer) {
 	fmt.Fprintf(w, "files from the province: %d, and %d records of the access log\n", r.Fetched, r.Accesses)
 	for _, name := range r.Missing {

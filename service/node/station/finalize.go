@@ -23,11 +23,11 @@ import (
 
 const (
 	askHubTimeout = 20 * time.Second // for a welcome, when a user finalizes
-	orderInterval = 5 * time.Second  // between checks for the hub's order
-	orderRetry    = time.Hour        // after an ordered finalize failed
+	orderInterval = 5 * time.Second  // between checks for the hub's finalize request
+	orderRetry    = time.Hour        // after a requested finalize failed
 )
 
-// Refusals of Node.finalize.
+// Errors returned by Node.finalize.
 var (
 	errHubNotFinal = i18n.NewError(
 		"Máy chủ tỉnh chưa hoàn tất cập nhật. Hãy báo người vận hành ở tỉnh.",
@@ -40,18 +40,18 @@ var (
 		"The backup failed, so nothing was changed. Check the free disk space, then try again.")
 )
 
-// FinalizeAnswer is the output of 'update finalize' on a station.
+// FinalizeResponse is the output of 'update finalize' on a station.
 type FinalizeAnswer struct {
 	Level  uint8  `json:"level"`
-	Newest uint8  `json:"newest"`           // that this program writes
+	Newest uint8  `json:"newest"`           // the highest level that this version can write
 	Backup string `json:"backup,omitempty"` // folder of the verified backup; "" if the level was in force before
 }
 
-// slots returns the machine's update slots; nil if the program is run by hand.
+// slots returns the machine's update slots, or nil if tramxa is not installed.
 func (n *Node) slots() (*update.Store, error) { return config.Slots(n.Dir) }
 
-// finalizeTarget returns the level that finalizing would reach: the program's newest, but
-// not above the hub's. It is 0 until the hub has been heard.
+// finalizeTarget returns the level that finalizing would reach: this version's newest, but not
+// above the hub's. It is 0 until the hub's level is known.
 func (n *Node) finalizeTarget() uint8 {
 	if len(n.Config.Hub) == 0 {
 		return register.Newest()
@@ -78,8 +78,8 @@ func (n *Node) finalizeState() pagekit.FinalizeState {
 	return pagekit.FinalizeReady // finalize reports unreadable slots
 }
 
-// finalize raises the station's data level as far as its hub allows. The backup goes to
-// the folder to; "" means a folder beside the nightly backups, which they do not prune.
+// finalize raises the station's data level as far as its hub allows. The backup goes to the
+// folder to; "" means a folder next to the nightly backups, which they do not prune.
 func (n *Node) finalize(ctx context.Context, to string) (a FinalizeAnswer, err error) {
 	n.finalizing.Lock()
 	defer n.finalizing.Unlock()
@@ -176,7 +176,7 @@ func (n *Node) askHub(ctx context.Context) {
 	} else { // the station is not serving
 		sp, err := n.newSpoke()
 		if err != nil {
-			n.log.Warn("the hub is not asked for its data level", "error", err)
+			n.log.Warn("cannot query the hub's data level", "error", err)
 			return
 		}
 		ended := make(chan struct{})
@@ -195,9 +195,9 @@ func (n *Node) askHub(ctx context.Context) {
 	}
 }
 
-// followHub finalizes the station when its hub orders that. It also gives up rollback if
-// the data are above the level that the slots record, as after a restore. It returns when
-// ctx ends or nothing is left to do.
+// followHub finalizes the station when its hub requests that. It also disables rollback if the
+// data are above the level that the slots record, as after a restore. It returns when ctx is
+// done or nothing is left to do.
 func (n *Node) followHub(ctx context.Context) error {
 	for wait := orderInterval; ; {
 		select {
@@ -211,8 +211,8 @@ func (n *Node) followHub(ctx context.Context) error {
 			return nil
 		}
 		if sp := n.Spoke.Load(); sp != nil && level < register.Newest() && !n.Metered() {
-			// The hub closes the connection when its level or order changes, and an idle
-			// spoke does not reconnect by itself.
+			// The hub closes the connection when its level or finalize request changes, and an
+			// idle spoke does not reconnect by itself.
 			if st := sp.Status(); st.Stage == spoke.StageIdle && !st.Connected {
 				sp.Now()
 			}
@@ -221,7 +221,7 @@ func (n *Node) followHub(ctx context.Context) error {
 			continue
 		}
 		if _, err := n.finalize(ctx, ""); err != nil && ctx.Err() == nil {
-			n.log.Error("the hub's order to finalize failed", "error", err, "retry_in", orderRetry)
+			n.log.Error("the finalize requested by the hub failed", "error", err, "retry_in", orderRetry)
 			wait = orderRetry
 		}
 	}

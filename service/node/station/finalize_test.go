@@ -22,8 +22,8 @@ import (
 	"tramxa/service/update"
 )
 
-// updatedPC is a station on a crash file system. Its package reads level 1 only; a bundle
-// has installed this source's program, which is confirmed.
+// updatedPC is a station on a crash-simulating file system. Its packaged binary reads level 1
+// only; a bundle has installed the current version, which is confirmed.
 type updatedPC struct {
 	t     *testing.T
 	disk  *crashfs.FS

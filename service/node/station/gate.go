@@ -27,34 +27,35 @@ import (
 	"tramxa/service/node/enrol"
 )
 
-// A station has two errands at the hub's gate: to use an invitation that still waits, and to
-// leave its sealed keys. It leaves them once for each recovery code and each incarnation of
-// the hub, so an ordinary contact costs no byte more.
+// A station uses the hub's enrollment endpoint to redeem a pending invitation and to upload its
+// encrypted keys. It uploads them once per recovery code and hub incarnation, so an ordinary
+// sync has no extra traffic.
 
 const (
-	// depositFile has the SHA-256 of the sealed keys that the hub took, then the hub's
-	// incarnation. Lost or damaged it costs one visit.
+	// depositFile holds the SHA-256 of the encrypted keys that the hub accepted, followed by
+	// the hub's incarnation. If it is lost or damaged, the keys are uploaded again.
 	depositFile = "keys.deposited"
 	errandEvery = time.Minute
 )
 
-// gateVisits is the state of both. The zero value is ready.
+// enrollState tracks the invitation and the key upload. The zero value is ready to use.
 type gateVisits struct {
-	hub     atomic.Pointer[[8]byte] // incarnation at the last welcome; nil: no hub that keeps keys was heard
-	refused atomic.Pointer[error]   // why the invitation that waits is worthless
+	hub     atomic.Pointer[[8]byte] // incarnation at the last welcome; nil until a hub that stores keys responds
+	refused atomic.Pointer[error]   // why the pending invitation was rejected
 
-	mu     sync.Mutex // one deposit at a time
-	failed *[8]byte   // hub, when the last one failed
+	mu     sync.Mutex // serializes uploads
+	failed *[8]byte   // the value of hub when the last upload failed
 }
 
-// welcomed hears a welcome of the hub.
+// welcomed records the hub's incarnation from a welcome message.
 func (e *gateVisits) welcomed(w link.Welcome) {
 	if w.Level() >= fsm.DeskFold {
 		e.hub.Store(&w.Incarnation)
 	}
 }
 
-// visitGate does them after each welcome, and looks every minute for a new recovery code.
+// runEnrollment redeems the invitation and uploads the keys after each welcome, and checks
+// every minute for a new recovery code.
 func (n *Node) visitGate(ctx context.Context) error {
 	for ctx.Err() == nil && len(n.Config.Hub) > 0 {
 		heard := n.gate.hub.Load()
@@ -74,7 +75,7 @@ func (n *Node) visitGate(ctx context.Context) error {
 	return nil
 }
 
-// redeem uses the invitation that waits, until the hub has said yes or no.
+// redeem tries the pending invitation, unless the hub has already rejected it.
 func (n *Node) redeem(ctx context.Context) {
 	if n.gate.refused.Load() != nil {
 		return
@@ -83,15 +84,15 @@ func (n *Node) redeem(ctx context.Context) {
 	case done:
 		n.syncNow()
 	case err != nil && !enrol.Passing(err):
-		n.log.Error("the province does not take the invitation", "error", err)
+		n.log.Error("the hub rejected the invitation", "error", err)
 		n.gate.refused.Store(&err)
 	}
 }
 
-// sealedKeys reads the sealed keys. at is the incarnation of the hub that has these, or nil.
+// sealedKeys reads the encrypted keys. at is the incarnation of the hub that has them, or nil.
 func (n *Node) sealedKeys() (sealed, at []byte) {
 	sealed, _ = config.ReadIfThere(filepath.Join(n.Dir, backups.SealedName), backups.SealedSize)
-	if _, err := backups.ReadSealed(sealed); err != nil { // as good as none: the pages ask for a new code
+	if _, err := backups.ReadSealed(sealed); err != nil { // treat as missing: the pages ask for a new code
 		return nil, nil
 	}
 	note, _ := config.ReadIfThere(filepath.Join(n.Dir, depositFile), 64)
@@ -102,7 +103,8 @@ func (n *Node) sealedKeys() (sealed, at []byte) {
 	return sealed, nil
 }
 
-// deposit leaves the sealed keys unless the hub has them. A metered line tries once a welcome.
+// deposit uploads the encrypted keys unless the hub has them. On a metered connection it tries
+// once per welcome.
 func (n *Node) deposit(ctx context.Context) {
 	e := &n.gate
 	e.mu.Lock()
@@ -123,11 +125,11 @@ func (n *Node) deposit(ctx context.Context) {
 	}
 	if err != nil {
 		e.failed = hub
-		n.log.Info("the sealed keys are not at the province yet", "error", err)
+		n.log.Info("cannot upload the encrypted keys to the hub yet", "error", err)
 	}
 }
 
-// depositNow is deposit for a verb, which may have had nothing to send and so no welcome yet.
+// depositNow is deposit for a command, which may have had nothing to send and so received no welcome.
 func (n *Node) depositNow(ctx context.Context) {
 	if sealed, at := n.sealedKeys(); sealed != nil && at == nil && n.gate.hub.Load() == nil && n.Store().Level() >= fsm.DeskFold {
 		n.gate.hub.CompareAndSwap(nil, new([8]byte)) // the next welcome names the incarnation
@@ -137,7 +139,7 @@ func (n *Node) depositNow(ctx context.Context) {
 	n.deposit(ctx)
 }
 
-// province is adminpages.Province.
+// province implements stationpages.Province.
 type province struct{ *Node }
 
 func (n province) Keys() string {
@@ -163,7 +165,7 @@ func (n province) Join(ctx context.Context, text, addresses string) (restart boo
 	if err := cmp.Or(err1, err2); err != nil {
 		return false, enrol.Say(err)
 	}
-	if restart = len(n.Config.Hub) == 0; !restart { // no invitation leads a book to another hub
+	if restart = len(n.Config.Hub) == 0; !restart { // an invitation cannot move a station to another hub
 		i.Hub, i.Pin = n.Config.Hub, n.Config.HubPin
 	}
 	p, err := i.Join(ctx, r)
@@ -179,17 +181,17 @@ func (n province) Join(ctx context.Context, text, addresses string) (restart boo
 	return false, err
 }
 
-// JoinRequest is an invitation as it was typed.
+// JoinRequest holds an invitation and hub addresses as the user entered them.
 type JoinRequest struct{ Text, Addresses string }
 
-// Joined is the answer of 'station join'.
+// JoinResponse is the output of 'station join'.
 type Joined struct {
 	Station      journal.Station `json:"station"`
 	Unit         string          `json:"unit"`
 	Dir          string          `json:"dir"`
-	Registered   bool            `json:"registered"`              // false: the line was cut, the station tries by itself
+	Registered   bool            `json:"registered"`              // if false, the connection failed and the station retries by itself
 	RecoveryCode string          `json:"recovery_code,omitempty"` // of a new station
-	Restart      bool            `json:"restart,omitempty"`       // it sends from its next start on
+	Restart      bool            `json:"restart,omitempty"`       // syncing begins after the next start
 }
 
 func (n *Node) handleJoin(w http.ResponseWriter, r *http.Request) error {

@@ -10,8 +10,8 @@ import (
 	"tramxa/service/node/httpserver"
 )
 
-// health asks the parts of the station again and again, and tells the launcher
-// while they answer. On a trial start the journal is written too.
+// health probes the station periodically and reports to the launcher while it responds. During
+// the trial of a new version it also tests writing to the journal.
 func (n *Node) health(ctx context.Context) error {
 	probes := []service.Probe{
 		{Name: "page", Ask: httpserver.PageAnswers(n.PageAddr)},
@@ -24,8 +24,8 @@ func (n *Node) health(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// trial is the probe of a program that is not confirmed yet: it writes its
-// version into the access lane once, reads that back, and later only reads.
+// trial returns the probe for an unconfirmed version. The probe writes the version to the
+// access lane and reads it back once; later calls only read.
 func (n *Node) trial() func(context.Context) error {
 	var written atomic.Bool
 	return func(ctx context.Context) error {
@@ -36,7 +36,7 @@ func (n *Node) trial() func(context.Context) error {
 			written.Store(true)
 		}
 		if st := n.Status(); st.Rebuilding {
-			return errors.New("the register is still being made again")
+			return errors.New("the register is still being rebuilt")
 		}
 		return nil
 	}

@@ -15,10 +15,10 @@ import (
 // a lost or damaged file.
 const hubLevelFile = "level"
 
-// hubLevel is what the hub's last welcome said about data levels.
+// hubLevel holds the data levels from the hub's last welcome message.
 type hubLevel struct {
-	Level   uint8 `json:"level"`   // that the hub folds; 0: not heard yet
-	Ordered uint8 `json:"ordered"` // to which the station must finalize; 0: no order
+	Level   uint8 `json:"level"`   // the hub's level; 0 if unknown
+	Ordered uint8 `json:"ordered"` // the level to which the station must finalize; 0 if none
 }
 
 // hubLevelCache caches hubLevelFile. The zero value is ready to use.
@@ -26,10 +26,11 @@ type hubLevelCache struct {
 	mu       sync.Mutex
 	loaded   bool
 	value    hubLevel
-	welcomes int // heard by this process
+	welcomes int // received by this process
 }
 
-// hubLevel returns what the last welcome said, and how many this process has heard.
+// hubLevel returns the levels from the last welcome, and the number of welcomes that this
+// process has received.
 func (n *Node) hubLevel() (l hubLevel, welcomes int) {
 	c := &n.heardLevel
 	c.mu.Lock()

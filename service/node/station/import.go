@@ -22,8 +22,8 @@ import (
 	"tramxa/service/node/control"
 )
 
-// handleImport reads a file, and records it unless a preview is wanted or the
-// file leaves something open that must be asked.
+// handleImport imports a file. It writes nothing if a preview is requested or the file raises
+// questions that the user must answer.
 func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	call := importCall{node: n, began: time.Now(), lang: q.Get("lang"), preview: q.Get("preview") == "true", report: n.reporter(w)}
@@ -75,7 +75,7 @@ func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 	return call.run(r.Context(), importer.Assemble(plan, o), q)
 }
 
-// inLanguage words an error about a file as the user asked.
+// inLanguage translates an error about a file to lang, if it has a translation.
 func inLanguage(err error, lang string) error {
 	var words interface{ Text(lang string) string }
 	if errors.As(err, &words) {
@@ -108,7 +108,7 @@ func (n *Node) importOptions(ctx context.Context, q url.Values) (o columnmap.Opt
 	return o, said, err
 }
 
-// importCall is one import asked for.
+// importCall holds the state of one import request.
 type importCall struct {
 	node       *Node
 	began      time.Time
@@ -120,7 +120,7 @@ type importCall struct {
 	report     func(v any, always bool)
 }
 
-// run takes the book in, or says what would become of it.
+// run imports the book, or previews the import.
 func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values) error {
 	unit, err := strconv.ParseUint(c.node.Store().Genesis().Unit, 10, 32)
 	if err != nil {
@@ -155,9 +155,9 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 
 func importHint(err error) error {
 	if errors.Is(err, importer.ErrAlreadyIn) {
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyIn, "undo the import first if it shall be taken again")}
+		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyIn, "undo the import first to import the file again")}
 	}
-	return hint.Wrap(err, "the same file imported again goes on where it was")
+	return hint.Wrap(err, "import the same file again to resume")
 }
 
 func columnLines(p *columnmap.Plan, lang string) []columnLine {
@@ -190,7 +190,7 @@ func questionLines(list []columnmap.Question, lang string) []questionLine {
 	return out
 }
 
-// valueTexts are the most frequent values not understood.
+// valueTexts returns the most frequent unrecognized values.
 func valueTexts(list []columnmap.Value) []string {
 	const most = 20
 	var out []string
@@ -200,14 +200,14 @@ func valueTexts(list []columnmap.Value) []string {
 	return out
 }
 
-// reporter writes lines to w, progress at most five times a second.
+// reporter returns a function that writes JSON lines to w. It limits progress lines to five per second.
 func (n *Node) reporter(w http.ResponseWriter) func(v any, always bool) {
 	rc := http.NewResponseController(w)
 	var last time.Time
 	return func(v any, always bool) {
 		if now := time.Now(); always || now.Sub(last) > 200*time.Millisecond {
 			last = now
-			_ = cliout.WriteJSON(w, v) // a reader that has gone does not end what was asked
+			_ = cliout.WriteJSON(w, v) // a disconnected client does not cancel the work
 			_ = rc.Flush()
 		}
 	}
@@ -244,16 +244,14 @@ func (n *Node) handleUndo(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// An import and its undoing answer as JSON lines: progress while they run, then
-// one line with the outcome.
-
-// ImportLine is one of these lines.
+// ImportLine is one line of the JSON output of an import or its undo: progress lines, followed
+// by one line with the outcome.
 type ImportLine struct {
 	Stage     string          `json:"stage,omitempty"` // progress
 	Done      int             `json:"done,omitempty"`
 	Total     int             `json:"total,omitempty"`
 	Columns   []columnLine    `json:"columns,omitempty"`   // of a preview: how the file is read
-	Questions []questionLine  `json:"questions,omitempty"` // what must be answered first
+	Questions []questionLine  `json:"questions,omitempty"` // questions to answer before importing
 	Refusals  []refusalLine   `json:"refusals,omitempty"`  // of a repeated import: marked rows whose persons are still counted
 	Outcome   *importOutcome  `json:"outcome,omitempty"`
 	Undone    *UndoOutcome    `json:"undone,omitempty"`
@@ -271,17 +269,17 @@ type importOutcome struct {
 	Households int                    `json:"households"`
 	Areas      int                    `json:"areas"`
 	Resumed    bool                   `json:"resumed,omitempty"`
-	Remembered bool                   `json:"remembered,omitempty"` // what was said of an earlier file of this shape was used
-	Confirmed  map[string]int         `json:"confirmed,omitempty"`  // soft findings taken with the reason "import", by rule
+	Remembered bool                   `json:"remembered,omitempty"` // the mapping of an earlier file with the same columns was used
+	Confirmed  map[string]int         `json:"confirmed,omitempty"`  // soft findings accepted with the reason "import", by rule
 	Refusals   []refusalLine          `json:"refusals,omitempty"`
-	Missing    []refusalLine          `json:"missing,omitempty"` // values of persons taken that are to be filled in
+	Missing    []refusalLine          `json:"missing,omitempty"` // values that imported persons lack
 	Doubles    []twiceLine            `json:"doubles,omitempty"`
-	Date       string                 `json:"date,omitempty"` // that the file describes; "": none was given
+	Date       string                 `json:"date,omitempty"` // the file's reference date; "" if none was given
 	Health     *importer.HealthCounts `json:"health,omitempty"`
 	Doubts     []doubtLine            `json:"doubts,omitempty"`
 	unread
 	Seconds float64 `json:"seconds"`
-	RSS     int64   `json:"rss_mb"` // the most the process held
+	RSS     int64   `json:"rss_mb"` // peak memory use
 }
 
 type refusalLine struct {
@@ -293,11 +291,11 @@ type refusalLine struct {
 	Person string `json:"person,omitempty"` // the id of a marked person who is still in the book
 }
 
-// twiceLine is a line whose person may stand in the book twice.
+// duplicateRow is a row whose person may be a duplicate.
 type twiceLine struct {
 	Sheet string `json:"sheet,omitempty"`
 	Line  int    `json:"line"`
-	Other int    `json:"other,omitempty"` // the other line; 0: the other is in the book
+	Other int    `json:"other,omitempty"` // the other row; 0 if the other person is in the register
 }
 
 type columnLine struct {
@@ -322,9 +320,9 @@ type questionLine struct {
 	Default  string   `json:"default,omitempty"`  // the answer in force, if none is required
 }
 
-// UndoOutcome says what was taken back.
+// UndoOutcome is the result of undoing an import.
 type UndoOutcome struct {
-	Operation uint64        `json:"operation"` // undo this one to do it again
+	Operation uint64        `json:"operation"` // undo this operation to redo the import
 	Entries   int           `json:"entries"`
 	Findings  []findingLine `json:"findings,omitempty"`
 	Seconds   float64       `json:"seconds"`

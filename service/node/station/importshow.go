@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// Bounds of what is printed; --json has all.
+// Limits of the text output; --json prints everything.
 const (
-	maxShown = 200 // likely doubles
-	maxLines = 20  // numbers of lines in one message
+	maxShown = 200 // likely duplicates
+	maxLines = 20  // line numbers per message
 )
 
-// Tongue is the language of the frame around reasons and questions: Vietnamese
-// where the user has asked for it, else that of all verbs.
+// Language selects the language of the import's text output: Vietnamese for "vi", and English
+// otherwise.
 type Tongue string
 
 func (t Tongue) say(en, vi string, args ...any) string {
@@ -73,7 +73,7 @@ func (o *importOutcome) Show(w io.Writer, in Tongue) {
 	}
 }
 
-// ShowRefusals prints the lines that are not imported.
+// ShowRefusals prints the rows that were not imported, with the reasons.
 func ShowRefusals(w io.Writer, list []refusalLine, in Tongue) {
 	for _, r := range list {
 		page := ""
@@ -84,7 +84,7 @@ func ShowRefusals(w io.Writer, list []refusalLine, in Tongue) {
 	}
 }
 
-// showGrouped names the lines that have the same column and reason together.
+// showGrouped prints rows grouped by column and reason.
 func showGrouped(w io.Writer, what string, list []refusalLine, in Tongue) {
 	type kind struct{ column, text string }
 	lines := make(map[kind][]string)
@@ -128,7 +128,7 @@ func (r refusalLine) where(in Tongue) string {
 	return s
 }
 
-// ShowColumns prints how the columns of a file are read.
+// ShowColumns prints how each column of a file is interpreted.
 func ShowColumns(w io.Writer, list []columnLine, in Tongue) {
 	for _, c := range list {
 		if c.Means == "" {
@@ -142,7 +142,8 @@ func ShowColumns(w io.Writer, list []columnLine, in Tongue) {
 	}
 }
 
-// ShowQuestions prints what must be answered before a file can be taken in, and how.
+// ShowQuestions prints the questions that must be answered before a file can be imported, with
+// the flags that answer them.
 func ShowQuestions(w io.Writer, list []questionLine, in Tongue) {
 	hint := in.say("  hint: ", "  gợi ý: ")
 	for _, q := range list {

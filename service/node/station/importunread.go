@@ -11,9 +11,9 @@ import (
 	"tramxa/appliance/exchange/importer"
 )
 
-// unread accounts for all of a file that is no person or no value of one.
+// unread describes the parts of a file that were not imported as persons or their values.
 type unread struct {
-	Aside    []asideLine    `json:"aside,omitempty"`    // rows that are no persons, and sheets that are not read
+	Aside    []asideLine    `json:"aside,omitempty"`    // rows that are not persons, and skipped sheets
 	Unused   []columnLine   `json:"unused,omitempty"`   // columns that have values and are not read
 	Warnings []string       `json:"warnings,omitempty"` // about cells that could not be read exactly
 	Defaults []questionLine `json:"defaults,omitempty"`
@@ -65,7 +65,7 @@ func (u unread) show(w io.Writer, in Tongue, preview bool) {
 			plain = append(plain, a.refusalLine)
 		}
 	}
-	if len(plain) > 1 || len(plain) == 1 && plain[0].Reason != string(columnmap.Header) { // a file that has only its one row of headings needs no word
+	if len(plain) > 1 || len(plain) == 1 && plain[0].Reason != string(columnmap.Header) { // do not mention a single header row
 		showGrouped(w, in.say("no person", "không phải người"), plain, in)
 	}
 	for _, q := range u.Defaults {

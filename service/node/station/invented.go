@@ -11,15 +11,15 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// Settle brings an invented commune into an empty book: users, areas, households
-// as they stand on its first day. User 1 is the head.
+// Populate writes a synthetic commune into an empty register: its users, areas and initial
+// households. User 1 is the head.
 func (n *Node) Settle(ctx context.Context, c *synthetic.Commune, show *cliout.ProgressPrinter) error {
 	for _, e := range c.Setup() {
 		if err := n.Invent(ctx, e); err != nil {
 			return err
 		}
 	}
-	const atOnce = 16 // entries of one command: one group, one sync
+	const atOnce = 16 // entries per command, and so per fsync
 	for i := 0; i < len(c.Households); i += atOnce {
 		var list []population.Entry
 		for _, h := range c.Households[i:min(i+atOnce, len(c.Households))] {
@@ -33,11 +33,11 @@ func (n *Node) Settle(ctx context.Context, c *synthetic.Commune, show *cliout.Pr
 	return nil
 }
 
-// ErrRefused is wrapped when the rules refuse invented entries.
-var ErrRefused = errors.New("the rules refuse")
+// ErrRefused is wrapped by RecordConfirmed when the rules reject the entries.
+var ErrRefused = errors.New("the rules reject")
 
-// Invent records entries as the head of the station does, answering what the
-// rules ask.
+// RecordConfirmed records entries as the head of the station and confirms all soft findings. It
+// is meant for generated entries.
 func (n *Node) Invent(ctx context.Context, list ...population.Entry) error {
 	actor := uint32(1)
 	if u, ok := list[0].(population.UserCreated); ok && u.Number == 1 {

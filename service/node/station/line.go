@@ -19,27 +19,27 @@ import (
 	"tramxa/service/node/config"
 )
 
-// line is what a station has of its line to the province while it runs.
+// connection holds a running station's state for connecting to the hub.
 type line struct {
 	mu       sync.Mutex
 	metered  bool
-	turned   chan struct{} // closed by turn; nil: nobody looks
-	dialer   *link.Dialer  // for the line as it is now; nil: not made yet
+	turned   chan struct{} // closed by reconnect; nil if no exchange is waiting
+	dialer   *link.Dialer  // cached for the current settings; nil until first use
 	sessions identity.Sessions
 	news     news
-	keeping  sync.Mutex // the file is written by one at a time
+	keeping  sync.Mutex // serializes writes of the cache file
 
 	files lazyMirror
 
 	once sync.Once
-	boot [8]byte // of this process
+	boot [8]byte // random ID of this process
 
 	loadState sync.Once
 	state     spoke.State // see Node.delivery
 	late      sync.Mutex  // held while a replaced PC's file is imported
 }
 
-// Exchange keeps the line to the hub until ctx ends.
+// Exchange syncs with the hub until ctx is done.
 func (n *Node) Exchange(ctx context.Context) error {
 	if len(n.Config.Hub) == 0 {
 		<-ctx.Done()
@@ -53,7 +53,7 @@ func (n *Node) Exchange(ctx context.Context) error {
 	return nil
 }
 
-// exchange keeps the line until ctx ends or it is to begin anew.
+// exchange runs a spoke until ctx is done or reconnect is called.
 func (n *Node) exchange(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -76,14 +76,14 @@ func (n *Node) exchange(ctx context.Context) error {
 	return sp.Run(ctx)
 }
 
-// Metered says whether the line costs by volume.
+// Metered reports whether the connection is charged by volume.
 func (n *Node) Metered() bool {
 	n.line.mu.Lock()
 	defer n.line.mu.Unlock()
 	return n.line.metered
 }
 
-// SetMetered keeps whether the line costs by volume, and goes by it from now on.
+// SetMetered stores whether the connection is charged by volume and applies the setting immediately.
 func (n *Node) SetMetered(metered bool) error {
 	if metered == n.Metered() {
 		return nil
@@ -98,7 +98,7 @@ func (n *Node) SetMetered(metered bool) error {
 	return nil
 }
 
-// turn lets the line begin anew, with what it costs and where the cursor stands now.
+// reconnect restarts the spoke with the current metered setting and cursor.
 func (l *line) turn() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -117,7 +117,7 @@ func (n *Node) setMetered(metered bool) error {
 	return n.SetMetered(metered)
 }
 
-// dialer is the station's way to the hub's nodes, over TLS with its own key.
+// dialer returns the dialer for the hub's nodes, which uses TLS with the station's key.
 func (n *Node) dialer() (*link.Dialer, error) {
 	n.line.mu.Lock()
 	defer n.line.mu.Unlock()
@@ -152,21 +152,20 @@ func (n *Node) newSpoke() (*spoke.Spoke, error) {
 	o.Addresses, o.Boot, o.Metered = n.Config.Hub, n.line.boot, n.Metered()
 	o.Pace = newSchedule(o.Origin.Station, o.Metered, n.Config.Gather, n.Clock()).pace()
 	o.OnChange, o.News, o.Known, o.Contacted = n.Store().Announce, n.line.news.heard, n.line.news.last(), n.contacted
-	if !o.Metered { // its link is open as long as the station runs
+	if !o.Metered { // an unmetered link stays open while the station runs
 		o.Known.At = time.Time{}
 	}
 	return spoke.New(o)
 }
 
-// post is what the station's end of any exchange with the hub knows, by line or by
-// courier.
+// spokeOptions returns the options common to syncing by network and by courier file.
 func (n *Node) post() (spoke.Options, error) {
 	keys := n.Store().Keys()
 	o := spoke.Options{Outbox: n.Outbox(), Origin: n.Store().Origin(), Secret: keys.Secret, Signer: keys.Signer,
 		App: cliout.ReadVersion().Version, Log: n.log.For("spoke", n.Dir), Clock: n.Clock().Now}
 	o.Folds = func(hub uint8) {
 		if err := n.Store().Raise(min(hub, config.OwnLevel(n.Dir))); err != nil {
-			o.Log.Error("the level of entries stays", "err", err)
+			o.Log.Error("cannot raise the data level", "err", err)
 		}
 	}
 	o.Welcomed = func(w link.Welcome) {
@@ -176,7 +175,7 @@ func (n *Node) post() (spoke.Options, error) {
 	o.Calendar = n.keepCalendar
 	o.Ails, o.State, o.Lost = n.ails, n.delivery(), n.hubLost
 	n.askForMint(&o)
-	if !n.Metered() { // a copy waits until the operator lets it in
+	if !n.Metered() { // a clone waits for the operator's approval
 		o.StoppedRetry = 10 * time.Minute
 	}
 	files, err := n.mirror()
@@ -189,12 +188,12 @@ func (n *Node) post() (spoke.Options, error) {
 	return o, err
 }
 
-// offlineAfter is how long the province cannot be reached before the pages say so: a
-// line that comes back at once is nobody's business.
+// offlineAfter is how long the hub must be unreachable before the pages show it. Short outages
+// are not worth reporting.
 const offlineAfter = 45 * time.Second
 
-// lineOf is the stage of the line for the pages. What is on its way is being sent,
-// however often the line is cut meanwhile.
+// lineOf returns the connection state for the pages. A transfer counts as sending even if it is
+// interrupted repeatedly.
 func lineOf(st spoke.Status, now time.Time) string {
 	switch {
 	case st.Stage == spoke.StageStopped:

@@ -13,11 +13,10 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// What a station knows of its line is kept over restarts: else each morning on a metered
-// line began with a contact for nothing, at a node that does not lead, with a full
-// handshake. The file is sealed under the station's key, because with the sessions in it
-// somebody could speak to the hub as this station. Lost, damaged or of another day it
-// costs some kilobytes once.
+// The station caches its last contact, the leader and TLS sessions across restarts. Otherwise a
+// metered station would start each day with a needless contact, at a follower, with a full
+// handshake. The file is encrypted with the station's key, because the sessions would let an
+// attacker impersonate the station. Losing it costs a few kilobytes once.
 const (
 	lineDir     = "line"
 	lineFile    = "last"
@@ -25,7 +24,7 @@ const (
 	maxLineFile = 256 << 10
 )
 
-// lineMemory is the content of the file.
+// connectionCache is the content of lineFile.
 type lineMemory struct {
 	Version  int              `json:"version"`
 	At       time.Time        `json:"at"`
@@ -39,17 +38,17 @@ func (n *Node) lineDrawer() (*cryptfile.Drawer, error) {
 	return cryptfile.Open(filepath.Join(n.Dir, lineDir), key[:], nil)
 }
 
-// rememberLine takes in what was kept; what cannot be read is as good as nothing.
+// loadConnectionCache loads lineFile. It ignores an unreadable file.
 func (n *Node) rememberLine() {
 	m, err := n.readLine()
 	if err != nil {
 		if !errors.Is(err, cryptfile.ErrNone) {
-			n.log.Info("what was known of the line is forgotten", "error", err)
+			n.log.Info("cannot read the connection cache", "error", err)
 		}
 		return
 	}
 	if err := n.line.sessions.Load(m.Sessions); err != nil {
-		n.log.Info("the first handshake is a full one", "error", err)
+		n.log.Info("cannot load the TLS sessions", "error", err)
 	}
 	s := &n.line.news
 	s.mu.Lock()
@@ -72,12 +71,12 @@ func (n *Node) readLine() (m lineMemory, err error) {
 		err = json.Unmarshal(b, &m)
 	}
 	if err == nil && m.Version != lineVersion {
-		err = errors.New("it is of another program")
+		err = errors.New("unsupported file version")
 	}
 	return m, err
 }
 
-// contacted keeps what a contact has left behind.
+// contacted records a completed contact with the hub.
 func (n *Node) contacted(c spoke.Contact) {
 	s := &n.line.news
 	s.mu.Lock()
@@ -86,11 +85,11 @@ func (n *Node) contacted(c spoke.Contact) {
 	n.keepLine()
 }
 
-// keepLine writes what is known of the line. That it cannot be written is no trouble.
+// saveConnectionCache writes lineFile. A failure is harmless and only logged.
 func (n *Node) keepLine() {
 	sessions, err := n.line.sessions.Marshal()
 	if err != nil {
-		n.log.Info("TLS sessions are not kept", "error", err)
+		n.log.Info("cannot save the TLS sessions", "error", err)
 	}
 	s := &n.line.news
 	s.mu.Lock()
@@ -106,12 +105,12 @@ func (n *Node) keepLine() {
 		}
 	}
 	if err != nil {
-		n.log.Info("what is known of the line is not kept", "error", err)
+		n.log.Info("cannot save the connection cache", "error", err)
 	}
 }
 
-// forgetLine is for a book that woke up on another machine: its province shall hear of it
-// at once.
+// clearConnectionCache removes lineFile, so that a station that was moved to another machine
+// contacts the hub immediately.
 func (n *Node) forgetLine() error {
 	d, err := n.lineDrawer()
 	if err != nil {

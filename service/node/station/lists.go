@@ -12,12 +12,10 @@ import (
 	"tramxa/localui/stationpages/importpages"
 )
 
-// listsDir is where lists lie, in the station's directory, while somebody works on
-// them.
+// listsDir is the subdirectory that holds uploaded lists while a user works on them.
 const listsDir = "lists"
 
-// errands are what the pages have done beside them, for as long as the station
-// serves.
+// jobRunner runs the pages' background jobs while the station is serving.
 type errands struct {
 	works *LongWorks
 	jobs  chan func(context.Context)
@@ -28,7 +26,7 @@ func newErrands(works *LongWorks) *errands {
 	return &errands{works: works, jobs: make(chan func(context.Context)), over: make(chan struct{})}
 }
 
-// begin has fn done; a restart for another version waits for it.
+// begin runs fn in the background. A restart for an update waits for it.
 func (e *errands) begin(name string, fn func(context.Context)) error {
 	end, err := e.works.Begin(name)
 	if err != nil {
@@ -39,11 +37,11 @@ func (e *errands) begin(name string, fn func(context.Context)) error {
 		return nil
 	case <-e.over:
 		end()
-		return errors.New("the station stops")
+		return errors.New("the station is stopping")
 	}
 }
 
-// Run does the errands until ctx ends, and waits for those under way.
+// Run runs jobs until ctx is done, and then waits for those in progress.
 func (e *errands) Run(ctx context.Context) error {
 	var under sync.WaitGroup
 	defer under.Wait()
@@ -58,7 +56,8 @@ func (e *errands) Run(ctx context.Context) error {
 	}
 }
 
-// lists lets the pages take in lists of persons; the parts are to be run.
+// lists returns the options for importing lists on the pages, and the background tasks that the
+// caller must run.
 func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context) error, err error) {
 	unit, err := strconv.ParseUint(n.Store().Genesis().Unit, 10, 32)
 	if err != nil {
@@ -75,7 +74,7 @@ func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context
 			return importer.Options{Registrar: n.Registrar(), Store: n.Store(), Unit: uint32(unit)}
 		}}
 	sweep := func(ctx context.Context) error {
-		d.Run(ctx, func(err error) { n.log.Error("lists that were left for a day are still there", "error", err) })
+		d.Run(ctx, func(err error) { n.log.Error("cannot remove expired uploaded lists", "error", err) })
 		return nil
 	}
 	return o, []func(context.Context) error{e.Run, sweep}, nil

@@ -7,41 +7,40 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// What a station asks the province for, beside what it sends.
+// Things that a station polls the hub for.
 const (
 	askCirculars = "circulars"
 	askReleases  = "releases"
 )
 
-// How often a station asks whether there is something new. The hub says at each contact
-// whether there is; a hub of a program before that does not, and a free line hears nothing
-// as long as it stays open.
+// Polling intervals. The hub announces changes in each welcome, but older hubs do not, and an
+// unmetered connection gets no new welcome while it stays open.
 const (
 	askFree      = 6 * time.Hour
-	askOldHub    = 7 * 24 * time.Hour // on a metered line: a question costs more than a day's records
+	askOldHub    = 7 * 24 * time.Hour // if metered: a poll costs more than a day's records
 	askAgain     = 10 * time.Minute   // after a failure
-	askAgainCost = 24 * time.Hour     // on a metered line
+	askAgainCost = 24 * time.Hour     // after a failure, if metered
 )
 
-// news is what the province had to say of circulars and releases. The zero value is
-// ready; methods may be called from any goroutine.
+// news decides when to poll the hub for circulars and releases. The zero value is ready to use,
+// and its methods are safe for concurrent use.
 type news struct {
 	mu      sync.Mutex
 	contact spoke.Contact
-	said    bool                 // there was a contact in this process
-	since   time.Time            // when due was asked first
-	word    string               // what there is to be had, by the hub's own name for it; "": it has none
-	asked   map[string]asked     // for what, when there was an answer
-	tried   map[string]time.Time // the last try, by the clock of this process
+	said    bool                 // this process has received a welcome
+	since   time.Time            // time of the first call to due
+	word    string               // the hub's opaque version of its circulars and releases; "" if it sends none
+	asked   map[string]asked     // the last completed poll, by subject
+	tried   map[string]time.Time // the last attempt, by this process's clock
 }
 
-// asked is an answer: at this word there was nothing more to be had.
+// pollResult records that the station was up to date with the hub's version Word at the time At.
 type asked struct {
 	Word string    `json:"word,omitempty"`
 	At   time.Time `json:"at"`
 }
 
-// heard takes in the hub's word at a welcome.
+// heard records the version announced in a welcome.
 func (s *news) heard(word string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -54,7 +53,7 @@ func (s *news) last() spoke.Contact {
 	return s.contact
 }
 
-// due says whether to ask the province for something now, and counts that as a try.
+// due reports whether to poll the hub for what now. A true result counts as an attempt.
 func (s *news) due(what string, metered bool, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -67,7 +66,7 @@ func (s *news) due(what string, metered bool, now time.Time) bool {
 	}
 	tried, ok := s.tried[what]
 	if ok && time.Since(tried) < again || !s.said && time.Since(s.since) < askAgain {
-		return false // the contact that says more may be near; a station that may not send is not told
+		return false // too soon after an attempt, or a welcome may still arrive
 	}
 	a, answered := s.asked[what]
 	age := now.Sub(a.At)
@@ -86,7 +85,7 @@ func (s *news) due(what string, metered bool, now time.Time) bool {
 	return true
 }
 
-// current reports whether the hub has announced no change since what was settled.
+// current reports whether the hub has announced no change since the last completed poll for what.
 func (s *news) current(what string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -94,7 +93,7 @@ func (s *news) current(what string) bool {
 	return answered && a.Word == s.word
 }
 
-// settled notes that there is nothing more to be had of something.
+// settled records that the station is up to date for what.
 func (s *news) settled(what string, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// TestTheProvinceIsAskedForNews: when it has said that there is some; a hub that does not
-// say is asked seldom where it costs.
+// TestNewsPolling checks that the hub is polled after it announces a change, and that a metered
+// station rarely polls a hub that announces nothing.
 func TestTheProvinceIsAskedForNews(t *testing.T) {
 	type step struct {
 		after time.Duration
-		word  string // heard at a welcome; "-": there was none
-		due   bool   // and answered that there is nothing more
+		word  string // announced in a welcome; "-" for no welcome
+		due   bool   // a poll is due, and finds nothing more
 	}
 	for name, x := range map[string]struct {
 		metered bool

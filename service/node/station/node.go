@@ -28,49 +28,48 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-// Node is an open station with what the command line adds: accounts and
-// the line to the hub.
+// Node is an open station with its configuration, accounts and connection to the hub.
 type Node struct {
 	*appliance.Station
 	Dir      string
 	Config   config.Station
 	Auth     *auth.Auth
-	Spoke    atomic.Pointer[spoke.Spoke] // nil: no hub configured, or not running
+	Spoke    atomic.Pointer[spoke.Spoke] // nil if there is no hub or the station is not serving
 	Wire     *link.Meter
 	line     line
 	gate     gateVisits
-	Practice bool          // invented data: every page says so
-	Trying   *Practice     // the practice commune beside a real book; nil: none
-	PageAddr string        // where the pages are on this machine, once served
-	Notices  *notice.Board // of the province
+	Practice bool          // the data are synthetic, and every page says so
+	Trying   *Practice     // the practice commune of a real station; may be nil
+	PageAddr string        // local address of the pages, once they are served
+	Notices  *notice.Board // notices from the province
 	log      cliout.Logger
 	beside   beside
 
-	Launcher *service.Reporter                // the launcher's ear; nil: none
-	recent   *RecentLog                       // nil: not kept
-	Care     *Care                            // of the machine, the copies, the program; nil: nobody looks after them
-	doors    atomic.Pointer[httpserver.Doors] // what the pages are served on; nil: they are not
-	code     atomic.Pointer[string]           // for the first account
-	Restart  func(why string)                 // ends the process at once to be started again, see RestartWhenIdle; set while it serves
-	Works    LongWorks                        // what RestartWhenIdle waits for
+	Launcher *service.Reporter                // nil without a launcher
+	recent   *RecentLog                       // may be nil
+	Care     *Care                            // nil if maintenance is not running
+	doors    atomic.Pointer[httpserver.Doors] // nil while the pages are not served
+	code     atomic.Pointer[string]           // setup code for the first account
+	Restart  func(why string)                 // exits immediately for a restart; set by Serve; see RestartWhenIdle
+	Works    LongWorks                        // the tasks that RestartWhenIdle waits for
 
 	heardLevel    hubLevelCache
 	calendarCache calendarCache
 	finalizing    sync.Mutex
 
-	comesBack bool      // who serves it knows what to do with *behind
-	backFrom  time.Time // and not before this
+	comesBack bool      // the caller of Serve handles *behindError
+	backFrom  time.Time // earliest time of the next rejoin
 	left      *leftovers
 }
 
-// Open opens the station in dir; tune, if any, has the last word on how.
+// Open opens the station in dir. If tune is not nil, it may modify the options first.
 func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*appliance.Options)) (*Node, error) {
 	c, err := config.StationPart(dir)
 	if err != nil {
 		return nil, err
 	}
 	o := appliance.Options{Dir: dir, KeyFile: c.Key, Log: log.For("station", dir), Reserve: c.Reserve << 20}
-	if len(c.Hub) == 0 { // else it waits for the hub's word, see newSpoke
+	if len(c.Hub) == 0 { // otherwise the hub sets the level; see spokeOptions
 		o.Level = config.OwnLevel(dir)
 	}
 	if tune != nil {
@@ -104,8 +103,8 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	return &Node{Station: s, Dir: dir, Config: c, Auth: a, Notices: board, Wire: &link.Meter{}, line: line{metered: c.Metered}, log: log}, nil
 }
 
-// lockPatience is how long a verb waits for another one that has the directory:
-// a service must not fail to start because somebody asks for the status.
+// lockTimeout is how long Open waits for another command to release the directory, so that a
+// status query cannot make the service fail to start.
 const lockPatience = 10 * time.Second
 
 func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, error) {
@@ -117,7 +116,7 @@ func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, 
 			return s, err
 		}
 		if running, _ := control.Dial(wait, o.Dir); running != nil {
-			return s, err // that one stays
+			return s, err // a running service will not release the lock
 		}
 		select {
 		case <-ctx.Done():
@@ -127,26 +126,26 @@ func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, 
 	}
 }
 
-// explainOpen says what to do about a station that does not open.
+// explainOpen adds a hint to an error from opening a station.
 func explainOpen(err error, dir string) error {
 	switch {
 	case errors.Is(err, store.ErrLocked):
 		return hint.Wrap(err, "một tramxa khác đang mở thư mục này / another tramxa has this directory open: stop it, or let it do the work")
 	case errors.Is(err, journal.ErrDamaged):
-		return hint.Wrap(err, "nothing was changed; copy the directory, then 'tramxa doctor --dir "+dir+"' lists the damage; what the province has can be fetched from there, what a backup has from it")
+		return hint.Wrap(err, "nothing was changed; copy the directory, then 'tramxa doctor --dir "+dir+"' lists the damage; damaged records can be restored from the province or from a backup")
 	}
 	return restoresource.ExplainNewer(err)
 }
 
-// beSmall sets the process of a verb that opens a station for the machine. It works
-// for a moment beside everything else, so it keeps little garbage.
+// tuneForCommand configures the Go runtime for a short-lived command, which should use little
+// memory next to other programs.
 func beSmall(ctx context.Context) {
 	p := machine.Look(ctx, "").Profile()
 	p.GCPercent = min(p.GCPercent, 40)
 	(&pc.PC{Profile: p}).BeFit()
 }
 
-// Opener opens the station for one verb.
+// Opener returns a control.Opener that opens the station in dir for one command.
 func Opener(dir string, log cliout.Logger) control.Opener {
 	return func(ctx context.Context) (http.Handler, func() error, error) {
 		beSmall(ctx)

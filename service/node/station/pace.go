@@ -9,30 +9,30 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// When a station sends and looks in. On a free line what is saved leaves within a
-// minute. On one that costs by volume it waits for more, until noon and the end of
-// the working day, because the contact costs more than what it carries.
+// The sync schedule. On an unmetered connection, saved records are sent within a minute. On a
+// metered one they are batched until about noon and the end of the working day, because
+// connecting costs more than the records do.
 const (
 	gatherFree    = 45 * time.Second
 	gatherMetered = 4 * time.Hour
-	gatherEnough  = 500            // records that do not wait: a contact is a small part of them
-	dayEnds       = 16 * time.Hour // with up to dayEndsOver after it, in the country
+	gatherEnough  = 500            // this many records are sent at once, as they outweigh the overhead
+	dayEnds       = 16 * time.Hour // Vietnam time, plus up to dayEndsOver
 	dayEndsOver   = 30 * time.Minute
-	nearEnd       = 90 * time.Minute // what would leave so shortly before the end of the day waits for it
-	lookAgain     = 10 * time.Minute // a free line that was cut with nothing to send; up to twice that
+	nearEnd       = 90 * time.Minute // a send this close to the end of the day is postponed until then
+	lookAgain     = 10 * time.Minute // for an idle unmetered connection; randomized up to twice this
 )
 
-// schedule is when one station contacts the province by itself.
+// schedule computes when a station contacts the hub automatically.
 type schedule struct {
 	metered bool
-	gather  time.Duration // of the configuration; negative: none is given
-	ends    time.Duration // of the working day, after midnight: not all stations at once
+	gather  time.Duration // the configured delay; negative if unset
+	ends    time.Duration // end of the working day since midnight, staggered by station
 	again   time.Duration
 	clock   *clock.Clock
 }
 
 func newSchedule(station journal.Station, metered bool, gather string, c *clock.Clock) schedule {
-	const steps = 61 // neighbours in number are spread over the whole span
+	const steps = 61 // spreads consecutive station numbers over the span
 	s := schedule{metered: metered, gather: -1, clock: c,
 		ends:  dayEnds + dayEndsOver*time.Duration(station%steps)/steps,
 		again: lookAgain + rand.N(lookAgain)}
@@ -50,7 +50,7 @@ func (s schedule) pace() spoke.Pace {
 	return p
 }
 
-// leave is when records go that wait since a moment.
+// sendAt returns when to send records that have been waiting since the given time.
 func (s schedule) leave(since time.Time) time.Time {
 	wait := gatherFree
 	if s.metered {
@@ -66,8 +66,8 @@ func (s schedule) leave(since time.Time) time.Time {
 	return at
 }
 
-// look is when the province is contacted with nothing to send: on a metered line at
-// the end of each working day without another contact.
+// pollAt returns when to contact the hub with nothing to send. A metered station does so at the
+// end of each day without another contact.
 func (s schedule) look(last time.Time) time.Time {
 	if !s.metered {
 		return last.Add(s.again)
@@ -82,8 +82,8 @@ func (s schedule) look(last time.Time) time.Time {
 	return end
 }
 
-// evening is the first end of a working day after a moment; known is false while
-// the clock cannot be believed.
+// evening returns the first end of a working day after the given time. known is false while the
+// clock is not trusted.
 func (s schedule) evening(after time.Time) (end time.Time, known bool) {
 	if _, trusted := s.clock.Now(); !trusted {
 		return time.Time{}, false
@@ -96,7 +96,7 @@ func (s schedule) evening(after time.Time) (end time.Time, known bool) {
 	return end, true
 }
 
-// offset is what the province's clock is ahead of this PC's.
+// offset returns how far the hub's clock is ahead of this PC's.
 func (s schedule) offset() time.Duration { return time.Duration(s.clock.Read().Offset) * time.Second }
 
 func sameDay(a, b time.Time, offset time.Duration) bool {

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// TestWhenAStationSends: on a metered line two contacts carry a working day, and a day
-// of silence has one.
+// TestSyncSchedule checks that a metered station makes two contacts on a working day and one on
+// an idle day.
 func TestWhenAStationSends(t *testing.T) {
 	at := func(s string) time.Time {
 		x, err := time.ParseInLocation("02 15:04", s, clock.Country)

@@ -22,7 +22,7 @@ import (
 	"tramxa/service/node/httpserver"
 )
 
-// showPages puts the station's pages behind the doors; lists may be nil.
+// showPages serves the station's pages on d. lists may be nil.
 func (n *Node) showPages(d *httpserver.Doors, lists *importpages.ListOptions, out io.Writer) error {
 	code, err := httpserver.SetupCode()
 	if err != nil {
@@ -50,8 +50,8 @@ func (n *Node) showPages(d *httpserver.Doors, lists *importpages.ListOptions, ou
 	}
 	if m, err := n.phones(); err == nil {
 		o.Phones = m.pages()
-	} else { // the book comes first
-		n.log.Error("the collaborators' phones are closed off until the next start", "error", err)
+	} else { // the register must stay usable
+		n.log.Error("phone sync is disabled until the next start", "error", err)
 	}
 	if len(n.Config.Hub) > 0 && !n.Practice {
 		o.SetMetered = n.setMetered
@@ -107,7 +107,7 @@ func (n *Node) syncNow() {
 	}
 }
 
-// pageStatus is the station for the pages.
+// pageStatus returns the station's status for the pages.
 func (n *Node) pageStatus() pagekit.Status {
 	st := n.Status()
 	s := pagekit.Status{

@@ -15,13 +15,13 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// provinceMail is the province's mailboxes for phonepost.
+// provinceMail gives package phonesync access to the hub's mailboxes.
 type provinceMail struct {
 	client   *spoke.Mail
 	key      ed25519.PrivateKey // of the station
 	notices  *notice.Board
 	suspense *unmatched.List
-	passed   func(number uint64) error // keeps that a letter was taken for good
+	passed   func(number uint64) error // durably marks a message as processed
 }
 
 func (p provinceMail) Open(ctx context.Context, id phonemsg.BoxID, secretSum [32]byte, until time.Time) error {
@@ -42,7 +42,7 @@ func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uin
 			return fn(l.Number, l.Sealed)
 		}
 		plain, err := identity.Unseal(p.key, l.Sealed)
-		if err != nil { // of a later program: the letters behind it must go on
+		if err != nil { // probably from a newer version; do not block later messages
 			return p.passed(l.Number)
 		}
 		if err := p.suspense.Take(plain); err != nil {
@@ -55,7 +55,7 @@ func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uin
 	})
 }
 
-// mailError names for phonepost what the province answered.
+// mailError converts the hub's mailbox errors to those of package phonesync.
 func mailError(err error) error {
 	var number *link.NumberError
 	switch {

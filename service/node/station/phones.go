@@ -24,25 +24,25 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// phoneMail carries letters between the collaborators' phones and this station, by the
-// province's mailboxes.
+// phoneMail exchanges messages between the collaborators' phones and this station through the
+// hub's mailboxes.
 type phoneMail struct {
 	n    *Node
 	post *phonesync.Post
 	log  *slog.Logger
 
-	newest atomic.Uint64 // letter in the station's mailbox, as the province said
-	told   chan struct{} // holds one when the province was heard of
+	newest atomic.Uint64 // number of the newest message, as announced by the hub
+	told   chan struct{} // signals an announcement from the hub
 
-	altered atomic.Bool // the province serves phones another app than was released
-	unknown atomic.Bool // or one of a release that this station does not run
+	altered atomic.Bool // the hub serves a phone app that differs from the release
+	unknown atomic.Bool // the hub serves the app of another release
 
-	mu    sync.Mutex // held while letters are exchanged
-	asked time.Time  // for the address of the phones' site
+	mu    sync.Mutex // held during an exchange
+	asked time.Time  // last request for the phone site's address
 }
 
-// beside is what lies beside the book and is opened at its first use, once: slips and
-// phones remember what they read.
+// lazyStores holds the stores that are opened on first use. Each is opened only once, because
+// it caches what it reads.
 type beside struct {
 	mu       sync.Mutex
 	slips    *slip.Slips
@@ -50,7 +50,7 @@ type beside struct {
 	mail     atomic.Pointer[phoneMail]
 }
 
-// slips opens what collaborators hand in.
+// slips returns the store of the collaborators' slips.
 func (n *Node) slips() (*slip.Slips, error) {
 	n.beside.mu.Lock()
 	defer n.beside.mu.Unlock()
@@ -69,7 +69,7 @@ func (n *Node) openSlips() (*slip.Slips, error) {
 	return s, err
 }
 
-// phones opens what is known of the collaborators' phones.
+// phones returns the station's phoneMail, opening it on first use.
 func (n *Node) phones() (*phoneMail, error) {
 	n.beside.mu.Lock()
 	defer n.beside.mu.Unlock()
@@ -96,7 +96,7 @@ func (n *Node) openPost(slips *slip.Slips) (*phonesync.Post, error) {
 		return nil, err
 	}
 	if err != nil {
-		n.log.For("phones", n.Dir).Error("phones are begun anew from the book", "error", err)
+		n.log.For("phones", n.Dir).Error("rebuilding the phone list from the register", "error", err)
 	}
 	inv := n.Store().Inventory()
 	known.Track(inv)
@@ -115,7 +115,7 @@ func (n *Node) openPost(slips *slip.Slips) (*phonesync.Post, error) {
 	}
 	origin, place := n.Store().Origin(), n.Config.Place(n.Store().Genesis().Unit)
 	copyID, _ := n.Store().Copy()
-	const lang = "vi" // the collaborators'
+	const lang = "vi" // the collaborators' language
 	return phonesync.New(phonesync.Options{
 		Desk:   slipentry.Desk{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }},
 		Phones: known, Keys: seal, Station: uint32(origin.Station), Epoch: uint32(origin.Epoch), Copy: copyID.String(), Commune: localui.First(localui.UnitOf(place), place),
@@ -132,8 +132,8 @@ func (n *Node) openPost(slips *slip.Slips) (*phonesync.Post, error) {
 	})
 }
 
-// heardOfMail is called when the province names the newest letter in the station's mailbox:
-// at each welcome, and when one comes. It does not block.
+// onMail is called with the number of the newest message in the station's mailbox, at each
+// welcome and when a message arrives. It does not block.
 func (n *Node) heardOfMail(newest uint64) {
 	m := n.beside.mail.Load()
 	if m == nil {
@@ -147,19 +147,19 @@ func (n *Node) heardOfMail(newest uint64) {
 }
 
 const (
-	// lookEvery is how often a line that costs nothing is used for what became of slips.
+	// mailInterval is how often an unmetered station sends slip results to the phones.
 	lookEvery = 10 * time.Minute
-	// mailAgain is how long to wait after a failure on such a line.
+	// mailRetry is the delay after a failure on an unmetered connection.
 	mailAgain = time.Minute
-	// mailPatience bounds an exchange that somebody waits for.
+	// mailTimeout limits an exchange that a user waits for.
 	mailPatience = 45 * time.Second
-	// siteEvery is how often the province is asked for the address of the phones' site, on a
-	// free line. Each invitation asks too.
+	// siteEvery is how often an unmetered station requests the phone site's address. Each
+	// invitation requests it too.
 	siteEvery = 24 * time.Hour
 )
 
-// run exchanges letters until ctx ends: when the province was heard of, so that the line
-// is open anyhow, and on a free line now and then. Nothing is asked when nothing can be new.
+// run exchanges messages until ctx is done: after each announcement from the hub, when the
+// connection is open anyway, and periodically if unmetered.
 func (m *phoneMail) run(ctx context.Context) error {
 	if len(m.n.Config.Hub) == 0 {
 		<-ctx.Done()
@@ -181,7 +181,7 @@ func (m *phoneMail) run(ctx context.Context) error {
 		}
 		again = nil
 		if err := m.exchange(ctx, false); err != nil && ctx.Err() == nil {
-			m.log.Info("letters wait", "error", err)
+			m.log.Info("cannot exchange phone messages", "error", err)
 			if !errors.Is(err, link.ErrNoMail) && !m.n.Metered() {
 				again = time.After(mailAgain)
 			}
@@ -189,29 +189,30 @@ func (m *phoneMail) run(ctx context.Context) error {
 	}
 }
 
-// now exchanges letters because somebody waits for it.
+// now exchanges messages immediately, for a waiting user.
 func (m *phoneMail) now(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, mailPatience)
 	defer cancel()
 	return m.exchange(ctx, true)
 }
 
-// syncPhones exchanges letters for 'station sync', whose own work is done.
+// syncPhones exchanges phone messages at the end of 'station sync'. Errors are only logged.
 func (n *Node) syncPhones(ctx context.Context) {
 	m, err := n.phones()
 	if err == nil {
 		err = m.now(ctx)
 	}
 	if err != nil {
-		n.log.Info("letters of the phones wait", "error", err)
+		n.log.Info("cannot exchange phone messages", "error", err)
 	}
 }
 
-// errStoppedMail: a copy that may not send has an old book, and must not answer for the station.
-var errStoppedMail = errors.New("letters wait until the province takes the records of this station again")
+// errStoppedMail keeps a station that the hub rejects from replying to phones, because its
+// register may be outdated.
+var errStoppedMail = errors.New("phone messages wait until the province accepts this station's records again")
 
-// exchange moves what there is in both directions; asked looks also where nothing is known
-// to be.
+// exchange sends and receives pending messages. If asked is true, it checks the mailbox even
+// without an announcement.
 func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -241,12 +242,12 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 		x.Put, err = m.post.Deliver(ctx, mail)
 	}
 	if len(x.Taken)+x.Put > 0 {
-		m.log.Info("letters of phones", "taken", len(x.Taken), "sent", x.Put)
+		m.log.Info("exchanged phone messages", "taken", len(x.Taken), "sent", x.Put)
 	}
 	return err
 }
 
-// pages are what the station's pages get.
+// pages returns the phone callbacks for the station's pages.
 func (m *phoneMail) pages() *slippages.Phones {
 	p := &slippages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Post().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
 	if len(m.n.Config.Hub) > 0 {

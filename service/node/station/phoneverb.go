@@ -18,25 +18,25 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// PhoneLine is a collaborator's phone as 'station phone list' shows it.
+// PhoneLine describes a collaborator's phone in the output of 'station phone list'.
 type PhoneLine struct {
 	ID      string    `json:"id"`
 	User    string    `json:"user"`   // login of the collaborator
-	Name    string    `json:"name"`   // hers
-	Device  string    `json:"device"` // "": it has not been heard of
+	Name    string    `json:"name"`   // the collaborator's name
+	Device  string    `json:"device"` // "" until the phone has paired
 	State   string    `json:"state"`  // invited, over, in use, closed
 	Heard   time.Time `json:"heard,omitzero"`
 	Late    int       `json:"late,omitempty"`    // rows that wait for the officer
-	Missing int       `json:"missing,omitempty"` // slips of which the phone has more than came
-	Unread  bool      `json:"unread,omitempty"`  // a letter waits for the phone
+	Missing int       `json:"missing,omitempty"` // slips with rows that have not arrived yet
+	Unread  bool      `json:"unread,omitempty"`  // a message is waiting for the phone
 }
 
-// PhoneInvitation is what 'station phone invite' answers.
+// PhoneInvitation is the output of 'station phone invite'.
 type PhoneInvitation struct {
 	ID    string `json:"id"`
-	Link  string `json:"link,omitempty"` // none: the province has no site for phones yet
+	Link  string `json:"link,omitempty"` // empty if the hub has no phone site yet
 	Code  string `json:"code"`
-	Until string `json:"until"` // the last day
+	Until string `json:"until"` // last day of validity
 }
 
 func (n *Node) handlePhones(w http.ResponseWriter, r *http.Request) error {
@@ -106,7 +106,7 @@ func (n *Node) handlePhoneInvite(w http.ResponseWriter, r *http.Request) error {
 	one, err := m.post.Invite(r.Context(), by, user, q.Get("health") != "")
 	switch {
 	case errors.Is(err, phonesync.ErrNoCollaborator):
-		return hint.Wrap(cliout.Refusedf("%q is no collaborator of this station", q.Get("user")), "'tramxa station user list' names them")
+		return hint.Wrap(cliout.Refusedf("%q is not a collaborator of this station", q.Get("user")), "'tramxa station user list' names them")
 	case errors.Is(err, phonesync.ErrNoAreas):
 		return cliout.Refusedf("%q has no area yet", q.Get("user"))
 	case err != nil:
@@ -145,7 +145,7 @@ func (n *Node) handlePhoneClose(w http.ResponseWriter, r *http.Request) error {
 	return hint.Wrap(cliout.Refusedf("there is no phone %q", id), "'tramxa station phone list' names them; eight digits are enough")
 }
 
-// phoneLetter is what became of a letter.
+// phoneMessageResult is the outcome of importing one phone message.
 type phoneLetter struct {
 	Outcome phonesync.Outcome `json:"outcome"`
 	New     int               `json:"new,omitempty"`

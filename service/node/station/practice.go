@@ -26,18 +26,17 @@ import (
 	"tramxa/service/node/config"
 )
 
-// The practice commune is a station of its own beside the real one: its own
-// directory, journal, keys and accounts, so that nothing tried there can reach
-// the book. It is opened when somebody enters and closed when nobody has asked
-// for a page for a while, because it costs memory.
+// The practice commune is a separate station with its own directory, journal, keys and
+// accounts, so that nothing done there can affect the real register. To save memory, it is
+// opened on demand and closed when idle.
 
 const (
 	practicePersons = 500
 	practiceIdle    = 30 * time.Minute
-	PracticeReady   = "ready" // written last into a commune's directory
+	PracticeReady   = "ready" // marker file, written last when a commune is created
 )
 
-// Practice is a station's practice commune. It serves its pages.
+// Practice manages a station's practice commune, a separate register of synthetic data for training.
 type Practice struct {
 	Dir  string
 	Unit string // commune code
@@ -48,31 +47,31 @@ type Practice struct {
 
 	mu      sync.Mutex
 	Now     *practiceBook
-	closing chan struct{}  // closed when the last one is closed; nil: none is being closed
+	closing chan struct{}  // closed once the previous commune is closed; nil if none is closing
 	Resets  sync.WaitGroup // old communes that are being closed
-	leaving []string       // the directories of these
-	stopped bool           // the station stops: it is not opened any more
+	leaving []string       // their directories
+	stopped bool           // the station is stopping, so the commune must not be opened
 }
 
-// practiceBook is one life of the commune, from one reset to the next.
+// practiceBook is one instance of the practice commune. Reset replaces it.
 type practiceBook struct {
 	Dir   string
 	Node  *Node
 	pages http.Handler
 	used  atomic.Int64 // unix seconds
-	door  sync.Mutex   // one enters at a time
+	door  sync.Mutex   // serializes enter
 
-	Open    sync.RWMutex // read-held by every request; held while it closes
+	Open    sync.RWMutex // read-locked by every request, write-locked by close
 	closing context.Context
-	end     context.CancelFunc // of closing, which ends what would hold open for an hour
+	end     context.CancelFunc // cancels closing, which ends open websockets
 }
 
-// Handler returns the pages, opening the commune where needed; nil when that
-// fails: then the browser is led back to the real book.
+// Handler returns the practice pages, opening the commune if necessary. It returns nil on
+// failure, and the browser is then redirected to the real register.
 func (p *Practice) Handler() http.Handler {
 	b, err := p.Book(context.Background())
 	if err != nil {
-		p.Log.For("practice", p.Dir).Error("the practice commune does not open", "error", err)
+		p.Log.For("practice", p.Dir).Error("cannot open the practice commune", "error", err)
 		return nil
 	}
 	return b
@@ -89,14 +88,14 @@ func (b *practiceBook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	b.used.Store(time.Now().Unix())
-	if b.Node == nil { // closed between the look and the request
+	if b.Node == nil { // closed since Handler returned
 		http.Redirect(w, r, "/", http.StatusSeeOther)
 		return
 	}
 	b.pages.ServeHTTP(w, r)
 }
 
-// live serves a page's websocket; that alone does not keep the commune open.
+// live serves a page's websocket, which does not count as use of the commune.
 func (b *practiceBook) live(w http.ResponseWriter, r *http.Request) {
 	if b.Node == nil {
 		http.Error(w, "closed", http.StatusServiceUnavailable)
@@ -105,7 +104,7 @@ func (b *practiceBook) live(w http.ResponseWriter, r *http.Request) {
 	b.pages.ServeHTTP(w, r)
 }
 
-// close waits for the requests there are.
+// close waits for running requests and closes the commune.
 func (b *practiceBook) close() error {
 	b.end()
 	b.Open.Lock()
@@ -118,7 +117,7 @@ func (b *practiceBook) close() error {
 	return err
 }
 
-// Book returns the commune in use.
+// Book returns the current practice commune, opening or creating it if necessary.
 func (p *Practice) Book(ctx context.Context) (*practiceBook, error) {
 	for p.mu.Lock(); p.closing != nil; p.mu.Lock() {
 		closed := p.closing
@@ -140,11 +139,11 @@ func (p *Practice) Book(ctx context.Context) (*practiceBook, error) {
 	return p.Now, err
 }
 
-var errPracticeStopped = errors.New("the station stops")
+var errPracticeStopped = errors.New("the station is stopping")
 
-// newest returns the directory of the newest whole commune, or of one to be
-// made, and removes all others: leavings of a reset or of a power cut. One that
-// is being closed is left to who closes it. The lock is held.
+// newest returns the directory of the newest complete commune, or of one to create. It removes
+// the leftovers of resets and power cuts, except for communes that are being closed. p.mu must
+// be held.
 func (p *Practice) newest() (string, error) {
 	names, err := os.ReadDir(p.Dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -168,7 +167,7 @@ func (p *Practice) newest() (string, error) {
 	return filepath.Join(p.Dir, strconv.Itoa(max(best, 1))), nil
 }
 
-// start opens the commune in dir, making it when it is not there.
+// start opens the commune in dir, creating it if necessary.
 func (p *Practice) start(ctx context.Context, dir string) (*practiceBook, error) {
 	data := filepath.Join(dir, "station")
 	_, err := os.Stat(filepath.Join(dir, PracticeReady))
@@ -212,7 +211,7 @@ func (p *Practice) start(ctx context.Context, dir string) (*practiceBook, error)
 	return b, nil
 }
 
-// fill makes the invented commune, and says so last.
+// fill writes the synthetic commune and then the PracticeReady marker.
 func (p *Practice) fill(ctx context.Context, n *Node, dir string) error {
 	now := time.Now()
 	unit, err := strconv.Atoi(p.Unit)
@@ -227,7 +226,7 @@ func (p *Practice) fill(ctx context.Context, n *Node, dir string) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, PracticeReady), nil, 0o600)
 }
 
-// Enter makes sure that the user is in the practice book with the same role.
+// Enter adds u to the practice commune with the same role, if necessary, and returns a session token.
 func (p *Practice) Enter(ctx context.Context, u population.User) (string, error) {
 	b, err := p.Book(ctx)
 	if err != nil {
@@ -236,19 +235,18 @@ func (p *Practice) Enter(ctx context.Context, u population.User) (string, error)
 	b.Open.RLock()
 	defer b.Open.RUnlock()
 	if b.Node == nil {
-		return "", context.Canceled // closed this very moment: pressing again opens it
+		return "", context.Canceled // just closed; a retry reopens it
 	}
 	return b.enter(ctx, u)
 }
 
-// enter gives the user an account with a password that nobody knows, and a
-// session.
+// enter creates the user's account with a random password and returns a session token.
 func (b *practiceBook) enter(ctx context.Context, u population.User) (string, error) {
-	b.door.Lock() // of two presses of the button each sets a password and uses it
+	b.door.Lock() // concurrent calls would overwrite each other's password
 	defer b.door.Unlock()
 	login := u.Login
 	number, role, areas := b.user(ctx, login)
-	if number != 0 && role != u.Role { // another one there has this name
+	if number != 0 && role != u.Role { // a synthetic user has this login
 		login += "." + strconv.Itoa(int(u.Role))
 		number, _, areas = b.user(ctx, login)
 	}
@@ -270,9 +268,9 @@ func (b *practiceBook) enter(ctx context.Context, u population.User) (string, er
 	return token, err
 }
 
-// user looks a login up; areas are those a collaborator may be given.
+// user looks up a login. areas holds an area that a new collaborator may be given.
 func (b *practiceBook) user(ctx context.Context, login string) (number uint32, role population.Role, areas []population.ID) {
-	_ = b.Node.View(ctx, func(v *register.View) error { // an error is the next write's too
+	_ = b.Node.View(ctx, func(v *register.View) error { // the next write reports any error
 		number = v.UserByLogin(login)
 		if u := v.User(number); u != nil {
 			role = u.Role
@@ -291,7 +289,8 @@ func (b *practiceBook) user(ctx context.Context, login string) (number uint32, r
 	return number, role, areas[:min(1, len(areas))]
 }
 
-// Reset makes the commune anew beside the old one and then takes its place.
+// Reset creates a new practice commune and replaces the current one, which is closed and
+// removed in the background.
 func (p *Practice) Reset(ctx context.Context) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -310,9 +309,9 @@ func (p *Practice) Reset(ctx context.Context) error {
 	p.Now = b
 	if old != nil {
 		p.leaving = append(p.leaving, old.Dir)
-		p.Resets.Go(func() { // when its last request has been answered, maybe this one
+		p.Resets.Go(func() { // waits for running requests, which may include this one
 			if err := errors.Join(old.close(), os.RemoveAll(old.Dir)); err != nil {
-				p.Log.For("practice", old.Dir).Warn("the old practice commune stays", "error", err)
+				p.Log.For("practice", old.Dir).Warn("cannot remove the old practice commune", "error", err)
 			}
 			p.mu.Lock()
 			p.leaving = slices.DeleteFunc(p.leaving, func(dir string) bool { return dir == old.Dir })
@@ -322,7 +321,7 @@ func (p *Practice) Reset(ctx context.Context) error {
 	return nil
 }
 
-// Run closes the commune when nobody uses it, until ctx ends.
+// Run closes the commune whenever it is idle, until ctx is done.
 func (p *Practice) Run(ctx context.Context) error {
 	tick := time.NewTicker(time.Minute)
 	defer tick.Stop()
@@ -338,7 +337,7 @@ func (p *Practice) Run(ctx context.Context) error {
 	}
 }
 
-// Stop closes the commune for good.
+// Stop closes the commune and prevents it from being reopened.
 func (p *Practice) Stop() error {
 	p.mu.Lock()
 	p.stopped = true
@@ -347,7 +346,7 @@ func (p *Practice) Stop() error {
 	return p.Leave(0)
 }
 
-// Leave closes the commune when it has been idle for so long.
+// CloseIfIdle closes the commune if it has been unused for at least idle.
 func (p *Practice) Leave(idle time.Duration) error {
 	p.mu.Lock()
 	b := p.Now

@@ -20,13 +20,13 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// headCode is what stands at the foot of printed sheets.
+// headCode returns the journal's head code at seq, which is printed in the footer of sheets.
 func (n *Node) headCode(seq uint64) (string, error) {
 	return n.Store().Journal(journal.LaneRegister).HeadCodeAt(journal.Seq(seq))
 }
 
-// handlePrintA0 answers the sheets. They are made whole before the first of their
-// bytes goes out, so that no half a book passes for one.
+// handlePrintA0 serves the A0 register sheets as a PDF. The PDF is buffered, so that a failure
+// cannot yield a partial register that looks complete.
 func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 	began, report := time.Now(), n.reporter(w)
 	var out bytes.Buffer
@@ -49,7 +49,7 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 		return err
 	})
 	if errors.Is(err, bookpages.ErrNoSheets) {
-		err = cliout.Refusedf("no household of the book is meant")
+		err = cliout.Refusedf("no household matches the selection")
 	}
 	if err != nil {
 		report(A0Line{Problem: problemOf(err)}, true)
@@ -60,7 +60,7 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// lookedAtA0 keeps in the access log whose sheets were printed.
+// logA0Access records in the access log which sheets were printed.
 func (n *Node) lookedAtA0(ctx context.Context, o bookpages.A0Options) error {
 	switch {
 	case o.Blank > 0:
@@ -154,23 +154,23 @@ func (n *Node) handlePrintCheck(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, a)
 }
 
-// MaxBlank is how many empty sheets are printed at once.
+// MaxBlank is the maximum number of blank sheets per request.
 const MaxBlank = 1000
 
-// A0Line is an answer of the station to 'print a0': how far it is, at last how long
-// the document is, which follows the line.
+// A0Line is a JSON line in the response to 'print a0'. Progress lines are followed by a line
+// with the document's length, and then by the document.
 type A0Line struct {
 	Done    int             `json:"done,omitempty"`
 	Total   int             `json:"total,omitempty"`
 	Sheets  int             `json:"sheets,omitempty"`
 	Bytes   int64           `json:"bytes,omitempty"`
-	Code    string          `json:"code,omitempty"` // at the foot of the sheets
+	Code    string          `json:"code,omitempty"` // the head code in the footer
 	Seconds float64         `json:"seconds,omitempty"`
-	RSS     int64           `json:"rss_mb,omitempty"` // the most the process held
+	RSS     int64           `json:"rss_mb,omitempty"` // peak memory use
 	Problem json.RawMessage `json:"problem,omitempty"`
 }
 
-// HeadAnswer says what the book knows of a code.
+// HeadCodeResponse reports whether a printed head code matches the journal, and at which record.
 type HeadAnswer struct {
 	Known  bool      `json:"known"`
 	Record uint64    `json:"record"`

@@ -7,14 +7,14 @@ import (
 	"tramxa/appliance/recovery/backups"
 )
 
-// RepairItems restores damaged and missing items from the given copies, from the
-// station's own nightly backups, and last from the hub.
+// RepairItems restores damaged and missing items from the given backups, then from the
+// station's own nightly backups, and finally from the hub.
 func (n *Node) RepairItems(ctx context.Context, list []backups.Copy) ([]backups.Repair, error) {
 	g := n.Store().Genesis()
 	for _, dir := range n.backupPlaces() {
 		own, _, err := backups.Copies(nil, filepath.Join(dir, backups.FolderName(g.Origin.Station, g.Key)))
 		if err != nil {
-			n.log.Warn("a place of backups cannot be read", "place", dir, "error", err)
+			n.log.Warn("cannot read a backup folder", "place", dir, "error", err)
 		}
 		list = append(list, own...)
 	}

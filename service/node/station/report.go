@@ -11,8 +11,8 @@ import (
 	"tramxa/service/node/control"
 )
 
-// handleReport answers a form of the commune, as it was signed or counted now; as a PDF
-// it has the heading and the place for signatures.
+// handleReport serves a commune's report, as signed or as currently counted. The PDF includes
+// the letterhead and signature fields.
 func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	o, err := control.ReportOptions(q)

@@ -2,7 +2,7 @@ package station
 
 import "syscall"
 
-// PeakRSS is the most memory this process held, in bytes.
+// PeakRSS returns the peak resident memory of this process, in bytes.
 func PeakRSS() int64 {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

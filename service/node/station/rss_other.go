@@ -4,8 +4,8 @@ package station
 
 import "runtime"
 
-// PeakRSS is what the Go runtime has taken from the system, in bytes: the
-// nearest that every system tells.
+// PeakRSS returns the memory that the Go runtime has obtained from the system, in bytes, as a
+// portable approximation of peak resident memory.
 func PeakRSS() int64 {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)

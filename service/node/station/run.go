@@ -23,21 +23,21 @@ import (
 	"tramxa/service/node/pc"
 )
 
-// Running holds the settings of a station's process, from its start until it stops.
+// Process holds the settings of a station's process, from startup until it exits.
 type Running struct {
 	Dir    string
-	Key    string          // where a new station's keys go
-	Base   installdir.Base // of an installed tramxa; "": run by hand
+	Key    string          // key file for a new station
+	Base   installdir.Base // the installation directory; "" if started manually
 	Report *service.Reporter
-	Out    io.Writer // for whoever started it; nil-safe lines, never the protocol
+	Out    io.Writer // messages for the user, not the launcher protocol
 	Log    cliout.Logger
 	Recent *RecentLog
 	PC     *pc.PC
 
-	backFrom time.Time // not before it the station is led back to the hub's history
+	backFrom time.Time // earliest time of the next rejoin
 }
 
-// AtBase fills in where an installed tramxa has its station.
+// UseInstalledPaths defaults Dir and Key to their locations in the installation directory.
 func (r *Running) AtBase(dirGiven bool) {
 	if !dirGiven {
 		r.Dir = r.Base.Station()
@@ -47,7 +47,7 @@ func (r *Running) AtBase(dirGiven bool) {
 	}
 }
 
-// UntilStopped ends the context when the launcher wants the program to stop too.
+// UntilStopped returns a context that is also canceled when the launcher asks the process to stop.
 func UntilStopped(ctx context.Context, report *service.Reporter) (context.Context, context.CancelFunc) {
 	ctx, stop := context.WithCancel(ctx)
 	if report != nil {
@@ -63,7 +63,7 @@ func UntilStopped(ctx context.Context, report *service.Reporter) (context.Contex
 	return ctx, stop
 }
 
-// LookAround finds out what machine this is.
+// InspectMachine detects the hardware and sets r.PC.
 func (r *Running) LookAround(ctx context.Context) (err error) {
 	dir := r.Dir
 	if r.Base != "" {
@@ -76,7 +76,7 @@ func (r *Running) LookAround(ctx context.Context) (err error) {
 	return err
 }
 
-// Tune fits the store to the machine, and lets the launcher hear how the opening goes on.
+// Tune sizes the store's caches for the machine and forwards opening progress to the launcher.
 func (r *Running) Tune(o *appliance.Options) {
 	p := r.PC.Profile
 	o.View = store.ViewOptions{BlockCache: p.BlockCache, IndexCache: p.IndexCache, MemTable: p.MemTable}
@@ -100,14 +100,14 @@ func (r *Running) Run(ctx context.Context, d *httpserver.Doors) error {
 	}
 }
 
-// live opens the station and serves it until it is to stop; *behind: to be opened again.
-// d is nil, or open from before.
+// openAndServe opens the station and serves it until it stops. It returns a *behindError if the
+// station must rejoin and reopen. d is nil or an open server.
 func (r *Running) live(ctx context.Context, d *httpserver.Doors) error {
-	debug.FreeOSMemory() // what sealing the keys took, which is more than the station needs
+	debug.FreeOSMemory() // encrypting the keys used more memory than the station needs
 	opened := r.stayAlive(ctx, d)
 	n, d, err := r.open(ctx, d)
 	opened()
-	if ctx.Err() != nil && n == nil { // asked to stop meanwhile
+	if ctx.Err() != nil && n == nil { // stopped while opening
 		return d.Close()
 	}
 	if err != nil {
@@ -116,8 +116,8 @@ func (r *Running) live(ctx context.Context, d *httpserver.Doors) error {
 	defer n.Close()
 	n.recent, n.Launcher, n.comesBack, n.backFrom = r.Recent, r.Report, true, r.backFrom
 	n.Trying = &Practice{Dir: filepath.Join(n.Dir, config.PracticeDir), Unit: n.Store().Genesis().Unit, Log: r.Log, level: n.Store().Level}
-	if n.Care, err = NewCare(r, n); err != nil { // the book comes first
-		n.log.Error("nobody looks after copies, machine and program until the next start", "error", err)
+	if n.Care, err = NewCare(r, n); err != nil { // the register must stay usable
+		n.log.Error("backups, hardware monitoring and updates are disabled until the next start", "error", err)
 		n.Care = nil
 	}
 	if d == nil {
@@ -128,12 +128,11 @@ func (r *Running) live(ctx context.Context, d *httpserver.Doors) error {
 	return Serve(ctx, n, d, r.Out)
 }
 
-// openPatience bounds stayAlive: what takes longer hangs.
+// openTimeout limits keepAlive. An open that takes longer is considered hung.
 const openPatience = 10 * time.Minute
 
-// stayAlive keeps telling the launcher that the process lives while a station that
-// was just set up is opened, until the returned function is called: the launcher
-// has heard that it is ready, and a restored book may take minutes.
+// keepAlive sends health reports to the launcher until opened is called. The launcher expects
+// them once setup has reported ready, and opening a restored station can take minutes.
 func (r *Running) stayAlive(ctx context.Context, d *httpserver.Doors) (opened func()) {
 	if d == nil || r.Report == nil {
 		return func() {}
@@ -147,21 +146,20 @@ func (r *Running) stayAlive(ctx context.Context, d *httpserver.Doors) (opened fu
 	return func() { stop(); <-done }
 }
 
-// FullPatience is how long to wait before looking again for room on the disk;
-// tests shorten it.
+// DiskFullRetry is the interval between attempts to open a station whose disk is full. Tests
+// shorten it.
 var FullPatience = 15 * time.Second
 
-// open opens the station. Where not even reading it has room on the disk, an
-// installed one does not end, to be started again and again without a word: the
-// pages say what is the matter, and it goes on by itself when there is room. A
-// program on trial gives up, the one before may need less.
+// open opens the station. If the disk is too full, an installed station serves a page that
+// explains this and retries, instead of restarting in a loop. A version on trial fails instead,
+// because the previous one may need less space.
 func (r *Running) open(ctx context.Context, d *httpserver.Doors) (*Node, *httpserver.Doors, error) {
 	for {
 		n, err := Open(ctx, r.Dir, r.Log, r.Tune)
 		if !errors.Is(err, store.ErrFull) || r.Base == "" || r.Report.Trial() {
 			return n, d, err
 		}
-		r.Log.Error("the station waits for room on the disk", "error", err)
+		r.Log.Error("the station is waiting for disk space", "error", err)
 		if d == nil {
 			c, cerr := config.StationPart(r.Dir)
 			if cerr != nil {
@@ -181,15 +179,15 @@ func (r *Running) open(ctx context.Context, d *httpserver.Doors) (*Node, *httpse
 	}
 }
 
-// fullPage is what all addresses answer meanwhile.
+// fullPage is served on all addresses while the disk is too full to open the station.
 var fullPage = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Retry-After", "15")
 	http.Error(w, "Ổ đĩa của máy trạm đã đầy, nên sổ chưa mở được. Không mất gì. Hãy xóa bớt tệp không phải của trạm (phim, ảnh, tệp tải về); trạm tự mở khi có chỗ.\n"+
-		"The disk of the station's PC is full, so the book cannot be opened. Nothing is lost. Remove files that are not the station's (films, pictures, downloads); it opens by itself when there is room.", http.StatusServiceUnavailable)
+		"The disk of the station's PC is full, so the book cannot be opened. Nothing is lost. Remove files that are not the station's (films, pictures, downloads); the book opens automatically once there is space.", http.StatusServiceUnavailable)
 })
 
-// Serve runs all parts of a station until ctx ends or one fails. The
-// station itself stays open for the caller to close; the doors are closed.
+// Serve runs all parts of a station until ctx is done or one fails. It closes d; the caller
+// must close n.
 func Serve(ctx context.Context, n *Node, d *httpserver.Doors, out io.Writer) error {
 	defer d.Close()
 	ctx, stop := context.WithCancelCause(ctx)
@@ -204,8 +202,8 @@ func Serve(ctx context.Context, n *Node, d *httpserver.Doors, out io.Writer) err
 	}
 	defer stopControl()
 	lists, parts, err := n.lists()
-	if err != nil { // the book comes first
-		n.log.Error("no lists are taken in on the pages until the next start", "error", err)
+	if err != nil { // the register must stay usable
+		n.log.Error("importing lists on the pages is disabled until the next start", "error", err)
 	}
 	if err := n.showPages(d, lists, out); err != nil {
 		return err

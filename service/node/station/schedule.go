@@ -8,13 +8,14 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// FilesLeaveOf returns when a station sends files that have waited since a given time, for
-// measuring what that costs.
+// FileSchedule returns a station's default schedule for sending files. It is exported for
+// traffic measurements.
 func FilesLeaveOf(number journal.Station, metered bool, c *clock.Clock) func(since time.Time) time.Time {
 	return newSchedule(number, metered, "", c).leaveFiles
 }
 
-// PaceOf is when a station contacts the province by itself, for measuring what that costs.
+// SyncSchedule returns a station's default schedule for contacting the hub. It is exported for
+// traffic measurements.
 func PaceOf(number journal.Station, metered bool, c *clock.Clock) spoke.Pace {
 	return newSchedule(number, metered, "", c).pace()
 }

@@ -19,11 +19,12 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// UnsureHeader tells a verb how many persons may belong on the list it gets.
+// UnsureHeader is the HTTP response header with the number of persons who may belong on a list
+// but lack the data to decide.
 const UnsureHeader = "Tramxa-Unsure"
 
-// handleList answers a list for another office. It is made whole before the first
-// byte goes out, and stands in the access log with its purpose before that.
+// handleList serves a list for another agency. It first records the access and its purpose in
+// the access log, and buffers the list so that a failure sends nothing.
 func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	list, day, err := listAsked(q)
@@ -62,7 +63,7 @@ func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// listAsked reads which list is wanted, of which day, and wants a purpose.
+// parseListQuery parses the list's name and date, and requires a valid purpose.
 func listAsked(q url.Values) (list agencylist.List, day population.Date, err error) {
 	list, ok := agencylist.Named(q.Get("name"))
 	if !ok {
@@ -87,13 +88,13 @@ type listJSON struct {
 	Date   population.Date `json:"date"`
 	Heads  []string        `json:"heads"`
 	Rows   [][]string      `json:"rows"`
-	Unsure []unsureLine    `json:"unsure,omitempty"` // who may belong, and is not in the rows
+	Unsure []unsureLine    `json:"unsure,omitempty"` // persons who may belong on the list but are not in Rows
 	out    io.Writer
 }
 
 type unsureLine struct {
 	personLine
-	Missing string `json:"missing"` // what the book would have to know
+	Missing string `json:"missing"` // the data needed to decide
 }
 
 func (l *listJSON) Row(cells ...string) error {

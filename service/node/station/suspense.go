@@ -2,7 +2,8 @@ package station
 
 import "tramxa/appliance/exchange/unmatched"
 
-// suspense opens what the province has said about movers and doubles; nil without a province.
+// unmatchedMoves returns the hub's list of unmatched moves and duplicates, or nil if the
+// station has no hub.
 func (n *Node) suspense() *unmatched.List {
 	n.beside.mu.Lock()
 	defer n.beside.mu.Unlock()

@@ -2,5 +2,5 @@ package station
 
 import "runtime"
 
-// ImageSystem is what roots of this machine are built for.
+// ImageSystem returns the platform name of root file system images for this machine.
 func ImageSystem() string { return "image/" + runtime.GOARCH }

@@ -8,7 +8,7 @@ import (
 	"tramxa/service/update"
 )
 
-// LauncherFiles are what the launcher copies before a new version is tried.
+// LauncherFiles returns the files that the launcher saves before it tries a new version.
 func LauncherFiles(base installdir.Base) []string {
 	names := []string{base.Setup()}
 	for _, name := range []string{config.Name, config.AccountsFile, config.InstallFile, config.RegistrationFile, "cursor.json"} {
@@ -17,8 +17,7 @@ func LauncherFiles(base installdir.Base) []string {
 	return names
 }
 
-// OpenSlots opens the slots of an installed tramxa as any process but the
-// launcher does.
+// OpenSlots opens an installation's update slots for a process other than the launcher.
 func OpenSlots(base installdir.Base) (*update.Store, error) {
 	return update.Open(update.Options{Dir: base.App(), Small: LauncherFiles(base)})
 }

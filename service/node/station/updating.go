@@ -14,8 +14,8 @@ import (
 	"tramxa/service/update"
 )
 
-// Updating looks for new programs on sticks and at the province, fetches them at
-// night, and tells the province how they went.
+// Updater finds new releases on USB drives and at the hub, downloads them at night, and reports
+// the outcome to the hub.
 type Updating struct {
 	n     *Node
 	store *update.Store
@@ -24,34 +24,33 @@ type Updating struct {
 	Stage   string // "", checking, fetching; see adminpages.UpdateStatus
 	percent int
 	Offer   *Offered
-	atHand  *Offered // the province's last offer, while it has no other
+	atHand  *Offered // the hub's last offer
 
-	Wanted chan struct{} // somebody pressed the button: fetch now, by day
+	Wanted chan struct{} // signals a request to download now
 }
 
-// Offered is a release that may be taken: from a file, or from the province.
+// Offer is a release that can be installed, from a file or from the hub.
 type Offered struct {
 	release update.Release
-	File    string        // "" from the province
-	after   time.Duration // so long after the night begins, so that not all stations come at once
+	File    string        // "" if the hub offers it
+	after   time.Duration // delay after the start of the night, to spread the load
 }
 
-// Paces of the work.
+// The updater's schedule.
 const (
-	updateFirst = time.Minute      // after the start, and while a trial lasts: how it went is soon told
-	updateEvery = 10 * time.Minute // look at sticks, tell the province
-	askEvery    = time.Hour        // look whether it is night; the province is asked when there is news
-	nightBegins = 22               // o'clock in the country
+	updateFirst = time.Minute      // after startup and during a trial, so that the outcome is reported soon
+	updateEvery = 10 * time.Minute // between reports to the hub
+	askEvery    = time.Hour        // between checks for releases; the hub is polled only if due
+	nightBegins = 22               // hour in Vietnam
 	nightEnds   = 5
 )
 
-// NewUpdating keeps the program of a station new, by the slots in s.
+// NewUpdater returns an Updater that installs releases into the slots s.
 func NewUpdating(n *Node, s *update.Store) *Updating {
 	return &Updating{n: n, store: s, Wanted: make(chan struct{}, 1)}
 }
 
-// Run works until ctx ends. Whatever fails is told by log and page, and tried
-// again later.
+// Run checks for and installs updates until ctx is done. Failures are logged and retried later.
 func (u *Updating) Run(ctx context.Context) error {
 	tick := time.NewTicker(updateFirst)
 	defer tick.Stop()
@@ -66,7 +65,7 @@ func (u *Updating) Run(ctx context.Context) error {
 		case <-tick.C:
 		}
 		if u.n.Launcher.Trial() || u.n.Works.Waiting() {
-			continue // one at a time
+			continue // one update at a time
 		}
 		tick.Reset(updateEvery)
 		u.tell(ctx)
@@ -80,8 +79,8 @@ func (u *Updating) Run(ctx context.Context) error {
 	}
 }
 
-// round looks everywhere, and takes what the province offers when it is night or
-// somebody asked for it. What lies on a stick is taken when somebody says so.
+// round looks for a release and installs the hub's offer if it is night, the release is
+// overdue, or a user asked. A release on a USB drive is installed only by Apply.
 func (u *Updating) round(ctx context.Context, byHand bool) error {
 	if err := u.look(ctx, byHand); err != nil {
 		return err
@@ -95,15 +94,14 @@ func (u *Updating) round(ctx context.Context, byHand bool) error {
 	return u.take(ctx, o, byHand)
 }
 
-// night says whether it is night in the country, and so long after its beginning.
-// A clock that cannot be trusted does not know; then any hour is as good.
+// night is IsNight for the current time. It always returns true if the clock is not trusted.
 func (u *Updating) night(after time.Duration) bool {
 	now, trusted := u.n.Clock().Time()
 	return !trusted || IsNight(now, after)
 }
 
-// overdue says that a release has been out for so long that it is taken by day
-// too: many PCs are switched off when the office closes.
+// overdue reports whether a release is old enough to be installed by day, since many PCs are
+// switched off at night.
 func (u *Updating) overdue(r update.Release) bool {
 	now, trusted := u.n.Clock().Time()
 	return trusted && now.Sub(r.Released) > patienceWithNights
@@ -111,16 +109,16 @@ func (u *Updating) overdue(r update.Release) bool {
 
 const patienceWithNights = 7 * 24 * time.Hour
 
-// IsNight reports whether it is night in the country, and at least after into it.
+// IsNight reports whether now is between 22:00 plus after and 05:00 in Vietnam.
 func IsNight(now time.Time, after time.Duration) bool {
 	const long = (nightEnds + 24 - nightBegins) * time.Hour
 	now = now.In(clock.Country)
 	since := time.Duration(now.Hour()+24-nightBegins)%24*time.Hour + time.Duration(now.Minute())*time.Minute
-	return since < long && since >= min(after, long-2*askEvery) // somebody told to wait for longer gets the end of it
+	return since < long && since >= min(after, long-2*askEvery) // a longer delay still gets the last two hours
 }
 
-// look finds the newest release that may be taken here. byHand asks the province also
-// when it has said that there is nothing new.
+// findRelease sets u.Offer to the newest installable release. If byHand is true, it polls the
+// hub even if nothing new was announced.
 func (u *Updating) look(ctx context.Context, byHand bool) error {
 	u.set("checking", 0)
 	defer u.set("", 0)
@@ -158,8 +156,8 @@ func (u *Updating) onSticks(ctx context.Context) (*Offered, error) {
 	return &Offered{release: f.Release, File: f.Path}, nil
 }
 
-// fromProvince is what the province offers. It is asked when it may have something else
-// to offer than before.
+// fromProvince returns the hub's offer. It polls the hub only if the offer may have changed or
+// byHand is true.
 func (u *Updating) fromProvince(ctx context.Context, byHand bool) (*Offered, error) {
 	now, _ := u.n.Clock().Now()
 	if !u.n.line.news.due(askReleases, u.n.Metered(), now) && !byHand {
@@ -178,7 +176,7 @@ func (u *Updating) fromProvince(ctx context.Context, byHand bool) (*Offered, err
 	return o, err
 }
 
-// atHub asks the province; nil when it has nothing, or nobody is there.
+// queryHub requests and verifies the hub's offer. It returns nil if there is no offer or no hub.
 func (u *Updating) atHub(ctx context.Context) (*Offered, error) {
 	client, err := u.client()
 	if client == nil || err != nil {
@@ -205,7 +203,7 @@ func (u *Updating) atHub(ctx context.Context) (*Offered, error) {
 		return nil, fmt.Errorf("the province's offer: %w", err)
 	}
 	if _, err := u.store.Check(r, update.Choice{}); err != nil {
-		if no := update.AsRefusal(err); no != nil && no.Reason != update.ReasonFailed { // that it went back is told
+		if no := update.AsRefusal(err); no != nil && no.Reason != update.ReasonFailed { // a rollback is reported separately
 			return nil, errors.Join(err, u.store.Refuse(r, no))
 		}
 		return nil, err
@@ -213,7 +211,7 @@ func (u *Updating) atHub(ctx context.Context) (*Offered, error) {
 	return &Offered{release: r, after: time.Duration(offer.After) * time.Second}, nil
 }
 
-// client is the station's way to the hub's releases; nil without a hub.
+// client returns a client for the hub's releases, or nil if the station has no hub.
 func (u *Updating) client() (*spoke.Updates, error) {
 	if len(u.n.Config.Hub) == 0 {
 		return nil, nil
@@ -226,7 +224,7 @@ func (u *Updating) client() (*spoke.Updates, error) {
 		Busy: func() bool { sp := u.n.Spoke.Load(); return sp != nil && sp.Status().Stage == spoke.StageSending }}, nil
 }
 
-// tell sends the reports that the province does not have yet.
+// sendReports sends the update reports that the hub has not acknowledged.
 func (u *Updating) tell(ctx context.Context) {
 	reports, err := u.store.Reports()
 	if err != nil || len(reports) == 0 || u.n.hubRefuses() {
@@ -243,14 +241,14 @@ func (u *Updating) tell(ctx context.Context) {
 	for _, r := range reports {
 		err := client.Report(ctx, link.Report{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi})
 		if errors.Is(err, link.ErrSenseless) || errors.Is(err, link.ErrProtocol) {
-			u.n.log.Warn("the province does not understand how an update went; it is told nothing more of it", "error", err)
+			u.n.log.Warn("the hub rejected an update report; dropping it", "error", err)
 			err = nil
 		}
 		if err == nil {
 			err = u.store.Told(r.Number)
 		}
 		if err != nil {
-			u.n.log.Info("the province is told later how an update went", "error", err)
+			u.n.log.Info("cannot send an update report; will retry", "error", err)
 			return
 		}
 	}

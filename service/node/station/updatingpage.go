@@ -9,7 +9,7 @@ import (
 	"tramxa/service/update"
 )
 
-// status is what the pages show.
+// status returns the update status for the pages.
 func (u *Updating) status() adminpages.UpdateStatus {
 	v, err := cliout.ReadBuild()
 	if err != nil {
@@ -30,7 +30,7 @@ func (u *Updating) status() adminpages.UpdateStatus {
 	}
 	st, err := u.store.Status()
 	if err != nil {
-		return out // the log has it; the pages show what is known
+		return out // the error is logged elsewhere; show what is known
 	}
 	out.Development = st.Development
 	if st.CanGoBack && st.Previous != nil {
@@ -43,17 +43,16 @@ func (u *Updating) status() adminpages.UpdateStatus {
 	return out
 }
 
-// check, apply and back are the buttons.
+// check, Apply and rollBack implement the buttons of the update page.
 //
-// check does not call it a failure that the line is down when a stick has a new
-// version.
+// check ignores a connection failure if a USB drive has a new version.
 func (u *Updating) check(ctx context.Context) error {
 	err := u.look(ctx, true)
 	u.mu.Lock()
 	found := u.Offer != nil
 	u.mu.Unlock()
 	if err != nil && found {
-		u.n.log.Info("a new version was found, but not all places could be asked", "error", err)
+		u.n.log.Info("found a new version, but could not check all sources", "error", err)
 		return nil
 	}
 	return refusalOf(err)
@@ -71,10 +70,10 @@ func (u *Updating) Apply(ctx context.Context) error {
 	case o == nil || stage != "" && o.File != "":
 		return i18n.NewError("Không có bản mới nào để nhận lúc này. Bấm Tìm bản mới.", "There is no new version to take now. Press Look for a new version.")
 	case stage == "fetching":
-		return nil // what was pressed for is going on
-	case o.File == "": // begins when the looking is done
+		return nil // already in progress
+	case o.File == "": // starts once the search is done
 		select {
-		case u.Wanted <- struct{}{}: // it may take an hour on a slow line
+		case u.Wanted <- struct{}{}: // the download may take an hour
 		default:
 		}
 		return nil
@@ -93,11 +92,11 @@ func (u *Updating) back(context.Context) error {
 	return nil
 }
 
-// ErrRestartWaits answers a page that was opened before.
+// ErrRestartPending is returned for an action that is not allowed while a restart is pending.
 var ErrRestartWaits = i18n.NewError("Trạm đang đợi việc đang chạy xong để khởi động lại. Đợi trạm khởi động lại rồi làm lại.",
-	"The station waits for what is running before it starts again. Wait for that, then do it again.")
+	"The station will restart when the running work is finished. Wait for the restart, then try again.")
 
-// refusalOf turns a refusal of package update into one that pages say.
+// refusalOf converts a refusal of package update to an *i18n.Error for the pages.
 func refusalOf(err error) error {
 	if no := update.AsRefusal(err); no != nil {
 		return &i18n.Error{Text: no.Text}

@@ -8,23 +8,22 @@ import (
 	"tramxa/service/update"
 )
 
-// On a machine started from the image the system below is updated too: it lies
-// in two partitions as the program lies in two slots. What writes them is a unit
-// of the system's own, with rights; the station only brings the parts and says
-// when it has served for a while.
+// A machine that runs tramxa's image also updates its operating system, which has two root
+// partitions as the binary has two slots. A privileged systemd unit writes them; the station
+// only downloads the parts and confirms the new root.
 
-// rootProof is how long the station serves before the system below is good: as
-// long as a program's trial.
+// rootTrial is how long the station must serve before the new root is confirmed, the same as
+// the trial of a binary.
 const rootProof = 3 * time.Minute
 
-// onImage says whether this machine runs from the image.
+// onImage reports whether this machine runs tramxa's image.
 func onImage() bool {
 	_, err := guest.ReadState()
 	return err == nil
 }
 
-// confirmRoot says that the running system is good, once the station has served
-// for a while and still answers; when that cannot be said, it tries again.
+// confirmRoot confirms the running root once the station has served for rootTrial and is
+// healthy. It retries on failure.
 func (u *Updating) confirmRoot(ctx context.Context) {
 	if !onImage() {
 		return
@@ -45,11 +44,11 @@ func (u *Updating) confirmRoot(ctx context.Context) {
 		if err == nil || ctx.Err() != nil {
 			return
 		}
-		u.n.log.Warn("the system below is not marked as good yet", "error", err)
+		u.n.log.Warn("cannot confirm the running root file system yet", "error", err)
 	}
 }
 
-// rootSystems are what this machine takes beside programs.
+// rootSystems returns the root image platforms that this machine accepts.
 func rootSystems() []string {
 	if onImage() {
 		return []string{ImageSystem()}
@@ -57,7 +56,7 @@ func rootSystems() []string {
 	return nil
 }
 
-// hasRoot says whether a release brings a system for this machine.
+// hasRoot reports whether a release contains a root image for this machine.
 func hasRoot(r update.Release) bool {
 	if !onImage() {
 		return false

@@ -8,7 +8,7 @@ import (
 	"tramxa/service/update"
 )
 
-// The image is a Linux; elsewhere the system below is not tramxa's to update.
+// ImageSystem returns "", because tramxa's image is Linux only.
 
 func ImageSystem() string { return "" }
 

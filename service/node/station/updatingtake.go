@@ -9,8 +9,7 @@ import (
 	"tramxa/service/update"
 )
 
-// take puts a release in place and has the service started again with it, once
-// no long work runs.
+// install stages a release and restarts the service once no long task is running.
 func (u *Updating) take(ctx context.Context, o *Offered, byHand bool) error {
 	defer u.set("", 0)
 	c := update.Choice{ByHand: byHand}
@@ -56,7 +55,7 @@ func (u *Updating) fromHub(ctx context.Context, r update.Release, c update.Choic
 	if err != nil {
 		return err
 	}
-	if hasRoot(r) { // first: with the program in place the release is not offered again
+	if hasRoot(r) { // first, because the release is not offered again once the binary is staged
 		if err := u.rootFromHub(ctx, client, r); err != nil {
 			return err
 		}
@@ -87,7 +86,7 @@ func (u *Updating) fetchAll(ctx context.Context, client *spoke.Updates, parts []
 	return nil
 }
 
-// fetch brings one part, going on where an earlier try ended.
+// fetch downloads one part, resuming an earlier attempt.
 func (u *Updating) fetch(ctx context.Context, client *spoke.Updates, p update.Part) error {
 	in, err := u.store.Incoming(p)
 	if err != nil {
@@ -103,10 +102,10 @@ func (u *Updating) fetch(ctx context.Context, client *spoke.Updates, p update.Pa
 	if err != nil && !errors.Is(err, spoke.ErrAltered) {
 		return err
 	}
-	return errors.Join(in.Done(), err) // Done empties an altered one
+	return errors.Join(in.Done(), err) // Done discards a corrupt part
 }
 
-// counting tells how much of a part is there.
+// progressWriter reports the download progress of a part.
 type counting struct {
 	*update.Incoming
 	size int64

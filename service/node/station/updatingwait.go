@@ -9,38 +9,35 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// WorkPatience is how long after its beginning a work holds a restart up, and how
-// long a restart waits for works that begin one after the other. A commune's whole
-// book is in within ten minutes on the oldest PC: what has run for two hours hangs,
-// as an import does whose terminal was left half way, and the version that waits
-// may be what mends it. What it has saved stays saved, and the same file imported
-// again goes on there.
+// TaskTimeout is how long a task, from its start, can delay a restart, and how long a restart
+// waits in total. A full import takes ten minutes on the oldest PC, so a task that has run for
+// two hours is hung, and the pending version may fix it. An interrupted import keeps what it
+// saved and resumes when repeated.
 const WorkPatience = 2 * time.Hour
 
-// LongWorks are a station's works that a restart for another version waits for:
-// imports, undoing, copies, proofs. The stop of the service or of the PC waits for
-// none. The zero value is ready; methods may be called from any goroutine.
+// LongTasks tracks the tasks that a restart for an update waits for: imports, undos, backups
+// and verifications. Stopping the service or the PC does not wait for them. The zero value is
+// ready to use, and its methods are safe for concurrent use.
 type LongWorks struct {
 	mu      sync.Mutex
 	running map[*longWork]struct{}
-	restart func(left []string) // wanted, and waits; nil: none
-	asked   time.Time           // when it was wanted first
+	restart func(left []string) // the pending restart, or nil
+	asked   time.Time           // when the restart was first requested
 	going   bool                // the restart has begun
-	wake    *time.Timer         // for when the last work has run too long
+	wake    *time.Timer         // fires when the last task times out
 }
 
 type longWork struct {
-	name  string // "": not told to anybody
+	name  string // "" hides the task from messages
 	began time.Time
 }
 
-// Begin notes a work until end is called. Once a restart has begun nothing may
-// begin that it would only break off.
+// Begin registers a task until end is called. It fails once a restart has begun.
 func (l *LongWorks) Begin(name string) (end func(), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.going {
-		return nil, hint.New("the station is starting again with another version", "đợi một phút rồi làm lại / wait a minute, then do it again")
+		return nil, hint.New("the station is restarting with another version", "đợi một phút rồi làm lại / wait a minute, then do it again")
 	}
 	if l.running == nil {
 		l.running = make(map[*longWork]struct{})
@@ -55,10 +52,9 @@ func (l *LongWorks) Begin(name string) (end func(), err error) {
 	}, nil
 }
 
-// WhenIdle has restart called once, when no work runs or each has run for
-// WorkPatience, or the restart has waited so long; left names those that run. It
-// says what it waits for; empty: for nothing. Who asks again meanwhile takes the
-// place of who asked before.
+// WhenIdle calls restart once, as soon as every task has ended or timed out; left names the
+// tasks still running. It returns the names of the tasks that it waits for. A later call
+// replaces a pending restart function.
 func (l *LongWorks) WhenIdle(restart func(left []string)) (waits []string) {
 	l.mu.Lock()
 	if !l.going {
@@ -77,19 +73,19 @@ func (l *LongWorks) WhenIdle(restart func(left []string)) (waits []string) {
 	return l.names(func(w *longWork) bool { return l.patience(w) > 0 })
 }
 
-// patience is how long the restart still waits for w. The lock is held.
+// remaining returns how much longer the restart waits for w. l.mu must be held.
 func (l *LongWorks) patience(w *longWork) time.Duration {
 	return WorkPatience - max(time.Since(w.began), time.Since(l.asked))
 }
 
-// Waiting says whether a restart waits.
+// Waiting reports whether a restart is pending.
 func (l *LongWorks) Waiting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.restart != nil
 }
 
-// look calls the restart that waits when its time has come.
+// restartIfDue calls the pending restart if it is due.
 func (l *LongWorks) look() {
 	l.mu.Lock()
 	restart, left := l.due()
@@ -99,7 +95,7 @@ func (l *LongWorks) look() {
 	}
 }
 
-// due is the restart to be called now, or nil. The lock is held.
+// due returns the restart to call now, or nil. l.mu must be held.
 func (l *LongWorks) due() (restart func(left []string), left []string) {
 	if l.restart == nil {
 		return nil, nil
@@ -119,7 +115,7 @@ func (l *LongWorks) due() (restart func(left []string), left []string) {
 	return restart, l.names(func(*longWork) bool { return true })
 }
 
-// names are what runs and is meant, sorted. The lock is held.
+// names returns the sorted names of the running tasks that meant selects. l.mu must be held.
 func (l *LongWorks) names(meant func(*longWork) bool) (list []string) {
 	for w := range l.running {
 		if w.name != "" && meant(w) {
@@ -130,12 +126,12 @@ func (l *LongWorks) names(meant func(*longWork) bool) (list []string) {
 	return list
 }
 
-// RestartWhenIdle starts the station again for another version, as soon as no long
-// work runs. It says what that waits for.
+// RestartWhenIdle restarts the station for an update as soon as no long task is running. It
+// returns the names of the tasks that it waits for.
 func (n *Node) RestartWhenIdle(why string) (waits []string) {
 	waits = n.Works.WhenIdle(func(left []string) {
 		if len(left) > 0 {
-			n.log.Warn("the restart breaks off what has run for too long; what it saved stays", "restart", why, "works", left, "longer_than", WorkPatience)
+			n.log.Warn("the restart interrupts tasks that have run too long; their saved work is kept", "restart", why, "works", left, "longer_than", WorkPatience)
 		}
 		n.Restart(why)
 	})
@@ -145,7 +141,7 @@ func (n *Node) RestartWhenIdle(why string) (waits []string) {
 	return waits
 }
 
-// long is a handler of something that a restart waits for.
+// longHandler wraps fn so that a restart waits for it.
 func (n *Node) long(name string, fn func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		end, err := n.Works.Begin(name)
@@ -157,13 +153,13 @@ func (n *Node) long(name string, fn func(http.ResponseWriter, *http.Request) err
 	}
 }
 
-// Copying notes that a nightly copy or its proof runs, and that it has ended. The
-// runs come one after the other.
+// BackupTracker returns a callback that registers nightly backups and their verification as
+// long tasks. The calls must not overlap.
 func (n *Node) Copying() func(running bool) {
 	var end func()
 	return func(running bool) {
 		if running {
-			end, _ = n.Works.Begin("backup") // refused: the restart ends it anyway
+			end, _ = n.Works.Begin("backup") // on failure, the restart ends the backup anyway
 		} else if end != nil {
 			end()
 		}

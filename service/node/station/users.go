@@ -30,7 +30,7 @@ func roleName(r population.Role) string {
 	return fmt.Sprint(uint8(r))
 }
 
-// UserLine is an account as 'station user list' shows it.
+// UserLine describes a user in the output of 'station user list'.
 type UserLine struct {
 	Number   uint32 `json:"number"`
 	Login    string `json:"login"`
@@ -40,7 +40,7 @@ type UserLine struct {
 	Account  bool   `json:"account"` // has a password here
 }
 
-// UserRequest is what the verbs for accounts ask.
+// UserRequest is the request body of the 'station user' commands.
 type UserRequest struct{ Login, Name, Role, Password, As string }
 
 func (n *Node) handleUsers(w http.ResponseWriter, r *http.Request) error {
@@ -51,7 +51,7 @@ func (n *Node) handleUsers(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, list)
 }
 
-// Users are those of the book, and whether they may log in here.
+// Users returns the register's users and whether each has an account on this machine.
 func (n *Node) Users(ctx context.Context) ([]UserLine, error) {
 	accounts := n.Auth.Logins()
 	list := []UserLine{}
@@ -92,11 +92,11 @@ func (n *Node) handleAddUser(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, map[string]any{"number": number, "login": req.Login})
 }
 
-// AddUser writes the user into the book, then gives the password. When the
-// second step fails, 'station user reset' does it alone.
+// AddUser records the user in the register and then sets the password. If the second step
+// fails, 'station user reset' completes it.
 func (n *Node) AddUser(ctx context.Context, req UserRequest, role population.Role) (uint32, error) {
 	if err := auth.CheckNewPassword(req.Password, req.Login, req.Name); err != nil {
-		return 0, err // before the user is in the book
+		return 0, err // check before recording the user
 	}
 	var actor uint32
 	next := uint32(1)
@@ -149,8 +149,7 @@ func (n *Node) handlePassword(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, map[string]string{"login": req.Login})
 }
 
-// SetPassword gives one to a user of the book, who may have none here, as after
-// a restore.
+// SetPassword sets a user's password, creating the local account if there is none, as after a restore.
 func (n *Node) SetPassword(ctx context.Context, req UserRequest) error {
 	var number uint32
 	if err := n.View(ctx, func(v *register.View) error {

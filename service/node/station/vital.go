@@ -15,10 +15,11 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// VitalRequest is what 'station certificates' has read and was asked for.
+// VitalRequest is the request body of 'station certificates': the parsed certificates and those
+// to confirm.
 type VitalRequest struct {
 	Papers           []vitalcert.Paper
-	Confirm          []string // ids of papers
+	Confirm          []string // certificate IDs
 	As, Reason, Lang string
 }
 

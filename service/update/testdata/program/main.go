@@ -1,7 +1,6 @@
-// A program for the tests of trials. Its last line, appended after the build,
-// says how it behaves: "version behaviour". It speaks supervision protocol 1 in
-// plain text, and writes a line for each start to the file named by its first
-// argument.
+// Command program is a stand-in for tramxa in trial tests. A line "version behavior", appended
+// to the binary after the build, selects what it does. It speaks supervision protocol 1 and
+// logs each start to the file named by its first argument.
 package main
 
 import (
@@ -28,7 +27,7 @@ func main() {
 		os.Exit(9)
 	}
 	go func() {
-		_, _ = io.Copy(io.Discard, os.Stdin) // its end means stop
+		_, _ = io.Copy(io.Discard, os.Stdin) // EOF means stop
 		os.Exit(0)
 	}()
 	switch behaviour {
