@@ -14,10 +14,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Options of a build.
+// Options configures an image build.
 type Options struct {
-	Out string    // directory for the results, made when missing
-	Log io.Writer // what the tools say; nil: nothing
+	Out string    // output directory, created if missing
+	Log io.Writer // receives the tools' output; nil: discarded
 	Say func(step string)
 }
 
@@ -29,10 +29,10 @@ type builder struct {
 	say  func(string)
 }
 
-// tools are the programs of Debian a build needs, and the package they are in.
+// tools maps each program that a build needs to its Debian package.
 var tools = map[string]string{"mmdebstrap": "mmdebstrap", "sqfstar": "squashfs-tools", "mke2fs": "e2fsprogs"}
 
-// Missing lists the Debian packages that a build on this machine lacks.
+// Missing returns the Debian packages that a build needs and this machine lacks.
 func Missing() []string {
 	if runtime.GOOS != "linux" {
 		return []string{"Debian or Ubuntu itself"}
@@ -57,10 +57,10 @@ func newBuilder(p Plan, o Options) (*builder, error) {
 	}
 	info, err := os.Stat(p.path(p.Program))
 	if err != nil {
-		return nil, fmt.Errorf("program of the plan: %w", err)
+		return nil, fmt.Errorf("program named in the plan: %w", err)
 	}
 	if !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("program of the plan: %s is no file", p.path(p.Program))
+		return nil, fmt.Errorf("program named in the plan: %s is not a regular file", p.path(p.Program))
 	}
 	b := &builder{plan: p, out: o.Out, work: filepath.Join(o.Out, "work"), log: o.Log, say: o.Say}
 	if b.log == nil {
@@ -72,20 +72,20 @@ func newBuilder(p Plan, o Options) (*builder, error) {
 	return b, os.MkdirAll(b.work, 0o755)
 }
 
-// Names of the parts in the directory of a build.
+// Names of the files of a root slot in the output directory.
 const (
 	RootFile    = "root.squashfs"
 	KernelFile  = "vmlinuz"
 	RamdiskFile = "initrd.img"
 )
 
-// Parts are the files a root slot is made of; an update carries the same.
+// Parts holds the paths of the files that make up a root slot or a root update.
 type Parts struct {
 	Squash, Kernel, Ramdisk string
 }
 
-// BuildRoot makes root.squashfs, vmlinuz and initrd.img in o.Out: a root update
-// for machines that run an image.
+// BuildRoot writes root.squashfs, vmlinuz and initrd.img to o.Out. They form a root update for
+// machines that run the image.
 func BuildRoot(ctx context.Context, p Plan, o Options) (Parts, error) {
 	b, err := newBuilder(p, o)
 	if err != nil {
@@ -117,9 +117,9 @@ func (b *builder) root(ctx context.Context) (Parts, outputs, error) {
 		vfs.WriteOutputFile(filepath.Join(b.out, "packages.tsv"), o["packages.tsv"], 0o644))
 }
 
-// BuildDisk makes the whole image: NAME.img, NAME.img.zst, the parts of a root
-// update, NAME.cdx.json (what is inside, CycloneDX), NAME.manifest.json with its
-// signatures, and SHA256SUMS.
+// BuildDisk builds the complete image. It writes NAME.img, NAME.img.zst, the files of a root
+// update, NAME.cdx.json (a CycloneDX SBOM), NAME.manifest.json with its signatures, and
+// SHA256SUMS.
 func BuildDisk(ctx context.Context, p Plan, o Options) (Manifest, error) {
 	b, err := newBuilder(p, o)
 	if err != nil {
@@ -143,7 +143,7 @@ func BuildDisk(ctx context.Context, p Plan, o Options) (Manifest, error) {
 	return b.manifest(parts, outs, seedAt)
 }
 
-// sum is the SHA-256 of a file and its length.
+// sum returns the SHA-256 and size of a file.
 func sum(name string) (string, int64, error) {
 	f, err := os.Open(name)
 	if err != nil {

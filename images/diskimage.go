@@ -21,22 +21,21 @@ import (
 	"tramxa/service/update"
 )
 
-// Places on the boot partition.
+// Paths on the boot partition.
 const (
 	SeedPath    = "tramxa/seed.toml"
 	KeysPath    = "tramxa/authorized_keys"
 	GrubenvPath = "grub/grubenv"
 )
 
-// SeedRoom is the length of the seed's file on a fresh stick. It is always the
-// same, filled up with empty lines, so that a stick of another commune differs
-// in these bytes (and in the disk's number) only.
+// SeedSize is the fixed size of the seed file in an image. The file is padded with newlines, so
+// that images for different communes differ only in these bytes and the disk ID.
 const SeedRoom = 8 << 10
 
-// seedHead stands in an empty seed file.
+// seedHead is the first line of every seed file in an image.
 const seedHead = "# tramxa seed, version 1. See docs: what the station should know before its first start.\n"
 
-// paddedSeed is the seed's file; nil makes an empty one.
+// paddedSeed encodes s, which may be nil, as a seed file of SeedSize bytes.
 func paddedSeed(s *seed.Seed) ([]byte, error) {
 	b := []byte(seedHead)
 	if s != nil {
@@ -47,25 +46,25 @@ func paddedSeed(s *seed.Seed) ([]byte, error) {
 		b = append(b, text...)
 	}
 	if len(b) > SeedRoom {
-		return nil, fmt.Errorf("%w: seed has %d bytes, %d fit", ErrPlan, len(b), SeedRoom)
+		return nil, fmt.Errorf("%w: seed has %d bytes, the limit is %d", ErrPlan, len(b), SeedRoom)
 	}
 	return append(b, bytes.Repeat([]byte{'\n'}, SeedRoom-len(b))...), nil
 }
 
-// diskID makes the disk's number from words; never 0.
+// diskID derives a nonzero disk ID from words.
 func diskID(words ...string) uint32 {
 	h := sha256.Sum256([]byte(strings.Join(words, "\x00")))
 	return binary.BigEndian.Uint32(h[:]) | 1
 }
 
-// uuid makes a UUID from words, for a file system.
+// uuid derives a file system UUID from words.
 func uuid(words ...string) string {
 	h := sha256.Sum256([]byte(strings.Join(words, "\x00")))
 	h[6], h[8] = h[6]&0x0f|0x40, h[8]&0x3f|0x80
 	return fmt.Sprintf("%x-%x-%x-%x-%x", h[0:4], h[4:6], h[6:8], h[8:10], h[10:16])
 }
 
-// disk writes the image and says at which byte of it the seed's file begins.
+// disk writes the disk image and returns the offset of the seed file in it.
 func (b *builder) disk(ctx context.Context, img string, parts Parts, o outputs) (int64, error) {
 	p := b.plan
 	t, err := disk.Layout(diskID("disk", p.Name, p.Release), p.sizes())
@@ -99,7 +98,7 @@ func (b *builder) disk(ctx context.Context, img string, parts Parts, o outputs) 
 	return seedAt, f.Close()
 }
 
-// writeLoader puts the boot code before the first partition.
+// writeLoader writes the partition table and boot code.
 func writeLoader(w io.WriterAt, t disk.Table, o outputs) error {
 	core := o["core.img"]
 	if len(core) > disk.MB-disk.Sector || len(o["boot.img"]) != disk.Sector {
@@ -111,8 +110,8 @@ func writeLoader(w io.WriterAt, t disk.Table, o outputs) error {
 	return errors.Join(err, err2)
 }
 
-// bootState is what the loader and the first root update find: the slot that
-// runs and, where the image is part of a release, which root lies in it.
+// bootState returns the initial boot state and, if the image belongs to a release, the
+// description of its root, which the first root update uses.
 func (b *builder) bootState(parts Parts) (env grubenv.Env, root []byte, err error) {
 	env = grubenv.New()
 	if b.plan.Sequence == 0 {
@@ -177,8 +176,8 @@ func copyInto(w io.WriterAt, name string, part disk.Part) error {
 	return err
 }
 
-// writeData makes the empty data partition. Its numbers come from the plan, so
-// that the bytes are the same; the installer gives an installed disk new ones.
+// writeData writes the empty data partition. Its UUIDs derive from the plan, for
+// reproducibility; the installer generates new ones.
 func (b *builder) writeData(ctx context.Context, w io.WriterAt, part disk.Part) error {
 	name := filepath.Join(b.work, "data.ext4")
 	if err := os.RemoveAll(name); err != nil {
@@ -191,7 +190,7 @@ func (b *builder) writeData(ctx context.Context, w io.WriterAt, part disk.Part) 
 		return err
 	}
 	p := b.plan
-	// Blocks of 4 KB and room in the tables: it grows to the end of any disk.
+	// Use 4 KB blocks and reserve table space, so that the file system can grow to fill any disk.
 	err := b.run(ctx, nil, nil, nil, "mke2fs", "-q", "-F", "-t", "ext4", "-L", "TRAMDATA", "-m", "1", "-b", "4096", "-J", "size=8",
 		"-O", "metadata_csum,64bit,^orphan_file,^metadata_csum_seed", "-U", uuid("data", p.Name, p.Release),
 		"-E", "hash_seed="+uuid("hash", p.Name, p.Release)+",root_owner=0:0,lazy_itable_init=0,lazy_journal_init=0,resize=268435456", name)
@@ -201,7 +200,7 @@ func (b *builder) writeData(ctx context.Context, w io.WriterAt, part disk.Part) 
 	return copyInto(w, name, part)
 }
 
-// compress writes name as zstd to out; the same bytes give the same bytes.
+// compress writes a reproducible zstd copy of the file name to out.
 func compress(name, out string) error {
 	in, err := os.Open(name)
 	if err != nil {

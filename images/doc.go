@@ -1,14 +1,12 @@
-// Package images builds the bootable image for PCs from one plan: Debian's
-// packages, the program, a boot loader and a disk layout with two root slots
-// and a data partition.
+// Package images builds the bootable PC image from a plan file. The image contains Debian, the
+// tramxa binary, a boot loader, two root slots and a data partition.
 //
-// It owns the plan format, what stands in the image beside Debian's packages
-// (overlay/), the boot menu and the manifest. The same plan, program and package
-// versions give the same bytes. Nothing is mounted, no loop device and no
-// virtual machine is used. Nothing secret and no identity gets into an image:
-// keys and numbers are made at the first start.
+// The package defines the plan format, the files added to Debian (overlay/), the boot menu and
+// the manifest. The same plan, binary and Debian package versions give the same bytes. A build
+// needs no mounts, loop devices or virtual machines. An image contains no secret and no
+// identity; those are generated at the first boot.
 //
-// Its parts that other programs need stand in packages of their own: disk
-// (bytes of the layout), grubenv (state of the boot loader), guest (what runs
-// inside), boottest (the image started in an emulator).
+// Related packages are service/boot/disk (the disk layout), service/boot/grubenv (the boot
+// loader's state), service/boot/guest (the tasks that run inside the image) and images/boottest
+// (tests in an emulator).
 package images

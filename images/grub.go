@@ -5,12 +5,11 @@ import (
 	"strings"
 )
 
-// Modules of GRUB that are built into every core: the menu must come up from
-// the FAT alone.
+// grubModules are built into every loader, so that the menu needs no other module files.
 var grubModules = strings.Fields(`part_msdos fat search normal configfile linux loadenv test echo probe regexp
 	cpuid minicmd ls cat sleep halt reboot serial terminal gfxterm font all_video gfxmenu true`)
 
-// grubCores are the three loaders an image carries.
+// grubCores describes the image's three loaders: BIOS, 64-bit UEFI and 32-bit UEFI.
 var grubCores = []struct {
 	format, prefix, out string
 	modules             []string
@@ -20,8 +19,8 @@ var grubCores = []struct {
 	{"i386-efi", "/grub", "BOOTIA32.EFI", []string{"efi_gop", "efi_uga"}},
 }
 
-// grubConfig is grub.cfg of an image. The rule about slots is that of
-// grubenv.Env.Boot; the boot test starts both.
+// grubConfig returns the image's grub.cfg. Its slot logic mirrors grubenv.Env.Boot; a boot test
+// compares the two.
 func grubConfig(p Plan) string {
 	serial := ""
 	for _, c := range p.Console {
@@ -140,7 +139,7 @@ if [ -f /$other/vmlinuz ]; then
 fi
 `
 
-// grubCommands is the part of the build script that makes the loaders.
+// grubCommands returns the part of the build script that builds the loaders.
 func grubCommands() string {
 	var b strings.Builder
 	for _, c := range grubCores {

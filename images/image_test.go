@@ -60,8 +60,7 @@ func TestBootMenu(t *testing.T) {
 
 func TestBuildScript(t *testing.T) { golden(t, "build.sh", buildScript()) }
 
-// The parts that start by themselves must be there, and nothing that asks for a
-// password.
+// TestOverlayIsComplete checks that the enabled units exist and that nothing prompts for a password.
 func TestOverlayIsWhole(t *testing.T) {
 	list, err := overlay(plan(t))
 	if err != nil {
@@ -205,7 +204,7 @@ func TestRootIsTheSameOnAnotherDay(t *testing.T) {
 	}
 }
 
-// built makes a small image out of invented parts, with the real tools for ext4.
+// built builds a small image from synthetic parts, with the real ext4 tools.
 func built(t *testing.T) (dir string, m Manifest) {
 	t.Helper()
 	if len(Missing()) > 0 {

@@ -21,7 +21,7 @@ import (
 // ManifestVersion is the version of the manifest format.
 const ManifestVersion = 1
 
-// Manifest says what an image is made of and what its files must hash to.
+// Manifest lists the packages in an image and the hashes of its files.
 type Manifest struct {
 	Version  int       `json:"version"`
 	Name     string    `json:"name"`
@@ -29,14 +29,14 @@ type Manifest struct {
 	Time     time.Time `json:"time"`
 	Suite    string    `json:"suite"`
 	Mirror   string    `json:"mirror"`
-	SeedAt   int64     `json:"seed_at"`   // byte of the image where the seed's file begins
-	SeedRoom int       `json:"seed_room"` // its length
+	SeedAt   int64     `json:"seed_at"`   // offset of the seed file in the image
+	SeedRoom int       `json:"seed_room"` // size of the seed file
 	Files    []Sum     `json:"files"`
 	Loader   []Sum     `json:"loader"` // parts of the boot loader, inside the image
 	Packages []Package `json:"packages"`
 }
 
-// Sum is one file.
+// Sum is the name, size and SHA-256 of a file.
 type Sum struct {
 	Name   string `json:"name"`
 	Size   int64  `json:"size"`
@@ -52,13 +52,13 @@ type Package struct {
 	SourceVersion string `json:"source_version"`
 }
 
-// parsePackages reads the list that the build script left.
+// parsePackages parses the package list that the build script wrote.
 func parsePackages(b []byte) ([]Package, error) {
 	var list []Package
 	for _, line := range strings.Split(strings.TrimSpace(string(b)), "\n") {
 		w := strings.Split(line, "\t")
 		if len(w) != 5 || w[0] == "" || w[1] == "" {
-			return nil, fmt.Errorf("list of packages: line %q", line)
+			return nil, fmt.Errorf("invalid line %q in the package list", line)
 		}
 		list = append(list, Package{w[0], w[1], w[2], w[3], w[4]})
 	}
@@ -66,13 +66,12 @@ func parsePackages(b []byte) ([]Package, error) {
 	return list, nil
 }
 
-// manifest writes list of contents, manifest, signatures and checksums of what was
-// built.
+// manifest writes the SBOM, manifest, signatures and checksums of a build.
 func (b *builder) manifest(parts Parts, o outputs, seedAt int64) (Manifest, error) {
 	p := b.plan
 	m := Manifest{Version: ManifestVersion, Name: p.Name, Release: p.Release, Time: p.Time.UTC(), Suite: p.Suite, Mirror: p.Mirror, SeedAt: seedAt, SeedRoom: SeedRoom}
 	var err error
-	if m.Packages, err = parsePackages(slices.Concat(o["packages.tsv"], o["loader.tsv"])); err != nil { // the loaders stand on the disk, beside the root
+	if m.Packages, err = parsePackages(slices.Concat(o["packages.tsv"], o["loader.tsv"])); err != nil { // the loaders are on the disk but not in the root
 		return m, err
 	}
 	img := filepath.Join(b.out, p.Name+".img")
@@ -105,7 +104,7 @@ func (b *builder) manifest(parts Parts, o outputs, seedAt int64) (Manifest, erro
 	return m, b.checksums()
 }
 
-// contents writes NAME.cdx.json and takes it among the files of the manifest.
+// contents writes NAME.cdx.json and adds it to the manifest.
 func (b *builder) contents(m *Manifest) error {
 	list, err := contents(*m)
 	if err != nil {
@@ -128,7 +127,7 @@ type Signature struct {
 	Signature string `json:"signature"`
 }
 
-// sign writes NAME.manifest.json.sig where the plan names keys.
+// sign writes NAME.manifest.json.sig if the plan names signing keys.
 func (b *builder) sign(name string, text []byte) error {
 	if len(b.plan.SignKeys) == 0 {
 		return nil
@@ -151,11 +150,11 @@ func (b *builder) sign(name string, text []byte) error {
 	return vfs.WriteOutputFile(name+".sig", append(out, '\n'), 0o644)
 }
 
-// signed is what a signature covers: nothing signed here can be taken for
-// another kind of document.
+// signed returns the message to sign. Its prefix prevents use of the signature for another kind
+// of document.
 func signed(text []byte) []byte { return append([]byte("tramxa image manifest v1\x00"), text...) }
 
-// CheckSignatures says how many different keys among trusted have signed text.
+// CheckSignatures returns the number of trusted keys that have validly signed text.
 func CheckSignatures(text []byte, list []Signature, trusted []ed25519.PublicKey) int {
 	n := 0
 	for _, t := range trusted {
@@ -178,7 +177,7 @@ func readKey(name string) (ed25519.PrivateKey, error) {
 	}
 	block, _ := pem.Decode(b)
 	if block == nil {
-		return nil, fmt.Errorf("%s is no key in PEM form", name)
+		return nil, fmt.Errorf("%s is not a PEM-encoded key", name)
 	}
 	k, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
@@ -186,7 +185,7 @@ func readKey(name string) (ed25519.PrivateKey, error) {
 	}
 	key, ok := k.(ed25519.PrivateKey)
 	if !ok {
-		return nil, fmt.Errorf("%s is no Ed25519 key", name)
+		return nil, fmt.Errorf("%s is not an Ed25519 key", name)
 	}
 	return key, nil
 }

@@ -18,16 +18,16 @@ import (
 //go:embed overlay
 var overlayFS embed.FS
 
-// placed is one entry that an image has beside Debian's packages.
+// overlayEntry is a file, link or directory that the image adds to Debian.
 type placed struct {
 	path string // without a leading slash
 	mode int64
 	data []byte
-	link string // target of a symbolic link; then there is no data
+	link string // target of a symbolic link, which has no data
 	dir  bool
 }
 
-// wanted says which units start by themselves, below the target they belong to.
+// wanted lists the enabled systemd units by target.
 var wanted = map[string][]string{
 	"sysinit.target.wants": {"tramxa-prepare.service", "systemd-timesyncd.service", "systemd-resolved.service", "systemd-network-generator.service"},
 	"multi-user.target.wants": {
@@ -36,8 +36,8 @@ var wanted = map[string][]string{
 	},
 }
 
-// overlay lists what an image of this plan has beside Debian's packages: the
-// files of overlay/, links, and what the plan itself says.
+// overlay returns the entries that the image adds to Debian: the files in overlay/, links, and
+// files generated from the plan.
 func overlay(p Plan) ([]placed, error) {
 	list, err := embedded("overlay")
 	if err != nil {
@@ -66,15 +66,14 @@ func overlay(p Plan) ([]placed, error) {
 	file("etc/hostname", p.Hostname+"\n")
 	file("etc/hosts", "127.0.0.1 localhost\n127.0.1.1 "+p.Hostname+"\n::1 localhost ip6-localhost\n")
 	file("etc/fstab", "# Nothing here: root and data are found by the disk the system started from.\n")
-	file("etc/machine-id", "") // made at the first start
+	file("etc/machine-id", "") // generated at the first boot
 	file("etc/tramxa-image", fmt.Sprintf("name=%s\nrelease=%s\n", p.Name, p.Release))
 	if p.AuthorizedKey != "" {
 		file("etc/tramxa/authorized_keys", p.AuthorizedKey+"\n")
 	}
-	// Its own time is where a clock without a battery begins.
+	// Its modification time is the earliest time that the clock starts at.
 	file("usr/lib/clock-epoch", "")
-	// Nothing was updated since: without these marks systemd rebuilds its
-	// catalogues at every start.
+	// Without these files systemd rebuilds its catalogs at every boot.
 	file("etc/.updated", "")
 	file("var/.updated", "")
 	dir("data", 0o755)
@@ -98,7 +97,7 @@ func overlay(p Plan) ([]placed, error) {
 	return list, nil
 }
 
-// embedded lists the files below one folder of this package.
+// embedded returns the embedded files under root.
 func embedded(root string) ([]placed, error) {
 	var list []placed
 	err := fs.WalkDir(overlayFS, root, func(name string, d fs.DirEntry, err error) error {
@@ -119,11 +118,10 @@ func embedded(root string) ([]placed, error) {
 	return list, err
 }
 
-// early are the parts of the overlay that must be there before the initial
-// ramdisk is made.
+// early lists the overlay directories that must be installed before the initrd is built.
 var early = []string{"etc/initramfs-tools/", "etc/modprobe.d/", "usr/lib/sysusers.d/"}
 
-// writeEarly writes them as a tar file.
+// writeEarly writes the early overlay files as a tar file.
 func writeEarly(name string, at time.Time) error {
 	list, err := embedded("overlay")
 	if err != nil {
@@ -150,7 +148,7 @@ func writeEarly(name string, at time.Time) error {
 	return f.Close()
 }
 
-// writePlaced writes one entry, owned by root.
+// writeEntry writes one entry, owned by root.
 func writePlaced(w *tar.Writer, p placed, at time.Time) error {
 	h := &tar.Header{Name: "./" + p.path, Mode: p.mode, ModTime: at, Typeflag: tar.TypeReg, Size: int64(len(p.data)), Format: tar.FormatPAX}
 	switch {
@@ -166,7 +164,7 @@ func writePlaced(w *tar.Writer, p placed, at time.Time) error {
 	return err
 }
 
-// parents adds the directories above name that are not there yet.
+// parents writes the missing parent directories of name.
 func parents(w *tar.Writer, name string, there map[string]bool, at time.Time) error {
 	dir := path.Dir(name)
 	if dir == "." || there[dir] {
@@ -179,7 +177,7 @@ func parents(w *tar.Writer, name string, there map[string]bool, at time.Time) er
 	return writePlaced(w, placed{path: dir, dir: true, mode: 0o755}, at)
 }
 
-// writeProgram adds the product's binary from a file.
+// writeProgram writes the tramxa binary from the file from.
 func writeProgram(w *tar.Writer, from string, at time.Time) error {
 	f, err := os.Open(from)
 	if err != nil {

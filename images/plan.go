@@ -16,45 +16,45 @@ import (
 // PlanVersion is the version of the plan format this program reads.
 const PlanVersion = 1
 
-// MaxPlan bounds a plan file in bytes.
+// MaxPlan is the maximum size of a plan file in bytes.
 const MaxPlan = 64 << 10
 
 // ErrPlan is wrapped by every error about the content of a plan.
-var ErrPlan = errors.New("plan is not understood")
+var ErrPlan = errors.New("invalid plan")
 
-// Plan says what an image is made of. Only Version, Name, Release, Time and
-// Program must be given; the last three not where the image is part of a release.
+// Plan is the TOML description of an image. Version, Name, Release, Time and Program are
+// required, except that a release build supplies the last three.
 type Plan struct {
 	Version int       `toml:"version"`
-	Name    string    `toml:"name"`    // of the files: small letters, digits, dashes
+	Name    string    `toml:"name"`    // base name of the output files: lower-case letters, digits, dashes
 	Release string    `toml:"release"` // version of the image, shown in the boot menu
-	Time    time.Time `toml:"time"`    // every time stamp in the image; also how old its clock can be
+	Time    time.Time `toml:"time"`    // every timestamp in the image, and the earliest time of its clock
 	Program string    `toml:"program"` // the tramxa binary for linux/amd64, relative to the plan
 
-	Sequence uint64 `toml:"sequence,omitempty"` // of the release the image belongs to; 0: none, and its first root update is fetched whole
+	Sequence uint64 `toml:"sequence,omitempty"` // release sequence; 0: none, so the first root update cannot be a patch
 
 	Hostname   string   `toml:"hostname,omitempty"`   // "": tramxa
 	Suite      string   `toml:"suite,omitempty"`      // "": trixie
-	Mirror     string   `toml:"mirror,omitempty"`     // of Debian; a dated snapshot gives the same bytes for ever; "": the building machine's own
+	Mirror     string   `toml:"mirror,omitempty"`     // Debian mirror; a dated snapshot is reproducible; "": the build machine's
 	Components []string `toml:"components,omitempty"` // none: main and non-free-firmware
-	Packages   []string `toml:"packages,omitempty"`   // beside those every image has
+	Packages   []string `toml:"packages,omitempty"`   // in addition to the base packages
 
-	Console       []string `toml:"console,omitempty"`        // of the kernel, the last one leads; none: tty1
-	AuthorizedKey string   `toml:"authorized_key,omitempty"` // one line; "": SSH is off until a stick brings a key
+	Console       []string `toml:"console,omitempty"`        // kernel consoles, the last is primary; none: tty1
+	AuthorizedKey string   `toml:"authorized_key,omitempty"` // one line; "": SSH is off unless the boot partition has a key
 	SignKeys      []string `toml:"sign_keys,omitempty"`      // files with Ed25519 keys (PEM) that sign the manifest
 	Zone          string   `toml:"zone,omitempty"`           // "": Asia/Ho_Chi_Minh
 
 	Size Size       `toml:"size,omitempty"`
-	Seed *seed.Seed `toml:"seed,omitempty"` // what the station knows before its first start
+	Seed *seed.Seed `toml:"seed,omitempty"` // preconfigures the station
 
-	dir string // of the plan file: relative paths begin there
+	dir string // directory of the plan file, the base of relative paths
 }
 
-// Size is the lengths of the partitions in MB; 0 takes the default.
+// Size holds the partition sizes in MB. Zero selects the default.
 type Size struct {
 	Boot int `toml:"boot,omitempty"` // 160
 	Root int `toml:"root,omitempty"` // 288 for each of two slots
-	Data int `toml:"data,omitempty"` // 64; it grows to the end of the disk at the first start
+	Data int `toml:"data,omitempty"` // 64; grows to fill the disk at the first boot
 }
 
 var (
@@ -65,25 +65,25 @@ var (
 	zoneRule    = regexp.MustCompile(`^[A-Z][A-Za-z_]+(/[A-Z][A-Za-z_]+)?$`)
 )
 
-// ReadPlan reads and checks a plan file; ErrPlan for its content.
+// ReadPlan reads and validates a plan file. Errors about its content wrap ErrPlan.
 func ReadPlan(name string) (Plan, error) {
 	return readPlan(name, func(*Plan) error { return nil })
 }
 
-// OfRelease is what a release says of its image.
+// ReleaseInfo holds the plan values that a release build supplies.
 type OfRelease struct {
 	Version  string
 	At       time.Time
 	Sequence uint64
-	Program  string // the absolute path of the program of the release
+	Program  string // absolute path of the release's binary
 }
 
-// ReadPlanOfRelease reads a plan that leaves to the release what is the
-// release's to say; ErrPlan when it says so itself.
+// ReadReleasePlan is like [ReadPlan] but takes the release, time, program and sequence from r.
+// The error wraps ErrPlan if the file sets any of them.
 func ReadPlanOfRelease(name string, r OfRelease) (Plan, error) {
 	return readPlan(name, func(p *Plan) error {
 		if p.Release != "" || !p.Time.IsZero() || p.Program != "" || p.Sequence != 0 {
-			return fmt.Errorf("%w: release, time, program and sequence come from the release: take them out", ErrPlan)
+			return fmt.Errorf("%w: release, time, program and sequence come from the release: remove them", ErrPlan)
 		}
 		p.Release, p.Time, p.Program, p.Sequence = r.Version, r.At, r.Program, r.Sequence
 		return nil
@@ -103,8 +103,8 @@ func readPlan(name string, complete func(*Plan) error) (Plan, error) {
 	return p, nil
 }
 
-// ParsePlan decodes a plan, refuses unknown fields and fills in the defaults;
-// ErrPlan.
+// ParsePlan decodes and validates a plan and fills in the defaults. It rejects unknown fields.
+// The error wraps ErrPlan.
 func ParsePlan(b []byte) (Plan, error) {
 	return parsePlan(b, func(*Plan) error { return nil })
 }
@@ -117,7 +117,7 @@ func parsePlan(b []byte, complete func(*Plan) error) (Plan, error) {
 	if err := seed.DecodeStrict(b, &p); err != nil {
 		return Plan{}, fmt.Errorf("%w: %w", ErrPlan, err)
 	}
-	if p.Time.Location() == time.Local { // TOML's local time would be another moment on each machine
+	if p.Time.Location() == time.Local { // a local time would differ between machines
 		return Plan{}, fmt.Errorf("%w: time without a zone: give it like 2026-11-01T00:00:00Z", ErrPlan)
 	}
 	if err := complete(&p); err != nil {
@@ -155,11 +155,11 @@ func (p Plan) check() error {
 	case p.Version != PlanVersion:
 		return bad("version %d, this program reads %d", p.Version, PlanVersion)
 	case !nameRule.MatchString(p.Name):
-		return bad("name is made of small letters, digits and dashes, not %q", p.Name)
+		return bad("name must consist of lower-case letters, digits and dashes, not %q", p.Name)
 	case !releaseRule.MatchString(p.Release):
-		return bad("release is a version like 1.2.0, not %q", p.Release)
+		return bad("release must be a version like 1.2.0, not %q", p.Release)
 	case p.Time.Year() < 2020 || p.Time.Year() > 2100:
-		return bad("time is missing or far away: give it like 2026-11-01T00:00:00Z")
+		return bad("time is missing or out of range: give it like 2026-11-01T00:00:00Z")
 	case p.Program == "":
 		return bad("program is missing: the path of the tramxa binary for linux/amd64")
 	case !nameRule.MatchString(p.Hostname) || strings.Contains(p.Hostname, "."):
@@ -167,22 +167,22 @@ func (p Plan) check() error {
 	case !nameRule.MatchString(p.Suite):
 		return bad("suite %q", p.Suite)
 	case p.Mirror != "" && !strings.HasPrefix(p.Mirror, "http://") && !strings.HasPrefix(p.Mirror, "https://"), strings.ContainsAny(p.Mirror, " \t\r\n"):
-		return bad("mirror is an http address, not %q", p.Mirror)
+		return bad("mirror must be an http or https URL, not %q", p.Mirror)
 	case !zoneRule.MatchString(p.Zone):
-		return bad("zone is like Asia/Ho_Chi_Minh, not %q", p.Zone)
+		return bad("zone must look like Asia/Ho_Chi_Minh, not %q", p.Zone)
 	case strings.ContainsAny(p.AuthorizedKey, "\r\n"):
-		return bad("authorized_key is one line")
+		return bad("authorized_key must be one line")
 	}
 	for _, list := range [][]string{p.Components, p.Packages} {
 		for _, s := range list {
 			if !packageRule.MatchString(s) {
-				return bad("%q is no name of a package or component", s)
+				return bad("%q is not a valid package or component name", s)
 			}
 		}
 	}
 	for _, s := range p.Console {
 		if !consoleRule.MatchString(s) {
-			return bad("console is like tty1 or ttyS0,115200, not %q", s)
+			return bad("console must look like tty1 or ttyS0,115200, not %q", s)
 		}
 	}
 	if _, err := disk.Layout(1, p.sizes()); err != nil {
@@ -200,7 +200,7 @@ func (p Plan) sizes() disk.Sizes {
 	return disk.Sizes{Boot: p.Size.Boot, Root: p.Size.Root, Data: p.Size.Data}
 }
 
-// path makes a path of the plan one of this process.
+// path resolves name relative to the plan file.
 func (p Plan) path(name string) string {
 	if filepath.IsAbs(name) {
 		return name
@@ -208,5 +208,5 @@ func (p Plan) path(name string) string {
 	return filepath.Join(p.dir, name)
 }
 
-// epoch is Time as Debian's tools want it.
+// epoch returns Time in the format of SOURCE_DATE_EPOCH.
 func (p Plan) epoch() string { return fmt.Sprint(p.Time.Unix()) }

@@ -69,7 +69,7 @@ func TestPlanOfARelease(t *testing.T) {
 	}
 }
 
-// TestPlanOfTheRepositoryForReleases: what the guide for makers names can be read.
+// TestReleasePlanFile checks that plans/release.toml is valid.
 func TestPlanOfTheRepositoryForReleases(t *testing.T) {
 	if _, err := ReadPlanOfRelease("plans/release.toml", OfRelease{Version: "1.4.0", At: time.Now(), Sequence: 3, Program: "/r/tramxa"}); err != nil {
 		t.Error(err)

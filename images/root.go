@@ -15,26 +15,26 @@ import (
 	"time"
 )
 
-// dropped are folders whose content does not get into an image: caches, logs,
-// what belongs to this build, what only a person at a shell would miss.
+// dropped lists the directories whose contents are excluded from the image: caches, logs, build
+// files, and files useful only in an interactive shell.
 var dropped = strings.Fields(`boot/ tramxa-build/ var/cache/ var/log/ var/lib/apt/ var/lib/dpkg/info/ var/lib/dpkg/triggers/ var/lib/initramfs-tools/
 	var/backups/ var/lib/systemd/ var/tmp/ tmp/ run/ dev/ proc/ sys/ usr/share/man/ usr/share/info/ usr/share/locale/ usr/share/lintian/ usr/share/bug/
 	usr/share/X11/ usr/share/bash-completion/ usr/share/zsh/ usr/share/consoletrans/ usr/share/keymaps/ usr/share/i18n/ usr/share/doc-base/
 	usr/lib/udev/hwdb.d/ usr/lib/x86_64-linux-gnu/gconv/ usr/share/initramfs-tools/ etc/ssh/ usr/include/
 	etc/console-setup/`)
 
-// droppedFiles stand alone.
+// droppedFiles lists single files that are excluded from the image.
 var droppedFiles = strings.Fields(`vmlinuz vmlinuz.old initrd.img initrd.img.old etc/machine-id var/lib/dbus/machine-id var/lib/dpkg/status-old
 	var/lib/dpkg/lock var/lib/dpkg/lock-frontend etc/.pwd.lock etc/passwd- etc/shadow- etc/group- etc/gshadow- etc/subuid- etc/subgid- var/lib/tramxa
 	usr/lib/udev/rules.d/90-console-setup.rules`)
 
-// firmware is the part of the firmware packages that wired cards of PCs want.
+// firmware matches the firmware to keep, mainly for wired network cards.
 var firmware = regexp.MustCompile(`^usr/lib/firmware/(rtl_nic|tigon|bnx2|e100|3com|acenic|cxgb3|adaptec|kaweth|advansys|qlogic)(/|$)`)
 
-// keptFont is the one the screen uses.
+// keptFont is the console font.
 const keptFont = "usr/share/consolefonts/Vietnamese-Fixed16.psf.gz"
 
-// keep says whether a path of the base root gets into the image.
+// keep reports whether a path of the base root is included in the image.
 func keep(name, zone string) bool {
 	for _, d := range dropped {
 		if strings.HasPrefix(name, d) {
@@ -59,22 +59,22 @@ func keep(name, zone string) bool {
 	return true
 }
 
-// emptied are folders that must be there though their content is dropped.
+// emptied lists the dropped directories that must exist, empty.
 var emptied = []placed{
 	{path: "boot", dir: true, mode: 0o755}, {path: "dev", dir: true, mode: 0o755}, {path: "proc", dir: true, mode: 0o555}, {path: "sys", dir: true, mode: 0o555}, {path: "run", dir: true, mode: 0o755},
 	{path: "tmp", dir: true, mode: 0o1777}, {path: "var/tmp", dir: true, mode: 0o1777}, {path: "var/cache", dir: true, mode: 0o755}, {path: "var/log", dir: true, mode: 0o755},
 	{path: "var/lib/systemd", dir: true, mode: 0o755}, {path: "var/lib/dpkg/info", dir: true, mode: 0o755},
 }
 
-// outputs are what the build script left in the root.
+// outputs holds the files that the build script produced, by name.
 type outputs map[string][]byte
 
-// maxOutput bounds one of them.
+// maxOutput is the maximum size of one output file.
 const maxOutput = 128 << 20
 
 var outputNames = strings.Fields("vmlinuz initrd.img core.img BOOTX64.EFI BOOTIA32.EFI boot.img unicode.pf2 packages.tsv loader.tsv status files")
 
-// readOutputs takes them out of the tar of the base root.
+// readOutputs extracts the build script's files from the tar of the base root.
 func readOutputs(base string) (outputs, error) {
 	out := outputs{}
 	err := eachEntry(base, func(h *tar.Header, name string, r io.Reader) error {
@@ -90,7 +90,7 @@ func readOutputs(base string) (outputs, error) {
 	}
 	for _, name := range outputNames {
 		if len(out[name]) == 0 {
-			return nil, fmt.Errorf("the build left no %s", name)
+			return nil, fmt.Errorf("the build did not produce %s", name)
 		}
 	}
 	return out, nil
@@ -117,8 +117,8 @@ func eachEntry(base string, f func(*tar.Header, string, io.Reader) error) error 
 	}
 }
 
-// writeRoot writes the tar of the final root: what is kept of base, the overlay
-// and the program, in an order that depends on nothing else.
+// writeRoot writes the tar of the final root, in a deterministic order: the kept part of base,
+// the overlay and the binary.
 func writeRoot(w io.Writer, base string, out outputs, p Plan) error {
 	add, err := overlay(p)
 	if err != nil {
@@ -138,7 +138,7 @@ func writeRoot(w io.Writer, base string, out outputs, p Plan) error {
 	there := map[string]bool{".": true}
 	err = eachEntry(base, func(h *tar.Header, name string, r io.Reader) error {
 		if name == "" {
-			return nil // the root itself: made by the packer
+			return nil // sqfstar creates the root directory
 		}
 		if !listed[name] || replaced[name] && h.Typeflag != tar.TypeDir || !keep(name, p.Zone) {
 			return nil
@@ -172,7 +172,7 @@ func writeRoot(w io.Writer, base string, out outputs, p Plan) error {
 	return t.Close()
 }
 
-// copyEntry copies one entry without what differs from build to build.
+// copyEntry copies one entry without the metadata that varies between builds.
 func copyEntry(t *tar.Writer, h *tar.Header, r io.Reader, at time.Time) error {
 	n := *h
 	if n.ModTime.After(at) {
@@ -201,8 +201,7 @@ func (b *builder) squash(ctx context.Context, base, out string, o outputs) error
 	pr, pw := io.Pipe()
 	go func() { pw.CloseWithError(writeRoot(pw, base, o, b.plan)) }()
 	defer pr.Close()
-	// Level 15 is the default; sqfstar 4.5 takes the value of a level option for
-	// the name of the result.
+	// Use the default level 15: sqfstar 4.5 mistakes the value of the level option for the output name.
 	err := b.run(ctx, pr, nil, nil, "sqfstar", "-comp", "zstd", "-b", "256K", "-quiet", "-no-progress", out)
 	if err != nil {
 		return err

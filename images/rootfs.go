@@ -10,35 +10,32 @@ import (
 	"strings"
 )
 
-// buildDir is where the build leaves things inside the root that do not stay in
-// it: kernel, loaders, list of packages.
+// buildDir is the directory in the root where the build script puts the kernel, loaders and
+// package list. It is not part of the image.
 const buildDir = "tramxa-build"
 
-// basePackages are in every image. No login manager and no shell
-// on a screen: the station is the only service.
+// basePackages are installed in every image. There is no login manager and no console shell.
 var basePackages = strings.Fields(`systemd systemd-sysv systemd-resolved systemd-timesyncd udev kmod
 	linux-image-amd64 initramfs-tools zstd e2fsprogs fdisk util-linux mount
 	dropbear-bin acpid smartmontools kbd console-setup-linux tzdata
 	firmware-realtek firmware-misc-nonfree firmware-bnx2`)
 
-// loaderPackages are there for a moment, to make the loaders of the same Debian.
+// loaderPackages are installed temporarily, to build the loaders from the same Debian release.
 const loaderPackages = "grub-common grub-pc-bin grub-efi-amd64-bin grub-efi-ia32-bin"
 
-// prunedModules are drivers a station has no use for: they would double the
-// initial ramdisk. Graphics beyond the firmware's own need firmware that is not
-// there either.
+// prunedModules lists drivers that a station does not need and that would double the initrd.
+// The GPU drivers also need firmware that the image lacks.
 var prunedModules = strings.Fields(`sound drivers/media drivers/net/wireless drivers/infiniband drivers/bluetooth net/bluetooth
 	drivers/gpu/drm/amd drivers/gpu/drm/nouveau drivers/gpu/drm/radeon drivers/gpu/drm/xe drivers/isdn drivers/staging
 	drivers/iio drivers/firewire fs/bcachefs fs/btrfs fs/xfs fs/ocfs2 fs/gfs2 fs/ceph`)
 
-// maskedUnits never start.
+// maskedUnits lists the systemd units that must never start.
 var maskedUnits = strings.Fields(`getty@.service serial-getty@.service autovt@.service console-getty.service container-getty@.service
 	systemd-logind.service smartmontools.service smartd.service console-setup.service keyboard-setup.service e2scrub_all.timer e2scrub_reap.service
 	apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer fstrim.timer systemd-firstboot.service ldconfig.service
 	systemd-rfkill.service systemd-rfkill.socket systemd-pstore.service motd-news.timer systemd-networkd-wait-online.service`)
 
-// baseTar lets mmdebstrap make the root as a tar file at out. progress gets
-// what the tools say.
+// baseTar runs mmdebstrap to build the base root as the tar file out.
 func (b *builder) baseTar(ctx context.Context, out string) error {
 	if b.plan.Mirror == "" {
 		list := &strings.Builder{}
@@ -70,13 +67,13 @@ func (b *builder) baseTar(ctx context.Context, out string) error {
 		"--customize-hook=" + hook,
 		b.plan.Suite, out, b.plan.Mirror,
 	}
-	// INITRD=No: the ramdisk is made once, at the end, and not by every package.
+	// INITRD=No: build the initrd once at the end, not for every package.
 	return b.run(ctx, nil, nil, []string{"INITRD=No"}, "mmdebstrap", args...)
 }
 
-// archiveOf finds Debian's main archive among the addresses that apt fetches from,
-// one a line; ErrPlan without one. The archive alone: updates and security of a
-// mirror that is being synced do not fit together for minutes.
+// archiveOf returns Debian's main archive from a list of apt source URLs, or an error wrapping
+// ErrPlan. It ignores the updates and security archives, which are inconsistent for minutes
+// while a mirror syncs.
 func archiveOf(list string) (string, error) {
 	for _, line := range strings.Fields(list) {
 		at := strings.TrimRight(line, "/")
@@ -84,13 +81,13 @@ func archiveOf(list string) (string, error) {
 			return at, nil
 		}
 	}
-	return "", fmt.Errorf("%w: this machine fetches from no archive of Debian; name one as mirror", ErrPlan)
+	return "", fmt.Errorf("%w: this machine has no Debian archive among its apt sources; set mirror", ErrPlan)
 }
 
-// listPackages writes what is installed, for parsePackages.
+// listPackages is the command that lists the installed packages for parsePackages.
 const listPackages = `dpkg-query -W -f '${Package}\t${Version}\t${Architecture}\t${source:Package}\t${source:Version}\n'`
 
-// buildScript runs on the finished root, given as its first argument.
+// buildScript returns the script that runs on the finished root, which is its first argument.
 func buildScript() string {
 	return `#!/bin/sh
 # Runs on the root before it is packed. Written by mkimage.
@@ -118,8 +115,8 @@ chroot "$root" ` + listPackages + ` ` + loaderPackages + ` > "$root/` + buildDir
 `
 }
 
-// run starts a tool in the plan's time and a plain language. Its words go to the
-// log; when it fails the last of them stand in the error.
+// run runs a tool with the plan's timestamp and the C locale. Its output goes to the log, and
+// the end of it is included in the error.
 func (b *builder) run(ctx context.Context, in io.Reader, out io.Writer, env []string, name string, args ...string) error {
 	c := exec.CommandContext(ctx, name, args...)
 	tail := &tailWriter{}
@@ -136,7 +133,7 @@ func (b *builder) run(ctx context.Context, in io.Reader, out io.Writer, env []st
 	return nil
 }
 
-// tailWriter keeps the last words of a tool.
+// tailWriter keeps the end of a tool's output.
 type tailWriter struct{ b []byte }
 
 func (t *tailWriter) Write(p []byte) (int, error) {

@@ -6,15 +6,14 @@ import (
 	"tramxa/images/sbom"
 )
 
-// imageArch is what images are built for, in the words of Debian and of Go.
+// imageArch is the image's architecture, as both Debian and Go name it.
 const imageArch = "amd64"
 
-// programFile is where the program stands in the root.
+// programFile is the path of the binary in the root.
 const programFile = "usr/lib/tramxa/tramxa"
 
-// contents is the list of what is in the image of the manifest, as CycloneDX
-// 1.5: the packages of Debian and the program. It says nothing but what the
-// manifest says, in words that tools which look for known faults understand.
+// contents returns the image's SBOM in CycloneDX 1.5, for vulnerability scanners. It lists the
+// Debian packages and the binary from the manifest.
 func contents(m Manifest) ([]byte, error) {
 	image, err := m.file(m.Name + ".img")
 	if err != nil {
@@ -27,7 +26,7 @@ func contents(m Manifest) ([]byte, error) {
 	parts := []sbom.Component{sbom.Program(m.Release, "linux", imageArch, program.SHA256)}
 	for _, p := range m.Packages {
 		c := sbom.Part("library", p.Name, p.Version, sbom.Debian(p.Name, p.Version, p.Architecture, m.Suite))
-		// Debian names faults by source package.
+		// Debian tracks vulnerabilities by source package.
 		c.Properties = []sbom.Property{{Name: "deb:architecture", Value: p.Architecture}, {Name: "deb:source", Value: p.Source}, {Name: "deb:source-version", Value: p.SourceVersion}}
 		parts = append(parts, c)
 	}

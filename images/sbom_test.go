@@ -14,7 +14,7 @@ import (
 	"tramxa/images/sbom"
 )
 
-// listed is a manifest with what a list of contents is made of.
+// listed returns a manifest with the fields that an SBOM needs.
 func listed(t *testing.T) Manifest {
 	t.Helper()
 	p := plan(t)
@@ -39,8 +39,7 @@ func readList(t *testing.T, text []byte) sbom.BOM {
 	return b
 }
 
-// wholeList wants every package of the manifest, the program, the image, and
-// nothing else in the list.
+// checkSBOM checks that b lists exactly the manifest's packages, the binary and the image.
 func wholeList(t *testing.T, m Manifest, b sbom.BOM) {
 	t.Helper()
 	parts := map[string]sbom.Component{}
@@ -102,8 +101,8 @@ func TestContents(t *testing.T) {
 	}
 }
 
-// TestListOfTheImage: the list lies beside the manifest, which has its checksum
-// as SHA256SUMS has.
+// TestImageSBOM checks that the SBOM is written next to the manifest and that the manifest and
+// SHA256SUMS have its checksum.
 func TestListOfTheImage(t *testing.T) {
 	dir, m := built(t)
 	if len(m.Packages) != 2 || m.Packages[1].Name != "grub-pc-bin" {

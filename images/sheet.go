@@ -14,17 +14,16 @@ import (
 	"tramxa/service/seed"
 )
 
-// ErrSheet is wrapped by every error about the content of a sheet.
-var ErrSheet = errors.New("sheet is not understood")
+// ErrSheet is wrapped by every error about the content of a station list read by [ReadSheet].
+var ErrSheet = errors.New("invalid station list")
 
-// MaxSheet bounds the lines of a sheet: a nation has 3,321 communes.
+// MaxSheet is the maximum number of rows in a station list. Vietnam has 3,321 communes.
 const MaxSheet = 5000
 
-// maxSheetSize bounds a sheet in bytes.
+// maxSheetSize is the maximum size of a station list in bytes.
 const maxSheetSize = 4 << 20
 
-// columns are what a sheet can say of a station; its first line names those
-// that are there.
+// columns maps each supported column name to its setter.
 var columns = map[string]func(*seed.Seed, string) error{
 	"station":  func(s *seed.Seed, v string) error { return number(&s.Station, v) },
 	"mint":     func(s *seed.Seed, v string) error { return number(&s.Mint, v) },
@@ -45,8 +44,8 @@ func number(to *uint32, v string) error {
 	return err
 }
 
-// ReadSheet reads a CSV file with a seed a line; what a line leaves open comes
-// from base (nil: nothing). Every line needs a station number of its own.
+// ReadSheet reads a CSV station list with a header and one seed per row. Empty cells take their
+// value from base, which may be nil. Each row needs a unique station number. The error wraps
 // ErrSheet.
 func ReadSheet(r io.Reader, base *seed.Seed) ([]seed.Seed, error) {
 	bad := func(line int, format string, a ...any) ([]seed.Seed, error) {
@@ -56,7 +55,7 @@ func ReadSheet(r io.Reader, base *seed.Seed) ([]seed.Seed, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSheet, err)
 	}
-	if len(b) > maxSheetSize { // what is cut off would be missing, and its last number another
+	if len(b) > maxSheetSize { // truncation would drop rows and could change the last number
 		return nil, fmt.Errorf("%w: more than %d bytes", ErrSheet, maxSheetSize)
 	}
 	b = textenc.UTF8(b)
@@ -74,7 +73,7 @@ func ReadSheet(r io.Reader, base *seed.Seed) ([]seed.Seed, error) {
 			return bad(1, "unknown column %q", head[i])
 		}
 		if slices.Contains(head[:i], head[i]) {
-			return bad(1, "column %q stands twice", head[i])
+			return bad(1, "duplicate column %q", head[i])
 		}
 	}
 	var list []seed.Seed
@@ -92,7 +91,7 @@ func ReadSheet(r io.Reader, base *seed.Seed) ([]seed.Seed, error) {
 			return bad(line, "%v", err)
 		}
 		if before := seen[s.Station]; before != 0 {
-			return bad(line, "station %d stands in line %d too", s.Station, before)
+			return bad(line, "station %d is also in line %d", s.Station, before)
 		}
 		seen[s.Station] = line
 		if list = append(list, s); len(list) > MaxSheet {
@@ -121,7 +120,7 @@ func seedOf(head, row []string, base *seed.Seed) (seed.Seed, error) {
 			continue
 		}
 		if err := columns[name](&s, v); err != nil {
-			return s, fmt.Errorf("%s: %q is no number", name, v)
+			return s, fmt.Errorf("%s: %q is not a number", name, v)
 		}
 	}
 	if net.Address == "" {

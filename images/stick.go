@@ -27,12 +27,12 @@ func ReadManifest(name string) (Manifest, error) {
 		return m, fmt.Errorf("%s: %w", name, err)
 	}
 	if m.Version != ManifestVersion || m.SeedRoom != SeedRoom || m.SeedAt < disk.MB {
-		return m, fmt.Errorf("%s: manifest of another version", name)
+		return m, fmt.Errorf("%s: unsupported manifest version", name)
 	}
 	return m, nil
 }
 
-// StickName is what the image for one station is called.
+// USBImageName returns the file name of the USB image for one station.
 func StickName(s seed.Seed) string {
 	if s.Unit == "" {
 		return fmt.Sprintf("tramxa-%d.img", s.Station)
@@ -40,9 +40,8 @@ func StickName(s seed.Seed) string {
 	return fmt.Sprintf("tramxa-%d-%s.img", s.Station, s.Unit)
 }
 
-// WriteStick copies the image in dir, of which m is the manifest, to out and
-// makes it the stick of one station: its seed and a disk number of its own. Only
-// what is not zero is written, so a stick costs little more than its content.
+// WriteUSBImage copies the image in dir, described by m, to out and gives the copy the seed s
+// and its own disk ID. The copy is a sparse file.
 func WriteStick(dir string, m Manifest, s seed.Seed, out string) error {
 	text, err := paddedSeed(&s)
 	if err != nil {
@@ -58,7 +57,7 @@ func WriteStick(dir string, m Manifest, s seed.Seed, out string) error {
 	}
 	old := make([]byte, len(seedHead))
 	if _, err := f.ReadAt(old, m.SeedAt); err != nil || string(old) != seedHead {
-		return errors.Join(fmt.Errorf("%s.img does not belong to its manifest: no seed at byte %d", m.Name, m.SeedAt), os.Remove(out))
+		return errors.Join(fmt.Errorf("%s.img does not match its manifest: no seed at byte %d", m.Name, m.SeedAt), os.Remove(out))
 	}
 	if _, err := f.WriteAt(text, m.SeedAt); err != nil {
 		return err

@@ -23,7 +23,7 @@ import (
 	"tramxa/service/boot/grubenv"
 )
 
-// patience is for one start; a loaded machine emulates slowly.
+// bootTimeout is the timeout for one boot. Emulation is slow on a busy machine.
 const patience = 25 * time.Minute
 
 func long() bool { return os.Getenv("TRAMXA_LONG") == "1" }
@@ -71,7 +71,7 @@ func start(t *testing.T, pc PC) *VM {
 	return v
 }
 
-// boot is the boot partition inside an image, for mtools.
+// boot returns the mtools name of an image's boot partition.
 func boot(img string) string { return img + "@@1M" }
 
 func mtool(t *testing.T, in []byte, args ...string) []byte {
@@ -87,8 +87,8 @@ func mtool(t *testing.T, in []byte, args ...string) []byte {
 	return out
 }
 
-// TestLoaderFollowsTheRule starts the loader with each state and compares what
-// it takes and writes with the rule in package grubenv. Only the loader runs.
+// TestLoaderMatchesGrubenv runs only the boot loader, with each boot state, and compares its
+// choice and saved state with package grubenv.
 func TestLoaderFollowsTheRule(t *testing.T) {
 	img, _ := image(t)
 	for name, c := range map[string]struct {
@@ -136,9 +136,8 @@ func TestLoaderFollowsTheRule(t *testing.T) {
 	}
 }
 
-// TestStationFromTheStick starts a fresh image, sets it up over the LAN, writes,
-// cuts the power and starts again: nothing answered is lost, the root is as it
-// was.
+// TestStationFromUSB boots a new image, sets it up over the LAN, writes entries, cuts the power
+// and reboots. No acknowledged write may be lost, and the root must be unchanged.
 func TestStationFromTheStick(t *testing.T) {
 	img, key := image(t)
 	if key == "" {
@@ -207,7 +206,7 @@ func atoi(t *testing.T, s string) int {
 	return n
 }
 
-// partition finds one of an image.
+// partition returns a partition of an image.
 func partition(t *testing.T, img string, which int) disk.Part {
 	t.Helper()
 	f, err := os.Open(img)
@@ -226,7 +225,7 @@ func partition(t *testing.T, img string, which int) disk.Part {
 	return tab.Parts[which]
 }
 
-// rootHash is the hash of the partition of root A.
+// rootHash returns the hash of root partition A.
 func rootHash(t *testing.T, img string) string {
 	t.Helper()
 	p := partition(t, img, disk.RootA)
@@ -242,7 +241,7 @@ func rootHash(t *testing.T, img string) string {
 	return fmt.Sprintf("%x", h.Sum(nil))
 }
 
-// writer writes into the book over SSH and remembers what was answered.
+// writer writes entries over SSH and records the acknowledged ones.
 type writer struct {
 	sent     int
 	area     string // id of the area that the first command made
@@ -253,13 +252,13 @@ type answer struct{ line, got string }
 
 const recordVerb = "tramxa station record --dir /var/lib/tramxa/station --as huong"
 
-// Invented persons, different enough that none is taken for another.
+// Synthetic persons, distinct enough not to be flagged as duplicates.
 var (
 	families = strings.Fields("Puih Siu Ksor Kpă Nay Rahlan Nguyễn Trần Lê Phạm Hoàng")
 	given    = strings.Fields("Thưn Hơn Bình Hyơh Lan Tuấn Dung Phúc Khánh Yến Quang Mai Sơn")
 )
 
-// next is a command with a key of its own.
+// next returns a command with a new idempotency key.
 func (w *writer) next() string {
 	w.sent++
 	if w.sent == 1 {
@@ -269,8 +268,7 @@ func (w *writer) next() string {
 		w.sent, w.area, w.sent, families[w.sent%len(families)]+" "+given[w.sent/len(families)%len(given)], 1930+w.sent%70)
 }
 
-// write sends commands one after the other until n are answered and one more is
-// on its way.
+// write sends commands until n are acknowledged and one more is in flight.
 func (w *writer) write(t *testing.T, v *VM, n int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -308,8 +306,8 @@ func (w *writer) write(t *testing.T, v *VM, n int) {
 	go func() { _ = c.Wait() }() // ends with the machine
 }
 
-// compare sends everything answered again: a key that was kept gives the same
-// answer, one that was lost another.
+// compare resends all acknowledged commands. A stored one returns the same response, a lost one
+// a different response.
 func (w *writer) compare(t *testing.T, v *VM) {
 	t.Helper()
 	var all strings.Builder
@@ -333,7 +331,7 @@ func (w *writer) compare(t *testing.T, v *VM) {
 	}
 }
 
-// firstID is the id that a command made.
+// firstID returns the ID that a command created.
 func firstID(t *testing.T, line string) string {
 	t.Helper()
 	var a struct{ IDs []string }
@@ -343,7 +341,7 @@ func firstID(t *testing.T, line string) string {
 	return a.IDs[0]
 }
 
-// sequence is the number of the record in an answer.
+// sequence returns the record number in a response.
 func sequence(t *testing.T, line string) string {
 	t.Helper()
 	var a map[string]any
@@ -356,9 +354,9 @@ func sequence(t *testing.T, line string) string {
 	return fmt.Sprint(a["seqs"])
 }
 
-// TestInstallsWithoutQuestions starts a stick whose seed orders an installation:
-// the machine switches itself off, and then its own disk starts alone. The stick
-// left in does not erase it again.
+// TestUnattendedInstall boots a USB drive whose seed file requests an installation. The machine
+// must power off and then boot from its own disk, and must not be erased again if the drive
+// stays attached.
 func TestInstallsWithoutQuestions(t *testing.T) {
 	img, key := image(t)
 	if !long() {
@@ -391,8 +389,8 @@ func TestInstallsWithoutQuestions(t *testing.T) {
 	}
 }
 
-// TestRootOnTrial writes a second root beside the first as an update does. One
-// that panics is left by itself; one that works and is confirmed stays.
+// TestRootOnTrial writes a second root as an update would. A root that panics must be rolled
+// back, and a confirmed one must stay.
 func TestRootOnTrial(t *testing.T) {
 	img, key := image(t)
 	if !long() {

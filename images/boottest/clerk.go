@@ -13,14 +13,14 @@ import (
 	"time"
 )
 
-// Clerk is a browser on another machine of the LAN. The certificate is the
-// station's own; a person compares its fingerprint with the screen.
+// Clerk is an HTTP client that acts as a user's browser on the LAN. It accepts the station's
+// self-signed certificate, whose fingerprint a user would compare with the console.
 type Clerk struct {
 	base string
 	http *http.Client
 }
 
-// NewClerk opens a browser for the pages at host:port.
+// NewClerk returns a Clerk for the station at host:port.
 func NewClerk(at string) (*Clerk, error) {
 	jar, err := cookiejar.New(nil)
 	if err != nil {
@@ -30,10 +30,10 @@ func NewClerk(at string) (*Clerk, error) {
 		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}}, nil
 }
 
-// Get and Post read a page, after redirects.
+// Get returns the body of the page at path, following redirects.
 func (c *Clerk) Get(path string) (string, error) { return c.read(c.http.Get(c.base + path)) }
 
-// Post sends a form.
+// Post submits a form and returns the resulting page.
 func (c *Clerk) Post(path string, form url.Values) (string, error) {
 	return c.read(c.http.PostForm(c.base+path, form))
 }
@@ -58,18 +58,17 @@ var (
 	secretCode = regexp.MustCompile(`"code":\s*"([A-Z0-9-]+)"`)
 )
 
-// plain is the text of a page, bounded.
+// plain returns a page's text without markup, truncated.
 func plain(b []byte) string {
 	s := []rune(strings.Join(strings.Fields(markup.ReplaceAllString(string(b), " ")), " "))
 	return string(s[:min(len(s), 1500)])
 }
 
-// Password is that of the head of the station that SetUp makes.
+// Password is the password of the station head's account that [Clerk.SetUp] creates.
 const Password = "con mèo ăn khế"
 
-// SetUp goes through all pages of the first start, with the code from the
-// screen, and leaves the clerk at the station's door. The recovery code, which
-// only the paper shows, is read in the machine.
+// SetUp completes the setup pages, using the setup code from the console. It reads the recovery
+// code, which a user would see only on the printout, over SSH.
 func (c *Clerk) SetUp(ctx context.Context, v *VM, code string) error {
 	post := func(path string, form url.Values) func() error {
 		return func() error { _, err := c.Post("/cai-dat/"+path, form); return err }

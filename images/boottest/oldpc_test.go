@@ -11,7 +11,7 @@ import (
 	"tramxa/service/boot/disk"
 )
 
-// TestOldMachines starts the image on PCs that communes really have.
+// TestOldMachines boots the image on the kinds of old PC that communes have.
 func TestOldMachines(t *testing.T) {
 	img, key := image(t)
 	if !long() {
@@ -50,9 +50,8 @@ func TestOldMachines(t *testing.T) {
 	}
 }
 
-// clockIsSet: without a battery the clock begins where the image was built, not
-// where the chip says; the setup sets it, and after a power cut the machine does
-// not fall back behind that.
+// clockIsSet checks a machine with a dead clock battery: the clock starts at the image's build
+// time, the setup sets it, and a power cut does not move it back before that.
 func clockIsSet(t *testing.T, v *VM, pc PC, c *Clerk, code string) {
 	t.Helper()
 	today := func() string {
@@ -95,8 +94,8 @@ func clockIsSet(t *testing.T, v *VM, pc PC, c *Clerk, code string) {
 	}
 }
 
-// TestBrokenDataPartition: what no check can mend is left alone and said on the
-// screen, with nothing written over it.
+// TestBrokenDataPartition checks that an unrepairable partition is reported on the console and
+// not overwritten.
 func TestBrokenDataPartition(t *testing.T) {
 	img, key := image(t)
 	if !long() {

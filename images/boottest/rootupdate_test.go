@@ -19,7 +19,7 @@ import (
 	"tramxa/service/update"
 )
 
-// publisher makes releases of whole images, signed by two of three new keys.
+// publisher builds image releases, signed by two of three new keys.
 type publisher struct {
 	t     *testing.T
 	dir   string
@@ -64,14 +64,14 @@ func (p *publisher) tool(args ...string) {
 	}
 }
 
-// in is the folder of a release.
+// in returns a path in the directory of a release.
 func (p *publisher) in(sequence uint64, name ...string) string {
 	return filepath.Join(append([]string{p.dir, fmt.Sprint(sequence)}, name...)...)
 }
 
 func version(sequence uint64) string { return fmt.Sprintf("%d.0.0", sequence) }
 
-// plan builds the program of a release and plans its image.
+// plan builds a release's binary and returns its image plan.
 func (p *publisher) plan(sequence uint64) images.Plan {
 	p.t.Helper()
 	p.must(os.MkdirAll(p.in(sequence), 0o755))
@@ -86,8 +86,7 @@ func (p *publisher) plan(sequence uint64) images.Plan {
 	return plan
 }
 
-// empty makes a release whose root starts and has nothing in it; kernel and
-// ramdisk are those of another one.
+// empty builds a release with an empty root and the kernel and initrd of another release.
 func (p *publisher) empty(sequence, from uint64) {
 	p.t.Helper()
 	p.plan(sequence)
@@ -99,7 +98,7 @@ func (p *publisher) empty(sequence, from uint64) {
 	}
 }
 
-// stick writes the bundle of a release onto a stick for data.
+// stick writes a release's bundle to a USB drive image.
 func (p *publisher) stick(sequence uint64) string {
 	p.t.Helper()
 	now := time.Now()
@@ -128,8 +127,7 @@ type updated struct {
 	book *writer
 }
 
-// start switches on, with a stick plugged in or none, and waits for the station
-// to run from a slot.
+// start boots, with an optional USB drive, and waits until the station runs from slot.
 func (u *updated) start(stick, slot string) {
 	u.t.Helper()
 	u.pc.Plugged = stick
@@ -145,7 +143,7 @@ func (u *updated) await(what string) {
 	}
 }
 
-// sh runs a command in the machine and returns what it says.
+// sh runs a command in the machine and returns its output.
 func (u *updated) sh(command string) (string, error) {
 	ctx, cancel := context.WithTimeout(u.t.Context(), patience)
 	defer cancel()
@@ -153,7 +151,7 @@ func (u *updated) sh(command string) (string, error) {
 	return string(out), err
 }
 
-// outcome waits for what came of the update of a system.
+// outcome waits for the result of a root update.
 func (u *updated) outcome(sequence uint64, want string) {
 	u.t.Helper()
 	began := time.Now()
@@ -178,7 +176,7 @@ func (u *updated) outcome(sequence uint64, want string) {
 	}
 }
 
-// install takes the bundle from the stick that udev has mounted.
+// install applies the bundle from the USB drive that udev has mounted.
 func (u *updated) install(sequence uint64) {
 	u.t.Helper()
 	if out, err := u.sh("for i in $(seq 60); do [ -d /run/tramxa/sticks/*/tram-update ] && break; sleep 1; done; tramxa update apply"); err != nil {
@@ -189,10 +187,9 @@ func (u *updated) install(sequence uint64) {
 	u.outcome(sequence, update.OutcomeStaged)
 }
 
-// TestRootUpdateByStick updates a whole machine, system and program, from a
-// stick: the power goes right after the writing, and once more in the trial. The
-// next one does not start and is left by itself. Nothing that was answered is
-// lost on the way.
+// TestRootUpdateFromUSB updates root and binary from a USB drive, with power cuts after the
+// write and during the trial. The next release does not boot and must be rolled back. No
+// acknowledged write may be lost.
 func TestRootUpdateByStick(t *testing.T) {
 	image(t)
 	if !long() {

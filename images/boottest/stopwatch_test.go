@@ -18,11 +18,9 @@ import (
 	"tramxa/service/seed"
 )
 
-// TestStopwatchFromTheStick takes a stick as the province prepares it, with the
-// station's particulars in its seed, starts a PC from it and goes the way to the
-// first recorded birth with a real browser on the LAN, as a technician does. It
-// prints the list of what was pressed: at most browsertest.MostPressed keys and
-// clicks. TRAMXA_SHOTS names a folder for pictures of the pages.
+// TestStopwatchFromUSB boots a USB drive with a prepared seed file and uses a real browser to
+// get from setup to the first recorded birth. It prints the keys and clicks used, which must
+// not exceed browsertest.MostPressed. TRAMXA_SHOTS names a directory for screenshots.
 func TestStopwatchFromTheStick(t *testing.T) {
 	img, key := image(t)
 	if key == "" {
@@ -58,7 +56,7 @@ func TestStopwatchFromTheStick(t *testing.T) {
 	}
 }
 
-// putSeed writes what the province knows of the station onto the boot partition.
+// putSeed writes the station's seed file to the boot partition.
 func putSeed(t *testing.T, stick string) {
 	t.Helper()
 	hub := identity.Pin(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)).Public().(ed25519.PublicKey))
@@ -73,8 +71,8 @@ func putSeed(t *testing.T, stick string) {
 	mtool(t, nil, "mcopy", "-o", "-i", boot(stick), file, "::tramxa/seed.toml")
 }
 
-// groupsOnPaper are two groups of the recovery code, by their numbers, as the
-// printed sheet has them; here they are read in the machine.
+// groupsOnPaper returns two groups of the recovery code. It reads them from the machine instead
+// of the printout.
 func groupsOnPaper(t *testing.T, v *VM, first, second int) [2]string {
 	t.Helper()
 	m := secretCode.FindStringSubmatch(inside(t, v, "cat /var/lib/tramxa-keys/setup.secret"))
@@ -85,7 +83,7 @@ func groupsOnPaper(t *testing.T, v *VM, first, second int) [2]string {
 	return [2]string{groups[first-1], groups[second-1]}
 }
 
-// birthsOf is what the station itself reports for a month.
+// birthsOf returns the number of births that the station reports for a month.
 func birthsOf(t *testing.T, v *VM, period string) int {
 	t.Helper()
 	var report struct {
@@ -107,7 +105,7 @@ func birthsOf(t *testing.T, v *VM, period string) int {
 	return 0
 }
 
-// inside runs a command in the machine and returns what it says.
+// inside runs a command in the machine and returns its output.
 func inside(t *testing.T, v *VM, command string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

@@ -24,30 +24,30 @@ type VM struct {
 	serial string
 	began  time.Time
 	HTTPS  string // host:port of the station's pages
-	SSH    string // port
+	SSH    string // SSH port on the host
 	Key    string // private key for SSH
-	shell  bool   // SSH has answered
+	shell  bool   // the SSH server has responded
 }
 
-// PC says what to emulate.
+// PC describes the machine to emulate.
 type PC struct {
 	Disks    []string // images of internal disks
-	Stick    string   // image of a stick that is started from; "": the first disk
-	Plugged  string   // image of a stick that is only plugged in
+	Stick    string   // image of a USB drive to boot from; "": boot the first disk
+	Plugged  string   // image of a USB drive that is attached but not booted
 	Firmware string   // bios, uefi, uefi32
 	Memory   int      // MB; 0: 1024
 	Dir      string   // for the serial log
 	Key      string
-	Clock    string // of the machine, 2002-01-01: its battery is dead; "": right
+	Clock    string // initial hardware clock, such as 2002-01-01 for a dead battery; "": correct
 }
 
 var firmwares = []string{"/usr/share/OVMF/OVMF_CODE_4M.fd", "/usr/share/OVMF/OVMF_CODE.fd"}
 
-// Firmware32 is the 32-bit UEFI of small tablets and netbooks, on 64-bit
-// processors.
+// Firmware32 is the path of the 32-bit UEFI firmware, as used by some tablets and netbooks with
+// 64-bit processors.
 const Firmware32 = "/usr/share/OVMF/OVMF32_CODE_4M.secboot.fd"
 
-// Firmware finds the UEFI of the emulator; "" when it is not installed.
+// Firmware returns the path of the emulator's UEFI firmware, or "" if it is not installed.
 func Firmware() string {
 	for _, f := range firmwares {
 		if _, err := os.Stat(f); err == nil {
@@ -57,13 +57,11 @@ func Firmware() string {
 	return ""
 }
 
-// Ports of emulators: the system itself hands out those from 32768 on, to any
-// program, and tests of other packages, which run beside these, those of
-// replication/replicationtest/port.go, 10000 to 19999.
+// The emulators' port range. It avoids ephemeral ports (32768 and up) and those of
+// replication/replicationtest (10000 to 19999), whose tests run concurrently.
 const firstPort, ports = 20_000, 10_000
 
-// freePort finds a port that nobody listens at, nor will before the emulator is
-// there.
+// freePort returns an unused port from that range.
 func freePort() (port string, err error) {
 	for range 100 {
 		var l net.Listener
@@ -75,8 +73,8 @@ func freePort() (port string, err error) {
 	return "", err
 }
 
-// firmware32 plugs in the 32-bit firmware: it is built for chips with a protected
-// mode of their own, and wants variables it can write to.
+// firmware32 returns the QEMU arguments for the 32-bit firmware, which needs SMM and a writable
+// variable store.
 func firmware32(dir string) ([]string, error) {
 	vars := filepath.Join(dir, "vars.fd")
 	b, err := os.ReadFile(strings.Replace(Firmware32, "CODE_4M.secboot", "VARS_4M", 1))
@@ -87,8 +85,8 @@ func firmware32(dir string) ([]string, error) {
 		"-drive", "if=pflash,format=raw,unit=0,readonly=on,file=" + Firmware32, "-drive", "if=pflash,format=raw,unit=1,file=" + vars}, err
 }
 
-// Start switches the PC on. One processor and no acceleration: the same on every
-// machine, and no two processors to lose each other under load.
+// Start boots the PC. It uses one processor and no acceleration, which behaves the same on
+// every host and avoids SMP stalls under load.
 func (pc PC) Start(ctx context.Context) (*VM, error) {
 	web, err := freePort()
 	if err != nil {
@@ -150,13 +148,13 @@ func (pc PC) Start(ctx context.Context) (*VM, error) {
 	return v, nil
 }
 
-// Cut takes the power away.
+// PowerOff kills the emulator, like a power cut.
 func (v *VM) Cut() {
 	_ = v.cmd.Process.Kill()
 	<-v.done
 }
 
-// Ended waits until the machine has switched itself off.
+// Wait waits up to timeout for the machine to power itself off.
 func (v *VM) Ended(patience time.Duration) error {
 	select {
 	case err := <-v.done:
@@ -166,18 +164,18 @@ func (v *VM) Ended(patience time.Duration) error {
 	}
 }
 
-// Age is the time since the power came.
+// Age returns the time since the machine was started.
 func (v *VM) Age() time.Duration { return time.Since(v.began) }
 
-// Said is what came over the serial line.
+// Console returns the serial console output so far.
 func (v *VM) Said() string {
 	b, _ := os.ReadFile(v.serial)
 	return string(b)
 }
 
-// Await waits until the serial line has said something that matches, and returns
-// the groups of the match. The line comes letter by letter: what ends with a group
-// wants what follows it in the pattern.
+// Await waits until the serial console output matches the regular expression what, and returns
+// the submatches. Output arrives one character at a time, so a pattern must not end with an
+// open-ended group.
 func (v *VM) Await(what string, patience time.Duration) ([]string, error) {
 	re := regexp.MustCompile(what)
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(300 * time.Millisecond) {
@@ -187,7 +185,7 @@ func (v *VM) Await(what string, patience time.Duration) ([]string, error) {
 		select {
 		case err, open := <-v.done:
 			if open {
-				return nil, fmt.Errorf("the machine went off: %w", err)
+				return nil, fmt.Errorf("the machine powered off: %w", err)
 			}
 			return nil, errors.New("the machine is off")
 		default:
@@ -199,12 +197,11 @@ func (v *VM) Await(what string, patience time.Duration) ([]string, error) {
 		}
 		return r
 	}, v.Said())
-	return nil, fmt.Errorf("no %q within %v; the serial line ends with: %s", what, patience, said[max(0, len(said)-600):])
+	return nil, fmt.Errorf("no %q within %v; the serial console ends with: %s", what, patience, said[max(0, len(said)-600):])
 }
 
-// Shell is a command that runs in the machine over SSH. SSH starts beside the
-// station and may come after it: the first time it is waited for, 20 minutes at
-// most.
+// Shell returns a command that runs in the machine over SSH. The SSH server may start after the
+// station, so the first call waits up to 20 minutes for it.
 func (v *VM) Shell(ctx context.Context, stdin string, command string) *exec.Cmd {
 	for end := time.Now().Add(20 * time.Minute); !v.shell && ctx.Err() == nil && time.Now().Before(end); {
 		if v.shell = answersSSH(ctx, "127.0.0.1:"+v.SSH); !v.shell {
@@ -219,8 +216,8 @@ func (v *VM) Shell(ctx context.Context, stdin string, command string) *exec.Cmd 
 	return c
 }
 
-// answersSSH says whether an SSH server is there. The emulator takes every
-// connection and drops it where the machine does not listen.
+// answersSSH reports whether an SSH server responds at the address. Connecting is not enough,
+// because the emulator accepts every connection.
 func answersSSH(ctx context.Context, at string) bool {
 	c, err := new(net.Dialer).DialContext(ctx, "tcp", at)
 	if err != nil {

@@ -12,8 +12,8 @@ type member struct {
 	data []byte
 }
 
-// writeAr writes the common ar format as deb(5) wants it: names padded with
-// spaces, no symbol table, members on even offsets.
+// writeAr writes an ar archive as deb(5) requires: names padded with spaces, no symbol table,
+// members at even offsets.
 func writeAr(w io.Writer, members []member, at time.Time) error {
 	if _, err := io.WriteString(w, "!<arch>\n"); err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// codeSigner makes a certificate that signs programs, by itself.
+// codeSigner creates a self-signed code-signing certificate.
 func codeSigner(t *testing.T) Authenticode {
 	t.Helper()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)

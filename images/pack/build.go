@@ -8,20 +8,20 @@ import (
 	"strings"
 )
 
-// Target is a system a release has a program for.
+// Target is an operating system and architecture for which a release has a binary.
 type Target struct{ OS, Arch string }
 
-// Targets is every system of a release. 32-bit systems are refused on purpose:
-// the view maps files that do not fit their address space.
+// Targets lists the systems of a release. 32-bit systems are excluded, because the view maps
+// files that exceed their address space.
 var Targets = []Target{{"linux", "amd64"}, {"linux", "arm64"}, {"windows", "amd64"}}
 
-// String is the name that manifests use: linux/amd64.
+// String returns the name used in manifests, such as linux/amd64.
 func (t Target) String() string { return t.OS + "/" + t.Arch }
 
-// Dash is the name inside file names: linux-amd64.
+// Dash returns the name used in file names, such as linux-amd64.
 func (t Target) Dash() string { return t.OS + "-" + t.Arch }
 
-// Program is the file name of the program.
+// Program returns the file name of the binary on this target.
 func (t Target) Program() string {
 	if t.OS == "windows" {
 		return "tramxa.exe"
@@ -29,20 +29,20 @@ func (t Target) Program() string {
 	return "tramxa"
 }
 
-// Toolchain is the Go that releases are built with: the newest patch of the line
-// in go.mod. The go command gets it by itself; .ci/run says when there is a newer.
+// Toolchain is the Go version that releases are built with: the latest patch of the version in
+// go.mod. The go command downloads it, and CI reports when a newer one exists.
 const Toolchain = "go1.26.12"
 
-// Build is how the programs of one release are made. The same Build from the
-// same sources by the same Go gives the same bytes, wherever they lie.
+// Build holds the settings for compiling a release's binaries. The same settings, source and
+// toolchain give the same bytes in any directory.
 type Build struct {
 	Root      string            // directory of go.mod
 	Package   string            // "": ./cmd/tramxa
-	Set       map[string]string // string variables, by their full name: main.version
-	Toolchain string            // such as Toolchain; "": what the go command takes by itself
+	Set       map[string]string // string variables for the linker to set, by full name, such as main.version
+	Toolchain string            // such as Toolchain; "": the go command's default
 }
 
-// stamp is a symbol the linker can set, and a value it takes unquoted.
+// checkStamp checks that name and value can be passed to the linker without quoting.
 func stamp(name, value string) error {
 	if strings.ContainsAny(name+value, " \t\n'\"\\") {
 		return fmt.Errorf("%w: %s=%q cannot be stamped into a program", ErrBad, name, value)
@@ -50,8 +50,8 @@ func stamp(name, value string) error {
 	return nil
 }
 
-// Program builds the program for t into the file out. Nothing is downloaded but
-// the toolchain and what go.sum names.
+// Program compiles the binary for t into the file out. It downloads only the toolchain and the
+// modules in go.sum.
 func (b Build) Program(ctx context.Context, t Target, out string) error {
 	flags := []string{"-s", "-w", "-buildid="}
 	for _, name := range sorted(b.Set) {
@@ -64,8 +64,8 @@ func (b Build) Program(ctx context.Context, t Target, out string) error {
 	if what == "" {
 		what = "./cmd/tramxa"
 	}
-	// The commit is stamped by Set: what the go command would find depends on
-	// whether this is a clone, a worktree or an unpacked archive.
+	// Set supplies the commit, because VCS stamping differs between a clone, a worktree and an
+	// unpacked archive.
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags", strings.Join(flags, " "), "-o", out, what)
 	cmd.Dir = b.Root
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+t.OS, "GOARCH="+t.Arch, "GOAMD64=v1", "GOARM64=v8.0", "GOFLAGS=", "GOEXPERIMENT=", "GOWORK=off")

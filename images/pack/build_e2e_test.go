@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// source writes a module of one program that says what was stamped into it.
+// source writes a module whose program prints its stamped version.
 func source(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -26,8 +26,8 @@ func source(t *testing.T) string {
 	return dir
 }
 
-// TestAProgramDependsOnItsSourceOnly builds the same source in two places and
-// wants the same bytes, with the version inside.
+// TestBuildIsReproducible builds the same source in two directories and expects identical
+// binaries that contain the version.
 func TestAProgramDependsOnItsSourceOnly(t *testing.T) {
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("skipped: the go command is not on the path")

@@ -11,8 +11,7 @@ import (
 	"tramxa/images/sbom"
 )
 
-// TestTheListNamesEveryModule reads the list of the running test program, which
-// links libraries the way the product does.
+// TestSBOMListsEveryModule reads the SBOM of the test binary, which is linked like the product.
 func TestTheListNamesEveryModule(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {

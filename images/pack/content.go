@@ -8,8 +8,7 @@ import (
 //go:embed files
 var files embed.FS
 
-// text is an embedded file with @VERSION@ filled in. A name that is not there is
-// a fault of this package, not of its caller.
+// text returns an embedded file with @VERSION@ replaced. It panics if the file is missing.
 func text(name, version string) string {
 	b, err := files.ReadFile("files/" + name)
 	if err != nil {
@@ -18,5 +17,5 @@ func text(name, version string) string {
 	return strings.ReplaceAll(string(b), "@VERSION@", version)
 }
 
-// crlf is text as Windows' own programs want it.
+// crlf converts s to Windows line endings.
 func crlf(s string) []byte { return []byte(strings.ReplaceAll(s, "\n", "\r\n")) }

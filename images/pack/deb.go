@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// Deb is a Debian package (deb(5), format 2.0) with gzip members, which every
-// dpkg since 1.10 reads; zstd is read by Debian 12 and later only.
+// Deb describes a Debian package (deb(5), format 2.0). Its members use gzip, which every dpkg
+// since 1.10 reads; zstd needs Debian 12.
 type Deb struct {
 	Package, Version, Arch string
 	Maintainer             string // name <address>
@@ -32,8 +32,8 @@ var (
 	debScripts = []string{"preinst", "postinst", "prerm", "postrm"}
 )
 
-// Write writes the package, everything in it dated at. ErrBad when a field
-// cannot stand in a package.
+// Write writes the package with all timestamps set to at. The error wraps ErrInvalid if a field
+// is invalid.
 func (d Deb) Write(w io.Writer, at time.Time) error {
 	if err := d.check(); err != nil {
 		return err
@@ -64,28 +64,28 @@ func (d Deb) Write(w io.Writer, at time.Time) error {
 func (d Deb) check() error {
 	switch {
 	case !debName.MatchString(d.Package):
-		return fmt.Errorf("%w: %q is no package name", ErrBad, d.Package)
+		return fmt.Errorf("%w: invalid package name %q", ErrBad, d.Package)
 	case !debVersion.MatchString(d.Version):
-		return fmt.Errorf("%w: %q is no Debian version", ErrBad, d.Version)
+		return fmt.Errorf("%w: invalid Debian version %q", ErrBad, d.Version)
 	case !debArch.MatchString(d.Arch):
-		return fmt.Errorf("%w: %q is no architecture", ErrBad, d.Arch)
+		return fmt.Errorf("%w: invalid architecture %q", ErrBad, d.Arch)
 	case d.Maintainer == "" || d.Summary == "":
-		return fmt.Errorf("%w: a package has a maintainer and a summary", ErrBad)
+		return fmt.Errorf("%w: maintainer and summary are required", ErrBad)
 	}
 	for _, line := range slices.Concat([]string{d.Maintainer, d.Section, d.Homepage, d.Summary}, d.Depends, d.Suggests, d.Description) {
 		if strings.ContainsAny(line, "\n\r") {
-			return fmt.Errorf("%w: %q has a line end", ErrBad, line)
+			return fmt.Errorf("%w: %q contains a newline", ErrBad, line)
 		}
 	}
 	for name := range d.Scripts {
 		if !slices.Contains(debScripts, name) {
-			return fmt.Errorf("%w: dpkg runs no script %q", ErrBad, name)
+			return fmt.Errorf("%w: unknown maintainer script %q", ErrBad, name)
 		}
 	}
 	return nil
 }
 
-// control is the control file, deb-control(5).
+// control returns the control file; see deb-control(5).
 func (d Deb) control(files Tree) string {
 	var kib int64
 	for _, e := range files {
@@ -117,8 +117,7 @@ func (d Deb) control(files Tree) string {
 	return b.String()
 }
 
-// md5sums is what 'dpkg --verify' compares with; a guard against bad disks, not
-// against people.
+// md5sums returns the checksums for 'dpkg --verify', which detect disk errors but not tampering.
 func md5sums(files Tree) []byte {
 	var b bytes.Buffer
 	for _, e := range files {

@@ -16,8 +16,7 @@ import (
 	"tramxa/service"
 )
 
-// debian is a copy of the small Debian with systemd that TRAMXA_SYSTEMD_ROOT
-// names; where there is none it is made, there or in a temporary place.
+// debian returns a copy of the minimal Debian at TRAMXA_SYSTEMD_ROOT, which it creates if necessary.
 func debian(t *testing.T) string {
 	t.Helper()
 	from := os.Getenv("TRAMXA_SYSTEMD_ROOT")
@@ -91,8 +90,7 @@ func (b *box) run(args ...string) string {
 	return out
 }
 
-// TestTheDebWithoutSystemd installs, replaces and removes the package where no
-// systemd runs: a chroot in which an image is being built.
+// TestDebWithoutSystemd installs, upgrades and removes the package in a chroot without systemd.
 func TestTheDebWithoutSystemd(t *testing.T) {
 	wanted(t, "chroot", "cp")
 	root := debian(t)
@@ -108,8 +106,8 @@ func TestTheDebWithoutSystemd(t *testing.T) {
 	lifeOfData(t, b)
 }
 
-// lifeOfData goes on from an installed 1.1.0: no older one over it, and no way to
-// lose the register but the typed word.
+// checkDataSafety starts from an installed 1.1.0 and checks that a downgrade is refused and
+// that only a typed confirmation deletes the register.
 func lifeOfData(t *testing.T, b *box) {
 	t.Helper()
 	so := filepath.Join(b.root, "var/lib/tramxa/so")
@@ -142,7 +140,7 @@ func lifeOfData(t *testing.T, b *box) {
 	}
 }
 
-// TestTheDebUnderSystemd does the same where the services really start.
+// TestDebUnderSystemd installs, upgrades and removes the package with the services running.
 func TestTheDebUnderSystemd(t *testing.T) {
 	wanted(t, "systemd-nspawn", "nsenter", "cp")
 	root := debian(t)
@@ -152,7 +150,7 @@ func TestTheDebUnderSystemd(t *testing.T) {
 	active := func(unit, want string) {
 		t.Helper()
 		is := ""
-		// The package waits 90 s for a start, and lets one that is slower go on.
+		// The package waits 90 s for a start and lets a slower one continue.
 		eventually(t, unit+" has started or not", func() bool {
 			_, is = b.code("systemctl", "is-active", unit)
 			return is != "activating\n"
@@ -189,7 +187,7 @@ func TestTheDebUnderSystemd(t *testing.T) {
 	}
 }
 
-// bootDebian starts the system and gives the pid of its systemd.
+// bootDebian boots the system and returns the PID of its systemd.
 func bootDebian(t *testing.T, root string) int {
 	t.Helper()
 	cmd := exec.Command("systemd-nspawn", "--quiet", "-D", root, "--machine=tramxa-pack-"+strconv.Itoa(os.Getpid()), "--private-network", "--register=no", "--keep-unit", "-b")
@@ -238,7 +236,7 @@ func bootDebian(t *testing.T, root string) int {
 	return leader
 }
 
-// leaderOf is the child of pid that is number 1 in a name space of its own.
+// leaderOf returns the child of pid that is PID 1 in its own namespace.
 func leaderOf(pid int) int {
 	children, _ := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*/children")
 	for _, name := range children {

@@ -1,11 +1,8 @@
-// Package pack makes the files a release is handed out in: the programs for
-// every system, .deb packages, archives, the Windows installer, the list of what
-// is inside (CycloneDX) and the checksums.
+// Package pack builds the files of a release: the binaries for every system, .deb packages,
+// archives, the Windows installer, the SBOM (CycloneDX) and the checksums.
 //
-// Same inputs, same bytes: every time that is written is the one the caller
-// gives, every list is sorted, and owners are 0. It owns what the packages
-// contain and how they behave when they are installed, replaced and removed. It
-// refuses to decide when a release is one (sequence, keys, signatures): that is
-// package service/update and the command mkimage. The unit files are handed in,
-// because package service owns their text.
+// The output is reproducible: the caller supplies every timestamp, lists are sorted, and files
+// are owned by root. The package defines the contents of the OS packages and their install,
+// upgrade and removal scripts. Sequence numbers and release signatures belong to service/update
+// and cmd/mkimage. The caller passes in the unit files, which package service generates.
 package pack

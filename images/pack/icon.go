@@ -6,9 +6,9 @@ import (
 	"image/color"
 )
 
-// Icon is the sign of the product (the T of static/icon.svg of the pages) as a
-// Windows icon of 16, 32 and 48 dots. It is drawn here so that no picture file
-// has to be kept beside the one of the pages.
+// Icon returns the product's logo (the T in the web pages' static/icon.svg) as a Windows icon
+// of 16, 32 and 48 pixels. It is drawn in code, so that no second image file must be
+// maintained.
 func Icon() []byte {
 	sizes := []int{16, 32, 48}
 	var dir, images bytes.Buffer
@@ -22,7 +22,7 @@ func Icon() []byte {
 		at := 6 + 16*len(sizes) + images.Len()
 		mask := (n + 31) / 32 * 4 * n
 		put(&dir, uint8(n), uint8(n), uint16(0), uint16(1), uint16(32), uint32(40+4*n*n+mask), uint32(at))
-		// BITMAPINFOHEADER; the height counts the picture and its mask.
+		// BITMAPINFOHEADER; the height includes the mask.
 		put(&images, uint32(40), int32(n), int32(2*n), uint16(1), uint16(32), uint32(0), uint32(4*n*n), int32(0), int32(0), uint32(0), uint32(0))
 		for y := n - 1; y >= 0; y-- { // bottom up
 			for x := range n {
@@ -30,12 +30,12 @@ func Icon() []byte {
 				images.Write([]byte{c.B, c.G, c.R, c.A})
 			}
 		}
-		images.Write(make([]byte, mask)) // all drawn; the alpha channel decides
+		images.Write(make([]byte, mask)) // empty mask; the alpha channel sets transparency
 	}
 	return append(dir.Bytes(), images.Bytes()...)
 }
 
-// dot is the colour of one dot of the sign drawn n×n, smoothed over 8×8 points.
+// pixel returns the color of one pixel of the n×n logo, with 8×8 supersampling.
 func dot(x, y, n int) color.NRGBA {
 	const fine = 8
 	var inside, white int
@@ -57,7 +57,7 @@ func dot(x, y, n int) color.NRGBA {
 	return color.NRGBA{R: mix(0x0b), G: mix(0x5f), B: mix(0x53), A: uint8(inside * 255 / (fine * fine))}
 }
 
-// near says whether a point is at most r away from the rectangle.
+// near reports whether a point is within distance r of the rectangle.
 func near(px, py, x0, y0, x1, y1, r float64) bool {
 	dx := max(x0-px, 0, px-x1)
 	dy := max(y0-py, 0, py-y1)

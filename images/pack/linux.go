@@ -6,17 +6,17 @@ import (
 	"time"
 )
 
-// Linux is what the Linux packages of one system are made of.
+// Linux holds the inputs of the Linux packages for one architecture.
 type Linux struct {
 	Version    Version
-	Arch       string // amd64, arm64: the same word for Go and Debian
+	Arch       string // amd64 or arm64, the same in Go and Debian
 	Maintainer string // name <address>
 	Homepage   string // may be empty
 	Program    []byte
 	License    []byte
 	SBOM       []byte
-	Units      map[string]string // unit files by name; tramxa.service must be there
-	Sysusers   string            // the user of the services, as sysusers.d(5)
+	Units      map[string]string // unit files by name; must include tramxa.service
+	Sysusers   string            // the service user, in sysusers.d(5) format
 }
 
 // Deb writes the .deb.

@@ -112,7 +112,7 @@ func TestVersions(t *testing.T) {
 	}
 }
 
-// TestDpkgReadsThePackage asks dpkg-deb itself.
+// TestDpkgReadsThePackage checks the package with the real dpkg-deb.
 func TestDpkgReadsThePackage(t *testing.T) {
 	if _, err := exec.LookPath("dpkg-deb"); err != nil {
 		t.Skip("skipped: no dpkg-deb here to read the package with")

@@ -11,15 +11,13 @@ import (
 	"tramxa/images/sbom"
 )
 
-// SBOM lists what is inside the Go program in the file, as CycloneDX 1.5 in
-// JSON: every module with its version and the hash go.sum has of it, the
-// standard library with the version of Go, and the settings it was built with.
-// It is read from the program itself, so it says what was linked and not what a
-// file of wishes says.
+// SBOM returns the bill of materials of the Go binary in file, as CycloneDX 1.5 JSON. It lists
+// each module with its version and go.sum hash, the Go version and the build settings. The data
+// comes from the binary, so it shows what was actually linked.
 func SBOM(file string, v Version, t Target, at time.Time) ([]byte, error) {
 	info, err := buildinfo.ReadFile(file)
 	if err != nil {
-		return nil, fmt.Errorf("read the build of %s: %w", file, err)
+		return nil, fmt.Errorf("read build info of %s: %w", file, err)
 	}
 	program, err := os.ReadFile(file)
 	if err != nil {
@@ -42,7 +40,7 @@ func SBOM(file string, v Version, t Target, at time.Time) ([]byte, error) {
 		parts = append(parts, c)
 	}
 	list := sbom.New(self, parts, at)
-	list.Serial = sbom.Serial(sum) // the list of the same program has the same number
+	list.Serial = sbom.Serial(sum) // the same binary gets the same serial number
 	return list.JSON()
 }
 

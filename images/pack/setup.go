@@ -14,13 +14,12 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// ErrNoTool is wrapped when a program that makes a package is not on this
-// machine.
+// ErrNoTool is wrapped when a required packaging tool is not installed.
 var ErrNoTool = errors.New("tool is not installed")
 
-// Setup writes the Windows installer into the file out, by makensis. With sign
-// its uninstaller and the installer itself are signed; the program inside was
-// signed before, by the caller. ErrNoTool without makensis or osslsigncode.
+// Setup builds the Windows installer with makensis and writes it to the file out. If sign is
+// not nil, it signs the installer and uninstaller; the caller must already have signed the
+// binary. The error wraps ErrNoTool if a tool is missing.
 func (x Windows) Setup(ctx context.Context, out string, sign *Authenticode, at time.Time) error {
 	if err := needs("makensis", "nsis"); err != nil {
 		return err
@@ -51,8 +50,8 @@ func (x Windows) Setup(ctx context.Context, out string, sign *Authenticode, at t
 	return vfs.WriteOutputFile(out, b, 0o644)
 }
 
-// stage writes what makensis reads. The installer keeps the times of its files,
-// so each is set.
+// stage writes the input files for makensis. It sets their modification times, which the
+// installer stores.
 func (x Windows) stage(dir string, sign *Authenticode, at time.Time) error {
 	v := x.Version.String()
 	script := strings.NewReplacer("@VERSION@", v, "@NUMBERS@", x.Version.Windows(), "@SHA256@", fmt.Sprintf("%x", sha256.Sum256(x.Program)), "@OUT@", "tramxa-setup.exe", "@SIGN@", finalize(sign)).
@@ -74,7 +73,7 @@ func (x Windows) stage(dir string, sign *Authenticode, at time.Time) error {
 	return nil
 }
 
-// finalize is the line that makes makensis have the uninstaller signed.
+// finalize returns the NSIS directive that signs the uninstaller.
 func finalize(sign *Authenticode) string {
 	if sign == nil {
 		return ""
@@ -86,7 +85,7 @@ func finalize(sign *Authenticode) string {
 	return `!uninstfinalize '` + strings.Join(words, " ") + ` && mv "%1.signed" "%1"' = 0`
 }
 
-// needs says which Debian package brings a program that is missing.
+// needs returns an error that names the Debian package to install if program is missing.
 func needs(program, debian string) error {
 	if _, err := exec.LookPath(program); err != nil {
 		return fmt.Errorf("%w: %s; apt-get install %s", ErrNoTool, program, debian)

@@ -32,7 +32,7 @@ func TestTheInstallerIsMadeTwiceAlike(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(1100 * time.Millisecond) // a clock inside would show
+	time.Sleep(1100 * time.Millisecond) // exposes any embedded timestamp
 	two, err := os.ReadFile(setup(t, "1.2.3", []byte("MZ"), nil))
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +47,7 @@ func TestTheIconIsOne(t *testing.T) {
 	if !bytes.HasPrefix(b, []byte{0, 0, 1, 0, 3, 0, 16, 16}) {
 		t.Fatalf("no icon: % x", b[:8])
 	}
-	// The middle of the largest picture is white, its corner is nothing.
+	// The center of the largest image is white and its corner is transparent.
 	at := 6 + 3*16 + (40 + 4*16*16 + 4*16) + (40 + 4*32*32 + 4*32) + 40
 	if corner := b[at : at+4]; !bytes.Equal(corner, []byte{0, 0, 0, 0}) {
 		t.Errorf("corner % x", corner)

@@ -12,11 +12,11 @@ import (
 	"slices"
 )
 
-// SumsFile is the name of the list of checksums in a release.
+// SumsFile is the name of a release's checksum file.
 const SumsFile = "SHA256SUMS"
 
-// Sums lists the files of dir, sub-directories included, as 'sha256sum --check'
-// reads them, but those that skip names.
+// Sums returns the checksums of all files under dir in sha256sum format, except those for which
+// skip returns true.
 func Sums(dir string, skip func(name string) bool) ([]byte, error) {
 	sums := make(map[string]string)
 	err := filepath.WalkDir(dir, func(path string, e os.DirEntry, err error) error {
@@ -31,7 +31,7 @@ func Sums(dir string, skip func(name string) bool) ([]byte, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("sum up %s: %w", dir, err)
+		return nil, fmt.Errorf("compute checksums of %s: %w", dir, err)
 	}
 	var b bytes.Buffer
 	for _, name := range sorted(sums) {
@@ -40,7 +40,7 @@ func Sums(dir string, skip func(name string) bool) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// FileSum is the SHA-256 of a file in hexadecimal.
+// FileSum returns the SHA-256 of a file in hexadecimal.
 func FileSum(path string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -54,5 +54,5 @@ func FileSum(path string) (string, error) {
 	return fmt.Sprintf("%x", h.Sum(nil)), nil
 }
 
-// sorted is the keys of m in order: maps have none, and packages need one.
+// sorted returns the keys of m in order.
 func sorted[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }

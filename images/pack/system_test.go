@@ -18,11 +18,10 @@ import (
 // The tests that install packages on systems of their own: TRAMXA_SYSTEM=1, root,
 // and directories with a Debian in them, as in package service/servicetest.
 
-// inside is the variable by which the test binary knows that it runs in
-// namespaces of its own.
+// inside is the environment variable that tells the test binary that it runs in its own namespaces.
 const inside = "TRAMXA_TEST_INSIDE"
 
-// wanted skips unless the tests of systems are asked for and can run here.
+// requireSystem skips the test unless system tests are enabled and can run here.
 func wanted(t *testing.T, tools ...string) {
 	t.Helper()
 	if os.Getenv("TRAMXA_SYSTEM") != "1" {
@@ -38,9 +37,8 @@ func wanted(t *testing.T, tools ...string) {
 	}
 }
 
-// unshared runs the running test once more with mounts, processes and network of
-// its own, so that nothing is left and no port is taken; it says whether this is
-// the inner run.
+// unshared reruns the current test in new mount, PID and network namespaces, so that it leaves
+// nothing behind. It reports whether this is the inner run.
 func unshared(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv(inside) == t.Name() {
@@ -80,7 +78,7 @@ func programs(t *testing.T, target Target) (older, newer []byte) {
 	return both[0], both[1]
 }
 
-// must runs a command and gives its output.
+// must runs a command and returns its output.
 func must(t *testing.T, cmd *exec.Cmd) string {
 	t.Helper()
 	var out bytes.Buffer
@@ -91,11 +89,10 @@ func must(t *testing.T, cmd *exec.Cmd) string {
 	return out.String()
 }
 
-// patience ends what hangs. Nothing is measured with it: these tests run on
-// machines that are busy with others.
+// timeout only stops hung tests. It is generous because the tests run on busy machines.
 const patience = 8 * time.Minute
 
-// eventually waits for a condition and says how long it took.
+// eventually waits for a condition.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	began := time.Now()
@@ -108,8 +105,8 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	t.Logf("%s: after %s", what, time.Since(began).Round(100*time.Millisecond))
 }
 
-// answers says whether the page of this machine answers. A closed door is an
-// answer at once; a minute is for a machine without a moment to spare.
+// answers reports whether the station's page responds. A closed port fails immediately; the
+// one-minute timeout is for overloaded machines.
 func answers() bool {
 	c := http.Client{Timeout: time.Minute, Transport: &http.Transport{DisableKeepAlives: true}}
 	r, err := c.Get("http://127.0.0.1:8480/healthz")
@@ -121,7 +118,7 @@ func answers() bool {
 	return err == nil && r.StatusCode == http.StatusOK
 }
 
-// exists says whether there is a file.
+// exists reports whether a file exists.
 func exists(elem ...string) bool {
 	_, err := os.Lstat(filepath.Join(elem...))
 	return err == nil
@@ -136,7 +133,7 @@ func contains(t *testing.T, what, said string, words ...string) {
 	}
 }
 
-// text16 decodes what the installer logs.
+// text16 decodes the installer's UTF-16 log.
 func text16(b []byte) string {
 	var s strings.Builder
 	for i := 0; i+1 < len(b); i += 2 {

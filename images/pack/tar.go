@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// writeTar writes the tree as ustar, each name after prefix, owned by 0:0 and
-// dated at. A tree whose parents matter has gone through full.
+// writeTar writes t as a ustar archive with each name prefixed, owner root and time at. It does
+// not add parent directories; see Tree.full.
 func writeTar(w io.Writer, t Tree, prefix string, at time.Time) error {
 	tw := tar.NewWriter(w)
 	for _, e := range t {
@@ -34,7 +34,7 @@ func writeTar(w io.Writer, t Tree, prefix string, at time.Time) error {
 	return tw.Close()
 }
 
-// writeTarGz is writeTar in gzip. The gzip header bears no name and no time.
+// writeTarGz is like writeTar but compresses. The gzip header has no name or time.
 func writeTarGz(w io.Writer, t Tree, prefix string, at time.Time) error {
 	z, err := gzip.NewWriterLevel(w, gzip.BestCompression)
 	if err != nil {
@@ -46,7 +46,7 @@ func writeTarGz(w io.Writer, t Tree, prefix string, at time.Time) error {
 	return z.Close()
 }
 
-// gzipped is a text as man(1) wants its pages.
+// gzipped compresses a manual page.
 func gzipped(s string) ([]byte, error) {
 	var b bytes.Buffer
 	z, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
@@ -60,7 +60,7 @@ func gzipped(s string) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// TarGz writes the tree as a .tar.gz whose one top directory is dir.
+// TarGz writes t as a .tar.gz archive with the single top-level directory dir.
 func TarGz(w io.Writer, dir string, t Tree, at time.Time) error {
 	t, err := t.under(dir)
 	if err != nil {

@@ -9,32 +9,31 @@ import (
 	"strings"
 )
 
-// ErrBad is wrapped by every refusal of an input.
-var ErrBad = errors.New("package cannot be made")
+// ErrInvalid is wrapped by every error about invalid input.
+var ErrBad = errors.New("invalid package input")
 
 // Entry is one file, directory or symbolic link inside a package.
 type Entry struct {
 	Path string      // with slashes, clean, not absolute
 	Mode fs.FileMode // permissions, and fs.ModeDir or fs.ModeSymlink
-	Link string      // what a symbolic link points at
+	Link string      // target of a symbolic link
 	Data []byte      // content of a file
 }
 
-// Tree is what a package contains, in any order.
+// Tree lists the files of a package, in any order.
 type Tree []Entry
 
-// full is the tree with its missing parent directories, sorted by path, so that
-// a directory comes before what is in it. ErrBad on a path that leaves the tree
-// or stands there twice.
+// full returns t with its missing parent directories added, sorted by path. The error wraps
+// ErrInvalid for a duplicate path or one that leaves the tree.
 func (t Tree) full() (Tree, error) {
 	seen := make(map[string]bool)
 	var out Tree
 	for _, e := range t {
 		if e.Path == "" || e.Path == "." || path.Clean(e.Path) != e.Path || path.IsAbs(e.Path) || strings.HasPrefix(e.Path, "..") || strings.Contains(e.Path, `\`) {
-			return nil, fmt.Errorf("%w: %q is no path inside it", ErrBad, e.Path)
+			return nil, fmt.Errorf("%w: invalid path %q", ErrBad, e.Path)
 		}
 		if seen[e.Path] {
-			return nil, fmt.Errorf("%w: %q is there twice", ErrBad, e.Path)
+			return nil, fmt.Errorf("%w: duplicate path %q", ErrBad, e.Path)
 		}
 		seen[e.Path] = true
 		out = append(out, e)
@@ -49,7 +48,7 @@ func (t Tree) full() (Tree, error) {
 	return out, nil
 }
 
-// under is the full tree inside the directory dir.
+// under returns the full tree moved into the directory dir.
 func (t Tree) under(dir string) (Tree, error) {
 	t, err := t.full()
 	if err != nil {

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Windows is what the Windows packages are made of.
+// Windows holds the inputs of the Windows packages.
 type Windows struct {
 	Version Version
-	Program []byte // tramxa.exe, signed where there is a certificate
+	Program []byte // tramxa.exe, signed if there is a certificate
 	License []byte
 	SBOM    []byte
 }

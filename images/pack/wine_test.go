@@ -13,8 +13,7 @@ import (
 
 const setupDir = "Program Files/tramxa"
 
-// wine is a Windows as wine knows it: a prefix of its own in the Debian that
-// TRAMXA_WINE_ROOT names.
+// wine is a Wine prefix in the Debian at TRAMXA_WINE_ROOT.
 type wine struct {
 	t      *testing.T
 	root   string
@@ -45,10 +44,9 @@ func bootWine(t *testing.T, root string) *wine {
 	return w
 }
 
-// keep starts what waits for its input until the test ends, and writes into the
-// file name: the service manager ends with the last program that is no service.
-// Nothing else starts before it answers, or that would be the one whose output the
-// services hold open.
+// keep starts a process that runs until the test ends, with its output in the file name,
+// because Wine's service manager exits with the last non-service process. It must start first,
+// because the services hold the first process's output open.
 func (w *wine) keep(name string) {
 	t := w.t
 	said, err := os.Create(name)
@@ -82,25 +80,25 @@ func (w *wine) keep(name string) {
 
 func (w *wine) command(args ...string) *exec.Cmd { return w.within("900", args...) }
 
-// within is a command that has so many seconds.
+// within returns a command with a timeout in seconds.
 func (w *wine) within(seconds string, args ...string) *exec.Cmd {
 	return exec.Command("chroot", append([]string{w.root, "env", "-i", "PATH=/usr/bin:/bin", "LANG=C.UTF-8", "HOME=" + w.prefix, "WINEPREFIX=" + w.prefix,
 		"WINEDEBUG=-all", "DISPLAY=", "XDG_RUNTIME_DIR=/tmp", "timeout", seconds}, args...)...)
 }
 
-// c is a file of the drive C:.
+// c returns the host path of a file on drive C:.
 func (w *wine) c(elem ...string) string {
 	return filepath.Join(append([]string{w.root, w.prefix, "drive_c"}, elem...)...)
 }
 
-// run runs a program and gives its exit code.
+// run runs a program and returns its exit code and output.
 func (w *wine) run(args ...string) (int, string) {
 	w.t.Helper()
 	return w.plain(append([]string{"wine"}, args...)...)
 }
 
-// plain runs a command. What it says goes to a file: what wine starts behind a
-// command, its desktop above all, keeps a pipe open for ever.
+// plain runs a command. Its output goes through a file, because Wine's background processes
+// would hold a pipe open forever.
 func (w *wine) plain(args ...string) (int, string) {
 	w.t.Helper()
 	out, err := os.CreateTemp(w.t.TempDir(), "out")
@@ -121,7 +119,7 @@ func (w *wine) plain(args ...string) (int, string) {
 	return cmd.ProcessState.ExitCode(), string(b)
 }
 
-// must runs a command that has to end well.
+// must runs a command and fails the test if the command fails.
 func (w *wine) must(args ...string) string {
 	w.t.Helper()
 	code, said := w.plain(args...)
@@ -131,7 +129,7 @@ func (w *wine) must(args ...string) string {
 	return said
 }
 
-// setup runs an installer silently and gives its exit code and its log.
+// setup runs an installer silently and returns its exit code and log.
 func (w *wine) setup(file string, args ...string) (int, string) {
 	w.t.Helper()
 	must(w.t, exec.Command("cp", file, w.c("setup.exe")))
@@ -139,8 +137,7 @@ func (w *wine) setup(file string, args ...string) (int, string) {
 	return code, out + w.log()
 }
 
-// log is what was logged since it was last taken. Who logs must have ended: what
-// came between the reading and the removal would be lost.
+// log returns and removes the log. The writer must have exited, or lines could be lost.
 func (w *wine) log() string {
 	said, names := w.logged()
 	for _, name := range names {
@@ -149,7 +146,7 @@ func (w *wine) log() string {
 	return said
 }
 
-// logged is what stands in the log so far, and in which files.
+// logged returns the log so far and the names of its files.
 func (w *wine) logged() (said string, names []string) {
 	names, _ = filepath.Glob(w.c("users", "*", "AppData", "Local", "Temp", "tramxa-setup.log"))
 	for _, name := range names {
@@ -162,8 +159,7 @@ func (w *wine) logged() (said string, names []string) {
 	return said, names
 }
 
-// uninstall runs the uninstaller, which ends before its work, and waits for its
-// last word.
+// uninstall runs the uninstaller, which detaches, and waits for its last log line.
 func (w *wine) uninstall(args ...string) string {
 	w.t.Helper()
 	code, said := w.run(append([]string{`C:\Program Files\tramxa\uninstall.exe`, "/S"}, args...)...)
@@ -177,8 +173,7 @@ func (w *wine) uninstall(args ...string) string {
 	return said + w.log()
 }
 
-// installerFor has installers built that the wine in root can run: 64-bit ones where
-// it is without its 32-bit half, as on machines that run no 32-bit programs.
+// installerFor selects 64-bit installers if the Wine in root has no 32-bit support.
 func installerFor(t *testing.T, root string) {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join(root, "usr/lib/wine/wine")); err == nil {
@@ -192,8 +187,8 @@ func installerFor(t *testing.T, root string) {
 	t.Log("wine runs 64-bit programs only, so the installer is built as one")
 }
 
-// TestTheInstallerUnderWine is the life of an installation on Windows, as far as
-// wine goes: it has no firewall, no Defender, no rights of files.
+// TestInstallerUnderWine tests a Windows installation from install to uninstall. Wine has no
+// firewall, Defender or file permissions.
 func TestTheInstallerUnderWine(t *testing.T) {
 	wanted(t, "unshare", "chroot", "makensis", "ip")
 	root := os.Getenv("TRAMXA_WINE_ROOT")
@@ -266,7 +261,7 @@ func TestTheInstallerUnderWine(t *testing.T) {
 	}
 }
 
-// upgrades: twice the same, over an older one, never over a newer one.
+// upgrades checks that the installer can reinstall and upgrade but not downgrade.
 func upgrades(t *testing.T, w *wine, older, newer string) {
 	t.Helper()
 	for _, step := range []struct {
@@ -296,7 +291,7 @@ func upgrades(t *testing.T, w *wine, older, newer string) {
 	}
 }
 
-// broughtBack: an antivirus takes the program away.
+// broughtBack checks that the binary is restored after an antivirus removes it.
 func broughtBack(t *testing.T, w *wine, newer string) {
 	t.Helper()
 	stop := func() {

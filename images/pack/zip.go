@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Zip writes the tree as a .zip whose one top directory is dir. Links are
-// refused: Windows unpacks them as text.
+// Zip writes t as a .zip archive with the single top-level directory dir. It rejects symbolic
+// links, which Windows would unpack as text files.
 func Zip(w io.Writer, dir string, t Tree, at time.Time) error {
 	t, err := t.under(dir)
 	if err != nil {
@@ -20,7 +20,7 @@ func Zip(w io.Writer, dir string, t Tree, at time.Time) error {
 	zw.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, flate.BestCompression) })
 	for _, e := range t {
 		if e.Mode&fs.ModeSymlink != 0 {
-			return fmt.Errorf("%w: %q is a link, a zip has none", ErrBad, e.Path)
+			return fmt.Errorf("%w: %q is a symbolic link, which a zip cannot hold", ErrBad, e.Path)
 		}
 		h := &zip.FileHeader{Name: e.Path, Method: zip.Deflate, Modified: at.UTC().Truncate(time.Second)}
 		h.SetMode(e.Mode)

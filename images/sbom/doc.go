@@ -1,8 +1,7 @@
-// Package sbom writes lists of contents as CycloneDX 1.5 in JSON, with package
-// URLs, for whoever knows what is inside a thing: a program's maker the modules,
-// an image's maker the packages of Debian.
+// Package sbom writes software bills of materials (SBOMs) as CycloneDX 1.5 JSON with package
+// URLs. The caller supplies the components, such as the modules of a binary or the Debian
+// packages of an image.
 //
-// It owns the form of the list and of the package URLs. It refuses to know what
-// is listed, to read a clock and to draw numbers: the same list gives the same
-// bytes. It writes only; nothing here reads a list back.
+// The output is deterministic: the package reads no clock and no random source. It does not
+// parse SBOMs.
 package sbom

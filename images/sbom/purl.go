@@ -7,10 +7,9 @@ import (
 	"strings"
 )
 
-// Purl is the canonical package URL (ECMA-427,
-// https://github.com/package-url/purl-spec) of a kind of package such as deb or
-// golang. The slashes of name part its namespace; a qualifier without a value is
-// left out.
+// Purl returns a canonical package URL (ECMA-427, https://github.com/package-url/purl-spec) for
+// a package type such as deb or golang. Slashes in name separate the namespace. Qualifiers with
+// empty values are omitted.
 func Purl(kind, name, version string, qualifiers map[string]string) string {
 	var b strings.Builder
 	b.WriteString("pkg:" + kind)
@@ -30,13 +29,13 @@ func Purl(kind, name, version string, qualifiers map[string]string) string {
 	return b.String()
 }
 
-// Debian is the package URL of a binary package of Debian's suite.
+// Debian returns the package URL of a Debian binary package.
 func Debian(name, version, arch, suite string) string {
 	return Purl("deb", "debian/"+name, version, map[string]string{"arch": arch, "distro": suite})
 }
 
-// encoded is s with every byte percent-encoded but letters, digits, -._~ and the
-// colon, which the standard never encodes: Debian's epoch stays 1:2.34.
+// encoded percent-encodes all bytes except letters, digits, -._~ and the colon, which the
+// standard never encodes, as in the Debian version 1:2.34.
 func encoded(s string) string {
 	var b strings.Builder
 	for i := range len(s) {

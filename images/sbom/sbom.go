@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// BOM is the part of CycloneDX 1.5 that our lists fill
+// BOM is a bill of materials, in the subset of CycloneDX 1.5 that tramxa uses
 // (https://cyclonedx.org/docs/1.5/json/).
 type BOM struct {
 	Format       string       `json:"bomFormat"`
@@ -22,16 +22,16 @@ type BOM struct {
 	Dependencies []Dependency `json:"dependencies"`
 }
 
-// Metadata says what is described, and of when that is.
+// Metadata gives the subject and timestamp of a BOM.
 type Metadata struct {
 	Timestamp string    `json:"timestamp"`
 	Component Component `json:"component"`
 }
 
-// Component is one thing: what a list describes, or a part of it.
+// Component is a piece of software: the subject of a BOM or one of its parts.
 type Component struct {
 	Type       string     `json:"type"`    // application, library, operating-system …
-	Ref        string     `json:"bom-ref"` // no two of a list are equal
+	Ref        string     `json:"bom-ref"` // unique within a BOM
 	Name       string     `json:"name"`
 	Version    string     `json:"version"`
 	Purl       string     `json:"purl,omitempty"`
@@ -45,35 +45,35 @@ type Hash struct {
 	Content string `json:"content"`
 }
 
-// Property is what CycloneDX has no field for.
+// Property is a name and value for data that CycloneDX has no field for.
 type Property struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
 }
 
-// Dependency says which components one needs.
+// Dependency lists the components on which the component Ref depends.
 type Dependency struct {
 	Ref       string   `json:"ref"`
 	DependsOn []string `json:"dependsOn,omitempty"`
 }
 
-// Part is a component that is known by its package URL.
+// Part returns a component that is identified by its package URL.
 func Part(kind, name, version, purl string) Component {
 	return Component{Type: kind, Ref: purl, Name: name, Version: version, Purl: purl}
 }
 
-// Program is the product's program for a system. Every list names it alike, so
-// that who holds an image's list finds the list of the program in it.
+// Program returns the component for the tramxa binary on one system. All SBOMs use the same
+// reference, so an image's SBOM can be linked to the binary's.
 func Program(version, os, arch, sha256 string) Component {
 	c := Part("application", "tramxa", version, Purl("generic", "tramxa", version, map[string]string{"os": os, "arch": arch}))
 	c.Hashes = SHA256(sha256)
 	return c
 }
 
-// SHA256 is the one hash our lists carry.
+// SHA256 returns a hash list that holds one SHA-256 given in hexadecimal.
 func SHA256(hex string) []Hash { return []Hash{{"SHA-256", hex}} }
 
-// New is the list of the parts of a thing as they were at that time, sorted.
+// New returns the BOM of the component of, with its parts sorted and the timestamp at.
 func New(of Component, parts []Component, at time.Time) BOM {
 	parts = slices.Clone(parts)
 	slices.SortFunc(parts, func(a, b Component) int { return cmp.Compare(a.Ref, b.Ref) })
@@ -86,8 +86,7 @@ func New(of Component, parts []Component, at time.Time) BOM {
 		Components: parts, Dependencies: []Dependency{needs}}
 }
 
-// JSON is the list as it is handed out. A list without a serial number gets one
-// from all it says.
+// JSON encodes the BOM. If Serial is empty, it is derived from the content.
 func (b BOM) JSON() ([]byte, error) {
 	if b.Serial == "" {
 		text, err := b.text()
@@ -99,7 +98,7 @@ func (b BOM) JSON() ([]byte, error) {
 	return b.text()
 }
 
-// text leaves & as it is: who looks for a package URL in the file finds it.
+// text encodes b without escaping &, so that package URLs can be searched for.
 func (b BOM) text() ([]byte, error) {
 	var out bytes.Buffer
 	enc := json.NewEncoder(&out)
@@ -109,8 +108,7 @@ func (b BOM) text() ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// Serial is a serial number made of a hash, as a UUID of version 8 (RFC 9562):
-// the same content has the same number.
+// Serial derives a serial number from a hash, as a version 8 UUID (RFC 9562).
 func Serial(sum [sha256.Size]byte) string {
 	u := sum[:16]
 	u[6] = u[6]&0x0f | 0x80

@@ -14,7 +14,7 @@ import (
 
 var rewrite = flag.Bool("update", false, "write the golden file anew")
 
-// The first six are examples of the standard itself.
+// The first six cases are examples from the standard.
 func TestPurl(t *testing.T) {
 	for _, c := range []struct {
 		kind, name, version string
