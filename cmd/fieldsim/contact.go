@@ -11,18 +11,18 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// sender is the measured station on a road: a real spoke before a journal in memory.
+// sender is the measured station: a real spoke that reads an in-memory journal.
 type sender struct {
 	box   *outbox
 	hub   string
 	dial  *link.Dialer
-	pace  spoke.Pace  // zero: what is written leaves at once
+	pace  spoke.Pace  // zero sends records without delay
 	files spoke.Files // may be nil
 	sp    *spoke.Spoke
 	stop  func()
 }
 
-// newSender makes a station that has sent all of its journal up to head.
+// newSender returns a station whose journal is acknowledged up to head.
 func (p *province) newSender(r road, hub string, head journal.Seq) (*sender, error) {
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: origin.Station, Key: p.key, Pin: p.node.Pin, Metered: true})
 	if err != nil {
@@ -31,7 +31,7 @@ func (p *province) newSender(r road, hub string, head journal.Seq) (*sender, err
 	return &sender{box: newOutbox(p, head), hub: hub, dial: &link.Dialer{TLS: conf, NetDial: r.dial}}, nil
 }
 
-// run starts the spoke. On a metered line it would close the link after each contact.
+// run starts the spoke. If metered is set, the spoke closes the link after each contact.
 func (s *sender) run(metered bool) error {
 	var err error
 	s.sp, err = spoke.New(spoke.Options{Outbox: s.box, Origin: origin, Secret: s.box.secret, Signer: s.box.key, Dialer: s.dial,
@@ -46,7 +46,7 @@ func (s *sender) run(metered bool) error {
 	return nil
 }
 
-// visit opens a link and closes it, which leaves a ticket to resume by.
+// primeSession opens and closes a link to obtain a TLS session ticket.
 func (s *sender) visit(ctx context.Context) error {
 	seq, hash := s.box.Head()
 	conn, err := s.dial.Dial(ctx, s.hub, link.Hello{
@@ -61,10 +61,10 @@ func (s *sender) visit(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return err
 	}
-	return s.visit(ctx) // it was cut
+	return s.visit(ctx) // the connection was cut; retry
 }
 
-// connected waits until the spoke has a link.
+// waitConnected waits until the spoke has a link.
 func (s *sender) connected(ctx context.Context) error {
 	s.sp.Now()
 	for !s.sp.Status().Connected {
@@ -77,7 +77,7 @@ func (s *sender) connected(ctx context.Context) error {
 	return nil
 }
 
-// contact sends one work over a road of its own.
+// contact sends workload number at over r and measures the traffic.
 func (p *province) contact(ctx context.Context, r road, at int, state string) (row, error) {
 	head := journal.Seq(0)
 	for _, w := range p.works[:at] {
@@ -120,8 +120,7 @@ func (p *province) contact(ctx context.Context, r road, at int, state string) (r
 	return m.end(ctx, w, "tramxa", state), nil
 }
 
-// post sends one work to the plain peer over a road of its own, again and again
-// until it has arrived.
+// post sends a workload to the HTTPS peer over r, retrying until it arrives, and measures the traffic.
 func post(ctx context.Context, r road, w work, state string) (row, error) {
 	p, err := newHTTPSPeer(r)
 	if err != nil {

@@ -25,14 +25,14 @@ import (
 	"tramxa/service/update"
 )
 
-// country is a folder with the program and what its processes begin with: a hub of
-// one node and a station with an invented book, before and after the first sync.
+// deployment is a directory with the tramxa binary and the initial state of a one-node hub and
+// a station with a synthetic register, both before and after the first sync.
 type country struct {
 	dir     string
 	program string
-	acts    [][]population.Entry // what happens after the first registration
-	books   [2]string            // before and after
-	evening time.Time            // when everything that is measured begins
+	acts    [][]population.Entry // commands that follow the first registration
+	books   [2]string            // state directories, indexed by before and after
+	evening time.Time            // start time of all measurements
 }
 
 const (
@@ -40,7 +40,7 @@ const (
 	after
 )
 
-// found builds the program and the two books below dir.
+// newDeployment builds the binary and both state directories under dir.
 func found(ctx context.Context, dir string, seed int64, persons int) (*country, error) {
 	c := &country{dir: dir, program: filepath.Join(dir, "program"), books: [2]string{filepath.Join(dir, "before"), filepath.Join(dir, "after")}, evening: monday()}
 	fmt.Fprintln(os.Stderr, "building the program with a clock that can run faster; the first time takes minutes")
@@ -56,7 +56,7 @@ func found(ctx context.Context, dir string, seed int64, persons int) (*country, 
 	return c, c.introduce(ctx)
 }
 
-// monday is the next one, after work in the country.
+// monday returns next Monday at 17:00 Vietnamese time.
 func monday() time.Time {
 	day := time.Now().In(clock.Country).AddDate(0, 0, 1)
 	for day.Weekday() != time.Monday {
@@ -65,8 +65,8 @@ func monday() time.Time {
 	return time.Date(day.Year(), day.Month(), day.Day(), 17, 0, 0, 0, clock.Country)
 }
 
-// buildReleased builds what an installed station runs: a program that asks for
-// updates, with keys that sign nothing.
+// buildReleased builds the binary as a release, so that it checks for updates. Its release key
+// is thrown away.
 func buildReleased(ctx context.Context, out string) error {
 	key, err := update.NewPrivateKey()
 	if err != nil {
@@ -80,7 +80,7 @@ func buildReleased(ctx context.Context, out string) error {
 	return quickclock.Build(ctx, out, "tramxa/cmd/tramxa", "-buildvcs=false", "-ldflags", strings.Join(stamps, " "))
 }
 
-// settle makes the hub's directory and the station's, with a whole commune in it.
+// initDirs creates the hub and station directories and fills the station with a synthetic commune.
 func (c *country) settle(ctx context.Context, seed int64, persons int) error {
 	book := c.books[before]
 	peer := config.Peer{ID: "n1", Raft: badline.HubAddress + ":8491", Link: badline.HubAddress + ":8492"}
@@ -111,7 +111,7 @@ func (c *country) settle(ctx context.Context, seed int64, persons int) error {
 	return nil
 }
 
-// acts groups the events that are recorded together.
+// acts groups events into the commands that record them.
 func acts(list []synthetic.Event) (all [][]population.Entry) {
 	for i, e := range list {
 		if i == 0 || e.Act == 0 || e.Act != list[i-1].Act {
@@ -122,8 +122,8 @@ func acts(list []synthetic.Event) (all [][]population.Entry) {
 	return all
 }
 
-// introduce makes the station known to the hub, in both books, and lets the second
-// one's launcher run until the hub has everything.
+// registerStation registers the station with the hub in both state directories. In the second
+// it runs the launcher until the hub has all records.
 func (c *country) introduce(ctx context.Context) error {
 	for book, dir := range c.books {
 		t := &town{country: c, dir: dir, clock: quickclock.Clock{Factor: 1, Shown: c.evening.Add(-time.Hour)}}

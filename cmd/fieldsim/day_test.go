@@ -14,9 +14,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// TestADayKeepsItsBudget: what whole days cost by the schedule of a real station, in
-// contacts and in bytes of payload. With each save the officer types a row of a slip and
-// opens four pages of personal data. No time passes but in the bubble.
+// TestDailyTrafficBudget limits the contacts and payload bytes of whole days, in simulated
+// time. With each save the officer enters a slip row and opens four pages of personal data.
 func TestADayKeepsItsBudget(t *testing.T) {
 	monday := time.Date(2027, 3, 1, 17, 0, 0, 0, clock.Country)
 	saved := func(i int) time.Time {
@@ -82,7 +81,7 @@ func TestADayKeepsItsBudget(t *testing.T) {
 	}
 }
 
-// oneDay is a small commune and ten changes that were saved at these times.
+// oneDay returns a small commune and ten changes saved at the given times.
 func oneDay(t *testing.T, saved func(int) time.Time) []work {
 	t.Helper()
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 2000, Flavour: synthetic.GiaLai})

@@ -44,7 +44,7 @@ const (
 	dictionaryChanges    = 60
 )
 
-// sample is a little of everything a station writes.
+// sample returns a few records of each kind that a station commonly writes.
 func sample(seed int64, flavour synthetic.Flavour) (work, error) {
 	c := synthetic.New(synthetic.Options{Seed: seed, Persons: 4000, Flavour: flavour, Mint: 1, Errors: synthetic.Published()})
 	m := &maker{mint: c.Options().Mint, at: time.Date(2026, 1, 5+int(seed%20), 8, 0, 0, 0, time.UTC)}
@@ -67,7 +67,7 @@ func sample(seed int64, flavour synthetic.Flavour) (work, error) {
 	period := population.PeriodOf(c.Options().Start)
 	var left []synthetic.Event
 	m.at = time.Date(2026, 2, 2, 8, 0, 0, 0, time.UTC)
-	m.seq += 500 // as if the book had been entered
+	m.seq += 500 // as if the first registration had been recorded
 	changes, err := m.changes("", c, &period, &left, dictionaryChanges)
 	w.records = append(w.records, changes.records...)
 	return w, err

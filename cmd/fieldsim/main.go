@@ -1,6 +1,6 @@
-// Command fieldsim measures with invented communes: what the wire costs, beside a
-// plain peer (wire), what the collaborators' phones ask of a hub (phones), what a whole
-// province asks of it (size), and which errors of a book a station finds (quality).
+// Command fieldsim measures tramxa with synthetic communes: sync traffic compared with plain
+// HTTPS (wire), hub load from collaborators' phones (phones), hub load from a whole province
+// (size), and the share of register errors that a station detects (quality).
 package main
 
 import (

@@ -8,21 +8,20 @@ import (
 	"sync"
 )
 
-// abreast is how many contacts over bad links are measured at the same time: each
-// has a line of its own, and does little but wait.
+// parallelContacts is the number of contacts measured concurrently on bad links. Each has its
+// own network and mostly waits.
 const abreast = 12
 
 const packets = "IP packets between two network namespaces"
 
-// kind is one row to be measured.
+// kind identifies a row to measure.
 type kind struct {
-	at    int // of the works
+	at    int // index of the workload
 	peer  string
 	state string
 }
 
-// kinds are the rows that are wanted. Where processes are measured, only the peer's
-// are left.
+// kinds returns the rows that o selects. With --processes it returns only those of the HTTPS peer.
 func (p *province) kinds(o wireOptions) (all []kind) {
 	for _, state := range []string{"fresh", "resumed", "open"} {
 		for _, peer := range o.peers {
@@ -40,7 +39,7 @@ func (p *province) kinds(o wireOptions) (all []kind) {
 func (p *province) measure(ctx context.Context, l condition, kinds []kind, runs int, emit func(row) error) error {
 	width := abreast
 	if l.name == "none" {
-		runs, width = 1, 1 // nothing differs from run to run, and processor time would
+		runs, width = 1, 1 // runs are identical, and concurrent ones would compete for CPU
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -81,7 +80,7 @@ func (p *province) measure(ctx context.Context, l condition, kinds []kind, runs 
 	return nil
 }
 
-// middle returns the run with the median time.
+// median returns the run with the median time.
 func middle(runs []row) row {
 	slices.SortFunc(runs, func(a, b row) int { return cmp.Compare(a.Seconds, b.Seconds) })
 	r := runs[(len(runs)-1)/2]
@@ -91,7 +90,7 @@ func middle(runs []row) row {
 	return r
 }
 
-// once measures one row once.
+// once measures one run of a row.
 func (p *province) once(ctx context.Context, l condition, k kind, run, runs int) (row, error) {
 	r, err := l.open(run, runs)
 	if err != nil {

@@ -22,7 +22,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// office holds what a station saves beside its journal: a slip on disk and an access log.
+// office holds a station's data outside the journal: a slip and an access log.
 type office struct {
 	t      *testing.T
 	mirror *mirror.Mirror

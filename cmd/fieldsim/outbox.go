@@ -8,20 +8,20 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// outbox is the journal of a province's station up to a head that can grow.
+// outbox is the station's journal, visible up to a head that grow advances.
 type outbox struct {
 	*province
 	mu          sync.Mutex
 	head, acked journal.Seq
 	grown       chan struct{} // closed when the head moves
-	whole       chan struct{} // closed when the hub has all up to the head; nil: nobody waits for that
+	whole       chan struct{} // closed when the hub has acknowledged the head; nil without a waiter
 }
 
 func newOutbox(p *province, head journal.Seq) *outbox {
 	return &outbox{province: p, head: head, acked: head, grown: make(chan struct{})}
 }
 
-// grow adds the records up to a sequence; the answer is closed when the hub has them.
+// grow advances the head. The returned channel is closed when the hub has acknowledged the new records.
 func (o *outbox) grow(to journal.Seq) <-chan struct{} {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -22,10 +22,9 @@ import (
 	"tramxa/cmd/fieldsim/badline"
 )
 
-// httpsPeer is what the same records cost by plain means: one HTTPS POST of
-// JSON lines, gzip -9, over HTTP/2 and TLS 1.3 with X25519 and an ordinary P-256
-// leaf. The station shows no certificate, nothing is signed and nothing chained:
-// the comparison favours the peer.
+// httpsPeer is the baseline: one HTTPS POST of JSON lines, gzip -9, over HTTP/2 and TLS 1.3
+// with X25519 and a P-256 certificate. It has no client certificate, signatures or hash chain,
+// so the comparison favors it.
 type httpsPeer struct {
 	url    string
 	client *http.Client
@@ -53,7 +52,7 @@ func newHTTPSPeer(r road) (*httpsPeer, error) {
 	return p, nil
 }
 
-// begin makes a client that knows no session. It notices a dead line by pings.
+// newClient creates a client with an empty session cache. It detects dead connections with pings.
 func (p *httpsPeer) begin(r road, pool *x509.CertPool) {
 	p.sess = tls.NewLRUClientSessionCache(1)
 	p.client = &http.Client{Transport: &http.Transport{
@@ -67,7 +66,7 @@ func (p *httpsPeer) begin(r road, pool *x509.CertPool) {
 
 func (p *httpsPeer) close() { p.client.CloseIdleConnections() }
 
-// takeLines counts the lines it is sent and answers with the number.
+// countLines responds with the number of lines in the request.
 func takeLines(w http.ResponseWriter, r *http.Request) {
 	z, err := gzip.NewReader(r.Body)
 	if err != nil {
@@ -82,7 +81,7 @@ func takeLines(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, `{"taken":%d}`, bytes.Count(b, []byte("\n")))
 }
 
-// insist posts until the lines are taken.
+// postWithRetry posts the lines until the server accepts them.
 func (p *httpsPeer) insist(ctx context.Context, lines []byte) error {
 	for {
 		err := p.post(ctx, lines)
@@ -97,14 +96,14 @@ func (p *httpsPeer) insist(ctx context.Context, lines []byte) error {
 	}
 }
 
-// refusedError is an answer that another try does not change.
+// refusedError is a wrong response, which is not retried.
 type refusedError struct{ answer, want string }
 
 func (e *refusedError) Error() string {
-	return fmt.Sprintf("the peer answers %q, not %q", e.answer, e.want)
+	return fmt.Sprintf("peer responded %q, want %q", e.answer, e.want)
 }
 
-// post sends the lines and waits for the answer.
+// post sends the lines and checks the response.
 func (p *httpsPeer) post(ctx context.Context, lines []byte) error {
 	var body bytes.Buffer
 	if len(lines) > 0 {

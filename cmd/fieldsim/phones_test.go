@@ -13,7 +13,7 @@ import (
 	"tramxa/cmd/fieldsim/phones"
 )
 
-// TestMain lets this test be a node of the hub, as the program does.
+// TestMain lets the test binary run as a hub node.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == nodeCommand {
 		main()
@@ -22,8 +22,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestASmallMorning: what the morning of a province measures is there, and no letter is
-// lost.
+// TestPhonesCommand checks that a small run reports every step and loses no message.
 func TestASmallMorning(t *testing.T) {
 	var out bytes.Buffer
 	if err := run(t.Context(), []string{"phones", "--phones", "24", "--stations", "3", "--within", "500ms", "--book", "9000"}, &out); err != nil {

@@ -12,7 +12,7 @@ import (
 	"tramxa/cmd/fieldsim/badline"
 )
 
-// pipes is a road in memory, for time that is not real. It counts payload only.
+// pipes is an in-memory network for simulated time. It counts payload only.
 type pipes struct {
 	calls         chan net.Conn
 	dials, passed atomic.Int64
@@ -59,7 +59,7 @@ func (e *exchange) Accept() (net.Conn, error) {
 func (e *exchange) Close() error { e.once.Do(func() { close(e.done) }); return nil }
 func (*exchange) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
 
-// pipe is an end that does not wait for the reader when it writes, as a socket does not.
+// pipe is a connection whose writes are buffered, like a socket's.
 type pipe struct {
 	net.Conn
 	passed *atomic.Int64
@@ -74,7 +74,7 @@ func newPipe(c net.Conn, passed *atomic.Int64) *pipe {
 	return p
 }
 
-// pump passes on what was written, and after Close only what is taken soon.
+// pump forwards buffered writes. After Close it drops those that are not read soon.
 func (p *pipe) pump() {
 	defer p.Conn.Close()
 	for {

@@ -17,8 +17,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// betweenProcesses measures what the program costs as it is run: hub and station are
-// processes in namespaces of their own, and every IP packet between them counts.
+// measureProcesses runs hub and station as processes in separate network namespaces and counts
+// every IP packet between them.
 func betweenProcesses(ctx context.Context, o wireOptions, emit func(row) error) error {
 	dir, err := os.MkdirTemp("", "fieldsim")
 	if err != nil {
@@ -26,7 +26,7 @@ func betweenProcesses(ctx context.Context, o wireOptions, emit func(row) error) 
 	}
 	defer os.RemoveAll(dir)
 	if l, err := badline.Open(badline.Quality{}, 0); err != nil {
-		return err // before minutes are spent on building
+		return err // fail before the slow build
 	} else {
 		l.Close()
 	}
@@ -50,10 +50,10 @@ func betweenProcesses(ctx context.Context, o wireOptions, emit func(row) error) 
 	return inOrder(jobs, emit)
 }
 
-// together is how many pairs of processes run at the same time.
+// parallelTestbeds is the number of hub and station pairs that run concurrently.
 const together = 4
 
-// inOrder does the jobs side by side and emits their rows in order.
+// inOrder runs the jobs concurrently and emits their rows in order.
 func inOrder(jobs []func() (row, error), emit func(row) error) error {
 	type result struct {
 		row
@@ -84,10 +84,11 @@ func inOrder(jobs []func() (row, error), emit func(row) error) error {
 	return nil
 }
 
-// changes is how many entries the works are.
+// changes is the number of entries in each workload.
 var changes = map[string]int{"b": 10, "c": 300}
 
-// happen returns the next acts, of so many entries at least if there are any.
+// nextCommands splits off the shortest prefix of acts that has the given number of entries, or
+// all of acts.
 func happen(acts [][]population.Entry, entries int) (now, later [][]population.Entry) {
 	for n := 0; n < entries && len(now) < len(acts); {
 		n += len(acts[len(now)])
@@ -103,11 +104,11 @@ func entries(acts [][]population.Entry) (n int) {
 	return n
 }
 
-// gathers is how long the station waits for company when a contact is measured
-// alone: time to save a month. It is no part of the contact.
+// gatherEnv makes the station wait long enough to save a month's entries before it sends. The
+// wait is not measured.
 const gathers = "TRAMXA_GATHER=10s"
 
-// contacts are the rows of one work on one link.
+// contacts returns the jobs that measure one workload on one link.
 func (c *country) contacts(ctx context.Context, l condition, work string) []func() (row, error) {
 	if work == "a" {
 		return []func() (row, error){func() (row, error) {
@@ -115,7 +116,7 @@ func (c *country) contacts(ctx context.Context, l condition, work string) []func
 		}}
 	}
 	acts, _ := happen(c.acts, changes[work])
-	few, more := happen(c.acts, changes["b"]) // for the contact before the one that is measured
+	few, more := happen(c.acts, changes["b"]) // for the contact before the measured one
 	next, _ := happen(more, changes[work])
 	count := entries(next)
 	waiting := func(t *town) error { return t.write(ctx, acts) }
@@ -135,8 +136,8 @@ func (c *country) contacts(ctx context.Context, l condition, work string) []func
 	}
 }
 
-// contact takes steps in a town of its own, and measures from the last one on until
-// the hub has everything. Time runs from the first packet.
+// contact runs the steps in a new testbed and measures from the last step until the hub has all
+// records. The time starts at the first packet.
 func (c *country) contact(ctx context.Context, l condition, book int, r row, steps ...func(*town) error) (row, error) {
 	ctx, stop := context.WithTimeout(ctx, 2*patience)
 	defer stop()
@@ -171,10 +172,9 @@ func (c *country) contact(ctx context.Context, l condition, book int, r row, ste
 	return r, errors.Join(err, t.close())
 }
 
-// write records acts while the station is switched off, as if it had been saved just
-// before.
+// write records commands while the station is stopped.
 func (t *town) write(ctx context.Context, acts [][]population.Entry) error {
-	n, err := station.Open(ctx, t.base().Station(), cliout.NewLogger(io.Discard, 0), nil) // it would warn of the clock, which is the true one
+	n, err := station.Open(ctx, t.base().Station(), cliout.NewLogger(io.Discard, 0), nil) // discard warnings that the clock is not the simulated one
 	if err != nil {
 		return err
 	}
@@ -187,17 +187,17 @@ func (t *town) write(ctx context.Context, acts [][]population.Entry) error {
 	return nil
 }
 
-// workday is 24 hours from five in the afternoon on.
+// workday describes 24 hours, starting at 17:00.
 type workday struct {
 	work    string
 	metered bool
-	saves   int  // over eight hours, from half past seven on
+	saves   int  // spread over eight hours from 07:30
 	off     bool // the PC is off until seven
 }
 
 var days = []workday{{"day", true, 10, true}, {"idle", true, 0, false}, {"idle-free", false, 0, false}}
 
-// day measures a day whose clocks run faster.
+// day measures one workday with an accelerated clock.
 func (c *country) day(ctx context.Context, d workday, faster int) (row, error) {
 	t, err := c.open(ctx, after, badline.Quality{}, faster, fmt.Sprintf("TRAMXA_METERED=%v", d.metered))
 	if err != nil {
@@ -210,7 +210,7 @@ func (c *country) day(ctx context.Context, d workday, faster int) (row, error) {
 	return r, errors.Join(err, t.close())
 }
 
-// live lets a day pass, after a contact in the evening before.
+// runDay syncs once in the evening and then measures the next 24 hours.
 func (t *town) live(ctx context.Context, d workday) (row, error) {
 	on := func() error { return t.switchOn(ctx) }
 	if err := inTurn(on, func() error { return t.look(ctx) }); err != nil {
@@ -240,19 +240,19 @@ func (t *town) live(ctx context.Context, d workday) (row, error) {
 	return r, keepAlives(t.pc.cmd.Process.Pid, &r)
 }
 
-// at waits for a time of the day, by the clock that the station goes by.
+// waitUntil waits until since has passed on the simulated clock.
 func (t *town) at(ctx context.Context, since time.Duration) error {
 	select {
 	case <-time.After(t.clock.Lasts(t.clock.Shown.Add(since).Sub(t.clock.Now()))):
 		return nil
-	case <-t.hub.ended: // the day would count calls to nobody
+	case <-t.hub.ended: // otherwise failed dials would be counted
 		return t.hub.why()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-// inTurn takes steps until one fails.
+// runSteps runs steps in order until one fails.
 func inTurn(steps ...func() error) error {
 	for _, step := range steps {
 		if err := step(); err != nil {
@@ -262,15 +262,16 @@ func inTurn(steps ...func() error) error {
 	return nil
 }
 
-// keepAlives notes whether the kernel keeps connections of a process's network alive:
-// it does so by the true clock, so that a quick day has too few of these packets.
+// keepAlives records in r whether the process's network namespace uses TCP keep-alives. The
+// kernel sends them by the real clock, so an accelerated day counts too few.
 func keepAlives(pid int, r *row) error {
 	b, err := os.ReadFile(filepath.Join("/proc", fmt.Sprint(pid), "net/tcp"))
 	r.KeepAlives = keptAlive(string(b))
 	return err
 }
 
-// keptAlive finds the keep-alive timer in what the kernel says of connections.
+// hasKeepAliveTimer reports whether the contents of /proc/net/tcp show a non-loopback
+// connection with a keep-alive timer.
 func keptAlive(connections string) bool {
 	for line := range strings.Lines(connections) {
 		if f := strings.Fields(line); len(f) > 5 && f[3] == "01" && strings.HasPrefix(f[5], "02:") && !strings.HasPrefix(f[1], "0100007F:") {

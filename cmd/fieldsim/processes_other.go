@@ -8,5 +8,5 @@ import (
 )
 
 func betweenProcesses(context.Context, wireOptions, func(row) error) error {
-	return errors.New("hub and station are measured as processes on Linux only: --processes wants network namespaces")
+	return errors.New("--processes needs Linux network namespaces")
 }

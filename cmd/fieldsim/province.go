@@ -14,16 +14,16 @@ import (
 	"tramxa/replication/link/linktest"
 )
 
-// origin is the measured station, with numbers of usual size.
+// origin identifies the measured station. Its numbers have a typical encoded size.
 var origin = journal.Origin{Station: 135, Epoch: 1, Mint: 1}
 
-// province is what a hub and its one station know of each other, and the station's
-// journal: the works, one after the other.
+// province holds the credentials of a hub and its one station, and the station's journal, which
+// is the concatenation of the workloads.
 type province struct {
 	works   []work
 	records []journal.Record
-	hashes  []journal.Hash // [n] is the chain after n records
-	batches [][]byte       // of all works
+	hashes  []journal.Hash // [n] is the chain hash after n records
+	batches [][]byte       // of all workloads
 
 	node   *identity.Node
 	key    ed25519.PrivateKey
@@ -56,7 +56,7 @@ func newProvince(works []work) (*province, error) {
 	return p, p.write(journal.Base(g, journal.LaneRegister))
 }
 
-// write makes the journal of the works, and the batches that carry it.
+// write builds the journal and its batches from the workloads.
 func (p *province) write(base journal.Hash) error {
 	c := journal.Chain{Secret: p.secret, Lane: journal.LaneRegister, Hash: base}
 	p.hashes = []journal.Hash{base}
@@ -77,7 +77,7 @@ func (p *province) write(base journal.Hash) error {
 	return nil
 }
 
-// workEnd is the sequence at which the work ends that the record after done is in.
+// workEnd returns the last sequence number of the workload that contains record done+1.
 func (p *province) workEnd(done int) int {
 	end := 0
 	for _, w := range p.works {
@@ -88,7 +88,7 @@ func (p *province) workEnd(done int) int {
 	return end
 }
 
-// openHub serves a hub that has the records up to a sequence, until stop is called.
+// openHub starts a hub that already has the records up to has. It runs until stop is called.
 func (p *province) openHub(r road, has journal.Seq) (addr string, stop func(), err error) {
 	intake := new(linktest.Intake)
 	if err := intake.Register(p.reg); err != nil {
@@ -118,4 +118,4 @@ func (p *province) openHub(r road, has journal.Seq) (addr string, stop func(), e
 
 type verdictError struct{ v link.Verdict }
 
-func (e *verdictError) Error() string { return "the hub says " + e.v.Kind.String() }
+func (e *verdictError) Error() string { return "hub responded " + e.v.Kind.String() }

@@ -21,7 +21,7 @@ func qualityCommand(stdout io.Writer) *cobra.Command {
 	asJSON := f.Bool("json", false, "print one JSON line per kind of error")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) (err error) {
 		if *seed == quality.WeightsSeed {
-			fmt.Fprintln(os.Stderr, "the weights were set on this commune: its figures prove nothing")
+			fmt.Fprintln(os.Stderr, "warning: the weights were fitted on this commune, so the results are too optimistic")
 		}
 		dir, err := os.MkdirTemp("", "fieldsim-")
 		if err != nil {

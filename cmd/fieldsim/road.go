@@ -8,17 +8,16 @@ import (
 	"tramxa/cmd/fieldsim/badline"
 )
 
-// road joins the two ends of a measurement, and counts what passes. It belongs to
-// one measurement.
+// network connects the two ends of one measurement and counts the traffic.
 type road interface {
 	listen() (net.Listener, error)
 	dial(ctx context.Context, network, addr string) (net.Conn, error)
 	count() badline.Count
-	quiet() // returns when nothing is on its way any more
+	quiet() // waits until no packets are in flight
 	close()
 }
 
-// loopback is the road within this machine: quick, and nothing is lost.
+// loopback is a network without delay or loss.
 type loopback struct {
 	mu   sync.Mutex
 	taps []*tap

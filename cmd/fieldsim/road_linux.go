@@ -8,7 +8,7 @@ import (
 	"tramxa/cmd/fieldsim/badline"
 )
 
-// shaped is a road between two network namespaces.
+// shaped is a network between two namespaces, with simulated delay and loss.
 type shaped struct{ *badline.Line }
 
 func openRoad(q badline.Quality, seed uint64) (road, error) {

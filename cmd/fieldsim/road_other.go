@@ -9,5 +9,5 @@ import (
 )
 
 func openRoad(badline.Quality, uint64) (road, error) {
-	return nil, errors.New("bad lines are made on Linux only: --link wants network namespaces")
+	return nil, errors.New("--link needs Linux network namespaces")
 }

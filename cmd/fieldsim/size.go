@@ -40,7 +40,7 @@ func sizeCommand(stdout io.Writer) *cobra.Command {
 		}
 		o.Steps, o.Books.Dir = strings.Split(*steps, ","), cmp.Or(o.Books.Dir, filepath.Join(o.Dir, "books"))
 		if o.Program == "" {
-			o.Program = filepath.Join(o.Dir, "tramxa.exe") // Windows wants the ending, others do not mind it
+			o.Program = filepath.Join(o.Dir, "tramxa.exe") // Windows needs the extension; other systems ignore it
 			if out, err := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", o.Program, "tramxa/cmd/tramxa").CombinedOutput(); err != nil {
 				return fmt.Errorf("build tramxa: %w\n%s", err, out)
 			}

@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/province/pgfeed/feedtest"
 )
 
-// TestSizeOfASmallProvince: a second run goes on with the first one's hub, and a feed whose
-// node is killed ends with the persons that were invented.
+// TestSizeOfASmallProvince checks that a second run reuses the hub, and that the feed has every
+// person after its node is killed.
 func TestSizeOfASmallProvince(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") != "1" {
 		t.Skip("skipped: it builds the program and runs three nodes; TRAMXA_LONG=1 runs it")

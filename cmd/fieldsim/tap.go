@@ -8,8 +8,8 @@ import (
 	"tramxa/cmd/fieldsim/badline"
 )
 
-// segment is what one packet can carry of TCP payload on an ordinary line, and
-// packetHead what it costs beside that: IP 20, TCP 20, timestamps 12.
+// segment is the TCP payload of a full Ethernet packet. packetHead is the header size: IP 20,
+// TCP 20, timestamps 12.
 const (
 	segment    = 1448
 	packetHead = 52
@@ -19,7 +19,7 @@ const (
 type tap struct {
 	*net.TCPConn
 	in, out atomic.Int64
-	writes  atomic.Int64 // packets, as the sizes of reads and writes suggest
+	writes  atomic.Int64 // packets, estimated from the sizes of reads and writes
 	last    atomic.Pointer[badline.Count]
 }
 
@@ -51,16 +51,15 @@ func (t *tap) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Close notes the count: the kernel tells nothing of a closed connection.
+// Close saves the count first, because the kernel has no statistics for a closed connection.
 func (t *tap) Close() error {
 	c := t.count()
 	t.last.CompareAndSwap(nil, &c)
 	return t.TCPConn.Close()
 }
 
-// count returns what has passed so far. Where the kernel tells, its own count of
-// segments is taken; elsewhere the packets are estimated from the sizes of reads
-// and writes, with three for the opening.
+// count returns the traffic so far. It uses the kernel's segment count if available. Otherwise
+// it estimates packets from the sizes of reads and writes, plus three for the handshake.
 func (t *tap) count() badline.Count {
 	if c := t.last.Load(); c != nil {
 		return *c

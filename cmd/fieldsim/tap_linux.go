@@ -7,10 +7,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// method says how packets are counted here.
+// method describes how packets are counted on this system.
 const method = "tcp payload + 52 B for each segment the kernel counted (TCP_INFO, MSS 1460)"
 
-// ordinaryPackets makes loopback cut its segments as an ordinary line would.
+// setEthernetMSS makes a loopback socket use the segment size of Ethernet.
 func ordinaryPackets(_, _ string, c syscall.RawConn) error {
 	var serr error
 	err := c.Control(func(fd uintptr) {

@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// method says how packets are counted here.
+// method describes how packets are counted on this system.
 const method = "tcp payload + 52 B for each packet, packets estimated from the sizes of reads and writes"
 
 func ordinaryPackets(_, _ string, _ syscall.RawConn) error { return nil }

@@ -25,8 +25,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// town is a hub and a station that run as processes at the ends of a line of their
-// own, in copies of a book.
+// testbed is a hub process and a station process on their own network. They run in a copy of a
+// deployment's state directory.
 type town struct {
 	*country
 	dir   string
@@ -37,7 +37,7 @@ type town struct {
 	pc    *process
 }
 
-// open copies a book and starts its hub.
+// open copies a state directory and starts its hub.
 func (c *country) open(ctx context.Context, book int, q badline.Quality, faster int, env ...string) (*town, error) {
 	dir, err := os.MkdirTemp(c.ground(faster), "fieldsim-town")
 	if err != nil {
@@ -53,8 +53,9 @@ func (c *country) open(ctx context.Context, book int, q badline.Quality, faster 
 	return t, nil
 }
 
-// ground is where a town lies. By a quick clock a disk that is busy for half a second hangs,
-// and the hub stops; so such a town is in memory where there is room.
+// scratchDir returns the parent directory for a testbed. With an accelerated clock, half a
+// second of disk latency looks like a hung disk and stops the hub, so such testbeds use
+// /dev/shm if it has space.
 func (c *country) ground(faster int) string {
 	const memory, room = "/dev/shm", 4 << 30
 	var st syscall.Statfs_t
@@ -64,7 +65,7 @@ func (c *country) ground(faster int) string {
 	return c.dir
 }
 
-// join makes the line and starts the hub at its end.
+// startHub creates the network and starts the hub.
 func (t *town) join(ctx context.Context, q badline.Quality) (err error) {
 	t.clock.True = time.Now()
 	if t.line, err = badline.Open(q, 1); err != nil {
@@ -82,7 +83,7 @@ func (t *town) join(ctx context.Context, q badline.Quality) (err error) {
 
 func (t *town) base() installdir.Base { return installdir.Base(filepath.Join(t.dir, "pc")) }
 
-// switchOn starts the station as an installed one runs, without the launcher.
+// startStation starts the station like an installed one, but without the launcher.
 func (t *town) switchOn(ctx context.Context) (err error) {
 	base := t.base()
 	if t.pc, err = t.start(t.line.Station, base.Station(), t.env, "station", "run", "--base", string(base)); err != nil {
@@ -91,7 +92,7 @@ func (t *town) switchOn(ctx context.Context) (err error) {
 	return t.pc.until(ctx, func(*control.Client) bool { return true })
 }
 
-// delivered waits until the hub has everything.
+// waitDelivered waits until the hub has all records.
 func (t *town) delivered(ctx context.Context) error {
 	return t.pc.until(ctx, func(c *control.Client) bool {
 		var st station.Status
@@ -99,7 +100,7 @@ func (t *town) delivered(ctx context.Context) error {
 	})
 }
 
-// save records acts as the verb 'station record' does, answering what the rules ask.
+// save records commands as 'station record' does and confirms all findings.
 func (t *town) save(ctx context.Context, acts ...[]population.Entry) error {
 	c, err := t.pc.control(ctx)
 	if err != nil {
@@ -122,7 +123,7 @@ func (t *town) save(ctx context.Context, acts ...[]population.Entry) error {
 			}
 			status = a.Status
 			if status != "recorded" && (status != "ask" || len(confirm) > 0) {
-				return fmt.Errorf("an invented %s is not recorded: %s", act[0].Kind(), out.Bytes())
+				return fmt.Errorf("synthetic %s was not recorded: %s", act[0].Kind(), out.Bytes())
 			}
 			for _, f := range a.Findings {
 				confirm = append(confirm, map[string]string{"rule": f.Rule, "reason": "đã hỏi"})
@@ -148,7 +149,7 @@ func command(act []population.Entry, confirm []map[string]string) ([]byte, error
 	return json.Marshal(words)
 }
 
-// look has the station contact the hub, as the button does.
+// sync makes the station contact the hub now.
 func (t *town) look(ctx context.Context) error {
 	c, err := t.pc.control(ctx)
 	if err != nil {
@@ -157,7 +158,7 @@ func (t *town) look(ctx context.Context) error {
 	return c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, io.Discard)
 }
 
-// leave ends the processes and the line.
+// stop stops the processes and closes the network.
 func (t *town) leave() error {
 	err := errors.Join(t.pc.stop(), t.hub.stop())
 	if t.line != nil {
@@ -166,7 +167,7 @@ func (t *town) leave() error {
 	return err
 }
 
-// close also removes the copy of the book.
+// close stops the testbed and removes its directory.
 func (t *town) close() error { return errors.Join(t.leave(), os.RemoveAll(t.dir)) }
 
 // process is a running tramxa.
@@ -176,7 +177,7 @@ type process struct {
 	dir   string
 	log   string
 	ended chan struct{}
-	child bool // who answers is a child of it
+	child bool // a child process serves the control port
 }
 
 func (t *town) start(end *badline.End, dir string, env []string, args ...string) (*process, error) {
@@ -188,7 +189,7 @@ func (t *town) start(end *badline.End, dir string, env []string, args ...string)
 	defer log.Close()
 	p.cmd.Stderr = log
 	for _, v := range os.Environ() {
-		if !strings.HasPrefix(v, "TRAMXA_") { // how this machine's own station is configured
+		if !strings.HasPrefix(v, "TRAMXA_") { // drop this machine's own configuration
 			p.cmd.Env = append(p.cmd.Env, v)
 		}
 	}
@@ -197,11 +198,11 @@ func (t *town) start(end *badline.End, dir string, env []string, args ...string)
 	if err := end.Start(p.cmd); err != nil {
 		return nil, err
 	}
-	go func() { defer close(p.ended); _ = p.cmd.Wait() }() // how it ended is told by what it said
+	go func() { defer close(p.ended); _ = p.cmd.Wait() }() // exitError reports the state and the log
 	return p, nil
 }
 
-// stop ends the process as the service manager does. A nil process has ended.
+// stop stops the process as the service manager does. A nil process is ignored.
 func (p *process) stop() error {
 	if p == nil {
 		return nil
@@ -211,11 +212,11 @@ func (p *process) stop() error {
 	case <-p.ended:
 		return nil
 	case <-time.After(time.Minute):
-		return errors.Join(fmt.Errorf("%s does not stop", p.cmd), p.cmd.Process.Kill())
+		return errors.Join(fmt.Errorf("%s did not stop", p.cmd), p.cmd.Process.Kill())
 	}
 }
 
-// control is the way to the process for other verbs, from its own namespace.
+// control returns a client for the process's control port, dialed inside its namespace.
 func (p *process) control(ctx context.Context) (*control.Client, error) {
 	b, err := os.ReadFile(filepath.Join(p.dir, control.File))
 	if err != nil {
@@ -226,13 +227,13 @@ func (p *process) control(ctx context.Context) (*control.Client, error) {
 		return nil, err
 	}
 	if at.PID != p.cmd.Process.Pid && !p.child {
-		return nil, errors.New("it does not answer yet")
+		return nil, errors.New("control port is not open yet")
 	}
 	return &control.Client{Client: &http.Client{Transport: &http.Transport{DialContext: p.end.Dial, DisableKeepAlives: true}},
 		Base: "http://" + at.Address, Token: at.Token, Close: func() error { return nil }}, nil
 }
 
-// until waits until the process answers and pleases.
+// waitUntil waits until the control port is open and ready returns true.
 func (p *process) until(ctx context.Context, pleases func(*control.Client) bool) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -250,7 +251,7 @@ func (p *process) until(ctx context.Context, pleases func(*control.Client) bool)
 	}
 }
 
-// why is the error of a process that has ended by itself.
+// exitError describes an unexpected exit, with the process's log.
 func (p *process) why() error {
 	said, err := os.ReadFile(p.log)
 	return errors.Join(fmt.Errorf("%s ended, %s:\n%s", p.cmd, p.cmd.ProcessState, said), err)

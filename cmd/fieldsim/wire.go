@@ -17,13 +17,13 @@ import (
 	"tramxa/cmd/internal/cli"
 )
 
-// row is one measurement: bytes on the wire in both directions, IP headers
-// included, until the acknowledgement. Of several runs it is the one in the middle.
+// row is one measurement: the bytes in both directions, including IP headers, until the
+// acknowledgment. Of several runs it is the median.
 type row struct {
 	Work    string  `json:"work"`  // a first sync, b day's changes, c month's; day, idle, idle-free: see workday
 	Peer    string  `json:"peer"`  // tramxa, https-gzip
-	State   string  `json:"state"` // fresh, resumed, open; day: all connections of one
-	Link    string  `json:"link"`  // none: as quick as this machine; 2g; cut
+	State   string  `json:"state"` // fresh, resumed, open; day: all connections of a day
+	Link    string  `json:"link"`  // none (no delay or loss), 2g, cut
 	Bytes   int64   `json:"bytes"`
 	Seconds float64 `json:"seconds"`
 	Records int     `json:"records"`
@@ -31,15 +31,15 @@ type row struct {
 	Packets int64   `json:"packets"`
 	Method  string  `json:"method"`
 
-	Silent  bool    `json:"silent,omitempty"`  // a cut that nobody is told of
-	Never   bool    `json:"never,omitempty"`   // had not arrived when it was given up
+	Silent  bool    `json:"silent,omitempty"`  // connections are cut without a reset
+	Never   bool    `json:"never,omitempty"`   // timed out before delivery
 	Runs    int     `json:"runs,omitempty"`    // on bad links
 	Slowest float64 `json:"slowest,omitempty"` // seconds of the worst run
 
-	// Between processes.
+	// Set only with --processes.
 	Metered    bool `json:"metered,omitempty"`
-	Clock      int  `json:"clock,omitempty"`      // so many times faster than the true one
-	KeepAlives bool `json:"keepalives,omitempty"` // the kernel sends some, which a quick clock has too few of
+	Clock      int  `json:"clock,omitempty"`      // speed-up of the simulated clock
+	KeepAlives bool `json:"keepalives,omitempty"` // TCP keep-alives are on, and undercounted with an accelerated clock
 }
 
 // wireOptions are the flags of the wire command.
@@ -75,7 +75,7 @@ func wireCommand(stdout io.Writer) *cobra.Command {
 	})
 }
 
-// wire prints what a contact costs, and what the same records cost a plain peer.
+// wire prints the traffic of each contact, for tramxa and for the HTTPS peer.
 func wire(ctx context.Context, o wireOptions, stdout io.Writer) error {
 	emit := printer(stdout, o.asJSON)
 	if o.processes {
@@ -99,7 +99,7 @@ func wire(ctx context.Context, o wireOptions, stdout io.Writer) error {
 	return nil
 }
 
-// printer writes rows as they come.
+// printer returns a function that prints one row.
 func printer(stdout io.Writer, asJSON bool) func(row) error {
 	if asJSON {
 		return func(r row) error { return json.NewEncoder(stdout).Encode(r) }
@@ -122,10 +122,10 @@ func printer(stdout io.Writer, asJSON bool) func(row) error {
 	}
 }
 
-// patience is how long one contact over a bad link may take.
+// contactTimeout limits one contact over a bad link.
 const patience = 3 * time.Minute
 
-// condition is what a row's word for it means.
+// condition is a named link quality.
 type condition struct {
 	name string
 	badline.Quality
@@ -140,11 +140,11 @@ func linksOf(name string) ([]condition, error) {
 	case "cut":
 		return []condition{{name, badline.TwoG.Cut(false)}, {name, badline.TwoG.Cut(true)}}, nil
 	}
-	return nil, fmt.Errorf("no link %q", name)
+	return nil, fmt.Errorf("unknown link %q", name)
 }
 
-// open makes the road of one run. The runs of a link that is cut begin at other
-// moments between two cuts.
+// open creates the network for one run. On a link with periodic cuts, each run starts at a
+// different phase.
 func (l condition) open(run, runs int) (road, error) {
 	if l.name == "none" {
 		return new(loopback), nil
@@ -154,7 +154,7 @@ func (l condition) open(run, runs int) (road, error) {
 	return openRoad(q, uint64(run))
 }
 
-// meter counts what passes on a road from a moment on.
+// meter measures the traffic and time since startMeter.
 type meter struct {
 	road   road
 	before badline.Count
@@ -170,7 +170,7 @@ func (m meter) end(ctx context.Context, w work, peer, state string) row {
 	return m.fill(row{Work: w.name, Peer: peer, State: state, Records: len(w.records), Never: ctx.Err() != nil})
 }
 
-// fill puts what was counted into a row.
+// fill stores the measurements in r.
 func (m meter) fill(r row) row {
 	c := m.road.count().Minus(m.before)
 	r.Bytes, r.Payload, r.Packets, r.Seconds = c.Bytes, c.Payload, c.Packets, time.Since(m.start).Seconds()

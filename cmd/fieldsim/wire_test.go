@@ -13,9 +13,9 @@ import (
 	"tramxa/replication/batch"
 )
 
-// TestWireKeepsItsBudget: what a contact may cost in bytes of payload, set-up
-// included. Packets are not held: a busy machine acknowledges apart what a quiet one
-// acknowledges with the answer. Work a is measured with 400 persons.
+// TestContactTrafficBudget limits a contact's payload bytes, including the handshake. Packet
+// counts are not checked, because a busy machine sends more bare ACKs. Workload a has 400
+// persons.
 func TestWireKeepsItsBudget(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("packets are only estimated on this system")
@@ -69,8 +69,7 @@ func TestWirePrintsOneObjectALine(t *testing.T) {
 	}
 }
 
-// BenchmarkBatch packs and unpacks the works; B/batch is what goes over the wire
-// or onto a stick.
+// BenchmarkBatch encodes and decodes the workloads. B/batch is the encoded size.
 func BenchmarkBatch(b *testing.B) {
 	works, err := threeWorks(1, synthetic.GiaLai, 2000)
 	if err != nil {

@@ -9,15 +9,15 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// work is one piece of what a station has to carry: the records, and the same
-// facts as JSON lines for the peer.
+// workload is data for a station to send: journal records, and the same data as JSON lines for
+// the HTTPS peer.
 type work struct {
 	name    string
 	records []journal.Record
 	json    []byte
 }
 
-// maker turns entries into records the way a registrar does.
+// recordBuilder turns entries into records as a registrar does.
 type maker struct {
 	mint population.Mint
 	at   time.Time
@@ -46,7 +46,7 @@ func (m *maker) add(w *work, e population.Entry) error {
 	return nil
 }
 
-// firstSync is work a: a commune's whole book as an import enters it.
+// firstSync returns workload a: the import of a commune's whole register.
 func (m *maker) firstSync(c *synthetic.Commune) (work, error) {
 	w := work{name: "a"}
 	var entries []population.Entry
@@ -80,8 +80,7 @@ func (m *maker) firstSync(c *synthetic.Commune) (work, error) {
 	return w, m.add(&w, population.OperationEnded{Operation: uint64(op), Taken: uint32(len(c.Households))})
 }
 
-// changes is n changes as they come in over the working days of the months
-// after the first registration.
+// changes returns the next n changes after the first registration, timed within working hours.
 func (m *maker) changes(name string, c *synthetic.Commune, period *population.Period, left *[]synthetic.Event, n int) (work, error) {
 	w := work{name: name}
 	for len(w.records) < n {
@@ -103,8 +102,8 @@ func (m *maker) changes(name string, c *synthetic.Commune, period *population.Pe
 	return w, nil
 }
 
-// threeWorks makes the works of one invented commune: a its first sync, b a day
-// of ten changes, c a month of three hundred.
+// newWorkloads returns the workloads of one synthetic commune: a is the first sync, b a day of
+// 10 changes, and c a month of 300.
 func threeWorks(seed int64, flavour synthetic.Flavour, persons int) (all []work, err error) {
 	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: flavour, Errors: synthetic.Published()})
 	m := &maker{mint: c.Options().Mint, at: time.Date(2026, 1, 5, 8, 0, 0, 0, time.UTC)}

@@ -1,5 +1,5 @@
-// Command mkimage builds what technicians carry: images for PCs, sticks for a
-// list of communes, the files of a root update, and releases.
+// Command mkimage builds bootable images, USB images for a list of communes, root file system
+// updates, and releases.
 //
 // It is a command line for the packages images and images/pack, used by developers and
 // provinces. It is not part of the tramxa binary.
@@ -20,7 +20,7 @@ import (
 )
 
 // errUsage is wrapped by errors in the command line.
-var errUsage = cliout.Usagef("wrong use")
+var errUsage = cliout.Usagef("invalid usage")
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

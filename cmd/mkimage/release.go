@@ -17,20 +17,20 @@ import (
 	"tramxa/service/update"
 )
 
-// releaseOptions is a release as it was asked for.
+// releaseOptions holds the flags of the release command.
 type releaseOptions struct {
 	version           pack.Version
 	out               string
-	keys, passphrases string   // directory made by 'keys make'; who may sign
-	chain             string   // file: trusted, signed later
+	keys, passphrases string   // directory from 'keys make'; file of passphrases
+	chain             string   // chain file, if the release is signed later
 	cert, certKey     string   // Authenticode
-	plan              string   // of the bootable image; "": none
+	plan              string   // plan of the bootable image; "" for no image
 	older             []string // directories of earlier releases
 	channel           string
 	sequence, minFrom uint64
 	maintainer, home  string
 	all, dirty        bool
-	out1              io.Writer // progress, one line a file
+	out1              io.Writer // progress, one line per file
 }
 
 func releaseCommand(out io.Writer) *cobra.Command {
@@ -72,7 +72,7 @@ func (o *releaseOptions) complete(version string) error {
 	case version == "" || o.out == "":
 		return fmt.Errorf("%w: --version and --out are needed", errUsage)
 	case o.keys != "" && o.chain != "":
-		return fmt.Errorf("%w: --keys signs here, --chain leaves it to others; not both", errUsage)
+		return fmt.Errorf("%w: use --keys to sign now or --chain to sign later, not both", errUsage)
 	case o.keys != "" && o.passphrases == "":
 		return fmt.Errorf("%w: --keys needs --passphrases, a file with one line for each key (- reads the standard input)", errUsage)
 	case (o.cert == "") != (o.certKey == ""):
@@ -86,11 +86,10 @@ func (o *releaseOptions) complete(version string) error {
 	return err
 }
 
-// makeRelease fills o.out, which must not be there yet: a release is made whole,
-// in a directory beside it, or not at all.
+// makeRelease builds a release in a temporary directory and renames it to o.out, which must not exist.
 func makeRelease(ctx context.Context, o releaseOptions, src source) error {
 	if _, err := os.Lstat(o.out); err == nil {
-		return fmt.Errorf("%s is there already; remove it or name another directory", o.out)
+		return fmt.Errorf("%s already exists; remove it or name another directory", o.out)
 	}
 	s, err := readSigners(o)
 	if err != nil {
@@ -98,7 +97,7 @@ func makeRelease(ctx context.Context, o releaseOptions, src source) error {
 	}
 	if o.sequence == 0 {
 		if o.sequence = src.count; o.sequence == 0 {
-			return fmt.Errorf("%w: a shallow clone does not know its commits; give --sequence, larger than that of the last release", errSource)
+			return fmt.Errorf("%w: cannot count commits in a shallow clone; pass a --sequence larger than that of the last release", errSource)
 		}
 	}
 	if err := os.MkdirAll(filepath.Dir(o.out), 0o755); err != nil {
@@ -121,7 +120,7 @@ func makeRelease(ctx context.Context, o releaseOptions, src source) error {
 	return r.say("release %s, sequence %d, commit %s: %s", o.version, o.sequence, src.commit, o.out)
 }
 
-// release is one being made in dir.
+// release is a release under construction in dir.
 type release struct {
 	releaseOptions
 	source
@@ -134,19 +133,19 @@ func (r *release) say(format string, a ...any) error {
 	return err
 }
 
-// in is a path inside the release.
+// path returns a path inside the release.
 func (r *release) in(name ...string) string {
 	return filepath.Join(append([]string{r.dir}, name...)...)
 }
 
-// program is where the program for t lies: later releases make patches from it.
+// program returns the path of the binary for t. Later releases compute patches from it.
 func (r *release) program(t pack.Target) string { return r.in("programs", t.Dash(), t.Program()) }
 
 func (r *release) sbomName(t pack.Target) string {
 	return "tramxa-" + r.version.String() + "-" + t.Dash() + ".cdx.json"
 }
 
-// programs builds the program for every system and lists what is inside.
+// programs builds the binary and its SBOM for every target.
 func (r *release) programs(ctx context.Context) error {
 	set := map[string]string{"main.version": r.version.String(), "main.commit": r.commit, "tramxa/service/update.releaseSequence": fmt.Sprint(r.sequence)}
 	if len(r.signers.chain) > 0 {
@@ -175,8 +174,8 @@ func (r *release) programs(ctx context.Context) error {
 	return nil
 }
 
-// phoneApp writes the hash of the collaborators' app, so that the signed sums cover it. A
-// hub names the hash of what it serves at /hop/app.
+// phoneApp writes the hash of the collaborators' app, so that the signed checksums cover it. A
+// hub reports the hash of the app it serves at /hop/app.
 func (r *release) phoneApp(context.Context) error {
 	app, err := phonesite.NewSite(os.DirFS(filepath.Join(r.root, "localui", "phonesite", "app")))
 	if err != nil {
@@ -192,7 +191,7 @@ func (r *release) authenticode() *pack.Authenticode {
 	return &pack.Authenticode{Cert: r.cert, Key: r.certKey, At: r.at}
 }
 
-// write makes one file of the release and says its size.
+// write creates one file of the release and prints its size.
 func (r *release) write(name string, fill func(io.Writer) error) error {
 	if err := vfs.WriteOutput(r.in(name), 0o644, fill); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -208,7 +207,7 @@ func (r *release) made(name string) error {
 	return r.say("%9d  %s", info.Size(), name)
 }
 
-// sums writes the checksums, signed where there are keys.
+// sums writes the checksums and, if keys were given, signs them.
 func (r *release) sums(context.Context) error {
 	sums, err := pack.Sums(r.dir, unlisted)
 	if err != nil {

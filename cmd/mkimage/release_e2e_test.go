@@ -14,8 +14,8 @@ import (
 	"tramxa/images/pack"
 )
 
-// TestTheSameCommitGivesTheSameBytes makes two whole releases, one in the
-// repository and one in a clone of it elsewhere, and compares every file.
+// TestReleaseIsReproducible builds a release in the repository and another in a clone, and
+// compares every file.
 func TestTheSameCommitGivesTheSameBytes(t *testing.T) {
 	if os.Getenv("TRAMXA_SYSTEM") == "" {
 		t.Skip("skipped: builds every package twice, minutes; set TRAMXA_SYSTEM=1")

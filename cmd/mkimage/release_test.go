@@ -17,7 +17,7 @@ import (
 
 const passphrases = "gạo trắng nước trong\nmưa thuận gió hòa\ncây cao bóng cả\n"
 
-// try runs mkimage and wants it to end well.
+// try runs mkimage and requires success.
 func try(t *testing.T, args ...string) string {
 	t.Helper()
 	var out, problems bytes.Buffer
@@ -27,7 +27,7 @@ func try(t *testing.T, args ...string) string {
 	return out.String()
 }
 
-// refused runs mkimage and wants it to end with the code and the word.
+// refused runs mkimage and requires the exit code and word in its output.
 func refused(t *testing.T, code int, word string, args ...string) {
 	t.Helper()
 	var out, problems bytes.Buffer
@@ -44,8 +44,7 @@ func write(t *testing.T, name, content string) string {
 	return name
 }
 
-// unsigned lays a release of two small programs into dir, as 'release --chain'
-// leaves it.
+// unsigned writes a release of two small binaries to dir, as 'release --chain' would.
 func unsigned(t *testing.T, dir string) {
 	t.Helper()
 	d := update.Draft{Channel: "stable", Sequence: 7, Version: "1.2.3", Commit: "0123456789", Formats: update.ThisFormats,
@@ -69,7 +68,7 @@ func unsigned(t *testing.T, dir string) {
 	write(t, filepath.Join(dir, pack.SumsFile), string(sums))
 }
 
-// keysMade is where theKeys has put them; "" before it ran.
+// keysMade is the directory that theKeys created, or "".
 var keysMade string
 
 // theKeys is one set of keys for all tests.
@@ -96,7 +95,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// keys is a directory of three keys and the file of their passphrases.
+// keys returns a directory of three keys and their passphrase file.
 func keys(t *testing.T) (dir, pass string) {
 	t.Helper()
 	d, err := theKeys()
@@ -106,8 +105,7 @@ func keys(t *testing.T) (dir, pass string) {
 	return filepath.Join(d, "keys"), filepath.Join(d, "pass")
 }
 
-// TestHoldersSignApart is the whole ceremony: three keys, two of whose holders
-// sign on machines of their own.
+// TestKeyHoldersSignSeparately signs a release with two of three keys, one at a time.
 func TestHoldersSignApart(t *testing.T) {
 	keys, _ := keys(t)
 	dir := t.TempDir()
@@ -130,7 +128,7 @@ func TestHoldersSignApart(t *testing.T) {
 
 	// A file that changed after it was signed is found, and not signed either.
 	write(t, filepath.Join(r, "programs", "linux-amd64", "tramxa"), "another program")
-	refused(t, 1, "not those that", "keys", "check", r, "--chain", chain)
+	refused(t, 1, "do not match", "keys", "check", r, "--chain", chain)
 	refused(t, 1, "nothing signed", "keys", "sign", r, "--key", filepath.Join(keys, keyFile(1)), "--passphrases", one)
 }
 
@@ -148,7 +146,7 @@ func TestKeysAreReplacedBySignature(t *testing.T) {
 	if said := try(t, "keys", "rotate", "--keys", one, "--passphrases", few, "--next", two, "--next-passphrases", young); !strings.HasPrefix(said, "key set 2: 1 of 1") {
 		t.Error(said)
 	}
-	refused(t, 1, "chain already", "keys", "rotate", "--keys", one, "--passphrases", pass, "--next", two, "--next-passphrases", young)
+	refused(t, 1, "already been rotated", "keys", "rotate", "--keys", one, "--passphrases", pass, "--next", two, "--next-passphrases", young)
 	old, err := readSigners(releaseOptions{chain: filepath.Join(one, chainFile)})
 	if err != nil {
 		t.Fatal(err)
@@ -174,19 +172,19 @@ func TestReleaseSaysWhatIsWrongBeforeItBuilds(t *testing.T) {
 	one := write(t, filepath.Join(dir, "one"), "gạo trắng nước trong\n")
 	out := filepath.Join(dir, "out")
 	refused(t, 2, "--version and --out", "release", "--out", out)
-	refused(t, 2, "no version", "release", "--version", "v1", "--out", out)
+	refused(t, 2, "not a version", "release", "--version", "v1", "--out", out)
 	refused(t, 2, "not both", "release", "--version", "1.0.0", "--out", out, "--keys", keys, "--chain", keys)
 	refused(t, 2, "--passphrases", "release", "--version", "1.0.0", "--out", out, "--keys", keys)
 	refused(t, 2, "go together", "release", "--version", "1.0.0", "--out", out, "--cert", one)
-	refused(t, 1, "there already", "release", "--dirty", "--version", "1.0.0", "--out", dir)
-	refused(t, 1, "1 keys at hand, 2 must sign", "release", "--dirty", "--version", "1.0.0", "--out", out, "--keys", keys, "--passphrases", one)
+	refused(t, 1, "already exists", "release", "--dirty", "--version", "1.0.0", "--out", dir)
+	refused(t, 1, "1 keys unlocked, 2 must sign", "release", "--dirty", "--version", "1.0.0", "--out", out, "--keys", keys, "--passphrases", one)
 	refused(t, 1, "does not open", "release", "--dirty", "--version", "1.0.0", "--out", out, "--keys", keys, "--passphrases", write(t, filepath.Join(dir, "bad"), "gạo đen nước đục\n"))
 	if _, err := os.Stat(out); err == nil {
 		t.Error("a refused release left something behind")
 	}
 }
 
-// TestADirtyTreeIsNoRelease asks a real repository.
+// TestReleaseRejectsDirtyTree uses a real git repository.
 func TestADirtyTreeIsNoRelease(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("skipped: no git here")

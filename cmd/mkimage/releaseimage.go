@@ -11,15 +11,14 @@ import (
 	"tramxa/service/update"
 )
 
-// imageDir is the folder of a release that holds its bootable image and the
-// parts of its root: later releases make patches from them.
+// imageDir is the directory of a release that holds the bootable image and the root file system
+// files. Later releases compute patches from them.
 const imageDir = "image"
 
-// imageTarget is what images are built for.
+// imageTarget is the platform of bootable images.
 var imageTarget = pack.Target{OS: "linux", Arch: "amd64"}
 
-// image builds the bootable image with the program of the release. The raw image
-// does not stay: its compressed form is what goes onto sticks.
+// image builds the bootable image with the release's binary. Only the compressed image is kept.
 func (r *release) image(ctx context.Context) error {
 	if r.plan == "" {
 		return nil
@@ -49,7 +48,7 @@ func (r *release) image(ctx context.Context) error {
 	return errors.Join(r.made(filepath.Join(imageDir, p.Name+".img.zst")), r.made(filepath.Join(imageDir, images.RootFile)))
 }
 
-// rootFiles are the parts of the image's root in the update bundle.
+// rootFiles returns the image's root file system, kernel and initrd for the update bundle.
 func (r *release) rootFiles() []update.DraftFile {
 	if r.plan == "" {
 		return nil

@@ -14,19 +14,19 @@ import (
 	"tramxa/service/update"
 )
 
-// signers is who a release is trusted by, and who signs it here.
+// signers holds the keys that a release trusts and the keys that sign it now.
 type signers struct {
-	chain update.Chain         // none: a release that takes no updates
-	keys  []*update.PrivateKey // none: signed later, or never
+	chain update.Chain         // empty: the release accepts no updates
+	keys  []*update.PrivateKey // empty: signed later, or never
 }
 
-// Names inside a directory of keys.
+// chainFile is the name of the key chain in a key directory.
 const chainFile = "chain.json"
 
 func keyFile(n int) string { return fmt.Sprintf("key-%d.json", n) }
 
-// readSigners reads what --keys or --chain names, and wants enough keys before
-// hours of work are spent on what they cannot sign.
+// readSigners reads the files named by --keys or --chain. It fails before the long build if
+// there are too few keys to sign.
 func readSigners(o releaseOptions) (signers, error) {
 	switch {
 	case o.chain != "":
@@ -50,7 +50,7 @@ func readSigners(o releaseOptions) (signers, error) {
 		}
 	}
 	if good < chain.Last().Threshold {
-		return signers{}, fmt.Errorf("%d keys at hand, %d must sign; give more passphrases, or let the holders sign apart: release --chain, then 'mkimage keys sign'", good, chain.Last().Threshold)
+		return signers{}, fmt.Errorf("%d keys unlocked, %d must sign; give more passphrases, or sign separately with release --chain and 'mkimage keys sign'", good, chain.Last().Threshold)
 	}
 	return signers{chain: chain, keys: keys}, nil
 }
@@ -67,8 +67,7 @@ func readChain(name string) (update.Chain, error) {
 	return c, nil
 }
 
-// openKeys opens key-1.json, key-2.json … of dir with the lines of the file of
-// passphrases; an empty line leaves its key closed.
+// openKeys decrypts key-N.json in dir with line N of the passphrase file. An empty line skips its key.
 func openKeys(dir, passphrases string) ([]*update.PrivateKey, error) {
 	lines, err := readPassphrases(passphrases)
 	if err != nil {
@@ -88,7 +87,7 @@ func openKeys(dir, passphrases string) ([]*update.PrivateKey, error) {
 	return keys, nil
 }
 
-// readPassphrases reads one passphrase a line; "-" is the standard input.
+// readPassphrases reads one passphrase per line. The name "-" means standard input.
 func readPassphrases(name string) ([]string, error) {
 	var in io.Reader = os.Stdin
 	if name != "-" {
@@ -110,15 +109,14 @@ func readPassphrases(name string) ([]string, error) {
 // sealKey encrypts a key under a passphrase. Tests replace it with a cheap one.
 var sealKey = (*update.PrivateKey).Seal
 
-// makeKeys writes n sealed keys and the beginning of a chain into dir, which must
-// not be there yet.
+// makeKeys writes n encrypted keys and a new chain to dir, which must not exist.
 func makeKeys(dir, passphrases string, n, threshold int) (update.Chain, error) {
 	lines, err := readPassphrases(passphrases)
 	if err != nil {
 		return nil, err
 	}
 	if len(lines) != n || slices.Contains(lines, "") {
-		return nil, fmt.Errorf("%w: %d keys need %d passphrases, one a line, each of its holder", errUsage, n, n)
+		return nil, fmt.Errorf("%w: %d keys need %d passphrases, one per line", errUsage, n, n)
 	}
 	var public []update.PublicKey
 	files := make(map[string][]byte)
@@ -171,9 +169,9 @@ func createKeyDir(dir string, files map[string][]byte) error {
 	return vfs.OS.SyncDir(parent)
 }
 
-// rotateKeys makes the keys in next the successors of those in dir: signed by
-// both, as programs want it that know the old ones only. It changes one file,
-// the chain in next, and does so atomically: after a failure it can be run again.
+// rotateKeys appends the key set in next to the chain in dir. Both sets sign the rotation, so
+// that binaries that know only the old keys accept it. It atomically replaces one file, the
+// chain in next, so it can be rerun after a failure.
 func rotateKeys(dir, passphrases, next, nextPassphrases string) (update.Chain, error) {
 	chain, err := readChain(filepath.Join(dir, chainFile))
 	if err != nil {
@@ -184,7 +182,7 @@ func rotateKeys(dir, passphrases, next, nextPassphrases string) (update.Chain, e
 		return nil, err
 	}
 	if len(fresh) != 1 {
-		return nil, fmt.Errorf("%s is a chain already; the next keys come fresh from 'mkimage keys make'", next)
+		return nil, fmt.Errorf("%s has already been rotated; create the next keys with 'mkimage keys make'", next)
 	}
 	old, err := openKeys(dir, passphrases)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"tramxa/service/update"
 )
 
-// units are the unit files of the .deb, for the places of a package.
+// units returns the systemd unit files of the .deb, with the package's paths.
 func units() (map[string]string, error) {
 	installed := service.Config{Base: "/var/lib/tramxa", Program: "/usr/lib/tramxa/tramxa"}
 	out, err := service.SmartUnits(installed)
@@ -32,7 +32,7 @@ func units() (map[string]string, error) {
 	return out, nil
 }
 
-// linux writes the .deb and the archive of each Linux.
+// linux writes the .deb and the archive for each Linux target.
 func (r *release) linux(context.Context) error {
 	units, err := units()
 	if err != nil {
@@ -63,8 +63,8 @@ func (r *release) linux(context.Context) error {
 	return nil
 }
 
-// windows writes the archive and the installer. Without makensis the installer
-// is left out and said so, unless everything was asked for.
+// windows writes the archive and the installer. Without makensis it reports the installer as
+// skipped, or fails if --all is set.
 func (r *release) windows(ctx context.Context) error {
 	t := pack.Target{OS: "windows", Arch: "amd64"}
 	x := pack.Windows{Version: r.version}
@@ -89,8 +89,8 @@ func (r *release) windows(ctx context.Context) error {
 	return r.made(name)
 }
 
-// bundle packs the programs of all systems for updates. With keys it is signed;
-// with a chain alone the manifest waits for those who hold the keys.
+// bundle packs the binaries of all targets into a signed update bundle. With only --chain it
+// writes the manifest and parts, to be signed later.
 func (r *release) bundle(ctx context.Context) error {
 	if len(r.signers.chain) == 0 {
 		return r.say("  skipped  update bundle: no --keys and no --chain; these programs take no updates")
@@ -103,7 +103,7 @@ func (r *release) bundle(ctx context.Context) error {
 		for _, dir := range r.older {
 			old := filepath.Join(dir, "programs", t.Dash(), t.Program())
 			if _, err := os.Stat(old); err != nil {
-				return fmt.Errorf("older release: %w; name a directory that 'mkimage release' has made", err)
+				return fmt.Errorf("older release: %w; name a directory created by 'mkimage release'", err)
 			}
 			f.Older = append(f.Older, old)
 		}
@@ -139,7 +139,7 @@ func (r *release) bundle(ctx context.Context) error {
 	return r.made(name)
 }
 
-// signedCommit is the commit as a manifest can say it; a trial says none.
+// signedCommit returns the commit for the manifest, or "" with --dirty.
 func (r *release) signedCommit() string {
 	if r.dirty {
 		return ""
@@ -150,7 +150,7 @@ func (r *release) signedCommit() string {
 // Names inside a release.
 const (
 	manifestFile = "manifest.json"
-	partsDir     = "parts" // by hash, as the hub keeps them
+	partsDir     = "parts" // files named by hash, as on the hub
 )
 
 func bundleName(version string) string { return "tramxa-" + version + ".tramup" }

@@ -15,14 +15,13 @@ import (
 	"tramxa/service/update"
 )
 
-// The holders of the keys need not meet: one machine builds with --chain, each
-// holder signs the two documents with 'keys sign', and 'keys join' puts the
-// signatures together.
+// Key holders can sign separately: one machine builds with --chain, each holder signs the
+// manifest and the checksums with 'keys sign', and 'keys join' combines the signatures.
 
-// signaturesDir holds the signatures of a release whose holders sign apart.
+// signaturesDir holds the files that 'keys sign' writes.
 const signaturesDir = "signatures"
 
-// oneSignature is what one holder says of one release.
+// holderSignature holds one key holder's signatures of a release.
 type oneSignature struct {
 	Format   string           `json:"format"` // "tramxa-release-signature"
 	Version  int              `json:"version"`
@@ -32,8 +31,8 @@ type oneSignature struct {
 
 const oneSignatureFormat = "tramxa-release-signature"
 
-// unlisted is what the checksums leave out: what carries its own signatures, and
-// what is only there until it is signed.
+// unlisted reports whether the checksums omit a file, because it carries its own signatures or
+// is only needed for signing.
 func unlisted(name string) bool {
 	return strings.HasSuffix(name, ".tramup") || name == pack.SumsFile || name == sumsSignature ||
 		strings.HasPrefix(name, partsDir+"/") || strings.HasPrefix(name, signaturesDir+"/")
@@ -46,7 +45,7 @@ func signRelease(dir, key, passphrases string) (string, error) {
 		return "", err
 	}
 	if len(lines) != 1 {
-		return "", fmt.Errorf("%w: one key, one passphrase, one line", errUsage)
+		return "", fmt.Errorf("%w: the passphrase file must have exactly one line", errUsage)
 	}
 	manifest, sums, err := readDocuments(dir)
 	if err != nil {
@@ -55,7 +54,7 @@ func signRelease(dir, key, passphrases string) (string, error) {
 	if now, err := pack.Sums(dir, unlisted); err != nil {
 		return "", err
 	} else if !bytes.Equal(now, sums) {
-		return "", fmt.Errorf("%s does not agree with the files beside it: nothing signed", pack.SumsFile)
+		return "", fmt.Errorf("%s does not match the release's files: nothing signed", pack.SumsFile)
 	}
 	k, err := update.ReadPrivateKey(key, lines[0])
 	if err != nil {
@@ -75,7 +74,7 @@ func readDocuments(dir string) (manifest, sums []byte, err error) {
 	return manifest, sums, errors.Join(err1, err2)
 }
 
-// readSignatures collects what the holders have written.
+// readSignatures reads the key holders' signature files.
 func readSignatures(dir string) (manifest, sums []update.Signature, err error) {
 	names, err := filepath.Glob(filepath.Join(dir, signaturesDir, "*.json"))
 	if err != nil {
@@ -90,7 +89,7 @@ func readSignatures(dir string) (manifest, sums []update.Signature, err error) {
 		dec := json.NewDecoder(io.LimitReader(bytes.NewReader(b), 4<<10))
 		dec.DisallowUnknownFields()
 		if err := dec.Decode(&s); err != nil || s.Format != oneSignatureFormat || s.Version != 1 {
-			return nil, nil, fmt.Errorf("%s is no signature of version 1 of format %q: %v", name, oneSignatureFormat, err)
+			return nil, nil, fmt.Errorf("%s is not a version 1 %q file: %v", name, oneSignatureFormat, err)
 		}
 		manifest, sums = append(manifest, s.Manifest), append(sums, s.Sums)
 	}
@@ -136,8 +135,7 @@ func joinRelease(dir, chainName string) (string, error) {
 	})
 }
 
-// checkRelease verifies a release as one who downloads it would: signatures, every
-// file, the bundle.
+// checkRelease verifies the signatures, files and bundle of a release.
 func checkRelease(dir, chainName string) (update.Release, error) {
 	chain, err := readChain(chainName)
 	if err != nil {
@@ -160,7 +158,7 @@ func checkRelease(dir, chainName string) (update.Release, error) {
 		return update.Release{}, err
 	}
 	if !bytes.Equal(now, sums) {
-		return update.Release{}, fmt.Errorf("the files are not those that %s lists; 'sha256sum --check %s' names them", pack.SumsFile, pack.SumsFile)
+		return update.Release{}, fmt.Errorf("the files do not match %s; run 'sha256sum --check %s' for details", pack.SumsFile, pack.SumsFile)
 	}
 	names, err := filepath.Glob(filepath.Join(dir, "*.tramup"))
 	if err != nil || len(names) != 1 {

@@ -12,18 +12,18 @@ import (
 	"time"
 )
 
-// source is the state of the sources that a release is made from.
+// source describes the checkout that a release is built from.
 type source struct {
 	root   string    // directory of go.mod
-	commit string    // full hash; "+dirty" behind it when files differ
-	at     time.Time // of the commit: the only clock a release knows
-	count  uint64    // commits up to here; 0: unknown
+	commit string    // full hash, followed by "+dirty" if there are uncommitted changes
+	at     time.Time // commit time, used for all timestamps of the release
+	count  uint64    // number of commits; 0 if unknown
 }
 
-var errSource = errors.New("sources are not fit for a release")
+var errSource = errors.New("cannot release from this checkout")
 
-// readSource asks git. A tree that differs from its commit is refused unless
-// dirty is allowed: such a release could not be made again.
+// readSource queries git. Unless dirty is set it rejects uncommitted changes, which would make
+// the release irreproducible.
 func readSource(ctx context.Context, dirty bool) (source, error) {
 	root, err := moduleRoot()
 	if err != nil {
@@ -51,7 +51,7 @@ func readSource(ctx context.Context, dirty bool) (source, error) {
 	}
 	n, err := strconv.ParseInt(seconds, 10, 64)
 	if err != nil {
-		return source{}, fmt.Errorf("%w: time of the commit %q", errSource, seconds)
+		return source{}, fmt.Errorf("%w: invalid commit time %q", errSource, seconds)
 	}
 	s.at = time.Unix(n, 0).UTC()
 	if shallow == "false" {
@@ -61,7 +61,7 @@ func readSource(ctx context.Context, dirty bool) (source, error) {
 		return s, nil
 	}
 	if !dirty {
-		return source{}, fmt.Errorf("%w: files differ from the commit:\n%s\nhint: commit them, or say --dirty for a trial that nobody else can make again", errSource, changed)
+		return source{}, fmt.Errorf("%w: files differ from the commit:\n%s\nhint: commit them, or pass --dirty for a build that is not reproducible", errSource, changed)
 	}
 	s.commit += "+dirty"
 	return s, nil

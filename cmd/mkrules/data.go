@@ -7,21 +7,22 @@ import (
 )
 
 const (
-	headSize    = 8  // magic and version of a module
-	dataSection = 11 // what the memory holds at the start
+	headSize    = 8  // magic number and version of a wasm module
+	dataSection = 11 // ID of the section with the initial memory contents
 	maxMemory   = 64 << 20
 )
 
-// A segment is segmentAt, its offset, segmentEnd, its length and its bytes.
+// A data segment consists of segmentAt, its offset, segmentEnd, its length and its bytes.
 var (
 	segmentAt  = []byte{0x00, 0x41} // memory 0, i32.const
 	segmentEnd = []byte{0x0b}
 )
 
-var errModule = errors.New("the linker wrote a module of another form than expected")
+var errModule = errors.New("the linker wrote a wasm module in an unexpected format")
 
-// joinData gives a module one data segment. Go's linker leaves out runs of zeros and so
-// writes some 100,000 segments. Packed, their offsets cost 100 kB and the zeros nothing.
+// joinData merges a module's data segments into one. Go's linker omits runs of zeros and so
+// writes about 100,000 segments. After compression their offsets cost 100 kB, whereas the zeros
+// cost nothing.
 func joinData(wasm []byte) ([]byte, error) {
 	in := bytes.NewBuffer(wasm)
 	out := bytes.Clone(in.Next(headSize))
@@ -39,7 +40,7 @@ func joinData(wasm []byte) ([]byte, error) {
 	return out, nil
 }
 
-// oneSegment writes a data section anew.
+// oneSegment rewrites a data section as a single segment.
 func oneSegment(in *bytes.Buffer) ([]byte, error) {
 	count, err := binary.ReadUvarint(in)
 	if err != nil {
@@ -63,7 +64,7 @@ func oneSegment(in *bytes.Buffer) ([]byte, error) {
 	return appendSized(bytes.Join([][]byte{{1}, segmentAt, {0}, segmentEnd}, nil), memory), nil
 }
 
-// sized takes a length and so many bytes.
+// sized reads a length-prefixed byte string.
 func sized(in *bytes.Buffer) ([]byte, error) {
 	n, err := binary.ReadUvarint(in)
 	if err != nil || n > uint64(in.Len()) {

@@ -1,14 +1,14 @@
 //go:build js && wasm
 
-// Command phonerules is what the app on a collaborator's phone runs to read and judge her
-// slip as the station does (package onphone). Command mkrules builds it. The app finds one
-// function, tramxaRules:
+// Command phonerules is the WebAssembly module with which the phone app parses and validates a
+// slip by the station's rules (package phonecheck). Command mkrules builds it. It exports one
+// JavaScript function:
 //
 //	tramxaRules("load", entries, forms)   Uint8Array, Uint8Array → ""
 //	tramxaRules("judge", slip)            JSON → JSON
 //	tramxaRules("examine", entry)         JSON → JSON
 //
-// An Error is answered where something goes wrong.
+// On failure the function returns an Error.
 package main
 
 import (

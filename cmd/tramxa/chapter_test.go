@@ -19,7 +19,7 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// chapterRun is the province that the chapter makes.
+// chapterRun is the province that the commands of docs/tinh.md create.
 type chapterRun struct {
 	*chapter
 	servers   []*chapterPC // the members
@@ -31,11 +31,11 @@ type chapterRun struct {
 	area      string // id of the area of the households
 }
 
-// TestTheProvincesChapter runs every tramxa command in the blocks of docs/tinh.md as a process.
+// TestProvinceGuide runs every tramxa command in the code blocks of docs/tinh.md as a process.
 // Servers are killed, replaced, added and removed while a station writes.
 func TestTheProvincesChapter(t *testing.T) {
 	if !long() {
-		t.Skip("skipped: it waits for elections for three minutes; set TRAMXA_LONG=1. TestTheProvincesFirstSitting does its first part")
+		t.Skip("skipped: it waits for elections for three minutes; set TRAMXA_LONG=1. TestProvinceGuideFirstSetup does its first part")
 	}
 	t.Parallel()
 	c := &chapterRun{chapter: readChapter(t)}
@@ -64,7 +64,7 @@ func (c *chapterRun) living() []*chapterPC {
 	return slices.DeleteFunc(slices.Clone(c.servers), func(p *chapterPC) bool { return p.process == nil })
 }
 
-// settled waits until the living servers agree on members and leader, and returns that and another.
+// waitForLeader waits until the running servers agree on members and leader.
 func (c *chapterRun) settled() (leader, follower *chapterPC) {
 	c.t.Helper()
 	c.until("the servers agree", func() bool {
@@ -144,7 +144,7 @@ func (c *chapterRun) write(stop <-chan struct{}) {
 	}
 }
 
-// sent notes how many records the station has been told are safe, and returns how many wait.
+// sent records the number of acknowledged records and returns the number pending.
 func (c *chapterRun) sent() (waiting uint64) {
 	var s struct{ Acked, Waiting uint64 }
 	c.until("the station answers", func() bool { return c.station.ask("station status", "", &s) })
@@ -152,8 +152,8 @@ func (c *chapterRun) sent() (waiting uint64) {
 	return s.Waiting
 }
 
-// writing lets something happen while the station writes and is acknowledged. Then the station
-// is killed, so that it cannot send again what a server has lost, and every server is asked.
+// writing calls happen while the station writes. It then kills the station, so that it cannot
+// resend lost records, and checks every server.
 func (c *chapterRun) writing(what string, happen func()) {
 	c.t.Helper()
 	c.station.serve(c.line("station run"))
@@ -227,7 +227,7 @@ func (c *chapterRun) twoDie() {
 	c.servers[1].start()
 }
 
-// byPage brings a new server in by the commands that the page shows.
+// byPage adds a server with the commands that the page shows.
 func (c *chapterRun) byPage(id, old string) {
 	p, raft, link := c.pc(id), c.port(id+":8491"), c.port(id+":8492")
 	form := []string{"ten", id, "dia-chi", raft, "cho-tram", link, "thay", old}
@@ -282,7 +282,7 @@ func (c *chapterRun) otherWork() {
 	p.do("hub moves")
 }
 
-// allAreLost restores a copy that lacks the newest records; the station sends those again.
+// allAreLost restores a backup that lacks the newest records, which the station resends.
 func (c *chapterRun) allAreLost() {
 	copied, _ := c.settled()
 	code := c.find(`recovery code: (.*)`, copied.do("hub backup code"))
@@ -306,8 +306,8 @@ func (c *chapterRun) allAreLost() {
 	}
 }
 
-// noLookWithoutTheTrail: accounts and trail have come through the restore. A closed station's
-// book is given out with a line in the trail, and not at all when that cannot be written.
+// accessRequiresAuditLog checks that accounts and the audit log survive the restore, and that a
+// closed station's register is exported only if the access can be logged.
 func (c *chapterRun) noLookWithoutTheTrail() {
 	leader, _ := c.settled()
 	c.find(`suspended: account\n(.*\n)*  lan `, leader.do("hub access list"))

@@ -26,7 +26,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// chapter types the commands of docs/tinh.md on machines that are folders and loopback ports.
+// chapter runs the commands of docs/tinh.md. Each machine is a directory and a set of loopback ports.
 type chapter struct {
 	t     *testing.T
 	root  string
@@ -66,7 +66,7 @@ func (c *chapter) check(err error) {
 	}
 }
 
-// line returns the command of the text that begins so.
+// line returns the guide's command that starts with begin.
 func (c *chapter) line(begin string) string {
 	c.t.Helper()
 	for line := range c.typed {
@@ -119,7 +119,7 @@ func (c *chapter) pc(id string) *chapterPC {
 	return p
 }
 
-// command puts this machine's folders and ports into a line.
+// command substitutes this machine's directories and ports in a command line.
 func (p *chapterPC) command(line string) *exec.Cmd {
 	words := chapterWord.FindAllString(chapterAddress.ReplaceAllStringFunc(line, p.port), -1)
 	for i, w := range words {
@@ -145,7 +145,7 @@ func (p *chapterPC) command(line string) *exec.Cmd {
 	return cmd
 }
 
-// enter runs a line to its end; input is what is typed after it.
+// enter runs a command line to completion, with input on standard input.
 func (p *chapterPC) enter(line string, input ...string) string {
 	p.t.Helper()
 	cmd := p.command(line)
@@ -162,7 +162,7 @@ func (p *chapterPC) do(begin string, input ...string) string {
 	return p.enter(p.line(begin), input...)
 }
 
-// start runs what the service would: the machine's service manager is left alone.
+// start runs the service's command directly, without the service manager.
 func (p *chapterPC) start() {
 	p.line("service start --hub")
 	p.serve("tramxa hub run --dir D")
@@ -187,14 +187,14 @@ func (p *chapterPC) kill() {
 	}
 }
 
-// ask reads the JSON of a verb, without the cost of a process.
+// ask runs a command in this process and decodes its JSON output.
 func (p *chapterPC) ask(verb, input string, v any) bool {
 	var out bytes.Buffer
 	code := run(p.t.Context(), append(strings.Fields(verb), "--json", "--dir", p.dir), cliout.Stdio{In: strings.NewReader(input), Out: &out, Err: &p.said})
 	return code == cliout.ExitDone && json.Unmarshal(out.Bytes(), v) == nil
 }
 
-// chapterUser is somebody with a browser and, once she has enrolled it, a phone.
+// chapterUser is an operator with a browser and, after enrollment, an authenticator app.
 type chapterUser struct {
 	*chapter
 	login, password string
@@ -204,7 +204,7 @@ type chapterUser struct {
 	client          *http.Client
 }
 
-// page opens a page, or sends a form of names and values, and wants a status.
+// page gets a page, or posts fields as name and value pairs, and checks the status.
 func (u *chapterUser) page(status int, path string, fields ...string) string {
 	u.t.Helper()
 	form, method := url.Values{}, http.MethodGet
@@ -225,7 +225,7 @@ func (u *chapterUser) page(status int, path string, fields ...string) string {
 	return html.UnescapeString(string(b))
 }
 
-// code reads her phone, and waits for a code that she has not used.
+// code waits for an unused TOTP code and returns it.
 func (u *chapterUser) code() string {
 	if u.key == "" {
 		return ""
@@ -245,7 +245,7 @@ func (u *chapterUser) logIn(p *chapterPC) string {
 	return u.page(http.StatusOK, "/dang-nhap", "_login", u.login, "_password", u.password, "_code", u.code())
 }
 
-// enrol logs in without a phone, is led to the QR code, and sets the phone up.
+// enrol logs in without a second factor and enrolls one.
 func (u *chapterUser) enrol(p *chapterPC) {
 	u.t.Helper()
 	u.key, u.step = "", 0
@@ -262,7 +262,7 @@ func (u *chapterUser) sees(texts ...string) {
 	})
 }
 
-// lockedBuffer takes the log of a process while it is read.
+// lockedBuffer collects a process's log and is safe for concurrent use.
 type lockedBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer

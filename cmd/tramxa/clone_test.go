@@ -20,8 +20,7 @@ import (
 	"tramxa/service/update"
 )
 
-// onPC opens the station of a base as the service does, on a PC whose board has
-// this serial number, lets it talk to the hub until done says so, and stops.
+// onPC runs the station in base on a PC with the given board serial number until done returns true.
 func onPC(t *testing.T, base installdir.Base, serial string, done func(n *station.Node) bool) (moved bool) {
 	t.Helper()
 	r := &station.Running{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
@@ -55,9 +54,8 @@ func onPC(t *testing.T, base installdir.Base, serial string, done func(n *statio
 
 func delivered(n *station.Node) bool { st := n.Status(); return st.Head > 0 && st.Acked.Seq == st.Head }
 
-// TestClonedDiskIsNoticed: a whole disk is copied and started in another PC. The
-// copy takes another installation number by itself, also when the power goes in
-// between, and the real hub lets only the first go on.
+// TestClonedDiskIsDetected starts a copy of a disk in another PC. The copy must choose a new
+// installation ID, even across a power failure, and the hub must accept only the original.
 func TestClonedDiskIsNoticed(t *testing.T) {
 	t.Parallel()
 	hubDir, hub, _ := loneHub(t, update.Trust{})

@@ -23,8 +23,8 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// TestDemoOutlivesItsLeader: the node that leads is gone when it gets an order, as
-// one that a busy machine held up for too long is for the others.
+// TestDemoSurvivesLeaderLoss stops the leader just before it receives a command, as can happen
+// on a busy machine.
 func TestDemoOutlivesItsLeader(t *testing.T) {
 	t.Parallel()
 	d := demo.New(demo.Options{Dir: t.TempDir(), HubPage: "127.0.0.1:0"}, io.Discard)
@@ -52,7 +52,7 @@ func TestDemoOutlivesItsLeader(t *testing.T) {
 	}
 }
 
-// TestDemoEndsWithControlC stops the demo at each of its stages.
+// TestDemoStopsOnInterrupt interrupts the demo at each stage.
 func TestDemoEndsWithControlC(t *testing.T) {
 	for name, at := range map[string]string{
 		"while the hub is made":     "making a hub",
@@ -78,8 +78,7 @@ func TestDemoEndsWithControlC(t *testing.T) {
 	}
 }
 
-// TestDemoLetsIn: the addresses, logins and passwords that the demo prints open the
-// pages of station and hub.
+// TestDemoPrintsWorkingLogins logs in to station and hub with the credentials that the demo prints.
 func TestDemoLetsIn(t *testing.T) {
 	inPrivate(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -113,8 +112,8 @@ func TestDemoLetsIn(t *testing.T) {
 	}
 }
 
-// TestDemoGoesOnBesideItsVisitor: who opens a household while the month happens takes
-// the ids that its births and arrivals were to have.
+// TestDemoToleratesConcurrentEdits opens a household during the simulated month, which uses up
+// IDs that the month's births and arrivals expected.
 func TestDemoGoesOnBesideItsVisitor(t *testing.T) {
 	inPrivate(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -157,8 +156,8 @@ func TestDemoGoesOnBesideItsVisitor(t *testing.T) {
 	}
 }
 
-// TestDemoKeepsADirectory runs the demo with --dir: what is kept can be looked
-// at with the other verbs, and is not overwritten.
+// TestDemoKeepsADirectory checks that other commands can read the demo's --dir and that a
+// second demo does not overwrite it.
 func TestDemoKeepsADirectory(t *testing.T) {
 	inPrivate(t)
 	dir := filepath.Join(t.TempDir(), "demo")

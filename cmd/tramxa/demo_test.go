@@ -16,8 +16,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// inPrivate gives the test a folder for temporary files of its own, and wants it
-// empty afterwards.
+// usePrivateTempDir gives the test its own temporary directory and checks that it ends up empty.
 func inPrivate(t *testing.T) {
 	t.Helper()
 	dir := t.TempDir()
@@ -34,15 +33,15 @@ func inPrivate(t *testing.T) {
 	})
 }
 
-// eventful is the seed of an invented commune of so many persons in which something
-// happens in the month before this one and in this one, if that is over when the
-// demo begins: one month in twelve nothing happens among 500.
+// seedWithEvents returns the seed of a synthetic commune with events in both the previous and
+// the current month, in case the month changes before the demo starts. With 500 persons, one
+// month in twelve has none.
 func eventful(t *testing.T, persons int) (seed int64) {
 	t.Helper()
 	return seedWhere(t, persons, func(list [][]population.Entry) bool { return len(list) > 0 })
 }
 
-// seedWhere is the first seed of such a commune whose month is as wanted.
+// seedWhere returns the first such seed whose month satisfies wanted.
 func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool) (seed int64) {
 	t.Helper()
 	now := time.Now()
@@ -89,7 +88,7 @@ func TestDemoOnceAgrees(t *testing.T) {
 	t.Logf("%+v", res)
 }
 
-// watcher keeps what is written and does something when it reads a certain text.
+// watcher collects output and calls a function when a given text appears.
 type watcher struct {
 	mu   sync.Mutex
 	b    bytes.Buffer

@@ -74,7 +74,7 @@ func (p *provinceVisit) book(at int, fn func(*register.View)) {
 	p.check(p.Stations[at].Node.View(p.t.Context(), func(v *register.View) error { fn(v); return v.Err() }))
 }
 
-// card waits for the card that has the words, and returns what its form sends untouched.
+// card waits for the card that contains words and returns its form's default values.
 func (p *provinceVisit) card(at int, kind, words, press string) url.Values {
 	p.t.Helper()
 	forms := strings.Split(p.clerks[at].waitForText("/di-den?loai="+kind, words), "<form")
@@ -92,7 +92,7 @@ func (p *provinceVisit) press(at int, values url.Values, want string) {
 	}
 }
 
-// listed waits until the verb's list has so many cases of a person.
+// listed waits until the list has n cases for a person.
 func (p *provinceVisit) listed(list string, id population.ID, n int) {
 	p.t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
@@ -109,7 +109,7 @@ func (p *provinceVisit) listed(list string, id population.ID, n int) {
 	}
 }
 
-// TestAFamilyIsHandedOver goes the whole way: journal, link, hub, letter, page, and back.
+// TestFamilyHandover follows a handover through journal, link, hub, message and page, and back.
 func TestAFamilyIsHandedOver(t *testing.T) {
 	t.Parallel()
 	p := visitProvince(t)
@@ -192,7 +192,7 @@ func TestAFamilyIsHandedOver(t *testing.T) {
 	}
 }
 
-// largeFamily hands over more than one command holds, on a day about which a rule asks.
+// largeFamily hands over more persons than fit in one command, on a date that triggers a rule.
 func (p *provinceVisit) largeFamily() {
 	today, before := p.Data.Today, p.Data.First.First()
 	home := population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(1, 1), Number: population.HouseholdNumber{Number: 990}, Date: before}

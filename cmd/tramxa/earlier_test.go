@@ -15,10 +15,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// inTheField are the commits of programs that stations and hubs may still run.
+// deployedCommits are the versions that stations and hubs may still run.
 var inTheField = []string{"529ec1a", "5532ed7"}
 
-// TestEarlierProgramsStillTalk runs testdata/earlier with each of them as $OLD.
+// TestEarlierVersionsInteroperate runs testdata/earlier with each deployed version as $OLD.
 func TestEarlierProgramsStillTalk(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: builds earlier programs from the history; set TRAMXA_LONG=1")
@@ -34,7 +34,7 @@ func TestEarlierProgramsStillTalk(t *testing.T) {
 	}
 }
 
-// buildEarlier builds the program of a commit, with further flags of go build.
+// buildEarlier builds tramxa at a commit, with extra go build flags.
 func buildEarlier(t *testing.T, commit string, flags ...string) string {
 	needsGo(t)
 	root, dir := moduleRoot(t), t.TempDir()
@@ -52,8 +52,8 @@ func buildEarlier(t *testing.T, commit string, flags ...string) string {
 	return program
 }
 
-// writeAreas writes 1.jsonl to 4.jsonl with 200 commands each. Their notes do not pack, so a
-// batch is larger than any program's first window.
+// writeAreas writes 1.jsonl to 4.jsonl with 200 commands each. Their notes are incompressible,
+// so a batch exceeds the initial window of every version.
 func writeAreas(dir string) error {
 	for file := range 4 {
 		var b strings.Builder

@@ -19,8 +19,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// inOwnMounts runs the test again where a file system may be mounted, and says
-// whether this is that run.
+// inOwnMounts reruns the test in a new mount namespace. It reports whether the caller is that rerun.
 func inOwnMounts(t *testing.T) bool {
 	const mark = "TEST_IN_OWN_MOUNTS" // TRAMXA_… are cleared for tests
 	if os.Getenv(mark) == "1" {
@@ -38,7 +37,7 @@ func inOwnMounts(t *testing.T) bool {
 	return false
 }
 
-// fill takes all room there is.
+// fill uses up all free disk space.
 func fill(t *testing.T, name string) {
 	t.Helper()
 	f, err := os.Create(name)
@@ -53,9 +52,8 @@ func fill(t *testing.T, name string) {
 	}
 }
 
-// TestFullDiskIsNoRestartLoop fills a station's disk to the last byte: the
-// station comes up to be read, and without the ballast it says what is the
-// matter and opens when there is room again.
+// TestFullDiskDoesNotCauseRestartLoop fills a station's disk. The station must start read-only.
+// Without its ballast file it must report the problem and open once there is space.
 func TestFullDiskIsNoRestartLoop(t *testing.T) {
 	if !inOwnMounts(t) {
 		return

@@ -16,7 +16,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// heldStation is a station whose copying begins when the test says so.
+// heldStation is a station whose backup waits for the test.
 type heldStation struct {
 	*store.Store
 	begun, release chan struct{}
@@ -31,8 +31,8 @@ func (h *heldStation) BackupTo(ctx context.Context, to store.Sink) (store.Manife
 	return m, st, err
 }
 
-// TestStopWhileACopyIsMade: the stop ends the copy and waits for that, so that
-// nothing reads the store of a station that is closed.
+// TestStopDuringBackup checks that stopping cancels the backup and waits for it, so that
+// nothing reads a closed store.
 func TestStopWhileACopyIsMade(t *testing.T) {
 	t.Parallel()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))

@@ -145,7 +145,7 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 		t.Errorf("joining by an invitation of the backup: exit code %d\n%s", code, &joined)
 	}
 	m.refuses("", "hub invite", "access", "confirm", "invitation", "5")
-	m.refuses("", "does not wait", "access", "confirm", "account", "lan", "nobody")
+	m.refuses("", "is not awaiting confirmation", "access", "confirm", "account", "lan", "nobody")
 	m.do("", "operator", "role", "lan", "operator")
 	m.loginFails("lan", hubPassword, http.StatusForbidden, "tạm ngưng")
 
@@ -201,8 +201,8 @@ func shootRestoredPage(t *testing.T, site string) {
 	}
 }
 
-// withPhone registers a station with a paired phone. The result delivers the record that closes
-// the phone to a restored hub, and waits until that closes the mailbox.
+// withPhone registers a station with a paired phone. The returned function sends a restored hub
+// the record that revokes the phone, and waits until the mailbox is closed.
 func withPhone(n *testNode) func(*testNode) {
 	t, s := n.t, replicationtest.NewStation(1, 1)
 	key, err := ecdh.P256().GenerateKey(rand.Reader)

@@ -96,7 +96,8 @@ func (n *testNode) kill() {
 	n.shut()
 }
 
-// startNodes starts those that are not running and returns the leader, once it has the desk.
+// startNodes starts the nodes that are not running and returns the leader, once it has the
+// document store.
 func startNodes(t *testing.T, nodes ...*testNode) (leader *testNode) {
 	t.Helper()
 	for _, n := range nodes {

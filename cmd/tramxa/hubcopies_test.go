@@ -55,13 +55,13 @@ func (p *oneHub) start(dir string, words ...string) *exec.Cmd {
 	return cmd
 }
 
-// kill ends a process as a cut of power does.
+// kill stops a process abruptly, like a power failure.
 func (p *oneHub) kill(cmd *exec.Cmd) {
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait() // it says "killed", as it should
 }
 
-// control waits until a process answers.
+// control waits for a process's control port and returns a client.
 func (p *oneHub) control(dir string) *control.Client {
 	p.t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
@@ -73,8 +73,7 @@ func (p *oneHub) control(dir string) *control.Client {
 	return nil
 }
 
-// held waits until the hub in dir holds at least so many records of the station,
-// which is told to try at once again and again.
+// held triggers syncs until the hub in dir has at least want records of the station.
 func (p *oneHub) held(dir string, want uint64) (watermark uint64) {
 	p.t.Helper()
 	h, s := p.control(dir), p.control(p.dir)
@@ -89,8 +88,8 @@ func (p *oneHub) held(dir string, want uint64) (watermark uint64) {
 	return 0
 }
 
-// write lets a clerk write n commands, and waits until the station shows all as
-// received by the province. It returns how many records there are.
+// write records n commands, waits until the hub has acknowledged them, and returns the number
+// of records.
 func (p *oneHub) write(dir string, n int) uint64 {
 	p.t.Helper()
 	c := p.control(p.dir)
@@ -115,11 +114,9 @@ func (p *oneHub) write(dir string, n int) uint64 {
 	return st.Saved
 }
 
-// TestLostHubIsRestored: real processes. A station sends, the hub is copied, the
-// station sends more and shows it as received, the hub's machine is lost with its
-// authority, and a new one is made elsewhere from the copy and the code on paper.
-// Nothing of what was shown as received is missing on it, and both ends have the
-// same register.
+// TestLostHubIsRestored backs up a hub process, sends it more records, loses the machine and
+// its CA key, and restores the hub from the backup and the recovery code. The new hub must end
+// up with every acknowledged record and the station's register.
 func TestLostHubIsRestored(t *testing.T) {
 	t.Parallel()
 	base := t.TempDir()
@@ -228,7 +225,7 @@ func (p *oneHub) untilLeads(dir string) {
 	p.t.Fatalf("does not lead: %+v", st)
 }
 
-// try runs a verb that may fail.
+// try runs a command that may fail.
 func (p *oneHub) try(in string, args ...string) (code int, out, errs string) {
 	var o, e bytes.Buffer
 	code = run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &o, Err: &e})
@@ -242,7 +239,7 @@ func (p *oneHub) json(v any, in string, args ...string) {
 	}
 }
 
-// hubState is the register of the station as the stopped hub holds it.
+// hubState returns the hash of the station's register on the stopped hub.
 func (p *oneHub) hubState(dir string) (hash journal.Hash, at journal.Seq) {
 	p.t.Helper()
 	f, err := fsm.Open(fsm.Options{Dir: filepath.Join(dir, "data", "state")})
@@ -265,7 +262,7 @@ func (p *oneHub) hubState(dir string) (hash journal.Hash, at journal.Seq) {
 	return hash, at
 }
 
-// stationState is the register of the stopped station.
+// stationState returns the hash of the stopped station's register.
 func (p *oneHub) stationState() (hash journal.Hash) {
 	p.t.Helper()
 	n, err := station.Open(p.t.Context(), p.dir, cliout.NewLogger(nil, 0), nil)
@@ -283,8 +280,8 @@ func (p *oneHub) stationState() (hash journal.Hash) {
 	return hash
 }
 
-// TestNightlyCopiesOfTheHub: each configured place gets one, not another one on
-// the same day, and what goes wrong is shown until it goes right.
+// TestNightlyHubBackups checks that each target gets one backup a day and that a failure is
+// reported until a backup succeeds.
 func TestNightlyCopiesOfTheHub(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -295,7 +292,7 @@ func TestNightlyCopiesOfTheHub(t *testing.T) {
 	p := newPlace(t)
 	p.dir = dir
 	calls := p.calls()
-	p.answers(calls[1]) // hub init, and serves
+	p.answers(calls[1]) // runs hub init and starts the node
 	c := p.node.Copies
 	p.answers(call{verb: "hub backup", dir: "tinh", args: []string{"code"}})
 	c.Config.Backup = []string{good, bad}
@@ -364,18 +361,18 @@ func TestNightlyCopiesOfTheHub(t *testing.T) {
 	}
 }
 
-// noPaper is a terminal that is gone.
+// failingWriter simulates a closed terminal.
 type noPaper struct{}
 
 func (noPaper) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
-// TestUnseenCodeIsNotTaken: while nobody has seen the new code, copies go on
-// opening with the one before.
+// TestUnprintedRecoveryCodeIsDiscarded checks that the old code stays valid if the new one
+// cannot be printed.
 func TestUnseenCodeIsNotTaken(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t)
 	p.dir = t.TempDir()
-	p.answers(p.calls()[1]) // hub init, and serves
+	p.answers(p.calls()[1]) // runs hub init and starts the node
 	p.answers(call{verb: "hub backup", dir: "tinh", args: []string{"code"}})
 	name := filepath.Join(p.dir, "tinh", hubbackup.KeyName)
 	before, err := os.ReadFile(name)
@@ -392,9 +389,8 @@ func TestUnseenCodeIsNotTaken(t *testing.T) {
 	}
 }
 
-// TestKilledCopiesAndRestores: 'hub backup' and 'hub restore' are killed at any
-// moment. What bears the name of a copy is whole each time, what bears the name
-// of a node is one, and the next try needs nobody to clean up.
+// TestKilledHubBackupAndRestore kills 'hub backup' and 'hub restore' at random times. A backup
+// or node directory must be complete or absent, and a retry must need no cleanup.
 func TestKilledCopiesAndRestores(t *testing.T) {
 	t.Parallel()
 	kills := 8

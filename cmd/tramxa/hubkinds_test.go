@@ -11,12 +11,13 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// TestHubKindsCoverTheSource finds the tables and shelves that the code declares, also those that no test fills.
+// TestHubKindsCoverTheSource finds the tables and collections that the code declares, including
+// those that no test fills.
 func TestHubKindsCoverTheSource(t *testing.T) {
 	t.Parallel()
 	declarations := map[string]*regexp.Regexp{
 		"shelf/": regexp.MustCompile(`Shelf(?:\[.*\])? += "([^"]+)"`),
-		"table/": regexp.MustCompile(`\btable[A-Z]\w+ +byte = '([^d])'`), // d holds the shelves
+		"table/": regexp.MustCompile(`\btable[A-Z]\w+ +byte = '([^d])'`), // d holds the collections
 	}
 	source, found := os.DirFS(moduleRoot(t)), 0
 	for _, dir := range []string{"replication", "service/node/hubnode"} {

@@ -28,8 +28,7 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// hubSite is a hub node that runs as a process of its own, and a machine that reaches it
-// under the names of its pages.
+// hubSite is a hub node process and a client that reaches it by its host names.
 type hubSite struct {
 	t     *testing.T
 	dir   string
@@ -37,7 +36,7 @@ type hubSite struct {
 	said  lockedBuffer
 }
 
-// tramxa runs a verb in a process of its own.
+// tramxa returns a command that runs in its own process.
 func (s *hubSite) tramxa(words ...string) *exec.Cmd {
 	cmd := exec.Command(os.Args[0], append(words, "--dir", filepath.Join(s.dir, "n1"))...)
 	cmd.Args[0], cmd.Dir = "tramxa", s.dir // see TestMain
@@ -53,7 +52,7 @@ func (s *hubSite) verb(words ...string) string {
 	return string(out)
 }
 
-// newHubSite makes the node with more flags and runs it.
+// newHubSite creates a node with extra flags and starts it.
 func newHubSite(t *testing.T, flags ...string) *hubSite {
 	s := &hubSite{t: t, dir: t.TempDir(), roots: browsertest.Roots(t)}
 	if err := identity.KeepKey(filepath.Join(s.dir, "ca.key"), browsertest.HubKey()); err != nil {
@@ -75,7 +74,8 @@ func newHubSite(t *testing.T, flags ...string) *hubSite {
 	return s
 }
 
-// client is a machine that looks every name up here; it keeps cookies and follows nothing.
+// client returns a client that resolves every name to loopback, stores cookies and does not
+// follow redirects.
 func (s *hubSite) client() *http.Client {
 	jar, err := cookiejar.New(nil)
 	if err != nil {
@@ -92,7 +92,7 @@ func (s *hubSite) client() *http.Client {
 			}}}
 }
 
-// get asks until the site answers: it may just be opening.
+// get retries until the site responds.
 func (s *hubSite) get(c *http.Client, address string) (*http.Response, string) {
 	s.t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
@@ -111,8 +111,8 @@ func (s *hubSite) get(c *http.Client, address string) (*http.Response, string) {
 	}
 }
 
-// TestTheOfficeReachesTheHubByHTTPS: from another machine, under a name, with the hub's
-// own authority and then with the office's certificate, without a restart.
+// TestOfficePagesOverHTTPS opens the pages by host name, first with the hub's own CA and then,
+// without a restart, with the office's certificate.
 func TestTheOfficeReachesTheHubByHTTPS(t *testing.T) {
 	t.Parallel()
 	at, plain := replicationtest.FreeAddress(t), replicationtest.FreeAddress(t)
@@ -162,7 +162,7 @@ func TestTheOfficeReachesTheHubByHTTPS(t *testing.T) {
 	s.withOwnCertificate(c, home, plain)
 }
 
-// inABrowser opens the pages as somebody of the office does who has installed the root.
+// inABrowser opens the pages in a browser that trusts the hub's root certificate.
 func (s *hubSite) inABrowser(home string) {
 	s.t.Run("browser", func(t *testing.T) {
 		h := browsertest.Start(t, browsertest.Options{Trusting: true}).Open(home + "/")
@@ -189,7 +189,7 @@ func (s *hubSite) inABrowser(home string) {
 	})
 }
 
-// withOwnCertificate goes over to files of the office, which are then renewed.
+// withOwnCertificate switches to the office's certificate files and then renews them.
 func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 	s.t.Helper()
 	cert, key := filepath.Join(s.dir, "fullchain.pem"), filepath.Join(s.dir, "privkey.pem")
@@ -232,7 +232,7 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 	}
 }
 
-// phoneFlags are those of a phones' site whose certificate this system knows.
+// phoneFlags returns the flags for a phone site with a trusted certificate.
 func phoneFlags(t *testing.T, at, name string) []string {
 	t.Helper()
 	dir := t.TempDir()
@@ -246,8 +246,8 @@ func phoneFlags(t *testing.T, at, name string) []string {
 	return []string{"--phones", at, "--phones-name", name, "--phones-cert", filepath.Join(dir, "cert.pem"), "--phones-key", filepath.Join(dir, "key.pem")}
 }
 
-// TestPhonesReachTheirSiteAndNothingElse: the app opens and installs under its public
-// name, and the office's login is not there.
+// TestPhoneSiteHasNoOfficePages checks that the app installs from the public name and that the
+// office login is not served there.
 func TestPhonesReachTheirSiteAndNothingElse(t *testing.T) {
 	at, plain := replicationtest.FreeAddress(t), replicationtest.FreeAddress(t)
 	s := newHubSite(t, append(phoneFlags(t, at, "dan.example"), "--phones-plain", plain)...)
@@ -275,7 +275,8 @@ func TestPhonesReachTheirSiteAndNothingElse(t *testing.T) {
 	h.Until(`navigator.serviceWorker.ready.then(r => r.active ? "works offline" : "")`, "works offline")
 }
 
-// TestStationsHearWhereThePhonesSiteIs: they print it in invitations, as soon as it is set.
+// TestStationsReceivePhoneSiteURL checks that stations get the URL for invitations as soon as
+// it is set.
 func TestStationsHearWhereThePhonesSiteIs(t *testing.T) {
 	p := newPlace(t)
 	for _, c := range p.calls()[:2] { // the hub

@@ -10,7 +10,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// TestAllNodesHaveOneRoot: people install one certificate for the three nodes.
+// TestNodesShareRootCertificate checks that one root certificate covers all three nodes.
 func TestAllNodesHaveOneRoot(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

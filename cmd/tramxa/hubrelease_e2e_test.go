@@ -17,9 +17,9 @@ import (
 	"tramxa/service/update"
 )
 
-// TestHubReleaseVerbs: a signed bundle is published, offered, fetched and
-// verified by its station, stopped by what the station says, and let go on; what
-// is not signed by the keys, altered or senseless is refused with a hint.
+// TestHubReleaseCommands publishes, offers, downloads and verifies a bundle, halts the rollout
+// on a station's report, and resumes it. Wrongly signed, altered and malformed bundles must be
+// rejected with a hint.
 func TestHubReleaseVerbs(t *testing.T) {
 	t.Parallel()
 	bundle, trust := signedRelease(t, 9)

@@ -27,8 +27,8 @@ import (
 	"tramxa/service/update"
 )
 
-// signedRelease makes a bundle of real parts, signed by two of three new keys,
-// and the trust in them. The program is linux/amd64's.
+// signedRelease returns a linux/amd64 bundle signed by two of three new keys, and a Trust for
+// those keys.
 func signedRelease(t *testing.T, sequence uint64) (bundle string, trust update.Trust) {
 	t.Helper()
 	var keys []*update.PrivateKey
@@ -67,7 +67,7 @@ func signedRelease(t *testing.T, sequence uint64) (bundle string, trust update.T
 	return bundle, update.NewTrust(set)
 }
 
-// loneHub is a hub of one node that serves its verbs, and a station it knows.
+// loneHub starts a one-node hub with a control port and one registered station.
 func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, client *spoke.Updates) {
 	t.Helper()
 	dir = t.TempDir()
@@ -126,7 +126,7 @@ func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, cli
 	return dir, n, &spoke.Updates{Dialer: &link.Dialer{TLS: conf}, Addresses: []string{c.Link}, MinBackoff: 10 * time.Millisecond, MaxBackoff: 100 * time.Millisecond}
 }
 
-// typed runs a verb as it would be typed.
+// typed runs a command, checks its exit code and returns its output.
 func typed(t *testing.T, want int, words ...string) string {
 	t.Helper()
 	var out, errs bytes.Buffer
@@ -136,8 +136,7 @@ func typed(t *testing.T, want int, words ...string) string {
 	return out.String() + errs.String()
 }
 
-// TestDevelopmentHubPublishesNothing: without keys in the program there is
-// nothing to verify by.
+// TestDevelopmentHubPublishesNothing checks that a build without release keys rejects bundles.
 func TestDevelopmentHubPublishesNothing(t *testing.T) {
 	t.Parallel()
 	if update.Released() {

@@ -19,8 +19,8 @@ import (
 
 var staffShots = flag.String("staff-shots", "", "folder for pictures of the pages of servers and accounts")
 
-// TestTheProvincesFirstSitting goes from three empty PCs to the first station by docs/tinh.md.
-// Then it tries roles, wrong input and the trail, and kills a server.
+// TestProvinceGuideFirstSetup follows docs/tinh.md from three empty PCs to the first station.
+// It then tests roles, invalid input and the audit log, and kills a server.
 func TestTheProvincesFirstSitting(t *testing.T) {
 	t.Parallel()
 	c := &chapterRun{chapter: readChapter(t)}
@@ -70,7 +70,7 @@ func (c *chapterRun) wrongInputIsKept() {
 	}
 }
 
-// staffInABrowser looks at every page on a desk and on a phone, and scans the QR code off the screen.
+// staffInABrowser opens every page at desktop and phone size, and scans the QR code from the screen.
 func (c *chapterRun) staffInABrowser(t *testing.T) {
 	site := "http://" + c.port("n1")
 	h := browsertest.Start(t, browsertest.Options{}).Open(site + "/")

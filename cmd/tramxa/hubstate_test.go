@@ -138,8 +138,8 @@ func fillTables(n *testNode, root string) {
 	n.do("", "circular", "publish", in("tt.tramxa-tt"))
 }
 
-// fillShelves uses commands for the shelves that a restore edits. The state machine treats all
-// documents as bytes, so the other shelves get one that no code reads.
+// fillShelves uses commands for the collections that a restore edits. The state machine treats
+// documents as bytes, so the other collections get a dummy document.
 func fillShelves(n *testNode) {
 	n.do(hubPassword, "operator", "add", "lan", "--factor=false")
 	n.do("", "token", "issue", "--agency", "Sở Nội vụ", "--purpose", "Bầu cử")

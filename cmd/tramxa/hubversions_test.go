@@ -17,8 +17,8 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// TestHubCopyGoesToTheNextVersion: a copy made by this version is proven, restored
-// and served by the next, with the same state and the same report.
+// TestNextVersionRestoresHubBackup checks that the next version verifies, restores and serves
+// this version's backup, with the same state and report.
 func TestHubCopyGoesToTheNextVersion(t *testing.T) {
 	t.Parallel()
 	next := buildNext(t)

@@ -23,9 +23,9 @@ import (
 	"tramxa/service/node/station"
 )
 
-// TestImportedBookReachesTheHub brings a commune's book in, undoes it, does it
-// again, and compares what each node of the hub counts, by hamlet, sex and age,
-// with a straight count of the spreadsheet's lines.
+// TestImportedBookReachesTheHub imports a register, undoes the import and repeats it. It
+// compares each hub node's counts by hamlet, sex and age with a direct count of the
+// spreadsheet's rows.
 func TestImportedBookReachesTheHub(t *testing.T) {
 	t.Parallel()
 	persons := testsize.Pick(300, 800)
@@ -100,7 +100,7 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 	t.Logf("undone in %.1f s, redone in %.1f s", undone.Undone.Seconds, redone.Undone.Seconds)
 }
 
-// post sends body and decodes the last line of the answer.
+// post sends body and decodes the last line of the response.
 func post(t *testing.T, c *control.Client, path string, q url.Values, body io.Reader, last *station.ImportLine) {
 	t.Helper()
 	var lines cliout.LineSplitter
@@ -124,14 +124,13 @@ func (f writerFunc) Write(b []byte) (int, error) { f(b); return len(b), nil }
 // stock counts persons by hamlet, by sex and by age group and sex.
 type stock map[string]int
 
-// costsTheLine are the broken lines of which no person can be taken; the others
-// cost a value.
+// dropsRow reports whether an error makes the import skip the whole row, not just one value.
 func costsTheLine(r synthetic.Reason) bool {
 	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
 }
 
-// countLines counts the persons of the lines, by the words on them alone.
-// Ages are as of the report's last day, 2026-01-31.
+// countLines counts persons directly from the CSV text. Ages are as of the report's last day,
+// 2026-01-31.
 func countLines(t *testing.T, book []byte, broken []synthetic.Broken) stock {
 	t.Helper()
 	lines, err := csv.NewReader(bytes.NewReader(book)).ReadAll()
@@ -164,8 +163,7 @@ func countLines(t *testing.T, book []byte, broken []synthetic.Broken) stock {
 	return got
 }
 
-// ageGroup reckons from dd/mm/yyyy, mm/yyyy or yyyy; what is not written is the
-// first of its month or year.
+// ageGroup returns the age group for dd/mm/yyyy, mm/yyyy or yyyy. A missing day or month counts as 1.
 func ageGroup(t *testing.T, born string) string {
 	t.Helper()
 	if born == "" {

@@ -24,10 +24,9 @@ import (
 	"tramxa/service/node/station"
 )
 
-// TestKilledStationKeepsWhatItAnswered kills the real program while clerks write
-// through its control port, as 'station record' does, and asks it again after
-// the restart: what was answered is there under the same sequence and the same
-// ids, what was not answered is there once or not at all, and nothing else is.
+// TestKilledStationKeepsAcknowledgedWrites kills the station while clerks write through its
+// control port. After the restart, acknowledged commands must have the same sequence numbers
+// and IDs, others must be recorded at most once, and there must be no other records.
 func TestKilledStationKeepsWhatItAnswered(t *testing.T) {
 	t.Parallel()
 	kills := 10
@@ -44,8 +43,7 @@ func TestKilledStationKeepsWhatItAnswered(t *testing.T) {
 	k.reckon(kills)
 }
 
-// buildProgram builds tramxa, once for all tests: the test binary is another
-// program.
+// buildProgram builds the real tramxa binary, once for all tests.
 func buildProgram(t *testing.T) string { return onceBuilt(t, built) }
 
 var built = sync.OnceValues(func() (string, error) {
@@ -53,7 +51,7 @@ var built = sync.OnceValues(func() (string, error) {
 	return file, goBuild(file, ".", nil)
 })
 
-// onceBuilt returns the program that build makes when it is asked first.
+// onceBuilt returns the path of the binary from build, which builds it on first use.
 func onceBuilt(t *testing.T, build func() (string, error)) string {
 	t.Helper()
 	needsGo(t)
@@ -71,8 +69,8 @@ func needsGo(t *testing.T) {
 	}
 }
 
-// goBuild builds a command with these variables set. The flags of a release are left
-// out: they would compile everything once more.
+// goBuild builds a command with the given linker variables. It omits the release flags, which
+// would recompile everything.
 func goBuild(file, command string, set map[string]string, flags ...string) error {
 	link := "-s -w"
 	for name, value := range set {
@@ -87,7 +85,7 @@ func goBuild(file, command string, set map[string]string, flags ...string) error
 	return nil
 }
 
-// killing is the campaign against one station.
+// killing repeatedly kills and restarts one station.
 type killing struct {
 	t       *testing.T
 	program string
@@ -99,8 +97,7 @@ type killing struct {
 	early   int          // kills before the station answered anybody
 }
 
-// settle makes the station, with these flags too, its head, an area and the
-// clerks.
+// settle creates the station with extra flags, its head, an area and the clerks.
 func (k *killing) settle(flags ...string) {
 	k.verb("", append([]string{"station", "init", "--dir", k.dir, "--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0"}, flags...)...)
 	k.verb("gạo trắng nước trong\n", "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", k.dir)
@@ -115,7 +112,7 @@ func (k *killing) settle(flags ...string) {
 	}
 }
 
-// verb runs a verb in this process.
+// verb runs a command in this process.
 func (k *killing) verb(in string, args ...string) []byte {
 	k.t.Helper()
 	var out, errs bytes.Buffer
@@ -125,8 +122,8 @@ func (k *killing) verb(in string, args ...string) []byte {
 	return out.Bytes()
 }
 
-// round starts the station, lets the clerks write, and kills it. Every fourth
-// time it is killed at any moment of its start, while it may be recovering.
+// round starts the station, lets the clerks write, and kills it. Every fourth round kills it
+// during startup, when it may be recovering.
 func (k *killing) round() {
 	cmd := exec.Command(k.program, "station", "run", "--dir", k.dir)
 	cmd.Stderr = &k.logs
@@ -156,7 +153,7 @@ func (k *killing) round() {
 	wg.Wait()
 }
 
-// reach waits until the station answers.
+// reach waits for the station's control port and returns a client.
 func (k *killing) reach(cmd *exec.Cmd) *control.Client {
 	k.t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
@@ -174,8 +171,7 @@ func (k *killing) reach(cmd *exec.Cmd) *control.Client {
 	return nil
 }
 
-// reckon starts the station for the last time and compares it with the clerks'
-// ledgers.
+// verifyLedgers starts the station once more and compares it with the clerks' ledgers.
 func (k *killing) reckon(kills int) {
 	h, closeStation, err := station.Opener(k.dir, cliout.NewLogger(&k.logs, 0))(k.t.Context())
 	if err != nil {
@@ -229,10 +225,10 @@ func (k *killing) reckon(kills int) {
 	}
 }
 
-// clerkFamily is the family name of everybody the clerks write.
+// clerkFamily is the family name of all persons that the clerks record.
 const clerkFamily = "Rơ Châm"
 
-// clerk writes one command after the other and keeps the answers.
+// clerk sends commands one at a time and stores the responses.
 type clerk struct {
 	t        *testing.T
 	device   int
@@ -245,14 +241,14 @@ type clerk struct {
 	lost     int
 }
 
-// ledgerLine is a command and what was answered.
+// ledgerLine is a command and its response.
 type ledgerLine struct {
 	command string
 	seqs    []uint64
 	ids     []string
 }
 
-// work writes until the station is gone.
+// work writes until the station stops responding.
 func (w *clerk) work(c *control.Client) {
 	for {
 		if err := w.send(c); err != nil {
@@ -307,7 +303,7 @@ func (w *clerk) next() string {
 		w.name("Mai"), 1985+w.number%15, day(w.number), w.name("Thắng"), 1980+w.number%20, day(w.number+5), confirm)
 }
 
-// name spells the command's number, so that nobody has a namesake.
+// name returns a unique name derived from the command's number.
 func (w *clerk) name(last string) string {
 	syllables := []string{"An", "Bảo", "Chi", "Dung", "Em", "Giang", "Hà", "Khang", "Linh", "My"}
 	s := clerkFamily
@@ -317,8 +313,7 @@ func (w *clerk) name(last string) string {
 	return s + " " + last
 }
 
-// ask sends commands that were answered before: each must be recognised and get
-// the same answer.
+// ask resends acknowledged commands. Each must be recognized as a repeat and get the same response.
 func (w *clerk) ask(c *control.Client, ledger []ledgerLine) {
 	w.t.Helper()
 	var b strings.Builder

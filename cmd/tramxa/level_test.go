@@ -8,9 +8,9 @@ import (
 	"tramxa/service/update"
 )
 
-// TestALevelIsWhatIsWritten checks that the data level describes everything in the
-// journal, because rollback depends on it: a released level gets no new kind, and no
-// kind is above the newest level. See 'go doc ./service/update'.
+// TestDataLevelCoversEntryKinds checks that a released data level gets no new entry kind and
+// that no kind is above the newest level. Rollback depends on both. See 'go doc
+// ./service/update'.
 func TestALevelIsWhatIsWritten(t *testing.T) {
 	t.Parallel()
 	// lastKind[n-1] is the highest kind of released level n. A release appends its level.

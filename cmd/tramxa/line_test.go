@@ -17,9 +17,9 @@ import (
 	"tramxa/service/update"
 )
 
-// TestALineThatCostsIsRemembered: a metered station that starts again with nothing to send
-// keeps silent, and resumes its session when asked to look in. A file that is damaged costs
-// a handshake. What the line costs is changed while it runs.
+// TestMeteredSessionSurvivesRestart checks that a restarted metered station with nothing to
+// send stays offline and later resumes its TLS session. A damaged session file costs one full
+// handshake. The metered setting can change at run time.
 func TestALineThatCostsIsRemembered(t *testing.T) {
 	t.Parallel()
 	hubDir, hub, _ := loneHub(t, update.Trust{})
@@ -100,7 +100,7 @@ func TestALineThatCostsIsRemembered(t *testing.T) {
 	}
 }
 
-// waitUntil waits for something to come true; what says what.
+// waitUntil waits until ok returns true. what describes the condition.
 func waitUntil(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(patience); !ok(); time.Sleep(10 * time.Millisecond) {

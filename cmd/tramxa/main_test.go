@@ -10,17 +10,15 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// golden writes the expected answers in the scripts anew.
+// golden rewrites the expected output in the scripts.
 var golden = flag.Bool("update", false, "write the golden parts of testdata/script anew")
 
-// TestMain makes the test binary be tramxa itself where a script runs it: the
-// same main, in a process of its own.
+// TestMain lets scripts run the test binary as tramxa.
 func TestMain(m *testing.M) {
 	testscript.Main(unconfigured{m}, map[string]func(){"tramxa": main})
 }
 
-// unconfigured runs the tests without the variables by which the machine's owner
-// configures a station of his own.
+// unconfigured runs the tests without the machine's own TRAMXA configuration variables.
 type unconfigured struct{ *testing.M }
 
 func (m unconfigured) Run() int {
@@ -47,7 +45,7 @@ func (m unconfigured) Run() int {
 	return m.M.Run()
 }
 
-// builtIn is the folder of programs that are built once for all tests.
+// builtIn is the directory of the binaries that are built once for all tests.
 var builtIn string
 
 func noError(t testing.TB, err error) {

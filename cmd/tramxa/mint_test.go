@@ -14,7 +14,7 @@ import (
 	"tramxa/service/update"
 )
 
-// risen waits until a new hub has gone up to the newest fold version.
+// waitForFoldVersion waits until a new hub has reached the newest fold version.
 func risen(t *testing.T, n *hubnode.Node) {
 	t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
@@ -31,8 +31,7 @@ func risen(t *testing.T, n *hubnode.Node) {
 	}
 }
 
-// TestNumbersForANewStation: the operator asks the hub for them, and never gets the same
-// ones twice.
+// TestHubAllocatesStationNumbers checks that the hub never grants the same numbers twice.
 func TestNumbersForANewStation(t *testing.T) {
 	t.Parallel()
 	dir, n, _ := loneHub(t, update.Trust{})

@@ -12,8 +12,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// TestFilesSavedByNotepadAreRead saves the configuration and a file of commands as
-// Notepad does, with a mark, and as its "Unicode", with the line ends of Windows.
+// TestFilesSavedByNotepadAreRead saves the configuration and a command file as UTF-8 with a BOM
+// and as UTF-16, with CRLF line endings.
 func TestFilesSavedByNotepadAreRead(t *testing.T) {
 	t.Parallel()
 	wide := func(s string) []byte {

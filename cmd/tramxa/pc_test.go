@@ -15,8 +15,8 @@ import (
 	"tramxa/service/node/pc"
 )
 
-// TestThePageSaysThatABridgeHidesTheDisk: the service has no right to ask the
-// disk, the job that had it met a USB bridge. What smartctl said is recorded.
+// TestPageReportsUSBBridgeWithoutSMART replays smartctl output in which the service lacks
+// permission and the privileged job finds a USB bridge.
 func TestThePageSaysThatABridgeHidesTheDisk(t *testing.T) {
 	recorded := filepath.Join(moduleRoot(t), "service", "machine", "testdata", "smart")
 	bin := t.TempDir()

@@ -16,7 +16,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// tell runs a verb on the station and reads its JSON answer, unless into is nil.
+// tell runs a station command and decodes its JSON output, unless into is nil.
 func (p *scene) tell(into any, in string, words ...string) {
 	p.t.Helper()
 	var out, errs bytes.Buffer
@@ -31,8 +31,8 @@ func (p *scene) tell(into any, in string, words ...string) {
 	}
 }
 
-// TestAPhoneByTheProvince: a code typed on a phone, the book, a slip, through a real hub's
-// mailboxes.
+// TestPhoneSyncThroughHub pairs a phone by code, downloads the register and sends a slip
+// through a real hub's mailboxes.
 func TestAPhoneByTheProvince(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t)

@@ -24,7 +24,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// websocket opens one as a page does.
+// websocket opens a WebSocket as a page does.
 func (c *clerkAtPC) websocket(path string) *websocket.Conn {
 	c.t.Helper()
 	d := websocket.Dialer{Jar: c.http.Jar}
@@ -35,7 +35,7 @@ func (c *clerkAtPC) websocket(path string) *websocket.Conn {
 	return conn
 }
 
-// waitForText returns the page when it has the words.
+// waitForText returns the page once it contains words.
 func (c *clerkAtPC) waitForText(path, words string) string {
 	c.t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
@@ -49,7 +49,7 @@ func (c *clerkAtPC) waitForText(path, words string) string {
 	}
 }
 
-// try is post without judging the answer's status.
+// try is like post but accepts any status.
 func (c *clerkAtPC) try(path string, form url.Values) string {
 	c.t.Helper()
 	resp, err := c.http.PostForm(c.base+path, form)
@@ -64,8 +64,7 @@ func (c *clerkAtPC) try(path string, form url.Values) string {
 	return string(b)
 }
 
-// TestPracticeCommuneTouchesNothing goes into the practice commune, writes there,
-// resets it and comes back; the real book is as it was.
+// TestPracticeLeavesRegisterUnchanged enters the practice commune, writes, resets and leaves it.
 func TestPracticeCommuneTouchesNothing(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "xa")

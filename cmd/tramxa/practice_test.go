@@ -36,7 +36,7 @@ func newClerkAtPC(t *testing.T, addr string) *clerkAtPC {
 	return &clerkAtPC{t, "http://" + addr, &http.Client{Jar: jar}}
 }
 
-// waitFor returns when the page is there, and no other in its place.
+// waitFor waits until sees returns true.
 func (c *clerkAtPC) waitFor(path string) {
 	c.t.Helper()
 	for end := time.Now().Add(patience); !c.sees(path); time.Sleep(50 * time.Millisecond) {
@@ -46,7 +46,7 @@ func (c *clerkAtPC) waitFor(path string) {
 	}
 }
 
-// sees says whether the page is there now, and no other in its place.
+// sees reports whether path is served without a redirect to another page.
 func (c *clerkAtPC) sees(path string) bool {
 	resp, err := c.http.Get(c.base + path)
 	if err != nil {
@@ -74,9 +74,8 @@ func (c *clerkAtPC) read(resp *http.Response, err error) string {
 	return string(b)
 }
 
-// TestPracticeIsEnteredWhileAnOldOneCloses: the commune before a reset is closed
-// when its last request is answered; who comes back meanwhile does not take its
-// files away from under it.
+// TestEnterPracticeDuringReset checks that entering the practice commune does not delete the
+// files of the previous one while it still serves a request.
 func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
 	t.Parallel()
 	p := &station.Practice{Dir: filepath.Join(t.TempDir(), config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
@@ -84,7 +83,7 @@ func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	old.Open.RLock() // a request that is being answered
+	old.Open.RLock() // simulate a request in progress
 	answer := sync.OnceFunc(old.Open.RUnlock)
 	defer answer()
 	if err := errors.Join(p.Reset(t.Context()), p.Leave(0)); err != nil {
@@ -110,8 +109,8 @@ func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
 	}
 }
 
-// TestPracticeThatDoesNotOpen: what was meant for the practice commune does not
-// reach the real book, and after the stop nothing opens it again.
+// TestPracticeOpenFailure checks that practice requests never reach the real register, and that
+// the practice commune is not reopened after shutdown.
 func TestPracticeThatDoesNotOpen(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -12,8 +12,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// TestPaperProvesItsBook: the code on a sheet is known by the book it was printed
-// from, also after more was written, and by no other.
+// TestPrintoutCodeIdentifiesRegister checks that only the register that a page was printed from
+// verifies its code, also after further writes.
 func TestPaperProvesItsBook(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

@@ -16,8 +16,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// TestProgramsWrittenEarlierKeepWorking runs testdata/programs with the first program in the
-// field and with today's. Each field of each earlier answer is still there, with its value.
+// TestJSONOutputIsBackwardCompatible runs testdata/programs with the first deployed version and
+// the current one. Every field of the old output must still have the same value.
 func TestProgramsWrittenEarlierKeepWorking(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: builds an earlier program from the history; set TRAMXA_LONG=1")
@@ -67,11 +67,11 @@ func jsonValues(t *testing.T, file string) (values []any) {
 	return values
 }
 
-// ofOneRun are the fields of which only the type stays: keys, times, sizes, raft's counters.
+// volatileFields are compared only by type: keys, times, sizes and raft counters.
 var ofOneRun = strings.Fields(`.pin .recovery_code .build backup[0].key .file .made .bytes .index hub-backup[0].state
 	.term .applied .log_last .fold .batches .acked_at .last_contact .free_mb .clock .version .commit`)
 
-// stillThere compares two answers, and counts the fields of the earlier one.
+// compareFields compares two outputs and returns the number of fields in the earlier one.
 func stillThere(t *testing.T, path string, then, now any) (fields int) {
 	if then != nil && reflect.TypeOf(then) != reflect.TypeOf(now) {
 		t.Errorf("%s was %v and is %v", path, then, now)

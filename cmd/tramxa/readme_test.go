@@ -71,7 +71,7 @@ func leaves() (all []string) {
 	return all
 }
 
-// TestTheManualTypesWhatIsThere looks up every command in the manual's code blocks.
+// TestManualCommandsExist looks up every command in the manual's code blocks.
 func TestTheManualTypesWhatIsThere(t *testing.T) {
 	t.Parallel()
 	known := leaves()
@@ -99,7 +99,7 @@ func TestTheManualTypesWhatIsThere(t *testing.T) {
 	}
 }
 
-// codeBlocks returns what stands between ``` lines.
+// codeBlocks returns the contents of the fenced code blocks.
 func codeBlocks(text string) []string {
 	var blocks []string
 	for i, part := range strings.Split(text, "\n```") {
@@ -110,8 +110,7 @@ func codeBlocks(text string) []string {
 	return blocks
 }
 
-// TestPromisesAreShown looks up the tests and fields that the page of promises
-// names.
+// TestPromisesNameExistingTests looks up the tests and fields named in docs/promises.md.
 func TestPromisesAreShown(t *testing.T) {
 	t.Parallel()
 	root, text := moduleRoot(t), manual(t)["docs/promises.md"]
@@ -147,7 +146,7 @@ func TestPromisesAreShown(t *testing.T) {
 	}
 }
 
-// TestTheManualPointsToWhatIsThere looks up the files that its pages link to.
+// TestManualLinksExist looks up the files that the manual links to.
 func TestTheManualPointsToWhatIsThere(t *testing.T) {
 	t.Parallel()
 	link := regexp.MustCompile("\\]\\(([A-Za-z./_-]+)\\)|`([A-Za-z/]+/[A-Za-z]+\\.md)`|`(\\.ci/[a-z]+)`")
@@ -164,16 +163,14 @@ func TestTheManualPointsToWhatIsThere(t *testing.T) {
 	}
 }
 
-// TestEveryVerbAnswersJSON runs every verb with --json. A verb that is new has to
-// be put into the list here.
+// TestEveryCommandPrintsJSON runs every command with --json. Add new commands to scene.calls.
 func TestEveryVerbAnswersJSON(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t)
 	for _, c := range p.calls() {
 		p.answers(c)
 	}
-	// Those that serve until they are stopped answer nothing; the demo has a test
-	// of its own.
+	// Servers print no result, and the demo has its own test.
 	p.met["station run"], p.met["hub run"], p.met["demo"] = true, true, true
 	for _, leaf := range leaves() {
 		p.met[leaf] = p.met[leaf] || p.elsewhere(leaf) || strings.HasPrefix(leaf, "completion ")
@@ -185,8 +182,8 @@ func TestEveryVerbAnswersJSON(t *testing.T) {
 	}
 }
 
-// elsewhere says whether a verb that needs an installed machine, or a longer story, stands in the
-// script, the test or the unit that runs it.
+// elsewhere reports whether a command that needs an installed machine or a longer setup appears
+// in the script, test or unit file that covers it.
 func (p *scene) elsewhere(leaf string) bool {
 	p.t.Helper()
 	word, _, _ := strings.Cut(leaf, " ")
@@ -216,7 +213,7 @@ func (p *scene) elsewhere(leaf string) bool {
 	return false
 }
 
-// scene is a station and a hub of one node, which runs.
+// scene is a station and a running one-node hub.
 type scene struct {
 	t   *testing.T
 	dir string
@@ -227,7 +224,7 @@ type scene struct {
 	stop func()        // ends it
 }
 
-// call is a verb with its words and flags but --json and --dir.
+// call is a command with its arguments, except --json and --dir.
 type call struct {
 	verb  string
 	args  []string
@@ -240,8 +237,7 @@ func newPlace(t *testing.T) *scene {
 	return &scene{t: t, dir: t.TempDir(), met: make(map[string]bool)}
 }
 
-// calls lists the verbs in an order in which each finds what it needs. Paths are
-// made when their turn comes.
+// calls lists the commands in dependency order. Paths are resolved when each command runs.
 func (p *scene) calls() []call {
 	in := func(name string) string { return filepath.Join(p.dir, name) }
 	raft, links := p.port(), p.port()
@@ -326,7 +322,7 @@ func (p *scene) calls() []call {
 	}
 }
 
-// answers runs a call and wants JSON and nothing but JSON.
+// answers runs a call and requires its output to be only JSON.
 func (p *scene) answers(c call) {
 	p.t.Helper()
 	args := append(strings.Fields(c.verb), c.args...)

@@ -9,12 +9,12 @@ import (
 	"testing"
 )
 
-// TestFilesAreReplacedByOneFunction keeps os.Rename out of what runs on Windows:
-// only vfs.OS.Rename waits there for a virus scanner, and for the disk.
+// TestNoDirectOSRename forbids os.Rename in code that runs on Windows, where only vfs.OS.Rename
+// waits for virus scanners and flushes the rename.
 func TestFilesAreReplacedByOneFunction(t *testing.T) {
 	t.Parallel()
 	root := moduleRoot(t)
-	elsewhere := map[string]bool{"images": true, "cmd/mkimage": true, "cmd/fieldsim": true, // not on a station of Windows
+	elsewhere := map[string]bool{"images": true, "cmd/mkimage": true, "cmd/fieldsim": true, // not run on Windows stations
 		"appliance/lib/vfs/os_unix.go": true, "service/update/build.go": true}
 	seen := 0
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {

@@ -11,8 +11,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// cmdCode takes the recovery code out of an answer into a file, in small letters
-// and with spaces, as people type it: code stdout FILE.
+// cmdCode extracts the recovery code from output into a file, in lower case with spaces as
+// users type it: code stdout FILE.
 func cmdCode(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: code stdout FILE")
@@ -25,8 +25,8 @@ func cmdCode(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(typed+"\n"), 0o600))
 }
 
-// cmdGrepCode looks whether any file below a folder has the code, or a group of
-// it in capitals: ! grepcode FILE DIR.
+// cmdGrepCode searches the files under a directory for the code or one of its groups in upper
+// case: ! grepcode FILE DIR.
 func cmdGrepCode(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) != 2 {
 		ts.Fatalf("usage: [!] grepcode FILE DIR")

@@ -15,8 +15,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// newerStation makes a station's directory below a new folder, its keys beside it,
-// and gives its genesis the version of a newer program.
+// newerStation creates a station and its key file, with a genesis from a newer version.
 func newerStation(t *testing.T) (root, dir string) {
 	t.Helper()
 	root = t.TempDir()
@@ -49,8 +48,8 @@ func newerStation(t *testing.T) (root, dir string) {
 	return root, dir
 }
 
-// TestRescueNamesTheNewerProgram: of a station whose very genesis a newer program
-// wrote nobody is told that its keys are missing, which lie beside it.
+// TestRescueReportsNewerVersion checks that a genesis from a newer version is not misreported
+// as missing keys.
 func TestRescueNamesTheNewerProgram(t *testing.T) {
 	t.Parallel()
 	root, dir := newerStation(t)
@@ -92,7 +91,7 @@ func TestRescueNamesTheNewerProgram(t *testing.T) {
 	}
 }
 
-// readAll is the names and bytes of all files below a folder.
+// readAll returns the names and contents of all files under root.
 func readAll(t *testing.T, root string) string {
 	t.Helper()
 	var all strings.Builder

@@ -25,8 +25,8 @@ import (
 	"tramxa/service/node/control"
 )
 
-// patience bounds every waiting of a script: two elections of a hub on a machine
-// that does something else at the same time. Nothing is measured by it.
+// patience is the timeout for every wait in a script. It allows for two hub elections on a busy
+// machine.
 const patience = 2 * time.Minute
 
 // TestScript runs the scripts in testdata/script that start no hub. A script holds
@@ -91,7 +91,7 @@ func cmdPorts(ts *testscript.TestScript, neg bool, names []string) {
 	}
 }
 
-// cmdExits runs a program and wants this exit code: exits 3 tramxa ...
+// cmdExits runs a program and checks its exit code: exits 3 tramxa ...
 func cmdExits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE PROGRAM ARGS...")
@@ -105,7 +105,7 @@ func cmdExits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// exitOf is the exit code behind the error of exec.
+// exitOf extracts the exit code from an exec error.
 func exitOf(err error) (int, error) {
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && exit.ExitCode() >= 0 {
@@ -114,8 +114,8 @@ func exitOf(err error) (int, error) {
 	return 0, err
 }
 
-// cmdAwait runs a program until it succeeds and its answer matches:
-// await '"waiting":0' tramxa station status --json ...
+// cmdAwait runs a program until it succeeds and its output matches: await '"waiting":0' tramxa
+// station status --json ...
 func cmdAwait(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: await REGEXP PROGRAM ARGS...")
@@ -128,8 +128,8 @@ func cmdAwait(ts *testscript.TestScript, neg bool, args []string) {
 	})
 }
 
-// cmdServes waits until a process started in the background has a directory open
-// and answers for it. A verb that came before would open it itself.
+// cmdServes waits until a background process serves the control port of a directory. Before
+// that, a command would open the directory itself.
 func cmdServes(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: serves DIR")
@@ -160,7 +160,7 @@ func cmdLeader(ts *testscript.TestScript, neg bool, args []string) {
 	})
 }
 
-// quietly runs a program as exec does, without a word in the script's log.
+// quietly runs a program like exec, without logging.
 func quietly(ts *testscript.TestScript, name string, args ...string) (string, error) {
 	cmd := exec.Command(name, args...)
 	cmd.Dir = ts.MkAbs(".")
@@ -168,7 +168,7 @@ func quietly(ts *testscript.TestScript, name string, args ...string) (string, er
 	return string(out), err
 }
 
-// poll asks five times a second.
+// poll calls ok five times a second until it succeeds.
 func poll(ts *testscript.TestScript, ok func() (bool, string)) {
 	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
 		done, last := ok()
@@ -181,12 +181,11 @@ func poll(ts *testscript.TestScript, ok func() (bool, string)) {
 	}
 }
 
-// measured are the parts of an answer that differ from run to run, and the
-// number of records, which grows when a thing is taken back and done again.
+// measured matches output that varies between runs, and the record count, which grows with each
+// undo and redo.
 var measured = regexp.MustCompile(`(?m)[0-9.]+ (s|MB)(,|$)|(Đến bản ghi: |"as_of": )[0-9]+`)
 
-// cmdStill writes the last answer to a file with these left out, so that it can
-// be compared: still FILE.
+// cmdStill writes the last output to a file without the parts that measured matches: still FILE.
 func cmdStill(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: still FILE")
@@ -216,8 +215,8 @@ func cmdDamage(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(name, b, 0o600))
 }
 
-// cmdAppend writes what a script's own files cannot hold: append FILE COUNT TEXT,
-// where \n is a line end and \xff a byte that is in no UTF-8 text.
+// cmdAppend appends text that a txtar file cannot hold: append FILE COUNT TEXT, where \n is a
+// newline and \xff is a byte that is invalid in UTF-8.
 func cmdAppend(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 3 {
 		ts.Fatalf("usage: append FILE COUNT TEXT")

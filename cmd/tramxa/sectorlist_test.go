@@ -15,8 +15,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// TestAListIsNotHandedOutUnseen: the access log has each list with what it was for,
-// also one with nobody on it, and nothing of those that were refused.
+// TestListExportIsLogged checks that the access log records each exported list with its
+// purpose, including empty lists, and no rejected request.
 func TestAListIsNotHandedOutUnseen(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "xa")

@@ -15,8 +15,8 @@ import (
 	"tramxa/service/installdir"
 )
 
-// TestFirstStartBringsAStationBack makes a station, copies it, loses the machine,
-// and restores it through the setup pages of another with the code of the sheet.
+// TestSetupRestoresStation backs up a station and restores it on another machine through the
+// setup pages, with the recovery code.
 func TestFirstStartBringsAStationBack(t *testing.T) {
 	lost := installdir.Base(filepath.Join(t.TempDir(), "lost"))
 	f := startFirst(t, lost)

@@ -75,7 +75,7 @@ func startFirst(t *testing.T, base installdir.Base) *firstStart {
 	return f
 }
 
-// secretsOf are the secrets of a station that runs, as they could be written.
+// secretsOf returns a station's secrets in the encodings in which they could leak.
 func secretsOf(t *testing.T, base installdir.Base) (list []string) {
 	t.Helper()
 	keys, err := store.ReadKeys(vfs.OS, base.StationKey())
@@ -93,7 +93,7 @@ func secretsOf(t *testing.T, base installdir.Base) (list []string) {
 	return append(list, point.Token)
 }
 
-// tellsNobody wants none of the words in the files of a zip.
+// wantNoSecrets checks that no file in a zip archive contains any of the words.
 func tellsNobody(t *testing.T, bundle string, words ...string) {
 	t.Helper()
 	z, err := zip.NewReader(strings.NewReader(bundle), int64(len(bundle)))
@@ -125,7 +125,7 @@ func (f *firstStart) end() {
 	}
 }
 
-// code is the recovery code that the sheet shows.
+// code returns the code on the recovery sheet.
 func (f *firstStart) code() string {
 	f.t.Helper()
 	b, err := os.ReadFile(filepath.Join(f.base.Keys(), setup.FoundingSecret))
@@ -139,10 +139,10 @@ func (f *firstStart) code() string {
 	return s.Code
 }
 
-// asked are the numbers of the groups that the page wants typed from the sheet.
+// askedGroup matches the numbers of the code groups that the user must retype.
 var askedGroup = regexp.MustCompile(`Nhóm (\d) ▢`)
 
-// through fills in every page of the setup from the first that is open.
+// through completes the setup from the current page.
 func (f *firstStart) through(c *clerkAtPC) (code string) {
 	f.t.Helper()
 	code = f.untilData(c)
@@ -152,7 +152,7 @@ func (f *firstStart) through(c *clerkAtPC) (code string) {
 	return code
 }
 
-// untilData goes to the page whose button makes the station.
+// untilData advances to the page whose button creates the station.
 func (f *firstStart) untilData(c *clerkAtPC) (code string) {
 	f.t.Helper()
 	c.post("/cai-dat/ngon-ngu", url.Values{"language": {"vi"}})
@@ -176,14 +176,14 @@ func (f *firstStart) untilData(c *clerkAtPC) (code string) {
 	return code
 }
 
-// TestFirstStartMakesTheStation goes from an empty directory to the first page
-// of a station, stops, and finds it there at the next start.
+// TestSetupCreatesStation sets up a station in an empty directory and checks that it opens
+// after a restart.
 func TestFirstStartMakesTheStation(t *testing.T) {
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	f := startFirst(t, base)
 	c := newClerkAtPC(t, f.page)
 	c.waitFor("/cai-dat/ngon-ngu")
-	c.get("/cai-dat/phieu") // leads to the first step, and makes the secret
+	c.get("/cai-dat/phieu") // redirects to the first step and creates the secret
 	if _, err := os.Stat(filepath.Join(base.Station(), config.Name)); err == nil {
 		t.Fatal("there is a station before anything was answered")
 	}

@@ -63,9 +63,8 @@ func (r *realStart) kill() {
 	}
 }
 
-// TestKilledWhileTheStationIsMade kills the real program at moments spread over
-// the making of the station. Whatever was there by then, the next start leads on
-// to a station whose head can log in and whose keys the printed sheet opens.
+// TestKilledDuringSetup kills the binary at various points of station creation. The next start
+// must lead to a station whose head can log in and whose keys the recovery sheet decrypts.
 func TestKilledWhileTheStationIsMade(t *testing.T) {
 	t.Parallel()
 	program := buildProgram(t)
@@ -114,7 +113,7 @@ func TestKilledWhileTheStationIsMade(t *testing.T) {
 	t.Logf("%d kills: %d times the setup went on, %d times there was a station", kills, resumed, opened)
 }
 
-// founder is a setup without its pages, over an empty base.
+// founder returns a setup over an empty base, without its pages.
 func founder(t *testing.T) *setup.Founding {
 	t.Helper()
 	r := &station.Running{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
@@ -133,8 +132,8 @@ func founder(t *testing.T) *setup.Founding {
 var founded = setuppages.Answers{Unit: "23764", UnitName: "Xã Ia Grai", Place: "Trạm Ia Grai", Station: 135, Clock: setuppages.ClockAnswer{Confirmed: time.Unix(1800000000, 0)},
 	HeadName: "Nguyễn Thị Hương", HeadLogin: "huong", HeadPassword: "con mèo ăn khế", Data: setuppages.DataEmpty}
 
-// TestSheetOpensAfterTheConfiguration: the power goes right after the
-// configuration was written, before anything was sealed.
+// TestRecoveryCodeWorksAfterInterruptedSetup simulates a power failure after the configuration
+// is written but before the keys are encrypted.
 func TestSheetOpensAfterTheConfiguration(t *testing.T) {
 	t.Parallel()
 	f := founder(t)
@@ -156,8 +155,8 @@ func TestSheetOpensAfterTheConfiguration(t *testing.T) {
 	}
 }
 
-// TestAnswersAfterAnInterruption: what the interrupted attempt has made gives way
-// to other answers; a book that is not of this setup does not.
+// TestSetupAcceptsNewInputAfterInterruption checks that a new setup replaces the files of an
+// interrupted one, but never a register that it did not create.
 func TestAnswersAfterAnInterruption(t *testing.T) {
 	t.Parallel()
 	f := founder(t)
@@ -208,10 +207,9 @@ func isRefusal(err error, no **i18n.Error) bool {
 	return ok
 }
 
-// TestKilledWhileAStationComesBack kills the real program at moments spread over
-// a restore through the setup pages. The next start offers the copy again, or has
-// the station; in the end it is whole, with its own keys, and nothing is beside
-// it that names them.
+// TestKilledDuringSetupRestore kills the binary at various points of a restore through the
+// setup pages. The next start must offer the backup again or open the station. In the end the
+// station is complete and no stray key files remain.
 func TestKilledWhileAStationComesBack(t *testing.T) {
 	t.Parallel()
 	program := buildProgram(t)
@@ -286,7 +284,7 @@ func TestKilledWhileAStationComesBack(t *testing.T) {
 	t.Logf("%d kills, %d times the restore began anew", kills, again)
 }
 
-// BringBack begins to restore the copy that is offered.
+// bringBack starts to restore the offered backup.
 func (r *realStart) bringBack(code string) *clerkAtPC {
 	r.t.Helper()
 	c := newClerkAtPC(r.t, r.page)

@@ -12,8 +12,7 @@ import (
 	"tramxa/service/node/setup"
 )
 
-// sheetOpens wants the recovery code to open the station's keys, and nothing of
-// the setup to be left.
+// sheetOpens checks that the recovery code decrypts the station's keys and that no setup files remain.
 func sheetOpens(t *testing.T, base installdir.Base, typed string) {
 	t.Helper()
 	code, err := backups.ParseRecoveryCode(typed)

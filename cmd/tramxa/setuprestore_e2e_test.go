@@ -17,7 +17,7 @@ import (
 	"tramxa/service/node/config"
 )
 
-// frozenCode opens the sealed keys of the frozen place of backups.
+// frozenCode returns the recovery code of the frozen backup in testdata.
 func frozenCode(t *testing.T) string {
 	t.Helper()
 	code, err := backups.NewRecoveryCode(strings.NewReader("tramxa recovery code"))
@@ -27,8 +27,8 @@ func frozenCode(t *testing.T) string {
 	return code.Reveal()
 }
 
-// TestTheSetupBringsBackTheCopyThatWasChosen: the second one states another
-// register, so the answer tells which was taken. The frozen copy has rows of level 1.
+// TestSetupRestoresChosenBackup gives the second backup a different register hash, so the
+// result shows which one was restored. The frozen backup has rows of level 1.
 func TestTheSetupBringsBackTheCopyThatWasChosen(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]error{"#1": nil, "#2": setuppages.ErrDiffers} {
@@ -53,7 +53,7 @@ func TestTheSetupBringsBackTheCopyThatWasChosen(t *testing.T) {
 	}
 }
 
-// TestARestoredRegisterThatDiffersIsSaid: in the answer of the verb, Vietnamese first.
+// TestRestoreReportsRegisterMismatch checks the command's warning, in Vietnamese first.
 func TestARestoredRegisterThatDiffersIsSaid(t *testing.T) {
 	t.Parallel()
 	stick := filepath.Join(t.TempDir(), backups.StickFolder)

@@ -25,8 +25,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// frozenPlace copies the frozen place of backups into dir and returns the folder
-// of its station.
+// frozenPlace copies the frozen backup directory into dir and returns its station's directory.
 func frozenPlace(t *testing.T, dir string) string {
 	t.Helper()
 	if err := os.CopyFS(dir, os.DirFS(testfiles.Path(t, "appliance/recovery/backups/testdata/place1"))); err != nil {
@@ -35,7 +34,7 @@ func frozenPlace(t *testing.T, dir string) string {
 	return filepath.Join(dir, "station-7-d86e846f")
 }
 
-// addCopy puts another copy beside the frozen one, with fields changed.
+// addCopy adds a duplicate of the frozen backup, with some fields changed.
 func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(folder, "copies", "000001.json"))
@@ -58,7 +57,7 @@ func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 	}
 }
 
-// emptyPC is a setup on a PC with nothing but backups on it.
+// emptyPC returns a setup on a PC that has only backups.
 func emptyPC(t *testing.T) *setup.Founding {
 	t.Helper()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
@@ -70,7 +69,7 @@ func emptyPC(t *testing.T) *setup.Founding {
 
 func noProgress(i18n.Text, int64, int64) {}
 
-// choices are the IDs of what the setup offers, the copies of the frozen place.
+// choices returns the backups that the setup offers.
 func choices(t *testing.T, f *setup.Founding) (list []setuppages.BackupChoice) {
 	t.Helper()
 	all, err := f.OldOnes(t.Context())
@@ -85,8 +84,8 @@ func choices(t *testing.T, f *setup.Founding) (list []setuppages.BackupChoice) {
 	return list
 }
 
-// TestTheSetupRefusesACopyBesideNewerOnes: it says what is needed, before it asks
-// for a code, and leaves the PC as it is.
+// TestSetupRejectsBackupNextToNewerFormat checks that the setup asks for a newer version, not
+// for the code, and changes nothing.
 func TestTheSetupRefusesACopyBesideNewerOnes(t *testing.T) {
 	t.Parallel()
 	f := emptyPC(t)
@@ -114,8 +113,8 @@ func TestTheSetupRefusesACopyBesideNewerOnes(t *testing.T) {
 	refuse() // newer ones alone
 }
 
-// TestTheRescueDialogTakesAnOlderCopyOnlyKnowingly: the word must be typed, and
-// newer ones alone are refused.
+// TestRescueDialogConfirmsOlderBackup checks that an older backup needs a typed confirmation
+// and that backups in a newer format are rejected.
 func TestTheRescueDialogTakesAnOlderCopyOnlyKnowingly(t *testing.T) {
 	t.Parallel()
 	stick := filepath.Join(t.TempDir(), backups.StickFolder)

@@ -21,9 +21,8 @@ import (
 	"time"
 )
 
-// TestAKilledStationKeepsTheSlipHalfTyped kills the real program while two people type
-// the same slip on the page: each row that was answered as kept is there again, once, and
-// nothing else but what was on its way.
+// TestKilledStationKeepsSlipRows kills the station while two users edit the same slip. Each
+// acknowledged row must be there once, and no other row except those in flight.
 func TestAKilledStationKeepsTheSlipHalfTyped(t *testing.T) {
 	t.Parallel()
 	kills := 2
@@ -65,7 +64,7 @@ func TestAKilledStationKeepsTheSlipHalfTyped(t *testing.T) {
 	}
 }
 
-// atPage is a clerk who has logged in.
+// atPage returns a logged-in clerk.
 func (k *killing) atPage(address string) *clerkAtPC {
 	c := newClerkAtPC(k.t, address)
 	c.waitFor("/dang-nhap")
@@ -73,7 +72,7 @@ func (k *killing) atPage(address string) *clerkAtPC {
 	return c
 }
 
-// pages starts the station and returns where its pages are, and what kills it.
+// pages starts the station and returns its address and a function that kills it.
 func (k *killing) pages() (address string, kill func()) {
 	k.t.Helper()
 	cmd := exec.Command(k.program, "station", "run", "--dir", k.dir)
@@ -104,14 +103,14 @@ func (k *killing) pages() (address string, kill func()) {
 	}
 }
 
-// typist types rows and keeps which were answered as kept.
+// typist enters rows and remembers the acknowledged ones.
 type typist struct {
 	name   string
 	number int
 	kept   map[string]bool
 }
 
-// send types the row that was on its way, or the next one; false: the station is gone.
+// send enters the row in flight, or the next one. It returns false if the station is down.
 func (p *typist) send(t *testing.T, c *clerkAtPC, at string) bool {
 	row := fmt.Sprintf("%s %d", p.name, p.number)
 	resp, err := c.http.PostForm(c.base+at, url.Values{"viec": {"dong"}, "bang": {"1"}, "ten": {row}, "thay": {"0"}, "ho": {"7"}, "child.name": {row}})
@@ -131,7 +130,7 @@ func (p *typist) send(t *testing.T, c *clerkAtPC, at string) bool {
 	return true
 }
 
-// finds wants the page to have each row that was kept, once.
+// finds checks that the page has each acknowledged row once.
 func (p *typist) finds(t *testing.T, page string) {
 	t.Helper()
 	there := make(map[string]int)

@@ -11,9 +11,8 @@ import (
 	"tramxa/service/update"
 )
 
-// TestPowerCutsWhileUpdating cuts the power of an installed station at any moment
-// while one verb puts a release in place and while that is on trial. Each time a
-// whole, signed program serves, and all that was answered is there.
+// TestPowerCutsWhileUpdating cuts the power at random times while a release is installed and on
+// trial. After each cut an intact, signed binary must run, with all acknowledged writes.
 func TestPowerCutsWhileUpdating(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
@@ -51,8 +50,7 @@ func TestPowerCutsWhileUpdating(t *testing.T) {
 	s.asked(s.until(patience, anyone).Client)
 }
 
-// applying begins to put the release in place, or, when it is there, to take it
-// back by hand, so that the next round begins anew.
+// applying starts to install the release or, if it is installed, to roll it back for the next round.
 func (s *installed) applying(bundle string, st update.Status) *exec.Cmd {
 	s.t.Helper()
 	words := []string{"update", "apply", "--from", bundle, "--again", "--base", string(s.base)}

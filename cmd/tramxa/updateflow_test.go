@@ -9,10 +9,9 @@ import (
 	"time"
 )
 
-// TestUpdateFlow goes through the life of an installed station with real
-// programs and the real launcher, but for the three minutes of proof, which a
-// technician cuts short: a release that crashes is left by itself, a good one
-// stays, an antivirus does not stop it and nervous power does not demote it.
+// TestUpdateFlow runs real binaries under the real launcher, confirming by command instead of
+// waiting out the trial. A crashing release is rolled back. A good one stays, despite an
+// antivirus and repeated power cuts.
 func TestUpdateFlow(t *testing.T) {
 	t.Parallel()
 	r := buildReleases(t)
@@ -41,8 +40,7 @@ func TestUpdateFlow(t *testing.T) {
 	s.nervousPower(cuts)
 }
 
-// antivirus removes the running program, and ends it. The second copy is what
-// comes back.
+// antivirus deletes and kills the running binary. The launcher must start the spare copy.
 func (s *installed) antivirus() {
 	s.t.Helper()
 	c := s.runs(patience, "two")
@@ -54,8 +52,8 @@ func (s *installed) antivirus() {
 	s.asked(c.Client)
 }
 
-// nervousPower cuts the power again and again, soon after the start, while the
-// clerks write. The confirmed version stays.
+// repeatedPowerCuts cuts the power soon after each start while the clerks write. The confirmed
+// version must stay.
 func (s *installed) nervousPower(cuts int) {
 	s.t.Helper()
 	for n := range cuts {

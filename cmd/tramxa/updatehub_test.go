@@ -21,8 +21,8 @@ import (
 	"tramxa/service/node/config"
 )
 
-// province is a real hub node of the installed program, and the line to it,
-// which carries so many bytes to the station and can be cut.
+// province is a real hub node behind a proxy that counts the bytes sent to the station and can
+// cut the connection.
 type province struct {
 	t       *testing.T
 	dir     string
@@ -73,7 +73,7 @@ func openProvince(t *testing.T, r *releases) *province {
 	}
 }
 
-// carry is the line.
+// carry runs the proxy.
 func (p *province) carry() {
 	for {
 		near, err := p.line.Accept()
@@ -112,7 +112,7 @@ func (p *province) toStation(near io.Writer, far io.Reader) {
 	}
 }
 
-// do runs a verb of the hub.
+// do runs a hub command.
 func (p *province) do(words ...string) []byte {
 	p.t.Helper()
 	cmd := exec.Command(p.program, append(append([]string{"hub"}, words...), "--dir", p.dir)...)
@@ -142,7 +142,7 @@ func (p *province) releases() []hub.ReleaseStatus {
 	return list
 }
 
-// told waits until the board shows how a release went.
+// told waits until the hub shows the outcome of a release.
 func (p *province) told(sequence uint64, outcome string) hub.StationStatus {
 	p.t.Helper()
 	for end := time.Now().Add(proofPatience); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
@@ -154,9 +154,9 @@ func (p *province) told(sequence uint64, outcome string) hub.StationStatus {
 	return hub.StationStatus{}
 }
 
-// take presses the two buttons on the station's page. A minute after its start the
-// station looks by itself, which takes the second button away for a moment, and
-// where this is run at night it may have begun to fetch before anybody presses.
+// take presses the two update buttons on the station's page. The automatic check a minute after
+// startup briefly hides the second button, and at night it may already have started the
+// download.
 func (s *installed) take(want string) {
 	s.t.Helper()
 	page := s.page()
@@ -175,17 +175,17 @@ func (s *installed) take(want string) {
 	}
 }
 
-// TestUpdateByTheProvince: a release is fetched over a line that breaks, proves
-// itself and is told as confirmed; the next is bad, the station goes back, tells
-// why, and the ring stops; the one after comes as a patch.
+// TestUpdateThroughHub downloads a release over a failing connection and confirms it. The next
+// release is bad: the station rolls back and reports why, and the ring halts. The third arrives
+// as a patch.
 func TestUpdateByTheProvince(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
 	p := openProvince(t, r)
 	s := install(t, r, "--hub", p.line.Addr().String(), "--hub-pin", p.pin)
 	p.do("stations", "add", filepath.Join(s.dir, config.RegistrationFile), "--name", "Trạm mẫu")
-	// Packing is slow, so it comes first: a minute after its start the station looks for
-	// releases by itself, and would break the line before the test presses the button.
+	// Packing is slow, so do it first. Otherwise the automatic check a minute after startup
+	// would trigger the cut before the test presses the button.
 	bundle := r.bundle(t, 2, r.dir+"/two")
 	s.start()
 	s.write(s.runs(patience, "one").Client, 5)
@@ -242,8 +242,7 @@ func TestUpdateByTheProvince(t *testing.T) {
 	s.patch(p)
 }
 
-// losesPower lets the line go down in the middle of the fetch of release 2, and
-// then the power.
+// losesPower cuts the connection during the download of release 2, and then the power.
 func (s *installed) losesPower(p *province, after int64) {
 	s.t.Helper()
 	p.cutAt.Store(after)
@@ -254,7 +253,7 @@ func (s *installed) losesPower(p *province, after int64) {
 			s.t.Fatal("nothing is fetched")
 		}
 	}
-	s.said(patience, `fetching a part goes on`, 1) // it has all that came through
+	s.said(patience, `retrying part download`, 1) // it has all that came through
 	s.powerCut()
 	p.fragile.Store(false)
 	p.down.Store(false)
@@ -262,7 +261,7 @@ func (s *installed) losesPower(p *province, after int64) {
 	s.asked(s.runs(patience, "one").Client)
 }
 
-// patch fetches a release that differs little from what runs.
+// patch downloads a release that differs little from the running one.
 func (s *installed) patch(p *province) {
 	s.t.Helper()
 	s.releases.tramxa(s.t, "four", 4)

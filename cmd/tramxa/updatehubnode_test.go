@@ -15,9 +15,8 @@ import (
 	"tramxa/service/installdir"
 )
 
-// TestHubNodeUpdates: a node of the hub is a service like a station. A bad
-// release is left by itself, a good one proves itself, and the node leads and
-// has its state each time.
+// TestHubNodeUpdates checks that a hub node rolls back a bad release and confirms a good one,
+// and that it leads with its state intact each time.
 func TestHubNodeUpdates(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

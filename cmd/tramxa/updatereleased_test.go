@@ -190,8 +190,8 @@ func (s *installed) file(name, content string) string {
 	return name
 }
 
-// TestUpdateReachesTheTypedCommand checks that the package's program hands commands to the
-// confirmed version, and takes them back after a rollback.
+// TestCommandsRunUpdatedVersion checks that the package's binary forwards commands to the
+// confirmed version, and stops doing so after a rollback.
 func TestUpdateReachesTheTypedCommand(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
@@ -338,7 +338,7 @@ func (s *installed) refuses(text string, words ...string) {
 	}
 }
 
-// stands waits until the station reports the level and what it waits for.
+// waitForLevel waits until the station reports the level and the reason for waiting.
 func (s *installed) stands(level uint8, waits string) {
 	s.t.Helper()
 	s.until(patience, func(now *serving) bool {

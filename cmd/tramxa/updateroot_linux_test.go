@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// TestStationThatServesIsNotDisturbed: a system on trial is only left where the
-// station does not come up.
+// TestRootTrialKeepsRunningStation checks that a system on trial is rolled back only if the
+// station fails to start.
 func TestStationThatServesIsNotDisturbed(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -13,9 +13,8 @@ import (
 	"tramxa/service/installdir"
 )
 
-// TestUpdateBeforeTheSetup: a technician installs an old package, brings a newer
-// bundle, and sets the station up while that is on trial. A version that is bad
-// is left before there is a station, too.
+// TestUpdateBeforeTheSetup installs an old package, applies a newer bundle and runs the setup
+// during the trial. A bad version must be rolled back even before a station exists.
 func TestUpdateBeforeTheSetup(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

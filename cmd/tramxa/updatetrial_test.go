@@ -10,7 +10,7 @@ import (
 	"tramxa/service/update"
 )
 
-// longOnly skips what waits for the three minutes of proof.
+// longOnly skips tests that wait for the three-minute trial.
 func longOnly(t *testing.T) {
 	t.Helper()
 	if !long() {
@@ -19,9 +19,8 @@ func longOnly(t *testing.T) {
 	t.Parallel()
 }
 
-// TestUpdateByFileProvesItself applies a file that was carried in; the new
-// version is tried, proves itself and stays, and what was answered meanwhile is
-// there.
+// TestUpdateFromFileIsConfirmed applies a bundle file and checks that the new version passes
+// its trial and keeps all writes.
 func TestUpdateByFileProvesItself(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
@@ -56,11 +55,9 @@ func TestUpdateByFileProvesItself(t *testing.T) {
 	s.asked(c.Client)
 }
 
-// TestBadReleasesGoByThemselves: after two tries with the deadlines of the product,
-// or one that took long, a bad release is left, for the reason that these deadlines
-// give. It tells how long the station is without a page; that three minutes are
-// enough is held by TestABadVersionIsLeftInThreeMinutes of service, whose clock no
-// busy machine stretches.
+// TestBadReleaseIsRolledBack checks, with the real timeouts, that a bad release is rolled back
+// for the right reason after two starts or one long one. It only logs the downtime; package
+// service checks the three-minute limit in simulated time.
 func TestBadReleasesGoByThemselves(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)

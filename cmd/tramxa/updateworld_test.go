@@ -24,16 +24,15 @@ import (
 	"tramxa/service/update"
 )
 
-// releases are real programs with the stamps of releases, and the keys of those who
-// sign them.
+// releases holds binaries built as releases, and their signing keys.
 type releases struct {
 	dir   string // one, two, bad
 	keys  []*update.PrivateKey
 	chain update.Chain
 }
 
-// buildReleases builds what installs itself as 1.0.0, its successor 2.0.0 and
-// one that is bad. Two of three new keys sign; the programs know all three.
+// buildReleases builds 1.0.0, 2.0.0 and a bad release. The binaries trust three new keys, of
+// which two sign.
 func buildReleases(t *testing.T) *releases {
 	t.Helper()
 	needsGo(t)
@@ -54,14 +53,14 @@ func buildReleases(t *testing.T) *releases {
 	return r
 }
 
-// tramxa builds the program itself as release number sequence.
+// tramxa builds tramxa as release number sequence.
 func (r *releases) tramxa(t *testing.T, name string, sequence uint64) {
 	t.Helper()
 	noError(t, goBuild(filepath.Join(r.dir, name), ".", map[string]string{"main.version": fmt.Sprintf("%d.0.0", sequence), "main.commit": strings.Repeat("a", 40),
 		"tramxa/service/update.releaseSequence": fmt.Sprint(sequence), "tramxa/service/update.releaseKeys": r.chain.Last().Embedded()}))
 }
 
-// bad writes the bad program with what is wrong with it.
+// bad writes a bad binary with the given behavior.
 func (r *releases) bad(t *testing.T, behaviour string) string {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(r.dir, "bad"))
@@ -99,7 +98,7 @@ type installed struct {
 	log      *lockedBuffer
 }
 
-// install makes a station below a new base, and does not start it.
+// install creates a station in a new base without starting it.
 func install(t *testing.T, r *releases, flags ...string) *installed {
 	t.Helper()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
@@ -144,7 +143,7 @@ func (s *installed) end() {
 	s.launcher = nil
 }
 
-// powerCut ends the launcher and all it has started at once.
+// powerCut kills the launcher and all its children at once.
 func (s *installed) powerCut() {
 	s.t.Helper()
 	_ = s.launcher.Process.Signal(syscall.SIGSTOP) // it starts nothing any more
@@ -178,8 +177,7 @@ func childrenOf(pid int) []int {
 	return list
 }
 
-// alive says whether a process runs; one that is dead and not yet buried does
-// not.
+// alive reports whether a process is running and not a zombie.
 func alive(pid int) bool {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -189,15 +187,14 @@ func alive(pid int) bool {
 	return !strings.HasPrefix(after, "Z")
 }
 
-// serving is a station that answers: its control port, its process, and the
-// file of its program.
+// serving is a running station: its control port, process and binary.
 type serving struct {
 	*control.Client
 	pid  int
 	file string
 }
 
-// now is what serves at this moment; nil: nothing.
+// now returns the running station, or nil.
 func (s *installed) now() *serving {
 	c, err := control.Dial(s.t.Context(), s.dir)
 	if err != nil || c == nil {
@@ -215,7 +212,7 @@ func (s *installed) now() *serving {
 	return &serving{c, p.PID, file}
 }
 
-// until waits for a program that serves and pleases.
+// until waits for a running station that satisfies the condition.
 func (s *installed) until(most time.Duration, pleases func(*serving) bool) *serving {
 	s.t.Helper()
 	for end := time.Now().Add(most); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
@@ -229,8 +226,8 @@ func (s *installed) until(most time.Duration, pleases func(*serving) bool) *serv
 
 func anyone(*serving) bool { return true }
 
-// runs waits until the program of this version serves: 1.0.0 is the package's,
-// later ones lie in slots.
+// runs waits until the named version is running. 1.0.0 runs from the package, later versions
+// from slots.
 func (s *installed) runs(most time.Duration, name string) *serving {
 	s.t.Helper()
 	sum, _, err := update.HashFile(filepath.Join(s.releases.dir, name))
@@ -241,8 +238,7 @@ func (s *installed) runs(most time.Duration, name string) *serving {
 	})
 }
 
-// said waits until the log has so many lines that match, and returns when the
-// last of these was written.
+// waitForLog waits until count log lines match and returns the time of the last.
 func (s *installed) said(most time.Duration, pattern string, count int) time.Time {
 	s.t.Helper()
 	re := regexp.MustCompile(`(?m)^time=(\S+) .*` + pattern)
@@ -257,14 +253,12 @@ func (s *installed) said(most time.Duration, pattern string, count int) time.Tim
 	return time.Time{}
 }
 
-// nearlyLate is a little less than how long a start on trial must have run for
-// its failure to end the trial at once (lateAfter of service/update): the log is
-// not written at the very moment.
+// nearlyLate is slightly less than lateAfter in service/update, the run time after which one
+// failure ends a trial. The margin allows for log delay.
 const nearlyLate = 65 * time.Second
 
-// left waits until the launcher has left a bad version, and wants two starts of
-// it: a short crash gets a second chance. One will do only when that came late, as
-// it may on a busy machine. It returns when the first began.
+// waitForRollback waits until the launcher has rolled back a bad version and returns the time
+// of its first start. It requires two starts, or one if that failed late.
 func (s *installed) left(version string) time.Time {
 	s.t.Helper()
 	re := regexp.MustCompile(`(?m)^time=(\S+) .*msg=starting .* version=(\S+) trial=(?:true|false)$`)
@@ -287,7 +281,7 @@ func (s *installed) left(version string) time.Time {
 	return time.Time{}
 }
 
-// twice judges the starts of a bad version and that of the one after it.
+// twice checks the start times of a bad version and of its replacement.
 func (s *installed) twice(version string, starts []time.Time) {
 	s.t.Helper()
 	tries, first := len(starts)-1, starts[1].Sub(starts[0])
@@ -299,9 +293,8 @@ func (s *installed) twice(version string, starts []time.Time) {
 	}
 }
 
-// confirmed waits until the trial of the program that runs is confirmed, does
-// something meanwhile, and returns how long that one had been ready, by the
-// launcher's own log.
+// confirmed calls meanwhile, waits until the running version is confirmed, and returns how long
+// it had been ready according to the launcher's log.
 func (s *installed) confirmed(version string, meanwhile func()) time.Duration {
 	s.t.Helper()
 	for end := time.Now().Add(proofPatience); s.slots().Trial != nil; time.Sleep(500 * time.Millisecond) {
@@ -316,11 +309,11 @@ func (s *installed) confirmed(version string, meanwhile func()) time.Duration {
 	return took
 }
 
-// proofPatience bounds the waiting for a trial's outcome: the launcher gives up
-// after fifteen minutes, and the province is told within ten.
+// trialTimeout limits the wait for a trial's outcome. The launcher gives up after 15 minutes
+// and the hub is notified within 10.
 const proofPatience = 30 * time.Minute
 
-// slots is what 'tramxa update status' says.
+// slots returns the output of 'tramxa update status'.
 func (s *installed) slots() update.Status {
 	s.t.Helper()
 	var st update.Status
@@ -328,7 +321,7 @@ func (s *installed) slots() update.Status {
 	return st
 }
 
-// do runs a verb of the installed program, in a process of its own.
+// do runs a command of the installed binary in its own process.
 func (s *installed) do(words ...string) []byte {
 	s.t.Helper()
 	out, err := s.try(words...)
@@ -357,7 +350,7 @@ func (s *installed) apply(bundle string, flags ...string) {
 	}
 }
 
-// write lets a clerk write so many commands.
+// write records count commands.
 func (s *installed) write(c *control.Client, count int) {
 	s.t.Helper()
 	for range count {
@@ -365,7 +358,7 @@ func (s *installed) write(c *control.Client, count int) {
 	}
 }
 
-// asked has every answer given again: nothing is lost.
+// verifyWrites checks that no acknowledged write was lost.
 func (s *installed) asked(c *control.Client) {
 	s.t.Helper()
 	n := 0
@@ -382,7 +375,7 @@ func (s *installed) asked(c *control.Client) {
 	s.t.Logf("%d answered, all there", n)
 }
 
-// page is the station's page in a browser, with the head at it.
+// page returns a browser logged in as the station's head.
 func (s *installed) page() *clerkAtPC {
 	s.t.Helper()
 	c := s.browser("/dang-nhap")
@@ -390,9 +383,8 @@ func (s *installed) page() *clerkAtPC {
 	return c
 }
 
-// browser is one at the pages of the program that serves, where path is. What
-// that has written of its address may come out of the pipe after it has answered
-// elsewhere, so the last address is looked up until it answers.
+// browser returns a browser on the running station, once path is served. The logged address can
+// lag behind a restart, so it retries with the latest one.
 func (s *installed) browser(path string) *clerkAtPC {
 	s.t.Helper()
 	pages := regexp.MustCompile(`(?m)^pages: http://(\S+)$`)
@@ -409,7 +401,7 @@ func (s *installed) browser(path string) *clerkAtPC {
 	return nil
 }
 
-// quarantine takes a file away, as an antivirus does.
+// quarantine removes a file, as an antivirus does.
 func (s *installed) quarantine(file string) {
 	s.t.Helper()
 	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {

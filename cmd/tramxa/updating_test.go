@@ -12,7 +12,7 @@ import (
 func TestUpdatesComeAtNight(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		at    string // in the country
+		at    string // Vietnamese time
 		after time.Duration
 		night bool
 	}{
@@ -30,9 +30,8 @@ func TestUpdatesComeAtNight(t *testing.T) {
 	}
 }
 
-// TestTakenWhileTheStationLooksByItself: the button is there for who pressed in
-// the very moment; what the province offers is fetched when that is done. A file
-// is not taken beside something else.
+// TestApplyDuringAutomaticUpdateCheck checks that a download requested during the automatic
+// check starts after it, and that a file is rejected while another update step runs.
 func TestTakenWhileTheStationLooksByItself(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)

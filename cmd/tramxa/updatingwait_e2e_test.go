@@ -19,9 +19,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// TestRestartWaitsForImportAndUndo: an import is cut off by no restart, be its
-// file read or its persons recorded, nor is its undoing; the restart comes when
-// they have ended. What runs is held where it is while the restart is asked for.
+// TestRestartWaitsForImportAndUndo checks that a restart waits while an import reads its file,
+// records persons or is undone. The test pauses each step while it requests the restart.
 func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	t.Parallel()
 	n, c, restarts := waitingStation(t)

@@ -22,8 +22,8 @@ import (
 	"tramxa/service/node/station"
 )
 
-// waitingStation is a real station with a user, the way other verbs reach it in
-// this process, and the restarts it came to.
+// waitingStation returns a station with one user, an in-process control client, and the list of
+// restarts.
 func waitingStation(t *testing.T) (*station.Node, *control.Client, *[]string) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "station")
@@ -47,8 +47,8 @@ func waitingStation(t *testing.T) (*station.Node, *control.Client, *[]string) {
 	return n, &control.Client{Client: &http.Client{Transport: control.HandlerTransport{H: station.Handler(n)}}, Base: "http://in.process"}, restarts
 }
 
-// TestNothingIsDecidedWhileARestartWaits: the commands for another version refuse,
-// as the page does.
+// TestUpdateCommandsFailWhileRestartIsPending checks that commands reject a version change, as
+// the page does.
 func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)
@@ -79,14 +79,13 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 	}
 }
 
-// TestRestartWaitsForACopy: a copy is made and proven before the station starts
-// again.
+// TestRestartWaitsForBackup checks that a backup is written and verified before the restart.
 func TestRestartWaitsForACopy(t *testing.T) {
 	t.Parallel()
 	n, _, restarts := waitingStation(t)
 	to, asked := t.TempDir(), 0
 	b, err := backups.New(backups.Options{Station: n.Store(), KeyFile: n.Config.Key, Home: t.TempDir(), Reserve: 1, Running: n.Copying(),
-		Targets: func() []backups.Target { // asked for as the run begins
+		Targets: func() []backups.Target { // called when the backup starts
 			asked++
 			if waits := n.RestartWhenIdle("update"); !slices.Equal(waits, []string{"backup"}) || len(*restarts) > 0 {
 				t.Errorf("waits for %q, restarted: %q", waits, *restarts)
@@ -105,8 +104,7 @@ func TestRestartWaitsForACopy(t *testing.T) {
 	}
 }
 
-// TestRestartWaitsForNothingLongerThanItsPatience: by a clock that stands still
-// unless it is told.
+// TestRestartWaitsOnlyUntilTimeout uses simulated time.
 func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -29,9 +29,8 @@ import (
 	"tramxa/service/update"
 )
 
-// raised are the places of the source at which the next version differs: it folds
-// in another way, reads one version of entries more and writes it. How an entry is
-// laid out stays, so what differs is what a version says of itself in the bytes.
+// raised lists the source edits that simulate the next version: a higher fold version and entry
+// version. The entry layout stays the same, so only the stored version numbers differ.
 var raised = []struct{ file, find string }{
 	{"appliance/population/codec.go", `(?m)^(const Version = )(\d+)()$`},
 	{"appliance/register/level.go", `(?m)^(const FoldVersion = )(\d+)()$`},
@@ -43,8 +42,7 @@ const (
 	nextLevel   = register.FoldVersion + 1 // version n of the entries comes with level n
 )
 
-// buildNext builds the version of the program that comes after this one, from this
-// source with the next level in the places above; once for all tests.
+// buildNext builds the simulated next version, once for all tests.
 func buildNext(t *testing.T) string {
 	t.Helper()
 	if !long() {
@@ -86,7 +84,7 @@ var next = sync.OnceValues(func() (string, error) {
 	return file, goBuild(file, ".", map[string]string{"main.version": nextVersion}, "-overlay", overlay)
 })
 
-// versions is a station of this version with its copies, and the next version.
+// versions is a station of this version with its backups, and the next version's binary.
 type versions struct {
 	t           *testing.T
 	next        string // the program
@@ -99,7 +97,7 @@ type versions struct {
 	report      []byte
 }
 
-// newVersionsOf makes the station, beside a program of the next version.
+// newVersionsOf creates the station. next is the next version's binary.
 func newVersionsOf(t *testing.T, next string) *versions {
 	t.Helper()
 	root := t.TempDir()
@@ -130,8 +128,7 @@ func newVersionsOf(t *testing.T, next string) *versions {
 	return v
 }
 
-// today runs a verb of this version, newer one of the next, as
-// on a machine whose update is confirmed.
+// today runs a command with this version; newer runs one with the next, as after a confirmed update.
 func (v *versions) today(in string, args ...string) []byte {
 	v.t.Helper()
 	return (&killing{t: v.t}).verb(in, args...)
@@ -150,7 +147,7 @@ func (v *versions) newer(in string, args ...string) []byte {
 	return out
 }
 
-// restored is what 'restore --json' answers.
+// restored is the output of 'restore --json'.
 type restored struct {
 	Sequence uint64 `json:"sequence"`
 	Rows     int    `json:"rows"`
@@ -158,15 +155,15 @@ type restored struct {
 	Compared bool   `json:"compared"`
 }
 
-// stateOf takes sequence, rows and state out of an answer.
+// stateOf extracts sequence, rows and state from a command's output.
 func (v *versions) stateOf(answer []byte) (r restored) {
 	v.t.Helper()
 	noError(v.t, json.Unmarshal(answer, &r))
 	return r
 }
 
-// TestCopiesGoFromVersionToVersion: what one version copied the next restores, with
-// the same book, and back again as long as nothing new was written.
+// TestBackupsRestoreAcrossVersions checks that the next version restores this version's backup,
+// and the reverse as long as no newer entry was written.
 func TestCopiesGoFromVersionToVersion(t *testing.T) {
 	t.Parallel()
 	v := newVersionsOf(t, buildNext(t))
@@ -195,7 +192,7 @@ func TestCopiesGoFromVersionToVersion(t *testing.T) {
 	v.refuses(newDir)
 }
 
-// throughSetup restores the nightly copy on the setup pages of the next version.
+// throughSetup restores the nightly backup through the next version's setup pages.
 func (v *versions) throughSetup(records uint64) {
 	v.t.Helper()
 	base := installdir.Base(filepath.Join(v.root, "pc", "tramxa"))
@@ -211,8 +208,8 @@ func (v *versions) throughSetup(records uint64) {
 	}
 }
 
-// refuses has the next version write one entry; now this version takes neither the
-// station nor a copy of it, says what to do, and changes nothing.
+// refuses writes one entry with the next version. This version must then reject the station and
+// its backup with a hint, and change nothing.
 func (v *versions) refuses(dir string) {
 	t := v.t
 	t.Helper()
@@ -260,7 +257,7 @@ func (v *versions) refuses(dir string) {
 	v.refusedBySetup(copied)
 }
 
-// refusedBySetup has the setup pages say it in the officer's language.
+// refusedBySetup checks that the setup pages explain the rejection in Vietnamese.
 func (v *versions) refusedBySetup(copied string) {
 	v.t.Helper()
 	f := founder(v.t)
@@ -280,7 +277,7 @@ func (v *versions) refusedBySetup(copied string) {
 	}
 }
 
-// filesBelow is every file below dir but locks, with its size and time.
+// filesBelow returns the size and time of every file under dir except locks.
 func filesBelow(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}

@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/recovery/backups"
 )
 
-// wine runs the Windows program in a prefix of its own, in the Debian that
-// TRAMXA_WINE_ROOT names. The folder shared is /mnt inside, for Windows Z:\mnt.
+// wine runs the Windows binary in its own Wine prefix, in the Debian root at TRAMXA_WINE_ROOT.
+// The directory shared is mounted as /mnt, which is Z:\mnt in Wine.
 type wine struct {
 	t            *testing.T
 	root, shared string
@@ -41,8 +41,8 @@ func newWine(t *testing.T) *wine {
 	return w
 }
 
-// run runs a command there; its answer goes to a file, because what wine leaves
-// behind a command keeps a pipe open.
+// run runs a command in the root. Output goes to a file, because Wine's background processes
+// would keep a pipe open.
 func (w *wine) run(in, name string, args ...string) []byte {
 	w.t.Helper()
 	const script = `mount --bind /proc "$0/proc" && mount --rbind /dev "$0/dev" && mount --bind "$1" "$0/mnt" && root=$0 && shift &&
@@ -69,8 +69,7 @@ func (w *wine) tramxa(in string, args ...string) []byte {
 	return w.run(in, "wine", append([]string{`Z:\mnt\tramxa.exe`}, args...)...)
 }
 
-// TestCopiesGoFromSystemToSystem: a stick written on Linux is a station on Windows,
-// and what that copies is one on Linux again, with the same book.
+// TestBackupsRestoreAcrossSystems restores a Linux backup on Windows, and a Windows backup on Linux.
 func TestCopiesGoFromSystemToSystem(t *testing.T) {
 	t.Parallel()
 	w := newWine(t)

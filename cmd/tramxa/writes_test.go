@@ -38,7 +38,7 @@ var plainWrites = map[string]string{
 
 	"cmd/fieldsim/phones":                  "simulation in a scratch directory",
 	"cmd/fieldsim/quickclock":              "simulation in a scratch directory",
-	"cmd/fieldsim/town_linux.go":           "simulation in a scratch directory",
+	"cmd/fieldsim/testbed_linux.go":        "simulation in a scratch directory",
 	"images/boottest":                      "test support",
 	"localui/browsertest":                  "test support",
 	"replication/province/pgfeed/feedtest": "test support",

@@ -1,6 +1,6 @@
 package badline
 
-// Addresses of the two ends, of a block that leads nowhere.
+// Addresses of the two ends, from an unroutable block.
 const (
 	StationAddress = "192.0.2.1"
 	HubAddress     = "192.0.2.2"

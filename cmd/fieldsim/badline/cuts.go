@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// cuts decides which connections live, and tells their ends when they do not.
+// cuts tracks TCP connections and decides which ones are cut.
 type cuts struct {
 	Quality
 	began time.Time
@@ -14,24 +14,24 @@ type cuts struct {
 	flows map[flow]*life
 }
 
-// life is one connection as the line sees it.
+// connState is the tracked state of one connection.
 type life struct {
-	round int64     // of Up and Dark, in which it was opened
-	next  [2]uint32 // the sequence that each end waits for, as far as is seen; by the index of the end
+	round int64     // the Up and Dark cycle in which it was opened
+	next  [2]uint32 // next sequence number that each end expects, by index of the end
 }
 
 func newCuts(q Quality, now time.Time) *cuts {
 	return &cuts{Quality: q, began: now.Add(-q.Phase), flows: make(map[flow]*life)}
 }
 
-// round tells the present round, and whether it is dark.
+// round returns the current cycle and whether the link is down.
 func (c *cuts) round(now time.Time) (n int64, dark bool) {
 	whole := c.Up + c.Dark
 	since := now.Sub(c.began)
 	return int64(since / whole), since%whole >= c.Up
 }
 
-// until is how long it is until the next cut.
+// until returns the time until the next cut.
 func (c *cuts) until(now time.Time) time.Duration {
 	n, dark := c.round(now)
 	if dark {
@@ -40,8 +40,8 @@ func (c *cuts) until(now time.Time) time.Duration {
 	return c.began.Add(time.Duration(n)*(c.Up+c.Dark) + c.Up).Sub(now)
 }
 
-// passes judges a packet that arrives at an end (0 or 1). reset, if any, is for the
-// one who sent it.
+// passes reports whether a packet may reach end to (0 or 1). If reset is not nil, it must be
+// delivered to the sender.
 func (c *cuts) passes(now time.Time, p segment, to int) (ok bool, reset []byte) {
 	if c.Up == 0 {
 		return true, nil
@@ -69,8 +69,8 @@ func (c *cuts) passes(now time.Time, p segment, to int) (ok bool, reset []byte) 
 	return true, nil
 }
 
-// fall forgets the connections there are and returns the resets that tell each end
-// of it. An end that waits for another sequence says so, and is answered by passes.
+// cutAll drops all connections and returns the resets for each end. An end that expects another
+// sequence number replies with an ACK, which passes answers with a correct reset.
 func (c *cuts) fall() (resets [2][][]byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

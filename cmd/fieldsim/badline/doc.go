@@ -1,6 +1,7 @@
-// Package badline owns a telephone line between two network namespaces: it carries
-// the IP packets that sockets and whole programs at both ends send, as slowly, late
-// and lossily as it is told, cuts connections, and counts every packet. The
-// namespaces are its own and end with the process, however that ends. It needs
-// Linux and the right to make namespaces; nothing outside them is touched.
+// Package badline simulates a poor network link between two network namespaces. It forwards the
+// IP packets of sockets and programs at both ends with a configured bandwidth, delay and loss,
+// cuts connections, and counts every packet.
+//
+// The namespaces disappear when the process exits, and nothing outside them is changed. The
+// package needs Linux and permission to create namespaces.
 package badline

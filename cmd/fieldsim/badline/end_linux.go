@@ -12,18 +12,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// End is one of the two namespaces, and the only way into it.
+// End is one of the link's two network namespaces.
 type End struct {
 	jobs   chan func()
-	device *os.File // a TUN: what is written there arrives, what is sent is read
+	device *os.File // TUN device: writes are delivered to the namespace, reads return its packets
 }
 
 func newEnd(own, other string) (*End, error) {
 	e := &End{jobs: make(chan func())}
 	made := make(chan error)
 	go func() {
-		// Never unlocked: the thread ends with this goroutine, and the namespace with
-		// the thread and the programs that were started on it.
+		// Never unlocked: the thread exits with this goroutine, which ends the namespace and
+		// the programs started in it.
 		runtime.LockOSThread()
 		err := e.settle(own, other)
 		made <- err
@@ -39,25 +39,24 @@ func newEnd(own, other string) (*End, error) {
 	return e, nil
 }
 
-// settle moves the thread into a namespace of its own and puts a device there.
+// enterNamespace moves the thread into a new network namespace and creates the TUN device.
 func (e *End) settle(own, other string) error {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-		return fmt.Errorf("network namespaces cannot be made here (%w): run it as root, or under 'unshare -Ur'", err)
+		return fmt.Errorf("cannot create a network namespace (%w): run as root, or under 'unshare -Ur'", err)
 	}
 	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
 	if err != nil {
-		return fmt.Errorf("a line needs /dev/net/tun and the right to use it: %w", err)
+		return fmt.Errorf("the simulated link needs access to /dev/net/tun: %w", err)
 	}
 	if err := configure(fd, own, other); err != nil {
 		unix.Close(fd)
-		return fmt.Errorf("set up the line's device: %w", err)
+		return fmt.Errorf("configure the TUN device: %w", err)
 	}
-	e.device = os.NewFile(uintptr(fd), "line") // not before it is configured: nobody would be woken by it
+	e.device = os.NewFile(uintptr(fd), "line") // only after configuring, or the poller never wakes
 	return nil
 }
 
-// configure names the device, gives it both addresses and lets it carry; so with the
-// loopback.
+// configure names the TUN device, sets both addresses, and brings it and the loopback up.
 func configure(tun int, own, other string) error {
 	line, err := unix.NewIfreq("line")
 	if err != nil {
@@ -98,34 +97,33 @@ func address(socket int, device *unix.Ifreq, request uint, a string) error {
 	return unix.IoctlIfreq(socket, request, device)
 }
 
-// do runs f on the thread that lives in the namespace; one at a time.
+// do runs f on the namespace's thread. Calls are serialized.
 func (e *End) do(f func()) {
 	done := make(chan struct{})
 	e.jobs <- func() { defer close(done); f() }
 	<-done
 }
 
-// Listen opens a port.
+// Listen listens on a TCP address in the namespace.
 func (e *End) Listen(address string) (ln net.Listener, err error) {
 	e.do(func() { ln, err = net.Listen("tcp4", address) })
 	return ln, err
 }
 
-// Dial connects to "address:port".
+// Dial connects to address from inside the namespace.
 func (e *End) Dial(ctx context.Context, network, address string) (c net.Conn, err error) {
 	e.do(func() { c, err = new(net.Dialer).DialContext(ctx, network, address) })
 	return c, err
 }
 
-// Start starts a program that has this network and no other. It ends with this
-// process at the latest.
+// Start starts cmd in the namespace. The command is killed when this process exits.
 func (e *End) Start(cmd *exec.Cmd) (err error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	e.do(func() { err = cmd.Start() })
 	return err
 }
 
-// give lets a packet arrive. A device that is full or gone loses it, as lines do.
+// inject delivers a packet to the namespace. A full or closed device drops it.
 func (e *End) give(b []byte) { _, _ = e.device.Write(b) }
 
 func (e *End) close() {

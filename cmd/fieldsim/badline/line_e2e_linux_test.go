@@ -31,7 +31,7 @@ func TestCutIsToldOrNot(t *testing.T) {
 	}
 }
 
-// between dials until a connection comes about between two cuts.
+// between dials until a connection succeeds between two cuts.
 func between(t *testing.T, l *Line, address string) net.Conn {
 	t.Helper()
 	for try := 1; ; try++ {

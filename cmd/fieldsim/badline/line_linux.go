@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Line joins the namespaces of a station and a hub.
+// Line is a simulated link between the namespaces of a station and a hub.
 type Line struct {
 	Station, Hub *End
 
@@ -18,8 +18,7 @@ type Line struct {
 	sent Count
 }
 
-// Open makes two namespaces and the line between them; seed decides which packets
-// are lost.
+// Open creates two namespaces and the link between them. seed determines which packets are lost.
 func Open(q Quality, seed uint64) (*Line, error) {
 	station, err := newEnd(StationAddress, HubAddress)
 	if err != nil {
@@ -44,13 +43,13 @@ func Open(q Quality, seed uint64) (*Line, error) {
 	return l, nil
 }
 
-// flying is a packet on its way.
+// flying is a packet in transit.
 type flying struct {
 	arrives time.Time
 	b       []byte
 }
 
-// send takes what an end sends.
+// send reads the packets that an end sends and schedules their delivery.
 func (l *Line) send(p *path, from *End, air chan<- flying) {
 	defer close(air)
 	b := make([]byte, mtu)
@@ -60,7 +59,7 @@ func (l *Line) send(p *path, from *End, air chan<- flying) {
 			return // closed
 		}
 		if n == 0 || b[0]>>4 != 4 {
-			continue // what IPv6 asks by itself
+			continue // IPv6 autoconfiguration
 		}
 		l.add(b[:n])
 		if at, ok := p.take(time.Now(), n); ok {
@@ -69,7 +68,7 @@ func (l *Line) send(p *path, from *End, air chan<- flying) {
 	}
 }
 
-// deliver gives an end what arrives for it.
+// deliver passes packets to an end at their arrival time.
 func (l *Line) deliver(air <-chan flying, ends [2]*End, to int) {
 	for f := range air {
 		time.Sleep(time.Until(f.arrives))
@@ -86,7 +85,7 @@ func (l *Line) deliver(air <-chan flying, ends [2]*End, to int) {
 	}
 }
 
-// cut ends all connections when it is time.
+// cut periodically cuts all connections.
 func (l *Line) cut(ends [2]*End) {
 	for {
 		select {
@@ -112,14 +111,14 @@ func (l *Line) add(b []byte) {
 	l.sent = l.sent.Plus(c)
 }
 
-// Count is what the ends have sent so far.
+// Count returns the traffic that both ends have sent so far.
 func (l *Line) Count() Count {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.sent
 }
 
-// Close ends the line. Sockets and programs at its ends are the caller's to end.
+// Close shuts down the link. The caller must close the sockets and stop the programs at its ends.
 func (l *Line) Close() {
 	close(l.closed)
 	l.Station.close()

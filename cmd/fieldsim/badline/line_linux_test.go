@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// open makes a line, or skips the test where that is not allowed.
+// open creates a link, or skips the test without permission.
 func open(t *testing.T, q Quality) *Line {
 	t.Helper()
 	l, err := Open(q, 1)
@@ -24,7 +24,7 @@ func open(t *testing.T, q Quality) *Line {
 	return l
 }
 
-// echo answers everything at the hub's end.
+// echo starts an echo server at the hub's end.
 func echo(t *testing.T, l *Line) (address string) {
 	t.Helper()
 	ln, err := l.Hub.Listen(HubAddress + ":0")

@@ -5,17 +5,17 @@ import (
 	"time"
 )
 
-// queued is how many bytes wait at most before a slow line; more are lost.
+// queued is the size of the send queue in bytes. Packets beyond it are dropped.
 const queued = 50 * mtu
 
-// path is one direction of a line.
+// path is one direction of a link.
 type path struct {
 	Quality
 	dice *rand.Rand
-	free time.Time // when the last packet taken has left
+	free time.Time // when the last queued packet has been sent
 }
 
-// take says when a packet that is sent now arrives; false: never.
+// take returns the arrival time of a packet sent now, or false if it is lost.
 func (p *path) take(now time.Time, size int) (arrives time.Time, ok bool) {
 	if p.Loss > 0 && p.dice.Float64() < p.Loss {
 		return time.Time{}, false
@@ -32,7 +32,7 @@ func (p *path) take(now time.Time, size int) (arrives time.Time, ok bool) {
 	return p.free.Add(p.Delay), true
 }
 
-// lasts is how long so many bytes take to leave.
+// lasts returns the transmission time of size bytes.
 func (p *path) lasts(size int) time.Duration {
 	return time.Duration(size) * 8 * time.Second / time.Duration(p.Rate)
 }

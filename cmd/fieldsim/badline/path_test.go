@@ -14,7 +14,7 @@ func TestPathIsSlowLateAndLossy(t *testing.T) {
 		at, ok := p.take(now, 1000)
 		if !ok {
 			lost++
-		} else if took := at.Sub(now); took != 425*time.Millisecond { // 8,000 bits, and the way
+		} else if took := at.Sub(now); took != 425*time.Millisecond { // 8,000 bits plus the delay
 			t.Fatalf("1,000 bytes took %v", took)
 		}
 		now = now.Add(time.Second)
@@ -33,7 +33,7 @@ func TestPathIsSlowLateAndLossy(t *testing.T) {
 	}
 }
 
-// packet is a segment of the flow that an end begins.
+// packet builds a segment of the test connection.
 func packet(to int, flags byte, seq, ack uint32, data string) segment {
 	f := flow{{192, 0, 2, 1, 1, 1}, {192, 0, 2, 2, 2, 2}}
 	s := segment(f.reset(to, seq))

@@ -5,15 +5,15 @@ import "encoding/binary"
 const (
 	ipHead  = 20
 	tcpHead = 20
-	tcp     = 6 // the protocol's number
+	tcp     = 6 // IP protocol number
 
 	flagFin, flagSyn, flagRst, flagAck = 1, 2, 4, 16
 )
 
-// segment is an IPv4 packet with TCP in it.
+// segment is an IPv4 packet that contains a TCP segment.
 type segment []byte
 
-// parse returns nil for anything else.
+// parse returns b as a segment, or nil if it is not TCP over IPv4.
 func parse(b []byte) segment {
 	if len(b) < ipHead+tcpHead || b[0]>>4 != 4 || b[9] != tcp || len(b) < int(b[0]&15)*4+tcpHead {
 		return nil
@@ -26,12 +26,12 @@ func (s segment) flags() byte  { return s.head()[13] }
 func (s segment) ack() uint32  { return binary.BigEndian.Uint32(s.head()[8:]) }
 func (s segment) resets() bool { return s.flags()&flagRst != 0 }
 
-// opens says that the segment is the first of a connection.
+// opens reports whether s is the initial SYN of a connection.
 func (s segment) opens() bool { return s.flags()&(flagSyn|flagAck) == flagSyn }
 
 func (s segment) payload() int { return len(s.head()) - int(s.head()[12]>>4)*4 }
 
-// end is the sequence after the segment.
+// end returns the sequence number that follows s.
 func (s segment) end() uint32 {
 	seq := binary.BigEndian.Uint32(s.head()[4:]) + uint32(s.payload())
 	if s.flags()&(flagSyn|flagFin) != 0 {
@@ -40,7 +40,7 @@ func (s segment) end() uint32 {
 	return seq
 }
 
-// flow names a connection: address and port of either end, by the index of the end.
+// flow identifies a connection by the address and port of each end.
 type flow [2][6]byte
 
 func (s segment) flow(to int) (f flow) {
@@ -51,10 +51,10 @@ func (s segment) flow(to int) (f flow) {
 	return f
 }
 
-// answer is a reset for who sent s, as if the other end had sent it.
+// answer returns a reset addressed to the sender of s.
 func (s segment) answer(seq uint32) []byte { return s.flow(1).reset(0, seq) }
 
-// reset is a packet that ends the connection at an end which waits for seq.
+// reset returns a reset packet for end to, which expects sequence number seq.
 func (f flow) reset(to int, seq uint32) []byte {
 	b := make([]byte, ipHead+tcpHead)
 	b[0], b[3], b[8], b[9] = 4<<4|ipHead/4, byte(len(b)), 64, tcp
@@ -66,11 +66,11 @@ func (f flow) reset(to int, seq uint32) []byte {
 	copy(t[2:], f[to][4:])
 	binary.BigEndian.PutUint32(t[4:], seq)
 	t[12], t[13] = tcpHead/4<<4, flagRst
-	binary.BigEndian.PutUint16(t[16:], checksum(b[12:], tcp+tcpHead)) // the addresses are summed with it
+	binary.BigEndian.PutUint16(t[16:], checksum(b[12:], tcp+tcpHead)) // includes the pseudo-header
 	return b
 }
 
-// checksum is that of the Internet, of an even number of bytes.
+// checksum returns the Internet checksum of an even number of bytes.
 func checksum(b []byte, sum uint32) uint16 {
 	for i := 0; i < len(b); i += 2 {
 		sum += uint32(binary.BigEndian.Uint16(b[i:]))

@@ -5,7 +5,7 @@ import (
 	"syscall"
 )
 
-// onDisk is what a file takes: those of the database are mostly holes.
+// onDisk returns a file's allocated size. Database files are mostly sparse.
 func onDisk(i fs.FileInfo) int64 {
 	if st, ok := i.Sys().(*syscall.Stat_t); ok {
 		return st.Blocks * 512

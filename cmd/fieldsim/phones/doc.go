@@ -1,6 +1,6 @@
-// Package phones plays the collaborators' phones of a whole province against one hub:
-// three nodes in processes of their own, as 'tramxa hub run' has them, with the phones'
-// site over TLS. Letters are random bytes, as sealed ones are to a hub.
+// Package phones load-tests a hub with the collaborators' phones of a whole province. The hub
+// has three nodes in separate processes, as with 'tramxa hub run', and serves the phone site
+// over TLS. Messages are random bytes, which the hub cannot tell from encrypted ones.
 //
-// It counts what a phone or station was answered, and at the end which letters arrived.
+// The test counts the responses that phones and stations get, and the messages that are lost.
 package phones

@@ -30,22 +30,22 @@ const (
 	keyFile  = "site.key"
 )
 
-// process is a node of the hub.
+// process is a hub node running as a child process.
 type process struct {
 	id, dir, site, link string
 	cmd                 *exec.Cmd
 	in                  io.Closer
 }
 
-// province is a hub in processes.
+// province is a hub of several processes.
 type province struct {
 	nodes []*process
 	pin   identity.Pin
 	roots *x509.CertPool
 }
 
-// start makes a hub of three nodes below root and waits until all know the stations.
-// again is how this program becomes a node: its words, before the directory and address.
+// start creates a three-node hub under root and waits until every node knows the stations.
+// again is the command that runs a node, without its directory and address arguments.
 func start(root string, again []string, stations []*station) (p *province, err error) {
 	p = &province{roots: x509.NewCertPool()}
 	defer func() {
@@ -106,14 +106,14 @@ func (n *process) start(again []string, ready chan<- error) error {
 	go func() {
 		line, err := bufio.NewReader(out).ReadString('\n')
 		if err == nil && line != "ready\n" {
-			err = fmt.Errorf("node %s says %q", n.id, line)
+			err = fmt.Errorf("node %s printed %q", n.id, line)
 		}
 		ready <- err
 	}()
 	return nil
 }
 
-// stop ends the nodes in order.
+// stop stops the nodes one after another.
 func (p *province) stop() (err error) {
 	for _, n := range p.nodes {
 		if n.cmd != nil && n.cmd.Process != nil {
@@ -123,7 +123,7 @@ func (p *province) stop() (err error) {
 	return err
 }
 
-// free returns addresses of ports that nobody has now.
+// free returns n unused local addresses.
 func free(n int) (list []string, err error) {
 	for range n {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -136,7 +136,7 @@ func free(n int) (list []string, err error) {
 	return list, nil
 }
 
-// certificate makes one for the phones' site.
+// certificate creates the TLS certificate of the phone site.
 func (p *province) certificate(root string) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -157,15 +157,15 @@ func (p *province) certificate(root string) error {
 		os.WriteFile(filepath.Join(root, keyFile), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), 0o600))
 }
 
-// use is what a node takes of its machine.
+// usage is a node's resource usage.
 type use struct {
 	cpu    time.Duration
-	memory int64 // resident now, bytes
-	peak   int64 // and at most so far
+	memory int64 // current resident bytes
+	peak   int64 // peak resident bytes
 	disk   int64
 }
 
-// used reads what a node takes; memory and processor on Linux only.
+// used returns the node's resource usage. Memory and CPU are measured only on Linux.
 func (n *process) used() (u use, err error) {
 	err = filepath.WalkDir(n.dir, func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -186,14 +186,14 @@ func (n *process) used() (u use, err error) {
 	u.memory, u.peak = kilobytes(string(status), "VmRSS:"), kilobytes(string(status), "VmHWM:")
 	_, rest, _ := strings.Cut(string(stat), ") ")
 	if f := strings.Fields(rest); len(f) > 12 {
-		user, _ := strconv.Atoi(f[11]) // the kernel writes numbers
+		user, _ := strconv.Atoi(f[11]) // always numeric
 		system, _ := strconv.Atoi(f[12])
 		u.cpu = time.Duration(user+system) * 10 * time.Millisecond
 	}
 	return u, err
 }
 
-// ignoreGone: the node removes files while they are counted.
+// ignoreGone ignores errors for files that the node removed during the walk.
 func ignoreGone(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -207,6 +207,6 @@ func kilobytes(status, name string) int64 {
 	if len(f) == 0 {
 		return 0
 	}
-	n, _ := strconv.ParseInt(f[0], 10, 64) // the kernel writes numbers
+	n, _ := strconv.ParseInt(f[0], 10, 64) // always numeric
 	return n << 10
 }

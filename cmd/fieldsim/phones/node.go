@@ -21,11 +21,11 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// stationsFile has the registrations of all stations.
+// stationsFile holds the registrations of all stations.
 const stationsFile = "stations.json"
 
-// Node is one node of the hub in dir until in ends. It says "ready" when it knows all
-// stations.
+// Node runs the hub node in dir until in reaches EOF. It prints "ready" to out once all
+// stations are registered.
 func Node(ctx context.Context, dir, site string, in io.Reader, out io.Writer) error {
 	c, err := config.HubPart(dir)
 	if err != nil {
@@ -65,7 +65,8 @@ func Node(ctx context.Context, dir, site string, in io.Reader, out io.Writer) er
 	return err
 }
 
-// meet registers the stations where the node leads, and waits until it knows them all.
+// registerStations registers the stations if this node is the leader, and waits until the node
+// knows all of them.
 func meet(ctx context.Context, h *hub.Hub, file string) error {
 	list, err := registrations(file)
 	if err != nil {

@@ -26,7 +26,7 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// station is a commune's.
+// station is a simulated commune station.
 type station struct {
 	number       journal.Station
 	key          ed25519.PrivateKey
@@ -34,8 +34,8 @@ type station struct {
 	mail         *spoke.Mail
 	phones       []*phone
 
-	last  uint64            // newest letter taken
-	taken map[[32]byte]bool // all of them, by hash
+	last  uint64            // number of the last message received
+	taken map[[32]byte]bool // hashes of all messages received
 }
 
 func newStation(n int) (*station, error) {
@@ -50,24 +50,24 @@ func newStation(n int) (*station, error) {
 	return s, err
 }
 
-// phone is a collaborator's.
+// phone is a simulated collaborator's phone.
 type phone struct {
 	of     *station
 	box    link.BoxID
 	secret [32]byte
-	site   string // the node that its carrier leads it to
+	site   string // address of the node that it connects to
 	roots  *x509.CertPool
 
-	letter []byte // what it has to say on Monday
-	after  uint64 // newest letter taken
-	got    int    // bytes of them
+	letter []byte // the message that it sends
+	after  uint64 // number of the last message received
+	got    int    // bytes received
 }
 
 func (p *phone) client() *http.Client {
 	return &http.Client{Timeout: 2 * time.Minute, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: p.roots, MinVersion: tls.VersionTLS12}, MaxConnsPerHost: 1}}
 }
 
-// refused is an answer other than a success.
+// refused is an unsuccessful HTTP response.
 type refused struct {
 	status int
 	again  time.Duration
@@ -91,7 +91,7 @@ func (p *phone) ask(ctx context.Context, c *http.Client, method, path string, bo
 	defer resp.Body.Close()
 	b, err := io.ReadAll(resp.Body)
 	if resp.StatusCode >= 300 {
-		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After")) // none: at once
+		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After")) // 0 if absent
 		return nil, &refused{resp.StatusCode, time.Duration(seconds) * time.Second}
 	}
 	return b, err
@@ -99,7 +99,7 @@ func (p *phone) ask(ctx context.Context, c *http.Client, method, path string, bo
 
 func b64(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 
-// join shows the invitation.
+// join enrolls the phone with an invitation token.
 func (p *phone) join(ctx context.Context) error {
 	keys, err := phonemsg.NewStation(p.of.key)
 	if err != nil {
@@ -117,7 +117,7 @@ func (p *phone) join(ctx context.Context) error {
 	return err
 }
 
-// monday sends the letter of the month and takes what has come.
+// sync sends the phone's monthly message and downloads its mailbox.
 func (p *phone) monday(ctx context.Context) error {
 	c := p.client()
 	defer c.CloseIdleConnections()
@@ -131,7 +131,7 @@ func (p *phone) monday(ctx context.Context) error {
 		}
 		for len(b) > 0 {
 			if len(b) < 12 || len(b) < 12+int(binary.BigEndian.Uint32(b[8:])) {
-				return errors.New("an answer that is cut off")
+				return errors.New("truncated response")
 			}
 			size := int(binary.BigEndian.Uint32(b[8:]))
 			p.after, p.got, b = binary.BigEndian.Uint64(b), p.got+size, b[12+size:]
@@ -139,17 +139,17 @@ func (p *phone) monday(ctx context.Context) error {
 	}
 }
 
-// book puts what a collaborator is to have with her into her mailbox.
+// book puts a phone's offline book of size bytes in its mailbox.
 func (s *station) book(ctx context.Context, p *phone, size int) error {
 	return s.mail.Put(ctx, p.box, 1, noise(size))
 }
 
-// monday takes what the phones have written so far.
+// sync downloads the messages that the phones have sent.
 func (s *station) monday(ctx context.Context) error {
 	return s.mail.Take(ctx, s.last, func(l link.Letter) error {
 		sum := sha256.Sum256(l.Sealed)
 		if s.taken[sum] {
-			return fmt.Errorf("letter %d came twice", l.Number)
+			return fmt.Errorf("message %d was received twice", l.Number)
 		}
 		s.taken[sum], s.last = true, l.Number
 		return nil
@@ -162,7 +162,7 @@ func noise(size int) []byte {
 	return b
 }
 
-// people makes the stations, and phones that are spread over them.
+// people creates the stations and distributes the phones among them.
 func people(stations, phones int) (all []*station, users []*phone, err error) {
 	for i := range stations {
 		s, err := newStation(i + 1)
@@ -179,7 +179,7 @@ func people(stations, phones int) (all []*station, users []*phone, err error) {
 	return all, users, nil
 }
 
-// meets lets everybody know the hub's addresses.
+// connect gives the stations and phones the hub's addresses.
 func (p *province) meets(all []*station) error {
 	var links []string
 	for _, n := range p.nodes {

@@ -12,30 +12,30 @@ import (
 	"tramxa/replication/link"
 )
 
-// Options of a morning.
+// Options configures a load test.
 type Options struct {
 	Stations, Phones int
-	Within           time.Duration // all phones come in this time, evenly
-	Book             int           // bytes that wait for each phone
-	Node             []string      // the command that becomes a node, before directory and address
+	Within           time.Duration // the phones connect evenly over this period
+	Book             int           // bytes waiting in each phone's mailbox
+	Node             []string      // command that runs a node, without directory and address
 }
 
-// Row is one step, or what a node took in all.
+// Row is the result of one step, or the total resource usage of one node.
 type Row struct {
 	Step     string         `json:"step,omitempty"` // join, book, phones, stations
 	Count    int            `json:"count,omitempty"`
 	Seconds  float64        `json:"seconds,omitempty"`
-	Median   float64        `json:"median_ms,omitempty"` // from the first try to the end
+	Median   float64        `json:"median_ms,omitempty"` // from the first attempt to success
 	P99      float64        `json:"p99_ms,omitempty"`
-	Refusals map[string]int `json:"refusals,omitempty"` // by answer; all were tried again
-	Lost     *int           `json:"lost,omitempty"`     // letters that did not reach their station
+	Refusals map[string]int `json:"refusals,omitempty"` // by response; all were retried
+	Lost     *int           `json:"lost,omitempty"`     // messages that were not delivered
 	Node     string         `json:"node,omitempty"`
-	PeakMB   int64          `json:"peak_mb"` // most memory a node had so far
+	PeakMB   int64          `json:"peak_mb"` // peak memory of any node so far
 	CPU      float64        `json:"cpu_s"`   // of all nodes in this step, or of this node
 	DiskMB   int64          `json:"disk_mb"`
 }
 
-// Measure plays the morning below dir and gives each row to emit.
+// Measure runs the load test in dir and calls emit for each result row.
 func Measure(ctx context.Context, dir string, o Options, emit func(Row) error) (err error) {
 	stations, users, err := people(o.Stations, o.Phones)
 	if err != nil {
@@ -56,7 +56,7 @@ func Measure(ctx context.Context, dir string, o Options, emit func(Row) error) (
 	if err := m.step(ctx, "book", len(users), 0, func(ctx context.Context, i int) error { return users[i].of.book(ctx, users[i], o.Book) }); err != nil {
 		return err
 	}
-	// The stations come while the phones do, and once more afterwards.
+	// The stations sync concurrently with the phones, and once more afterward.
 	early := make(chan error, 1)
 	go func() {
 		early <- m.run(ctx, len(stations), o.Within, new(tally), func(ctx context.Context, i int) error { return stations[i].monday(ctx) })
@@ -97,10 +97,10 @@ func Measure(ctx context.Context, dir string, o Options, emit func(Row) error) (
 type meter struct {
 	*province
 	emit func(Row) error
-	lost func() int // counted after the next step; nil: not yet
+	lost func() int // evaluated after the next step; may be nil
 }
 
-// tally is what came of a step.
+// tally collects the latencies and refusals of a step.
 type tally struct {
 	mu       sync.Mutex
 	times    []time.Duration
@@ -141,7 +141,7 @@ func (m *meter) total() (sum use, err error) {
 	return sum, nil
 }
 
-// step has n people do something, and emits how that went.
+// step runs do for n clients and emits the result.
 func (m *meter) step(ctx context.Context, name string, n int, within time.Duration, do func(context.Context, int) error) error {
 	before, err := m.total()
 	if err != nil {
@@ -169,14 +169,14 @@ func (m *meter) step(ctx context.Context, name string, n int, within time.Durati
 	return m.emit(r)
 }
 
-// atOnce bounds how many are under way when nobody waits for a moment of its own.
+// atOnce limits the concurrency of a step that is not spread over a period.
 const atOnce = 32
 
-// maxTries is when somebody gives up.
+// maxTries is the number of attempts after which a client gives up.
 const maxTries = 50
 
-// run starts everybody at an even pace within a time, or 32 at once when that is 0. Who is
-// refused tries again as told, but after ten seconds at the latest.
+// run starts n clients evenly over within, or atOnce at a time if within is 0. A refused client
+// retries after Retry-After, but at most ten seconds later.
 func (m *meter) run(ctx context.Context, n int, within time.Duration, t *tally, do func(context.Context, int) error) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)

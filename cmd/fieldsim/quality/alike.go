@@ -6,11 +6,11 @@ import (
 	"tramxa/appliance/population"
 )
 
-// seat is a line's place: household and member.
+// position locates a row of the book by household and member index.
 type seat struct{ house, at int }
 
-// lookAlikes makes people who share much and are two: twins, a father and son of
-// one name, cousins, and namesakes of one year or even one day.
+// lookAlikes creates distinct people with similar data: twins, a father and son with the same
+// name, cousins, and namesakes born in the same year or on the same day.
 func (w *world) lookAlikes() {
 	n := len(w.souls)
 	w.twins(n / 330)
@@ -40,7 +40,7 @@ func (w *world) soulAt(s seat) *soul { return &w.souls[w.lines[s.house][s.at].so
 
 func (w *world) pair(a, b int) { w.alike[[2]int{min(a, b), max(a, b)}] = true }
 
-// rename gives a soul another name, in the book too.
+// rename changes a person's name, both the true one and that in the book.
 func (w *world) rename(s seat, name string) {
 	w.soulAt(s).Name = name
 	m := &w.commune.Households[s.house].Members[s.at]
@@ -49,7 +49,7 @@ func (w *world) rename(s seat, name string) {
 	}
 }
 
-// namesakes gives n persons the name of somebody of another household.
+// namesakes gives n persons the name of a person in another household.
 func (w *world) namesakes(seats []seat, n int, fit func(a, b *soul) bool, also func(a, b *soul)) {
 	for try := 0; n > 0 && try < 4000*n; try++ {
 		x, y := seats[w.IntN(len(seats))], seats[w.IntN(len(seats))]
@@ -77,7 +77,7 @@ func (w *world) namesakes(seats []seat, n int, fit func(a, b *soul) bool, also f
 	}
 }
 
-// twins gives n children a brother or sister of the same day.
+// twins gives n children a twin.
 func (w *world) twins(n int) {
 	for _, s := range w.shuffled() {
 		if n == 0 {
@@ -111,7 +111,7 @@ func (w *world) twins(n int) {
 	}
 }
 
-// givenName draws one from somebody in the commune.
+// givenName returns the given name of a random young person in the commune.
 func (w *world) givenName(sex population.Sex, not string) string {
 	for {
 		s := &w.souls[w.IntN(len(w.souls))]

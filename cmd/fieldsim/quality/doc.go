@@ -1,11 +1,9 @@
-// Package quality plants the errors that real population books have into an
-// invented commune, lets a station take the book in, and counts what the product
-// itself finds: its import, its rules, its search for doubles, and its comparison
-// with foreign lists. There is no detector here. What the product cannot find has
-// found 0.
+// Package quality measures how many data errors the product detects. It plants realistic errors
+// in the book of a synthetic commune, imports the book into a station, and counts what the
+// import, the rules, the duplicate search and the comparison with external lists find. It has
+// no detector of its own.
 //
-// The rates are those of reviews (domain guide, errors to plant). A thing written
-// a second time is written by another hand: tones, a letter, a middle name, parts
-// of a date come out otherwise, several on one person. Beside the errors stand
-// people who are alike and are not one.
+// The error rates come from reviews of real books. A duplicate is written as if by another
+// clerk, so its tone marks, spelling, middle name or date may differ. The book also contains
+// distinct people who look like duplicates.
 package quality

@@ -11,12 +11,12 @@ import (
 	"tramxa/appliance/population"
 )
 
-// hand writes things the way people do who copy them from paper or memory.
+// scribe introduces the errors that people make when they copy from paper or memory.
 type hand struct{ *rand.Rand }
 
 func (h hand) chance(p float64) bool { return h.Float64() < p }
 
-// again is how somebody else writes down the person p, years later.
+// again returns p as another clerk would record the person years later.
 func (h hand) again(p population.Facts, age int) population.Facts {
 	p.Name = h.name(p.Name)
 	p.Born = h.born(p.Born, age)
@@ -51,7 +51,7 @@ func (h hand) name(s string) string {
 	return s
 }
 
-// tone loses a mark, or takes hỏi for ngã and the other way.
+// tone drops a diacritic, or swaps the tones hỏi and ngã.
 func (h hand) tone(s string) string {
 	r := []rune(norm.NFD.String(s))
 	var at []int
@@ -75,10 +75,10 @@ func (h hand) tone(s string) string {
 	return norm.NFC.String(string(r))
 }
 
-// misheard are syllables that sound alike somewhere in the country.
+// misheard lists pairs of initial consonants that sound alike in some dialects.
 var misheard = []string{"Tr", "Ch", "X", "S", "Gi", "D", "L", "N"}
 
-// letter writes a syllable as it was heard, or slips on the keys.
+// letter misspells a syllable by its sound, or drops its last letter.
 func (h hand) letter(s string) string {
 	words := strings.Fields(s)
 	i := h.IntN(len(words))
@@ -138,7 +138,7 @@ func swapped(d population.Date) population.Date {
 	return d
 }
 
-// digit gets the day, the month or the year wrong by a little.
+// digit changes the day, month or year.
 func (h hand) digit(d population.Date) population.Date {
 	year, month, day := int(d.Year), int(d.Month), int(d.Day)
 	switch h.IntN(3) {
@@ -155,8 +155,8 @@ func (h hand) digit(d population.Date) population.Date {
 	return d
 }
 
-// number is not known to the second hand, or has a digit wrong, or is that of
-// the old card. The right one would be refused: it is in the book already.
+// number returns a duplicate's ID number: missing, with one wrong digit, or that of an old
+// card. The correct one would be rejected as already in the book.
 func (h hand) number(s string, age int) string {
 	x := h.Float64()
 	switch {
@@ -173,7 +173,7 @@ func (h hand) number(s string, age int) string {
 	return string(b)
 }
 
-// slip gets one digit wrong, not before the place from.
+// slip changes one digit at or after index from.
 func (h hand) slip(s string, from int) string {
 	b := []byte(s)
 	i := from + h.IntN(len(b)-from)

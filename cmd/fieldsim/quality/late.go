@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// late writes a month of deaths and changes, one in ten of them known one to six
-// months after the day, when the months before are closed.
+// late records a month of changes, one in ten of them dated up to six months back in a closed
+// month, and counts those marked as late.
 func (m *measure) late(ctx context.Context) error {
 	start := m.w.commune.Options().Start
 	now := population.PeriodOf(start)
@@ -42,7 +42,7 @@ func (m *measure) late(ctx context.Context) error {
 	err := m.b.View(ctx, func(v *register.View) error {
 		return v.EntriesOfPeriod(now, func(l population.Located) bool {
 			e, ok := l.Entry.(population.InformationChanged)
-			told := ok && population.PeriodOf(e.When()) < e.Counted() // what the pages mark as late
+			told := ok && population.PeriodOf(e.When()) < e.Counted() // the condition on which the pages mark an entry as late
 			switch {
 			case planted[e.Person]:
 				r.count(told)

@@ -9,13 +9,13 @@ import (
 	"tramxa/appliance/register"
 )
 
-// listed is a foreign list: persons, and which souls they are.
+// listed is an external list of persons, with the index of the true person for each row.
 type listed struct {
 	people []match.Person
 	souls  []int
 }
 
-// list writes the souls that fit, as another office has them.
+// list builds another agency's list from the persons that satisfy fit.
 func (w *world) list(complete float64, fit func(s *soul) bool, as func(s *soul) match.Person) listed {
 	var l listed
 	for i := range w.souls {
@@ -33,7 +33,7 @@ func (w *world) list(complete float64, fit func(s *soul) bool, as func(s *soul) 
 	return l
 }
 
-// compare puts the book beside a list.
+// compare matches an external list against the book.
 func (m *measure) compare(ctx context.Context, l listed) (ids []population.ID, lines []match.Line, err error) {
 	var people []match.Person
 	err = m.b.View(ctx, func(v *register.View) (err error) {
@@ -49,7 +49,7 @@ func (m *measure) compare(ctx context.Context, l listed) (ids []population.ID, l
 	return ids, match.NewIndex(people).Compare(l.people), nil
 }
 
-// missing counts the lines of a list that are nobody's in the book.
+// missing counts the rows of a list that match no person in the book.
 func (m *measure) missing(kind Fault, by string, l listed, lines []match.Line, of func(s *soul) bool) Result {
 	r := Result{Kind: kind, By: by}
 	for _, i := range m.w.missed {
@@ -62,7 +62,7 @@ func (m *measure) missing(kind Fault, by string, l listed, lines []match.Line, o
 		case line.Person >= 0 || !of(&m.w.souls[l.souls[i]]):
 		case slices.Contains(m.w.missed, l.souls[i]):
 			r.Found++
-		case m.records[l.souls[i]] > 0: // else the import refused the line
+		case m.records[l.souls[i]] > 0: // otherwise the import rejected the row
 			r.FalseAlarms++
 		}
 	}
@@ -83,7 +83,7 @@ func (m *measure) births(ctx context.Context) error {
 	return err
 }
 
-// insured compares with the list of those who have health insurance here.
+// insured compares the book with the health insurance list.
 func (m *measure) insured(ctx context.Context) error {
 	const by = "list of insured"
 	l := m.w.list(0.93, func(s *soul) bool { return s.here }, func(s *soul) match.Person {
@@ -115,7 +115,7 @@ func (m *measure) insured(ctx context.Context) error {
 		kind  Fault
 		said  func(l match.Line) []population.Field
 		field population.Field
-		also  []Fault // other errors that show in the same way
+		also  []Fault // other errors with the same symptom
 	}{
 		{YearOnly, lacks, population.FieldBorn, nil},
 		{Transposed, differs, population.FieldBorn, []Fault{SpouseSwapped}},
@@ -146,8 +146,7 @@ func (m *measure) insured(ctx context.Context) error {
 func lacks(l match.Line) []population.Field   { return l.Lacks }
 func differs(l match.Line) []population.Field { return l.Differs }
 
-// toneStyle: the old place of the tone is no difference, and must not be told as
-// one.
+// toneStyle checks that the old placement of a tone mark is not reported as a difference.
 func (m *measure) toneStyle(seen map[population.ID]match.Line, by string) Result {
 	r := Result{Kind: ToneStyle, By: by}
 	for id, s := range m.who {

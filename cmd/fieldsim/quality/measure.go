@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Result is what was found of one kind of error, and by what.
+// Result counts the planted and detected errors of one kind. By names the detection method.
 type Result struct {
 	Kind        Fault  `json:"kind"`
 	Planted     int    `json:"planted"`
@@ -17,12 +17,12 @@ type Result struct {
 	By          string `json:"by"`
 }
 
-// WeightsSeed is the commune on which the weights of package match were looked
-// at. Figures come from others.
+// WeightsSeed is the seed of the commune on which the weights of package match were tuned.
+// Measurements must use other seeds.
 const WeightsSeed = 1
 
-// Measure plants errors into the commune of a seed, lets a station in dir take the
-// book in, and counts what it finds.
+// Measure plants errors in the synthetic commune for seed, imports its book into a station in
+// dir, and counts the errors that the station detects.
 func Measure(ctx context.Context, dir string, seed int64, persons int) (list []Result, err error) {
 	w := newWorld(seed, persons)
 	b, err := takeIn(ctx, dir, w)
@@ -54,14 +54,14 @@ func Measure(ctx context.Context, dir string, seed int64, persons int) (list []R
 type measure struct {
 	w       *world
 	b       *book
-	who     map[population.ID]seat // where a record was written
-	records map[int]int            // how many records a soul has
+	who     map[population.ID]seat // the row of each imported record
+	records map[int]int            // number of records per true person
 	out     []Result
 }
 
 func (m *measure) line(s seat) *written { return &m.w.lines[s.house][s.at] }
 
-// doubles are looked for over the whole book.
+// duplicates measures the duplicate search over the whole book.
 func (m *measure) doubles(ctx context.Context) error {
 	pairs, _, err := match.Doubles(ctx, m.b)
 	if err != nil {
@@ -87,7 +87,7 @@ func (m *measure) doubles(ctx context.Context) error {
 		all := true
 		for j, l := range list {
 			id := m.b.ids[i][j]
-			seen := id == 0 || found[id] || m.records[l.soul] < 2 // the import refused one of the two
+			seen := id == 0 || found[id] || m.records[l.soul] < 2 // the import rejected one of the two
 			all = all && (seen || !l.again)
 			if l.faults[Double] {
 				one.Planted++
@@ -107,8 +107,7 @@ func (m *measure) doubles(ctx context.Context) error {
 	return nil
 }
 
-// imported looks at what the import made of the letters, and of households
-// without anybody.
+// imported measures how the import handles text encodings and empty households.
 func (m *measure) imported(ctx context.Context) error {
 	empty := Result{Kind: EmptyHousehold, By: "import"}
 	mac, old := Result{Kind: Decomposed, By: "import"}, Result{Kind: OldFont, By: "import"}
@@ -124,7 +123,7 @@ func (m *measure) imported(ctx context.Context) error {
 					mac.count(right)
 				case l.faults[OldFont]:
 					old.count(right)
-				case p == nil && !l.again: // a person lost to the book
+				case p == nil && !l.again: // a person was lost in the import
 					empty.FalseAlarms++
 				case p != nil && !right:
 					old.FalseAlarms++

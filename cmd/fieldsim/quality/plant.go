@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// write puts the errors into the book, several on one person where it happens.
+// write plants the errors in the book. One person may get several.
 func (w *world) write() {
 	w.scopes()
 	w.spouses()
@@ -24,7 +24,7 @@ func (w *world) write() {
 	w.letters()
 }
 
-// slips are the errors of the first hand.
+// slips plants the errors of the first clerk.
 func (w *world) slips(i, j int) {
 	m, l := &w.commune.Households[i].Members[j], &w.lines[i][j]
 	if moved := toneMoved(m.Name); moved != m.Name && w.chance(0.3) {
@@ -35,12 +35,12 @@ func (w *world) slips(i, j int) {
 			m.Name, l.faults[ToneVariant] = name, true
 		}
 	}
-	if d := swapped(m.Born); m.Born.Exact() && d != m.Born && !l.faults[SpouseSwapped] && w.chance(0.005*12/4.5) { // of those it can happen to
+	if d := swapped(m.Born); m.Born.Exact() && d != m.Born && !l.faults[SpouseSwapped] && w.chance(0.005*12/4.5) { // scaled to the dates that can be transposed
 		m.Born, l.faults[Transposed] = d, true
 	}
 }
 
-// scopes leaves people out of the book, and sends others away who stay in it.
+// scopes omits some residents from the book, and keeps in it some people who have left.
 func (w *world) scopes() {
 	n := len(w.souls)
 	missed, out := n*3/100, n*3/100
@@ -84,9 +84,8 @@ func (w *world) spouses() {
 	}
 }
 
-// doubles writes 3.5 % of the persons again: married or grown children who count
-// at home and where they live, grandchildren, those who came back, and lines
-// copied twice.
+// duplicates records 3.5% of the persons a second time, as happens with married children,
+// grandchildren, returnees and rows copied twice.
 func (w *world) doubles() {
 	n := len(w.souls) * 35 / 1000
 	for _, s := range w.shuffled()[:n] {
@@ -103,7 +102,7 @@ func (w *world) doubles() {
 	}
 }
 
-// copy lets a second hand write a soul into a household.
+// copy adds a duplicate of a person to a household, as written by another clerk.
 func (w *world) copy(s seat, to int, relation population.Code) {
 	soul := w.soulAt(s)
 	m := population.Member{Relation: relation, Facts: w.again(soul.Facts, soul.age)}
@@ -112,8 +111,7 @@ func (w *world) copy(s seat, to int, relation population.Code) {
 	w.lines[to] = append(w.lines[to], written{soul: w.lines[s.house][s.at].soul, again: true, faults: make(map[Fault]bool)})
 }
 
-// households writes 7 % of the households again under another number, and as
-// many as 8 % without anybody.
+// households duplicates 7% of the households under another number and adds 8% empty ones.
 func (w *world) households() {
 	n := len(w.lines)
 	last := make(map[population.ID]uint32)
@@ -151,8 +149,7 @@ func (w *world) households() {
 	}
 }
 
-// letters writes some names as a Mac does, and some in a font of the years
-// before Unicode.
+// letters encodes some names in NFD, as macOS does, and some in the pre-Unicode TCVN3.
 func (w *world) letters() {
 	for i := range w.lines {
 		for j := range w.lines[i] {
@@ -170,7 +167,7 @@ func (w *world) letters() {
 	}
 }
 
-// tcvn3 writes a name with the letters that the font ABC needs.
+// tcvn3 encodes a name in TCVN3, the encoding of the ABC fonts.
 func tcvn3(s string) (string, bool) {
 	var b strings.Builder
 	for _, r := range norm.NFC.String(s) {
@@ -179,7 +176,7 @@ func tcvn3(s string) (string, bool) {
 			continue
 		}
 		old, ok := oldLetters[r]
-		if !ok { // capitals with a tone are small letters of a capital font
+		if !ok { // TCVN3 writes accented capitals as lower case in a capitals font
 			if old, ok = oldLetters[[]rune(strings.ToLower(string(r)))[0]]; !ok {
 				return "", false
 			}

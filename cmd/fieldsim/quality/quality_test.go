@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// Doubles are found at the rates that a trained comparison reaches on such books,
-// on communes that no weight was set on.
+// TestDuplicatesAreFound checks the detection rate on communes that were not used for tuning.
 func TestDoublesAreFound(t *testing.T) {
 	persons, seeds := 3000, []int64{2}
 	if os.Getenv("TRAMXA_LONG") != "" {

@@ -19,21 +19,21 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// book is a station that took the book in.
+// book is a station that has imported the book.
 type book struct {
 	*appliance.Station
 	now atomic.Int64
-	ids [][]population.ID // of the lines, by household and member; 0: not in the book
+	ids [][]population.ID // record ID of each row, by household and member; 0: not imported
 }
 
 const head = 1 // the user who writes
 
-// takeIn opens a station in dir and imports the book of w as an office would.
+// importBook creates a station in dir and imports w's book.
 func takeIn(ctx context.Context, dir string, w *world) (*book, error) {
 	o := w.commune.Options()
 	b := &book{}
 	b.at(o.Start.AddDays(10))
-	// The station trusts no earlier time, and closes no month without trust.
+	// The station distrusts earlier times and would refuse to close a month.
 	now := func() time.Time { return time.Unix(max(b.now.Load(), clock.Earliest.Unix()), 0) }
 	keys := filepath.Join(dir, "keys", "station.key")
 	data := filepath.Join(dir, "station")
@@ -85,7 +85,7 @@ func (b *book) load(ctx context.Context, w *world) error {
 	})
 }
 
-// find tells which record each line became, also where the name was misread.
+// find maps each row to its imported record, even if the name was misread.
 func (b *book) find(v *register.View, w *world) {
 	area := make(map[population.ID]population.ID)
 	for _, a := range w.commune.Areas {
@@ -98,7 +98,7 @@ func (b *book) find(v *register.View, w *world) {
 			func(p *population.Person, j int) bool {
 				return population.Key1(p.Name) == population.Key1(w.lines[i][j].said) && p.Born == h.Members[j].Born
 			},
-			func(p *population.Person, j int) bool { // the import took the date away
+			func(p *population.Person, j int) bool { // the import dropped the date
 				return population.Key1(p.Name) == population.Key1(w.lines[i][j].said) && p.Born.IsZero()
 			},
 			func(p *population.Person, j int) bool {

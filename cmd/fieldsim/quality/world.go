@@ -8,31 +8,31 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// Fault is a kind of error, as the results name it.
+// Fault is a kind of data error that is planted in the book.
 type Fault string
 
-// The errors planted.
+// The kinds of planted error.
 const (
-	Double          Fault = "double"           // a person written again, alone
-	DoubleHousehold Fault = "double_household" // a household written again
-	EmptyHousehold  Fault = "empty_household"  // a number and an address, nobody in it
-	MissedChild     Fault = "missed_child"     // under six, lives here, not in the book
-	Missed          Fault = "missed"           // older
-	OutOfScope      Fault = "out_of_scope"     // in the book, has left
+	Double          Fault = "double"           // a duplicate person
+	DoubleHousehold Fault = "double_household" // a duplicate household
+	EmptyHousehold  Fault = "empty_household"  // a household without members
+	MissedChild     Fault = "missed_child"     // a resident under six who is not in the book
+	Missed          Fault = "missed"           // an older resident who is not in the book
+	OutOfScope      Fault = "out_of_scope"     // in the book, but has moved away
 	YearOnly        Fault = "birth_year_only"
-	Transposed      Fault = "transposed" // day and month of birth
+	Transposed      Fault = "transposed" // day and month of birth are swapped
 	SpouseSwapped   Fault = "spouse_swapped"
 	ToneVariant     Fault = "tone_variant"
-	ToneStyle       Fault = "tone_style" // the old place of the tone mark
-	NoNumber        Fault = "no_number"  // has one, the book does not know it
-	Unnamed         Fault = "unnamed"    // "Trai", "Gái"; has a name by now
-	Decomposed      Fault = "nfd"        // text of a Mac
+	ToneStyle       Fault = "tone_style" // old placement of the tone mark
+	NoNumber        Fault = "no_number"  // the ID number is missing from the book
+	Unnamed         Fault = "unnamed"    // still recorded as "Trai" or "Gái" (boy, girl)
+	Decomposed      Fault = "nfd"        // a name in NFD, as from macOS
 	OldFont         Fault = "tcvn3"
 	LateEvent       Fault = "late_event"
-	LookAlike       Fault = "look_alike" // no error: two persons who are much alike
+	LookAlike       Fault = "look_alike" // not an error: two similar but distinct persons
 )
 
-// soul is a person as she is.
+// truePerson holds a person's true data, without errors.
 type soul struct {
 	population.Facts
 	mother, father string // names
@@ -40,27 +40,27 @@ type soul struct {
 	here           bool // lives in the commune
 }
 
-// written is a line of the book about a soul.
+// bookRow describes one row of the book.
 type written struct {
-	soul   int    // -1: of an empty household
-	said   string // the name meant, whatever letters it is in
-	again  bool   // by the second hand
+	soul   int    // index of the true person; -1: an empty household
+	said   string // the name before re-encoding
+	again  bool   // a duplicate
 	faults map[Fault]bool
 }
 
-// world is a commune and the book about it.
+// scenario is a synthetic commune and its book with planted errors.
 type world struct {
 	hand
 	commune *synthetic.Commune
 	souls   []soul
 	lines   [][]written // by household and member of commune.Households
-	twice   map[int]int // household → the one written again
-	missed  []int       // souls who are not in the book
+	twice   map[int]int // duplicate household → original
+	missed  []int       // persons omitted from the book
 	alike   map[[2]int]bool
 	numbers map[string]bool
 }
 
-// newWorld makes a commune without errors and then its book with them.
+// newScenario generates a commune and plants errors in its book.
 func newWorld(seed int64, persons int) *world {
 	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: synthetic.Flavour((seed + 2) % 3)})
 	w := &world{hand: hand{rand.New(rand.NewPCG(uint64(seed), 77))}, commune: c, twice: make(map[int]int), alike: make(map[[2]int]bool), numbers: make(map[string]bool)}
@@ -70,8 +70,8 @@ func newWorld(seed int64, persons int) *world {
 	return w
 }
 
-// read takes the souls out of the commune's clean book, and gives them the days
-// and numbers that the book does not know.
+// read builds the true persons from the error-free book, and generates the birth dates, ID
+// numbers and names that the book lacks.
 func (w *world) read() {
 	names := make(map[population.ID]string)
 	for _, h := range w.commune.Households {

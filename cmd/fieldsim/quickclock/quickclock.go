@@ -1,8 +1,7 @@
-// Package quickclock owns builds of Go programs whose clock can run faster than the
-// true one, so that the schedule of a day passes in minutes. All that the program asks
-// of package time runs faster, deadlines of connections too; the program itself is
-// unchanged. What the kernel times stays as it is: how packets are acknowledged and
-// sent again, and keep-alives of TCP.
+// Package quickclock builds Go programs whose clock runs faster than real time, so that a day's
+// schedule passes in minutes. It patches the runtime, not the program. Everything in package
+// time is accelerated, and so are connection deadlines. Kernel timers, such as TCP
+// retransmission and keep-alive, are not.
 package quickclock
 
 import (
@@ -17,7 +16,7 @@ import (
 	"time"
 )
 
-// change is a place in the runtime where true time becomes the program's, or back.
+// change is a text replacement in a runtime source file.
 type change struct{ file, from, to string }
 
 var changes = []change{
@@ -29,8 +28,8 @@ var changes = []change{
 	{"netpoll.go", "		d += nanotime()\n", "		d = d/quick.factor + nanotime()\n"},
 }
 
-// added is a file more in the runtime. The first to ask is package time, before
-// anything else can.
+// added is the source of an extra runtime file. It is initialized by the first clock read, in
+// package time.
 const added = `package runtime
 
 import "internal/strconv"
@@ -67,32 +66,33 @@ func quickNow() (sec int64, nsec int32, mono int64) {
 }
 `
 
-// The variables that a program of Build obeys; without them its clock is the true one.
+// Environment variables that a binary from Build reads. Without them its clock is normal.
 const (
 	envFactor = "FIELDSIM_CLOCK_FACTOR"
-	envWall   = "FIELDSIM_CLOCK_TRUE"  // at this moment, in nanoseconds
-	envShown  = "FIELDSIM_CLOCK_SHOWN" // it shows this one
+	envWall   = "FIELDSIM_CLOCK_TRUE"  // a real time, in Unix nanoseconds
+	envShown  = "FIELDSIM_CLOCK_SHOWN" // the simulated time at that moment
 )
 
-// Clock runs Factor times as fast as the true one, and showed Shown at True.
+// Clock is a simulated clock that runs Factor times as fast as real time and read Shown at the
+// real time True.
 type Clock struct {
 	Factor      int
 	True, Shown time.Time
 }
 
-// Env is what a program gets into its environment.
+// Env returns the environment variables that make a binary from [Build] use c.
 func (c Clock) Env() []string {
 	return []string{fmt.Sprintf("%s=%d", envFactor, c.Factor), fmt.Sprintf("%s=%d", envWall, c.True.UnixNano()), fmt.Sprintf("%s=%d", envShown, c.Shown.UnixNano())}
 }
 
-// Now is what it shows.
+// Now returns the current simulated time.
 func (c Clock) Now() time.Time { return c.Shown.Add(time.Since(c.True) * time.Duration(c.Factor)) }
 
-// Lasts is how long d of the clock lasts in truth.
+// RealDuration returns the real time in which the simulated duration d passes.
 func (c Clock) Lasts(d time.Duration) time.Duration { return d / time.Duration(max(c.Factor, 1)) }
 
-// Build builds a package into a file; flags are those of 'go build'. The first time
-// takes minutes: the runtime is another, so everything is compiled anew.
+// Build compiles pkg into the file out with the patched runtime, passing flags to 'go build'.
+// The first build takes minutes, because every package must be recompiled.
 func Build(ctx context.Context, out, pkg string, flags ...string) error {
 	dir, err := os.MkdirTemp("", "quickclock")
 	if err != nil {
@@ -114,7 +114,7 @@ func Build(ctx context.Context, out, pkg string, flags ...string) error {
 	return nil
 }
 
-// write writes the changed files and the overlay that names them into dir.
+// write writes the patched runtime files and their overlay file into dir.
 func write(runtime, dir string) (overlay string, err error) {
 	texts := make(map[string]string)
 	for _, c := range changes {
@@ -126,7 +126,7 @@ func write(runtime, dir string) (overlay string, err error) {
 			texts[c.file] = string(b)
 		}
 		if strings.Count(texts[c.file], c.from) != 1 {
-			return "", errors.New("this Go has another runtime than the one whose clock can be quickened; its " + c.file + " has changed")
+			return "", errors.New("cannot patch the runtime of this Go version: its " + c.file + " has changed")
 		}
 		texts[c.file] = strings.Replace(texts[c.file], c.from, c.to, 1)
 	}

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// TestThisGoCanBeQuickened: the places are found in the runtime of the Go at hand. With
-// TRAMXA_LONG=1 a program is built and passes an hour in seconds.
+// TestRuntimePatchApplies checks the patch against the installed Go. With TRAMXA_LONG=1 it also
+// builds a program that sleeps an hour in seconds.
 func TestThisGoCanBeQuickened(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {

@@ -16,15 +16,15 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// months are those of the books that are over, January at least.
+// months returns the completed months of the books, at least January.
 func (o Options) months() report.Months {
 	first, now := population.MonthPeriod(2026, 1), population.PeriodOf(population.DateOf(time.Now().In(clock.Country)))
 	return report.Months{From: first, To: max(first, min(first+population.Period(o.Books.Months), now)-1)}
 }
 
-// rest waits until the nodes have done what they do unasked: counting ahead, and compaction.
+// rest waits until the nodes have finished their background work: precomputation and compaction.
 func (c *cluster) rest(ctx context.Context) error {
-	const quiet, busy = 12 * time.Second, 0.08 // so long below this part of a processor
+	const quiet, busy = 12 * time.Second, 0.08 // idle means below this CPU share for this long
 	used := func() (seconds float64) {
 		for _, n := range c.nodes {
 			seconds += n.cpu() / float64(len(c.nodes))
@@ -38,17 +38,17 @@ func (c *cluster) rest(ctx context.Context) error {
 				since, then = time.Now(), now
 			}
 			if time.Since(since) < quiet {
-				return errors.New("the nodes do not come to rest")
+				return errors.New("the nodes do not become idle")
 			}
 			return nil
 		})
 	})
 }
 
-// ask puts an officer's questions to one node, each twice.
+// ask runs an officer's typical queries on one node, each twice.
 func (c *cluster) ask(ctx context.Context) error {
 	n, all := c.nodes[0], c.months()
-	jar, _ := cookiejar.New(nil) // it has no error
+	jar, _ := cookiejar.New(nil) // never fails
 	b := browser{&http.Client{Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, "http://" + n.Page}
 	if err := b.signIn(ctx); err != nil {
 		return err
@@ -86,7 +86,7 @@ type browser struct {
 	base   string
 }
 
-// signIn makes the first account, unless an earlier run has.
+// signIn signs in, creating the first account if necessary.
 func (b browser) signIn(ctx context.Context) error {
 	const login, password = "dothu", "toàn người bịa ra cả"
 	form := url.Values{"name": {"Đo thử"}, "login": {login}, "password": {password}, "again": {password}, "_login": {login}, "_password": {password}}

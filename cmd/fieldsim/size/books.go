@@ -17,24 +17,24 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-// Books is a folder with what invented stations have to send, packed as they pack it.
-// A book is made once and follows from its station's number, Persons and Months.
+// Books is a directory of cached batches for synthetic stations. Each book is determined by its
+// station number, Persons and Months, and is generated once.
 type Books struct {
 	Dir     string
-	Persons int // of each commune on 1 January 2026
-	Months  int // of events from that day on
+	Persons int // population of each commune on 1 January 2026
+	Months  int // months of events from that day
 }
 
 // book is the journal of one station.
 type book struct {
-	Persons int // at the end, by the generator's own account
+	Persons int // final population, according to the generator
 	Batches [][]byte
 }
 
-// unitOf is the invented commune of a station.
+// unitOf returns the unit code of station n's synthetic commune.
 func unitOf(n int) uint32 { return 90000 + uint32(n) }
 
-// sender is station n with an empty journal.
+// sender returns station n with an empty journal.
 func sender(n int) *replicationtest.Station {
 	return replicationtest.NewStationOf(journal.Station(n), 1, fmt.Sprint(unitOf(n)))
 }
@@ -43,7 +43,7 @@ func (b Books) file(n int) string {
 	return filepath.Join(b.Dir, fmt.Sprintf("%d-%d-%d.book", b.Persons, b.Months, n))
 }
 
-// Make writes those books of the first stations that are not there yet.
+// Make generates the missing books for stations 1 to stations.
 func (b Books) Make(ctx context.Context, stations int) error {
 	if err := os.MkdirAll(b.Dir, 0o700); err != nil {
 		return err
@@ -85,7 +85,8 @@ func (b Books) write(n int) error {
 	return vfs.WriteFileAtomic(vfs.OS, b.file(n), buf.Bytes(), 0o600)
 }
 
-// contacts is what a station sends at a time: first its whole book, then each month.
+// contacts returns the entries that a station sends per connection: first its whole book, then
+// one month at a time.
 func contacts(c *synthetic.Commune, months int) [][]population.Entry {
 	first := c.Setup()
 	for _, h := range c.Households {

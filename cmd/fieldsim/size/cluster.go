@@ -23,8 +23,8 @@ type node struct {
 	dir   string
 	cmd   *exec.Cmd
 	ended chan struct{}
-	pid   atomic.Int64 // 0 while it is killed on purpose
-	spent float64      // processor seconds of its earlier processes
+	pid   atomic.Int64 // 0 while deliberately killed
+	spent float64      // CPU seconds of its earlier processes
 }
 
 func (n *node) cpu() float64 { return n.spent + cpu(int(n.pid.Load())) }
@@ -34,12 +34,12 @@ type cluster struct {
 	Options
 	nodes []*node
 	pin   identity.Pin
-	lost  func(error) // hears of a node that ends by itself
+	lost  func(error) // called when a node exits unexpectedly
 }
 
 func (o Options) nodeDir(i int) string { return filepath.Join(o.Dir, fmt.Sprintf("n%d", i+1)) }
 
-// verb runs the program and returns what it answers.
+// command runs tramxa with args and returns its output.
 func (o Options) verb(ctx context.Context, args ...string) ([]byte, error) {
 	out, err := exec.CommandContext(ctx, o.Program, args...).Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
@@ -48,7 +48,7 @@ func (o Options) verb(ctx context.Context, args ...string) ([]byte, error) {
 	return out, err
 }
 
-// found makes the directories of the nodes, unless an earlier run has.
+// initNodes initializes the nodes' directories unless they exist.
 func (o Options) found(ctx context.Context) error {
 	if _, err := os.Stat(o.nodeDir(0)); err == nil {
 		return nil
@@ -75,7 +75,7 @@ func (o Options) found(ctx context.Context) error {
 	return nil
 }
 
-// start runs all nodes that the folder has.
+// start starts all configured nodes.
 func (c *cluster) start() error {
 	first, err := config.HubPart(c.nodeDir(0))
 	if err != nil {
@@ -115,13 +115,13 @@ func (c *cluster) run(n *node) (err error) {
 	go func() {
 		defer close(n.ended)
 		if err := cmd.Wait(); n.pid.Load() != 0 {
-			c.lost(errors.Join(fmt.Errorf("node %s has ended: see %s", n.ID, log.Name()), err))
+			c.lost(errors.Join(fmt.Errorf("node %s exited: see %s", n.ID, log.Name()), err))
 		}
 	}()
 	return nil
 }
 
-// restart kills a node without a word and runs it again.
+// restart kills a node and starts it again.
 func (c *cluster) restart(n *node) error {
 	n.spent = n.cpu()
 	n.pid.Store(0)
@@ -132,11 +132,11 @@ func (c *cluster) restart(n *node) error {
 	return c.run(n)
 }
 
-// stop ends the nodes as a service manager does.
+// stop interrupts the nodes and kills those that do not exit.
 func (c *cluster) stop() {
 	for _, n := range c.nodes {
 		if n.cmd.Process.Signal(os.Interrupt) != nil {
-			_ = n.cmd.Process.Kill() // it has ended, or the system has no such signal
+			_ = n.cmd.Process.Kill() // already exited, or the signal is unsupported
 		}
 	}
 	for _, n := range c.nodes {
@@ -149,11 +149,11 @@ func (c *cluster) stop() {
 	}
 }
 
-// with calls fn with the way of the verbs to a node.
+// with calls fn with a control client for the node.
 func (n *node) with(ctx context.Context, fn func(*control.Client) error) error {
 	c, err := control.Dial(ctx, n.dir)
 	if c == nil {
-		return errors.Join(err, fmt.Errorf("node %s does not answer", n.ID))
+		return errors.Join(err, fmt.Errorf("node %s does not respond", n.ID))
 	}
 	defer c.Close()
 	return fn(c)
@@ -164,7 +164,7 @@ func (n *node) status(ctx context.Context) (s hub.Status, err error) {
 	return s, err
 }
 
-// settled waits until a node leads and all have applied what it has.
+// settled waits until there is a leader and all nodes have caught up with it.
 func (c *cluster) settled(ctx context.Context) (leader *node, at hub.Status, err error) {
 	err = again(ctx, func() error {
 		leader = nil
@@ -186,13 +186,13 @@ func (c *cluster) settled(ctx context.Context) (leader *node, at hub.Status, err
 	return leader, at, err
 }
 
-// fold is the version that the entries of the books need. A new hub goes on to its newest at once.
+// fold is the fold version that the books need. A new hub moves to its newest version immediately.
 const fold = 2
 
-// giveUp ends a hang. A start reads all rows, on a busy machine for minutes.
+// retryTimeout limits retry. It is long because a node reads all rows at startup.
 const giveUp = 20 * time.Minute
 
-// again tries until it succeeds.
+// retry calls try until it succeeds or retryTimeout passes.
 func again(ctx context.Context, try func() error) error {
 	for end := time.After(giveUp); ; {
 		err := try()

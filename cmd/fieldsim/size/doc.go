@@ -1,7 +1,7 @@
-// Package size measures a hub that holds a whole province. The nodes are the program
-// itself, in processes of their own; invented stations send to them over the link.
+// Package size benchmarks a hub that holds a whole province. The nodes are real tramxa
+// processes, and synthetic stations send their books over the link.
 //
-// A run has steps, and its folder outlives it: a later run loads only what is missing, or
-// only asks. Each step gives rows with the time by the clock and, on Linux, the
-// processor time and memory of each node.
+// A run consists of steps, and its directory is kept, so that a later run loads only the
+// missing books or only runs queries. Each step emits rows with the elapsed time and, on Linux,
+// each node's CPU time and memory.
 package size

@@ -16,7 +16,7 @@ import (
 	"tramxa/replication/province/pgfeed/feedtest"
 )
 
-// Beside is an indicator as the hub and as SQL count it.
+// Comparison holds one indicator as computed by the hub and by SQL.
 type Beside struct {
 	Code string           `json:"code"`
 	Hub  float64          `json:"hub"`
@@ -29,7 +29,7 @@ type feeding struct {
 	server *feedtest.Server
 }
 
-// feed fails unless the generator, the hub and the database all count the same.
+// feed runs the PostgreSQL steps. It fails unless the generator, the hub and the database agree.
 func (c *cluster) feed(ctx context.Context) (err error) {
 	f := feeding{cluster: c}
 	if f.server, err = feedtest.Start(ctx); err != nil {
@@ -47,7 +47,7 @@ func (c *cluster) feed(ctx context.Context) (err error) {
 	return nil
 }
 
-// beside measures a step, and the database in it.
+// measureStep measures a step, including the database's resource usage.
 func (f feeding) beside(ctx context.Context, name string, step func(context.Context, *pgx.Conn, *Row) error) error {
 	before := cpu(f.server.Pid)
 	db, err := pgx.Connect(ctx, f.server.URL("postgres"))
@@ -64,12 +64,12 @@ func (f feeding) beside(ctx context.Context, name string, step func(context.Cont
 	if err = errors.Join(err, db.Close(ctx)); err != nil {
 		return err
 	}
-	time.Sleep(300 * time.Millisecond) // the time of a session counts when its process has ended
+	time.Sleep(300 * time.Millisecond) // a session's CPU time is counted only after its process exits
 	r.Database.CPU = round(cpu(f.server.Pid) - before)
 	return f.Emit(r)
 }
 
-// call runs a verb of the hub on the first node.
+// call runs a 'tramxa hub' command on the first node.
 func (f feeding) call(ctx context.Context, answer any, args ...string) error {
 	out, err := f.verb(ctx, append(append([]string{"hub"}, args...), "--json", "--dir", f.nodeDir(0))...)
 	if err != nil {
@@ -86,7 +86,8 @@ func (f feeding) pass(ctx context.Context, _ *pgx.Conn, r *Row) error {
 	return f.order(ctx, &r.Fed, "run")
 }
 
-// fill makes the first pass. With kills it is the standing order's, which goes on by itself.
+// fill runs the first feed pass. If Kills is set it uses the continuous feed, which resumes
+// after a kill.
 func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
 	if f.Kills == 0 {
 		return f.pass(ctx, db, r)
@@ -102,22 +103,21 @@ func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
 	}
 	err := again(ctx, func() error {
 		if err := f.order(ctx, &s, "status"); err != nil || s.State != pgfeed.Running {
-			return errors.Join(err, errors.New("the pass does not end"))
+			return errors.Join(err, errors.New("the feed pass does not finish"))
 		}
 		return nil
 	})
 	return errors.Join(err, f.order(ctx, &s, "stop"))
 }
 
-// kill ends the leader within a few milliseconds of seeing its feed in a transaction, and
-// starts it again.
+// kill kills the leader a few milliseconds after its feed enters a write transaction, and restarts it.
 func (f feeding) kill(ctx context.Context, db *pgx.Conn) error {
 	leader, _, err := f.settled(ctx)
 	for writing, fed := false, 0; err == nil && !writing; time.Sleep(3 * time.Millisecond) {
 		err = db.QueryRow(ctx, `SELECT count(*), EXISTS (SELECT FROM pg_stat_activity WHERE application_name = 'tramxa feed' AND backend_xid IS NOT NULL)
 			FROM tramxa.cursor`).Scan(&fed, &writing)
 		if fed >= f.Stations {
-			return errors.New("the feed is through: so many kills want more stations")
+			return errors.New("the feed has already finished: use more stations or fewer kills")
 		}
 	}
 	if err != nil {
@@ -128,7 +128,7 @@ func (f feeding) kill(ctx context.Context, db *pgx.Conn) error {
 }
 
 func (f feeding) check(ctx context.Context, _ *pgx.Conn, r *Row) error {
-	return f.order(ctx, &r.Checked, "check") // the verb fails when counts differ
+	return f.order(ctx, &r.Checked, "check") // the command fails if counts differ
 }
 
 func analyze(ctx context.Context, db *pgx.Conn, _ *Row) error {

@@ -22,10 +22,10 @@ type loading struct {
 	*cluster
 	mu   sync.Mutex
 	row  *Row
-	last time.Time // when the hub took a batch
+	last time.Time // when the hub last accepted a batch
 }
 
-// load brings the hub to hold all books. It ends when every node has applied them.
+// load sends all books to the hub and waits until every node has applied them.
 func (c *cluster) load(ctx context.Context, r *Row) error {
 	_, before, err := c.settled(ctx)
 	if err != nil {
@@ -38,7 +38,7 @@ func (c *cluster) load(ctx context.Context, r *Row) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	next := make(chan int, c.Stations)
-	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(c.Stations) { // the order of the keys would be kind to the database
+	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(c.Stations) { // key order would flatter the database
 		next <- i + 1
 	}
 	close(next)
@@ -62,7 +62,7 @@ func (c *cluster) load(ctx context.Context, r *Row) error {
 	return err
 }
 
-// enrol makes the communes and their stations known. It may be repeated.
+// enrol registers the communes and their stations. It is idempotent.
 func (c *cluster) enrol(ctx context.Context) error {
 	leader, _, err := c.settled(ctx)
 	if err != nil {
@@ -85,7 +85,7 @@ func (c *cluster) enrol(ctx context.Context) error {
 	})
 }
 
-// station sends what the hub lacks of one book, to whichever node leads.
+// station sends the missing batches of one book to the leader.
 func (l *loading) station(ctx context.Context, n int) error {
 	b, err := l.Books.read(n)
 	if err != nil {
@@ -128,7 +128,7 @@ func (l *loading) send(ctx context.Context, conn *link.Conn, b book) error {
 			return err
 		}
 		if v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
-			return fmt.Errorf("the hub says %v", v.Kind)
+			return fmt.Errorf("the hub responded with %v", v.Kind)
 		}
 		l.taken(int(out.Last - has))
 		has = out.Last

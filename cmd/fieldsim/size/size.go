@@ -9,33 +9,33 @@ import (
 	"tramxa/replication/province/pgfeed"
 )
 
-// province is the code of Gia Lai, in which the invented communes lie.
+// province is the code of Gia Lai, the province of the synthetic communes.
 const province = 52
 
-// Options of a run.
+// Options configures a benchmark run.
 type Options struct {
 	Dir      string // the nodes' directories and logs; kept
-	Program  string // tramxa
+	Program  string // path of the tramxa binary
 	Books    Books
 	Stations int
-	Nodes    int      // of a new hub; one that is in Dir keeps its own
-	Together int      // stations that send at the same time
-	Steps    []string // of load, rest, ask and feed
-	Kills    int      // of the node that feeds, during the first pass
+	Nodes    int      // size of a new hub; ignored if Dir already has one
+	Together int      // stations that send concurrently
+	Steps    []string // any of load, rest, ask and feed
+	Kills    int      // times to kill the leader during the first feed pass
 	Emit     func(Row) error
 }
 
-// Row is one thing measured.
+// Row is one measurement of a benchmark step.
 type Row struct {
 	Step    string  `json:"step"`
-	What    string  `json:"what,omitempty"` // the verb or page that was asked
+	What    string  `json:"what,omitempty"` // the command or page that was requested
 	Seconds float64 `json:"seconds"`
-	Persons int     `json:"persons,omitempty"` // in the books at their end, as this step counts them
+	Persons int     `json:"persons,omitempty"` // final population, as this step counts it
 
 	Records   int     `json:"records,omitempty"`        // acknowledged in this run
-	Elections *uint64 `json:"elections,omitempty"`      // while they were sent
+	Elections *uint64 `json:"elections,omitempty"`      // leader elections during the load
 	Pause     float64 `json:"pause_seconds,omitempty"`  // the longest time without an acknowledgement
-	Behind    float64 `json:"behind_seconds,omitempty"` // from the last one until all nodes had applied it
+	Behind    float64 `json:"behind_seconds,omitempty"` // from the last acknowledgement until all nodes had applied it
 
 	Kills      int             `json:"kills,omitempty"`
 	Fed        *pgfeed.Fed     `json:"fed,omitempty"`
@@ -43,7 +43,7 @@ type Row struct {
 	Indicators []Beside        `json:"indicators,omitempty"`
 
 	Nodes    []Usage `json:"nodes"`
-	Database *Usage  `json:"database,omitempty"` // its sessions; its tables and indexes
+	Database *Usage  `json:"database,omitempty"` // CPU of its sessions, size of its tables and indexes
 }
 
 var steps = map[string]func(*cluster, context.Context) error{
@@ -53,7 +53,7 @@ var steps = map[string]func(*cluster, context.Context) error{
 	"rest": (*cluster).rest, "ask": (*cluster).ask, "feed": (*cluster).feed,
 }
 
-// Measure starts the hub, takes the steps and stops it.
+// Measure starts the hub, runs the steps in o.Steps and stops the hub.
 func Measure(ctx context.Context, o Options) error {
 	if err := o.prepare(ctx); err != nil {
 		return err

@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// taken is the room of a file without its holes.
+// allocatedSize returns a file's size on disk, excluding holes.
 func taken(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Blocks * 512 }

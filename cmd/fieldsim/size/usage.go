@@ -10,17 +10,16 @@ import (
 	"time"
 )
 
-// Usage is what a node took in a step. Megabytes are 10^6 bytes.
+// Usage is a node's resource usage during a step. Megabytes are 10^6 bytes.
 type Usage struct {
 	Node     string  `json:"node"`
 	CPU      float64 `json:"cpu_seconds"`
-	Own      int64   `json:"own_mb,omitempty"`      // the most memory that the system could not have taken back
-	Resident int64   `json:"resident_mb,omitempty"` // the most with the pages of mapped files, which it can
+	Own      int64   `json:"own_mb,omitempty"`      // peak anonymous memory
+	Resident int64   `json:"resident_mb,omitempty"` // peak resident memory, including mapped files
 	Disk     int64   `json:"disk_mb"`               // the node's directory at the end
 }
 
-// cpu is the processor time of a process and its ended children, in seconds; 0 where the
-// system does not tell.
+// cpu returns the CPU seconds of a process and its exited children, or 0 if unavailable.
 func cpu(pid int) (seconds float64) {
 	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, rest, _ := strings.Cut(string(b), ") ")
@@ -33,7 +32,7 @@ func cpu(pid int) (seconds float64) {
 	return seconds
 }
 
-// look raises the peaks of memory to what a process has now.
+// sample updates the memory peaks from a process's current usage.
 func (u *Usage) look(pid int) {
 	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	peaks := map[string]*int64{"RssAnon:": &u.Own, "VmRSS:": &u.Resident}
@@ -45,7 +44,7 @@ func (u *Usage) look(pid int) {
 	}
 }
 
-// megabytes is what a folder takes of its disk. Files may come and go meanwhile.
+// megabytes returns a directory's disk usage. It ignores files that disappear meanwhile.
 func megabytes(dir string) int64 {
 	var sum int64
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
@@ -57,7 +56,7 @@ func megabytes(dir string) int64 {
 	return sum / 1e6
 }
 
-// measure does a step and emits its row, to which the step adds what it found.
+// measure runs a step and emits its row, to which the step may add results.
 func (c *cluster) measure(name string, step func(*Row) error) error {
 	r, err := c.watch(name, step)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/net/html"
 )
 
-// A browser works the pages as a user without JavaScript does, and counts the effort.
+// A browser uses the pages without JavaScript and counts clicks and keystrokes.
 type browser struct {
 	t      testing.TB
 	client *http.Client
@@ -156,7 +156,7 @@ func (b *browser) choice(label string) string {
 	return get(b.findIn(b.find(tag("label"), says(label)), tag("input")), "value")
 }
 
-// fields returns what a form would send untouched.
+// fields returns a form's default values.
 func fields(form *html.Node) url.Values {
 	values := url.Values{}
 	for _, n := range findAll(form, attr("name", "")) {

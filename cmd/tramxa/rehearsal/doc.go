@@ -1,4 +1,4 @@
-// Package rehearsal holds only tests. They take a simulated commune (package families)
-// through its first year by the station's pages, and compare every numbered line of the
-// reports with the simulation's own tally.
+// Package rehearsal holds only tests. They enter the first year of a simulated commune (package
+// families) through the station's pages, and compare every numbered line of the reports with
+// the simulation's own counts.
 package rehearsal

@@ -27,7 +27,7 @@ func (w *world) createAccount() {
 	w.open("/").save("/bat-dau", "login", "lan", "name", "Trần Thị Lan", "password", password, "again", password)
 }
 
-// importList takes a file into the book with everything that the page proposes.
+// importList imports a file, accepting all of the page's suggestions.
 func (w *world) importList(name string, rows [][]string) {
 	w.t.Helper()
 	w.open("/nhap").upload("/nhap/tep", name, workbook(rows))
@@ -51,7 +51,7 @@ func (w *world) importCollaborators(rows [][]string) {
 	w.open("/cong-tac-vien").upload("/cong-tac-vien/nhap", "ctv.xlsx", workbook(rows)).save("/cong-tac-vien/nhap", "ghi", "1")
 }
 
-// carryIn enters the reports of the months before the book, by period and line.
+// carryIn enters the reports for the months before the register was opened, by period and line.
 func (w *world) carryIn(periods []string, reports []map[string]int) {
 	w.t.Helper()
 	rows := [][]string{append([]string{"STT"}, periods...)}
@@ -82,15 +82,15 @@ func (w *world) idOf(p *families.Person) string {
 	return strings.TrimPrefix(get(w.findIn(w.find(attr("class", "sheet cards")), attr("href", "/nguoi/"), named), "href"), "/nguoi/")
 }
 
-// mergeDuplicate says that the two lines of a person are one, with the household proposed.
+// mergeDuplicate merges a person's two records into the suggested household.
 func (w *world) mergeDuplicate(p *families.Person) {
 	w.t.Helper()
 	w.open("/nguoi-trung?moi=1").await("pair", attr("class", "card double"))
 	w.submit(w.findIn(w.find(attr("class", "card double"), says(p.Name)), tag("form")), "la", "mot").expect("✓")
 }
 
-// checkRelations corrects the mothers and spouses of a household where the collaborator
-// knows better than the station. It returns the number of corrections.
+// checkRelations corrects the mothers and spouses that the station inferred wrongly in a
+// household, and returns the number of corrections.
 func (w *world) checkRelations(h *families.Household) (corrected int) {
 	w.t.Helper()
 	w.openHousehold(h)

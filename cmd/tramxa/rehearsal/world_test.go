@@ -33,7 +33,7 @@ const (
 	password = "gạo trắng nước trong"
 )
 
-// A world is an empty station and its province's hub, on a clock that the test sets.
+// A fixture is an empty station and its hub, on a clock that the test sets.
 type world struct {
 	*browser                // of the head of the station
 	commands   http.Handler // what the command line talks to
@@ -94,7 +94,7 @@ func await(t testing.TB, what string, done func() bool) {
 	}
 }
 
-// sync sends what is waiting and returns when the hub has folded it.
+// sync sends pending records and waits until the hub has folded them.
 func (w *world) sync() {
 	w.t.Helper()
 	w.command(w.commands, http.MethodPost, "/v1/sync")
@@ -105,7 +105,7 @@ func (w *world) sync() {
 	})
 }
 
-// command returns the output of the request that a command of the program makes.
+// command sends the control request of a command and returns the response.
 func (w *world) command(h http.Handler, method, path string) []byte {
 	w.t.Helper()
 	out := httptest.NewRecorder()

@@ -15,7 +15,7 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// year is in the future because a station distrusts a clock that is older than its program.
+// year is in the future because a station distrusts a clock that is earlier than its build date.
 const year = 2035
 
 func day(month time.Month, day int) time.Time {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Marital is a marital status as a list writes it.
+// Marital is a marital status as written in a commune's list.
 type Marital string
 
 // The marital statuses.
@@ -30,7 +30,7 @@ const (
 	OtherMethod
 )
 
-// A Person is anyone whom the simulation knows, in the commune or not.
+// A Person is a simulated person, inside or outside the commune.
 type Person struct {
 	Name      string
 	Male      bool
@@ -48,7 +48,7 @@ type Person struct {
 	children  []*Person
 	dead      bool
 	wed       time.Time
-	method    int // a vasectomy is kept on the man
+	method    int // a vasectomy is stored on the man
 	methodOn  time.Time
 	pregnancy *pregnancy
 	conceived bool // in this year
@@ -61,14 +61,14 @@ type pregnancy struct {
 	screened bool
 }
 
-// A Household is one sheet of the book.
+// A Household is one household of the register.
 type Household struct {
 	Area       *Area
 	Number     int
 	Members    []*Person // in the order of the sheet
 	Head       *Person
 	Collective bool
-	// Intricate is set if relation and age do not settle all mothers and spouses.
+	// Intricate is set if relation and age do not determine all mothers and spouses.
 	Intricate bool
 
 	newHead bool // the relations are no longer those of the list
@@ -93,7 +93,7 @@ type Commune struct {
 	r       *rand.Rand
 	year    int
 	month   time.Month // simulated last; 0 before January
-	opening time.Month // first month in the book
+	opening time.Month // first month in the register
 	events  []event
 	figures map[time.Month]map[int]int
 	busy    map[*Household]bool // has an event in this month
@@ -102,8 +102,8 @@ type Commune struct {
 	serial  int
 }
 
-// New returns a commune of about the given size on the first of January. Its book will be
-// opened on the first day of the given month.
+// New returns a commune of about the given size on January 1. Its register opens on the first
+// day of the month opening.
 func New(seed uint64, persons, areas, year int, opening time.Month) *Commune {
 	c := &Commune{r: rand.New(rand.NewPCG(seed, 16)), year: year, opening: opening, figures: make(map[time.Month]map[int]int)}
 	for n := range areas {

@@ -10,15 +10,15 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// A Duplicate is a second line for a person.
+// A Duplicate is a second row for the same person in a list.
 type Duplicate struct {
 	Original, Copy *Person
 	Kinds          []string // where the copy is, then how it differs
 }
 
-// PlantDuplicates writes a share of the residents a second time, with the slips of the pen
-// that lists have. It first adds twins and default birthdays, which look like duplicates and
-// are none. The commune cannot be simulated further afterwards.
+// PlantDuplicates lists a share of the residents a second time, with typical clerical errors.
+// It first adds twins and default birthdays, which resemble duplicates. The commune cannot be
+// simulated further afterwards.
 func (c *Commune) PlantDuplicates(share float64) (planted []Duplicate) {
 	for _, p := range c.Residents() {
 		switch age := p.Age(c.today()); {

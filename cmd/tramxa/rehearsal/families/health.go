@@ -2,7 +2,7 @@ package families
 
 import "time"
 
-// expect moves a pregnancy on: a birth, a miscarriage or a screening.
+// advancePregnancy may produce a birth, a miscarriage or a screening.
 func (c *Commune) expect(mother *Person) {
 	g := mother.pregnancy
 	switch left := int(g.due.Sub(c.today()).Hours() / 24); {

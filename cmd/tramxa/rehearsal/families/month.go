@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// A Row is one line of a slip, or a report that the officer keys on a form.
+// A Row is one row of a slip, or an event that the officer enters on a form.
 type Row struct {
 	Table  int // of the slip; or MoveInside or WrongSex
 	Home   *Household
 	Who    []*Person         // by their lines on the sheet
-	Head   *Person           // who follows a head that dies
-	Spouse *Person           // whom Who marries
+	Head   *Person           // the new head, if the head dies
+	Spouse *Person           // the person that Who marries
 	Into   *Household        // of a move; or where Spouse lives, nil outside the commune
 	Values map[string]string // the other columns, as written
 }
 
-// What the slip has no table for.
+// Values of Row.Table for events that have no table on the slip.
 const (
 	MoveInside = -1 // Who moves from Home to Into
 	WrongSex   = -2 // Who's birth was keyed with the wrong sex
@@ -101,7 +101,7 @@ func (c *Commune) die(p *Person) {
 		return
 	}
 	day, written := c.day()
-	if c.month > c.opening && !c.hadEvent(h, c.month-1) && c.chance(0.3) { // told a month late
+	if c.month > c.opening && !c.hadEvent(h, c.month-1) && c.chance(0.3) { // reported a month late
 		written = c.written(day.AddDate(0, -1, 0))
 	}
 	row := c.write(3, h, p, "date", written)

@@ -1,6 +1,5 @@
-// A release that is bad, for the tests of updates: it takes the place of tramxa
-// under the real launcher and speaks supervision protocol 1 in plain text. Its
-// last line, appended after the build, says what is wrong with it.
+// Command badprogram is a faulty release for update tests. It runs under the real launcher and
+// speaks supervision protocol 1. A line appended to the binary selects the fault.
 package main
 
 import (
@@ -16,7 +15,7 @@ import (
 
 func main() {
 	go func() {
-		_, _ = io.Copy(io.Discard, os.Stdin) // its end means stop
+		_, _ = io.Copy(io.Discard, os.Stdin) // EOF means stop
 		os.Exit(0)
 	}()
 	switch lastLine() {
@@ -29,8 +28,7 @@ func main() {
 	}
 }
 
-// brokenPage is ready and serves, and its page answers nothing but an error: what
-// the health loop of tramxa says then.
+// brokenPage reports ready, serves only errors, and reports them as tramxa's health check does.
 func brokenPage() {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -1,4 +1,4 @@
-// Command sleeper lets an hour pass in all the ways in which a program waits.
+// Command sleeper waits for a total of one hour, using each of Go's waiting mechanisms.
 package main
 
 import (
